@@ -13,49 +13,49 @@ import (
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
-// Agent says how mail wakes the sessions of an agent.
+// Agent describes the sessions of one subscriber name, and whether mail can wake them.
 type Agent struct {
 	Can   bool // a process waits for mail and would wake a session
 	Waits bool // a process waits for mail, even if a pause or init keeps it from waking
-	Today int  // number of wake-ups since local midnight
-	// Unread counts the items that went into failed turns. The inbox takes them for read.
+	Today int  // the number of wake-ups since local midnight
+	// Unread counts the items that went into failed turns. The inbox considers them read.
 	Unread int64
-	Page   bool // it is a person who reads mail on a page now
+	Page   bool // the name belongs to a person who has the web page open
 	// Elsewhere is set if a session in another container has the name. It is not among Sessions.
 	Elsewhere bool
 
-	// Sessions has the open sessions, the one that worked last first. If none is open, it has
+	// Sessions lists the open sessions, the one that worked last first. If none is open, it holds
 	// the one that was closed last.
 	Sessions []Session
-	// Gone is set if the name was made for sessions, and none was open for a week. Lists leave
-	// it out unless it has unread mail (SES-8).
+	// Gone is set for an automatic name that has had no open session for a week. Listings omit it
+	// unless it has unread mail (SES-8).
 	Gone bool
 }
 
-// withNeighbor adds an open session of another container. Only its mark is in reach, which does not
-// tell its folder or its state (SES-18).
+// withNeighbor adds an open session of another container. Only that session's lock file can be
+// read, which shows neither its folder nor its state (SES-18).
 func (a Agent) withNeighbor(other rules.Neighbor) Agent {
 	a.Can, a.Elsewhere, a.Gone = a.Can || other.HasWaiter, true, false
 	a.Sessions = slices.DeleteFunc(a.Sessions, func(s Session) bool { return s.State == Closed })
 	return a
 }
 
-// State says what a session does.
+// State says what a session is doing.
 type State string
 
 // The values of State.
 const (
 	Working State = "working"
 	Idle    State = "idle"
-	Waiting State = "waiting" // for an answer: of another agent, or of its user at a dialog
+	Waiting State = "waiting" // for another agent's reply, or for its user at a dialog
 	Closed  State = "closed"
 )
 
-// Session is a session of a host, as lists show it (SES-8).
+// Session is a session as listings show it (SES-8).
 type Session struct {
 	Host, Folder, Branch string
 	State                State
-	Dialog               string       // what the host asks its user; empty if nothing, or unknown
+	Dialog               string       // the kind of dialog that the host shows; empty if none, or unknown
 	Upstream             Upstream     // the branch whose news it gets; zero if none
 	Pushed               []Upstream   // the branches that it has pushed, the latest first
 	LimitedUntil         time.Time    // when its usage limit resets; zero if it has none
@@ -63,8 +63,8 @@ type Session struct {
 	StoppedBy            rules.Reason // the error after which it needs its user; else empty
 }
 
-// Agents returns by name what is known about agents. Those without sessions are missing,
-// except for people who read mail on a page.
+// Agents returns the agents that have sessions, by name. It also includes the people who have the
+// web page open.
 func (r *Registry) Agents(now time.Time) (map[string]Agent, error) {
 	return r.agents(now, r.Records.Closed())
 }
@@ -79,13 +79,14 @@ func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
 	return agents[name], err
 }
 
-// IsRoleShared reports whether an open session reads the mail of a role besides its own.
+// IsRoleShared reports whether an open session reads the mail of a role in addition to its own.
 func (r *Registry) IsRoleShared(role string) bool {
 	return slices.ContainsFunc(r.Records.Sessions(), func(s *Record) bool { return s.Role == role && r.Alive(s) })
 }
 
-// SoleReaders maps each shared role that only one open session reads to that session. With a
-// server, sessions on other machines may read any role (SES-13).
+// SoleReaders maps each shared role that only one open session reads to the name of that session.
+// It returns nil for a database on a server, where sessions on other machines may read any role
+// (SES-13).
 func (r *Registry) SoleReaders() map[string]string {
 	if r.Server {
 		return nil
@@ -100,8 +101,9 @@ func (r *Registry) SoleReaders() map[string]string {
 	return sole
 }
 
-// Version changes when a session opens, closes, or changes its state or branches, and when the
-// history grows. None of that need change the database, and a page shows it all the same.
+// Version returns a text that changes when a session opens, closes, or changes its state or
+// branches, and when a pause or the history changes. The web page needs it because none of these
+// has to change the database.
 func (r *Registry) Version(now time.Time) string {
 	return fmt.Sprint(r.agentsWithSessions(now, nil), r.Pauses(now), r.Records.EventsVersion())
 }
@@ -136,6 +138,8 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	return agents, nil
 }
 
+// agentsWithSessions groups the open sessions by name. A name without an open session gets its last
+// closed one.
 func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[string]Agent {
 	agents := map[string]Agent{}
 	var ended []*Record
@@ -160,6 +164,7 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 	return agents
 }
 
+// summarize returns the listing's view of an open session.
 func (r *Registry) summarize(s *Record, now time.Time) Session {
 	busy, dialog := r.traces.Activity(s)
 	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: dialog}

@@ -14,11 +14,12 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// observeFacts observes what may keep mail from waking a session, apart from its screen and pauses.
+// observeFacts gathers the facts that may keep mail from waking a session, except for its screen
+// and its pauses.
 func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.SessionSet, w rules.Waiter, now time.Time) rules.Facts {
 	f := rules.Facts{Session: s, Desk: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
-	f.Busy = f.Busy && (agentHost.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
+	f.Busy = f.Busy && (agentHost.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while the session is idle
 	if !f.Busy {
 		f.Failure = r.traces.LastFailure(s)
 	}
@@ -28,8 +29,8 @@ func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.Sessi
 	return f
 }
 
-// observeScreen completes the facts of a session that has mail, and returns the conversation to
-// notify. It may have to list all processes.
+// observeScreen sets f.ScreenUnknown, and returns the conversation that a notice should go to. It
+// may have to list all processes, so call it only for a session that has mail.
 func (r *Registry) observeScreen(ctx context.Context, agentHost host.Host, f *rules.Facts) (shown string) {
 	if !agentHost.Sessions.Detached || !f.Waiter.Runs || f.Busy {
 		return f.Session.Conversation
@@ -44,14 +45,14 @@ func mailboxOf(s *Record) inbox.Subscription {
 	return inbox.Subscription{Name: name}
 }
 
-// BlockedSession is a reason why mail does not wake a session.
+// BlockedSession is a session together with one reason why mail does not wake it.
 type BlockedSession struct {
 	rules.WakeBlocker
 	Record
 }
 
-// BlockedSessions says for each session why its unread mail waits. A reason that would hold any mail for
-// long is listed even if there is none (WAKE-9).
+// BlockedSessions returns the reasons why unread mail does not wake its sessions. A lasting reason
+// is listed even for a session without unread mail (WAKE-9).
 func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, now time.Time) (all []BlockedSession) {
 	set, unread := r.Observe(), unreadBy(overview)
 	sessions := slices.DeleteFunc(slices.Clone(set.Open), func(s *Record) bool { return s.Ended || s.Headless })
@@ -75,7 +76,8 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 	return all
 }
 
-// blockerOfClosed says why the mail of a name without an open session waits. Ok is false for a role.
+// blockerOfClosed returns the reason why the mail of a name without an open session waits. ok is
+// false unless the name is the automatic name of a closed session.
 func (r *Registry) blockerOfClosed(name string, set *rules.SessionSet, overview app.Overview, now time.Time) (_ BlockedSession, ok bool) {
 	var closed *Record
 	if i := slices.IndexFunc(set.Open, func(s *Record) bool { return s.Name == name }); i >= 0 {
@@ -106,7 +108,7 @@ func oldestMessageAge(overview app.Overview, name string) time.Duration {
 	return 0
 }
 
-// blockersOf returns each reason of an open session once.
+// blockersOf returns the blockers of an open session, at most one for each reason.
 func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.SessionSet, unread map[string][]inbox.Subscription, now time.Time) (blockers []rules.WakeBlocker) {
 	agentHost, _ := host.Find(s.Host)
 	waiter := r.Records.WaiterOf(s).Waiter()

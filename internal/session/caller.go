@@ -11,31 +11,32 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// Call says where a command or a call of a tool comes from.
+// Call describes where a command or an MCP tool call comes from.
 type Call struct {
 	Getenv  func(name string) string
-	Host    string // that has started this MCP server; empty if unknown, and in a shell
+	Host    string // the host that started this MCP server; empty if unknown, and in a shell
 	Session string // the host's id of the conversation, if the call has one
 }
 
 // Caller is the agent behind a call. The zero value stands for a person or a program.
 type Caller struct {
-	Host                string   // as in pull --hook
-	Key                 string   // of its session; empty if that has no record
-	Name                string   // whose mail it reads; empty for a run that gets none
+	Host                string   // the host's name, as in pull --hook
+	Key                 string   // the key of its session; empty if the session has no record
+	Name                string   // the subscriber whose mail it reads; empty for a run that gets none
 	Also                []string // other subscribers whose mail it reads: see app.Pull
-	Sender              string   // the name under which it writes, even if Name is empty
-	ServerRole          string   // a TUNDISH_AS that its commands inherit from a shared server, and that stands for Name
-	BranchSubscriptions []string // for a role: those of this session
+	Sender              string   // the name under which it sends, even if Name is empty
+	ServerRole          string   // the TUNDISH_AS that its commands inherit from a shared server; it means Name
+	BranchSubscriptions []string // if Name is a role, the branch subscriptions of this session
 }
 
-// Wants is app.Pull.Wants: a session leaves the branches of others with its role to them.
+// Wants implements app.Pull.Wants. It excludes the branches of other sessions that share the
+// caller's role.
 func (c Caller) Wants(sub inbox.Subscription) bool {
 	return c.Host == "" || len(c.Also) > 0 || !sub.IsRoute() || slices.Contains(c.BranchSubscriptions, sub.Name)
 }
 
-// Caller finds the session behind a call (SES-5). If one agent has started another, that is
-// the one whose conversation began last.
+// Caller finds the session behind a call (SES-5). If one agent has started another, both match, and
+// the one whose conversation began last wins.
 func (r *Registry) Caller(c Call) Caller {
 	hosts := host.Enclosing(c.Getenv)
 	for _, name := range host.Names() {
@@ -64,11 +65,11 @@ func (r *Registry) Caller(c Call) Caller {
 	return Caller{}
 }
 
-// callingSession returns the session of a host that a call comes from, or nil. The process counts
-// before the conversation, which may have been resumed in another one.
+// callingSession returns the session of one host that a call comes from, or nil. The process takes
+// precedence over the conversation, which may have been resumed in another process.
 func (r *Registry) callingSession(agentHost host.Host, c Call) *Record {
 	shown := r.Records.ByConversation(agentHost.Name, cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID)))
-	if shown != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs them all
+	if shown != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs all conversations
 		return shown
 	}
 	h := Hook{Host: agentHost, Getenv: c.Getenv}
@@ -94,7 +95,8 @@ func (r *Registry) callingSession(agentHost host.Host, c Call) *Record {
 	return shown
 }
 
-// MissesOutput reports whether the agent that started a command would miss its output now (MSG-5).
+// MissesOutput reports whether the agent that started a command would not see output that the
+// command printed now. Some hosts ignore output once the turn has ended (MSG-5).
 func (r *Registry) MissesOutput(c Caller) bool {
 	if agentHost, _ := host.Find(c.Host); !agentHost.Sessions.IgnoresLateOutput || c.Key == "" {
 		return false
@@ -107,7 +109,8 @@ func (r *Registry) MissesOutput(c Caller) bool {
 	return !busy
 }
 
-// RequireName returns an error if the caller is an agent that gets no mail (SES-6).
+// RequireName returns an error if the caller is an agent without a name, which gets no mail
+// (SES-6).
 func (c Caller) RequireName() error {
 	if c.Host == "" || c.Name != "" {
 		return nil
@@ -117,8 +120,9 @@ func (c Caller) RequireName() error {
 	}
 }
 
-// WithRoleFallback calls do, which acts on a subscription for the subscriber who. If that is the
-// caller and is not bound to it, Claim sets who to each role that the caller shares.
+// WithRoleFallback calls do, which must act on a subscription as the subscriber *who. If *who is
+// the caller and do returns NotFound, it sets *who to each of the caller's shared roles in turn and
+// tries again. If all fail with NotFound, it restores *who and returns the first result.
 func WithRoleFallback[T any](c Caller, who *string, do func() (T, error)) (T, error) {
 	done, err := do()
 	if *who != c.Name || domain.CodeOf(err) != domain.NotFound {

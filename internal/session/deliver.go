@@ -18,23 +18,24 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// Delivery is a hook that pulls.
+// Delivery is a call of a hook that pulls mail and prints it for the host.
 type Delivery struct {
 	Hook
 	Event  host.Event
-	Pull   app.Pull // without the subscriber; MaxBytes is for the whole text
-	Plugin bool     // the host's plugin runs the hook, so init has not shown how to try it
+	Pull   app.Pull // lacks the subscriber; MaxBytes limits the whole text, greeting included
+	Plugin bool     // the host's plugin runs the hook, so init has not shown the user how to try it
 	Out    io.Writer
-	Note   func(format string, args ...any)
+	Note   func(format string, args ...any) // prints a warning for the user
 }
 
-// Deliver prints the mail of a hook's session in the form of its event (HOOK-1).
+// Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
+// It then records the hook in the session's record (HOOK-1).
 func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pulled app.Pulled, err error) {
 	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
 	s, err := r.Identify(ctx, &d.Hook)
 	if err == nil && s.Script && d.Event.Continues {
-		_ = r.Records.WithLock(ctx, func(context.Context) error { return r.Records.MarkScriptTurn(s) }) // or else it stays a script
+		_ = r.Records.WithLock(ctx, func(context.Context) error { return r.Records.MarkScriptTurn(s) }) // on failure, it stays a script
 	}
 	switch {
 	case err != nil:
@@ -63,7 +64,8 @@ func (d *Delivery) isSessionStart() bool {
 	return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.Start
 }
 
-// print writes the one output that a hook has.
+// print writes the hook's output. A hook can print only once, so print chooses among a welcome
+// notice, a bare greeting, repeated mail and new mail.
 func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
 	notice := ""
 	if d.isSessionStart() && d.Plugin {
@@ -94,8 +96,9 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// refreshSession brings up to date what depends on the session: its shell, routes and waiter. Messages
-// are delivered even if that fails.
+// refreshSession updates all that depends on the session before a pull: its saved mail, its shell's
+// role, its record, its branch subscriptions, its waiter and the poller. It only warns of errors,
+// so that messages are delivered regardless.
 func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
 	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
 		r.Records.DropReplay(s)
@@ -129,19 +132,20 @@ func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Deliver
 	}
 }
 
-// isOffScreen reports whether the user has left the conversation, such as while a notice was on
-// its way. Only a turn that nobody has typed for can begin there (SES-7).
+// isOffScreen reports whether the user has left the hook's conversation, for example while a notice
+// was on its way. Only a turn that no typed prompt has started can begin off the screen (SES-7).
 func (r *Registry) isOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
 	return d.mayNeedReplay(s) && !s.Working && !d.provesOnScreen() && cmp.Or(screen.Showing(ctx, r.Records, d.Host, s), s.Conversation) != s.Conversation
 }
 
-// mayNeedReplay reports whether the session's mail may have to be repeated.
+// mayNeedReplay reports whether the host can run the session's conversation off the screen, so that
+// its mail may have to be repeated in another conversation.
 func (d *Delivery) mayNeedReplay(s *Record) bool {
 	return d.Host.Sessions.Detached && s.Key != "" && !s.Headless && !s.App
 }
 
-// greeting returns what the agent learns when a conversation begins, or with a prompt if it
-// has missed that. Otherwise it returns "" (SES-5).
+// greeting returns the text that introduces tundish to the agent, or "" if none is due. It is due
+// at the start of a conversation, or with the next prompt if the agent has missed it (SES-5).
 func (r *Registry) greeting(d *Delivery, s *Record) string {
 	prompt := d.Input.Typed || d.Host.Sessions.Start == "" && !d.Event.Continues
 	if s.Key == "" || s.Headless || !d.isSessionStart() && (s.Greeted || !prompt) {
@@ -153,12 +157,14 @@ func (r *Registry) greeting(d *Delivery, s *Record) string {
 	return d.Host.Greet(host.Greeting{Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: slices.Contains(s.Recipes, inbox.WatchQueue)})
 }
 
+// These errors make a pull roll back, and leave the mail unread.
 var (
 	errCanWait  = errors.New("this mail can wait for the next delivery")
 	errReserved = errors.New("another session is being woken for this mail")
 )
 
-// pull prints the greeting and the mail.
+// pull prints the greeting followed by the session's new mail. At the end of a turn, it prints only
+// mail that would also wake the session.
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	p, text, bound := d.Pull, "", map[string]bool{}
 	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), d.Event.Continues
@@ -206,21 +212,22 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	case pulled.Delivered == 0:
 		return pulled, nil
 	case d.mayNeedReplay(s) && !d.Input.Typed:
-		_ = r.Records.SaveForReplay(ctx, s, text) // the mail is delivered, and the host would drop it after an error
+		_ = r.Records.SaveForReplay(ctx, s, text) // an error would make the host drop the delivered mail
 	}
 	r.saveTurnMail(d.Host, s, text, pulled.Delivered)
 	r.recordDelivery(d, s, items)
 	return pulled, nil
 }
 
-// isReservedByOther reports whether a plan would leave another session's wake-up empty (SES-10).
+// isReservedByOther reports whether another session is being woken for the first item of a plan.
+// Taking that item would leave the other session's wake-up empty (SES-10).
 func (r *Registry) isReservedByOther(s *Record, plan inbox.Plan) bool {
 	first := slices.IndexFunc(plan.Batches, func(b inbox.Batch) bool { return len(b.Items) > 0 })
 	return first >= 0 && s.Process != 0 && r.Records.IsReservedByOther(s, records.MailKey(plan.Batches[first].Binding.Subscriber, plan.Batches[first].Items[0]))
 }
 
-// welcome returns a line that tells the user how to send mail to a new session, or "" if its
-// agent has had some (SETUP-10).
+// welcome returns a line that shows the user how to send mail to a new session. It returns "" if
+// the session's name or role has had mail before (SETUP-10).
 func welcome(ctx context.Context, in *app.Inbox, program string, s *Record) (string, error) {
 	if had, err := in.HadMail(ctx, s.Name, cmp.Or(s.Role, s.Name)); had || err != nil {
 		return "", err

@@ -9,13 +9,14 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 )
 
-// deliveryText makes the text of one delivery.
+// deliveryText builds the text of one delivery.
 type deliveryText struct {
 	session   *Record
-	inherited int64 // the last message that was sent before the session began
-	hasData   bool  // an item is no message, such as the answer to tundish ci
+	inherited int64 // the id of the last message that was sent before the session began
+	hasData   bool  // some item is not a message, such as the answer to tundish ci
 }
 
+// leadBytes returns the most bytes that render puts before the items.
 func (l *deliveryText) leadBytes() int {
 	if l.session.HasOwnName() {
 		return host.LeadBytes(l.session.Name) + host.InheritedBytes
@@ -23,7 +24,7 @@ func (l *deliveryText) leadBytes() int {
 	return host.LeadBytes(l.session.Name)
 }
 
-// noteItem is app.Pull.Whole.
+// noteItem implements app.Pull.Whole. It must see each item before render is called.
 func (l *deliveryText) noteItem(item inbox.Item) {
 	if !l.hasData {
 		_, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
@@ -34,7 +35,8 @@ func (l *deliveryText) noteItem(item inbox.Item) {
 	}
 }
 
-// render returns the output of a plan. Its first line says what the text is (HOOK-6).
+// render returns the output for a plan, or "" if there is none. The first line tells the agent what
+// kind of text follows (HOOK-6).
 func (l *deliveryText) render(plan inbox.Plan) string {
 	text := rules.HookOutput(plan)
 	if text == "" {

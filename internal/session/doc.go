@@ -1,10 +1,11 @@
-// Package session knows the sessions of agents on this machine: who each one is, what its
-// hooks deliver, and how mail wakes it.
+// Package session tracks the sessions of agents on this machine: it identifies them, delivers their
+// mail in hooks, and wakes them when they are idle.
 //
-// It observes, lets internal/domain/session decide, and applies the result. The packages below it
-// read processes, git and screens, and store records and marks. Hooks write the records, and
-// commands in the agent's shell only read them (SES-2).
+// This package observes and applies, while internal/domain/session, imported as rules, decides. The
+// subpackages read processes, git and terminals, and store records and lock files. Hooks write the
+// records. Commands in an agent's shell only read them (SES-2).
 //
-// Identify finds the session of a hook, and Caller that of a command. Deliver prints a
-// session's mail at an event. A Waiter, one process for each session, wakes it when it is idle.
+// Start with [Registry.Deliver] in deliver.go, which is what a hook runs. [Registry.Identify] finds
+// the session of a hook, and [Registry.Caller] the session of a command. A [Waiter], of which each
+// session has one, wakes an idle session.
 package session

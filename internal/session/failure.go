@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 )
 
-// saveTurnMail keeps a delivery until a turn has ended well, if the host tells of failed turns. Earlier
-// deliveries stay if one hook can print all together. The conversation has them in any case.
+// saveTurnMail saves the text of a delivery until a turn succeeds, so that it can be repeated if
+// the turn fails. It does nothing for a host that does not report failed turns. Earlier deliveries
+// are kept only if one hook can print them all; the conversation still has their text in any case.
 func (r *Registry) saveTurnMail(agentHost host.Host, s *Record, text string, items int64) {
 	if agentHost.Sessions.Activity == nil || s.Key == "" || s.Headless {
 		return
@@ -24,7 +25,8 @@ func (r *Registry) saveTurnMail(agentHost host.Host, s *Record, text string, ite
 	r.Records.SetTurnMail(s, mail, text)
 }
 
-// failedMail returns the mail that went into a failed turn, and has not come again since (WAKE-10).
+// failedMail returns the saved mail of a session's turn. failed reports whether that turn has
+// failed, and the mail has not been repeated since (WAKE-10).
 func (r *Registry) failedMail(s *Record) (mail rules.TurnMail, failed bool) {
 	if s.Key == "" {
 		return mail, false
@@ -40,7 +42,7 @@ func (r *Registry) hasFailedMail(s *Record) bool {
 	return failed
 }
 
-// failedItems counts the items of that mail.
+// failedItems counts the items that went into a failed turn.
 func (r *Registry) failedItems(s *Record) int64 {
 	if mail, failed := r.failedMail(s); failed {
 		return max(mail.Items, 1) // an earlier release has stored no count
@@ -48,7 +50,7 @@ func (r *Registry) failedItems(s *Record) int64 {
 	return 0
 }
 
-// repeatFailedMail writes that mail again.
+// repeatFailedMail passes the mail of a failed turn to write, and counts the repeat.
 func (r *Registry) repeatFailedMail(s *Record, write func(text string) error) error {
 	err := write(host.Again + r.Records.TurnText(s))
 	if err == nil {
@@ -57,16 +59,17 @@ func (r *Registry) repeatFailedMail(s *Record, write func(text string) error) er
 	return err
 }
 
-// countRepeat notes that the mail has come again. It stays kept, since the next turn may fail too.
+// countRepeat records that the mail of a failed turn was delivered again. The mail stays saved,
+// because the next turn may fail too.
 func (r *Registry) countRepeat(s *Record) {
 	mail := r.Records.TurnMail(s)
 	r.Records.SetTurnMail(s, rules.TurnMail{Items: mail.Items, Repeats: mail.Repeats + 1}, r.Records.TurnText(s))
 }
 
-// pullAfterFailure adds that mail to a prompt. New mail follows it if there is room, and else comes with
-// the next hook.
+// pullAfterFailure adds the mail of a failed turn to a prompt. New mail follows if there is room,
+// and otherwise waits for the next hook.
 func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
-	if d.Input.Typed { // a notice has its wake-up in the history
+	if d.Input.Typed { // for a notice, the history has the wake-up already
 		r.recordDelivery(d, s, nil)
 	}
 	first := greeting + host.Again + r.Records.TurnText(s)
@@ -79,8 +82,9 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 	return pulled, err
 }
 
-// carryFailedMail passes the mail of a failed turn on to the next conversation under the same name.
-// A user whose login has expired may well begin a new one. left is the record that s had before.
+// carryFailedMail moves the mail of a failed turn to the next conversation with the same name,
+// because a user whose login has expired often starts a new conversation. left is the record that s
+// had before this conversation.
 func (r *Registry) carryFailedMail(set *rules.SessionSet, left, s *Record) {
 	if s.Key == "" || s.Headless {
 		return
@@ -100,8 +104,9 @@ func (r *Registry) carryFailedMail(set *rules.SessionSet, left, s *Record) {
 	}
 }
 
-// recordFailedTurn adds the error that has ended a session's turn to the history. Codex runs no hook
-// then, so the waiter and the notifier look for it. The session's record says which one was added last.
+// recordFailedTurn adds the error that ended a session's turn to the history. Codex runs no hook
+// after an error, so the waiter and the notifier call this regularly. Record.FailedAt keeps an
+// error from being added twice.
 func (r *Registry) recordFailedTurn(ctx context.Context, s *Record) {
 	if busy, _ := r.traces.Activity(s); busy || s.Key == "" || s.EndedByHook() {
 		return
@@ -111,7 +116,7 @@ func (r *Registry) recordFailedTurn(ctx context.Context, s *Record) {
 	if !isNew(s) {
 		return
 	}
-	_ = r.Edit(ctx, s, func(s *Record) error { // or else the next look tries again
+	_ = r.Edit(ctx, s, func(s *Record) error { // on failure, the next check tries again
 		if isNew(s) {
 			s.FailedAt = failure.At.UnixMicro()
 			r.Records.RecordEvent(history.Event{
@@ -122,7 +127,7 @@ func (r *Registry) recordFailedTurn(ctx context.Context, s *Record) {
 	})
 }
 
-// RecordFailedTurns is recordFailure for all open sessions.
+// RecordFailedTurns adds the failed turns of all open sessions to the history.
 func (r *Registry) RecordFailedTurns(ctx context.Context) {
 	for _, s := range r.Records.Sessions() {
 		r.recordFailedTurn(ctx, s)

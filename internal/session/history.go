@@ -25,9 +25,9 @@ func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
 	return counts
 }
 
-// RecordNews adds what the poller has found out about a branch to the history. An event without an
-// agent is filed under the session that hears of the branch, or else under the last one that has pushed
-// it within a week.
+// RecordNews adds an event of the poller about a branch to the history. An event without an agent
+// is filed under the open session that receives the branch's news, or else under the last session
+// that pushed the branch within a week.
 func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	event.Repo, event.Branch = branch.Repo, branch.Branch
 	open := r.Living()
@@ -38,13 +38,14 @@ func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	}
 	r.Records.RecordEvent(event)
 
-	// No waiter is left that could record why a failure wakes nobody.
+	// A closed session has no waiter, which would otherwise record why the failure wakes nobody.
 	isClosed := event.Agent != "" && !slices.ContainsFunc(open, func(s *Record) bool { return s.Name == event.Agent })
 	if isClosed && event.IsTrouble() && len(event.Items) > 0 {
 		r.Records.RecordEvent(history.Event{Kind: history.Held, Agent: event.Agent, Items: event.Items, Reason: string(rules.Closed)})
 	}
 }
 
+// lastPusher returns the name of the last session that pushed a branch within a week, or "".
 func (r *Registry) lastPusher(branch Upstream) string {
 	for push := range r.Records.Events(records.EventQuery{Since: time.Now().Add(-rules.Week), Kind: history.Pushed}) {
 		if branch.Same(Upstream{Repo: push.Repo, Branch: push.Branch}) {
@@ -54,7 +55,7 @@ func (r *Registry) lastPusher(branch Upstream) string {
 	return ""
 }
 
-// RecordHookError adds an error to the history of a hook's session. Part is "hook" or "waiter".
+// RecordHookError adds an error to the history of a hook's session. part is "hook" or "waiter".
 func (r *Registry) RecordHookError(h *Hook, part string, err error) {
 	name := h.role()
 	if s := r.Records.ByConversation(h.Host.Name, h.Input.Session); s != nil {
@@ -67,8 +68,8 @@ func errorEvent(name, part string, err error) history.Event {
 	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
 }
 
-// recordDelivery records the items that a hook has printed. Without items, it records that the mail of
-// a failed turn has come again.
+// recordDelivery records the items that a hook has printed. An event without items means that the
+// mail of a failed turn was repeated.
 func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
 	occasion := history.InTurn
 	switch {
@@ -84,7 +85,8 @@ func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
 	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
 }
 
-// recordWakeUp records a wake-up with the time at which it began. The host may have run its hooks since.
+// recordWakeUp records a wake-up. It takes the time at which the wake-up began, because the host's
+// hooks may have recorded later events by now.
 func (w *Waiter) recordWakeUp(began time.Time, cause []int64) {
 	w.lastRecorded = history.Event{}
 	w.registry.Records.RecordEvent(history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause})
@@ -102,15 +104,16 @@ func (w *Waiter) recordBlocker(mail unreadMail) {
 	w.recordState(event)
 }
 
-// recordError records an error that the waiter may outlast. A subscription that is still missing
-// is none, and neither is the end of the wait.
+// recordError records an error of the waiter. It ignores a subscription that does not exist yet,
+// and the cancellation of the wait.
 func (w *Waiter) recordError(err error) {
 	if err != nil && domain.CodeOf(err) != domain.NotFound && !errors.Is(err, context.Canceled) {
 		w.recordState(errorEvent(w.session.Name, "waiter", err))
 	}
 }
 
-// recordState touches no file while each look finds what the one before has found.
+// recordState records a lasting condition, unless this waiter has just recorded the same one. So
+// repeated checks with the same result touch no file.
 func (w *Waiter) recordState(event history.Event) {
 	if !event.Repeats(w.lastRecorded) {
 		w.lastRecorded = event

@@ -23,16 +23,16 @@ type Hook struct {
 	Host    host.Host
 	Input   host.Input
 	Getenv  func(name string) string
-	As      string   // the role in the hook's line
+	As      string   // the role given on the hook's command line
 	Auto    bool     // a session without a role gets a name of its own
-	Recipes []string // whose news goes to the session on its branch
-	Process int      // of the host; 0 if the caller does not know it
+	Recipes []string // the recipes whose news goes to the session on the branch concerned
+	Process int      // the id of the host's process; 0 if the caller does not know it
 	// Poll returns the command that runs the poller. If it is nil, the hook starts none.
 	Poll func() []string
 	// Inbox calls do with the inbox. Identify needs it only for a new session.
 	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
 
-	roles rules.Roles // of its session, once Identify has found that
+	roles rules.Roles // the roles of the hook's session; set by Identify
 }
 
 // LeadBytes returns the size of the longest first line of the hook's text.
@@ -40,12 +40,13 @@ func (h *Hook) LeadBytes() int {
 	return host.LeadBytes(cmp.Or(h.role(), strings.Repeat("x", inbox.MaxMailboxOwnerBytes)))
 }
 
-// hostPID returns the id of the host's process if the host tells it, or else 0.
+// hostPID returns the id of the host's process, or 0 if the host does not provide it.
 func (h *Hook) hostPID() int {
 	told, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
 	return cmp.Or(h.Process, told)
 }
 
+// folder returns the root of the worktree in which the session was started.
 func (h *Hook) folder() string {
 	folder := cmp.Or(h.Getenv(h.Host.Sessions.Folder), h.Input.Folder)
 	if folder == "" {
@@ -54,10 +55,12 @@ func (h *Hook) folder() string {
 	return git.Worktree(folder)
 }
 
-// provesOnScreen reports whether the event shows that its conversation is on the screen.
+// provesOnScreen reports whether the event proves that its conversation is on the screen: it is a
+// typed prompt or the start of a session.
 func (h *Hook) provesOnScreen() bool { return h.Input.Typed || h.Input.Event == h.Host.Sessions.Start }
 
-// rolesOf returns the zero value if the system does not show environments.
+// rolesOf reads the roles from the environments of a terminal and its server. It returns the zero
+// value if the system does not expose them.
 func rolesOf(terminal, server process.Process) rules.Roles {
 	given, known := terminal.Role()
 	if inherited, ok := server.Role(); ok && known {
@@ -66,8 +69,9 @@ func rolesOf(terminal, server process.Process) rules.Roles {
 	return rules.Roles{}
 }
 
-// role returns the role of the hook's session, or "" if it is to get a name. One hook serves
-// all sessions of a user, so the environment comes first (NAME-2).
+// role returns the role of the hook's session, or "" if the session should get an automatic name.
+// All sessions of a user share one hook command, so the environment takes precedence over it
+// (NAME-2).
 func (h *Hook) role() string {
 	name := h.Getenv(host.NameVariable)
 	if name == h.roles.Server {
@@ -79,14 +83,16 @@ func (h *Hook) role() string {
 	return h.As
 }
 
-// Nameless reports whether the hook has no valid name and gives none. It reads nothing then.
+// Nameless reports whether the hook has no valid role and may not make an automatic name either.
+// Such a hook reads no mail.
 func (h *Hook) Nameless() bool {
 	role := h.role()
 	return (role != "" || !h.Auto) && inbox.CheckSubscriber(role) != nil
 }
 
-// readsSubscription reports whether a subscription is for the branches and the worktree of a session. others
-// are further worktrees that it counts as being in (SES-10).
+// readsSubscription reports whether a subscription applies to the branches and the worktree of a
+// session. others, which may be nil, returns further worktrees that count as the session's
+// (SES-10).
 func readsSubscription(s *Record, sub inbox.Subscription, others func() []string) bool {
 	if sub.IsRoute() {
 		return slices.Contains(s.BranchSubscriptions, sub.Name)
@@ -96,7 +102,7 @@ func readsSubscription(s *Record, sub inbox.Subscription, others func() []string
 	return worktree == "" || isThere(s.Folder) || others != nil && slices.ContainsFunc(others(), isThere)
 }
 
-// worktrees returns where a hook runs.
+// worktrees returns the worktree of the hook's session, and the one in which the agent is now.
 func (h *Hook) worktrees() []string {
 	if h.Input.Folder == "" {
 		return []string{h.folder()}

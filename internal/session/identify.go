@@ -19,8 +19,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// Identify returns the session of a hook, and records it if it is new. A session that gets
-// no mail has no name (SES-4, SES-6, SES-7).
+// Identify returns the session of a hook, and registers it if it is new or has changed. The result
+// has no Name if the session gets no mail (SES-4, SES-6, SES-7).
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	id := h.Input.Session
 	if role := h.role(); role != "" && id == "" && h.hostPID() == 0 {
@@ -58,8 +58,8 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	return r.register(ctx, h, s, known == nil)
 }
 
-// ownsConversation reports whether a conversation is still in the session that has shown it. It may
-// have been resumed in another process.
+// ownsConversation reports whether the hook's conversation still runs in the session s that last
+// showed it. The user may have resumed the conversation in another process.
 func (r *Registry) ownsConversation(h *Hook, s *Record) bool {
 	told := h.hostPID()
 	if told == 0 {
@@ -69,20 +69,22 @@ func (r *Registry) ownsConversation(h *Hook, s *Record) bool {
 	return told == s.Process && (inTurn || s.PIDNamespace == process.PIDNamespace() && r.Alive(s))
 }
 
-// isUpToDate reports whether a record needs no change for a hook. Once a minute it renews the mark,
-// which a session of another container removes when it takes the name.
+// isUpToDate reports whether a hook can use a record unchanged. Once a minute it also renews the
+// session's lock file. If that file is gone, a session in another container has taken the name.
 func (r *Registry) isUpToDate(h *Hook, s *Record) bool {
 	recent := time.Now().Unix()/60 == time.UnixMicro(s.WorkedAt).Unix()/60
 	return s.FitsRole(h.role()) && !(s.Script && h.Input.Typed) && (recent || !s.HasOwnName() || r.RenewSession(s.Name, reconcile.LockFileID(s)))
 }
 
-// isAbandoned reports whether a hook's conversation runs on although its session has left it.
+// isAbandoned reports whether the hook's conversation is still running in the background, although
+// its session has switched to another one.
 func (r *Registry) isAbandoned(h *Hook) bool {
 	return h.Host.Sessions.Detached && !h.provesOnScreen() && !r.Records.LinkedAt(h.Host.Name, h.Input.Session).IsZero() &&
 		process.OfHost(h.Host, h.hostPID()).Is(h.Host)
 }
 
-// observeSession returns a record without a name for the session of a hook.
+// observeSession builds a record for the session of a hook from the hook's input and the host's
+// process. The record has no name yet.
 func (r *Registry) observeSession(h *Hook) *Record {
 	agentHost, p := h.Host, process.OfHost(h.Host, h.hostPID())
 	s := &Record{Host: agentHost.Name, Folder: h.folder(), PIDNamespace: process.PIDNamespace(), Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server}
@@ -104,7 +106,7 @@ func (r *Registry) observeSession(h *Hook) *Record {
 		s.Key = records.KeyIn(s.Key, s.PIDNamespace)
 	}
 	if !p.IsServer(agentHost) && !p.Started.IsZero() {
-		s.Began = -int64(time.Since(p.Started).Seconds()) // record adds the inbox's time
+		s.Began = -int64(time.Since(p.Started).Seconds()) // register adds the inbox's current time
 	}
 	if trace := agentHost.Sessions.Trace; trace != nil {
 		s.Trace = trace(r.Home, h.Getenv, p.ID, h.Input)
@@ -112,7 +114,7 @@ func (r *Registry) observeSession(h *Hook) *Record {
 	return s
 }
 
-// keyOf returns the key of a session among the processes that this one can see.
+// keyOf returns the key of a session, which is unique within this PID namespace.
 func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 	key := records.Key(agentHost.Name, p.ID)
 	if s.App {
@@ -127,7 +129,8 @@ func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 	return key
 }
 
-// hasInheritedRole reports whether a run has its role only because an agent of that name started it.
+// hasInheritedRole reports whether a run has its role only because an agent with that role started
+// it.
 func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 	if host.Inherits(h.role(), s.Process, h.Getenv) {
 		return true
@@ -138,8 +141,8 @@ func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 	})
 }
 
-// lastRecord returns the record that a hook's conversation was last seen with, or nil. It has no name
-// if that has been forgotten since, or is in use.
+// lastRecord returns the record with which the hook's conversation was last closed or left, or nil.
+// The record has no name if that name has been forgotten since, or is in use.
 func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 	last := r.Records.Past(s.Host, h.Input.Session)
 	if last == nil && !s.Script && h.Input.Source != "startup" && h.Input.Source != "clear" { // earlier releases kept only the last record of each name
@@ -158,7 +161,8 @@ func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 	return last
 }
 
-// register stores a session that describe has returned, or the new conversation of a known one.
+// register stores a session that observeSession has returned, and returns its final record. fresh
+// is false if the session is open already, and has only changed or switched conversations.
 func (r *Registry) register(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -188,7 +192,8 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, fresh bool)
 	return entered, err
 }
 
-// enter gathers what the rules need to admit a conversation.
+// enter gathers the facts that the rules need to admit a conversation, and saves what a session
+// leaves behind when it switches conversations. It runs under the store's lock.
 func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.SessionSet, a rules.Arrival) (_ *Record, err error) {
 	var left Record
 	known := set.InProcessOf(&a)
@@ -220,7 +225,8 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	return s, nil
 }
 
-// End closes the session of a hook whose host is about to exit, or whose app has unloaded it.
+// End closes the session of a hook, because its host is about to exit or its app has unloaded the
+// conversation.
 func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
 		r.Records.EndScript(r.observeSession(h))
@@ -230,7 +236,7 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 		return nil
 	}
 	// Codex also ends a conversation that a terminal has left with /clear, and gives no reason. So
-	// a terminal is closed only with its process (SES-8).
+	// the session of a terminal is closed only when its process ends (SES-8).
 	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
 		return nil
 	}

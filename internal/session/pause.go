@@ -16,7 +16,7 @@ import (
 // Pauses returns the pauses that have not ended (WAKE-11).
 func (r *Registry) Pauses(now time.Time) rules.Pauses { return r.Records.Pauses().At(now) }
 
-// pausedUntil returns zero if a session is not paused.
+// pausedUntil returns when a session's pause ends, or the zero time if it is not paused.
 func (r *Registry) pausedUntil(s *Record, now time.Time) time.Time {
 	return r.Records.Pauses().EndFor(s, now)
 }
@@ -32,8 +32,8 @@ func (r *Registry) isSwitchedOff(waiter records.WaiterInfo, now time.Time) bool 
 	return s.WakingOff || !r.pausedUntil(s, now).IsZero()
 }
 
-// WakeBlocker says what will keep mail from waking a session after its current turn: a pause, or that
-// waking is off. It returns the zero value if nothing is known to do so.
+// WakeBlocker returns what will keep mail from waking a session after its current turn: a pause, or
+// waking being turned off. It returns the zero value if it knows of neither.
 func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.WakeBlocker {
 	// The hosts that report their activity start a waiter with the session. Plugins start none before
 	// the first turn has ended.
@@ -48,8 +48,9 @@ func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.WakeBlocker {
 	return rules.WakeBlocker{}
 }
 
-// Pause stops wake-ups. If the agent has a longer pause already, it changes nothing and returns that
-// one. Each waiter reads the pauses just before it would wake its session.
+// Pause stops wake-ups, and returns the pause that is now in effect. If the agent has a longer
+// pause already, nothing changes. Each waiter reads the pauses just before it would wake its
+// session.
 func (r *Registry) Pause(ctx context.Context, pause rules.Pause, now time.Time) (kept rules.Pause, err error) {
 	err = r.Records.EditPauses(ctx, func(all rules.Pauses) rules.Pauses {
 		all, kept = all.At(now).With(pause)
@@ -61,7 +62,8 @@ func (r *Registry) Pause(ctx context.Context, pause rules.Pause, now time.Time) 
 	return kept, pauseError(err)
 }
 
-// LiftPause ends the pause of an agent, or every pause if name is empty. It returns those that it has ended.
+// LiftPause ends the pause of an agent, or every pause if name is empty. It returns the ended
+// pauses.
 func (r *Registry) LiftPause(ctx context.Context, name string, now time.Time) (lifted rules.Pauses, err error) {
 	if len(r.Pauses(now)) == 0 {
 		return nil, nil
@@ -80,7 +82,7 @@ func (r *Registry) LiftPause(ctx context.Context, name string, now time.Time) (l
 	return lifted, nil
 }
 
-// pauseError words an error of the store for the user who has asked for a pause.
+// pauseError rewords an error of the store for a user who wanted to change a pause.
 func pauseError(err error) error {
 	if failed, ok := errors.AsType[*domain.Error](err); ok && failed.Code == domain.IO {
 		return &domain.Error{Code: domain.IO, Text: "the pause cannot be stored", Err: failed.Err, Remedy: "run this outside any sandbox, or " + failed.Remedy}
@@ -88,8 +90,8 @@ func pauseError(err error) error {
 	return err
 }
 
-// SwitchWaking turns waking on or off for the open sessions that concerns picks. Their waiters go on
-// running, so either change holds at once (WAKE-11).
+// SwitchWaking turns waking on or off for the open sessions for which concerns returns true. Their
+// waiters keep running, so the change takes effect at once (WAKE-11).
 func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Record) bool) (err error) {
 	for _, s := range r.Living() {
 		if s.WakingOff != on || s.Headless || !concerns(s) {

@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
-// RecordSubagentWork records the work of a subagent, which gets no mail, for its parent's session. It opens the
-// inbox only if the subagent may have pushed.
+// RecordSubagentWork records the work of a subagent as that of its parent's session. A subagent
+// gets no mail, so the inbox is opened only if it may have pushed.
 func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
 	if s == nil || !r.ownsConversation(h, s) {
@@ -28,10 +28,10 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	return err
 }
 
-// recordWork adds what a hook knows to the work of its conversation (SES-9.8). It returns the call
-// that may have pushed, or nil.
+// recordWork appends the work since the previous hook to the conversation's journal (SES-9.8). If
+// that work included a git push, it returns the call. Otherwise it returns nil.
 func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnContinues bool) (*pushes.Call, error) {
-	awaitsName := s.Name == "" && s.Script && len(h.Recipes) > 0 // which its second prompt brings
+	awaitsName := s.Name == "" && s.Script && len(h.Recipes) > 0 // a script gets its name with its second prompt
 	if len(s.Recipes) == 0 && !awaitsName {
 		return nil, nil
 	}
@@ -65,8 +65,9 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnConti
 	return &call, err
 }
 
-// followPushes records the work of a hook, finds its pushes, and binds those with news. It leaves time
-// for the pull. Beside a poller, which does the same in each round, a hook does only what can't wait.
+// followPushes records the work of a hook, finds its pushes, and binds the pushed branches that
+// have news. It uses at most half of the hook's time. A running poller does the same in each round,
+// so the hook then does only what cannot wait.
 func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) error {
 	if len(s.Recipes) == 0 {
 		return nil
@@ -86,7 +87,8 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 		err = errors.Join(err, pushes.NewFinder(r.Reconciler).FindPushes(ctx, in, s))
 	}
 
-	// A hook lets go of the branches whose news was read, unless that takes round trips to a server.
+	// The hook also unbinds the branches whose news was read, unless that takes round trips to a
+	// server.
 	pollerBinds := polled && len(s.Recipes) == 1 && (r.Server || !s.HasPushNews)
 	if !s.HasPushes || pollerBinds {
 		return err
@@ -95,8 +97,9 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 	return errors.Join(err, r.Follow(ctx, in, s))
 }
 
-// PushFinder returns the step with which each round of the poller begins. It gives the open sessions
-// their new pushes, and confirms their candidates. What fails in one round is repeated in the next.
+// PushFinder returns the function with which each round of the poller begins. That function assigns
+// new pushes to the open sessions, and confirms their candidates. Whatever fails is tried again in
+// the next round.
 func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryHead) {
 	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.QueryHead) {
@@ -106,7 +109,7 @@ func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryH
 	}
 }
 
-// searchEvery is how often a waiter looks for its session's pushes while no poller does.
+// searchEvery is how often a waiter searches for its session's pushes while no poller does so.
 const searchEvery = 15 * time.Second
 
 // findPushes finds the pushes that no hook has seen, such as those of the user.
@@ -119,5 +122,5 @@ func (w *Waiter) findPushes(ctx context.Context, in *app.Inbox) {
 	if w.session.Polled() && w.registry.PollerIsHere() {
 		return
 	}
-	_ = pushes.NewFinder(w.registry.Reconciler).FindPushes(ctx, in, w.session) // or else the next look does
+	_ = pushes.NewFinder(w.registry.Reconciler).FindPushes(ctx, in, w.session) // on failure, the next search finds them
 }

@@ -14,24 +14,24 @@ import (
 )
 
 type (
-	// Record is what is known about a session.
+	// Record is the stored state of a session.
 	Record = rules.Session
 	// Upstream is a branch on a server.
 	Upstream = rules.Upstream
 )
 
-// Registry knows one user's sessions on this machine that use one database. It keeps
-// in memory only what unchanged files have told, and is safe for concurrent use.
+// Registry gives access to one user's sessions of one database on this machine. Its only state in
+// memory is a cache of unchanged files. It is safe for concurrent use.
 type Registry struct {
 	*reconcile.Reconciler
 	polling.Supervisor
 
-	blockerFor func(rules.Facts, inbox.Subscription) rules.WakeBlocker // rules.Check, for both the waiter and status
+	blockerFor func(rules.Facts, inbox.Subscription) rules.WakeBlocker // rules.WakeBlockerFor, for both the waiter and status
 	traces     screen.Traces
 }
 
-// Open returns the registry of a database. It creates no file. local is the path next to
-// which this machine keeps files about the database.
+// Open returns the registry of a database, and creates no file. local is the database's path. For a
+// database on a server, it is the local path that stands for that database.
 func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))

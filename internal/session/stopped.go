@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session/notifier"
 )
 
-// Stopped returns those of Holds that wait for a person: dialogs, limits and errors (SEE-3). The
-// notifier asks every few seconds, so for other sessions it opens no file that has not changed.
+// Stopped returns the sessions that need their user because of a dialog, a limit or an error
+// (SEE-3). The notifier calls it every few seconds, so for other sessions it opens only files that
+// have changed.
 func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 	for _, s := range r.Records.Sessions() {
 		agentHost, _ := host.Find(s.Host)
@@ -23,9 +24,10 @@ func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 	return stopped
 }
 
-// TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a turn, or
-// shows a dialog. Working reports whether one is in a turn, and so may stop at any moment. That
-// includes a turn that waits at a dialog: only the moment between two dialogs tells them apart.
+// TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a
+// turn, or shows a dialog. working reports whether any session is in a turn, and so may stop at any
+// moment. That includes a turn that waits at a dialog, because two dialogs in a row differ only in
+// the moment between them.
 func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 	var text []byte
 	for _, s := range r.Records.Sessions() {
@@ -50,8 +52,8 @@ func (r *Registry) KeyOf(h *Hook) string {
 // notifierRetry is the least time between two starts of the notifier by one waiter.
 const notifierRetry = 10 * time.Second
 
-// replaceNotifier starts a notifier with this session's variables, once the session that started the
-// running one has ended (NOTIFY-3).
+// replaceNotifier starts a notifier with this session's environment, if the session that started
+// the running notifier has ended (NOTIFY-3).
 func (w *Waiter) replaceNotifier(ctx context.Context) {
 	mayStart := w.hook.StartNotifier != nil && w.session.Key != "" && time.Since(w.lastNotifierStart) > notifierRetry
 	if mayStart && notifier.Retired(w.registry.Records) {

@@ -17,41 +17,43 @@ import (
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
-// Waiter waits for the mail of one session, and wakes the session. It belongs to one
-// goroutine.
+// Waiter waits for the mail of one session, and wakes the session. It is not safe for concurrent
+// use.
 type Waiter struct {
 	*records.Registration
-	// Printed says that the mail is printed, so that the end of this process wakes the session.
+	// Printed reports that the waiter has printed mail. The host wakes the session when this
+	// process exits.
 	Printed bool
 
 	registry *Registry
 	hook     *WakeHook
 	session  *Record
-	release  func(done bool)
+	release  func(done bool) // unlocks the session's lock file
 	sleep    func(time.Duration)
 	written  writtenItems
 
 	follower           reconcile.Follower
-	sharers            *rules.SessionSet // who shares its routes; empty while there is no mail
-	allMail, readyMail *app.Watcher      // what is for this session, and what of that wakes it now
-	facts              rules.Facts       // for ready
-	nextBlocker        rules.WakeBlocker // of what ready has left out, the hold that ends first
+	sharers            *rules.SessionSet // the sessions that share its branch subscriptions; empty while there is no mail
+	allMail, readyMail *app.Watcher      // all mail that can wake this session, and the part that wakes it now
+	facts              rules.Facts       // the facts by which readyMail filters
+	nextBlocker        rules.WakeBlocker // of the blockers that readyMail has met, the one that ends first
 	shown              string            // the conversation on the screen
-	announced          string            // the conversation that was notified last, and the mail for it
-	lastPushSearch     time.Time         // see findPushes
-	lastNotifierStart  time.Time         // see replaceNotifier
-	lastAdvance        time.Time         // see skim
+	announced          string            // the conversation and the mail key of the last notice
+	lastPushSearch     time.Time
+	lastNotifierStart  time.Time
+	lastAdvance        time.Time
 
-	lastRecorded history.Event // see recordState
+	lastRecorded history.Event // the last lasting condition that was added to the history
 }
 
 const (
-	maxSleep        = 2 * time.Second  // the longest wait within a look: the host may end meanwhile
-	advanceInterval = 10 * time.Second // between two calls of skim
+	maxSleep        = 2 * time.Second  // the longest sleep within a check, since the host may end meanwhile
+	advanceInterval = 10 * time.Second // the time between two calls of advancePositions
 )
 
-// CheckInbox looks at the inbox once, and wakes the session if it should (WAKE-2, WAKE-6).
-// reopened says that in is another inbox than before.
+// CheckInbox checks the inbox once, and wakes the session if mail is ready (WAKE-2, WAKE-6).
+// reopened must be true on the first call, and whenever in differs from the previous call's inbox.
+// The step tells the caller when to check again.
 func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (step app.Step, err error) {
 	defer func() {
 		if step == app.Done {
@@ -77,7 +79,7 @@ func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}
-	if reopened || w.registry.PollerPID() == 0 { // which program runs it is asked once, and by hooks
+	if reopened || w.registry.PollerPID() == 0 { // the poller's version is checked only once here, and by hooks
 		w.registry.StartPoller(ctx, w.hook.Poll, w.session)
 	}
 	w.registry.recordFailedTurn(ctx, w.session)
@@ -93,14 +95,16 @@ func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	case pending.key != "":
 		return w.wakeUnlessBlocked(ctx, in, pending)
 	}
-	// All waiters skim at about the same time, since each one's write wakes the others.
+	// All waiters advance their positions at about the same time, because each one's write wakes
+	// the others.
 	if w.announced = ""; !w.lastAdvance.Truncate(advanceInterval).Equal(time.Now().Truncate(advanceInterval)) {
 		err = w.advancePositions(ctx, in)
 	}
 	return app.Rest, err
 }
 
-// reload reads what hooks have recorded since, and reports whether the session is still open.
+// reload reads the session's record again, since hooks change it. It reports whether the session is
+// still open.
 func (w *Waiter) reload() bool {
 	if key := w.session.Key; key != "" {
 		s := w.registry.Records.ByKey(key)
@@ -119,10 +123,11 @@ func (w *Waiter) reload() bool {
 // unreadMail is the mail that waits for a session.
 type unreadMail struct {
 	app.Pending
-	key            string // names it; empty if there is none
-	fromFailedTurn bool   // it went into a failed turn
+	key            string // identifies the mail in reservations; empty if there is no mail
+	fromFailedTurn bool   // the mail went into a failed turn, and must be repeated
 }
 
+// findUnread returns the mail that waits for the session. The mail of a failed turn comes first.
 func (w *Waiter) findUnread(ctx context.Context) (u unreadMail, err error) {
 	if busy, _ := w.registry.traces.Activity(w.session); !busy {
 		if mail, failed := w.registry.failedMail(w.session); failed {
@@ -130,7 +135,7 @@ func (w *Waiter) findUnread(ctx context.Context) (u unreadMail, err error) {
 		}
 	}
 	u.Pending, err = w.allMail.Look(ctx)
-	if u.Items > 0 && len(w.session.BranchSubscriptions) > 0 { // only now does it matter who else is on those routes
+	if u.Items > 0 && len(w.session.BranchSubscriptions) > 0 { // the other sessions matter only once there is mail
 		w.sharers = w.registry.ObserveSharers(w.session)
 		u.Pending, err = w.allMail.Look(ctx)
 	}
@@ -147,13 +152,15 @@ func (w *Waiter) newPull(wants func(inbox.Subscription) bool) app.Pull {
 // wants reports whether a wake-up brings the items of a subscription.
 func (w *Waiter) wants(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, nil) }
 
-// wakesWhenReady reports whether the items of a subscription wake the session once it is ready.
+// wakesWhenReady reports whether the items of a subscription would wake the session if it were idle
+// and within its limits. only is as in WakeHook.
 func (w *Waiter) wakesWhenReady(sub inbox.Subscription, only []string) bool {
 	ready := rules.Facts{Session: w.session, Desk: w.sharers, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
 	return readsSubscription(w.session, sub, w.hook.worktrees) && w.registry.blockerFor(ready, sub).Reason == ""
 }
 
-// wakesNow reports whether they wake it now.
+// wakesNow reports whether the items of a subscription wake the session now. If not, it updates
+// nextBlocker.
 func (w *Waiter) wakesNow(sub inbox.Subscription) bool {
 	blocker := w.registry.blockerFor(w.facts, sub)
 	if blocker.Reason != "" && (w.nextBlocker.Until.IsZero() || !blocker.Until.IsZero() && blocker.Until.Before(w.nextBlocker.Until)) {
@@ -172,8 +179,9 @@ func (w *Waiter) createWatchers(in *app.Inbox) (err error) {
 
 var errMail = errors.New("there is mail")
 
-// advancePositions moves the session's routes past the events of other branches. Otherwise these would
-// count as unread, and hold back retention, for as long as the session is idle.
+// advancePositions moves the session's branch subscriptions past the items about other branches.
+// Otherwise those items would count as unread, and hold back retention, for as long as the session
+// is idle.
 func (w *Waiter) advancePositions(ctx context.Context, in *app.Inbox) error {
 	if w.lastAdvance = time.Now(); !slices.ContainsFunc(w.session.BranchSubscriptions, func(name string) bool { return w.sharers.Leader(w.session, name) == w.session }) {
 		return nil
@@ -191,8 +199,8 @@ func (w *Waiter) advancePositions(ctx context.Context, in *app.Inbox) error {
 	return nil
 }
 
-// wakeUnlessBlocked wakes the session unless the rules have a reason to wait. In a turn, hooks deliver
-// the mail, and the waiter stays for a turn that ends without a hook (SES-15).
+// wakeUnlessBlocked wakes the session for its mail, or records why it cannot. During a turn, hooks
+// deliver the mail, but the waiter keeps checking in case the turn ends without a hook (SES-15).
 func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unreadMail) (app.Step, error) {
 	waiter := w.Waiter()
 	waiter.Runs, w.nextBlocker = true, rules.WakeBlocker{}

@@ -15,16 +15,16 @@ import (
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
-// WakeHook is a hook that waits for mail.
+// WakeHook is a call of the hook that waits for mail.
 type WakeHook struct {
 	Hook
 	Only        []string      // the subscriptions whose items wake the session; nil for all
-	Every       time.Duration // between wake-ups for items that are no messages (WAKE-6)
-	EagerRoutes bool          // the news of the session's branch wakes it as a message does
-	Program     string        // begins the commands in texts
-	Args        []string      // of this process
+	Every       time.Duration // the least time between wake-ups for items other than messages (WAKE-6)
+	EagerRoutes bool          // news about the session's branch wakes it as promptly as a message
+	Program     string        // how texts for the agent spell the tundish command
+	Args        []string      // the arguments of this process, for starting it again
 	Now         func() time.Time
-	Out         Output // gets the mail, unless the host is notified
+	Out         Output // receives the mail, unless the host is woken by a notice
 	// StartNotifier starts the notifier for the session with a key. If it is nil, the waiter starts none.
 	StartNotifier func(ctx context.Context, key func() string)
 }
@@ -35,8 +35,9 @@ type Output interface {
 	HasReader() bool
 }
 
-// StartWaiter makes this process the waiter of a hook's session. It returns nil if there is nothing
-// to wait for: nobody attends the session, or another process waits (WAKE-4, WAKE-5).
+// StartWaiter makes this process the waiter of a hook's session. It returns nil if this process
+// need not wait, because no person attends the session or another process waits for it (WAKE-4,
+// WAKE-5).
 func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter, err error) {
 	if w.Input.Subagent {
 		return nil, nil
@@ -52,7 +53,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 		s.Process = os.Getppid()
 	}
 	release := func(bool) {}
-	if s.Key != "" { // before the other waiter ends, so that somebody always listens
+	if s.Key != "" { // lock before the previous waiter ends, so that the lock is always held
 		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
 	}
 	wakeable := records.NewWaiterInfo(s)
@@ -65,7 +66,8 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 	return &Waiter{Registration: registration, release: release, registry: r, hook: w, session: s, sleep: time.Sleep}, nil
 }
 
-// detach starts a process that waits in place of a hook. It ends with the session.
+// detach starts a background process that waits in place of the hook, and ends with the session. It
+// starts none for a host process without a terminal, unless that is an app.
 func detach(ctx context.Context, w *WakeHook, s *Record) error {
 	if p, _ := process.Of(s.Process); !s.App && !p.IsInteractive(w.Host) {
 		return nil
@@ -73,8 +75,9 @@ func detach(ctx context.Context, w *WakeHook, s *Record) error {
 	return process.Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.Process), "--session", s.Conversation, "--transcript", s.Trace}))
 }
 
-// wake notifies the conversation on the screen, or prints the mail if the host takes no notice.
-// The cause of a notice is the first item that is due, or nothing for mail that comes again.
+// wake wakes the session for the mail with the given key. It sends a notice to the conversation on
+// the screen, or prints the mail if the host accepts no notices. cause is recorded with a notice:
+// it holds the first item that is due, or nothing for the mail of a failed turn.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []int64) (app.Step, error) {
 	notifies := w.hook.Host.Sessions.Notify != nil
 	if notifies && w.shown+mail == w.announced {
@@ -85,7 +88,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 		return app.Rest, nil
 	}
 	if notifies {
-		if now, err := w.findUnread(ctx); err != nil || now.key != mail { // a hook was faster than the claim
+		if now, err := w.findUnread(ctx); err != nil || now.key != mail { // a hook took the mail before the reservation
 			release()
 			return app.Soon, err
 		}
@@ -109,7 +112,8 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 	return app.Done, nil
 }
 
-// print wakes the session with its mail. It reports false if another session has taken it.
+// print pulls the session's mail and writes it to the host. It reports false if another session has
+// taken the mail.
 func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	r, host, s := w.registry, w.hook.Host, w.session
 	if r.hasFailedMail(s) {
@@ -134,11 +138,11 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	return pulled.Delivered > 0, err
 }
 
-// notify sends a notice to the conversation on the screen. If that is a new one, its first hook
-// must find this session.
+// notify sends a notice to the conversation on the screen. If that conversation is new, notify
+// first records it, so that its first hook finds this session.
 func (w *Waiter) notify(ctx context.Context) error {
 	if w.shown != w.session.Conversation {
-		_ = w.registry.Edit(ctx, w.session, func(s *Record) error { s.Notified = w.shown; return nil }) // or else the hook guesses
+		_ = w.registry.Edit(ctx, w.session, func(s *Record) error { s.Notified = w.shown; return nil }) // on failure, the hook has to guess
 	}
 	err := w.hook.Host.Sessions.Notify(ctx, w.shown, w.session.Trace)
 	_ = w.RecordNoticeError(err) // only status reads it

@@ -9,9 +9,9 @@ import (
 // noticeDelay is how long after a wake-up its notice may reach the session.
 const noticeDelay = time.Minute
 
-// Condense joins the entries that tell of one thing (LOG-1.4). The file of events only grows, so a
-// process that knows more than an earlier one stores a second event. The entries are in order, and
-// have no Mail yet.
+// Condense merges the entries that describe the same thing (LOG-1.4). The event file is
+// append-only, so a process that learns more about an event stores a second one. The entries must
+// be in order, and have no Mail yet.
 func Condense(entries []Entry) []Entry {
 	type branch struct{ repo, name string }
 	lastPush := map[branch]int{}   // an index of condensed
@@ -40,7 +40,8 @@ func Condense(entries []Entry) []Entry {
 	return condensed
 }
 
-// creditedTo gives a push to the session that has claimed it later, unless the first one was seen to make it.
+// creditedTo credits an indirect push to the session of a later entry. A push that the first
+// session was seen to make stays with that session.
 func (e Entry) creditedTo(later Entry) Entry {
 	if e.Reason == Indirect {
 		e.Agent, e.Reason = later.Agent, later.Reason
@@ -48,7 +49,7 @@ func (e Entry) creditedTo(later Entry) Entry {
 	return e
 }
 
-// ledTo reports whether a delivery is the result of a wake-up. A wake-up by a notice knows only the
+// ledTo reports whether the wake-up e caused a delivery. A wake-up by a notice records only the
 // first item, and a session that is in a turn gets the notice late.
 func (e Entry) ledTo(delivery Entry) bool {
 	return len(e.Items) > 0 && slices.Contains(delivery.Items, e.Items[0]) && delivery.At.Sub(e.At) < noticeDelay

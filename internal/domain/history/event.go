@@ -1,5 +1,6 @@
-// Package history describes what has happened to sessions and their mail, and puts it into words for
-// tundish log and the web page. Like the packages below domain, it reads no file, process or clock.
+// Package history describes what has happened to sessions and their mail, and puts it into words
+// for tundish log and the web page. It reads no file, process or clock. Start with [Event] in
+// event.go, and then read [Entry.Sentence].
 package history
 
 import (
@@ -10,7 +11,7 @@ import (
 // Kind says what an event is about. The values are stored, and tundish log --json prints them.
 type Kind string
 
-// The kinds of events that the file of events stores.
+// These kinds of events are stored in the event file.
 const (
 	Started    Kind = "started"     // a session has opened in Folder
 	Closed     Kind = "closed"      // a session has ended
@@ -28,7 +29,8 @@ const (
 	Failed     Kind = "error"       // the part of tundish in Reason has failed with Detail
 )
 
-// Message is the one kind that only the inbox holds. Its Agent is the sender.
+// Message is the only kind that comes from the inbox instead of the event file. Its Agent is the
+// sender.
 const Message Kind = "message"
 
 // The reasons of Delivered.
@@ -36,8 +38,8 @@ const (
 	AtStart    = "start"
 	WithPrompt = "prompt"
 	InTurn     = "turn"
-	AtTurnEnd  = "end of turn" // which makes the turn go on
-	WithNotice = "notice"      // that a waiter has sent to the host, so it belongs to a wake-up
+	AtTurnEnd  = "end of turn" // the delivery makes the turn continue
+	WithNotice = "notice"      // a waiter sent the notice, so the delivery belongs to a wake-up
 )
 
 // Indirect is the reason of a push that no git push of the session was seen to make. The user, a
@@ -50,7 +52,8 @@ const ByInit = "init"
 // Answer is the reason of News that answers a request of tundish ci.
 const Answer = "answer"
 
-// FoundClosed is the reason of a session that has ended without a word, at some time before its event.
+// FoundClosed is the reason of Closed if the host ended without a hook, at some time before the
+// event.
 const FoundClosed = "found closed"
 
 // Event is one line of the history. Fields that do not apply to its kind are empty. A stored event
@@ -70,14 +73,14 @@ type Event struct {
 	Items  []int64   `json:"items,omitempty"`  // the ids of the mail that it is about
 	Reason string    `json:"reason,omitempty"` // a few fixed words, such as "usage limit"
 	Detail string    `json:"detail,omitempty"` // an error or a name, which others may have written
-	Until  time.Time `json:"until,omitzero"`   // when a pause or a hold ends by itself
+	Until  time.Time `json:"until,omitzero"`   // when a pause or a blocker ends by itself
 }
 
 // IsAboutBranch reports whether the poller records events of this kind.
 func (k Kind) IsAboutBranch() bool { return k == Checks || k == Review || k == News }
 
-// HasAgentAsSubject reports whether the event's sentence continues the agent's name. Other sentences
-// have a subject of their own.
+// HasAgentAsSubject reports whether the event's sentence is meant to follow the agent's name. Other
+// sentences have a subject of their own.
 func (e Event) HasAgentAsSubject() bool {
 	if e.Kind == Pushed {
 		return e.Reason != Indirect
@@ -85,16 +88,16 @@ func (e Event) HasAgentAsSubject() bool {
 	return slices.Contains([]Kind{Started, Closed, Woken, Delivered, Held, TurnFailed, Message}, e.Kind)
 }
 
-// IsState reports whether events of this kind describe a condition that lasts, and that several
-// processes may find one after the other.
+// IsState reports whether events of this kind describe a lasting condition, which several processes
+// may report in turn.
 func (k Kind) IsState() bool { return k == Held || k == TurnFailed || k == Failed }
 
-// IsTrouble reports whether an event tells of something that has gone wrong.
+// IsTrouble reports whether an event describes something that has gone wrong.
 func (e Event) IsTrouble() bool {
 	return e.Kind == Failed || e.Kind == TurnFailed || e.Kind == Checks && e.Reason == checksFailed
 }
 
-// Repeats reports whether an event only finds the condition that an earlier one has told (LOG-3).
+// Repeats reports whether an event describes the same lasting condition as an earlier one (LOG-3).
 func (e Event) Repeats(earlier Event) bool {
 	sameCondition := e.Kind == earlier.Kind && e.Agent == earlier.Agent && e.Reason == earlier.Reason && e.Detail == earlier.Detail
 	return e.Kind.IsState() && sameCondition && e.Until.Unix() == earlier.Until.Unix() && slices.Equal(e.Items, earlier.Items)

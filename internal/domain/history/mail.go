@@ -4,7 +4,7 @@ package history
 type Mail struct {
 	ID    int64
 	Queue string // empty if the inbox no longer has the item
-	Text  string // of a message or of news; for other items, a summary of the payload
+	Text  string // the text of a message or of news; for other items, a summary of the payload
 
 	// These describe a message.
 	From, To string
@@ -32,7 +32,7 @@ const (
 	checksPassed = "passed"
 )
 
-// OfNews returns the event that tells of one item of the poller, without its branch.
+// OfNews returns the event for one item of the poller. The caller fills in the branch.
 func OfNews(id int64, newsKind string) Event {
 	event := Event{Kind: News, Items: []int64{id}, Reason: newsKind}
 	switch newsKind {

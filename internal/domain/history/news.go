@@ -9,7 +9,8 @@ import (
 
 const maxNewsBytes = 400
 
-// newsWords gives the first line of the mail while the inbox has that, and otherwise the stored facts.
+// newsWords returns the headline of a news item. If the inbox no longer has the item, it describes
+// the item from the event's own fields.
 func (e Entry) newsWords() string {
 	if len(e.Mail) == 0 {
 		return quote.Name(e.Repo) + ": " + e.newsFacts()
@@ -36,6 +37,7 @@ func (e Entry) newsWords() string {
 	return text
 }
 
+// newsFacts describes a news item without its text.
 func (e Entry) newsFacts() string {
 	place := "on " + quote.Name(e.Branch) + prefixed(" at ", e.shortCommit())
 	switch {

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// Merge returns the entries of the file of events and those of the inbox, the oldest first. The inbox
-// knows only whole seconds. Within its second, an item comes as late as the stored events allow:
-// before the first one that tells of it or of a later item, and before its sender's end (LOG-5).
+// Merge combines the entries of the event file with those of the inbox, the oldest first. The inbox
+// stores only whole seconds. Within its second, an item is placed as late as possible: just before
+// the first stored event that mentions it or a later item, or that closes its sender (LOG-5).
 func Merge(stored, items []Entry) []Entry {
 	stored = slices.SortedStableFunc(slices.Values(stored), func(a, b Entry) int { return a.At.Compare(b.At) })
 	items = slices.SortedFunc(slices.Values(items), func(a, b Entry) int {
@@ -33,8 +33,8 @@ func (e Entry) precedes(stored Entry) bool {
 	return senderCloses || slices.ContainsFunc(stored.Items, func(id int64) bool { return id >= e.Items[0] })
 }
 
-// Newest returns the last entries of an ordered list: as many as the limit, and the rest of the first
-// one's second. So the part before them can be asked for by time. A limit of 0 means all.
+// Newest returns the last limit entries of an ordered list, or all if limit is 0. It adds the other
+// entries of the oldest second, so that the previous page can be requested by time.
 func Newest(entries []Entry, limit int) []Entry {
 	if limit <= 0 || len(entries) <= limit {
 		return entries

@@ -21,9 +21,9 @@ const (
 	failedMail = "the mail of its failed turn"
 )
 
-// Sentence says on one line what has happened. It does not repeat the entry's agent, which is often its
-// subject. What others have written is in quotes or escaped, so it can neither begin a line nor steer
-// a terminal (LOG-6). Times are in the zone of At.
+// Sentence describes the entry on one line. It leaves out the entry's agent, which is often the
+// subject. Text that others wrote is quoted or escaped, so that it can neither begin a line nor
+// control a terminal (LOG-6). Times are in the zone of At.
 func (e Entry) Sentence() string { return domain.Escape(e.words()) }
 
 func (e Entry) words() string {
@@ -79,7 +79,7 @@ func (e Entry) pushWords() string {
 	return "pushed " + commit + " to " + branch
 }
 
-// failureWords says why a turn has failed, and what mends that if only the user can.
+// failureWords says why a turn has failed. If only the user can fix that, it also says how.
 func (e Entry) failureWords() string {
 	switch e.Reason {
 	case "login refused":
@@ -145,7 +145,7 @@ func messageWords(m Mail) string {
 	return fmt.Sprintf("%s (#%d%s): %s", verb, m.ID, unread, gist(m.Text))
 }
 
-// mailNames names the mail of an event, or returns a text for an event that knows none.
+// mailNames lists the mail of an event. It returns unknown if the event has no items.
 func (e Entry) mailNames(unknown string) string {
 	var names []string
 	for _, m := range e.Mail[:min(len(e.Mail), NamedItems)] {
@@ -161,7 +161,8 @@ func (e Entry) mailNames(unknown string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
-// name says what an item is. Messages and news have lines of their own, so only others are quoted.
+// name describes an item in a few words. It quotes the text only of items that have no entry of
+// their own, as messages and news do.
 func (m Mail) name() string {
 	switch {
 	case m.NewsKind != "":
@@ -185,7 +186,7 @@ func (e Entry) quotedDetail() string {
 	return " (" + quote.Phrase(e.Detail) + ")"
 }
 
-// until returns the end of a pause or a hold after some words, or "" if the event has none.
+// until returns words followed by the end of a pause or a blocker, or "" if the event has no end.
 func (e Entry) until(words string) string {
 	end := e.Until.In(e.At.Location())
 	switch {

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// HasUnexpandedVariable reports whether a command has $TUNDISH_TEXT where nothing replaces it: before the option
-// that gives a shell its script, or as an argument of its own, which a shell passes on as it is (NOTIFY-5).
+// HasUnexpandedVariable reports whether a command uses $TUNDISH_TEXT where nothing expands it. That
+// is the case before the option that passes a script to a shell, and in an argument of its own,
+// which a shell passes on unchanged (NOTIFY-5).
 func HasUnexpandedVariable(command []string) bool {
 	for i, word := range command {
 		for _, variable := range []string{"$TUNDISH_TEXT", "${TUNDISH_TEXT}"} {
@@ -18,8 +19,8 @@ func HasUnexpandedVariable(command []string) bool {
 	return false
 }
 
-// hasScript reports whether some words name a shell with the option -c, or env with -S, which also
-// replaces variables.
+// hasScript reports whether the words run a shell with the option -c, or env with -S. Both expand
+// variables.
 func hasScript(words []string) bool {
 	shells := []string{"sh", "ash", "bash", "dash", "ksh", "mksh", "zsh", "fish", "csh", "tcsh"}
 	option := ""

@@ -1,4 +1,5 @@
-// Package notify decides when a person is told that somebody is stuck on them (NOTIFY-2).
+// Package notify decides when the user is notified of something that needs them, within a rate
+// limit and with retries (NOTIFY-2). Start with [Memory.Next].
 package notify
 
 import (
@@ -8,27 +9,29 @@ import (
 )
 
 const (
-	// Burst is how many notifications may come at once. After them, one comes each Pause.
+	// Burst is how many notifications may be sent at once. After that, one is allowed per Pause.
 	Burst = 10
-	// Pause is in seconds.
+	// Pause is the number of seconds between notifications once a burst is used up.
 	Pause = 60
 
 	recent  = 3600          // seconds for which a message is news
 	onceFor = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
 
-	// The seconds before the first retry, and the most between two. Each is four times the one before.
+	// These are the seconds before the first retry, and the longest wait between two retries. Each
+	// wait is four times as long as the previous one.
 	firstRetry   = 15
 	longestRetry = 1800
-	// promptRetries is how many retries keep the notifier running without a session. They take five minutes.
+	// promptRetries is the number of retries for which the notifier keeps running after the last
+	// session has closed. Together they take five minutes.
 	promptRetries = 3
 )
 
-// Entry is one that waits for the person.
+// Entry is something that needs the user's attention.
 type Entry struct {
-	Key  string // stays the same for as long as it waits
+	Key  string // identifies the entry for as long as it is listed
 	Text string
-	Sent int64 // Unix second of a message that blocks nobody; else 0
-	Once bool  // it is not notified again if it leaves the list and returns within onceFor
+	Sent int64 // for a message that blocks no agent, the Unix second of its sending; else 0
+	Once bool  // the entry is not notified again if it returns to the list within onceFor
 
 	Agent, Topic string // for the history, which has no text of mail
 }
@@ -36,18 +39,19 @@ type Entry struct {
 // Notification is one run of the command.
 type Notification struct {
 	Text    string
-	Entries []Entry // the one in its text, and those that it only counts
+	Entries []Entry // the entry that Text describes, followed by those that it only counts
 }
 
-// Retry is what is known of an entry whose notification has failed.
+// Retry is the state of an entry whose notification has failed.
 type Retry struct {
 	Failures int   `json:"failures"`
 	Due      int64 `json:"due"` // Unix second of the next try; 0 once that has begun
 }
 
-// Memory is what the person has been told. The zero value is for nothing.
+// Memory records which notifications have been sent. It is stored as JSON, and its zero value means
+// none.
 type Memory struct {
-	Notified    map[string]int64 `json:"told"`                 // Sent of each entry, by key
+	Notified    map[string]int64 `json:"told"`                 // by key: Entry.Sent of each notified entry
 	FullBurstAt int64            `json:"rested"`               // Unix second from which a whole Burst is allowed again
 	Retries     map[string]Retry `json:"retries,omitempty"`    // by key
 	Remembered  map[string]int64 `json:"remembered,omitempty"` // by key: when each entry with Once was notified
@@ -59,9 +63,10 @@ func (m Memory) Equal(other Memory) bool {
 	return sameTold && m.FullBurstAt == other.FullBurstAt && maps.Equal(m.Retries, other.Retries)
 }
 
-// Next returns the notifications for the entries that are new or due for a retry, and what to
-// remember. If the rate limit allows too few, the last one counts the rest. If it allows none, they
-// stay due. No text begins with a character that a program could take for an option or a file.
+// Next returns the updated memory, and the notifications for the entries that are new or due for a
+// retry. If the rate limit allows too few notifications, the last one counts the remaining entries.
+// If it allows none, the entries stay due. No text begins with a character that a program could
+// mistake for an option or a file.
 func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Notification) {
 	isNews := func(sent int64) bool { return IsNews(sent, now) }
 	next := Memory{Notified: maps.Collect(maps.All(m.Notified)), Retries: map[string]Retry{}}
@@ -107,7 +112,7 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	return next, condense(due, allowed)
 }
 
-// condense makes n notifications of at least as many entries.
+// condense turns the entries into n notifications. There must be at least n entries.
 func condense(entries []Entry, n int) (notifications []Notification) {
 	for _, e := range entries[:n] {
 		notifications = append(notifications, Notification{Text: "tundish: " + e.Text, Entries: []Entry{e}})
@@ -119,7 +124,8 @@ func condense(entries []Entry, n int) (notifications []Notification) {
 	return notifications
 }
 
-// AfterFailure returns what to remember after the command has failed. Its entries come again while they wait.
+// AfterFailure returns the memory after the command has failed for a notification. Its entries are
+// retried for as long as they stay listed.
 func (m Memory) AfterFailure(n Notification, now int64) Memory {
 	m.Retries = maps.Collect(maps.All(m.Retries))
 	m.Remembered = maps.Clone(m.Remembered)
@@ -134,7 +140,7 @@ func (m Memory) AfterFailure(n Notification, now int64) Memory {
 	return m
 }
 
-// RetriesSoon reports whether a retry is near enough for the notifier to stay for it.
+// RetriesSoon reports whether a retry is near enough for the notifier to keep running until then.
 func (m Memory) RetriesSoon() bool {
 	for _, retry := range m.Retries {
 		if retry.Due != 0 && retry.Failures <= promptRetries {

@@ -2,19 +2,21 @@ package session
 
 import "time"
 
-// FolderFacts describe the place of a closed session's folder, as this process sees it.
+// FolderFacts describes the folder of a closed session, as this process sees it.
 type FolderFacts struct {
-	Missing bool // the system says that there is no such folder; false after any other error
+	Missing bool // the system reports that the folder does not exist; false after any other error
 	Foreign bool // the session ran in another container or on another machine
 
-	// MountThen is the mount point that the folder was on; empty if an earlier release has
-	// recorded the session. The other fields are about the nearest folder above that exists.
+	// MountThen is the mount point that the folder was on. It is empty if an earlier release
+	// recorded the session. The other three fields describe the nearest ancestor folder that
+	// exists.
 	MountThen, MountNow string
 	InHome, HasEntries  bool
 }
 
-// Deleted reports whether the folder is known to be deleted, and not just out of sight. If its disk
-// is not mounted, the folder above is on another file system, and is mostly empty (SES-8).
+// Deleted reports whether the folder is known to be deleted, rather than merely unreachable. If the
+// folder's disk is not mounted, the nearest ancestor is on another file system, and is usually
+// empty (SES-8).
 func (f FolderFacts) Deleted() bool {
 	switch {
 	case !f.Missing || f.Foreign:
@@ -25,14 +27,14 @@ func (f FolderFacts) Deleted() bool {
 	return f.MountNow == f.MountThen
 }
 
-// Absence describes a name that was closed.
+// Absence describes a name whose last session has been closed.
 type Absence struct {
-	For          time.Duration
-	FolderExists bool // or it may, as it is not known to be deleted
+	For          time.Duration // the time since that session was closed
+	FolderExists bool          // also true if it is unknown whether the folder exists
 }
 
-// ShouldForget reports whether a name loses its subscriptions, unless it has unread messages. It keeps
-// them while its folder exists (SES-8).
+// ShouldForget reports whether a closed name should lose its subscriptions. A name keeps them while
+// its folder exists. The caller also spares names with unread messages (SES-8).
 func (d *SessionSet) ShouldForget(name string, a Absence) bool {
 	return !d.isNameTaken(name) && !a.FolderExists && a.For > Week
 }
@@ -40,14 +42,16 @@ func (d *SessionSet) ShouldForget(name string, a Absence) bool {
 // InUse reports whether an open session has a name, here or in another container.
 func (d *SessionSet) InUse(name string) bool { return d.isNameTaken(name) }
 
-// Supersedes reports whether a closed record is of a later session than another of the same name.
+// Supersedes reports whether s belongs to a later session than another closed record of the same
+// name.
 func (s *Session) Supersedes(earlier *Session) bool {
 	return s.WorkedAt > earlier.WorkedAt || s.Folder != earlier.Folder
 }
 
-// RemovalTime returns when a session is removed with its mail. goneSince is when its folder was
-// first missed, and oldestUnread is zero without unread messages. Those are announced for a week,
-// also if they came late (SES-8).
+// RemovalTime returns when a closed session is removed together with its mail. goneSince is when
+// its folder was first found missing, and oldestUnread is zero if there are no unread messages.
+// Unread messages are reported to the user for a week before the removal, even if they arrived late
+// (SES-8).
 func RemovalTime(goneSince, oldestUnread time.Time) time.Time {
 	removal := goneSince.Add(RetentionPeriod)
 	if announced := oldestUnread.Add(Week); announced.After(removal) {

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// RedPatience is how long an open session may leave a red branch alone before its user is told
-// (SEE-4).
+// RedPatience is how long an open session may leave a failing branch alone before its user is
+// notified (SEE-4).
 const RedPatience = 10 * time.Minute
 
 // Assignment names the session that is responsible for a watched branch.
 type Assignment struct {
 	Upstream
-	Session *Session   // the open session that hears of the branch, or nil if that has been closed
+	Session *Session   // the open session that receives the branch's news, or nil if it was closed
 	Closed  ClosedPush // set if Session is nil
 }
 

@@ -8,33 +8,34 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Candidate is a push that counts only once the server confirms it (WATCH-3.6).
+// Candidate is a push that counts only after the server has confirmed it (WATCH-3.6).
 //
-// The poller reads a pushed branch with the user's token, and mails what it finds to the agent. A
-// sandbox can write any command and any repository, so neither may decide which branch that is. But
-// to name the commit at the head of a branch, one must have been able to read or write it.
+// The poller reads a pushed branch with the user's token, and mails the results to the agent. A
+// sandboxed agent can forge any command and any repository, so neither may decide which branch is
+// read. However, only somebody who can read or write a branch can know the commit at its head.
 type Candidate struct {
 	Push
-	Worktree string // from which it was pushed
+	Worktree string // the worktree from which the push was made
 }
 
 const (
-	// maxCandidates bounds the requests that one session can cause. The newest candidates stay.
+	// maxCandidates limits the requests that one session can cause. The newest candidates are kept.
 	maxCandidates = 16
 	// candidateTime is how long a push may take to reach the server.
 	candidateTime = time.Duration(longestPush) * time.Microsecond
-	// unansweredTime is how long a candidate is kept while the server cannot be asked.
+	// unansweredTime is how long a candidate is kept while the server is unreachable.
 	unansweredTime = 24 * time.Hour
 )
 
-// FoundPush is a push that a look at git's logs, or at a command, has found for a session.
+// FoundPush is a push that was found in git's logs or in a command, and that may belong to a
+// session.
 type FoundPush struct {
 	Candidate
-	Logged bool // git has logged it, which it does not for a refused push
+	Logged bool // git has logged the push; it logs no push that the server refused
 }
 
-// AttributePush gives a session a push for which there is evidence, or keeps it as a candidate. A push
-// without evidence is somebody else's.
+// AttributePush assigns a push to a session, or keeps it as a candidate if the server must confirm
+// it first. A push without evidence was made by somebody else.
 func (d *SessionSet) AttributePush(s *Session, c FoundPush) {
 	switch {
 	case c.Evidence == Evidence{}:
@@ -47,9 +48,9 @@ func (d *SessionSet) AttributePush(s *Session, c FoundPush) {
 	}
 }
 
-// KnowsPush reports whether Claimed would have nothing to do for a push of a branch with this name. The
-// caller then need not ask git which server the branch is on. A later push of the same commit is
-// news, because it may have gone to another remote.
+// KnowsPush reports whether [SessionSet.AttributePush] would change nothing for a push of the named
+// branch. The caller can then skip running git to find the branch's server. A later push of the
+// same commit counts as new, because it may have gone to another remote.
 func (s *Session) KnowsPush(branch, commit string, pushed Moment, e Evidence) bool {
 	same := func(p Push) bool { return p.Branch == branch && p.Commit == commit && p.LoggedAt >= pushed.Earliest }
 	recorded := func(p Push) bool { return same(p) && !e.outweighs(p.Evidence) }
@@ -60,7 +61,8 @@ func (s *Session) KnowsPush(branch, commit string, pushed Moment, e Evidence) bo
 		slices.ContainsFunc(s.Pushes.Candidates, func(c Candidate) bool { return recorded(c.Push) })
 }
 
-// needsConfirmation is false without the poller, as then no token is used and nobody could ask.
+// needsConfirmation reports whether a push must wait as a candidate. Without the poller none has
+// to, because no token is used and no process could query the server.
 func (s *Session) needsConfirmation(c FoundPush) bool {
 	if !slices.Contains(s.Recipes, inbox.WatchQueue) {
 		return false
@@ -71,8 +73,9 @@ func (s *Session) needsConfirmation(c FoundPush) bool {
 	return !c.Logged || !knownRepository
 }
 
-// releaseOvertakenPush ends a session's hold on a branch that has moved on without it, if another session
-// has that branch checked out and it has not. Otherwise nobody has a better right to the news.
+// releaseOvertakenPush takes a pushed branch away from s after somebody else has pushed to it. It
+// does so only if another session has the branch checked out and s does not. Otherwise s is still
+// the best recipient of the branch's news.
 func (d *SessionSet) releaseOvertakenPush(s *Session, push Push) {
 	known := s.Pushes.find(push.Upstream)
 	if known == nil || known.Commit == push.Commit || push.LoggedAt < known.LoggedAt || s.Upstream.Same(push.Upstream) {
@@ -83,21 +86,21 @@ func (d *SessionSet) releaseOvertakenPush(s *Session, push Push) {
 	}
 }
 
-// Confirmation is what the server has said about the branch of a candidate.
+// Confirmation is the server's response about the branch of a candidate.
 type Confirmation struct {
 	Unwatched    bool   // the poller sends no token to that host, so there is nothing to protect
-	Answered     bool   // false if the server could not be asked
+	Answered     bool   // false if the server could not be reached
 	Head         string // empty if there is no such branch
-	KnownLocally bool   // the references or logs of the candidate's worktree name Head
+	KnownLocally bool   // Head appears in the references or logs of the candidate's worktree
 }
 
-// Resolve returns the push that a candidate has turned out to be. If there is none, pending says
-// whether to ask again later. now is a Unix second by the inbox's clock.
+// Resolve returns the confirmed push of a candidate. If it returns nil, pending reports whether the
+// server should be queried again later. now is a Unix second by the inbox's clock.
 func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool) {
 	switch age := time.Duration(now-c.At) * time.Second; {
 	case a.Unwatched, a.Head != "" && a.Head == c.Commit:
 		return &c.Push, false
-	case a.Head != "" && a.KnownLocally: // the evidence was for another commit, so it takes this one from nobody
+	case a.Head != "" && a.KnownLocally: // the evidence was for another commit, so only the weakest clue remains
 		c.Commit, c.Evidence = a.Head, Evidence{Clues: pushedInItsTurn}
 		return &c.Push, false
 	case a.Answered:
@@ -107,7 +110,7 @@ func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool)
 	}
 }
 
-// ResolveCandidate removes a candidate of a session, and gives it the push that was confirmed, if any.
+// ResolveCandidate removes a candidate from a session, and assigns it the confirmed push, if any.
 func (d *SessionSet) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
 	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool { return other == c })
 	if confirmed != nil {

@@ -22,8 +22,8 @@ type WatchState string
 // The values of WatchState.
 const (
 	Watching  WatchState = "watching"  // the poller keeps running for it
-	Concluded WatchState = "concluded" // the stored verdict is the last word
-	GivenUp   WatchState = "given up"  // its checks had not ended, or could not be seen, in time
+	Concluded WatchState = "concluded" // the stored verdict is final
+	GivenUp   WatchState = "given up"  // the checks had not ended in time, or could not be read
 )
 
 // ClosedPush is the last push of a branch by a session that has been closed since. It is kept
@@ -92,21 +92,22 @@ func (push ClosedPush) isOverdue(now int64) bool {
 	return now-push.PushedAt >= int64(MaxWatchAfterPush/time.Second)
 }
 
-// PollResult is what one round of the poller has found out about a branch. The zero value is for a
-// branch that the round has left out.
+// PollResult is what one round of the poller has learned about a branch. The zero value means that
+// the round skipped the branch.
 type PollResult struct {
 	Irrelevant bool // the branch is merged, closed or deleted, or its host is not watched
-	Seen       bool // the poll has worked
+	Seen       bool // the poll has succeeded
 	Finished   bool // no check is running
-	Settled    bool // none is running, and it is too late for another to start
+	Settled    bool // no check is running, and it is too late for another to start
 	Red        bool
 
 	Failures    int  // how many polls in a row have failed
 	RateLimited bool // no poll is possible for a long time
 }
 
-// AfterPoll returns a push's state after a round of the poller, and whether the push is still kept.
-// Only a poll ends a watch, never the clock alone. So a machine that has slept takes a last look.
+// AfterPoll returns the state of a push after a round of the poller, and whether the push is still
+// kept. Only a poll ends a watch, never the clock alone, so a machine that has slept polls one last
+// time.
 func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, keep bool) {
 	overdue := push.isOverdue(now)
 	cannotSee := result.RateLimited || result.Failures >= lastPollAttempts

@@ -7,17 +7,17 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Arrival is a conversation whose hook has found no record that fits.
+// Arrival is a conversation for which a hook has found no up-to-date record.
 type Arrival struct {
-	Session // as observed; its Name is its role, if it was given one
+	Session // as the hook observed it; Name is the role that it was given, if any
 
-	Stem, Short string   // of an automatic name, as in app and claude
+	Stem, Short string   // the two parts of an automatic name, such as app and claude
 	Subagent    bool     // the hook runs in a subagent, whose conversation is not on the screen
 	Last        *Session // the record with which the conversation was closed or left; nil for none
 	Now         int64    // Unix microseconds
 }
 
-// InProcessOf returns the open session that runs in the process of an arrival, or nil.
+// InProcessOf returns the open session that runs in the same process as an arrival, or nil.
 func (d *SessionSet) InProcessOf(a *Arrival) *Session {
 	i := slices.IndexFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Key == a.Key && s.SameProcess(&a.Session) })
 	if i < 0 {
@@ -26,23 +26,27 @@ func (d *SessionSet) InProcessOf(a *Arrival) *Session {
 	return d.Open[i]
 }
 
-// NeedsName reports whether Enter may need the Stem of an arrival that has no role.
+// NeedsName reports whether [SessionSet.Enter] may have to make a new name for an arrival without a
+// role. The caller must then fill in Stem.
 func (d *SessionSet) NeedsName(a *Arrival) bool {
 	s := d.InProcessOf(a)
 	return s == nil || !s.HasOwnName() || d.OpenElsewhere(s.Name)
 }
 
-// ClassifyScript decides if a script counts as attended. Its host takes 30 seconds to exit while a
-// waiter runs, and a hook cannot know if a second prompt will come. So it is attended from that prompt
-// on. Before, it gets mail only if it resumes a conversation that has a name (SES-6).
+// ClassifyScript sets Script and Headless for a session that a program drives. known is the
+// session's open record and last is the conversation's previous one; either may be nil.
+//
+// A host takes 30 seconds to exit while a waiter runs, and a hook cannot know whether a second
+// prompt will come. So a script counts as attended only from its second prompt on. Until then, it
+// gets mail only if it resumes a conversation that has a name (SES-6).
 func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 	s.Script = !secondPrompt && (known == nil || known.Script)
 	s.Headless = s.Script && (last == nil || !last.HasOwnName()) && (known == nil || known.Headless)
 }
 
-// Enter returns the session of an arrival: that of its process, or a new one. A session keeps
-// its name in a new conversation. A resumed conversation gets its last name, if that is free
-// (SES-4).
+// Enter returns the session for an arrival: the open session of its process, or else a new one. A
+// session keeps its name when it starts a new conversation. A resumed conversation gets its
+// previous name back, if that is free (SES-4).
 func (d *SessionSet) Enter(a Arrival) *Session {
 	if i := slices.IndexFunc(d.Open, func(s *Session) bool { return s.Ended && a.resumes(s) }); i >= 0 {
 		a.Last = d.Open[i] // its host was killed
@@ -50,7 +54,7 @@ func (d *SessionSet) Enter(a Arrival) *Session {
 	s := d.InProcessOf(&a)
 	switch {
 	case s == nil:
-	case !s.FitsRole(a.Name) && a.Name != "": // one more hook, for another subscriber
+	case !s.FitsRole(a.Name) && a.Name != "": // a second hook in the same process, for another subscriber
 		return &Session{Name: a.Name, Host: a.Host, Folder: a.Folder, Process: a.Process}
 	case !s.FitsRole(a.Name), s.HasOwnName() && d.OpenElsewhere(s.Name), a.switches(s) && a.Name == "" && d.reusableName(&a) != "":
 		if a.resumes(s) {
@@ -63,15 +67,17 @@ func (d *SessionSet) Enter(a Arrival) *Session {
 	return d.begin(&a)
 }
 
+// resumes reports whether the arrival is the conversation that s has recorded.
 func (a *Arrival) resumes(s *Session) bool {
 	return a.Conversation != "" && a.Conversation == s.Conversation && a.Host == s.Host
 }
 
+// switches reports whether the arrival replaces the conversation that s shows.
 func (a *Arrival) switches(s *Session) bool {
 	return a.Conversation != "" && !a.resumes(s) && !a.Subagent
 }
 
-// switchTo turns an open session to the conversation of an arrival.
+// switchTo makes an open session show the conversation of an arrival.
 func (s *Session) switchTo(a *Arrival) {
 	if a.switches(s) {
 		s.Conversation, s.Notified, s.Trace, s.Transcript, s.Greeted, s.ShownAt = a.Conversation, "", a.Trace, a.Transcript, false, a.Now
@@ -83,7 +89,7 @@ func (s *Session) switchTo(a *Arrival) {
 	s.Roles, s.Rebind = a.Roles, true
 }
 
-// begin opens a session. It ends the one that had its key before, if any.
+// begin opens a new session for an arrival. It ends any earlier session with the same key.
 func (d *SessionSet) begin(a *Arrival) *Session {
 	for _, before := range d.Open {
 		before.Ended = before.Ended || before.Key == a.Key
@@ -102,7 +108,8 @@ func (d *SessionSet) begin(a *Arrival) *Session {
 	return s
 }
 
-// reusableName returns the automatic name that a conversation has had, or "" if that is not free.
+// reusableName returns the automatic name that the conversation had before, or "" if it had none or
+// the name is in use.
 func (d *SessionSet) reusableName(a *Arrival) string {
 	if a.Last == nil || !a.Last.HasOwnName() || d.isNameTaken(a.Last.Name) {
 		return ""
@@ -117,7 +124,7 @@ func (d *SessionSet) isNameTaken(name string) bool {
 	return d.OpenElsewhere(name) || slices.ContainsFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
 }
 
-// OpenElsewhere reports whether an open session in another container has a name.
+// OpenElsewhere reports whether an open session in another container uses a name.
 func (d *SessionSet) OpenElsewhere(name string) bool {
 	return slices.ContainsFunc(d.Elsewhere, func(other Neighbor) bool { return other.Name == name && other.Alive() })
 }

@@ -4,44 +4,46 @@ package session
 // a moment is a range. The zero value stands for an event that did not happen.
 type Moment struct{ Earliest, Latest int64 }
 
+// within reports whether the moment overlaps a range of time. The zero value overlaps none.
 func (m Moment) within(from, until int64) bool {
 	return m != Moment{} && m.Latest >= from && m.Earliest <= until
 }
 
 // Sighting is what the log of one worktree says about a commit.
 type Sighting struct {
-	Made   Moment // when the commit was created there
-	Had    bool   // it has been checked out there
-	IsHead bool   // it is checked out there now
+	Made   Moment // when the commit was created in the worktree
+	Had    bool   // the commit was checked out there at some time
+	IsHead bool   // the commit is checked out there now
 }
 
-// The signs that a push is the work of a session. Each outweighs all those before it together.
+// These bits are the clues that a session has made a push. Each one outweighs all lower bits
+// together.
 const (
-	pushedInItsTurn     = 1 << iota // its commit was checked out where the session was working
-	pushedAfterItsCall              // soon after a git push, and from the same worktree
-	pushedDuringItsCall             // while a git push was running
-	madeInItsTurn                   // its commit was created where the session was working
+	pushedInItsTurn     = 1 << iota // the commit was checked out where the session was working
+	pushedAfterItsCall              // soon after the session's git push, and from the same worktree
+	pushedDuringItsCall             // while the session's git push was running
+	madeInItsTurn                   // the commit was created where the session was working
 )
 
-// Evidence says how sure it is that a push is the work of a session. The zero value means that
-// nothing speaks for it.
+// Evidence says how certain it is that a session has made a push. The zero value means that nothing
+// suggests it.
 type Evidence struct {
-	Clues int64 // the sum of the signs; a higher one is stronger
-	Turn  int64 // Unix microseconds at which the turn began that the signs come from
+	Clues int64 // the bits of the clues; a higher value is stronger
+	Turn  int64 // Unix microseconds at which the turn with these clues began
 }
 
-// IsDirect reports whether a git push of the session was running at the time of the push. Without that,
-// the session gets the news of a branch that somebody else may have pushed.
+// IsDirect reports whether a git push of the session was running at the time of the push. If not,
+// somebody else may have made the push, although the session gets the branch's news.
 func (e Evidence) IsDirect() bool { return e.Clues&pushedDuringItsCall != 0 }
 
-// outweighs reports whether one session has a better right to a push than another. With the same
-// signs the later turn wins, because the earlier one may have been interrupted without a hook.
+// outweighs reports whether e is stronger than other. With equal clues the later turn wins, because
+// the earlier one may have been interrupted without a hook noticing.
 func (e Evidence) outweighs(other Evidence) bool {
 	return e.Clues > other.Clues || e.Clues == other.Clues && e.Turn > other.Turn
 }
 
-// EvidenceFor weighs a push against the work of a conversation (SES-9.8). sightings has an entry for
-// each of its worktrees in the repository that has logged the push.
+// EvidenceFor compares a push with the work of a conversation (SES-9.8). sightings has an entry for
+// each of the conversation's worktrees in the repository that logged the push.
 func (w *Work) EvidenceFor(pushed Moment, sightings map[string]Sighting) (e Evidence) {
 	for _, span := range w.Spans {
 		seen, sameRepository := sightings[span.Worktree]
@@ -55,6 +57,7 @@ func (w *Work) EvidenceFor(pushed Moment, sightings map[string]Sighting) (e Evid
 	return e
 }
 
+// cluesFor returns the clues that one span gives for a push.
 func (s Span) cluesFor(pushed Moment, seen Sighting) (clues int64) {
 	during := pushed.within(s.From, s.end())
 	switch {

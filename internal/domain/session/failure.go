@@ -2,26 +2,27 @@ package session
 
 import "time"
 
-// Failure is an error of the model's API that has ended a session's last turn. The zero value stands
-// for none.
+// Failure is an error of the model's API that has ended a session's last turn. The zero value means
+// that the turn has not failed.
 type Failure struct {
 	At    time.Time
-	Code  string    // the host's word for it, such as server_error
+	Code  string    // the host's name for the error, such as server_error
 	Login bool      // the API has refused the login
 	Limit bool      // a usage limit is reached, or the credit is spent
-	Reset time.Time // of that limit, even if it is past; zero if the host names none
+	Reset time.Time // when the limit resets, possibly in the past; zero if the host gives no time
 }
 
-// TurnMail describes the mail that a conversation got since a turn of it last ended well. The zero
-// value stands for none.
+// TurnMail describes the mail that a conversation has received since its last successful turn. The
+// zero value means no mail.
 type TurnMail struct {
-	Delivered time.Time `json:"-"`       // when the last of it was
-	Items     int64     `json:"items"`   // how many it has
-	Repeats   int       `json:"repeats"` // how often it has come again
+	Delivered time.Time `json:"-"`       // the time of the last delivery
+	Items     int64     `json:"items"`   // the number of items
+	Repeats   int       `json:"repeats"` // how often the mail has been delivered again
 	Carried   bool      `json:"carried"` // it went into a failed turn of the session's previous conversation
 }
 
-// FailedWith reports whether the mail went into a turn that failed, and so must come again (WAKE-10).
+// FailedWith reports whether the mail went into a turn that failed, and so must be delivered again
+// (WAKE-10).
 func (m TurnMail) FailedWith(failure Failure) bool {
 	return m.Carried || !m.Delivered.IsZero() && !failure.At.Before(m.Delivered)
 }
@@ -31,7 +32,7 @@ const MaxRepeats = 3
 
 const (
 	resetSlack  = 5 * time.Second // allows for a clock that is ahead of the model's server
-	repeatGrace = time.Minute     // after its time, a repeat that has not come is not expected any more
+	repeatGrace = time.Minute     // how long an overdue repeat is still expected
 )
 
 // LimitsAt reports whether the failure is a usage limit that has not reset yet (WAKE-10).
@@ -50,7 +51,8 @@ func (f Failure) Reason() Reason {
 	return APIError
 }
 
-// repeatTime returns when the mail of the failed turn comes again, after some earlier repeats.
+// repeatTime returns when the mail of the failed turn is delivered again, given the number of
+// repeats so far.
 func (f Failure) repeatTime(repeats int) time.Time {
 	if f.Reset.After(f.At) {
 		return f.Reset.Add(resetSlack)
@@ -60,14 +62,15 @@ func (f Failure) repeatTime(repeats int) time.Time {
 }
 
 // unattendedFailure reports whether a turn has failed, and the user has neither typed a prompt nor
-// resumed the conversation since. They may have fixed the cause before doing so.
+// resumed the conversation since. A user who did either may have fixed the cause.
 func (f Facts) unattendedFailure() bool {
 	at := f.Failure.At.UnixMicro()
 	endedWellSince := f.Session.EndedByHook() && f.Session.WorkedAt > at // the transcript may not have the answer yet
 	return !f.Failure.At.IsZero() && at >= f.Session.ShownAt && !endedWellSince
 }
 
-// failureBlocker says how a failed turn keeps all mail from waking a session (WAKE-10).
+// failureBlocker returns the blocker that a failed turn causes for all of a session's mail, or the
+// zero value (WAKE-10).
 func (f Facts) failureBlocker() WakeBlocker {
 	failure, mailFailed := f.Failure, f.TurnMail.FailedWith(f.Failure)
 	switch reason := failure.Reason(); {
@@ -85,8 +88,9 @@ func (f Facts) failureBlocker() WakeBlocker {
 	return WakeBlocker{}
 }
 
-// Stoppage says what has stopped a session so that its user should know, or returns the zero value
-// (SEE-3). It needs no facts about the waiter or other sessions.
+// Stoppage returns the blocker for which a session needs its user: a dialog, a limit or an error.
+// It returns the zero value if there is none (SEE-3). It reads neither f.Waiter nor the other
+// sessions.
 func Stoppage(f Facts) WakeBlocker {
 	blocker := f.failureBlocker()
 	switch {
@@ -99,8 +103,9 @@ func Stoppage(f Facts) WakeBlocker {
 	case !f.unattendedFailure() || f.Failure.Limit:
 		return WakeBlocker{}
 	}
-	// New mail would still wake this session. But unless its own comes again, nothing takes up its work.
-	nextTurn := f.TurnMail.Delivered // mail has woken it since, and the host may not show that turn yet
+	// New mail would still wake this session. But its interrupted work resumes only if the mail of
+	// the failed turn is delivered again.
+	nextTurn := f.TurnMail.Delivered // mail has woken the session since, but the host may not show that turn yet
 	if f.TurnMail.FailedWith(f.Failure) {
 		nextTurn = f.Failure.repeatTime(f.TurnMail.Repeats)
 	}

@@ -6,40 +6,41 @@ import (
 	"time"
 )
 
-// Liveness are what can be known about a session whose process is in another container. Process
-// ids mean nothing there, but locks do (SES-18).
+// Liveness is what a lock file reveals about a session in another container. Process ids mean
+// nothing across containers, but locks work there (SES-18).
 type Liveness struct {
-	HasWaiter     bool          // its waiter holds a lock
-	WaiterKilled  bool          // its waiter has ended without a word
-	SinceLastHook time.Duration // since its last hook
+	HasWaiter     bool // its waiter holds the lock
+	WaiterKilled  bool // its waiter has ended without cleaning up
+	SinceLastHook time.Duration
 }
 
 const (
 	maxQuiet = 10 * time.Minute
 
-	// Week is how long lists show a closed session (SES-8).
+	// Week is how long listings show a closed session (SES-8).
 	Week = 7 * 24 * time.Hour
-	// RetentionPeriod is how long a conversation keeps its name, a session the branches that it pushed, and
-	// a session without a folder its mail.
+	// RetentionPeriod is how long a closed conversation keeps its name, a session keeps the
+	// branches that it pushed, and a session whose folder is deleted keeps its mail.
 	RetentionPeriod = 30 * 24 * time.Hour
 )
 
 // Alive reports whether the session counts as open.
 func (s Liveness) Alive() bool { return s.HasWaiter || !s.WaiterKilled && s.SinceLastHook < maxQuiet }
 
-// Neighbor is a session of the same inbox whose record is out of reach, as in a container with
-// a home folder of its own.
+// Neighbor is a session of the same inbox whose record this process cannot read, such as one in a
+// container with its own home folder.
 type Neighbor struct {
 	Name string
-	ID   string // tells it from others of that name
+	ID   string // distinguishes sessions with the same name
 	Liveness
 }
 
-// isGone reports whether a neighbor may be closed. One without a waiter may only be idle.
+// isGone reports whether a neighbor may be closed. The lack of a waiter is not enough, because the
+// session may just be idle.
 func (n Neighbor) isGone() bool { return !n.HasWaiter && (n.WaiterKilled || n.SinceLastHook > Week) }
 
-// StemOf returns the first part of an automatic name, such as app of app.claude-2. It returns ""
-// for a name that ends in none of the hosts' short names.
+// StemOf returns the first part of an automatic name, such as app of app.claude-2. It returns "" if
+// the name does not end in one of the hosts' short names.
 func StemOf(name string, hosts []string) string {
 	dot := strings.LastIndexByte(name, '.')
 	if host := strings.TrimSuffix(strings.TrimRight(name[dot+1:], "0123456789"), "-"); dot < 0 || !slices.Contains(hosts, host) {

@@ -6,8 +6,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// HookOutput returns the text of a plan as a hook prints it. That is the text of a pull, without the
-// status lines that tell an agent nothing (HOOK-5.2).
+// HookOutput returns the text that a hook prints for a plan. It is the output of a pull without the
+// status lines that are of no use to an agent (HOOK-5.2).
 func HookOutput(plan inbox.Plan) string {
 	var out strings.Builder
 	for _, batch := range plan.Batches {

@@ -14,13 +14,12 @@ type Pause struct {
 // Pauses has at most one Pause for each agent, and one for all.
 type Pauses []Pause
 
-// At returns the pauses that have not ended.
+// At returns the pauses that are still in effect at a time.
 func (all Pauses) At(now time.Time) Pauses {
 	return slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return !now.Before(p.Until) })
 }
 
-// With adds a pause, and returns the one that its Agent has afterward. Of two pauses with the same
-// Agent, only the longer one stays.
+// With adds a pause. If its Agent is paused already, the longer pause wins. kept is the winner.
 func (all Pauses) With(pause Pause) (_ Pauses, kept Pause) {
 	hasSameAgent := func(p Pause) bool { return p.Agent == pause.Agent }
 	if i := slices.IndexFunc(all, hasSameAgent); i >= 0 && all[i].Until.After(pause.Until) {

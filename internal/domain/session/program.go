@@ -7,16 +7,17 @@ import (
 	"strings"
 )
 
-// Program tells builds of tundish apart by age. The zero value is for the releases that did not
-// record it, and is older than any other.
+// Program identifies a build of tundish, so that builds can be ordered by age. The zero value
+// stands for a release that did not record its build, and is older than any other.
 type Program struct {
 	Release   string // such as 0.3.0
 	Committed int64  // Unix second of the commit that it was built from; 0 if that is unknown
 }
 
-// Replaces reports whether a program is known to be newer than the one that runs as the poller or
-// the notifier. Of two programs, at most one replaces the other, so they never take turns (SES-20).
-// The time of a file would not do: installing an old release makes a new file.
+// Replaces reports whether p is known to be newer than the program that runs as the poller or the
+// notifier. Of two programs, at most one replaces the other, so they never alternate (SES-20). The
+// executable's modification time would not work, because installing an old release creates a new
+// file.
 func (p Program) Replaces(running Program) bool {
 	order := slices.Compare(releaseNumbers(p.Release), releaseNumbers(running.Release))
 	if p.Committed != 0 && running.Committed != 0 {

@@ -11,17 +11,17 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Pushes has the branches that a session has pushed (SES-9).
+// Pushes holds the branches that a session has pushed (SES-9).
 //
-// A pull reads all bindings of a session. So that its cost does not grow with the pushes, a
-// pushed branch is bound only while it may have unread news. For the rest, the session looks at
-// the new items of its recipes' queues.
+// A pull reads all bindings of a session. To keep its cost independent of the number of pushes, a
+// session is bound to a pushed branch only while the branch may have unread news. It learns of such
+// news by scanning the new items in the queues of its recipes.
 type Pushes struct {
-	Branches   []Push           // the one with the latest push or news last
+	Branches   []Push           // ordered by their last push or news, the latest last
 	Candidates []Candidate      // pushes that the server has not confirmed yet
-	Finished   []Push           // the last ones whose work is over, so that no look takes them up again
-	Since      int64            // Unix second from which items may be new
-	Seen       map[string]int64 // by queue: the last item that was looked at
+	Finished   []Push           // recently finished pushes, kept so that no search finds them again
+	Since      int64            // Unix second from which items are scanned
+	Seen       map[string]int64 // by queue: the id of the last scanned item
 }
 
 // Push is a branch that a session has pushed.
@@ -31,11 +31,12 @@ type Push struct {
 	Evidence Evidence
 	LoggedAt int64 // Unix microseconds, by this machine's clock; 0 if an earlier release has recorded it
 	At       int64 // Unix second, by the inbox's clock
-	Unread   bool  // it may have unread news
-	Closed   bool  // the work on it is over
+	Unread   bool  // the branch may have unread news
+	Closed   bool  // the branch is finished, as after a merge
 }
 
-// lookBack is how many seconds an item may be older than its commit.
+// lookBack is how many seconds before the present a scan starts. An item's timestamp can be that
+// much older than its transaction's commit.
 const lookBack = 60
 
 const maxFinished = 16
@@ -57,6 +58,7 @@ func (p *Pushes) add(push Push) {
 	}
 }
 
+// put stores a push as the latest one, and removes any other push of its branch.
 func (p *Pushes) put(push Push) {
 	p.remove(push.Upstream)
 	p.Branches = append(p.Branches, push)
@@ -74,13 +76,13 @@ func (p *Pushes) Clone() Pushes {
 	return Pushes{slices.Clone(p.Branches), slices.Clone(p.Candidates), slices.Clone(p.Finished), p.Since, maps.Clone(p.Seen)}
 }
 
-// Equal reports whether nothing has changed.
+// Equal reports whether two values have the same contents.
 func (p *Pushes) Equal(other Pushes) bool {
 	sameBranches := slices.Equal(p.Branches, other.Branches) && slices.Equal(p.Candidates, other.Candidates)
 	return sameBranches && slices.Equal(p.Finished, other.Finished) && p.Since == other.Since && maps.Equal(p.Seen, other.Seen)
 }
 
-// resumePushes takes over what a conversation had pushed before it was closed.
+// resumePushes takes over the pushes from the previous record of a conversation, which may be nil.
 func (s *Session) resumePushes(last *Session) {
 	if last != nil {
 		for _, push := range last.Pushes.Branches {
@@ -90,7 +92,7 @@ func (s *Session) resumePushes(last *Session) {
 	}
 }
 
-// Reset forgets which items were looked at, as the inbox may be another one now.
+// Reset forgets which items were scanned, because the database may have been replaced.
 func (p *Pushes) Reset(now int64) {
 	p.Since, p.Seen = now-lookBack, nil
 	for i := range p.Branches {
@@ -98,8 +100,9 @@ func (p *Pushes) Reset(now int64) {
 	}
 }
 
-// AssignPush gives a session the branch of a push. git logs the pushes of all worktrees in one place,
-// so a commit that another session has reported stays with that one, unless there is better evidence.
+// AssignPush gives the branch of a push to a session. Git logs the pushes of all worktrees in one
+// place, so several sessions can find the same push. It stays with the first one unless a later one
+// has stronger evidence.
 func (d *SessionSet) AssignPush(s *Session, push Push) {
 	if pusher, known := d.lastPusher(push.Upstream); pusher != nil {
 		sameCommit := push.Commit == known.Commit
@@ -113,7 +116,8 @@ func (d *SessionSet) AssignPush(s *Session, push Push) {
 	s.Pushes.add(push)
 }
 
-// lastPusher returns the open session that has pushed a branch last, or nil.
+// lastPusher returns the open session that has pushed a branch last, and that push. Both are nil if
+// no open session has pushed the branch.
 func (d *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
 	for _, s := range d.Open {
 		if push := s.Pushes.find(branch); push != nil && !s.Ended && (lastPush == nil || push.At > lastPush.At) {
@@ -123,7 +127,7 @@ func (d *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push)
 	return last, lastPush
 }
 
-// keepOnlyLastPushers leaves each branch to the session that has pushed it last.
+// keepOnlyLastPushers removes each pushed branch from all sessions but the one that pushed it last.
 func (d *SessionSet) keepOnlyLastPushers() {
 	for _, s := range d.Open {
 		s.Pushes.Branches = slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push Push) bool {
@@ -138,7 +142,8 @@ func (p *Pushes) HasUnread() bool {
 	return slices.ContainsFunc(p.Branches, func(push Push) bool { return push.Unread })
 }
 
-// MarkRead notes that some branches have no unread news left, and drops those whose work is over.
+// MarkRead notes that some branches have no unread news left. It then drops the branches without
+// unread news that are finished or older than [RetentionPeriod].
 func (p *Pushes) MarkRead(branches []Upstream, now int64) {
 	if p.Since > now { // the clock was set back
 		p.Since = now - lookBack
@@ -154,7 +159,8 @@ func (p *Pushes) MarkRead(branches []Upstream, now int64) {
 	})
 }
 
-// NoteItem notes which branches an item may be about. The filter of a route has the last word.
+// NoteItem marks the pushed branches that an item may be about as unread. A wrong guess is
+// harmless, because the filter of the branch subscription decides what is delivered.
 func (p *Pushes) NoteItem(item inbox.Item, now int64) {
 	if now-item.CreatedAt > lookBack || now-p.Since > 2*lookBack {
 		p.Since = now - lookBack
@@ -175,6 +181,7 @@ func (p *Pushes) NoteItem(item inbox.Item, now int64) {
 	}
 }
 
+// news holds the fields of a poller's item that sessions need.
 type news struct {
 	Upstream
 	Kind     string
@@ -189,21 +196,24 @@ func newsOf(item inbox.Item) (n news) {
 	return n
 }
 
-// Nobody watches a branch without a session, so its unread failure may have been fixed since.
-// The news of such a branch waits until the poller has looked, and could withdraw it (WATCH-6).
+// No branch is polled while it has no session, so an unread failure may have been fixed since. When
+// a session comes to such a branch, the news waits for the next poll, which may withdraw it
+// (WATCH-6).
 const (
-	oldFailure = 30 // seconds
+	oldFailure = 30 // the age in seconds from which a failure may be stale
 	pollWait   = 90 // the most seconds to wait for the poller
 )
 
-// NoteUnreadNews is called with each unread item when a session comes to a branch.
+// NoteUnreadNews must be called with each unread item when a session comes to a branch. An old
+// failure makes the session wait for the next poll.
 func (s *Session) NoteUnreadNews(item inbox.Item, now int64) {
 	if newsOf(item).Kind == "failed" && now-item.CreatedAt > oldFailure {
 		s.AwaitPollUntil = now + pollWait
 	}
 }
 
-// AwaitsPoll reports whether the news of a subscription waits for the poller. now is a Unix second.
+// AwaitsPoll reports whether the news of a subscription must wait for the next poll. now is a Unix
+// second.
 func (s *Session) AwaitsPoll(sub inbox.Subscription, now int64) bool {
 	return now < s.AwaitPollUntil && sub.Rules.Queue == inbox.WatchQueue && sub.IsRoute()
 }

@@ -7,40 +7,42 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// SessionSet has one user's sessions of one inbox, as this machine sees them.
+// SessionSet holds one user's sessions of one inbox, as this machine sees them.
 type SessionSet struct {
-	Open      []*Session // the one that worked last first
-	Elsewhere []Neighbor
+	Open      []*Session // ordered by WorkedAt, the latest first
+	Elsewhere []Neighbor // sessions whose records this process cannot read
 }
 
-// Plan says how to bring the inbox in line with the records. Its parts are applied in order.
+// Plan lists the changes that bring the inbox in line with the session records.
 type Plan struct {
-	Close   []*Session // their records
-	Evict   []Neighbor // that are gone, or whose name has passed on
-	Suspend []string   // automatic names that no session has any more
-	Bind    []SubscriptionPlan
+	Close   []*Session         // sessions whose records are to be closed
+	Evict   []Neighbor         // neighbors that are gone, or whose name another session has taken
+	Suspend []string           // automatic names that no open session uses any more
+	Bind    []SubscriptionPlan // names whose branch subscriptions change
 }
 
-// SubscriptionPlan has all the routes of a name, which sessions with a role share.
+// SubscriptionPlan lists all branch subscriptions that a name should be bound to. Sessions that
+// share a role share one plan.
 type SubscriptionPlan struct {
 	Name string
-	Join []BranchSubscription
-	Keep []string // the names of those that it has already
+	Join []BranchSubscription // the subscriptions to bind
+	Keep []string             // the names of the subscriptions that are bound already
 }
 
-// BranchSubscription takes one recipe's news of a branch to a session.
+// BranchSubscription brings a session one recipe's news about one branch. The released API calls it
+// a route.
 type BranchSubscription struct {
 	Recipe string
 	Upstream
 }
 
-// Name returns the name of the route's subscription for a user.
+// Name returns the name under which the subscription is stored for a user id.
 func (r BranchSubscription) Name(user string) string {
 	return inbox.Route(user, r.Recipe, r.Repo, r.Branch, inbox.Rules{}).Name
 }
 
-// CheckOut gives a session its recipes and its branch. The others in its worktree are on that
-// branch too.
+// CheckOut sets the recipes and the branch of a session. It also updates the outdated branch of
+// other sessions in the same worktree.
 func (d *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 	s.Recipes, s.Checkout, s.Moved = recipes, c, false
 	for _, other := range d.Open {
@@ -50,7 +52,8 @@ func (d *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 	}
 }
 
-// Reconcile closes the sessions that have ended, and gives the others their routes (SES-8, SES-9).
+// Reconcile removes the sessions that have ended, and derives the branch subscriptions of the
+// others. It updates the sessions in place, and returns the changes for the inbox (SES-8, SES-9).
 func (d *SessionSet) Reconcile(user string) Plan {
 	plan, changed := d.closeEnded()
 	d.keepOnlyLastPushers()
@@ -79,7 +82,8 @@ func (d *SessionSet) Reconcile(user string) Plan {
 	return plan
 }
 
-// closeEnded also returns the roles that lose routes with a session.
+// closeEnded removes the ended sessions from the set, and plans their closing. It also returns the
+// roles that lose branch subscriptions as a result.
 func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 	for _, s := range d.Open {
 		if !s.Ended {
@@ -102,8 +106,8 @@ func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 	return plan, roles
 }
 
-// wantedSubscriptions returns the routes that a session is to be bound to. A branch is for the session that
-// has pushed it, or else for those that have it checked out.
+// wantedSubscriptions returns the branch subscriptions that a session should be bound to. A branch
+// belongs to the session that pushed it last, or else to all sessions that have it checked out.
 func (d *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
 	pusher, _ := d.lastPusher(s.Upstream)
 	for _, recipe := range s.Recipes {
@@ -120,10 +124,12 @@ func (d *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubs
 	return subscriptions
 }
 
-// maxBoundPushes limits the work of one hook. Branches with older news follow when these are read.
+// maxBoundPushes limits the work of one hook. Branches with older news are bound once these are
+// read.
 const maxBoundPushes = 8
 
-// PolledBranch returns a branch as the record of a polled session names it.
+// PolledBranch finds a branch among those of the polled sessions, and returns it as the session's
+// record spells it. The boolean is false if no polled session has the branch.
 func (d *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
 	for _, s := range d.Open {
 		for _, b := range s.Branches() {
@@ -135,7 +141,7 @@ func (d *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
 	return Upstream{}, false
 }
 
-// Recipient returns the session that the poller's news of a branch wakes, or nil.
+// Recipient returns the session that the poller's news about a branch wakes, or nil.
 func (d *SessionSet) Recipient(branch Upstream) *Session {
 	if pusher, _ := d.lastPusher(branch); pusher != nil && pusher.Polled() {
 		return pusher
@@ -146,8 +152,8 @@ func (d *SessionSet) Recipient(branch Upstream) *Session {
 	return nil
 }
 
-// Leader returns the session that a route's news wakes: of those on the route, the one that
-// worked last.
+// Leader returns the session that the news of a branch subscription wakes. Of the sessions that
+// share the subscription with s, that is the one that worked last.
 func (d *SessionSet) Leader(s *Session, subscription string) *Session {
 	for _, other := range d.Open {
 		if other.Key == s.Key {

@@ -1,9 +1,10 @@
-// Package session decides who gets which mail: the name of a session, the branches whose news
-// it gets, whether mail wakes it, and when it is closed or forgotten. Like the packages below
-// domain, it reads no file, process or clock.
+// Package session holds the pure rules of sessions: which name a session gets, which branches it
+// gets news about, whether mail wakes it, and when it is closed or forgotten. It reads no file,
+// process or clock.
 //
-// [Desk.Enter] admits a conversation, [Desk.Reconcile] derives the bindings from the records,
-// and [Check] says why mail does not wake a session.
+// Start with [Session] in session.go. [SessionSet.Enter] admits a conversation,
+// [SessionSet.Reconcile] derives the bindings from the records, and [WakeBlockerFor] says why mail
+// does not wake a session.
 package session
 
 import (
@@ -13,73 +14,75 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Session is the record of a session: a process of a host that shows one conversation at a
-// time, or one conversation of an app.
+// Session is the record of a session. A session is either a host process that shows one
+// conversation at a time, or a single conversation of a desktop or editor app. Package records
+// defines how the fields are stored.
 type Session struct {
-	Name       string // under which it reads mail; empty if it gets none
-	Key        string // identifies it while it is open; empty if the host tells too little to record it
+	Name       string // its subscriber name; empty if it gets no mail
+	Key        string // its id while it is open; empty if the host gives too little information to record it
 	Host       string
-	Role       string // that it shares with others besides its own name; empty if Name is a role
+	Role       string // a shared name that it reads besides its own; empty if Name itself is a role
 	Folder     string // the root of its worktree
-	NamedAfter string // the folder that gave it its name; empty for Folder
+	NamedAfter string // the folder from which Name was made; empty if that is Folder
 	Mount      string // the mount point that Folder was on; empty if that is unknown
 	Machine    string // the host name of the machine that has Folder; empty if that is unknown
-	Branch     string // on which it was closed
+	Branch     string // the branch that was checked out when it was closed
 	Began      int64  // Unix second, by the inbox's clock; 0 if it is unknown
 
-	Headless bool // nobody attends it
-	Script   bool // a program runs it, and may end after the first prompt
-	App      bool // it is one of the conversations in an app's server
+	Headless bool // no person attends it
+	Script   bool // a program drives it, and may end it after the first prompt
+	App      bool // it is one of the conversations in an app's server process
 	Remote   bool // its database is on a server
 	Roles    Roles
 
-	Process      int
-	StartTime    string // its start time, to detect a reused id
-	PIDNamespace string // the namespace in which the id of the process is valid
+	Process      int    // the id of the host's process
+	StartTime    string // the start time of that process, to detect a reused id
+	PIDNamespace string // the namespace in which that id is valid
 
-	Conversation string
-	Notified     string // another conversation that its waiter has found on the screen
-	Trace        string // the file in which the host tells its state
-	Transcript   string
-	Greeted      bool // the conversation has been told its name
-	Replay       bool // mail of the conversation before is still to be repeated
-	WakingOff    bool // init has turned waking off since it began
+	Conversation string // the host's id of the current conversation
+	Notified     string // another conversation, which the waiter found on the screen and notified
+	Trace        string // the file in which the host reports whether it is busy
+	Transcript   string // the file in which the host logs the conversation
+	Greeted      bool   // the conversation has been told its name
+	Replay       bool   // mail of the previous conversation must still be repeated
+	WakingOff    bool   // init has turned waking off since the session began
 
-	Recipes []string // whose news it gets
+	Recipes []string // the recipes whose news it gets, such as "watch"
 	Checkout
 	Pushes                 Pushes
-	HasPushes, HasPushNews bool     // what an idle hook must know of Pushes, which it does not read
-	BranchSubscriptions    []string // the names of the routes that it is bound to
-	AwaitPollUntil         int64    // Unix second until which the poller's news waits for its next round; else 0
+	HasPushes, HasPushNews bool     // a summary of Pushes for idle hooks, which do not load Pushes
+	BranchSubscriptions    []string // the names of the branch subscriptions that it is bound to
+	AwaitPollUntil         int64    // Unix second until which the poller's news waits for the next poll, or 0
 
 	WorkedAt int64 // Unix microseconds of its last hook in a turn; 0 for none
 	ShownAt  int64 // Unix microseconds at which its conversation was last known to be on the screen
 	DialogAt int64 // Unix microseconds at which a hook last announced a dialog; 0 for never
-	FailedAt int64 // Unix microseconds of its last failed turn that the history has; 0 for none
+	FailedAt int64 // Unix microseconds of the last failed turn that is in the history; 0 for none
 	Working  bool  // its last hook did not end the turn
 
 	// These are not stored.
-	Ended  bool // it is to be closed
-	Moved  bool // its worktree may be on another branch than Upstream
+	Ended  bool // the session must be closed
+	Moved  bool // its worktree may no longer be on Upstream
 	Rebind bool // the inbox may lack its bindings
 
-	HasCommandLine bool // its file has one that an earlier release has stored, and saving the record removes that
+	HasCommandLine bool // an earlier release stored a command line in the file; saving the record removes it
 }
 
 // Checkout says which branch a worktree is on.
 type Checkout struct {
-	Upstream    Upstream // zero if it is on none
-	GitFiles    []string // the files that decide that
-	Fingerprint string   // their state when git was asked
-	GitError    string   // why that failed
-	RetryAt     int64    // Unix second at which to ask git again, after it has failed; else 0
+	Upstream    Upstream // zero if the worktree is on no branch of a server
+	GitFiles    []string // the files on which Upstream depends
+	Fingerprint string   // the state of GitFiles when git was last run
+	GitError    string   // why git failed; empty if it did not
+	RetryAt     int64    // Unix second at which to run git again after a failure, or 0
 }
 
-// Roles says with which role a session was started, if its hooks cannot see that. Codex runs
-// them in a shared server, which has the environment of whichever session started it (SES-7).
+// Roles records the role with which a session was started, for hosts whose hooks cannot see it.
+// Codex runs hooks in a shared server, which has the environment of whichever session started it
+// (SES-7).
 type Roles struct {
 	Terminal string // TUNDISH_AS of the session's terminal
-	Server   string // TUNDISH_AS of the server, which stands for Terminal
+	Server   string // TUNDISH_AS of the server; a hook that sees this value uses Terminal instead
 }
 
 // Upstream is a branch on a server.
@@ -89,25 +92,28 @@ type Upstream struct {
 	Branch string
 }
 
-// Same reports whether two branches have the same news. The name of a repository has no case.
+// Same reports whether two values name the same branch. It ignores Host, and the case of Repo.
 func (u Upstream) Same(other Upstream) bool {
 	return u.Branch == other.Branch && strings.EqualFold(u.Repo, other.Repo)
 }
 
-// HasOwnName reports whether the session has a name of its own (SES-4).
+// HasOwnName reports whether the session has an automatic name, such as app.claude, rather than a
+// role as its name. Only such a session has a Role besides its Name (SES-4).
 func (s *Session) HasOwnName() bool { return s.Role != "" }
 
-// EndedByHook reports whether a hook has ended the session's last turn, which therefore has not failed.
-// A new conversation may begin with a turn that no hook has seen.
+// EndedByHook reports whether a hook has ended the session's last turn, which proves that the turn
+// did not fail. It is false in a new conversation, which may begin with a turn that no hook has
+// seen.
 func (s *Session) EndedByHook() bool { return !s.Working && s.Key != "" && s.WorkedAt >= s.ShownAt }
 
 // SharedRoles returns the other subscribers whose mail the session reads.
 func (s *Session) SharedRoles() []string { return strings.Fields(s.Role) }
 
-// FitsRole reports whether the session has the name that it would get with a role, or without one.
+// FitsRole reports whether the session's name is right for a hook with the given role. An empty
+// role calls for an automatic name.
 func (s *Session) FitsRole(role string) bool { return role == s.Name || role == "" && s.HasOwnName() }
 
-// SameProcess reports whether two records are of one run of a host.
+// SameProcess reports whether two records belong to the same run of a host.
 func (s *Session) SameProcess(other *Session) bool {
 	return s.Process == other.Process && s.StartTime == other.StartTime && s.PIDNamespace == other.PIDNamespace
 }
@@ -130,8 +136,9 @@ func (s *Session) Polled() bool {
 	return slices.Contains(s.Recipes, inbox.WatchQueue) && (s.Upstream.Repo != "" || s.HasPushes)
 }
 
-// BranchRecipes returns those of a hook's recipes whose news the session gets by branch. A role gets
-// webhooks through its own subscriptions.
+// BranchRecipes returns those of a hook's recipes for which the session gets branch subscriptions.
+// A session that is named by a role gets at most the poller's recipe, because a role has its own
+// subscriptions for webhooks.
 func (s *Session) BranchRecipes(recipes []string) []string {
 	switch {
 	case s.HasOwnName():
@@ -142,8 +149,9 @@ func (s *Session) BranchRecipes(recipes []string) []string {
 	return nil
 }
 
-// LikeliestCaller picks a command's session among those with its host's process id, which containers
-// repeat. A sandbox has a namespace of its own, so there the conversation decides (SES-5).
+// LikeliestCaller picks the session of a command from those that have its host's process id. Ids
+// repeat across containers, so the PID namespace decides. A sandbox has a namespace of its own, and
+// there the conversation decides. It returns nil if no session fits (SES-5).
 func LikeliestCaller(sessions []*Session, namespace, conversation string) *Session {
 	for _, fits := range []func(*Session) bool{
 		func(s *Session) bool { return s.PIDNamespace == namespace },
@@ -157,8 +165,8 @@ func LikeliestCaller(sessions []*Session, namespace, conversation string) *Sessi
 	return nil
 }
 
-// Inherits reports whether an item is a message to the session's name from before it began, and so
-// may be meant for an earlier session (SES-12).
+// Inherits reports whether an item is a message that was sent to the session's name before the
+// session began. Such a message may be meant for an earlier session (SES-12).
 func (s *Session) Inherits(item inbox.Item) bool {
 	return s.HasOwnName() && item.CreatedAt < s.Began && inbox.MailboxOwner(item.Queue) == s.Name
 }

@@ -13,7 +13,7 @@ type Reason string
 // The values of Reason, which is empty if mail wakes the session.
 const (
 	Closed        Reason = "closed"
-	FolderGone    Reason = "folder gone" // it is closed, and is removed at Hold.Until
+	FolderGone    Reason = "folder gone" // the session is closed, and is removed at WakeBlocker.Until
 	GitFailed     Reason = "git failed"
 	OtherLeads    Reason = "another session leads"
 	AwaitsPoll    Reason = "poller"
@@ -21,7 +21,7 @@ const (
 	NoCredit      Reason = "usage limit without a reset"
 	LoginRefused  Reason = "login refused"
 	APIError      Reason = "API error"
-	AwaitsRepeat  Reason = "failed turn" // its mail comes again at Hold.Until
+	AwaitsRepeat  Reason = "failed turn" // the turn's mail is repeated at WakeBlocker.Until
 	Paused        Reason = "paused"
 	WakingOff     Reason = "waking off"
 	Dialog        Reason = "dialog"
@@ -35,47 +35,48 @@ const (
 	ScreenUnknown Reason = "screen unknown"
 )
 
-// IsLasting reports whether a reason is worth telling even if the inbox has no unread mail. So are all
-// that Stoppage gives.
+// IsLasting reports whether the user should hear of a reason even while there is no unread mail.
+// The same is true of all reasons that [Stoppage] returns.
 func (r Reason) IsLasting() bool {
 	return slices.Contains([]Reason{GitFailed, AwaitsRepeat, WaiterKilled, RateLimit}, r)
 }
 
-// Facts are what is known about a session that has unread mail.
+// Facts holds what has been observed about a session, as the input of [WakeBlockerFor].
 type Facts struct {
 	Session *Session
 	Desk    *SessionSet
 	Now     time.Time
 
-	Busy          bool
-	Dialog        string    // what the host asks its user
-	Failure       Failure   // that has ended its last turn
+	Busy          bool      // the session is in a turn
+	Dialog        string    // the kind of dialog that the host shows; empty for none
+	Failure       Failure   // the error that ended the last turn
 	TurnMail      TurnMail  // zero unless there is a Failure
 	WakingOff     bool      // init has turned waking off
 	PausedUntil   time.Time // zero if it is not paused
 	Waiter        Waiter
-	ScreenUnknown bool // nobody knows which conversation its terminal shows
+	ScreenUnknown bool // it is unknown which conversation the terminal shows
 }
 
 // Waiter describes the process that waits for the mail of a session.
 type Waiter struct {
 	Runs, Killed bool
-	Woken        []int64       // Unix times in milliseconds
-	Every        time.Duration // between wake-ups for items that are not urgent
-	EagerRoutes  bool          // the news of a branch is urgent
+	Woken        []int64       // the times of recent wake-ups, in Unix milliseconds
+	Every        time.Duration // the least time between wake-ups for items that are not urgent
+	EagerRoutes  bool          // news about a branch counts as urgent
 	Only         []string      // the subscriptions whose items wake the session; nil for all
-	Error        string        // of its last notice
+	Error        string        // why its last notice to the host failed
 }
 
-// WakeBlocker is the answer of Check. The zero value says that the mail wakes the session.
+// WakeBlocker is the reason why mail does not wake a session now. The zero value means that nothing
+// blocks the wake-up.
 type WakeBlocker struct {
 	Reason Reason
-	Until  time.Time // when it ends by itself; zero if that is unknown
+	Until  time.Time // when the blocker ends by itself; zero if that is unknown
 	Detail string    // the other session, the dialog or the error
 }
 
-// WakeBlockerFor says why the items of a subscription do not wake a session now. The waiter acts on the
-// answer, and status and doctor print it (WAKE-9).
+// WakeBlockerFor returns the reason why the items of a subscription do not wake a session now. The
+// waiter acts on the result, and status and doctor print it (WAKE-9).
 func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 	s, w, failed := f.Session, f.Waiter, f.failureBlocker()
 	switch {
@@ -107,7 +108,8 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 	return f.pacingBlocker(inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.EagerRoutes)
 }
 
-// pacingBlocker is Check for an idle session with a waiter. Urgent mail does not wait for Every (WAKE-6).
+// pacingBlocker returns the blocker, if any, of an idle session that has a waiter. Urgent mail does
+// not wait for Waiter.Every (WAKE-6).
 func (f Facts) pacingBlocker(urgent bool) WakeBlocker {
 	w, now := f.Waiter, f.Now.UnixMilli()
 	next := inbox.NextWake(w.Woken, now, urgent, w.Every.Milliseconds())
@@ -124,17 +126,17 @@ func (f Facts) pacingBlocker(urgent bool) WakeBlocker {
 	return WakeBlocker{}
 }
 
-// atRateLimit reports whether the session has had the most wake-ups of an hour.
+// atRateLimit reports whether the session has used up its wake-ups for the hour.
 func (w Waiter) atRateLimit(now time.Time) bool {
 	return inbox.NextWake(w.Woken, now.UnixMilli(), true, 0)-now.UnixMilli() > inbox.WakePause
 }
 
-// ExistingWaiter describes the waiter that a new one finds in its place.
+// ExistingWaiter describes the waiter that a new waiter finds already running for its session.
 type ExistingWaiter struct {
-	SameConversation bool
+	SameConversation bool // both waiters serve the same conversation
 	Outdated         bool // an earlier release runs it
 	TimesOut         bool // its host ends each waiter after some time, the oldest first
 }
 
-// Stays reports whether the rival goes on waiting. Otherwise the new waiter ends it (WAKE-4).
+// Stays reports whether the existing waiter goes on. If not, the new waiter ends it (WAKE-4).
 func (r ExistingWaiter) Stays() bool { return r.SameConversation && !r.Outdated && !r.TimesOut }

@@ -5,11 +5,12 @@ import (
 	"strings"
 )
 
-// The functions in this file look at the words of a shell command, and know no grammar of any shell.
-// What they find is only a hint of where to look. Git's logs, or the server, say what has happened.
+// The functions in this file split a shell command into words without parsing any shell's grammar.
+// Their results are only hints for the search. Git's logs or the server decide what has really
+// happened.
 
-// maxWords bounds the files that a hook looks for on behalf of one command. It leaves room for the
-// text of a commit or a pull request.
+// maxWords limits the paths that a hook checks for one command. It leaves room for the text of a
+// commit message or a pull request.
 const maxWords = 2000
 
 // Words returns the distinct words of a command line. A text in quotes counts both as one word, for
@@ -52,7 +53,7 @@ func isGit(word string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(word), ".exe"), "git")
 }
 
-// fields splits a text at some characters. A space after a backslash splits nothing.
+// fields splits a text at any of the separators, except at a space that follows a backslash.
 func fields(text, separators string) []string {
 	const escapedSpace = "\x00"
 	words := strings.FieldsFunc(strings.ReplaceAll(text, `\ `, escapedSpace), func(r rune) bool { return strings.ContainsRune(separators, r) })

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Work says where and when a conversation has worked. Git's logs show which commits were made and
-// pushed, but not by whom. Work supplies that part (SES-9.8).
+// Work records where and when a conversation has worked. Git's logs show which commits were made
+// and pushed, but not by which session. Comparing them with Work supplies that (SES-9.8).
 //
 // All times in this file are Unix microseconds by this machine's clock, which git's logs use too.
 type Work struct {
@@ -15,7 +15,7 @@ type Work struct {
 	SearchedUntil int64  // git's logs have been searched for pushes up to this time; 0 for never
 }
 
-// Span is a stretch of time in which a conversation has worked in one worktree.
+// Span is a period in which a conversation has worked in one worktree.
 type Span struct {
 	Worktree      string
 	From, Until   int64
@@ -24,22 +24,23 @@ type Span struct {
 }
 
 const (
-	// longestCall is how long a turn is taken to go on without a hook. None runs after Esc.
+	// longestCall is how long a turn is assumed to continue without a hook. No hook runs when the
+	// user interrupts a turn.
 	longestCall = int64(10 * time.Minute / time.Microsecond)
-	// longestPush is how long a push may take that goes on in the background, with its pre-push hook.
+	// longestPush is how long a push in the background may take, including its pre-push hook.
 	longestPush = int64(30 * time.Minute / time.Microsecond)
-	// unannouncedTurn is how far back a turn is taken to reach if no hook has reported its beginning.
+	// unannouncedTurn is how long a turn is assumed to have run if no hook reported its start.
 	unannouncedTurn = int64(2 * time.Minute / time.Microsecond)
 
 	maxSpans     = 200
 	maxWorktrees = 32
 )
 
-// Step is what one hook knows about the work since the hook before it.
+// Step is what one hook knows about the work since the previous hook.
 type Step struct {
 	Now            int64
-	Worktree       string   // in which the agent is now
-	NamedWorktrees []string // the worktrees that its commands name
+	Worktree       string   // the worktree in which the agent is now
+	NamedWorktrees []string // the worktrees that the agent's commands name
 	MayPush        bool     // one of its commands is a git push
 	Beginning      bool     // a conversation or a turn begins, so nothing has been done yet
 	TurnContinues  bool     // the turn goes on after the hook
@@ -67,7 +68,8 @@ func (s *Session) SpansOf(step Step) []Span {
 	return spans
 }
 
-// Add adds a span. The spans of one turn in one worktree become one.
+// Add adds a span. It ends the spans that were still continuing, and merges overlapping spans of
+// the same worktree.
 func (w *Work) Add(next Span) {
 	for i := range w.Spans {
 		if span := &w.Spans[i]; span.TurnContinues && span.Until < next.Until {
@@ -103,8 +105,9 @@ func (w *Work) Worktrees() (worktrees []string) {
 	return worktrees
 }
 
-// SearchFrom returns the time from which git's logs may have pushes that this work has not been
-// compared with. A hook reports a span at its end, so a look in the middle of it did not know it.
+// SearchFrom returns the time from which git's logs must be searched for pushes. That can be before
+// SearchedUntil: a hook reports a span only at its end, so a search during the span could not use
+// it.
 func (w *Work) SearchFrom() int64 {
 	from := w.SearchedUntil
 	for _, span := range w.Spans {

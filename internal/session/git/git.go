@@ -1,5 +1,6 @@
-// Package git reads from a repository what sessions need: its worktrees, where a branch is
-// pushed to, and what was pushed. It starts git only where the files do not tell.
+// Package git reads what sessions need from a repository: its worktrees, the branch that a push
+// would write, and the pushes that were made. It reads git's files directly, and runs git only
+// where they are not enough. Start with [UpstreamOf] in git.go, and [Repository.Pushes] in logs.go.
 package git
 
 import (
@@ -18,7 +19,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// Resolve returns a path without symbolic links. Its end need not exist.
+// Resolve returns a path without symbolic links. The last parts of the path need not exist.
 func Resolve(path string) string {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		return target
@@ -29,11 +30,11 @@ func Resolve(path string) string {
 	return path
 }
 
-// Worktree is ProjectRoot without symbolic links.
+// Worktree is like ProjectRoot, but resolves symbolic links first.
 func Worktree(folder string) string { return ProjectRoot(Resolve(folder)) }
 
-// ProjectRoot returns the root of the worktree around a folder, or the folder itself. An empty
-// .git, as sandboxes leave behind, makes no worktree.
+// ProjectRoot returns the root of the worktree that contains a folder, or the folder itself if
+// there is none. An empty .git, which sandboxes leave behind, does not count as a worktree.
 func ProjectRoot(folder string) string {
 	for at := folder; ; at = filepath.Dir(at) {
 		if isWorktree(at) {
@@ -57,7 +58,7 @@ func firstLine(path string) string {
 	return strings.TrimSpace(line)
 }
 
-// absoluteFrom returns a path that may be relative to a folder.
+// absoluteFrom resolves a relative path against a folder. It returns an absolute path unchanged.
 func absoluteFrom(folder, path string) string {
 	if filepath.IsAbs(path) {
 		return path
@@ -80,10 +81,10 @@ func commonFolder(worktree string) string {
 	return absoluteFrom(own, firstLine(filepath.Join(own, "commondir")))
 }
 
-// CheckedOut returns the branch of a worktree without asking git, or "" if HEAD names none.
+// CheckedOut returns the branch of a worktree without running git, or "" if HEAD names none.
 func CheckedOut(worktree string) string { return branchOf(gitFolder(worktree)) }
 
-// branchOf is CheckedOut for the folder in which git keeps a worktree's HEAD.
+// branchOf is like CheckedOut, but takes the folder in which git keeps the worktree's HEAD.
 func branchOf(folder string) string {
 	branch, ok := strings.CutPrefix(firstLine(filepath.Join(folder, "HEAD")), "ref: refs/heads/")
 	if !ok || branch == ".invalid" { // the references are in a reftable
@@ -111,8 +112,8 @@ func Fingerprint(paths []string) string {
 	return string(stamp)
 }
 
-// UpstreamOf returns the branch that git push would write to in a folder. Where it would write
-// nowhere, that is the local name on origin (SES-9).
+// UpstreamOf returns the branch that git push would write to in a folder. If git push has no
+// target, it returns the branch with the local name on origin (SES-9).
 func UpstreamOf(ctx context.Context, folder string) (session.Upstream, error) {
 	head, err := run(ctx, folder, "symbolic-ref", "HEAD")
 	if err != nil {
@@ -142,7 +143,8 @@ func readSettings(ctx context.Context, folder string) (map[string][]string, erro
 	return settings, nil
 }
 
-// upstreamOnRemote returns a branch of a remote, which is a name or an address.
+// upstreamOnRemote returns the server and the repository of a branch on a remote. remote is a name
+// or an address.
 func upstreamOnRemote(ctx context.Context, folder, remote, branch string) (_ session.Upstream, err error) {
 	address := remote // gh pr checkout stores the address of a fork in place of a name
 	if repositoryName(remote) == "" {
@@ -163,8 +165,8 @@ var ErrNoServer = errors.New("no server is set")
 
 const heads = "refs/heads/"
 
-// pushTarget applies the rules of git push to its settings. A branch that tracks one of another
-// name counts as that one if it was pushed there.
+// pushTarget returns where git push would send a local branch, given git's settings. A branch that
+// tracks one with another name also counts as going there if wasPushed confirms an earlier push.
 func pushTarget(local string, settings map[string][]string, wasPushed func(remote, branch string) bool) (remote, branch string) {
 	last := func(key string) string {
 		if values := settings[key]; len(values) > 0 {
@@ -192,7 +194,8 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 	return "origin", local
 }
 
-// HalfTime limits git, so as to leave a hook time for its pull.
+// HalfTime returns a context with half of the time that ctx has left, so that git leaves a hook
+// enough time for its pull.
 func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	if deadline, ok := ctx.Deadline(); ok {
 		return context.WithTimeout(ctx, time.Until(deadline)/2)
@@ -200,8 +203,8 @@ func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	return ctx, func() {}
 }
 
-// repositoryName is the path of a remote on its server, such as me/app of
-// git@github.com:me/app.git. It is empty for a local path.
+// repositoryName returns the path of a remote on its server, such as me/app for
+// git@github.com:me/app.git. It returns "" for a local path.
 func repositoryName(address string) string {
 	_, path, remote := strings.Cut(address, "://")
 	if remote {
@@ -219,7 +222,7 @@ func repositoryName(address string) string {
 	return path
 }
 
-// hostOf returns the server of an address for which repositoryOf finds a path.
+// hostOf returns the server of an address for which repositoryName finds a name.
 func hostOf(address string) string {
 	if strings.HasPrefix(address, "http://") || strings.HasPrefix(address, "https://") {
 		address = strings.ToLower(address)
@@ -229,5 +232,5 @@ func hostOf(address string) string {
 	}
 	address, _, _ = strings.Cut(address, "/")
 	host, _, _ := strings.Cut(address[strings.LastIndexByte(address, '@')+1:], ":")
-	return host // with its capitals, which matter in an alias of ssh
+	return host // the case is kept, because it matters in an SSH alias
 }

@@ -12,8 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// PushOfHead returns the commit of a folder, and the branch to which it was pushed last. If git has
-// logged no such push today, that is the branch to which it would be pushed.
+// PushOfHead returns the commit at HEAD in a folder, and the branch to which it was last pushed. If
+// git has logged no such push in the last 24 hours, wasLogged is false, and the branch is the one
+// that git push would write to.
 func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogged bool, err error) {
 	folder, _ = filepath.Abs(folder) // without a working folder, git fails
 	if push.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
@@ -34,7 +35,8 @@ func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogge
 	return push, false, err
 }
 
-// PushedFrom returns the branches to which a commit of a folder has been pushed since some time.
+// PushedFrom returns the branches that have been pushed since some time, with a commit that the
+// folder's worktree has had checked out.
 func PushedFrom(ctx context.Context, folder string, since time.Time) (branches []session.Upstream) {
 	folder, _ = filepath.Abs(folder) // without a working folder there are none
 	history, remotes := HistoryOf(Worktree(folder)), Remotes{}
@@ -42,7 +44,7 @@ func PushedFrom(ctx context.Context, folder string, since time.Time) (branches [
 		if !history.Sighting(push.Commit).Had {
 			continue
 		}
-		if branch, _ := remotes.Upstream(ctx, folder, push); branch.Repo != "" { // after an error, the next call asks again
+		if branch, _ := remotes.Upstream(ctx, folder, push); branch.Repo != "" { // after an error, the next call tries again
 			branches = append(branches, branch)
 		}
 	}
@@ -56,7 +58,7 @@ func recentPushes(history History, since time.Time) []Push {
 	return pushes
 }
 
-// Remotes remembers where the remotes of one repository are, so that git is asked once for each.
+// Remotes caches the servers of one repository's remotes, so that git runs only once for each.
 type Remotes map[string]session.Upstream
 
 // Upstream returns the branch on a server that a push has written. It is zero for a local remote.

@@ -17,7 +17,7 @@ const (
 	remoteRefs = "refs/remotes"
 	remoteLogs = "logs/refs/remotes"
 
-	// logTail is how many bytes are read from the end of a log: some hundred entries.
+	// logTail is how many bytes are read from the end of a log. That is a few hundred entries.
 	logTail = 64 << 10
 	// clockTick is how far the time of a file may lag behind the clock.
 	clockTick = 10 * time.Millisecond
@@ -31,7 +31,8 @@ type reflogEntry struct {
 
 func (e reflogEntry) isPush() bool { return e.message == "update by push" }
 
-// createsCommit is false for the entries with which HEAD only moves to a commit that exists already.
+// createsCommit reports whether an entry records a new commit, rather than a move of HEAD to an
+// existing one.
 func (e reflogEntry) createsCommit() bool {
 	action, detail, _ := strings.Cut(e.message, ": ")
 	moves := slices.Contains([]string{"", "checkout", "reset", "clone", "Branch", "initial pull"}, action)
@@ -94,8 +95,8 @@ func (r Repository) path(parts ...string) string {
 	return filepath.Join(string(r), filepath.Join(parts...))
 }
 
-// RemotesChanged returns when a branch of a remote was last written, as by a push or a fetch. Git
-// renames a file to write a reference, so the times of the folders tell that.
+// RemotesChanged returns when a remote-tracking branch was last written, as by a push or a fetch.
+// Git writes a reference by renaming a file, so the modification times of the folders are enough.
 func (r Repository) RemotesChanged() (last time.Time) {
 	note := func(info fs.FileInfo, err error) {
 		if err == nil && info.ModTime().After(last) {
@@ -136,8 +137,8 @@ type Push struct {
 	At     session.Moment
 }
 
-// Pushes returns the last push of each branch since some time. A disk that ignores case may have the
-// log of fix/login as Fix/login, so such a name is replaced by the one in spellings.
+// Pushes returns the last push of each branch since some time. A file system that ignores case may
+// store the log of fix/login as Fix/login, so such a name is replaced by its match in spellings.
 func (r Repository) Pushes(since time.Time, spellings func() []string) (pushes []Push) {
 	walk(r.path(remoteLogs), func(name string, file fs.DirEntry) {
 		if info, err := file.Info(); err != nil || file.IsDir() || info.ModTime().Before(since.Truncate(time.Second).Add(-time.Second)) {
@@ -152,7 +153,8 @@ func (r Repository) Pushes(since time.Time, spellings func() []string) (pushes [
 	return pushes
 }
 
-// PushesOf is Pushes for some branches only. It takes no longer in a repository with many others.
+// PushesOf is like Pushes, but reads only the logs of the given branches. Its cost does not depend
+// on the number of other branches.
 func (r Repository) PushesOf(branches []string, since time.Time) (pushes []Push) {
 	remotes, _ := fs.ReadDir(os.DirFS(r.path(remoteLogs)), ".") // without the folder there are none
 	for _, remote := range remotes[:min(len(remotes), maxRemotes)] {
@@ -230,8 +232,8 @@ func (h History) Branches() []string {
 	return branches
 }
 
-// wasPushedTo reports whether a local branch was pushed to one such as origin/fix. It was not if it
-// has only taken its commits from there.
+// wasPushedTo reports whether a local branch has been pushed to a remote-tracking branch, such as
+// origin/fix. It is false if the local branch only took its commits from there.
 func wasPushedTo(folder, local, tracked string) bool {
 	repository := Repository(commonFolder(Worktree(folder)))
 	own := readLog(repository.path("logs", heads, local))

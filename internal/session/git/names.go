@@ -54,7 +54,8 @@ func splitRefspec(word string) (source, branch string) {
 	return strings.TrimPrefix(source, heads), strings.TrimPrefix(branch, heads)
 }
 
-// maxNamed bounds the worktrees that one command can name, and the folders at which its paths may begin.
+// maxNamed limits both the worktrees that one command can name, and the folders against which its
+// relative paths are resolved.
 const maxNamed = 8
 
 // WorktreesIn returns the worktrees in which the words of a command name a folder. A relative path
@@ -78,7 +79,7 @@ func WorktreesIn(words []string, home string, starts ...string) (worktrees []str
 	return worktrees
 }
 
-// expand returns the path that a shell makes of a word.
+// expand returns the path that a shell would make of a word, such as one that begins with ~.
 func expand(word, home string) string {
 	for _, prefix := range []string{"~", "$HOME", "${HOME}"} {
 		if rest, ok := strings.CutPrefix(word, prefix); ok {
@@ -91,7 +92,8 @@ func expand(word, home string) string {
 	return word
 }
 
-// isFolder is false for a share such as //server/folder on Windows, which would get the user's login.
+// isFolder reports whether a path is a local folder. It never touches a Windows share such as
+// //server/folder, because that would send the user's credentials to the server.
 func isFolder(path string) bool {
 	if len(filepath.VolumeName(path)) > len("C:") {
 		return false

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 )
 
-// MainWorktree returns the folder that all worktrees of a repository share. Outside of a
+// MainWorktree returns the main worktree of the repository that a worktree belongs to. Outside of a
 // repository, it returns the folder itself.
 func MainWorktree(worktree string) string {
 	own := gitFolder(worktree)

@@ -10,10 +10,11 @@ import (
 	"time"
 )
 
-// run starts git in a folder and returns its output. No other function of tundish starts git.
+// run runs git in a folder and returns its output. No other function of tundish starts git.
 //
-// A sandbox may have written the repository, and its configuration can name programs for git to
-// start. So callers ask only what references, their logs and the configuration can answer.
+// A sandbox may have written the repository, whose configuration can name programs for git to
+// start. So callers must use only commands that read nothing but references, their logs and the
+// configuration.
 func run(ctx context.Context, folder string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

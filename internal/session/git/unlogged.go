@@ -10,9 +10,9 @@ import (
 // maxOperands bounds how often git runs for one push.
 const maxOperands = 8
 
-// Unlogged returns what a push with some operands would write without a trace in git's logs. That
-// happens in a shallow clone, with a reftable, and in a push to an address. Nothing here can tell
-// whether the push has succeeded, or was run at all. The results have no time.
+// Unlogged returns the pushes that git push with the given operands would make without logging
+// them. That happens in a shallow clone, with a reftable, and in a push to an address. It cannot
+// know whether the push has succeeded, or has run at all. The results have no time.
 func Unlogged(ctx context.Context, worktree string, operands []string) (pushes []Push, err error) {
 	settings, err := readSettings(ctx, worktree)
 	if err != nil {
@@ -51,17 +51,18 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 	return pushes, nil
 }
 
-// isAddress tells git@host:me/app from a refspec such as HEAD:fix/login, which can only follow it.
+// isAddress reports whether a word is an address such as git@host:me/app, rather than a refspec
+// such as HEAD:fix/login.
 func isAddress(word string) bool {
 	return repositoryName(word) != "" && !isHead(strings.Split(word, ":")[0])
 }
 
-// isHead also takes a variable of the shell for the current branch.
+// isHead reports whether a word means the current branch. A shell variable is assumed to do so.
 func isHead(source string) bool {
 	return source == "@" || strings.HasPrefix(source, "HEAD") || strings.HasPrefix(source, "$")
 }
 
-// tracks reports whether a remote with some refspecs for fetching keeps a reference for a branch.
+// tracks reports whether a remote's fetch refspecs give a branch a remote-tracking reference.
 func tracks(refspecs []string, branch string) bool {
 	return slices.ContainsFunc(refspecs, func(refspec string) bool {
 		source, _ := splitRefspec(refspec)
@@ -70,7 +71,8 @@ func tracks(refspecs []string, branch string) bool {
 	})
 }
 
-// currentBranch returns "" if HEAD is detached.
+// currentBranch returns the branch of a worktree, or "" if HEAD is detached. Unlike CheckedOut, it
+// also works with a reftable.
 func currentBranch(ctx context.Context, worktree string) string {
 	if branch := CheckedOut(worktree); branch != "" {
 		return branch

@@ -1,6 +1,8 @@
-// Package lockfiles lets commands that wait, pages and waiters each hold a lock on a file: a mark.
-// Unlike a process id, a lock means the same in every container. Marks are next to the database,
-// where sandboxed commands can write, so nothing there is trusted (SES-2).
+// Package lockfiles shows which processes are alive: commands that wait for a reply, open web
+// pages, and the waiters of sessions. Each holds a lock on a file, because a lock, unlike a process
+// id, means the same in every container. The files are next to the database, where sandboxed
+// commands can write, so their contents are never trusted (SES-2). Start with [LockFiles] in
+// asker.go.
 package lockfiles
 
 import (
@@ -17,37 +19,39 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// LockFiles are those of one database.
+// LockFiles is the folder with the lock files of one database.
 type LockFiles struct {
 	folder string
 	server bool // other machines use the database too
 }
 
-// Beside returns the marks beside a database, or beside the local path named after its server.
+// Beside returns the lock files next to a database. For a database on a server, local is the local
+// path that stands for it.
 func Beside(local string, server bool) LockFiles { return LockFiles{local + "-wake", server} }
 
 const askerSuffix = ".asks"
 
-// LockAsAsker records that a command of an agent waits for an answer, until release is called or the
-// process ends. If that fails, nothing is recorded. Then the answer to a command that was
-// killed comes later.
+// LockAsAsker shows that a command of an agent waits for a reply, until release is called or the
+// process ends. If the lock fails, the only effect is that the reply to a killed command is
+// delivered later.
 func (m LockFiles) LockAsAsker(from string) (release func()) { return lock(m.folder, from+askerSuffix) }
 
-// MayAsk reports whether a command of an agent may wait for an answer. With a database on a
-// server, it may run on another machine.
+// MayAsk reports whether a command of an agent may be waiting for a reply. With a database on a
+// server it is always true, because the command may run on another machine.
 func (m LockFiles) MayAsk(agent string) bool {
 	locked, known := isLocked(m.folder, agent+askerSuffix)
 	return locked || !known || m.server
 }
 
-// IsAsking reports whether a command of an agent on this machine waits for an answer now.
+// IsAsking reports whether a command of an agent on this machine is waiting for a reply now.
 func (m LockFiles) IsAsking(agent string) bool {
 	locked, _ := isLocked(m.folder, agent+askerSuffix)
 	return locked
 }
 
-// LockQuestion records which question a command waits for, once that has an id. Without an answer,
-// the mark stays and says that nobody waits any more, until Answered is called or it is old.
+// LockQuestion shows that a command waits for the reply to one question. If it is released without
+// a reply, the unlocked file stays, to show that no command waits any more. RemoveQuestion or a
+// week's time removes it.
 func (m LockFiles) LockQuestion(question int64) (release func(answered bool)) {
 	m.removeOldQuestions()
 	unlock := lock(m.folder, questionFile(question))
@@ -59,13 +63,13 @@ func (m LockFiles) LockQuestion(question int64) (release func(answered bool)) {
 	}
 }
 
-// RemoveQuestion removes the mark of a question, if it has one.
+// RemoveQuestion removes the lock file of an answered question, if there is one.
 func (m LockFiles) RemoveQuestion(question int64) {
-	_ = m.change(questionFile(question), (*os.Root).Remove) // or else it goes when it is old
+	_ = m.change(questionFile(question), (*os.Root).Remove) // on failure, it is removed when it is old
 }
 
-// removeOldQuestions removes the marks of questions that nobody has answered for a week, or that
-// were answered on another machine.
+// removeOldQuestions removes the unlocked files of questions that are over a week old. Those were
+// never answered, or were answered on another machine.
 func (m LockFiles) removeOldQuestions() {
 	entries, _ := os.ReadDir(m.folder) // without it there are none
 	for _, entry := range entries {
@@ -76,7 +80,7 @@ func (m LockFiles) removeOldQuestions() {
 			continue
 		}
 		if locked, _ := isLocked(m.folder, entry.Name()); !locked {
-			_ = m.change(entry.Name(), (*os.Root).Remove) // or else at the next question
+			_ = m.change(entry.Name(), (*os.Root).Remove) // on failure, the next question tries again
 		}
 	}
 }
@@ -85,17 +89,17 @@ const questionSuffix = ".question"
 
 func questionFile(id int64) string { return strconv.FormatInt(id, 10) + questionSuffix }
 
-// MayWaitFor reports whether a command may still wait for the answer to a question. It is false
-// if that was asked on this machine, and the command has ended.
+// MayWaitFor reports whether a command may still be waiting for the reply to a question. It is
+// false if the question was asked on this machine, and the command has ended.
 func (m LockFiles) MayWaitFor(q inbox.Question) bool {
 	locked, known := isLocked(m.folder, questionFile(q.ID))
 	return locked || !known && m.MayAsk(q.From)
 }
 
-// lock locks a mark until release is called or the process ends. Others can hold it too.
-// Nobody removes an agent's mark, because another command may have just opened it.
+// lock takes a shared lock on a file until release is called or the process ends. An agent's file
+// is never removed, because another command may just have opened it.
 func lock(folder, name string) (release func()) {
-	_ = os.MkdirAll(folder, 0o700) // which follows no dangling link; without it the next step fails
+	_ = os.MkdirAll(folder, 0o700) // this follows no dangling link; on failure, the open fails too
 	file, err := openLockFile(folder, name, os.O_CREATE)
 	if err != nil {
 		return func() {}
@@ -104,7 +108,8 @@ func lock(folder, name string) (release func()) {
 	return func() { _ = file.Close() }
 }
 
-// isLocked reports whether a process holds a mark. known is false if the mark cannot be opened.
+// isLocked reports whether any process holds the lock of a file. known is false if the file cannot
+// be opened.
 func isLocked(folder, name string) (locked, known bool) {
 	file, err := openLockFile(folder, name, 0)
 	if err != nil {
@@ -114,7 +119,8 @@ func isLocked(folder, name string) (locked, known bool) {
 	return filelock.Shared(file), true
 }
 
-// openLockFile follows no link out of the database's folder, and does not block on a named pipe.
+// openLockFile opens a file for locking. It follows no link out of the database's folder, and does
+// not block on a named pipe.
 func openLockFile(folder, name string, flag int) (*os.File, error) {
 	root, err := os.OpenRoot(filepath.Dir(folder))
 	if err != nil {

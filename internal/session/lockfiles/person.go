@@ -11,13 +11,13 @@ import (
 
 const pageSuffix = ".page"
 
-// LockAsReader records that a person reads mail on a page, until release is called or the process
-// ends. If that fails, nothing is recorded, and agents know the person by name only.
+// LockAsReader shows that a person has the web page open, until release is called or the process
+// ends. If the lock fails, agents know the person only by name.
 func (m LockFiles) LockAsReader(person string) (release func()) {
 	return lock(m.folder, person+pageSuffix)
 }
 
-// People returns who reads mail on a page now, by name.
+// People returns the names of the people who have the web page open.
 func (m LockFiles) People() (people []string) {
 	entries, _ := os.ReadDir(m.folder) // without it nobody does
 	for _, entry := range entries {
@@ -32,8 +32,8 @@ func (m LockFiles) People() (people []string) {
 	return people
 }
 
-// Person returns the name under which the user gets mail: that on an open page, or else the
-// login name. It is empty if there is neither (SES-5).
+// Person returns the name under which the user gets mail. That is the name on an open web page, or
+// else the login name, or "" if there is neither (SES-5).
 func (m LockFiles) Person() string {
 	login, people := inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes), m.People()
 	if len(people) == 0 || slices.Contains(people, login) {

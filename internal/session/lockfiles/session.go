@@ -14,15 +14,16 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// A session's mark tells other containers that its name is in use. Hooks renew its time. A waiter
-// holds its lock (SES-18).
+// The lock file of a session shows other containers that the session's name is in use. Hooks renew
+// its modification time, and the waiter holds its lock (SES-18).
 const sessionSuffix = ".session"
 
 func sessionFile(name, id string) string { return name + "@" + id + sessionSuffix }
 
-// AddSession marks a session as open. If that fails, other containers may take its name.
+// AddSession creates the lock file of an open session. If that fails, other containers may take the
+// session's name.
 func (m LockFiles) AddSession(name, id string) {
-	if m.server { // the folder of a file is made with the database
+	if m.server { // for a database in a file, the parent folder exists already
 		_ = os.MkdirAll(filepath.Dir(m.folder), 0o700)
 	}
 	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
@@ -32,7 +33,7 @@ func (m LockFiles) AddSession(name, id string) {
 }
 
 // LockNames keeps other containers from choosing a name until release is called. A sandbox could
-// hold that lock for good, so it goes on without it after a second.
+// hold this lock forever, so after a second LockNames returns without it.
 func (m LockFiles) LockNames(ctx context.Context) (release func()) {
 	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
 	file, err := openLockFile(m.folder, "names", os.O_CREATE)
@@ -45,17 +46,20 @@ func (m LockFiles) LockNames(ctx context.Context) (release func()) {
 	return func() { _ = file.Close() }
 }
 
-// RenewSession shows that a session is in use, and reports false if its mark is gone.
+// RenewSession updates the modification time of a session's lock file. It reports false if the file
+// is gone.
 func (m LockFiles) RenewSession(name, id string) bool {
 	err := m.change(sessionFile(name, id), func(root *os.Root, path string) error { return root.Chtimes(path, time.Time{}, time.Now()) })
 	return !errors.Is(err, os.ErrNotExist)
 }
 
-// RemoveSession takes away the mark of a session.
+// RemoveSession removes the lock file of a session.
 func (m LockFiles) RemoveSession(name, id string) {
 	_ = m.change(sessionFile(name, id), (*os.Root).Remove)
 }
 
+// change applies a file operation to a lock file, without following links out of the database's
+// folder.
 func (m LockFiles) change(name string, do func(root *os.Root, path string) error) error {
 	root, err := os.OpenRoot(filepath.Dir(m.folder))
 	if err != nil {
@@ -65,9 +69,9 @@ func (m LockFiles) change(name string, do func(root *os.Root, path string) error
 	return do(root, filepath.Join(filepath.Base(m.folder), win.FileName(name)))
 }
 
-// LockAsWaiter shows that this process waits for the mail of a session, until release is called. A
-// lasting waiter counts as killed unless it is done. That is a bit of the mark's mode: a write could
-// reach another file through a link.
+// LockAsWaiter shows that this process waits for the mail of a session, until release is called. If
+// lasting is true, the waiter counts as killed unless it calls release(true). That state is kept in
+// the file's execute bit, because a write could reach another file through a link.
 func (m LockFiles) LockAsWaiter(name, id string, lasting bool) (release func(done bool)) {
 	m.AddSession(name, id)
 	file, err := openLockFile(m.folder, sessionFile(name, id), 0)
@@ -78,7 +82,7 @@ func (m LockFiles) LockAsWaiter(name, id string, lasting bool) (release func(don
 	if !lasting || !isLockFile(file) {
 		return func(bool) { _ = file.Close() }
 	}
-	_ = file.Chmod(0o700) // or else its end goes unnoticed for some minutes
+	_ = file.Chmod(0o700) // on failure, a kill goes unnoticed for some minutes
 	return func(done bool) {
 		if done {
 			_ = file.Chmod(0o600)
@@ -88,12 +92,13 @@ func (m LockFiles) LockAsWaiter(name, id string, lasting bool) (release func(don
 	}
 }
 
+// isLockFile reports whether a file is regular and empty, so that changing its mode does no harm.
 func isLockFile(file *os.File) bool {
 	info, err := file.Stat()
 	return err == nil && info.Mode().IsRegular() && info.Size() == 0
 }
 
-// Liveness returns what the mark of a session tells. Ok is false if it has none.
+// Liveness returns what the lock file of a session shows. ok is false if there is no such file.
 func (m LockFiles) Liveness(name, id string) (liveness session.Liveness, ok bool) {
 	file, err := openLockFile(m.folder, sessionFile(name, id), 0)
 	if err != nil {
@@ -108,7 +113,7 @@ func (m LockFiles) Liveness(name, id string) (liveness session.Liveness, ok bool
 	return session.Liveness{HasWaiter: listens, WaiterKilled: !listens && info.Mode()&0o100 != 0, SinceLastHook: time.Since(info.ModTime())}, true
 }
 
-// Sessions returns the marked sessions whose ids are wanted.
+// Sessions returns the sessions that have a lock file, and for which wanted returns true.
 func (m LockFiles) Sessions(wanted func(name, id string) bool) (all []session.Neighbor) {
 	entries, _ := os.ReadDir(m.folder) // without it there are none
 	for _, entry := range entries {

@@ -1,6 +1,7 @@
-// Package notifier runs the user's notification command. One process does that for all sessions:
-// the one that holds a lock. The lock and its memory are beside the records of sessions, so a
-// sandbox can neither take its place nor reset its rate limit (NOTIFY-3).
+// Package notifier runs the user's notification command. One process, which holds a lock, does so
+// for all sessions. The lock and the memory of sent notifications are stored with the session
+// records, so a sandbox can neither replace the notifier nor reset its rate limit (NOTIFY-3). Start
+// with [Take] and [Notifier.Notify].
 package notifier
 
 import (
@@ -24,28 +25,30 @@ const (
 	errorFile  = "notifier.log"
 )
 
-// Notifier is the place of the one that notifies. It belongs to one goroutine.
+// Notifier holds the notifier's lock and runs its commands. Its methods belong to one goroutine.
 type Notifier struct {
 	store    *records.Store
 	lock     *singleton.Lock
 	retired  bool
 	commands sync.WaitGroup
-	running  atomic.Int32 // how many of them have not ended
+	running  atomic.Int32 // the number of commands that have not ended
 }
 
 func singletonFor(store *records.Store, release string) singleton.Singleton {
 	return singleton.Singleton{Store: store, Name: lockFile, Release: release}
 }
 
-// Runs reports whether a process has that place. That process must not call it.
+// Runs reports whether a notifier is running. The notifier itself must not call it.
 func Runs(store *records.Store) bool { return singletonFor(store, "").Holder() != 0 }
 
-// NeedsStart reports whether the place is free, or its process has retired or is an older program.
+// NeedsStart reports whether no notifier runs, or the running one has retired or is an older
+// program.
 func NeedsStart(store *records.Store, release string) bool {
 	return singletonFor(store, release).NeedsStart()
 }
 
-// Retired reports whether the last process has asked for one with the variables of an open session.
+// Retired reports whether the last notifier has asked to be replaced by one with the environment of
+// an open session.
 func Retired(store *records.Store) bool { return singletonFor(store, "").Retired() }
 
 // LastError returns why the last command failed, or "".
@@ -54,7 +57,8 @@ func LastError(store *records.Store) string {
 	return string(text)
 }
 
-// Take takes the place until Close. It returns nil if a program that is not older has it.
+// Take makes this process the notifier until Close. It returns nil if another notifier runs that
+// has not retired and is not older.
 func Take(ctx context.Context, store *records.Store, release string) (*Notifier, error) {
 	lock, err := singletonFor(store, release).Take(ctx, "")
 	if lock == nil {
@@ -63,19 +67,21 @@ func Take(ctx context.Context, store *records.Store, release string) (*Notifier,
 	return &Notifier{store: store, lock: lock}, nil
 }
 
-// HoldsLock reports whether the place is still this one's. A newer program may have taken it.
+// HoldsLock reports whether this process is still the notifier. A newer program may have replaced
+// it.
 func (n *Notifier) HoldsLock() bool { return n.lock.IsHeld() }
 
-// Close gives up the place, and waits for the commands.
+// Close releases the lock, and waits for the running commands.
 func (n *Notifier) Close() {
 	n.lock.Close()
 	n.commands.Wait()
 }
 
-// Retire asks the open sessions to replace this process. Its commands get its variables, such as the
-// address of the desktop, and those may have ended with the session that started it (NOTIFY-3).
+// Retire asks the open sessions to replace this process. Commands inherit its environment, such as
+// the address of the desktop, which may have become invalid when the session that started it ended
+// (NOTIFY-3).
 func (n *Notifier) Retire(ctx context.Context) {
-	n.retired = n.retired || n.lock.Retire(ctx) == nil // or else the next call tries again
+	n.retired = n.retired || n.lock.Retire(ctx) == nil // on failure, the next call tries again
 }
 
 // Running returns how many commands have not ended yet.
@@ -86,7 +92,8 @@ func (n *Notifier) Unfinished() bool {
 	return n.Running() > 0 || parseMemory(n.store.Get(memoryFile)).RetriesSoon()
 }
 
-// Notify starts the command for each entry that is due. It stores them first, so none is told twice.
+// Notify starts the command in the background for each notification that is due. It records the
+// notifications first, so that none is sent twice.
 func (n *Notifier) Notify(ctx context.Context, command []string, folder string, entries []notify.Entry, now func() time.Time) error {
 	memory := parseMemory(n.store.Get(memoryFile))
 	if next, _ := memory.Next(entries, now().Unix()); next.Equal(memory) {
@@ -120,17 +127,18 @@ func (n *Notifier) recordOutcome(ctx context.Context, notification notify.Notifi
 		return
 	}
 	_ = n.store.Put(ctx, errorFile, failure.Error())
-	_ = n.updateMemory(ctx, func(memory notify.Memory) notify.Memory { return memory.AfterFailure(notification, now.Unix()) }) // or else there is no retry
-	// The command's own words stay out of the history, since they may repeat the mail.
+	_ = n.updateMemory(ctx, func(memory notify.Memory) notify.Memory { return memory.AfterFailure(notification, now.Unix()) }) // on failure, there is no retry
+	// The command's output stays out of the history, because it may repeat the mail.
 	n.store.RecordEvent(history.Event{Kind: history.Failed, Reason: "notification", Detail: "the command has failed; tundish doctor says why"})
 }
 
-// updateMemory changes the stored memory. The process that this one has replaced may still add failures.
+// updateMemory changes the stored memory under the store's lock, because a replaced notifier may
+// still be adding its failures.
 func (n *Notifier) updateMemory(ctx context.Context, change func(notify.Memory) notify.Memory) error {
 	return n.store.Edit(ctx, memoryFile, func(text string) string { return domain.JSON(change(parseMemory(text))) })
 }
 
 func parseMemory(text string) (memory notify.Memory) {
-	_ = json.Unmarshal([]byte(text), &memory) // without it, all that waits is new
+	_ = json.Unmarshal([]byte(text), &memory) // without the file, all entries are new
 	return memory
 }

@@ -21,9 +21,9 @@ type Job struct {
 	Run func(context.Context) error
 }
 
-// Poll makes this process the poller. It runs the job while a session needs it, and then until the
-// checks of the last pushes have ended (WATCH-14). It returns at once if there is a poller already
-// that is not older.
+// Poll makes this process the poller. It runs the job while any session needs it, and then until
+// the checks of the last pushes have ended (WATCH-14). It returns at once if a poller of the same
+// or a newer program is running.
 func (p Supervisor) Poll(ctx context.Context, job Job) error {
 	lock, err := p.singleton().Take(ctx, fmt.Sprint(os.Getpid(), pollerCapability))
 	if lock == nil {
@@ -45,7 +45,7 @@ func (p Supervisor) Poll(ctx context.Context, job Job) error {
 			return err
 		}
 	}
-	return nil // the log is that of a newer poller
+	return nil // a newer poller has taken over, and owns the log
 }
 
 // runWhile calls run, and cancels it once the condition no longer holds. It reports whether run has
@@ -75,12 +75,12 @@ func (p Supervisor) awaitsChecks(ctx context.Context, job Job) bool {
 	return p.sessions.Records.ClosedPushes().AnyWatching() && !job.IsInboxDeleted(ctx)
 }
 
-// closeEndedSessions closes the sessions whose hosts have ended without a hook. It first looks for
-// the pushes that they have made since the last round.
+// closeEndedSessions closes the sessions whose hosts have ended without a hook. It first searches
+// for the pushes that they have made since the last round.
 func (p Supervisor) closeEndedSessions(ctx context.Context, job Job) {
 	if job.IsInboxDeleted(ctx) { // closing a session would create it again
 		return
 	}
-	_ = pushes.NewFinder(p.sessions).FindPushes(ctx, job.Inbox, pushes.InThisContainer(p.sessions.Records.Sessions())...) // the known ones are still watched
+	_ = pushes.NewFinder(p.sessions).FindPushes(ctx, job.Inbox, pushes.InThisContainer(p.sessions.Records.Sessions())...) // on failure, the known pushes are still watched
 	p.sessions.Sweep(ctx, job.Inbox)
 }

@@ -1,4 +1,6 @@
-// Package polling runs tundish watch for the sessions that get its news.
+// Package polling keeps one tundish watch, the poller, running for all sessions that get its news.
+// Hooks and waiters call [Supervisor.StartPoller], and the poller's process calls
+// [Supervisor.Poll].
 package polling
 
 import (
@@ -19,18 +21,17 @@ import (
 	"github.com/tundish-go/tundish/internal/session/singleton"
 )
 
-// While sessions get the news of tundish watch, one such process runs for all of them: the
-// poller. It holds the lock of one file, and its last words go to another (WATCH-1).
+// The poller holds the lock of one file, and its standard error goes to another (WATCH-1).
 const (
 	pollerLock       = "poller"
 	pollerLog        = "poller.log"
-	pollerCapability = "\nanswers requests\n" // follows the process id in the lock, or the last release would end the poller
+	pollerCapability = "\nanswers requests\n" // follows the process id in the lock file; release 1d0d1505 ends a poller without it
 
-	pollerRetry = 10 * time.Second // between two starts
-	pollerCheck = 2 * time.Second  // how often it looks whether it is still needed
+	pollerRetry = 10 * time.Second // the least time between two starts
+	pollerCheck = 2 * time.Second  // how often the poller checks whether it is still needed
 )
 
-// Supervisor starts the poller, and tells it what to watch.
+// Supervisor starts the poller, and lists the branches that it must poll.
 type Supervisor struct{ sessions *reconcile.Reconciler }
 
 // For returns the Supervisor of some sessions.
@@ -57,20 +58,21 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 	return all
 }
 
-// AfterRound follows a round of the poller. It releases the news that has waited for a look at these
-// branches, and binds sessions without a waiter to what is new. A killed one passes its branches on.
+// AfterRound must be called after each round of the poller, with the polled branches. It closes the
+// sessions whose hosts have ended, and binds sessions to their pushed branches that have news. It
+// also releases the news that was waiting for this poll.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
 	p.sessions.Sweep(ctx, in)
 	for _, s := range p.sessions.Records.Sessions() {
-		_ = p.sessions.Follow(ctx, in, s) // or else its next hook does
+		_ = p.sessions.Follow(ctx, in, s) // on failure, the session's next hook does it
 		if s.AwaitPollUntil != 0 && !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.Contains(branches, b) }) {
-			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.AwaitPollUntil = 0; return nil }) // or else its time runs out
+			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.AwaitPollUntil = 0; return nil }) // on failure, the wait times out
 		}
 	}
 }
 
-// Unwatch stops polling for the open sessions of a host, until a hook asks for it again. It forgets
-// the pushes of the host's closed sessions.
+// Unwatch stops polling for the open sessions of a host, until a hook requests it again. It also
+// forgets the pushes of the host's closed sessions.
 func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 	for _, s := range p.sessions.Records.Sessions() {
 		if s.Host == host && slices.Contains(s.Recipes, recipes.Watch) {
@@ -91,9 +93,9 @@ func (p Supervisor) PollerPID() int {
 	return p.singleton().Holder()
 }
 
-// PollerIsHere reports whether the poller runs in this container, or like this process in none. Only
-// then does it see the same folders. Its lock has the id by which it knows itself, and the system
-// gives it another one everywhere else. The poller itself must not call it.
+// PollerIsHere reports whether the poller runs in this PID namespace, and so sees the same folders.
+// It compares the id that the poller wrote into its lock file with the id that the system reports
+// for the lock's holder. The poller itself must not call it.
 func (p Supervisor) PollerIsHere() bool {
 	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLock)) // without the file none runs
 	ownID, _, _ := strings.Cut(string(text), "\n")
@@ -104,15 +106,15 @@ func (p Supervisor) singleton() singleton.Singleton {
 	return singleton.Singleton{Store: p.sessions.Records, Name: pollerLock, Release: p.sessions.Release}
 }
 
-// PollerError returns why the last poller has ended, or "" if it did not say.
+// PollerError returns the first line that the last poller wrote to standard error, or "".
 func (p Supervisor) PollerError() string {
 	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLog)) // without the file it said nothing
 	line, _, _ := strings.Cut(string(text), "\n")
 	return strings.TrimPrefix(line, "tundish: ")
 }
 
-// StartPoller starts the poller if a session needs one, and none runs or an older program does. It
-// does not wait for it.
+// StartPoller starts the poller in the background if a session needs one, and either none runs or
+// an older program does. command returns the command line. If command is nil, nothing is started.
 func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s *rules.Session) {
 	if command == nil || !s.Polled() || !p.singleton().NeedsStart() {
 		return
@@ -129,7 +131,8 @@ func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s 
 	_ = process.Spawn(ctx, command(), p.sessions.Home, log) // doctor says if none runs
 }
 
-// createRemovable creates a file that can be removed while it is open. On Windows, that takes a Root.
+// createRemovable creates a file that can be removed while it is open. On Windows, only os.Root
+// opens files that way.
 func createRemovable(path string) (*os.File, error) {
 	root, err := os.OpenRoot(filepath.Dir(path))
 	if err != nil {

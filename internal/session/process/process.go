@@ -1,4 +1,5 @@
-// Package process tells which processes run on this machine, and which of them are hosts.
+// Package process inspects, starts and ends processes on this machine, and recognizes those of
+// hosts. Start with [OfHost] in process.go. The other files implement it for each operating system.
 package process
 
 import (
@@ -22,8 +23,9 @@ type Process struct {
 	Started    time.Time
 }
 
-// OfHost returns the process of the host that has started this one. told is its id, or
-// 0 if that is unknown. If no ancestor looks like the host, it is the first that is no shell.
+// OfHost returns the host process that has started this process. knownPID is its id, or 0 if that
+// is unknown. OfHost then searches the ancestors for one that looks like the host, and falls back
+// to the nearest one that is not a shell.
 func OfHost(agentHost host.Host, knownPID int) Process {
 	if knownPID != 0 {
 		p, _ := Of(knownPID)
@@ -42,14 +44,15 @@ func OfHost(agentHost host.Host, knownPID int) Process {
 	return first
 }
 
-// isIntermediary reports whether a process only runs a hook for its host. On Windows, tundish stays
-// the parent of tundish-net.
+// isIntermediary reports whether a process only runs a hook on behalf of its host, as a shell does.
+// On Windows that includes tundish, which stays the parent of tundish-net.
 func (p Process) isIntermediary() bool {
 	between := []string{"powershell", "pwsh", "cmd.exe", "bash.exe", "tundish.exe"}
 	return p.runs("gaff") || slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(between, p.runs)
 }
 
-// runs reports whether a process is a program of that name, or node with such a script.
+// runs reports whether the name of a process's program, or of the script that node runs, begins
+// with program.
 func (p Process) runs(program string) bool {
 	for _, arg := range p.Args {
 		if name := filepath.Base(arg); name != "node" && name != "node.exe" && !strings.HasPrefix(arg, "-") {
@@ -62,8 +65,8 @@ func (p Process) runs(program string) bool {
 // Is reports whether a process is a program of the host.
 func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions.Short) }
 
-// HasArg reports whether one of some flags or subcommands is among the arguments. The name of a
-// profile or a folder is neither.
+// HasArg reports whether any of the given flags or subcommands is among the arguments. The value of
+// a flag, such as the name of a profile or a folder, does not count as a subcommand.
 func (p Process) HasArg(words []string) bool {
 	valued := []string{"-p", "--profile", "-C", "--cd", "--add-dir", "-m", "--model", "--agent", "resume", "fork"}
 	for i := 1; i < len(p.Args); i++ {
@@ -89,9 +92,10 @@ func (p Process) IsInteractive(agentHost host.Host) bool {
 	return p.Is(agentHost) && !p.IsServer(agentHost) && !p.IsBatch(agentHost)
 }
 
-// Role returns the TUNDISH_AS of a process. Known is false if the system does not show it.
+// Role returns the TUNDISH_AS of a process. known is false if the system does not expose its
+// environment.
 func (p Process) Role() (name string, known bool) {
-	text, _ := os.ReadFile("/proc/" + strconv.Itoa(p.ID) + "/environ") // of Linux
+	text, _ := os.ReadFile("/proc/" + strconv.Itoa(p.ID) + "/environ") // only Linux has this file
 	_, rest, _ := strings.Cut("\x00"+string(text), "\x00"+host.NameVariable+"=")
 	name, _, _ = strings.Cut(rest, "\x00")
 	return name, len(text) > 0

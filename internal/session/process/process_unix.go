@@ -24,7 +24,7 @@ func End(process int) {
 // even if its parent has not read its exit code yet.
 func Runs(process int) bool { return Exists(process) && !zombie(process) }
 
-// Exists is Runs, but also counts a process that has ended and is still listed.
+// Exists is like Runs, but also counts a zombie.
 func Exists(id int) bool {
 	err := syscall.Kill(id, 0)
 	return id > 0 && (err == nil || errors.Is(err, syscall.EPERM))
@@ -53,7 +53,7 @@ func Spawn(ctx context.Context, command []string, folder string, log *os.File) e
 	return cmd.Run()
 }
 
-// UntilEnd returns ctx, because End sends a signal.
+// UntilEnd returns ctx unchanged. On Unix, End sends a signal, which needs no preparation.
 func UntilEnd(ctx context.Context) (until context.Context, stop func()) { return ctx, func() {} }
 
 // LastInput returns when a terminal last had input, or the zero time.
@@ -65,8 +65,8 @@ func LastInput(terminal string) time.Time {
 	return time.Unix(info.Atim.Unix())
 }
 
-// RunInGroup runs a command of [exec.CommandContext]. If its context ends first, all that the command
-// has started is killed with it.
+// RunInGroup runs a command that was made by [exec.CommandContext]. If the context ends first, the
+// command is killed together with all of its descendants.
 func RunInGroup(cmd *exec.Cmd) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -20,7 +20,7 @@ func endEvent(process int) *uint16 {
 	return windows.StringToUTF16Ptr(`Local\tundish-end-` + strconv.Itoa(process))
 }
 
-// End asks a process to end. If that has not called UntilEnd, it is killed.
+// End asks a process to end. A process that has not called UntilEnd is killed.
 func End(process int) {
 	if event, err := windows.OpenEvent(windows.EVENT_MODIFY_STATE, false, endEvent(process)); err == nil {
 		_ = windows.SetEvent(event)
@@ -75,11 +75,11 @@ func Spawn(ctx context.Context, command []string, folder string, log *os.File) (
 	return err
 }
 
-// LastInput returns the zero time: a console does not tell.
+// LastInput returns the zero time, because a console does not report its last input.
 func LastInput(string) time.Time { return time.Time{} }
 
-// RunInGroup runs a command of [exec.CommandContext]. If its context ends first, all that the command
-// has started is killed with it.
+// RunInGroup runs a command that was made by [exec.CommandContext]. If the context ends first, the
+// command is killed together with all of its descendants.
 func RunInGroup(cmd *exec.Cmd) error {
 	var cancelled atomic.Bool
 	cmd.Cancel = func() error {

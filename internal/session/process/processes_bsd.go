@@ -2,7 +2,8 @@
 
 package process
 
-// Only whether a process exists is known here. So a session needs a host that tells its process.
+// On these systems, only the existence of a process can be checked. So sessions work only with
+// hosts that pass their process id to hooks.
 
 func Of(int) (Process, bool) { return Process{}, false }
 

@@ -47,7 +47,7 @@ func StartTime(id int) string {
 	return strconv.FormatInt(info.Proc.P_starttime.Nano(), 10)
 }
 
-// PIDNamespace is empty: macOS has one set of processes.
+// PIDNamespace returns "", because macOS has no PID namespaces.
 func PIDNamespace() string { return "" }
 
 func zombie(id int) bool {

@@ -39,7 +39,8 @@ const (
 	statStart    = 19 // in hundredths of a second since the boot
 )
 
-// stat returns nil if there is no such process.
+// stat returns the fields of /proc/ID/stat that follow the name, or nil if there is no such
+// process.
 func stat(id int) []string {
 	text, _ := os.ReadFile("/proc/" + strconv.Itoa(id) + "/stat")
 	if fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])); len(fields) > statStart {
@@ -82,7 +83,7 @@ func zombie(id int) bool {
 	return fields != nil && fields[0] == "Z"
 }
 
-// PIDNamespace names the set of processes whose ids this one can see.
+// PIDNamespace returns the name of this process's PID namespace.
 func PIDNamespace() string {
 	name, _ := os.Readlink("/proc/self/ns/pid")
 	return name

@@ -2,7 +2,7 @@
 
 package process
 
-// This system does not tell which terminal shows which conversation, so Codex cannot be woken.
+// These systems do not reveal which terminal shows which conversation, so Codex cannot be woken.
 
 func All() []Process { return nil }
 

@@ -13,7 +13,8 @@ func open(id int) (windows.Handle, error) {
 	return windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION|windows.SYNCHRONIZE, false, uint32(id))
 }
 
-// Runs reports whether a process is running. One that this user may not look at counts.
+// Runs reports whether a process is running. A process that this user may not open counts as
+// running.
 func Runs(id int) bool {
 	process, err := open(id)
 	if err != nil {
@@ -24,7 +25,7 @@ func Runs(id int) bool {
 	return state != windows.WAIT_OBJECT_0
 }
 
-// Exists is Runs.
+// Exists is the same as Runs on Windows.
 func Exists(id int) bool { return Runs(id) }
 
 // started returns when a process began, in Unix nanoseconds, or 0 if that is unknown.
@@ -43,8 +44,9 @@ func started(id int) int64 {
 	return created.Nanoseconds()
 }
 
-// listedStart is started for a process that this user may not open, such as a service that has got
-// the id of a host after a restart. The list of all processes needs no rights (WIN-3).
+// listedStart returns the start time of a process that this user may not open, such as a service
+// that got a host's id after a reboot. It reads the list of all processes, which needs no rights
+// (WIN-3).
 func listedStart(id int) int64 {
 	list := listProcesses()
 	for len(list) > 0 {
@@ -84,8 +86,9 @@ func StartTime(id int) string {
 	return ""
 }
 
-// Of returns the process with an id. Ok is false if there is none. Windows does not tell its folder,
-// nor whether it reads a console. So each has a Terminal, and only its arguments make it a batch run.
+// Of returns the process with an id. ok is false if there is none. Windows reveals neither a
+// process's folder nor whether it reads a console. So Terminal is always set, and only the
+// arguments can identify a batch run.
 func Of(id int) (p Process, ok bool) {
 	process, err := open(id)
 	if err != nil {
@@ -96,7 +99,7 @@ func Of(id int) (p Process, ok bool) {
 	var basic windows.PROCESS_BASIC_INFORMATION
 	err = windows.NtQueryInformationProcess(process, windows.ProcessBasicInformation, unsafe.Pointer(&basic), uint32(unsafe.Sizeof(basic)), nil)
 	if parent := int(basic.InheritedFromUniqueProcessId); err == nil && started(parent) <= p.Started.UnixNano() {
-		p.Parent = parent // or else it has ended, and a later process has its id
+		p.Parent = parent // otherwise the parent has ended, and a later process has its id
 	}
 	return p, true
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// QueryHead asks for the head of a branch, and for nothing else.
+// QueryHead requests the head of a branch from its server, and nothing else.
 type QueryHead func(context.Context, rules.Upstream) rules.Confirmation
 
-// Confirm asks the servers about the candidates of some sessions, and turns those that were really
-// pushed into pushes (WATCH-3.6). The older a candidate gets, the less often it asks.
+// Confirm queries the servers about the candidates of some sessions, and assigns those that were
+// really pushed (WATCH-3.6). The older a candidate is, the less often it is queried.
 func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, sessions ...*rules.Session) error {
 	if !slices.ContainsFunc(sessions, func(s *rules.Session) bool { return len(s.Pushes.Candidates) > 0 }) {
 		return nil

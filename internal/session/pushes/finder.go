@@ -1,6 +1,7 @@
 // Package pushes finds out which session has made which push. Hooks record where and when a session
-// works, and git's logs say what was pushed. A [Finder] reads both, lets the rules in
-// internal/domain/session weigh them, and stores the result with the session. Start at [Finder.Look].
+// works, and git's logs record what was pushed. A [Finder] reads both, lets the rules in
+// internal/domain/session compare them, and stores the result with the session. Start with
+// [Finder.FindPushes].
 package pushes
 
 import (
@@ -17,24 +18,25 @@ import (
 )
 
 const (
-	// overlap is how much of its time a look leaves to the next one. Some disks round their times.
+	// overlap is how far each search reaches back into the previous one, because some file systems
+	// round their times.
 	overlap = 2 * time.Second
-	// searchTimeout bounds the look for one session. A repository can make git wait for ever.
+	// searchTimeout limits the search for one session, because a repository can make git hang.
 	searchTimeout = 5 * time.Second
 )
 
-// Finder finds the pushes of sessions. It belongs to one goroutine.
+// Finder finds the pushes of sessions. It is not safe for concurrent use.
 type Finder struct {
 	sessions  *reconcile.Reconciler
-	nextQuery map[rules.Candidate]int64 // the Unix second at which Confirm asks the server again
+	nextQuery map[rules.Candidate]int64 // the Unix second at which Confirm queries the server again
 }
 
 // NewFinder returns a Finder for some sessions.
 func NewFinder(sessions *reconcile.Reconciler) *Finder { return &Finder{sessions: sessions} }
 
-// FindPushes gives sessions the pushes that git has logged since their last look. While no branch of a
-// remote changes, it reads no log, starts no program and writes nothing. What it could not finish is
-// left for the next look.
+// FindPushes assigns to each session the pushes that git has logged for it since the last search.
+// While no remote-tracking branch changes, it reads no log, starts no program and writes nothing.
+// Whatever it cannot finish is left for the next search.
 func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) (err error) {
 	began := time.Now()
 	changed := map[git.Repository]time.Time{}
@@ -72,14 +74,14 @@ func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rul
 	return err
 }
 
-// InThisContainer leaves out the sessions whose paths may lead to other folders here, or to none. They
-// look for their pushes themselves (SES-18.7).
+// InThisContainer returns the sessions in this PID namespace. The paths of other sessions may not
+// be valid here, so those sessions search for their own pushes (SES-18.7).
 func InThisContainer(sessions []*rules.Session) []*rules.Session {
 	here := process.PIDNamespace()
 	return slices.DeleteFunc(slices.Clone(sessions), func(s *rules.Session) bool { return s.PIDNamespace != here })
 }
 
-// search returns the claims of a session to the recent pushes in some of its repositories.
+// search returns the recent pushes in some repositories that would change the record of a session.
 func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (foundPushes []rules.FoundPush, err error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
@@ -95,13 +97,14 @@ func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, 
 // Call describes the git pushes that a session has just run.
 type Call struct {
 	Spans  []rules.Span // one for each worktree in which they may have run
-	Words  []string
-	Pushes [][]string // the operands of each push
+	Words  []string     // the distinct words of the commands
+	Pushes [][]string   // the operands of each push
 }
 
-// AfterCall gives a session the pushes of a call at once. It first tries the branches that the call
-// names or has checked out, which is quick in a repository of any size. If one of them was pushed, it
-// leaves the others to the next Look. It also notes the pushes that git does not log.
+// AfterCall assigns the pushes of a call to its session at once. It first tries the branches that
+// the call names or that are checked out, which is fast in a repository of any size. If git has
+// logged a push of one of them, the other branches are left to the next FindPushes. Otherwise it
+// checks for pushes that git does not log, and then searches all branches.
 func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session, call Call) (err error) {
 	s.Pushes = f.sessions.Records.Pushes(s)
 	work, during := f.sessions.Records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
@@ -132,7 +135,7 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 	return err
 }
 
-// store lets the rules decide on the claims of some sessions, and renews those sessions.
+// store lets the rules attribute the found pushes, and updates the given sessions.
 func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rules.Session][]rules.FoundPush) error {
 	changes := map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64){}
 	for s, ofSession := range foundPushes {
@@ -149,7 +152,8 @@ func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rule
 	return f.update(ctx, in, changes)
 }
 
-// update changes the records of some sessions in one step. Each change gets the inbox's time.
+// update applies changes to the stored records of some sessions in one step, and copies the results
+// back. Each change receives the inbox's time as a Unix second.
 func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64)) error {
 	if len(changes) == 0 {
 		return nil

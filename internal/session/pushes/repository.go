@@ -9,15 +9,16 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// repository is a repository in which a session has worked, for the time of one look.
+// repository is a git repository in which a session has worked. It caches what one search has read.
 type repository struct {
 	git.Repository
-	worktrees []string // in which the session has worked, the latest first
+	worktrees []string // the worktrees in which the session has worked, the latest first
 	histories map[string]git.History
 	remotes   git.Remotes
 }
 
-// repositoriesOf groups the worktrees of some work. It leaves out those that are gone.
+// repositoriesOf groups the worktrees of some work by repository. It omits worktrees that no longer
+// exist.
 func repositoriesOf(work rules.Work) (all []*repository) {
 	for _, worktree := range work.Worktrees() {
 		folder, ok := git.RepositoryOf(worktree)
@@ -33,7 +34,7 @@ func repositoriesOf(work rules.Work) (all []*repository) {
 	return all
 }
 
-// worktreesOf returns the repository's worktrees that some spans are in.
+// worktreesOf returns those of the repository's worktrees in which one of the spans took place.
 func (r *repository) worktreesOf(spans []rules.Span) []string {
 	return slices.DeleteFunc(slices.Clone(r.worktrees), func(worktree string) bool {
 		return !slices.ContainsFunc(spans, func(span rules.Span) bool { return span.Worktree == worktree })
@@ -61,8 +62,8 @@ func (r *repository) spellings(s *rules.Session) (names []string) {
 	return names
 }
 
-// findPushes weighs some logged pushes against the work of a session. It leaves out those that would
-// change nothing. named has the branches that a call of the session has just told git to push.
+// findPushes compares logged pushes with the work of a session, and returns those that would change
+// its record. named lists the branches that the session has just told git to push.
 func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (foundPushes []rules.FoundPush, err error) {
 	for _, push := range pushes {
 		evidence, from := r.weigh(work, push)
@@ -83,8 +84,9 @@ func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rule
 	return foundPushes, nil
 }
 
-// belongsElsewhere reports whether a push is of a branch that another worktree has checked out, and of
-// a commit that the session's own have never had. Its time alone does not make it the session's.
+// belongsElsewhere reports whether a push is of a branch that is checked out only in another
+// worktree, and of a commit that the session's worktrees have never had. Timing alone must not
+// assign such a push to the session.
 func (r *repository) belongsElsewhere(push git.Push) bool {
 	isOwn := slices.ContainsFunc(r.worktrees, func(worktree string) bool {
 		return r.history(worktree).Sighting(push.Commit).Had || git.CheckedOut(worktree) == push.Branch
@@ -105,18 +107,19 @@ func (r *repository) weigh(work rules.Work, push git.Push) (_ rules.Evidence, fr
 	return work.EvidenceFor(push.At, sightings), from
 }
 
-// locate asks git for the server of a push. The claim has no repository if there is none.
+// locate runs git to find the server of a push. The result has no Repo if the remote is not on a
+// server.
 func (r *repository) locate(ctx context.Context, worktree string, push git.Push, evidence rules.Evidence) (foundPush rules.FoundPush, err error) {
 	foundPush.Worktree, foundPush.Commit, foundPush.Evidence, foundPush.LoggedAt = worktree, push.Commit, evidence, push.At.Latest
 	foundPush.Upstream, err = r.remotes.Upstream(ctx, worktree, push)
 	return foundPush, err
 }
 
-// maxUnlogged bounds the pushes of one call for which git is asked.
+// maxUnlogged limits the pushes of one call for which git is run.
 const maxUnlogged = 4
 
-// findUnlogged returns the claims to the pushes of a call that git would not have logged. The call
-// is taken to have run in the last worktree that it names, or else where the agent is.
+// findUnlogged returns the pushes of a call that git would not have logged. It assumes that the
+// call ran in the last worktree that it names, or else in the agent's current one.
 func findUnlogged(ctx context.Context, work rules.Work, call Call, during rules.Moment) (foundPushes []rules.FoundPush, err error) {
 	worktree := call.Spans[len(call.Spans)-1].Worktree
 	repositories := repositoriesOf(work)

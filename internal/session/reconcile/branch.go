@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// gitRetry is the pause after git has failed or was too slow. Events wait meanwhile.
+// gitRetry is the pause after git has failed or was too slow. The branch's news waits meanwhile.
 const gitRetry = 15 * time.Second
 
 // MayHaveMoved reports whether the worktree of a session may be on another branch than its record says.
@@ -21,7 +21,8 @@ func MayHaveMoved(s *rules.Session) bool {
 	return len(s.Recipes) > 0 && (s.GitFiles == nil || git.Fingerprint(s.GitFiles) != s.Fingerprint || s.RetryAt != 0 && time.Now().Unix() >= s.RetryAt)
 }
 
-// Checkout asks git which branch of a repository on a server a worktree is on.
+// Checkout runs git to find the branch on a server that a worktree is on. A failure is reported in
+// the result.
 func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Checkout) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
@@ -34,7 +35,8 @@ func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Check
 	return c
 }
 
-// SubscribeToBranch gives a session the news of some recipes for the branch that its worktree is on (SES-9).
+// SubscribeToBranch subscribes a session to the named recipes, for the branch that its worktree is
+// on (SES-9).
 func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *rules.Session, names []string) error {
 	var c rules.Checkout
 	if len(names) > 0 {
@@ -46,8 +48,9 @@ func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *ru
 	})
 }
 
-// Resubscribe is Route for a waiter whose session has Moved. A change of git's settings moves all
-// sessions of a repository at once, and mostly leaves each on its branch. Then only the record changes.
+// Resubscribe is the waiter's cheaper form of SubscribeToBranch. A change of git's settings makes
+// [MayHaveMoved] true for all sessions of a repository at once, although most stay on their branch.
+// For those, it changes only the record.
 func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	c := r.Checkout(ctx, s.Folder)
 	sharesFolder := func(other *rules.Session) bool { return other.Key != s.Key && other.Folder == s.Folder }
@@ -58,7 +61,7 @@ func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Se
 		})
 	}
 	return r.Edit(ctx, s, func(stored *rules.Session) error {
-		if stored.Upstream == c.Upstream { // or else a hook has routed it meanwhile
+		if stored.Upstream == c.Upstream { // otherwise a hook has moved the session meanwhile
 			stored.Checkout = c
 		}
 		return nil
@@ -77,8 +80,8 @@ func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session
 
 var errMail = errors.New("there is mail")
 
-// awaitPoll shows the rules the unread news of a session that has come to a branch. watched has
-// its branches before.
+// awaitPoll makes a session that has come to a new branch wait for the next poll, if the branch's
+// unread news may be stale. watched lists the branches that the session had before.
 func awaitPoll(ctx context.Context, in *app.Inbox, s *rules.Session, watched []rules.Upstream) {
 	if !s.Polled() || !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.ContainsFunc(watched, b.Same) }) {
 		return

@@ -11,14 +11,15 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// Locate records on which machine and disk the folder of a new session is. FolderDeleted needs that.
+// Locate records the machine and the mount point of a new session's folder, which FolderDeleted
+// needs later.
 func Locate(s *rules.Session) {
 	s.Machine, _ = os.Hostname() // without it, the session counts as this machine's
 	s.Mount = mountPoint(s.Folder)
 }
 
-// FolderDeleted reports whether the folder of a closed session is known to be deleted, and also the
-// one that gave it its name (SES-8).
+// FolderDeleted reports whether both the folder of a closed session and the folder that gave it its
+// name are known to be deleted (SES-8).
 func (r *Reconciler) FolderDeleted(s *rules.Session) bool {
 	return r.observeFolder(s, s.Folder).Deleted() && (s.NameFolder() == s.Folder || r.observeFolder(s, s.NameFolder()).Deleted())
 }
@@ -42,7 +43,8 @@ func (r *Reconciler) observeFolder(s *rules.Session, folder string) (facts rules
 	return facts
 }
 
-// isMissing is false for a link to nowhere, whose target may be on a disk that is not mounted.
+// isMissing reports whether nothing exists at a path. A dangling link counts as existing, because
+// its target may be on a disk that is not mounted.
 func isMissing(path string) bool {
 	_, err := os.Lstat(path)
 	return errors.Is(err, fs.ErrNotExist)
@@ -58,8 +60,8 @@ func hasEntries(folder string) bool {
 	return len(names) > 0
 }
 
-// mountPoint returns the topmost folder of a path that is on the same file system as its end, or ""
-// if that does not exist. Unlike the number of a device, it stays the same after a restart.
+// mountPoint returns the topmost ancestor of a folder that is on the same file system, or "" if the
+// folder does not exist. Unlike a device number, a mount point stays the same after a reboot.
 func mountPoint(folder string) string {
 	own, err := os.Stat(folder)
 	if err != nil {

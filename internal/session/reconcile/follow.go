@@ -12,7 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/recipes"
 )
 
-// Follow binds a session to those of its pushed branches that have news, and lets go of the others.
+// Follow binds a session to those of its pushed branches that have news, and unbinds it from the
+// others.
 func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	next, err := r.follow(ctx, in, s, s.Pushes)
 	if err != nil {
@@ -21,19 +22,19 @@ func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session
 	return r.saveProgress(ctx, s, next)
 }
 
-// maxUnsaved is how long a Follower keeps its progress to itself. The next process looks at the
-// items of that time again.
+// maxUnsaved is how long a Follower keeps its progress only in memory. After a crash, the next
+// process scans the items of that period again.
 const maxUnsaved = 5 * time.Minute
 
-// Follower follows the pushes of one session in a process that waits. All waiters see each item at
-// the same moment, and most items are about other branches. So it notes those in memory, and
-// takes no lock for them (WAKE-2.8). Its zero value is ready.
+// Follower follows the pushes of one session in a long-running process. All waiters see each new
+// item at the same moment, and most items are about other branches. So a Follower keeps its
+// progress in memory, and takes no lock for such items (WAKE-2.8). Its zero value is ready to use.
 type Follower struct {
-	stored, ahead rules.Pushes // as the record has them, and with the progress since
+	stored, ahead rules.Pushes // the pushes as stored, and with the progress since then
 	saved         time.Time    // when the two were last equal
 }
 
-// Follow is [Reconciler.Follow].
+// Follow is like [Reconciler.Follow], but saves mere progress only every maxUnsaved.
 func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *rules.Session) error {
 	if !s.Pushes.Equal(f.stored) {
 		f.ahead = s.Pushes
@@ -52,15 +53,16 @@ func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *
 	return err
 }
 
-// follow looks at the items after those that from has seen. If they change a branch of the session,
-// it stores and binds that. It returns the session's pushes with the progress, which may be unsaved.
+// follow scans the items that from has not seen yet. If they change one of the session's branches,
+// it stores the change and updates the bindings. It returns the session's pushes with the new
+// progress, which may be unsaved.
 func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session, from rules.Pushes) (rules.Pushes, error) {
 	if len(s.Pushes.Branches) == 0 || len(s.Recipes) == 0 {
 		return s.Pushes, nil
 	}
 	before, ahead := s.Pushes, *s
 	ahead.Pushes = from
-	next, bound, err := r.readNews(ctx, in, &ahead) // without the lock, as mostly nothing changes
+	next, bound, err := r.readNews(ctx, in, &ahead) // without the lock, because usually nothing changes
 	bindingsHold := bound && s.HasPushes            // an earlier release drops HasPushes
 	if err != nil || bindingsHold && slices.Equal(next.Branches, before.Branches) {
 		return next, err
@@ -76,8 +78,8 @@ func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session
 	return s.Pushes, err
 }
 
-// saveProgress stores which items a session has looked at, unless another process has changed its
-// pushes meanwhile. No binding depends on that, so it observes no other session.
+// saveProgress stores which items a session has scanned, unless another process has changed its
+// pushes meanwhile. No binding depends on the progress, so it does not need Run.
 func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next rules.Pushes) error {
 	if next.Equal(s.Pushes) {
 		return nil
@@ -91,7 +93,8 @@ func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next ru
 	})
 }
 
-// readNews returns the pushes of a session as they are now. Bound is false if one lacks its routes.
+// readNews returns the pushes of a session, updated with the news that has been read or has
+// arrived. bound is false if a branch with unread news lacks one of its subscriptions.
 func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Session) (next rules.Pushes, bound bool, err error) {
 	now, err := in.Now(ctx)
 	if next, bound = s.Pushes.Clone(), true; err != nil {
@@ -116,7 +119,8 @@ func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Sessi
 	return next, bound, err
 }
 
-// fullyReadBranches returns the pushed branches that a session is bound to, if none of them has news.
+// fullyReadBranches returns the pushed branches that a session is bound to, provided that none of
+// them has unread news. bound is as in readNews.
 func (r *Reconciler) fullyReadBranches(ctx context.Context, in *app.Inbox, s *rules.Session) (read []rules.Upstream, bound bool) {
 	user, branches := r.Records.User(), map[string]rules.Upstream{}
 	bound = true

@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// snapshot has the pushes of the attended sessions before a change. What differs afterward goes into
-// the history (LOG-1).
+// snapshot holds the pushes of the attended sessions before a change, so that the differences can
+// be added to the history afterward (LOG-1).
 type snapshot map[*rules.Session][]rules.Push
 
 func snapshotOf(set *rules.SessionSet) snapshot {
@@ -23,8 +23,9 @@ func snapshotOf(set *rules.SessionSet) snapshot {
 	return before
 }
 
-// recordChanges records that a session is new, or else its new pushes. Those that a resumed
-// conversation brings along are not new. Pushes are stored even if the record could not be saved.
+// recordChanges adds a session's start to the history if the session is new, and otherwise its new
+// pushes. The pushes that a resumed conversation brings along are not recorded again. isSaved
+// matters only for the start, because pushes are stored even if the record could not be saved.
 func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bool) {
 	known, wasOpen := before[s]
 	if !wasOpen {
@@ -60,7 +61,8 @@ func timeOf(push rules.Push) time.Time {
 	return time.Now()
 }
 
-// recordClosed records the end of a session. If its host had ended already, nobody knows when.
+// recordClosed adds the end of a session to the history. If its host had ended already, the true
+// time of the end is unknown.
 func (r *Reconciler) recordClosed(s *rules.Session, hostHadEnded bool) {
 	if s.Headless {
 		return

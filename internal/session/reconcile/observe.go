@@ -1,5 +1,6 @@
-// Package reconcile keeps the records of sessions and their bindings in the inbox in line. The
-// records are the truth, and every change of a binding is derived from them in one step: Run.
+// Package reconcile keeps the bindings in the inbox consistent with the records of sessions. The
+// records are the source of truth, and every change of a binding is derived from them. Start with
+// [Reconciler.Run] in reconcile.go.
 package reconcile
 
 import (
@@ -14,20 +15,21 @@ import (
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
-// Reconciler has one user's sessions of one database on this machine.
+// Reconciler observes and changes one user's sessions of one database on this machine.
 type Reconciler struct {
 	lockfiles.LockFiles
 	Records *records.Store
 	Home    string
 	Server  bool   // other machines use the database too
-	Release string // of this program, such as 0.3.0
+	Release string // the version of this program, such as 0.3.0
 }
 
-// Observe observes the recorded sessions.
+// Observe returns the open records, with Ended and Moved set from the current state of their
+// processes and worktrees.
 func (r *Reconciler) Observe() *rules.SessionSet { return r.observe(r.Records.Sessions()) }
 
-// ObserveSharers observes the sessions that are on a route of s, which is all that
-// [rules.Desk.Leader] needs. s is among them.
+// ObserveSharers is like Observe, but returns only s and the sessions that share a branch
+// subscription with it. That is all that [rules.SessionSet.Leader] needs.
 func (r *Reconciler) ObserveSharers(s *rules.Session) *rules.SessionSet {
 	shared := func(subscription string) bool { return slices.Contains(s.BranchSubscriptions, subscription) }
 	return r.observe(slices.DeleteFunc(r.Records.Sessions(), func(other *rules.Session) bool {
@@ -42,8 +44,8 @@ func (r *Reconciler) observe(open []*rules.Session) *rules.SessionSet {
 	return &rules.SessionSet{Open: open}
 }
 
-// AnyLiving reports whether the host of a wanted session still runs. It stops at the first one, so
-// a process that only waits for the last session to end asks for one process and not for all.
+// AnyLiving reports whether the host of any wanted session still runs. It stops at the first match,
+// so it usually inspects only one process.
 func (r *Reconciler) AnyLiving(wanted func(*rules.Session) bool) bool {
 	return slices.ContainsFunc(r.Records.Sessions(), func(s *rules.Session) bool { return wanted(s) && r.Alive(s) })
 }
@@ -53,8 +55,9 @@ func (r *Reconciler) Living() []*rules.Session {
 	return slices.DeleteFunc(r.Records.Sessions(), func(s *rules.Session) bool { return !r.Alive(s) })
 }
 
-// Alive reports whether the host of a session still runs. A sandbox cannot see that process,
-// and believes the record. Another container goes by the session's signs of life.
+// Alive reports whether the host of a session still runs. For a session in another PID namespace,
+// it goes by the session's lock file. A sandbox, which can neither see the process nor write the
+// store, trusts the record.
 func (r *Reconciler) Alive(s *rules.Session) bool {
 	if s.PIDNamespace == process.PIDNamespace() {
 		born := process.StartTime(s.Process)
@@ -65,8 +68,9 @@ func (r *Reconciler) Alive(s *rules.Session) bool {
 	return liveness.Alive() || r.Records.Writable() != nil
 }
 
-// Neighbors returns the sessions that have a mark, but none of these records. One with a role is
-// left out unless its waiter runs: it holds no name, and nothing else renews its mark.
+// Neighbors returns the sessions that have a lock file, but are not among the given records. A
+// session that is named by a role is included only while its waiter runs, because it reserves no
+// name and nothing else renews its lock file.
 func (r *Reconciler) Neighbors(open []*rules.Session) []rules.Neighbor {
 	own := map[string]bool{}
 	for _, s := range open {
@@ -76,10 +80,10 @@ func (r *Reconciler) Neighbors(open []*rules.Session) []rules.Neighbor {
 	return slices.DeleteFunc(others, func(n rules.Neighbor) bool { return strings.HasPrefix(n.ID, rolePrefix) && !n.HasWaiter })
 }
 
-// rolePrefix begins the id in the mark of a session that shares its name.
+// rolePrefix begins the id in the lock file of a session that is named by a role.
 const rolePrefix = "role-"
 
-// LockFileID returns the id in the mark of a session.
+// LockFileID returns the id that is part of the name of a session's lock file.
 func LockFileID(s *rules.Session) string {
 	if s.HasOwnName() {
 		return records.ID(s)
@@ -87,7 +91,9 @@ func LockFileID(s *rules.Session) string {
 	return rolePrefix + records.ID(s)
 }
 
-// Edit changes what no binding depends on in the record of a session, unless that was closed.
+// Edit applies do to the stored record of a session under the store's lock, and copies the result
+// to s. It does nothing if the session has been closed. Use Update for a change that can affect
+// bindings.
 func (r *Reconciler) Edit(ctx context.Context, s *rules.Session, do func(*rules.Session) error) error {
 	return r.Records.WithLock(ctx, func(context.Context) error {
 		stored := r.Records.ByKey(s.Key)
@@ -111,8 +117,8 @@ func (r *Reconciler) RecordDialog(ctx context.Context, host, conversation string
 	return r.Edit(ctx, s, func(s *rules.Session) error { s.DialogAt = time.Now().UnixMicro(); return nil })
 }
 
-// Siblings returns this user's other sessions that may use the same server by another address,
-// and so have another registry.
+// Siblings returns this user's open sessions in other stores whose database is on a server. They
+// may be using this database under another address, so their names count as taken.
 func (r *Reconciler) Siblings(key string) (all []rules.Neighbor) {
 	if !r.Server {
 		return nil

@@ -16,8 +16,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// Run is the one step that changes sessions and their bindings. It observes the desk, lets
-// change alter it, and applies what the rules derive. change may return a session that has entered.
+// Run is the only step that opens or closes sessions and changes their bindings. Under the store's
+// lock, it observes the sessions, lets change modify them, and applies the plan that the rules
+// derive. If change has admitted a conversation, it returns that session, and otherwise nil.
 func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.SessionSet) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
 		set, watched := r.Observe(), map[*rules.Session][]rules.Upstream{}
@@ -58,7 +59,8 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 	})
 }
 
-// Update is Run for a change to one session, unless that was closed. It renews s.
+// Update calls Run with a change to one session, and copies the result to s. It skips do if the
+// session has been closed.
 func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session, do func(context.Context, *rules.SessionSet, *rules.Session) error) error {
 	stored := s
 	err := r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
@@ -98,7 +100,7 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 	return nil
 }
 
-// close removes the records and marks of the sessions that a plan ends.
+// close removes the records and the lock files of the sessions that a plan ends.
 func (r *Reconciler) close(plan rules.Plan) error {
 	for _, n := range plan.Evict {
 		r.RemoveSession(n.Name, n.ID)
@@ -115,6 +117,8 @@ func (r *Reconciler) close(plan rules.Plan) error {
 	return nil
 }
 
+// save stores a record. For a session that has just entered, it also creates the lock file and the
+// link from its conversation.
 func (r *Reconciler) save(s *rules.Session, entered bool) error {
 	if err := r.Records.Save(s); err != nil || !entered {
 		return err
@@ -127,8 +131,8 @@ func (r *Reconciler) save(s *rules.Session, entered bool) error {
 	return nil
 }
 
-// Sweep closes the sessions whose hosts have ended, so that they hold no retention and no
-// branches (SES-8). What it cannot do at once is left to the next call.
+// Sweep closes the sessions whose hosts have ended, so that they neither hold back retention nor
+// keep their branches (SES-8). Whatever it cannot finish quickly is left to the next call.
 func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
 	open := r.Records.Sessions()
 	if slices.ContainsFunc(open, func(s *rules.Session) bool { return !r.Alive(s) }) {

@@ -9,15 +9,16 @@ import (
 )
 
 const (
-	// tidyStep bounds each search among old sessions, because a hook waits for it. What is left
-	// has its turn on another day.
+	// tidyStep limits each pass over old sessions, because a hook waits for it. The rest is left
+	// for another day.
 	tidyStep = 250 * time.Millisecond
 	// removalBatch is how many sessions are removed in one transaction.
 	removalBatch = 25
 )
 
-// tidy lets go of the sessions whose folders were deleted, at most once a day. After a week their
-// names are free, unless they have unread messages. After 30 days their mail goes too (SES-8).
+// tidy cleans up after the sessions whose folders were deleted, at most once a day. After a week
+// their names are freed, unless they have unread messages. After 30 days their mail is removed too
+// (SES-8).
 func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, set *rules.SessionSet) error {
 	r.Records.Scrub()
 	old, ran := r.Records.Tidy()
@@ -32,7 +33,8 @@ func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, set *rules.Session
 	return r.removeGone(ctx, in, set)
 }
 
-// updateGoneMarkers reports whether any closed session has a name of its own.
+// updateGoneMarkers calls updateGoneMarker for as many closed sessions as tidyStep allows. It
+// reports whether any of them has an automatic name.
 func (r *Reconciler) updateGoneMarkers() (anyNamed bool) {
 	closed := r.Records.ShuffledClosed()
 	deadline := time.Now().Add(tidyStep)
@@ -48,19 +50,21 @@ func (r *Reconciler) updateGoneMarkers() (anyNamed bool) {
 	return anyNamed
 }
 
-// updateGoneMarker begins to count the days if a closed session's folder is deleted, and stops if it is
-// back. It reports whether the folder is deleted.
+// updateGoneMarker marks a closed session as gone if its folder is deleted, and removes the marker
+// if the folder is back. It reports whether the session is now marked.
 func (r *Reconciler) updateGoneMarker(s *rules.Session) (deleted bool) {
 	if !r.FolderDeleted(s) {
 		r.Records.UnmarkGone(s.Name)
 		return false
 	}
 	if known, _ := r.Records.Gone(s.Name); known == nil || s.Supersedes(known) {
-		return r.Records.MarkGone(s) == nil // or else tomorrow
+		return r.Records.MarkGone(s) == nil // on failure, the next day's run marks it
 	}
 	return true
 }
 
+// freeNames removes the subscriptions and the records of those old sessions whose folders are
+// deleted.
 func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, set *rules.SessionSet, old []*rules.Session) error {
 	var names []string
 	for _, s := range old {
@@ -108,14 +112,15 @@ func (r *Reconciler) remove(ctx context.Context, in *app.Inbox, identities map[s
 	return err
 }
 
-// stillGone reports whether a folder that was missed is not back, and no later session has had the name.
+// stillGone reports whether the folder of a gone session is still deleted, and no later session has
+// had its name.
 func (r *Reconciler) stillGone(gone *rules.Session) bool {
 	last := r.Records.ClosedAs(gone.Name)
 	return (last == nil || !last.Supersedes(gone)) && r.FolderDeleted(gone)
 }
 
-// Gone returns the last session of a name if its folder is deleted, and since when that is known.
-// Otherwise it returns nil.
+// Gone returns the last session of a name if its folder is deleted, and the time at which that was
+// noticed. Otherwise it returns nil.
 func (r *Reconciler) Gone(name string) (s *rules.Session, since time.Time) {
 	if s, since = r.Records.Gone(name); s != nil && r.stillGone(s) {
 		return s, since

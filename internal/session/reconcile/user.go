@@ -16,13 +16,14 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
-// Names and routes belong to a random id of the user, as login names repeat from machine to
-// machine. A database in a file is on one machine. So it keeps a copy for each login, from which a
-// rebuilt container or a new laptop gets the id back (SES-18).
+// Automatic names and branch subscriptions belong to a random id of the user, because login names
+// repeat across machines. A database in a file is on a single machine, so it keeps a backup of the
+// id for each login. A rebuilt container or a new laptop gets its id back from there (SES-18).
 
 func userStateName() string { return "sessions/user/" + domain.Escape(home.Login()) }
 
-// User returns the id. A home folder that has none gets one.
+// User returns the user's id. If the home folder has none, it restores the id from the database or
+// creates a new one.
 func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err error) {
 	if id = r.Records.User(); id != "" {
 		return id, nil
@@ -37,7 +38,7 @@ func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err er
 	return id, r.Records.SetUser(id)
 }
 
-// backUpUserID stores the copy, unless there is one.
+// backUpUserID stores the user's id in a local database, unless the database has one already.
 func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Inbox) error {
 	id := r.Records.User()
 	if r.Server || id == "" {
@@ -54,8 +55,9 @@ func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Inbox) error {
 	return err
 }
 
-// AfterRestore follows a restore or an import. The sessions in that content are gone, and hold no
-// retention. Folders get their names back. Open sessions bind again (SES-18).
+// AfterRestore must be called after a restore or an import. It closes the sessions in the restored
+// data, so that they do not hold back retention. Folders get their names back, and open sessions
+// are bound again (SES-18).
 func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	agents, err := in.Agents(ctx)
 	var hosts []string
@@ -84,7 +86,8 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 				continue
 			}
 			err = errors.Join(err, in.CloseSession(ctx, a.Name))
-			// Without the id, nothing tells whose the name was. The first folder that is called so gets it.
+			// Without the user's id, the owner of the name is unknown. So the name is freed for the
+			// first folder that is called the same.
 			if stem := rules.StemOf(a.Name, hosts); kept.Version == 0 && !r.Server && !known[stem] {
 				_, _ = in.Delete(ctx, inbox.Reservation(stem, "").Name) // there may be none
 				known[stem] = true

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
-// Close removes the record of an open session. Unless it was headless, it is kept for its name
-// and for its conversation, and its pushes are still watched.
+// Close removes the record of an open session. Unless the session was headless, copies are kept
+// under its name and its conversation, and its pushes are still watched. The caller must hold the
+// store's lock.
 func (r *Store) Close(s *session.Session) error {
 	if s.Headless {
 		_ = os.Remove(r.path(conversationsFolder, conversationFile(s.Host, s.Conversation)))
@@ -24,7 +25,7 @@ func (r *Store) Close(s *session.Session) error {
 	return r.WrapError(atomicfile.Retry(func() error { return os.RemoveAll(r.path(openFolder, s.Key)) }))
 }
 
-// Closed returns the last record of each name that was closed.
+// Closed returns the last closed record of each name.
 func (r *Store) Closed() []*session.Session { return r.list(closedFolder, readRecord) }
 
 // ClosedAs returns the last record that was closed with a name, or nil.
@@ -32,10 +33,11 @@ func (r *Store) ClosedAs(name string) *session.Session {
 	return readRecord(r.path(closedFolder, hash(name)))
 }
 
-// Forget removes the record of ClosedAs.
-func (r *Store) Forget(name string) { _ = os.Remove(r.path(closedFolder, hash(name))) } // or else next week
+// Forget removes the closed record of a name. If that fails, Tidy returns the record again in a
+// week.
+func (r *Store) Forget(name string) { _ = os.Remove(r.path(closedFolder, hash(name))) }
 
-// SavePast keeps a record for the time when its conversation is resumed.
+// SavePast saves a record under its conversation, in case the conversation is resumed.
 func (r *Store) SavePast(s *session.Session) error {
 	if s.Conversation == "" {
 		return nil
@@ -43,7 +45,7 @@ func (r *Store) SavePast(s *session.Session) error {
 	return r.replace(r.path(pastFolder, conversationFile(s.Host, s.Conversation)), slices.Concat(head(s), body(s), pushesText(s.Pushes)))
 }
 
-// Past returns what SavePast has kept for a conversation, or nil.
+// Past returns the record that SavePast has saved for a conversation, or nil.
 func (r *Store) Past(host, id string) *session.Session {
 	text := readText(r.path(pastFolder, conversationFile(host, id)))
 	s := parse(text)
@@ -58,24 +60,25 @@ func (r *Store) MarkScriptTurn(s *session.Session) error {
 	return r.replace(r.path(scriptsFolder, ID(s)), nil)
 }
 
-// HadScriptTurn reports whether EndTurn was called for a script.
+// HadScriptTurn reports whether a script has ended a turn.
 func (r *Store) HadScriptTurn(s *session.Session) bool { return exists(r.path(scriptsFolder, ID(s))) }
 
-// EndScript removes what EndTurn has recorded.
+// EndScript removes the marker that MarkScriptTurn has written.
 func (r *Store) EndScript(s *session.Session) { _ = os.Remove(r.path(scriptsFolder, ID(s))) }
 
-// maxOld bounds the work of a hook that finds many old sessions.
+// maxOld limits the work of a hook that finds many old sessions.
 const maxOld = 50
 
-// Tidy removes old files, at most once a day. It returns closed sessions that were last looked at
-// over a week ago, and reports whether it has run.
+// Tidy removes old files, at most once a day. It returns the closed sessions that it has not
+// returned within the last week, so that the caller can free their names. ran is false if it did
+// nothing because it had already run that day.
 func (r *Store) Tidy() (old []*session.Session, ran bool) {
 	if time.Since(modTime(r.Path("tidied"))) < day {
 		return nil, false
 	}
 	for _, id := range r.olderThan(conversationsFolder, session.Week) {
 		if !exists(followLink(r.path(conversationsFolder, id))) {
-			_ = os.Remove(r.path(conversationsFolder, id)) // or else tomorrow
+			_ = os.Remove(r.path(conversationsFolder, id)) // on failure, the next run removes it
 		}
 	}
 	for _, key := range r.olderThan(pushesFolder, session.Week) {
@@ -96,11 +99,11 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			continue
 		}
 		s.WorkedAt = min(s.WorkedAt, modTime(path).UnixMicro())
-		_ = os.Chtimes(path, time.Time{}, time.Now()) // if it stays, look again in a week
+		_ = os.Chtimes(path, time.Time{}, time.Now()) // if the record stays, return it again in a week
 		if old = append(old, s); len(old) == maxOld {
 			return old, true
 		}
 	}
-	_ = r.replace(r.Path("tidied"), nil) // or else the next session looks again
+	_ = r.replace(r.Path("tidied"), nil) // on failure, the next session tidies again
 	return old, true
 }

@@ -16,26 +16,27 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
-// The history is a file to which processes append without a lock. Each event is a newline, its time
-// in Unix milliseconds, a space and a JSON object. The newline comes first, so that an event which a
-// full disk has cut off does not spoil the next one. Readers begin at the end.
+// The history is a file to which processes append without a lock. Each event consists of a newline,
+// its time in Unix milliseconds, a space and a JSON object. The newline comes first, so that an
+// event that was cut off by a full disk does not corrupt the next one. Readers start at the end.
 const (
 	eventsFile    = "events"
-	oldEventsFile = "events.old" // what eventsFile was when it last reached maxEventsBytes
+	oldEventsFile = "events.old" // the previous eventsFile, renamed when it reached maxEventsBytes
 
 	maxEventsBytes = 8 << 20
 	maxDetailBytes = 300
-	repeatWindow   = 200 // how many of the latest events Record compares a state with
+	repeatWindow   = 200 // how many of the latest events RecordEvent searches for a duplicate
 
-	// MaxDisorder is how far the file's order may differ from that of the times, in events. A push is
-	// stored when it is found, and a clock can be set back.
+	// MaxDisorder is the number of events by which the file's order may differ from the order of
+	// time. The two differ because a push is stored only when it is found, and because a clock can
+	// be set back.
 	MaxDisorder = 50
 )
 
-// RecordEvent adds an event to the history, with the current time unless it has one. It leaves out a
-// state that is still the last thing known of its agent. It never waits and never fails, because a
-// history that cannot be written must stop no mail (LOG-3). It stores nothing for a database that no
-// session has used. It may be called within Change.
+// RecordEvent adds an event to the history, with the current time if it has none. It skips a
+// lasting condition that is already recorded, and stores nothing for a database that no session has
+// used. It never waits and returns no error, because an unwritable history must not stop mail
+// (LOG-3). It may be called with or without the store's lock.
 func (r *Store) RecordEvent(event history.Event) {
 	if event.At.IsZero() {
 		event.At = time.Now()
@@ -56,7 +57,8 @@ func (r *Store) RecordEvent(event history.Event) {
 	}
 }
 
-// isRecorded reports whether the history has a state already, and nothing else has happened to its agent since.
+// isRecorded reports whether the history already has a lasting condition, and nothing else has
+// happened to its agent since.
 func (r *Store) isRecorded(state history.Event) bool {
 	compared := 0
 	for earlier := range r.Events(EventQuery{}) {
@@ -70,8 +72,8 @@ func (r *Store) isRecorded(state history.Event) bool {
 	return false
 }
 
-// rotateEvents replaces the old file with the full one. The lock keeps a second process from doing
-// the same with the new file, which would lose nearly all of the history.
+// rotateEvents renames the full event file to the old one. The lock keeps a second process from
+// rotating the new file too, which would lose nearly all of the history.
 func (r *Store) rotateEvents() {
 	lock, err := os.OpenFile(r.Path(eventsFile+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -82,7 +84,7 @@ func (r *Store) rotateEvents() {
 		return
 	}
 	if info, err := os.Stat(r.Path(eventsFile)); err == nil && info.Size() > maxEventsBytes {
-		_ = os.Rename(r.Path(eventsFile), r.Path(oldEventsFile)) // or else the next event tries again
+		_ = os.Rename(r.Path(eventsFile), r.Path(oldEventsFile)) // on failure, the next event tries again
 	}
 }
 
@@ -93,8 +95,9 @@ type EventQuery struct {
 	Agent         string // this also selects the pauses of all sessions
 }
 
-// Events returns stored events, the last one first. It reads only as far as the caller goes, and
-// as Since requires. It decodes only the lines that may match, so that a search is quick (LOG-5).
+// Events yields the stored events that match a query, the last one first. It stops reading when the
+// caller stops or when it passes Since. It decodes only the lines that may match, which keeps
+// searches fast (LOG-5).
 func (r *Store) Events(q EventQuery) iter.Seq[history.Event] {
 	return func(yield func(history.Event) bool) {
 		mayMatch, olderInARow := q.lineFilter(), 0
@@ -124,8 +127,8 @@ func (r *Store) Events(q EventQuery) iter.Seq[history.Event] {
 	}
 }
 
-// lineFilter tests Kind and Agent on the JSON of an event. No value can pass for a field there,
-// because its quotes are escaped.
+// lineFilter returns a function that tests Kind and Agent on the undecoded JSON of an event. A
+// string value cannot be mistaken for a field, because the quotes inside it are escaped.
 func (q EventQuery) lineFilter() func(object []byte) bool {
 	field := func(name, value string) []byte {
 		text, err := json.Marshal(value)

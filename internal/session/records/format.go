@@ -10,9 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// fields lists what a record's file holds, as lines of a name and a value. Each hook
-// reads a record, and encoding/json would spend more time on reflection than SES-17 allows.
-// Released names must stay.
+// fields maps the name of each line in a record's file to the field that it stores. Releases read
+// these files, so the names must not change, even where the Go field has another one. The format is
+// not JSON because every hook reads a record, and reflection would take more time than SES-17
+// allows.
 func fields(s *session.Session) map[string]any {
 	return map[string]any{
 		"name": &s.Name, "key": &s.Key, "host": &s.Host, "role": &s.Role, "began": &s.Began,
@@ -28,12 +29,13 @@ func fields(s *session.Session) map[string]any {
 	}
 }
 
-// head returns the first line of the file. Its length is fixed, so that a hook can overwrite it.
+// head returns the first line of a record's file. Its length is fixed, so that a hook can overwrite
+// it in place.
 func head(s *session.Session) []byte {
 	return fmt.Appendf(nil, "%017d %5t %017d %5t\n", s.WorkedAt, s.Working, s.ShownAt, s.Greeted)
 }
 
-// body returns the other lines.
+// body returns the lines after the head, each with a name and a quoted value.
 func body(s *session.Session) (text []byte) {
 	all := fields(s)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -57,7 +59,8 @@ func body(s *session.Session) (text []byte) {
 	return text
 }
 
-// parse returns nil for a text that is no record. A value that cannot be read stays empty.
+// parse decodes the text of a record's file, and returns nil if it is not a record. A value that
+// cannot be decoded stays empty.
 func parse(text string) *session.Session {
 	first, rest, _ := strings.Cut(text, "\n")
 	head := strings.Fields(first)
@@ -88,6 +91,7 @@ func parse(text string) *session.Session {
 	return s
 }
 
+// number parses a decimal integer, and returns 0 for any other text.
 func number(text string) int64 {
 	n, _ := strconv.ParseInt(text, 10, 64)
 	return n

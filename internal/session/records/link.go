@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// A symbolic link takes a privilege on Windows, so there a link is a file with the same text.
+// Creating a symbolic link requires a privilege on Windows, so there a link is a plain file that
+// holds the target.
 
 // link creates a link, unless path exists.
 func link(text, path string) error {
@@ -32,7 +33,7 @@ func linkText(path string) string {
 	return text
 }
 
-// followLink returns a path that opens the file behind a link.
+// followLink returns a path that opens the target of a link.
 func followLink(path string) string {
 	if !win.Is {
 		return path

@@ -13,7 +13,7 @@ const pausesFile = "pauses"
 // Pauses returns the stored pauses, of which some may have ended.
 func (r *Store) Pauses() session.Pauses { return parsePauses(r.Get(pausesFile)) }
 
-// EditPauses replaces them with what edit returns.
+// EditPauses replaces the stored pauses with the result of edit, under the store's lock.
 func (r *Store) EditPauses(ctx context.Context, edit func(session.Pauses) session.Pauses) error {
 	return r.Edit(ctx, pausesFile, func(text string) string { return domain.JSON(edit(parsePauses(text))) })
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// pushesText returns lines of values with tabs between them. It is empty without branches. Earlier
-// releases read the first nine values of a push, and ignore the other kinds.
+// pushesText encodes pushes as lines of tab-separated values, or returns nil if there are none.
+// Earlier releases read only the first nine values of a push line, and ignore kinds of lines that
+// they do not know.
 func pushesText(p session.Pushes) (text []byte) {
 	if !p.Any() && len(p.Finished) == 0 {
 		return nil
@@ -37,7 +38,7 @@ func pushValues(p session.Push) string {
 		p.Host, p.Repo, p.Branch, p.Commit, p.At, p.Unread, p.Closed, p.Evidence.Clues, p.Evidence.Turn, p.LoggedAt)
 }
 
-// pushLine has the values of a line, beginning with its kind. Those that it lacks are empty.
+// pushLine holds the values of one line, starting with its kind. Missing values are empty.
 type pushLine [12]string
 
 func (v *pushLine) push() session.Push {

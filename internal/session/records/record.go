@@ -15,16 +15,18 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
 
-// keySeparator precedes each part of a key that tells apart sessions with one process id.
+// keySeparator precedes each part of a key that distinguishes sessions with the same process id.
 const keySeparator = "@"
 
 // Key returns the key of the session that a process runs.
 func Key(host string, process int) string { return host + "-" + strconv.Itoa(process) }
 
-// KeyFor returns the key of one of a process's sessions: that of a folder, or of a run.
+// KeyFor extends a key for a process that runs several sessions. what is the folder or the
+// conversation that identifies one of them.
 func KeyFor(key, what string) string { return key + "-" + hash(what) }
 
-// KeyIn returns a key for one namespace of process ids, or for one conversation of an app.
+// KeyIn extends a key with a scope, which is a PID namespace or a conversation of an app. The
+// default namespace adds nothing.
 func KeyIn(key, scope string) string {
 	const outermost = "pid:[4026531836]" // the namespace of Linux outside of any container
 	if scope == "" || scope == outermost {
@@ -33,10 +35,11 @@ func KeyIn(key, scope string) string {
 	return key + keySeparator + hash(scope)
 }
 
-// ID tells a session from all others, also from later ones with its key.
+// ID returns an id that is unique to a session. Unlike the key, it is not reused by a later
+// process.
 func ID(s *session.Session) string { return hash(s.Key + " " + s.StartTime + " " + s.PIDNamespace) }
 
-// readText returns "" for a file that is missing.
+// readText returns the contents of a file, or "" if it cannot be read.
 func readText(path string) string {
 	var text []byte
 	_ = atomicfile.Retry(func() (err error) {
@@ -48,7 +51,7 @@ func readText(path string) string {
 
 func readRecord(path string) *session.Session { return parse(readText(path)) }
 
-// cachedText is readText for the files of open sessions. It reads none again that has not changed.
+// cachedText is like readText, but reads a file again only if it has changed.
 func (r *Store) cachedText(path string) string {
 	return r.texts.Get(filecache.Key{Path: path}, func() (string, time.Duration) {
 		if text := readText(path); text != "" {
@@ -58,6 +61,7 @@ func (r *Store) cachedText(path string) string {
 	})
 }
 
+// readOpen returns the record of an open session with its pushes, or nil.
 func (r *Store) readOpen(path string) *session.Session {
 	s := parse(r.cachedText(path))
 	if s != nil {
@@ -74,7 +78,8 @@ func (r *Store) Pushes(s *session.Session) session.Pushes {
 // ByKey returns an open session, or nil.
 func (r *Store) ByKey(key string) *session.Session { return r.readOpen(r.path(openFolder, key)) }
 
-// ByProcess is ByKey in one namespace of process ids. The keys of earlier releases don't show it.
+// ByProcess returns the open session with a key in a PID namespace, or nil. It also tries the bare
+// key, because earlier releases did not add the namespace.
 func (r *Store) ByProcess(key, namespace string) *session.Session {
 	for _, key := range []string{KeyIn(key, namespace), key} {
 		if s := r.ByKey(key); s != nil && s.PIDNamespace == namespace {
@@ -86,8 +91,8 @@ func (r *Store) ByProcess(key, namespace string) *session.Session {
 
 func conversationFile(host, id string) string { return host + "-" + hash(id) }
 
-// ByConversation returns the session that shows a conversation, or has shown it last. It lacks its
-// Pushes, so that a hook takes no longer with many.
+// ByConversation returns the open session that shows a conversation or showed it last, or nil. It
+// does not load Pushes, so that the cost of a hook does not grow with them.
 func (r *Store) ByConversation(host, id string) *session.Session {
 	if id == "" {
 		return nil
@@ -95,7 +100,7 @@ func (r *Store) ByConversation(host, id string) *session.Session {
 	return readRecord(followLink(r.path(conversationsFolder, conversationFile(host, id))))
 }
 
-// Link lets ByID find a session by its conversation. If that fails, hooks find it by its process.
+// Link lets ByConversation find a session. If that fails, hooks find the session by its process.
 func (r *Store) Link(s *session.Session) {
 	path := r.path(conversationsFolder, conversationFile(s.Host, s.Conversation))
 	_ = remove(path)
@@ -110,7 +115,8 @@ func (r *Store) LinkedAt(host, id string) time.Time {
 // TouchedAt returns the time of an open session's last hook, or the zero time.
 func (r *Store) TouchedAt(s *session.Session) time.Time { return modTime(r.path(openFolder, s.Key)) }
 
-// Renew keeps earlier releases from closing a session whose waiter's file they cannot find.
+// Renew updates the modification time of a record whose key has a scope. Earlier releases cannot
+// find the waiter's file of such a session, and would otherwise close the session.
 func (r *Store) Renew(s *session.Session) {
 	if strings.Contains(s.Key, keySeparator) && time.Since(r.TouchedAt(s)) > time.Minute {
 		_ = os.Chtimes(r.path(openFolder, s.Key), time.Time{}, time.Now())
@@ -143,8 +149,9 @@ func (r *Store) SavePushes(s *session.Session) error {
 	return r.replace(path, text)
 }
 
-// Save stores the rest of a record, if that has changed. The first line of an existing one stays:
-// its hooks write that with Touch.
+// Save stores a record without its pushes, if it has changed. It leaves the first line of an
+// existing file alone, because hooks write that line with Touch. The caller must hold the store's
+// lock.
 func (r *Store) Save(s *session.Session) error {
 	path, rest := r.path(openFolder, s.Key), body(s)
 	first, stored, found := bytes.Cut([]byte(readText(path)), []byte("\n"))
@@ -158,7 +165,8 @@ func (r *Store) Save(s *session.Session) error {
 	return r.replace(path, append(first, rest...))
 }
 
-// Touch stores what each hook changes, without the lock. If that fails, the next hook does it.
+// Touch stores the fields that every hook changes. It needs no lock. If it fails, the next hook
+// stores them.
 func (r *Store) Touch(s *session.Session) {
 	if s.Key == "" {
 		return

@@ -19,55 +19,58 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// WaiterInfo is a session of an agent's host that mail can wake.
+// WaiterInfo is the content of a waiter's file: the session that the waiter serves, and the
+// waiter's settings and state.
 type WaiterInfo struct {
-	Host       string  `json:"host"` // as in pull --hook
+	Host       string  `json:"host"` // the host's name, as in pull --hook
 	Subscriber string  `json:"subscriber"`
-	Process    int     `json:"process"` // of the host
-	ID         string  `json:"session"` // by which the host knows it; may be empty
-	Woken      []int64 `json:"woken"`   // Unix times in milliseconds, of the last day
+	Process    int     `json:"process"` // the id of the host's process
+	ID         string  `json:"session"` // the host's id of the conversation; may be empty
+	Woken      []int64 `json:"woken"`   // the wake-ups of the last day, in Unix milliseconds
 
-	Key         string        `json:"key"`   // of its record; empty if it has none, or an earlier release waits
+	Key         string        `json:"key"`   // the session's key; empty if it has none, or an earlier release waits
 	Every       time.Duration `json:"every"` // see session.Waiter
 	EagerRoutes bool          `json:"eager"`
 	Only        []string      `json:"only"`
-	Args        []string      `json:"args"` // of the waiter
+	Args        []string      `json:"args"` // the waiter's arguments, for starting it again
 	Error       string        `json:"error"`
 
 	// Waits reports whether a process waits for mail now.
 	Waits     bool `json:"-"`
-	waiterPID int  // its id
+	waiterPID int  // the id of that process
 }
 
-// NewWaiterInfo returns the registration that the waiter of a session makes.
+// NewWaiterInfo returns the part of a WaiterInfo that comes from the session's record.
 func NewWaiterInfo(s *session.Session) WaiterInfo {
 	return WaiterInfo{Host: s.Host, Subscriber: s.Name, Process: s.Process, ID: s.Conversation, Key: s.Key}
 }
 
-// Waiter describes the process that waits for the session.
+// Waiter returns the facts about the waiter that the rules need.
 func (s WaiterInfo) Waiter() session.Waiter {
 	return session.Waiter{Runs: s.Waits, Woken: s.Woken, Every: s.Every, EagerRoutes: s.EagerRoutes, Only: s.Only, Error: s.Error}
 }
 
 const waiterSuffix = ".json"
 
-// fileName returns the name of the session's file. Two agents may share a process of a host.
+// fileName returns the name of the waiter's file. It includes the subscriber, because two agents
+// may share one host process.
 func (s WaiterInfo) fileName() string {
 	_, parts, _ := strings.Cut(s.Key, keySeparator)
 	return fmt.Sprintf("%d-%s%s%s", s.Process, win.FileName(s.Subscriber), parts, waiterSuffix)
 }
 
-// WaiterOf returns the last registration for a session, or the zero value.
+// WaiterOf returns the information of a session's current or last waiter, or the zero value.
 func (r *Store) WaiterOf(s *session.Session) WaiterInfo {
 	found, _ := readWaiterInfo(r.path(waitersFolder, NewWaiterInfo(s).fileName()))
 	return found
 }
 
-// RestartWaiter starts a detached waiter again, if it was killed or an earlier release runs it.
+// RestartWaiter starts a session's detached waiter again, if it was killed or an earlier release
+// runs it.
 func (r *Store) RestartWaiter(ctx context.Context, s *session.Session, killed bool) error {
 	found := r.WaiterOf(s)
 	if old, runs := process.Of(found.waiterPID); runs && found.Key == "" && slices.Contains(old.Args, "wake") {
-		return process.Detach(ctx, old.Args[1:]) // it ends the old one
+		return process.Detach(ctx, old.Args[1:]) // the new waiter ends the old one
 	}
 	if killed && !found.Waits && found.Args != nil {
 		return process.Detach(ctx, found.Args)
@@ -75,8 +78,8 @@ func (r *Store) RestartWaiter(ctx context.Context, s *session.Session, killed bo
 	return nil
 }
 
-// Waiters returns the sessions for which a process has waited within a day, ordered by the
-// names of their files. There are none if the folder belongs to another user.
+// Waiters returns the waiters that run or have run recently, ordered by file name. It returns none
+// if the folder belongs to another user.
 func (r *Store) Waiters() ([]WaiterInfo, error) {
 	folder := r.path(waitersFolder, "")
 	entries, err := os.ReadDir(folder)
@@ -110,27 +113,29 @@ func readWaiterInfo(path string) (s WaiterInfo, ok bool) {
 	return s, ok
 }
 
-// Registration makes this process the waiter of a session until it ends.
+// Registration holds the lock of a waiter's file. This process is the session's waiter until it
+// closes the Registration or exits.
 type Registration struct {
 	WaiterInfo
 	file *os.File
 }
 
-// How long Register waits for another waiter to show its process, and then to end.
+// These limit how long Register waits for another waiter: first to learn its process id, and then
+// for it to exit.
 const (
 	takeoverTimeout = 5 * time.Second
-	exitTimeout     = time.Minute // it finishes its look at the inbox first
+	exitTimeout     = time.Minute // the waiter finishes its check of the inbox first
 )
 
-// Register makes this process the waiter of a session, and ends the one before. Ok is false if
-// that one stays. See session.Rival for timesOut.
+// Register makes this process the waiter of a session, and ends the previous waiter. ok is false if
+// the previous waiter stays instead. For timesOut, see [session.ExistingWaiter].
 func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool, err error) {
 	folder := r.path(waitersFolder, "")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return nil, false, registerError(err)
 	}
 	removeOldWaiterFiles(folder)
-	// The system does not report when another process has freed a lock, so this looks again.
+	// The system does not report when another process releases a lock, so this loop polls.
 	path, waiter, ended := filepath.Join(folder, s.fileName()), 0, 0
 	for until := time.Now().Add(takeoverTimeout); ; time.Sleep(20 * time.Millisecond) {
 		file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
@@ -147,7 +152,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 		if locked && IsAt(file, path) {
 			s.Woken = before.Woken
 			own := &Registration{WaiterInfo: s, file: file}
-			_ = own.write() // the lock makes it the waiter, also on a full disk; only status reads the text
+			_ = own.write() // the lock is what counts, even on a full disk; only status reads the text
 			return own, true, nil
 		}
 		other := filelock.Holder(file)
@@ -156,8 +161,8 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 		if !locked && (existing.Stays() || time.Now().After(until)) {
 			return nil, false, nil
 		}
-		if other == waiter && other != ended { // it has had time to write its session
-			process.End(other) // once: a second signal would not let it finish a wake-up
+		if other == waiter && other != ended { // the other waiter has had time to write its file
+			process.End(other) // only once, because a second signal would not let it finish a wake-up
 			ended, until = other, time.Now().Add(exitTimeout)
 		}
 		waiter = other
@@ -168,8 +173,8 @@ func registerError(err error) error {
 	return &domain.Error{Code: domain.IO, Text: "the session cannot be registered for wake-ups", Err: err}
 }
 
-// IsAt reports whether an open file is still the one at path. Another process may have
-// removed it.
+// IsAt reports whether an open file is still the file at path. Another process may have removed or
+// replaced it.
 func IsAt(file *os.File, path string) bool {
 	mine, err := file.Stat()
 	there, gone := os.Stat(path)
@@ -179,7 +184,7 @@ func IsAt(file *os.File, path string) bool {
 // day is how long wake-ups are kept.
 const day = 24 * time.Hour
 
-// RecordWakeUp stores a wake-up.
+// RecordWakeUp adds a wake-up to the waiter's file, and drops those that are older than a day.
 func (r *Registration) RecordWakeUp(at time.Time) error {
 	var last []int64
 	for _, t := range append(r.Woken, at.UnixMilli()) {
@@ -191,7 +196,7 @@ func (r *Registration) RecordWakeUp(at time.Time) error {
 	return r.write()
 }
 
-// RecordNoticeError stores why the last notice has failed, or that it has not.
+// RecordNoticeError stores why the last notice has failed. A nil failure clears the stored error.
 func (r *Registration) RecordNoticeError(failure error) error {
 	if r.Error = ""; failure != nil {
 		r.Error = failure.Error()
@@ -199,8 +204,8 @@ func (r *Registration) RecordNoticeError(failure error) error {
 	return r.write()
 }
 
-// write changes the file in place, because the lock belongs to the file. A reader sees
-// one whole object. The end of the old one may follow it.
+// write updates the file in place, because replacing it would lose the lock. A reader sees one
+// whole JSON object, possibly followed by the tail of the previous one.
 func (r *Registration) write() error {
 	text, err := json.Marshal(r.WaiterInfo)
 	if err == nil {

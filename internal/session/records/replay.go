@@ -11,15 +11,15 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// A host that keeps conversations running off the screen may get mail in one of them. So the
-// store keeps what a session got since its user last typed. If it turns out that the user
-// had left that conversation, the new one gets the same texts (SES-7).
+// Some hosts keep conversations running off the screen, and mail may be delivered to one of those.
+// So the store saves what a session has received since its user last typed. If it turns out that
+// the user had left that conversation, the new conversation gets the same texts (SES-7).
 
 // savedDelivery is the text of a delivery.
 type savedDelivery struct {
 	At    time.Time `json:"at"`
 	Text  string    `json:"text"`
-	Again bool      `json:"again"` // it is to be repeated
+	Again bool      `json:"again"` // the delivery must be repeated
 }
 
 func (r *Store) savedDeliveries(s *session.Session) (all []savedDelivery) {
@@ -36,18 +36,19 @@ func (r *Store) saveDeliveries(s *session.Session, all []savedDelivery) error {
 	return r.replace(r.path(replayFolder, s.Key), text)
 }
 
-// SaveForReplay remembers a delivery.
+// SaveForReplay saves the text of a delivery, in case it must be repeated.
 func (r *Store) SaveForReplay(ctx context.Context, s *session.Session, text string) error {
 	return r.WithLock(ctx, func(context.Context) error {
 		return r.saveDeliveries(s, append(r.savedDeliveries(s), savedDelivery{At: time.Now(), Text: text}))
 	})
 }
 
-// DropReplay forgets the deliveries, as the user has seen them.
+// DropReplay removes the saved deliveries, once the user has seen them.
 func (r *Store) DropReplay(s *session.Session) { _ = os.Remove(r.path(replayFolder, s.Key)) }
 
-// ScheduleReplay marks what a session got after its new conversation was opened, or all if that
-// time is unknown. It reports whether there is something to repeat.
+// ScheduleReplay marks for repetition the deliveries since the session's new conversation was
+// opened, and drops the others. If opened is zero, it marks all. It reports whether there is
+// anything to repeat.
 func (r *Store) ScheduleReplay(s *session.Session, opened time.Time) bool {
 	all := slices.DeleteFunc(r.savedDeliveries(s), func(p savedDelivery) bool { return !p.Again && p.At.Before(opened) })
 	for i := range all {
@@ -56,7 +57,8 @@ func (r *Store) ScheduleReplay(s *session.Session, opened time.Time) bool {
 	return r.saveDeliveries(s, all) == nil && len(all) > 0
 }
 
-// Replay passes the next texts that are to be repeated to write: one, and more within size bytes.
+// Replay passes the next marked deliveries to write as one text: at least one, and more while they
+// fit into size bytes. It sets s.Replay to whether any are left.
 func (r *Store) Replay(s *session.Session, size int, write func(text string) error) error {
 	all, text := r.savedDeliveries(s), ""
 	for len(all) > 0 && all[0].Again && (text == "" || len(text)+len(all[0].Text) <= size) {

@@ -13,11 +13,11 @@ import (
 // commandLineField begins the lines of a record that hold a command line.
 const commandLineField = "pending "
 
-// scrubbedFile is as old as the last call of scrub.
+// scrubbedFile is an empty file whose modification time is that of the last Scrub.
 const scrubbedFile = "scrubbed"
 
 // Scrub removes command lines from the records of closed sessions and past conversations. It reads
-// only those that were written since it last ran. The caller must be within Change.
+// only the records that were written since its last run. The caller must hold the store's lock.
 func (r *Store) Scrub() {
 	since, began := modTime(r.Path(scrubbedFile)), time.Now()
 	for _, folder := range []string{closedFolder, pastFolder} {
@@ -37,7 +37,8 @@ func (r *Store) Scrub() {
 	}
 }
 
-// scrubFile keeps the time of the file, from which its age is counted.
+// scrubFile removes the command lines from one record. It preserves the modification time, from
+// which the record's age is counted.
 func (r *Store) scrubFile(path string, written time.Time) error {
 	text := readText(path)
 	if !strings.Contains(text, "\n"+commandLineField) {

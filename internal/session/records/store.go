@@ -1,5 +1,9 @@
-// Package records stores what is known about one user's sessions of one inbox, in files that no
-// sandbox may write (SES-2). It decides nothing. Earlier releases read the same files.
+// Package records stores one user's sessions of one inbox, in files that no sandbox may write
+// (SES-2). It makes no decisions. Earlier releases read the same files, so their formats must not
+// change.
+//
+// Start with [Store] and its folders in store.go. record.go reads and writes a session's record,
+// and format.go defines its format.
 package records
 
 import (
@@ -16,32 +20,33 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
-// Root is where stores are, below the home folder.
+// Root is the folder that holds all stores, relative to the home folder.
 const Root = ".local/state/tundish-sessions"
 
 // The folders of a store.
 const (
 	openFolder          = "open"          // a record for each open session, by its key
-	pushesFolder        = "pushes"        // beside it, as a waiter of an earlier release drops fields that it does not know
+	pushesFolder        = "pushes"        // each open session's pushes; separate because earlier releases drop unknown fields
 	workFolder          = "work"          // a journal for each conversation, which says where and when it has worked
 	closedFolder        = "closed"        // the last record of each name that has no open session
-	goneFolder          = "gone"          // a copy of that record, from when its folder was missed
+	goneFolder          = "gone"          // a copy of a closed record whose folder was found deleted
 	conversationsFolder = "conversations" // a link to the record for each conversation
 	pastFolder          = "past"          // the last record of each conversation that may be resumed
 	scriptsFolder       = "scripts"       // an empty file for each script that has ended a turn
 	replayFolder        = "replay"        // mail that may have gone to a conversation off the screen
-	turnFolder          = "turn"          // mail of a turn that has not ended well yet
+	turnFolder          = "turn"          // the mail of a turn that has not succeeded yet
 	waitersFolder       = "waiters"       // see Registration
-	reservationsFolder  = "claims"        // items for which a session is being woken
+	reservationsFolder  = "claims"        // the mail for which a session is being woken
 )
 
-// Store is safe for concurrent use.
+// Store is the folder with the sessions of one database. It is safe for concurrent use.
 type Store struct {
 	folder string
-	texts  filecache.Cache[string] // of the open sessions' files, which waiting processes ask for again and again
+	texts  filecache.Cache[string] // caches the files that waiting processes read again and again
 }
 
-// Open returns the store for a database, whose path has no links. It creates no file.
+// Open returns the store for a database, and creates no file. The path of the database must contain
+// no symbolic links.
 func Open(home, database string) *Store {
 	return &Store{folder: filepath.Join(home, Root, hash(database))}
 }
@@ -68,7 +73,8 @@ func (r *Store) path(folder, name string) string { return filepath.Join(r.folder
 // Path returns the path of a file that belongs to no single session.
 func (r *Store) Path(name string) string { return r.path("", name) }
 
-// Used reports whether sessions have used the database, so that a sandbox may write its folder.
+// Used reports whether any session has used the database. If so, a sandbox may be able to write to
+// the database's folder.
 func (r *Store) Used() bool { return exists(r.folder) }
 
 func exists(path string) bool {
@@ -82,13 +88,15 @@ func (r *Store) Writable() error {
 	for !exists(folder) && folder != filepath.Dir(folder) {
 		folder = filepath.Dir(folder)
 	}
-	if filelock.Writable(folder + "/") { // which a file is not
+	if filelock.Writable(folder + "/") { // the slash makes this fail for a plain file
 		return nil
 	}
 	return r.WrapError(&domain.Error{Text: folder + " is not a writable folder"})
 }
 
-// WithLock calls do while no other process changes the store.
+// WithLock calls do while it holds the store's lock, which excludes other processes. It creates the
+// store's folders first. The wait and the call share a limit of ten seconds. Calls must not be
+// nested.
 func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -112,7 +120,8 @@ func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) er
 	return do(ctx)
 }
 
-// WrapError explains an error of the store's files. It returns nil for nil.
+// WrapError adds an explanation and a remedy to an error of the store's files. It returns nil for
+// nil.
 func (r *Store) WrapError(err error) error {
 	if err == nil {
 		return nil
@@ -120,8 +129,8 @@ func (r *Store) WrapError(err error) error {
 	return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded", Err: err, Remedy: "make " + filepath.Dir(r.folder) + " writable"}
 }
 
-// User returns the id of this user, or "" if there is none yet. A store has one of its own after
-// a restore.
+// User returns the random id of this user, or "" if there is none yet. All of a user's stores share
+// one id, but after a restore a store may have its own.
 func (r *Store) User() string {
 	text, _ := os.ReadFile(r.Path("user"))
 	if len(text) == 0 {
@@ -130,7 +139,8 @@ func (r *Store) User() string {
 	return string(text)
 }
 
-// SetUser stores the id: for all databases if it is the first, and else for this one.
+// SetUser stores the user's id. The first id applies to all databases, and a later one only to this
+// database.
 func (r *Store) SetUser(id string) error {
 	switch r.User() {
 	case id:
@@ -141,8 +151,8 @@ func (r *Store) SetUser(id string) error {
 	return r.replace(r.Path("user"), []byte(id))
 }
 
-// replace writes a file so that readers see all of the old text or all of the new one. It
-// does not sync: a session does not outlive its machine.
+// replace writes a file so that readers see all of the old text or all of the new one. It does not
+// sync, because no session survives a crash of its machine. The caller must hold the store's lock.
 func (r *Store) replace(path string, text []byte) error {
 	draft := r.Path(".draft")
 	if err := os.WriteFile(draft, text, 0o600); err != nil {
@@ -156,10 +166,11 @@ func (r *Store) Put(ctx context.Context, name, text string) error {
 	return r.WithLock(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(text)) })
 }
 
-// Get returns the text of such a file, or "". It reads none again that has not changed.
+// Get returns the text of a file that belongs to no single session, or "". It reads the file again
+// only if it has changed.
 func (r *Store) Get(name string) string { return r.cachedText(r.Path(name)) }
 
-// Edit replaces the text of such a file, while no other process can.
+// Edit replaces the text of a file that belongs to no single session, under the store's lock.
 func (r *Store) Edit(ctx context.Context, name string, edit func(text string) string) error {
 	return r.WithLock(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(edit(r.Get(name)))) })
 }

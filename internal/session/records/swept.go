@@ -16,8 +16,9 @@ import (
 // removes it.
 const sweptFile = "swept"
 
-// IsSweepCurrent reports whether a sweep within the last minute still holds. Each publish asks, so it
-// reads no records. It overlooks zombies, reused ids and hosts in other containers for that minute.
+// IsSweepCurrent reports whether a sweep ran within the last minute, and all hosts that it found
+// alive still exist. Every publish calls it, so it reads no records. For that minute it overlooks
+// zombies, reused ids and hosts in other containers.
 func (r *Store) IsSweepCurrent() bool {
 	file, err := home.Open(r.Path(sweptFile))
 	if err != nil {
@@ -34,7 +35,7 @@ func (r *Store) IsSweepCurrent() bool {
 	})
 }
 
-// MarkSwept records that these hosts of open sessions were all found alive.
+// MarkSwept records the process ids of the hosts that a sweep has found alive.
 func (r *Store) MarkSwept(ids []string) {
-	_ = os.WriteFile(r.Path(sweptFile), []byte(strings.Join(ids, " ")+"\n"), 0o600) // or else the next publish sweeps again
+	_ = os.WriteFile(r.Path(sweptFile), []byte(strings.Join(ids, " ")+"\n"), 0o600) // on failure, the next publish sweeps again
 }

@@ -9,16 +9,17 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// The mail of a turn is kept until a turn has ended well. If an error ends it, the mail comes again,
-// also if the conversation is resumed later (WAKE-10). One file has the text, and its time is that
-// of the last delivery. Earlier releases know only that file, so the counts are in a second one.
+// The mail of a turn is saved until a turn succeeds. If an error ends the turn, the mail is
+// delivered again, even if the conversation is resumed much later (WAKE-10). One file has the text,
+// and its modification time is that of the last delivery. Earlier releases know only that file, so
+// the counts are in a second one with this suffix.
 const countsSuffix = ".json"
 
 func (r *Store) turnPath(s *session.Session) string {
 	return r.path(turnFolder, conversationFile(s.Host, s.Conversation))
 }
 
-// TurnMail describes the kept deliveries.
+// TurnMail describes the mail that is saved for a session's turn.
 func (r *Store) TurnMail(s *session.Session) (mail session.TurnMail) {
 	if mail.Delivered = modTime(r.turnPath(s)); !mail.Delivered.IsZero() {
 		_ = json.Unmarshal([]byte(r.cachedText(r.turnPath(s)+countsSuffix)), &mail) // without the file, all counts are zero
@@ -26,10 +27,11 @@ func (r *Store) TurnMail(s *session.Session) (mail session.TurnMail) {
 	return mail
 }
 
-// TurnText returns the text of the kept deliveries.
+// TurnText returns the text of the mail that is saved for a session's turn.
 func (r *Store) TurnText(s *session.Session) string { return readText(r.turnPath(s)) }
 
-// SetTurnMail replaces the kept deliveries, as delivered now. If that fails, they cannot come again.
+// SetTurnMail replaces the saved mail, and sets its time of delivery to now. If that fails, the
+// mail cannot be repeated.
 func (r *Store) SetTurnMail(s *session.Session, mail session.TurnMail, text string) {
 	path := r.turnPath(s)
 	_ = os.WriteFile(path+countsSuffix, []byte(domain.JSON(mail)), 0o600)
@@ -37,9 +39,9 @@ func (r *Store) SetTurnMail(s *session.Session, mail session.TurnMail, text stri
 	_ = os.Chtimes(path, time.Time{}, time.Now()) // the clock that stamps files lags by some milliseconds
 }
 
-// DropTurnMail forgets the kept deliveries.
+// DropTurnMail removes the mail that is saved for a session's turn.
 func (r *Store) DropTurnMail(s *session.Session) {
-	if path := r.turnPath(s); !modTime(path).IsZero() { // one call of the system, where removing takes two
+	if path := r.turnPath(s); !modTime(path).IsZero() { // one system call, whereas a failing removal takes two
 		_ = remove(path)
 		_ = remove(path + countsSuffix)
 	}

@@ -21,7 +21,7 @@ import (
 //	span	FROM	UNTIL	GOES-ON	MAY-PUSH	"WORKTREE"
 //	looked	TIME
 
-// compactAbove is the size in bytes at which the spans of each turn in a journal are joined.
+// compactAbove is the size in bytes above which a journal is rewritten with its spans merged.
 const compactAbove = 64 << 10
 
 // WorkFile returns the path of the journal of a session's conversation.
@@ -47,8 +47,8 @@ func (r *Store) Work(s *session.Session) (work session.Work) {
 	return work
 }
 
-// AddWork appends spans to the journal of a session's conversation. It also stores LookedAt, unless
-// that is zero. The caller must not be within Change.
+// AddWork appends spans to the journal of a session's conversation. It also stores SearchedUntil,
+// unless that is zero. The caller must not hold the store's lock.
 func (r *Store) AddWork(ctx context.Context, s *session.Session, work session.Work) error {
 	size, err := appendTo(r.WorkFile(s), workText(work))
 	if err != nil || size <= compactAbove {
@@ -57,8 +57,8 @@ func (r *Store) AddWork(ctx context.Context, s *session.Session, work session.Wo
 	return r.WithLock(ctx, func(context.Context) error { return r.replace(r.WorkFile(s), workText(r.Work(s))) })
 }
 
-// CarryWork lets the new conversation of a session inherit the work of the one that it has left. The
-// caller must be within Change.
+// CarryWork copies the work of the conversation that a session has left to its new conversation.
+// The caller must hold the store's lock.
 func (r *Store) CarryWork(left, s *session.Session) error {
 	work := r.Work(s)
 	carried := r.Work(left)

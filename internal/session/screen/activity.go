@@ -9,12 +9,13 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
 
-// busyLifetime is how long an unchanged file shows that a turn is under way. A host may count a
-// turn as ended after a long silence.
+// busyLifetime is how long the result "busy" is cached for an unchanged file. After a long silence,
+// a host may count a turn as ended.
 const busyLifetime = time.Minute
 
-// Traces reads the files in which hosts tell what their sessions do. It reads none again that
-// has not changed (WAKE-2.7). Its zero value is ready, and it is safe for concurrent use.
+// Traces reads the files in which hosts report what their sessions are doing. It reads a file again
+// only if it has changed (WAKE-2.7). Its zero value is ready to use, and it is safe for concurrent
+// use.
 type Traces struct {
 	activities filecache.Cache[activity]
 	prompts    filecache.Cache[bool]
@@ -26,8 +27,8 @@ type activity struct {
 	dialog string
 }
 
-// Activity reports whether a session is in a turn, and what its host asks the user. Hooks
-// alone cannot tell, because none runs when the user interrupts a turn or answers a dialog.
+// Activity reports whether a session is in a turn, and which dialog its host shows, if any. The
+// record is not enough, because no hook runs when the user interrupts a turn or answers a dialog.
 func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
 	agentHost, _ := host.Find(s.Host)
 	if t.stillAsks(agentHost, s) {
@@ -56,7 +57,7 @@ func (t *Traces) stillAsks(agentHost host.Host, s *session.Session) bool {
 	})
 }
 
-// LastFailure is [host.Host.LastFailure] for the transcript of a session.
+// LastFailure returns the error that ended a session's last turn, according to its transcript.
 func (t *Traces) LastFailure(s *session.Session) session.Failure {
 	return t.failures.Get(filecache.Key{Path: s.Transcript}, func() (session.Failure, time.Duration) {
 		agentHost, _ := host.Find(s.Host)

@@ -1,9 +1,9 @@
-// Package screen finds out which terminal of Codex shows which conversation.
+// Package screen finds out what a session shows its user: whether it is busy or at a dialog
+// (activity.go), and which terminal of Codex shows which conversation (terminal.go).
 //
-// Codex runs all conversations and their hooks in one server. It does not tell which terminal
-// shows which, and runs no hook when the user leaves one. So this package goes by what the
-// system knows: where each terminal works, when it started, and when somebody last typed into it
-// (SES-7, WAKE-7).
+// Codex runs all conversations and their hooks in one server. It does not report which terminal
+// shows which conversation, and runs no hook when the user leaves one. So this package infers that
+// from each terminal's folder, start time and last input (SES-7, WAKE-7).
 package screen
 
 import (
@@ -23,10 +23,10 @@ import (
 // terminal is a process that shows a conversation to its user.
 type terminal struct {
 	process.Process
-	files     []string  // the names of its open files; without the server, it has the locks of its conversations
+	files     []string  // the names of its open files; without the server, these include its conversations' locks
 	lastInput time.Time // zero if it is unknown
-	worktree  string    // of its session; empty before its first prompt
-	notified  string    // the conversation that its waiter has found on the screen since
+	worktree  string    // the worktree of its session; empty before its first prompt
+	notified  string    // the conversation that its waiter has found on the screen since the last hook
 	shows     string    // the conversation of its last hook; empty before its first prompt
 }
 
@@ -35,6 +35,7 @@ const (
 	unloadTime = 70 * time.Second // Codex unloads a conversation a minute after its user has left it
 )
 
+// terminals returns this user's interactive processes of a host.
 func terminals(store *records.Store, agentHost host.Host) (all []terminal) {
 	running := slices.DeleteFunc(process.All(), func(p process.Process) bool { return !p.IsInteractive(agentHost) })
 	for _, p := range running {
@@ -50,8 +51,8 @@ func terminals(store *records.Store, agentHost host.Host) (all []terminal) {
 	return all
 }
 
-// Terminal returns the terminal that shows the conversation of a hook in the shared server. Ok is
-// false if an app shows it.
+// Terminal returns the terminal that shows the conversation of a hook in the shared server. ok is
+// false if no terminal fits, which means that an app shows the conversation.
 func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ process.Process, ok bool) {
 	all, loaded := terminals(store, agentHost), agentHost.Sessions.Loaded(in.Transcript)
 	opened, byTerminal := loaded[in.Session]
@@ -65,7 +66,9 @@ func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ proce
 	return t.Process, ok
 }
 
-// likeliestTerminal picks the terminal in which a conversation was opened.
+// likeliestTerminal picks the terminal in which a conversation was opened. It applies its criteria
+// in order, and skips any that would leave no terminal. It reports false if no terminal can show
+// the folder.
 func likeliestTerminal(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
 	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayShowFolder(folder) || t.HasArg([]string{"--no-daemon"}) })
 	for _, likely := range []func(terminal) bool{
@@ -90,7 +93,8 @@ func likeliestTerminal(all []terminal, id, folder string, cleared bool, opened t
 	}), true
 }
 
-// mayShowFolder reports whether a terminal may show a conversation of a folder, which may be unknown.
+// mayShowFolder reports whether a terminal may show a conversation in a folder. An unknown folder
+// is "".
 func (t terminal) mayShowFolder(folder string) bool {
 	if folder == "" || t.Folder == git.Resolve(folder) || t.worktree == git.Worktree(folder) {
 		return true
@@ -127,7 +131,8 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	return screen{terminals(store, agentHost), fresh, folderOf, time.Now()}.conversationOf(s, loaded)
 }
 
-// screen has the terminals, and the conversations in which no hook has run since they were opened.
+// screen holds what Showing has observed. fresh has the opening time of each conversation in which
+// no hook has run yet.
 type screen struct {
 	terminals []terminal
 	fresh     map[string]time.Time
@@ -135,7 +140,8 @@ type screen struct {
 	now       time.Time
 }
 
-// conversationOf is Showing. loaded says whether the host still runs the session's last known conversation.
+// conversationOf returns the conversation that a session shows, or "" if that is ambiguous. loaded
+// says whether the host still runs the session's last known conversation.
 func (c screen) conversationOf(s *session.Session, loaded bool) string {
 	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
 	for _, id := range slices.Backward(ids) {
@@ -164,7 +170,8 @@ func (c screen) conversationOf(s *session.Session, loaded bool) string {
 	return s.Conversation
 }
 
-// initialConversations returns the conversations that terminals began with. ids are ordered by time.
+// initialConversations returns the conversations that terminals opened when they started. ids must
+// be ordered by time.
 func (c screen) initialConversations(ids []string) (firsts []string) {
 	for _, t := range c.terminals {
 		if i := slices.IndexFunc(ids, func(id string) bool {

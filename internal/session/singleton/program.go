@@ -11,7 +11,7 @@ import (
 // committed is the Unix second of the source's commit. The Makefile sets it.
 var committed string //nolint:gochecknoglobals // the linker can only set a variable
 
-// thisProgram returns the age of the running program.
+// thisProgram identifies the build of the running program.
 func thisProgram(release string) rules.Program {
 	if seconds, err := strconv.ParseInt(committed, 10, 64); err == nil {
 		return rules.Program{Release: release, Committed: seconds}
@@ -20,8 +20,9 @@ func thisProgram(release string) rules.Program {
 	return rules.Program{Release: release, Committed: commitTime(info)}
 }
 
-// commitTime returns what go install has recorded, or 0. In a clone, that is a setting. For a
-// commit without a tag, it is part of the version, as in v0.2.1-0.20261226120000-1d0d1505abcd.
+// commitTime returns the Unix second of the source's commit as go install has recorded it, or 0. A
+// build from a clone has it as a setting. A build of an untagged commit has it in the version, as
+// in v0.2.1-0.20261226120000-1d0d1505abcd.
 func commitTime(info *debug.BuildInfo) int64 {
 	if info == nil {
 		return 0

@@ -1,9 +1,10 @@
-// Package singleton keeps one process of a kind running for all sessions of an inbox: the poller,
-// or the notifier. After an upgrade, that process gives way to the newer program (SES-20).
+// Package singleton ensures that only one poller, or one notifier, runs for all sessions of an
+// inbox. After an upgrade, a newer program replaces that process (SES-20). Start with
+// [Singleton.Take].
 //
-// The process holds the lock of a file, and ends when that file is gone. Every release does so.
-// It also holds the lock of a second file, which says what program it is. Earlier releases don't
-// know that file, so its text counts only while it is locked.
+// The process holds the lock of a file, and exits when that file is removed. All releases do so. It
+// also holds the lock of a second file, which identifies its build. Earlier releases do not know
+// the second file, so its text is valid only while it is locked.
 package singleton
 
 import (
@@ -19,19 +20,20 @@ import (
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
-// Singleton is a kind of process, as one program sees it. The process that holds its Lock must not
-// call its methods: closing a file would release the lock.
+// Singleton is a kind of process of which only one may run. The process that holds the [Lock] must
+// not call these methods, because closing any descriptor of the lock file would release the lock.
 type Singleton struct {
 	Store   *records.Store
-	Name    string // of the lock file
-	Release string // of this program
+	Name    string // the name of the lock file
+	Release string // the version of this program
 }
 
 func (s Singleton) lockPath() string    { return s.Store.Path(s.Name) }
 func (s Singleton) programPath() string { return s.Store.Path(s.Name + ".program") }
 func (s Singleton) retiredPath() string { return s.Store.Path(s.Name + ".retired") }
 
-// Holder returns the id of the process, -1 if it is in another container, or 0 if none runs.
+// Holder returns the id of the running process, -1 if it is in another container, or 0 if none
+// runs.
 func (s Singleton) Holder() int {
 	file, err := os.Open(s.lockPath())
 	if err != nil {
@@ -41,18 +43,20 @@ func (s Singleton) Holder() int {
 	return filelock.Holder(file)
 }
 
-// NeedsStart reports whether no process runs, or one that has retired, or one of an older program.
+// NeedsStart reports whether a new process should be started: none runs, or the running one has
+// retired or is an older program.
 func (s Singleton) NeedsStart() bool {
 	return s.Holder() == 0 || s.Retired() || thisProgram(s.Release).Replaces(s.runningProgram())
 }
 
-// Retired reports whether the last process has asked to be replaced. It costs one call of the system.
+// Retired reports whether the last process has asked to be replaced. It costs one system call.
 func (s Singleton) Retired() bool {
 	_, err := os.Stat(s.retiredPath())
 	return err == nil
 }
 
-// runningProgram returns the zero value for an earlier release.
+// runningProgram returns the build of the running process, or the zero value for an earlier
+// release.
 func (s Singleton) runningProgram() (program rules.Program) {
 	file, err := os.Open(s.programPath())
 	if err != nil {
@@ -65,16 +69,17 @@ func (s Singleton) runningProgram() (program rules.Program) {
 	return program
 }
 
-// Lock makes this process the one of its kind, until Close.
+// Lock makes this process the only one of its kind, until Close.
 type Lock struct {
 	file, program *os.File
 	kind          Singleton
 }
 
-// Take returns the lock, and writes a text into its file. It returns nil if a program that is not
-// older than this one has it.
+// Take acquires the lock, and writes text into the lock file. It replaces a retired process or an
+// older program, and returns nil if any other process holds the lock.
 func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error) {
-	// Under the store's lock, no other taker sees a process that has not named its program yet.
+	// The store's lock keeps other callers from seeing a process that has not written its build
+	// yet.
 	err = s.Store.WithLock(ctx, func(ctx context.Context) error {
 		if !s.NeedsStart() {
 			return nil
@@ -98,8 +103,8 @@ func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error
 	return lock, err
 }
 
-// evict makes the running process end, if there is one. Windows removes no file that is open, so
-// there the process is ended directly.
+// evict makes the running process exit, if there is one, by removing its lock file. Windows cannot
+// remove an open file, so there the process is ended directly.
 func (s Singleton) evict(ctx context.Context) {
 	holder := s.Holder()
 	if holder == 0 || os.Remove(s.lockPath()) == nil {
@@ -109,11 +114,12 @@ func (s Singleton) evict(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	for process.Runs(holder) && ctx.Err() == nil {
-		time.Sleep(10 * time.Millisecond) // nothing reports the end of another's child
+		time.Sleep(10 * time.Millisecond) // only a parent can wait for a process
 	}
 }
 
-// lockWithText returns nil if that fails, or another process has the lock.
+// lockWithText locks a file and replaces its contents. It returns a nil file after an error, or if
+// another process holds the lock.
 func lockWithText(path, text string) (*os.File, error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -132,10 +138,10 @@ func lockWithText(path, text string) (*os.File, error) {
 	return file, nil
 }
 
-// IsHeld reports whether the lock is still this process's. If not, the process must end.
+// IsHeld reports whether this process still holds the lock. If not, the process must exit.
 func (l *Lock) IsHeld() bool { return records.IsAt(l.file, l.file.Name()) }
 
-// Retire lets the next process that wants the lock take it. Until then, this one goes on.
+// Retire lets the next process that wants the lock take it. Until then, this process keeps running.
 func (l *Lock) Retire(ctx context.Context) error {
 	return l.kind.Store.WithLock(ctx, func(context.Context) error {
 		if !l.IsHeld() {
@@ -147,7 +153,7 @@ func (l *Lock) Retire(ctx context.Context) error {
 
 // Close releases the lock.
 func (l *Lock) Close() {
-	_ = l.file.Truncate(0) // or else a poller of an earlier release inherits the text
+	_ = l.file.Truncate(0) // otherwise a poller of an earlier release would inherit the text
 	_ = l.program.Close()
 	_ = l.file.Close()
 }
