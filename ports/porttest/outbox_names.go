@@ -50,7 +50,7 @@ func everythingLong(lane outbox.Lane) outbox.Entry {
 func laneNames() []string {
 	return []string{
 		"w", "W", " w", "w ", "ü 'x'", "u\u0308 'x'", `"`, "%", "_", "w%", `\`, "--;", "👋", "1", "01", "1.0", "NULL", "ob_1", "a/b", "a:b", "a", "b",
-		strings.Repeat("é", 127),
+		outbox.StatusUnreadable, strings.Repeat("é", 127),
 	}
 }
 

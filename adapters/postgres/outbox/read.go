@@ -52,11 +52,16 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 		query.Session = ""
 	}
 
+	storedStatus := query.Status
+	if storedStatus == outbox.StatusUnreadable { // never stored; each page is filtered for it below
+		storedStatus = ""
+	}
+
 	where, args := "WHERE seq > $1", []any{query.AfterSeq}
 	for _, condition := range []struct{ column, value string }{
-		{"workspace", query.Workspace}, {"session", query.Session}, {"status", query.Status},
+		{"workspace", query.Workspace}, {"session", query.Session}, {"status", storedStatus},
 	} {
-		if condition.value != "" && condition.value != outbox.StatusUnreadable {
+		if condition.value != "" {
 			args = append(args, condition.value)
 			where += fmt.Sprintf(" AND %s = $%d", condition.column, len(args))
 		}
