@@ -133,10 +133,10 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 	if read == nil {
 		return lines
 	}
-	noise := regexp.MustCompile(volatilePattern)
-	seen, places := map[string]bool{}, map[string]int{}
+	volatile := regexp.MustCompile(volatilePattern)
+	seen, countByText := map[string]bool{}, map[string]int{}
 	for line := range strings.SplitSeq(read(limit), "\n") {
-		words := strings.FieldsFunc(noise.ReplaceAllString(line, " "), isSeparator)
+		words := strings.FieldsFunc(volatile.ReplaceAllString(line, " "), isSeparator)
 		if len(words) == 0 || strings.HasPrefix(line, logExit) || seen[line] {
 			continue
 		}
@@ -147,10 +147,10 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 		text := strings.Join(words, " ")
 		features := parseFeatures(line)
 		if features.location {
-			places[text]++
+			countByText[text]++
 		}
 		hash := fnv.New32a()
-		_, _ = fmt.Fprintln(hash, text, places[text]) // it never fails
+		_, _ = fmt.Fprintln(hash, text, countByText[text]) // it never fails
 		isSuspicious := features.suspicious || features.location
 		lines[hash.Sum32()] = features.failure || isSuspicious && !features.harmless
 	}

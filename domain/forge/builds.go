@@ -127,7 +127,7 @@ func (l Look) toleratesFailure(check Check) bool {
 // none waits any longer. pushed says that the head is new. With suppressMail, the waiting checks
 // are recorded but not reported.
 func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
-	held := &c.state.Builds.Held
+	approval := &c.state.Builds.Held
 	var ids, names []string
 	var url string
 	isNew := false
@@ -136,17 +136,17 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 			ids = append(ids, check.id())
 			names = append(names, quote.Name(check.Name))
 			url = check.URL
-			isNew = isNew || pushed || !slices.Contains(held.Checks, check.id())
+			isNew = isNew || pushed || !slices.Contains(approval.Checks, check.id())
 		}
 	}
 	if !isNew && len(ids) > 0 {
 		return
 	}
 
-	if held.Item != 0 {
-		c.Withdraw = append(c.Withdraw, held.Item)
+	if approval.Item != 0 {
+		c.Withdraw = append(c.Withdraw, approval.Item)
 	}
-	*held = openItem{Checks: ids}
+	*approval = openItem{Checks: ids}
 	if isNew && !suppressMail {
 		text := "a person must approve " + nameList(slices.Compact(names)) + " " + look.place() + ". " + quote.Address(url)
 		c.Mail = append(c.Mail, look.mail("approval", cmp.Or(url, look.URL), false, strings.TrimSpace(text)))

@@ -21,14 +21,14 @@ type debounced struct {
 
 // observe returns the tracker after a poll has seen value at the time now. The boolean is true if a
 // change has just lasted for wait seconds, and should be reported.
-func (s debounced) observe(value string, now, wait int64) (debounced, bool) {
+func (d debounced) observe(value string, now, wait int64) (debounced, bool) {
 	switch {
-	case value == s.Told:
+	case value == d.Told:
 		return debounced{Told: value}, false
-	case value != s.Next || s.Since == 0 || s.Since > now:
-		return debounced{s.Told, value, now}, false
-	case now-s.Since < wait:
-		return s, false
+	case value != d.Next || d.Since == 0 || d.Since > now:
+		return debounced{d.Told, value, now}, false
+	case now-d.Since < wait:
+		return d, false
 	}
 	return debounced{Told: value}, true
 }
@@ -37,11 +37,11 @@ func (s debounced) observe(value string, now, wait int64) (debounced, bool) {
 // apps post a placeholder and then write their review into it (WATCH-8.5). It returns the new
 // trackers.
 func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust []string) map[string]debounced {
-	now := map[string]debounced{}
+	trackers := map[string]debounced{}
 	for _, r := range p.Comments {
 		edit, known := was[r.ID]
 		if known && r.Author == "" { // the poll omits a comment's author and body if they are unchanged
-			now[r.ID] = debounced{Told: edit.Told}
+			trackers[r.ID] = debounced{Told: edit.Told}
 		}
 		if !strings.HasSuffix(r.Author, "[bot]") || !isTrusted(trust, r.Author) {
 			continue
@@ -52,13 +52,13 @@ func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust 
 			edit.Told = sum
 		}
 		edit, hasLasted := edit.observe(sum, look.Time, editDebounceSeconds)
-		now[r.ID] = edit
+		trackers[r.ID] = edit
 		if hasLasted && text != "" {
 			r.Verdict = "edited its comment on"
 			c.Mail = append(c.Mail, post{Remark: r, kind: "comment"}.mail(look, p, trust)...)
 		}
 	}
-	return now
+	return trackers
 }
 
 // updateQueue reports that the merge queue has removed a pull request that is still open, and
@@ -68,9 +68,9 @@ func (c *Change) updateQueue(was debounced, look Look, p Pull) debounced {
 	if p.Closed || p.Dequeued <= c.state.Builds.Pushed {
 		return debounced{Told: was.Told}
 	}
-	now, hasLasted := was.observe(fmt.Sprint(p.Dequeued), look.Time, queueDebounceSeconds)
+	tracker, hasLasted := was.observe(fmt.Sprint(p.Dequeued), look.Time, queueDebounceSeconds)
 	if hasLasted {
 		c.Mail = append(c.Mail, look.queueMail(p))
 	}
-	return now
+	return tracker
 }

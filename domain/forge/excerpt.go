@@ -99,34 +99,34 @@ type logScanner struct {
 	// A step opens with a header: a group that echoes its script and settings. A script can print a
 	// group with the same kind of title, so the scanner decides only at the end of the group
 	// whether it was a header. If it was, the scanner goes back to beforeHeader and ends that step.
-	inHeader, isHeader bool
-	headerStamp        string
-	beforeHeader       logStep
+	inRunGroup, sawSettings bool
+	headerStamp             string
+	beforeHeader            logStep
 }
 
 // scan processes one line of the log. red says that the line was printed in red.
 func (s *logScanner) scan(stamp, text string, red bool) {
 	switch {
 	case strings.HasPrefix(text, logStepMark):
-		s.inHeader, s.isHeader = true, false
+		s.inRunGroup, s.sawSettings = true, false
 		s.headerStamp = stamp
 		s.beforeHeader = s.step
 	case text == logGroupEnd:
-		if s.inHeader && (s.isHeader || s.step.count == s.beforeHeader.count) {
+		if s.inRunGroup && (s.sawSettings || s.step.count == s.beforeHeader.count) {
 			s.step = s.beforeHeader
 			s.endStep(s.headerStamp)
 		}
-		s.inHeader = false
+		s.inRunGroup = false
 	case text == "Post job cleanup.", text == "Cleaning up orphan processes":
 		s.endStep(stamp)
 		s.cleaningUp = true
 	case text != "" && !strings.HasPrefix(text, "##[debug]"):
 		echoesSettings := strings.HasPrefix(text, "shell: ") || text == "with:" || text == "env:"
-		s.isHeader = s.isHeader || echoesSettings
+		s.sawSettings = s.sawSettings || echoesSettings
 		s.step.add(strings.TrimPrefix(text, logGroupMark), stamp != "", red)
 		if strings.HasPrefix(text, logErrorMark+logExit) {
 			s.endStep(stamp)
-			s.inHeader = false
+			s.inRunGroup = false
 		}
 	}
 }
@@ -142,5 +142,5 @@ func (s *logScanner) endStep(stamp string) {
 	}
 
 	began, err := time.Parse(time.RFC3339, stamp)
-	s.step = logStep{expected: s.start != 0 && err == nil && began.Unix() >= s.start}
+	s.step = logStep{startsAtFailure: s.start != 0 && err == nil && began.Unix() >= s.start}
 }

@@ -49,7 +49,7 @@ func (s *logStep) rankedLines() []logLine {
 		// The size includes both neighbours, so that the lines of a passage score alike.
 		size := len(lines[max(0, i-1)].text) + len(l.text) + len(lines[min(i+1, len(lines)-1)].text)
 		lines[i].score = (l.score + nearness + nearnessToEnd) / math.Sqrt(float64(size+60))
-		if l.number > s.count-lastLinesKept || l.number == s.firstError.number {
+		if l.number > s.count-lastLinesKept || l.number == s.topError.number {
 			lines[i].score = math.Inf(1)
 		}
 	}

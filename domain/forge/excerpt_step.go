@@ -24,14 +24,14 @@ type logLine struct {
 // logStep holds the lines of a step that are candidates for the excerpt. The slice is only appended
 // to or replaced, never changed in place, so a copy of a logStep is a snapshot.
 type logStep struct {
-	expected    bool // it began no earlier than the step that GitHub reports as failed
-	hasError    bool // the runner marked a line as an error, which also happens in steps that pass
-	endsInError bool // the last message was such an error
+	startsAtFailure bool // it began no earlier than the step that GitHub reports as failed
+	hasError        bool // the runner marked a line as an error, which also happens in steps that pass
+	endsInError     bool // the last message was such an error
 
-	count      int     // of all lines so far, including dropped ones
-	firstError logLine // the first of the lines with the greatest weight
-	lines      []logLine
-	kinds      [kindBuckets]uint32 // for each kind, how many error lines there were
+	count    int     // of all lines so far, including dropped ones
+	topError logLine // the first of the lines with the greatest weight
+	lines    []logLine
+	kinds    [kindBuckets]uint32 // for each kind, how many error lines there were
 }
 
 // suspicion rates how likely it is that this step failed the job. It is 0 if the step has no error.
@@ -43,7 +43,7 @@ func (s *logStep) suspicion() int {
 	if s.endsInError {
 		score++
 	}
-	if s.expected {
+	if s.startsAtFailure {
 		score += 2
 	}
 	return score
@@ -77,8 +77,8 @@ func (s *logStep) add(text string, hasTimestamp, red bool) {
 		line.kind = features.kind % kindBuckets
 		s.kinds[line.kind]++
 		line.weight = weight / math.Sqrt(math.Sqrt(float64(s.kinds[line.kind]))) // the first of a kind counts most
-		if weight > s.firstError.weight {
-			s.firstError = logLine{number: s.count, weight: weight}
+		if weight > s.topError.weight {
+			s.topError = logLine{number: s.count, weight: weight}
 		}
 	}
 

@@ -74,7 +74,7 @@ func checksToRead(red []redCheck) []redCheck {
 // explainedCheck is a red check with an excerpt of its log.
 type explainedCheck struct {
 	redCheck
-	text string
+	excerpt string
 }
 
 // causeGroup is a non-empty list of checks that failed in the same way. The mail quotes only the
@@ -93,12 +93,12 @@ func (c causeGroup) checks() (all []redCheck) {
 func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGroup) {
 	for _, check := range red {
 		alone := causeGroup{{redCheck: check}}
-		frame := alone.commands(rerun, false) + check.title(shortNameList(red)) + ":"
-		alone[0].text = check.readCause(room - len(frame))
+		surroundingText := alone.commands(rerun, false) + check.title(shortNameList(red)) + ":"
+		alone[0].excerpt = check.readCause(room - len(surroundingText))
 
 		same := slices.IndexFunc(causes, func(other causeGroup) bool {
 			first := other[0]
-			return first.Step == check.Step && first.TimedOut == check.TimedOut && repeatsCause(alone[0].text, first.text)
+			return first.Step == check.Step && first.TimedOut == check.TimedOut && repeatsCause(alone[0].excerpt, first.excerpt)
 		})
 		if same >= 0 {
 			causes[same] = append(causes[same], alone[0])
@@ -138,7 +138,7 @@ func chooseCauses(causes []causeGroup, count int) (chosen []causeGroup) {
 		switch {
 		case c[0].baseMatch == sameCause:
 			return 0
-		case c[0].text == "":
+		case c[0].excerpt == "":
 			return 1
 		}
 		return 2
@@ -188,12 +188,12 @@ func (c causeGroup) explain(room int) string {
 	first := c[0]
 	title := first.title(shortNameList(c.checks()))
 	room -= len(title + ":")
-	if len(quote.Lines(first.text)) > room {
-		first.text = cmp.Or(first.readCause(room), first.text) // a smaller excerpt is better than a cut one
+	if len(quote.Lines(first.excerpt)) > room {
+		first.excerpt = cmp.Or(first.readCause(room), first.excerpt) // a smaller excerpt is better than a cut one
 	}
 	switch {
-	case first.text != "" && room > len("\n"+quote.Mark+"…"):
-		return title + ":" + ellipsize(quote.Lines(first.text), room)
+	case first.excerpt != "" && room > len("\n"+quote.Mark+"…"):
+		return title + ":" + ellipsize(quote.Lines(first.excerpt), room)
 	case first.Step == "" && !first.TimedOut:
 		return ""
 	}

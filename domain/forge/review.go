@@ -78,25 +78,25 @@ func (r Remark) shownAuthor() string {
 // priority. The remaining room goes to the review's body, and then to the rest of each line
 // comment.
 func shortenReview(body string, lineComments []Remark, room int) string {
-	const leftOut = "\n[and %d more comments]"
-	var list, brief, details []string
-	for _, f := range lineComments {
-		first, rest := splitFirstSentence(f.Body)
-		list = append(list, quote.Lines(f.Place+": "+first))
-		brief = append(brief, quote.Lines(path.Base(f.Place)+": "+first))
+	const omittedFormat = "\n[and %d more comments]"
+	var withPath, withFileName, details []string
+	for _, comment := range lineComments {
+		first, rest := splitFirstSentence(comment.Body)
+		withPath = append(withPath, quote.Lines(comment.Place+": "+first))
+		withFileName = append(withFileName, quote.Lines(path.Base(comment.Place)+": "+first))
 		if rest != "" {
-			details = append(details, quote.Lines("More on "+f.Place+": "+rest))
+			details = append(details, quote.Lines("More on "+comment.Place+": "+rest))
 		}
 	}
 
 	listRoom := room - min(len(quote.Lines(body)), minLineComment)
-	if len(strings.Join(list, "")) > listRoom {
-		list = brief
+	if len(strings.Join(withPath, "")) > listRoom {
+		withPath = withFileName
 	}
-	text, omitted := joinWithin(list, listRoom, minLineComment)
+	text, omitted := joinWithin(withPath, listRoom, minLineComment)
 	if omitted > 0 {
-		text, omitted = joinWithin(list, listRoom-len(leftOut+"9999"), minLineComment)
-		text += fmt.Sprintf(leftOut, omitted)
+		text, omitted = joinWithin(withPath, listRoom-len(omittedFormat+"9999"), minLineComment)
+		text += fmt.Sprintf(omittedFormat, omitted)
 	}
 
 	// The body gets half of the rest, or its minimum, or all that the details do not need.

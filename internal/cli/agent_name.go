@@ -77,10 +77,10 @@ func Person(as string) string {
 	return cmp.Or(as, inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes))
 }
 
-// Self returns the subscriber that a command acts for. as is the value of --as. If the flag is
+// SubscriberOrPerson returns the subscriber that a command acts for. as is the value of --as. If the flag is
 // missing and a person is at a terminal, the result is that person's name (NAME-6). An explicitly
 // empty --as stays empty, because it probably comes from an unset shell variable.
-func (env *Env) Self(cmd *cobra.Command, as string) string {
+func (env *Env) SubscriberOrPerson(cmd *cobra.Command, as string) string {
 	if as != "" || cmd.Flags().Changed("as") {
 		return as
 	}

@@ -42,13 +42,13 @@ func (env *Env) completeFromInbox(names func(app.Overview) []string) cobra.Compl
 			all, err = in.Overview(cmd.Context())
 			return err
 		})
-		return Offer(names(all), prefix, err)
+		return CompleteFrom(names(all), prefix, err)
 	}
 }
 
-// Offer returns the names that begin with prefix as shell completions, sorted and without
+// CompleteFrom returns the names that begin with prefix as shell completions, sorted and without
 // duplicates. If err is not nil it offers nothing, because a completion cannot print an error.
-func Offer(names []string, prefix string, err error) ([]cobra.Completion, cobra.ShellCompDirective) {
+func CompleteFrom(names []string, prefix string, err error) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -17,7 +17,7 @@ type Env struct {
 
 	JSON     bool   // --json or --jq was given
 	Database string // the database's path or address, once it has been opened
-	Changes  bool   // the command is not marked ReadOnly
+	MayWrite bool   // the command is not marked ReadOnly
 
 	global  struct{ database, config, now string }
 	text    *bufio.Writer // writes to Out; flushed at the end of the run

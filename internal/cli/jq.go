@@ -72,11 +72,11 @@ func (env *Env) PrintRaw(value []byte) error {
 // output that is a string is written without quotes.
 func (env *Env) JSONLines(value []byte) ([]byte, error) {
 	if env.jq.apply == nil {
-		return append(slices.Clip(env.Visible(value)), '\n'), nil
+		return append(slices.Clip(env.EscapeJSON(value)), '\n'), nil
 	}
 	var lines []byte
 	err := env.jq.apply(value, func(output string) error {
-		lines = append(append(lines, env.visibleText(output)...), '\n')
+		lines = append(append(lines, env.escapeText(output)...), '\n')
 		return nil
 	})
 	if err != nil {
@@ -85,8 +85,8 @@ func (env *Env) JSONLines(value []byte) ([]byte, error) {
 	return lines, nil
 }
 
-// visibleText is like Visible, but keeps newlines and tabs.
-func (env *Env) visibleText(text string) string {
+// escapeText is like EscapeJSON, but keeps newlines and tabs.
+func (env *Env) escapeText(text string) string {
 	if domain.Plain(text) || !IsTerminal(env.Stdout) {
 		return text
 	}

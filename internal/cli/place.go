@@ -50,9 +50,9 @@ func (env *Env) Sessions() *session.Registry {
 	return sessions
 }
 
-// Served returns the subscriber whose mail a hook installed by init reads in this folder, or "" if
+// ServedSubscriber returns the subscriber whose mail a hook installed by init reads in this folder, or "" if
 // there is no such hook. If there is one, the plugin's hooks have nothing to do (SETUP-10).
-func (env *Env) Served(h host.Host) (who string) {
+func (env *Env) ServedSubscriber(h host.Host) (who string) {
 	place, err := env.Place(false)
 	if err != nil {
 		return ""
@@ -60,11 +60,11 @@ func (env *Env) Served(h host.Host) (who string) {
 	return settings.For(h).ServedSubscriber(place)
 }
 
-// Yields reports whether this hook should leave the mail to another hook. A plugin's hook yields to
+// YieldsToOtherHook reports whether this hook should leave the mail to another hook. A plugin's hook yields to
 // one that init has installed, and a user's hook yields to a project's (SETUP-10, SES-6).
-func (env *Env) Yields(h host.Host, plugin bool) bool {
+func (env *Env) YieldsToOtherHook(h host.Host, plugin bool) bool {
 	if plugin {
-		return env.Served(h) != ""
+		return env.ServedSubscriber(h) != ""
 	}
 	place, err := env.Place(false)
 	return err == nil && settings.For(h).Overridden(place, env.Args)

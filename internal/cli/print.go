@@ -138,9 +138,9 @@ func (env *Env) FlushStored(stored, verb string) error {
 // IsTerminal reports whether a file is a terminal.
 func IsTerminal(file *os.File) bool { return term.IsTerminal(int(file.Fd())) }
 
-// Visible escapes the characters that could control a terminal, if standard output is one (CMD-5).
+// EscapeJSON escapes the characters that could control a terminal, if standard output is one (CMD-5).
 // text must be compact JSON, and the result is JSON with the same value.
-func (env *Env) Visible(text []byte) []byte {
+func (env *Env) EscapeJSON(text []byte) []byte {
 	if domain.Plain(string(text)) || !IsTerminal(env.Stdout) {
 		return text
 	}

@@ -76,9 +76,9 @@ type Command struct {
 	New  func(*Env) *cobra.Command
 	Net  bool      // only tundish-net can run it
 	Sub  []Command // if there are subcommands, the command does nothing itself
-	// Plain says that the command opens neither the configuration nor the database, unless --as is
+	// OpensNothing says that the command opens neither the configuration nor the database, unless --as is
 	// given.
-	Plain bool
+	OpensNothing bool
 }
 
 // Driver is the SQLite driver of this build.
@@ -173,10 +173,10 @@ func (env *Env) reportError(err error) {
 	if err == nil || errors.As(err, &silentError{}) {
 		return
 	}
-	if readerHasGone := win.Errno(err) == syscall.EPIPE; readerHasGone && !env.Changes {
+	if readerHasGone := win.Errno(err) == syscall.EPIPE; readerHasGone && !env.MayWrite {
 		return
 	}
-	env.Note("%v", env.Sandboxed(err))
+	env.Note("%v", env.ExplainSandbox(err))
 }
 
 // printVersion prints the version without loading SQLite.

@@ -37,7 +37,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 		RunE:                  func(*cobra.Command, []string) error { return nil },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			_, reads := cmd.Annotations[readOnlyAnnotation]
-			env.Changes = !reads
+			env.MayWrite = !reads
 			if err := env.checkGlobals(cmd.Flags()); err != nil {
 				return err
 			}
@@ -72,7 +72,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 // or the database is on a server (NET-2).
 func (env *Env) needsNet(c Command, cmd *cobra.Command) bool {
 	switch {
-	case env.Net != nil, c.Plain && !cmd.Flags().Changed("as"):
+	case env.Net != nil, c.OpensNothing && !cmd.Flags().Changed("as"):
 		return false
 	case c.Net:
 		return true
@@ -104,22 +104,22 @@ func (env *Env) execNet() error {
 // noticeable part of a short run. It adds all commands if none has the given name, and none for
 // --version alone.
 func (env *Env) addCommands(root *cobra.Command) {
-	called, sub := "", ""
+	commandName, subcommandName := "", ""
 	if at := commandIndex(env.Args, root); at >= 0 {
-		called = env.Args[at]
+		commandName = env.Args[at]
 		if next := commandIndex(env.Args[at+1:], root); next >= 0 {
-			sub = env.Args[at+1+next]
+			subcommandName = env.Args[at+1+next]
 		}
 	}
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
-			if c.Name == called && group.Title != "" {
-				env.addCommand(root, c, sub)
+			if c.Name == commandName && group.Title != "" {
+				env.addCommand(root, c, subcommandName)
 				return
 			}
 		}
 	}
-	if called == "" && asksOnlyForVersion(env.Args) {
+	if commandName == "" && asksOnlyForVersion(env.Args) {
 		return
 	}
 	for _, group := range env.Commands {
@@ -134,7 +134,7 @@ func (env *Env) addCommands(root *cobra.Command) {
 
 // addCommand builds a command and adds it to parent. If called names one of its subcommands, only
 // that subcommand is built; otherwise all are.
-func (env *Env) addCommand(parent *cobra.Command, c Command, called string) *cobra.Command {
+func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName string) *cobra.Command {
 	cmd := c.New(env)
 	parent.AddCommand(cmd)
 	env.addJQ(cmd)
@@ -159,7 +159,7 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, called string) *cob
 	cmd.Flags().SortFlags = false
 	cmd.DisableFlagsInUseLine = true
 	subcommands := c.Sub
-	if at := slices.IndexFunc(subcommands, func(c Command) bool { return c.Name == called }); at >= 0 {
+	if at := slices.IndexFunc(subcommands, func(c Command) bool { return c.Name == subcommandName }); at >= 0 {
 		subcommands = subcommands[at : at+1]
 	}
 	for _, sub := range subcommands {

@@ -90,12 +90,12 @@ func (env *Env) refuseLinks() {
 	}
 }
 
-// Sandboxed rewrites an error of the database to name the host's sandbox and the remedy, if that
+// ExplainSandbox rewrites an error of the database to name the host's sandbox and the remedy, if that
 // sandbox is the likely cause (SES-3). It returns other errors unchanged.
-func (env *Env) Sandboxed(err error) error { return env.sandboxed(err, atomicfile.Refused) }
+func (env *Env) ExplainSandbox(err error) error { return env.explainSandbox(err, atomicfile.Refused) }
 
-// sandboxed implements Sandboxed. refuses returns an error if this process may not write at path.
-func (env *Env) sandboxed(err error, refuses func(path string) error) error {
+// explainSandbox implements ExplainSandbox. refuses returns an error if this process may not write at path.
+func (env *Env) explainSandbox(err error, refuses func(path string) error) error {
 	failed, ok := errors.AsType[*domain.Error](err)
 	isAccessError := ok && slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code)
 	if !isAccessError || env.Database == "" || isHookCall(env.Args) {

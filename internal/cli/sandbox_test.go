@@ -32,7 +32,7 @@ func TestErrorNamesTheSandbox(t *testing.T) {
 		variables := map[string]string{"HOME": t.TempDir(), c.variable: "1"}
 		env := NewEnv(Program{Getenv: func(name string) string { return variables[name] }})
 		env.Database = c.database
-		if got := env.sandboxed(failed, refuses).Error(); !strings.Contains(got, c.want) || strings.Contains(got, failed.Remedy) != (c.want == failed.Remedy) {
+		if got := env.explainSandbox(failed, refuses).Error(); !strings.Contains(got, c.want) || strings.Contains(got, failed.Remedy) != (c.want == failed.Remedy) {
 			t.Errorf("%s with %s: %s", c.database, c.variable, got)
 		}
 	}

@@ -10,11 +10,11 @@ import (
 // Table is a list for a person at a terminal, whose columns are fitted to its width (VIEW-5).
 // Commands print plain lines instead when a program reads the output.
 type Table struct {
-	Head  []string // the column headings; may be empty
-	Brief []string // shorter headings, used if the table is too wide; may be empty
-	Rows  [][]string
-	Notes []string // an extra line below each row, which is never cut; may be empty
-	Whole int      // how many of the leading columns are never cut
+	Head         []string // the column headings; may be empty
+	Brief        []string // shorter headings, used if the table is too wide; may be empty
+	Rows         [][]string
+	Notes        []string // an extra line below each row, which is never cut; may be empty
+	UncutColumns int      // how many of the leading columns are never cut
 }
 
 // These sizes are in characters.
@@ -78,7 +78,7 @@ func (t Table) fitTo(maxWidth int) (Table, []int) {
 	for total := lineWidth(widths); total > maxWidth; total-- {
 		widest := -1
 		for i, w := range widths {
-			canShrink := i >= t.Whole && w > minColumnWidth
+			canShrink := i >= t.UncutColumns && w > minColumnWidth
 			if canShrink && (widest < 0 || w > widths[widest]) {
 				widest = i
 			}

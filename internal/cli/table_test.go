@@ -16,7 +16,7 @@ func TestTableFitsTheTerminal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		columns := rapid.IntRange(1, 8).Draw(t, "columns")
 		row := rapid.SliceOfN(rapid.StringMatching(`[a-zäß ]{0,40}`), columns, columns)
-		made := Table{Head: row.Draw(t, "head"), Rows: rapid.SliceOfN(row, 1, 5).Draw(t, "rows"), Whole: rapid.IntRange(0, columns).Draw(t, "whole")}
+		made := Table{Head: row.Draw(t, "head"), Rows: rapid.SliceOfN(row, 1, 5).Draw(t, "rows"), UncutColumns: rapid.IntRange(0, columns).Draw(t, "whole")}
 		if rapid.Bool().Draw(t, "two heads") {
 			made.Brief = rapid.SliceOfN(rapid.StringMatching(`[A-Z]{1,8}`), columns, columns).Draw(t, "brief")
 		}
@@ -31,11 +31,11 @@ func TestTableFitsTheTerminal(t *testing.T) {
 		if slices.Equal(made.Head, made.Brief) && strings.ContainsRune(formatRow(made.Head, widths), '…') {
 			t.Fatalf("brief heads are cut: %s", formatRow(made.Head, widths))
 		}
-		if total > width && slices.Max(append(widths[made.Whole:], 0)) > minColumnWidth {
+		if total > width && slices.Max(append(widths[made.UncutColumns:], 0)) > minColumnWidth {
 			t.Fatalf("a line of %d characters for %d: %v", total, width, widths)
 		}
-		if !slices.Equal(whole[:made.Whole], widths[:made.Whole]) {
-			t.Fatalf("of %v, %d are Whole: %v", whole, made.Whole, widths)
+		if !slices.Equal(whole[:made.UncutColumns], widths[:made.UncutColumns]) {
+			t.Fatalf("of %v, %d are Whole: %v", whole, made.UncutColumns, widths)
 		}
 		if sum(whole)+columnGap*(columns-1) <= width && !slices.Equal(whole, widths) {
 			t.Fatalf("columns of %v, which fit into %d, are cut to %v", whole, width, widths)

@@ -19,8 +19,8 @@ type call struct {
 	yield           func()          // closes yielded; safe to call more than once
 	inputEnded      <-chan struct{} // closed when the server's input has ended
 
-	session   string      // the host's id for the conversation, if it sent one
-	cancelled atomic.Bool // the host has cancelled the call, so it must get no response
+	conversation string      // the host's id for the conversation, if it sent one
+	cancelled    atomic.Bool // the host has cancelled the call, so it must get no response
 
 	mu       sync.Mutex
 	delivery *delivery // set if the response carries items; guarded by mu

@@ -19,7 +19,7 @@ func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller,
 		return callerNamed(as), inbox.CheckSubscriber(as)
 	}
 
-	own := s.ownCaller(callFrom(ctx).session)
+	own := s.ownCaller(callFrom(ctx).conversation)
 	switch {
 	case own.Sender == "":
 		return own, invalid("give a string (the subscriber for whom the call is)", "as is missing")

@@ -114,7 +114,7 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 			case !c.admit(message):
 				err = c.writeError(nil, jsonrpc.CodeInvalidRequest, "the id of the request is in use")
 			default:
-				c.noteCancelled(message)
+				c.markCancelled(message)
 				return message, nil
 			}
 		}
@@ -193,9 +193,9 @@ func (c *conn) register(message jsonrpc.Message) bool {
 	return true
 }
 
-// noteCancelled marks the call that a message cancels, if any. MCP forbids a response to such a
+// markCancelled marks the call that a message cancels, if any. MCP forbids a response to such a
 // call (MCP-7).
-func (c *conn) noteCancelled(message jsonrpc.Message) {
+func (c *conn) markCancelled(message jsonrpc.Message) {
 	if id, ok := cancelledID(message); ok && !c.isPlainRPC {
 		c.mu.Lock()
 		defer c.mu.Unlock()

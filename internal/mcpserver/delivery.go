@@ -14,12 +14,12 @@ import (
 // once the response has been written or abandoned, so the pull commits only what the host has
 // received (MCP-4).
 type delivery struct {
-	offered chan string   // receives the pull's output, at most once
-	used    atomic.Bool   // Write has been called
-	frame   []byte        // the encoded response, if the pull prepared it before calling Write
-	written chan error    // receives the result of the connection's write
-	ended   chan struct{} // closed when the pull has returned
-	err     error         // the pull's result; valid once ended is closed
+	output    chan string   // receives the pull's output, at most once
+	hasOutput atomic.Bool   // Write has been called
+	frame     []byte        // the encoded response, if the pull prepared it before calling Write
+	written   chan error    // receives the result of the connection's write
+	ended     chan struct{} // closed when the pull has returned
+	err       error         // the pull's result; valid once ended is closed
 
 	callDone <-chan struct{} // closed when the call's context ends
 	callErr  func() error    // returns the cause of that, or nil
@@ -39,7 +39,7 @@ const (
 
 func newDelivery(ctx context.Context) *delivery {
 	return &delivery{
-		offered: make(chan string, 1), written: make(chan error, 1), ended: make(chan struct{}),
+		output: make(chan string, 1), written: make(chan error, 1), ended: make(chan struct{}),
 		callDone: ctx.Done(), callErr: func() error { return context.Cause(ctx) },
 	}
 }
@@ -55,7 +55,7 @@ func (s *server) runDelivery(ctx context.Context, run func(*delivery) error) (te
 		d.err = run(d)
 	})
 	select {
-	case text = <-d.offered:
+	case text = <-d.output:
 		callFrom(ctx).setDelivery(d)
 		return text, nil
 	case <-d.ended:
@@ -96,10 +96,10 @@ func (d *delivery) SetWriteDeadline(t time.Time) error {
 func (d *delivery) Write(text []byte) (int, error) {
 	timeout := time.NewTimer(time.Until(d.deadline()))
 	defer timeout.Stop()
-	if d.used.Swap(true) {
+	if d.hasOutput.Swap(true) {
 		return 0, errors.New("the call has its answer already")
 	}
-	d.offered <- string(text)
+	d.output <- string(text)
 	err := os.ErrDeadlineExceeded
 	select {
 	case err = <-d.written:

@@ -37,8 +37,8 @@ func methodError(err error) *jsonrpc.Error {
 		data.Item, data.Owner = claimed.Item, claimed.Owner
 		data.At, data.Until = claimed.At, claimed.Until
 	}
-	if ring, ok := errors.AsType[*service.DeadlockError](err); ok {
-		data.Code, data.Item = "deadlock", ring.Question
+	if deadlock, ok := errors.AsType[*service.DeadlockError](err); ok {
+		data.Code, data.Item = "deadlock", deadlock.Question
 	}
 	text := "the call was cancelled"
 	if err != nil {

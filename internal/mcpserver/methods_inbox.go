@@ -161,7 +161,7 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 		return waitFor(ctx, input.Wait, func(waiting context.Context) error {
 			return s.deps.Service.Wait(waiting, func(context.Context, bool) (app.Step, error) {
 				err := s.withService(ctx, pull)
-				if d.used.Load() {
+				if d.hasOutput.Load() {
 					return app.Done, err
 				}
 				return app.Rest, err

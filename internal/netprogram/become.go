@@ -21,14 +21,14 @@ const howToInstall = "install both programs of one version: from a package, or w
 // Become replaces this process with tundish-net. version is this program's own. Become returns only
 // on failure, or with the child's exit code on systems that cannot replace a process.
 func Become(version string, args []string) (code int, err error) {
-	own, err := os.Executable()
+	self, err := os.Executable()
 	if err != nil {
-		own = "tundish"
+		self = "tundish"
 	}
-	if path, err := filepath.EvalSymlinks(own); err == nil {
-		own = path
+	if path, err := filepath.EvalSymlinks(self); err == nil {
+		self = path
 	}
-	path, err := findNetProgram(own)
+	path, err := findNetProgram(self)
 	if err != nil {
 		return 0, err
 	}
@@ -54,15 +54,15 @@ func CheckCaller(version string) error {
 
 // findNetProgram looks for tundish-net, first beside the program own under its name plus "-net",
 // and then on PATH. It skips a file that is own itself, which would run itself forever.
-func findNetProgram(own string) (string, error) {
+func findNetProgram(self string) (string, error) {
 	extension := ""
 	if runtime.GOOS == "windows" {
 		extension = ".exe"
 	}
-	beside := strings.TrimSuffix(own, extension) + "-net" + extension
+	beside := strings.TrimSuffix(self, extension) + "-net" + extension
 	for _, name := range []string{beside, "tundish-net"} {
 		path, err := exec.LookPath(name)
-		if (err == nil || errors.Is(err, exec.ErrDot)) && !isSameFile(path, own) {
+		if (err == nil || errors.Is(err, exec.ErrDot)) && !isSameFile(path, self) {
 			return path, nil
 		}
 	}

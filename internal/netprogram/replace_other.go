@@ -16,7 +16,7 @@ import (
 func replace(path string, args, env []string) (code int, err error) {
 	cmd := exec.Command(path, args...)
 	cmd.Env = env
-cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	err = win.RunTied(cmd)
 	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		return ended.ExitCode(), nil

@@ -31,18 +31,18 @@ func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.Po
 	}
 	summary, seen := p.summaries[service.BranchKey(branch)]
 	if !seen {
-		failed := p.backoffs[branch]
-		return rules.PollResult{Failures: failed.failures, RateLimited: domain.CodeOf(failed.err) == domain.Busy}
+		backoff := p.backoffs[branch]
+		return rules.PollResult{Failures: backoff.failures, RateLimited: domain.CodeOf(backoff.err) == domain.Busy}
 	}
 
 	// Checks can start late, and one workflow can start another. So a result counts only once it has
 	// stayed the same for as long as tundish ci would wait.
-	patience := p.quietSeconds()
-	if summary.Verdict.MayGrow() {
-		patience *= ci.PeriodsAwaitingChecks
+	secondsToSettle := p.quietSeconds()
+	if summary.Verdict.MayGainChecks() {
+		secondsToSettle *= ci.PeriodsAwaitingChecks
 	}
 	finished := summary.Verdict.IsFinished()
-	settled := finished && p.Now().Unix()-max(summary.Since, push.PushedAt) >= patience
+	settled := finished && p.Now().Unix()-max(summary.Since, push.PushedAt) >= secondsToSettle
 	return rules.PollResult{
 		Irrelevant: settled && summary.IsOver(),
 		Seen:       true,

@@ -14,7 +14,7 @@ import (
 // groupByHost groups branches by their host, without duplicates. A git remote can name any host, so
 // only configured hosts are polled and get a token (WATCH-3). unwatched has a message for each
 // other host.
-func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (hosts [][]session.Upstream, unwatched []string) {
+func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (groups [][]session.Upstream, unwatched []string) {
 	var watched []session.Upstream
 	for _, u := range all {
 		if host := p.resolveHost(ctx, u.Host); p.isConfiguredHost(host) {
@@ -28,12 +28,12 @@ func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (hosts
 	watched = slices.Compact(watched)
 	for i, u := range watched {
 		if i == 0 || watched[i-1].Host != u.Host {
-			hosts = append(hosts, nil)
+			groups = append(groups, nil)
 		}
-		hosts[len(hosts)-1] = append(hosts[len(hosts)-1], u)
+		groups[len(groups)-1] = append(groups[len(groups)-1], u)
 	}
 	slices.Sort(unwatched)
-	return hosts, slices.Compact(unwatched)
+	return groups, slices.Compact(unwatched)
 }
 
 func notWatchedText(host string) string {

@@ -73,7 +73,7 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 	for name := range watched {
 		branch := before[name]
 		used, bySession := usage[name]
-		branch.Name, branch.Pushed = name, max(branch.Pushed, used.Pushed)
+		branch.Name, branch.PushedAt = name, max(branch.PushedAt, used.PushedAt)
 		branch.CheckedOut = used.CheckedOut || !bySession // without a session, the user has named it or works on it
 		schedule.branches[name] = branch
 	}
@@ -87,7 +87,7 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	note := func(branch session.Upstream, pushed int64, checkedOut bool) {
 		branch.Host = p.resolveHost(ctx, branch.Host)
 		name := service.BranchKey(branch)
-		usage[name] = polls.Branch{Pushed: max(usage[name].Pushed, pushed), CheckedOut: usage[name].CheckedOut || checkedOut}
+		usage[name] = polls.Branch{PushedAt: max(usage[name].PushedAt, pushed), CheckedOut: usage[name].CheckedOut || checkedOut}
 	}
 	for _, s := range p.Sessions() {
 		if !s.Polled() {
@@ -120,7 +120,7 @@ func (h *hostSchedule) recordPoll(name string, look *forge.Look) {
 	branch.LastRound = h.round
 	if look != nil {
 		if branch.head != "" && look.Head != branch.head { // a push, possibly from another machine
-			branch.Pushed = max(branch.Pushed, look.Time)
+			branch.PushedAt = max(branch.PushedAt, look.Time)
 		}
 		branch.head = look.Head
 		branch.Building = slices.ContainsFunc(look.Checks, func(c forge.Check) bool { return c.Result == forge.Undecided && !c.Stopped })

@@ -168,23 +168,23 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	p.roundFacts = map[string]ci.Facts{}
 	p.summaries = map[string]service.BranchSummary{}
 
-	hosts, unwatched := p.groupByHost(ctx, all)
+	branchesByHost, unwatched := p.groupByHost(ctx, all)
 	switch {
-	case len(hosts)+len(unwatched) == 0:
+	case len(branchesByHost)+len(unwatched) == 0:
 		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, p.answerRequests(ctx)
-	case len(hosts) > 0 && p.Once: // a session on another forge does not make --once fail
+	case len(branchesByHost) > 0 && p.Once: // a session on another forge does not make --once fail
 		p.noteNewProblems(unwatched)
 	default:
 		problems = unwatched
 	}
 
-	for _, branches := range hosts {
+	for _, branches := range branchesByHost {
 		if err = p.pollHost(ctx, branches); err != nil {
 			break
 		}
 		for _, u := range branches {
-			if s, failed := p.backoffs[u]; failed {
-				problems = append(problems, s.err.Error())
+			if backoff, failed := p.backoffs[u]; failed {
+				problems = append(problems, backoff.err.Error())
 			}
 		}
 	}
@@ -199,9 +199,9 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 func (p *poller) pollHost(ctx context.Context, branches []session.Upstream) error {
 	return p.withSource(ctx, branches[0].Host, func(src source) error {
 		for u := range p.inPollOrder(ctx, src, branches) {
-			if s := p.backoffs[u]; s.roundsToSkip > 0 {
-				s.roundsToSkip--
-				p.backoffs[u] = s
+			if backoff := p.backoffs[u]; backoff.roundsToSkip > 0 {
+				backoff.roundsToSkip--
+				p.backoffs[u] = backoff
 			} else if err := p.pollBranch(ctx, src, u); err != nil {
 				return err
 			}

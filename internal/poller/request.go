@@ -95,7 +95,7 @@ func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 		_, err := p.saveRequest(ctx, r, app.StateChange{}, func([]int64) ci.Request { return next })
 		return err
 	}
-	change := p.publishChangeFor(ctx, *r, *answer)
+	change := p.changeForAnswer(ctx, *r, *answer)
 	began := time.Now()
 	done, err := p.saveRequest(ctx, r, change, func(ids []int64) ci.Request {
 		next.Sent = ci.Sent{Item: ids[0], InMailbox: change.Queue != mailQueue}
@@ -114,10 +114,10 @@ func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bo
 	if facts.Look == nil {
 		return false, nil
 	}
-	name, _, _ := p.watchName(ctx, r)
+	name, _, _ := p.branchKeyOf(ctx, r)
 	stored, err := load[branchState](ctx, p, service.BranchPrefix+name)
-	if now := stored.value; !now.History.IsFromEarlierRelease() {
-		return domain.JSON([]any{now.Verdict, now.History}) != domain.JSON([]any{facts.Verdict, facts.History}), err
+	if latest := stored.value; !latest.History.IsFromEarlierRelease() {
+		return domain.JSON([]any{latest.Verdict, latest.History}) != domain.JSON([]any{facts.Verdict, facts.History}), err
 	}
 	return stored.value.History.Head != facts.Look.Head, err
 }
@@ -168,9 +168,9 @@ func (p *poller) saveRequest(ctx context.Context, r *request, change app.StateCh
 // quietSeconds is how long a commit's checks must stay unchanged before they count as complete.
 func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every) / time.Second) }
 
-// watchName returns the name under which a request's branch is polled, and its resolved host.
+// branchKeyOf returns the name under which a request's branch is polled, and its resolved host.
 // watched is false if no open session has the branch.
-func (p *poller) watchName(ctx context.Context, r request) (name, host string, watched bool) {
+func (p *poller) branchKeyOf(ctx context.Context, r request) (name, host string, watched bool) {
 	u, watched := r.sessions.PolledBranch(r.upstream())
 	if !watched {
 		return "", "", false
@@ -181,7 +181,7 @@ func (p *poller) watchName(ctx context.Context, r request) (name, host string, w
 
 // factsFor returns what this round has found out about a request's branch and session.
 func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
-	name, host, watched := p.watchName(ctx, r)
+	name, host, watched := p.branchKeyOf(ctx, r)
 	facts := p.roundFacts[name]
 	facts.QuietSeconds = p.quietSeconds()
 	facts.ReceivesBranchMail = r.sessions.Recipient(r.upstream()) == r.requester
@@ -194,17 +194,17 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	switch {
 	case watched && !p.isConfiguredHost(host):
 		facts.Unwatched = notWatchedText(host)
-	case !watched && p.Now().Unix()-r.Asked > 2*facts.QuietSeconds: // a push is recorded only once its command has ended, so allow some time
+	case !watched && p.Now().Unix()-r.AskedAt > 2*facts.QuietSeconds: // a push is recorded only once its command has ended, so allow some time
 		facts.Unwatched = "no open session has pushed that branch or has it checked out, so it is not watched"
 	}
 	return facts
 }
 
-// publishChangeFor returns the change that publishes an answer. Normally that goes to the session's
+// changeForAnswer returns the change that publishes an answer. Normally that goes to the session's
 // mailbox, which wakes only that session. It goes to the queue of branch mail instead if it should
 // wake nobody, or if several sessions with one role share the mailbox and the branch's mail reaches
 // the right one.
-func (p *poller) publishChangeFor(ctx context.Context, r request, answer ci.Answer) app.StateChange {
+func (p *poller) changeForAnswer(ctx context.Context, r request, answer ci.Answer) app.StateChange {
 	u := r.upstream()
 	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
 	prefersBranchMail := isShared && r.sessions.Recipient(u) == r.requester
@@ -236,7 +236,7 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 	}
 	requests, err := p.loadRequests(ctx)
 	isAwaited := slices.ContainsFunc(requests, func(r request) bool {
-		name, _, _ := p.watchName(ctx, r)
+		name, _, _ := p.branchKeyOf(ctx, r)
 		facts := p.factsFor(ctx, r)
 		return name == service.BranchKey(u) && facts.ReceivesBranchMail && r.Awaits(mail[i].SHA, facts)
 	})

@@ -223,7 +223,7 @@ func TestRequestGoesOnBesideAnEarlierPoller(t *testing.T) {
 		poller, name := a.start(true), service.RequestName(a.session, a.session.Upstream)
 		for range 3 {
 			open, _ := a.requestOf(a.session)
-			a.put(name, domain.JSON(earlierRequest{open.Branch, open.Commit, open.Asked, "another", time.Now().Unix()}))
+			a.put(name, domain.JSON(earlierRequest{open.Branch, open.Commit, open.AskedAt, "another", time.Now().Unix()}))
 			if err := poller.run(a.Context()); err != nil {
 				a.Fatal(err)
 			}

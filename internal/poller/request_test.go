@@ -26,7 +26,7 @@ func (r *rig) open(name, branch string) *session.Record {
 
 // ask stores a request, as tundish ci does.
 func (r *rig) ask(s *session.Record, u session.Upstream, commit string) {
-	r.put(service.RequestName(s, u), string(ci.Request{Branch: ci.Branch(u), Commit: commit, Asked: time.Now().Unix()}.Encode()))
+	r.put(service.RequestName(s, u), string(ci.Request{Branch: ci.Branch(u), Commit: commit, AskedAt: time.Now().Unix()}.Encode()))
 }
 
 // push pushes a session's branch, and records that as its hooks do.

@@ -64,7 +64,7 @@ func TestRecipesSelectAndQuoteOnlyTheRightEvents(t *testing.T) {
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" || strings.Contains(got, "HIDDEN") {
 			t.Errorf("%s: got %q, want %q", c.edit, got, c.want)
 		}
-		for _, narrowed := range []Recipe{r.Branch("me/app", "fix/login"), r.Here("/src/app", "me/app", "fix/login")} {
+		for _, narrowed := range []Recipe{r.ForBranch("me/app", "fix/login"), r.ForWorktree("/src/app", "me/app", "fix/login")} {
 			if got := try(t, engine, narrowed, []byte(event)); (got != "") != c.onBranch {
 				t.Errorf("%s: the branch gets %q", c.edit, got)
 			}
@@ -86,11 +86,11 @@ func TestRenewUpdatesOnlyUneditedRecipes(t *testing.T) {
 	forms := func(r Recipe) (all []inbox.Rules) {
 		narrowed := []Recipe{r}
 		if r.HasBranch() {
-			narrowed = append(narrowed, r.Branch("me/app", `a"<b>)`), r.Here("/my | . == app", "me/app", "main"))
+			narrowed = append(narrowed, r.ForBranch("me/app", `a"<b>)`), r.ForWorktree("/my | . == app", "me/app", "main"))
 		}
 		for _, r := range narrowed {
-			all = append(all, inbox.Rules{Queue: "hooks", Every: 60, Filter: r.Filter, Template: r.TextFor(false)},
-				inbox.Rules{Consume: inbox.OnAck, Filter: r.Filter, Template: r.TextFor(true)})
+			all = append(all, inbox.Rules{Queue: "hooks", Every: 60, Filter: r.Filter, Template: r.TemplateFor(false)},
+				inbox.Rules{Consume: inbox.OnAck, Filter: r.Filter, Template: r.TemplateFor(true)})
 		}
 		return all
 	}

@@ -20,13 +20,13 @@ const Watch = "github-watch"
 
 // Recipe is a ready-made subscription.
 type Recipe struct {
-	Name     string // also the default name of the subscription
-	Queue    string
-	About    string // describes the events that it selects
-	Filter   string // jq on one line
-	Template string // jq on one line; its result is one line too
-	Sample   []byte // JSON of an event that the filter selects
-	Misses   string // a warning about events that are lost when Branch narrows it; may be empty
+	Name             string // also the default name of the subscription
+	Queue            string
+	About            string // describes the events that it selects
+	Filter           string // jq on one line
+	Template         string // jq on one line; its result is one line too
+	Sample           []byte // JSON of an event that the filter selects
+	NarrowingWarning string // a warning about events that are lost when ForBranch narrows it; may be empty
 	// branchExpr is the jq expression in here.jq, which computes [repository, branch] from an
 	// event's payload. It is empty if the recipe's events are not about branches.
 	branchExpr string
@@ -38,7 +38,7 @@ func catalog() []Recipe {
 		{Name: "github-ci", Queue: "github", About: "failed workflow runs and checks of GitHub"},
 		{
 			Name: "github-review", Queue: "github", About: "reviews, review requests and comments on pull requests of GitHub",
-			Misses: "plain comments on a pull request will not arrive, because their webhooks name no branch; tundish init --github delivers them",
+			NarrowingWarning: "plain comments on a pull request will not arrive, because their webhooks name no branch; tundish init --github delivers them",
 		},
 		{Name: Watch, Queue: inbox.WatchQueue, About: "failed builds, reviews and conflicts that tundish watch finds"},
 		{Name: "gitlab-ci", Queue: "gitlab", About: "failed pipelines of GitLab"},
@@ -93,31 +93,31 @@ func (r Recipe) readExpression(name string) string {
 // HasBranch reports whether the events are about branches.
 func (r Recipe) HasBranch() bool { return r.branchExpr != "" }
 
-// Routed reports whether name is a recipe whose events are about branches. Unlike Find, it is fast
+// HasBranchEvents reports whether name is a recipe whose events are about branches. Unlike Find, it is fast
 // enough for a hook.
-func Routed(name string) bool {
+func HasBranchEvents(name string) bool {
 	_, err := files.ReadFile(name + "/here.jq")
 	return err == nil
 }
 
-// Branch returns the recipe narrowed to events about one branch of a repository such as me/app. The
+// ForBranch returns the recipe narrowed to events about one branch of a repository such as me/app. The
 // recipe must satisfy HasBranch.
-func (r Recipe) Branch(repository, branch string) Recipe {
+func (r Recipe) ForBranch(repository, branch string) Recipe {
 	r.Filter = "(" + r.Filter + ") and (.payload | " + r.branchExpr + " | .[0] |= ascii_downcase" + branchSuffix(repository, branch)
 	return r
 }
 
-// TextFor returns the template to store in a subscription. Its text begins with the item's tag,
+// TemplateFor returns the template to store in a subscription. Its text begins with the item's tag,
 // with which an agent can ack or show the item. If onAck is set, the tag is omitted, because a pull
 // then prints it anyway.
-func (r Recipe) TextFor(onAck bool) string {
+func (r Recipe) TemplateFor(onAck bool) string {
 	if onAck {
 		return r.Template
 	}
 	return `"[\(.queue)#\(.id)] " + (` + r.Template + ")"
 }
 
-// IsAbout reports whether filter was made by Branch for this repository and branch.
+// IsAbout reports whether filter was made by ForBranch for this repository and branch.
 func IsAbout(filter, repository, branch string) bool {
 	return strings.HasSuffix(filter, branchSuffix(repository, branch))
 }
@@ -125,7 +125,7 @@ func IsAbout(filter, repository, branch string) bool {
 // branchMarker precedes the repository and the branch in a narrowed filter.
 const branchMarker = " | . == "
 
-// branchSuffix returns the end of a filter that Branch has narrowed.
+// branchSuffix returns the end of a filter that ForBranch has narrowed.
 func branchSuffix(repository, branch string) string {
 	place, err := json.Marshal([]string{strings.ToLower(repository), branch})
 	if err != nil {
@@ -134,17 +134,17 @@ func branchSuffix(repository, branch string) string {
 	return branchMarker + string(place) + ")"
 }
 
-// worktreeMarker follows the worktree's path in a filter that Here has made.
+// worktreeMarker follows the worktree's path in a filter that ForWorktree has made.
 const worktreeMarker = " as $worktree | "
 
-// Here is like Branch, but for the sessions in one worktree. It records the worktree's path in the
+// ForWorktree is like ForBranch, but for the sessions in one worktree. It records the worktree's path in the
 // filter, as a jq variable that does not affect the result (SES-10).
-func (r Recipe) Here(worktree, repository, branch string) Recipe {
+func (r Recipe) ForWorktree(worktree, repository, branch string) Recipe {
 	r.branchExpr = domain.JSON(worktree) + worktreeMarker + r.branchExpr
-	return r.Branch(repository, branch)
+	return r.ForBranch(repository, branch)
 }
 
-// WorktreeOf returns the worktree that Here has put into a filter, or "".
+// WorktreeOf returns the worktree that ForWorktree has put into a filter, or "".
 func WorktreeOf(filter string) string {
 	before, _, marked := strings.Cut(filter, `"`+worktreeMarker)
 	if !marked {

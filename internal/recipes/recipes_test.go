@@ -22,7 +22,7 @@ func try(t *testing.T, engine *jq.Engine, r Recipe, payload []byte) string {
 	if err != nil {
 		t.Fatalf("%s: %v", r.Name, err)
 	}
-	template, err := engine.Template(r.TextFor(false))
+	template, err := engine.Template(r.TemplateFor(false))
 	if err != nil {
 		t.Fatalf("%s: %v", r.Name, err)
 	}
@@ -143,11 +143,11 @@ func TestNarrowedRecipeSelectsOnlyItsBranch(t *testing.T) {
 		if !r.HasBranch() {
 			continue
 		}
-		if mine := r.Branch("Me/App", "fix/login"); try(t, engine, mine, r.Sample) == "" || !IsAbout(mine.Filter, "me/app", "fix/login") {
+		if mine := r.ForBranch("Me/App", "fix/login"); try(t, engine, mine, r.Sample) == "" || !IsAbout(mine.Filter, "me/app", "fix/login") {
 			t.Errorf("%s does not select an event of its branch", r.Name)
 		}
 		for _, place := range [][2]string{{"me/app", "main"}, {"me/other", "fix/login"}, {"me/app", `fix"\(1)`}} {
-			if other := r.Branch(place[0], place[1]); try(t, engine, other, r.Sample) != "" || IsAbout(other.Filter, "me/app", "fix/login") {
+			if other := r.ForBranch(place[0], place[1]); try(t, engine, other, r.Sample) != "" || IsAbout(other.Filter, "me/app", "fix/login") {
 				t.Errorf("%s selects an event of another branch than %q", r.Name, place)
 			}
 		}
@@ -158,7 +158,7 @@ func TestNarrowedRecipeSelectsOnlyItsBranch(t *testing.T) {
 func TestTheFilterKeepsTheWorktree(t *testing.T) {
 	r, _ := Find("github-ci")
 	for _, path := range []string{"/src/app", `/my "app" \(1) `, "/größe\n"} {
-		here := r.Here(path, "me/app", "fix/login")
+		here := r.ForWorktree(path, "me/app", "fix/login")
 		if got := WorktreeOf(here.Filter); got != path || try(t, jq.New(), here, r.Sample) == "" {
 			t.Errorf("the worktree of %s is %q", here.Filter, got)
 		}

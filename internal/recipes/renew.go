@@ -46,9 +46,9 @@ func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
 	}
 	onAck := rules.Consume == inbox.OnAck
 	for _, old := range append(earlierRecipes(), All()...) {
-		if old.TextFor(onAck) == rules.Template && old.narrowedLike(rules.Filter).Filter == rules.Filter {
+		if old.TemplateFor(onAck) == rules.Template && old.narrowedLike(rules.Filter).Filter == rules.Filter {
 			current, _ := Find(old.Name)
-			rules.Filter, rules.Template = current.narrowedLike(rules.Filter).Filter, current.TextFor(onAck)
+			rules.Filter, rules.Template = current.narrowedLike(rules.Filter).Filter, current.TemplateFor(onAck)
 			return rules, old.Name
 		}
 	}
@@ -63,7 +63,7 @@ func (r Recipe) narrowedLike(filter string) Recipe {
 		return r
 	}
 	if worktree := WorktreeOf(filter); worktree != "" {
-		return r.Here(worktree, place[0], place[1])
+		return r.ForWorktree(worktree, place[0], place[1])
 	}
-	return r.Branch(place[0], place[1])
+	return r.ForBranch(place[0], place[1])
 }

@@ -53,7 +53,7 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if err != nil {
 		return "", err
 	}
-	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
+	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, AskedAt: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
 	if err := s.storeRequest(ctx, requester, request); err != nil {
 		return "", err
 	}

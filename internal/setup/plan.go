@@ -146,8 +146,8 @@ func (plan *Plan) planHooks(p *HostPlan) error {
 		return err
 	}
 
-	if recipe, _ := recipes.Find(r.Recipe); recipe.Misses != "" && r.ByBranch() && r.GitHub != settings.On {
-		p.note(recipe.Misses)
+	if recipe, _ := recipes.Find(r.Recipe); recipe.NarrowingWarning != "" && r.ByBranch() && r.GitHub != settings.On {
+		p.note(recipe.NarrowingWarning)
 	}
 	if inVersionedFolder(binary) {
 		p.note("an upgrade may remove " + binary + "; tundish doctor then says whether to run init again")

@@ -86,7 +86,7 @@ func chooseSubscription(r Request, subscriber string, bindings []app.BindingStat
 
 	sub.rules = inbox.DefaultRules(sub.Queue)
 	if r.Recipe != "" {
-		sub.rules.Filter, sub.rules.Template = recipe.Filter, recipe.TextFor(false)
+		sub.rules.Filter, sub.rules.Template = recipe.Filter, recipe.TemplateFor(false)
 	}
 	if r.NamesSessions() { // each item goes to one session
 		sub.rules.Share = inbox.One

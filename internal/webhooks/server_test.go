@@ -132,7 +132,7 @@ func TestRecipesWorkWithReceivedEvents(t *testing.T) {
 			continue
 		}
 		rules := inbox.DefaultRules(r.Queue)
-		rules.Filter, rules.Template = r.Filter, r.TextFor(false)
+		rules.Filter, rules.Template = r.Filter, r.TemplateFor(false)
 		if _, err := s.inbox.Subscribe(t.Context(), app.Subscribe{Name: r.Name, Subscriber: "me", Rules: &rules}); err != nil {
 			t.Fatal(err)
 		}

@@ -57,7 +57,7 @@ func mailCommands() []cli.Group {
 		}},
 		{Title: "Integrate", Commands: []cli.Command{
 			{Name: "wake", New: inboxcmd.Wake},
-			{Name: "prime", New: agentcmd.Prime, Plain: true},
+			{Name: "prime", New: agentcmd.Prime, OpensNothing: true},
 			{Name: "mcp", New: agentcmd.MCP, Net: true},
 			{Name: "rpc", New: agentcmd.RPC, Net: true},
 			{Name: "outbox", New: outboxcmd.Outbox, Sub: outboxcmd.Commands()},
@@ -79,14 +79,14 @@ func adminCommands() []cli.Group {
 			{Name: "vacuum", New: admincmd.Vacuum},
 		}},
 		{Title: "About", Commands: []cli.Command{
-			{Name: "docs", New: admincmd.Docs, Plain: true},
-			{Name: "version", New: admincmd.Version, Plain: true},
+			{Name: "docs", New: admincmd.Docs, OpensNothing: true},
+			{Name: "version", New: admincmd.Version, OpensNothing: true},
 		}},
 		{Commands: []cli.Command{ // hidden: for hooks and for packagers
 			{Name: "notifier", New: agentcmd.Notifier},
-			{Name: "gen-man", New: admincmd.Man, Plain: true},
-			{Name: "gen-reference", New: admincmd.Reference, Plain: true},
-			{Name: "gen-completions", New: admincmd.Completions, Plain: true},
+			{Name: "gen-man", New: admincmd.Man, OpensNothing: true},
+			{Name: "gen-reference", New: admincmd.Reference, OpensNothing: true},
+			{Name: "gen-completions", New: admincmd.Completions, OpensNothing: true},
 		}},
 	}
 }

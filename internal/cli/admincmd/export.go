@@ -85,7 +85,7 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 }
 
 func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
-	env.Changes = true // unlike an export to standard output, this writes a file
+	env.MayWrite = true // unlike an export to standard output, this writes a file
 	return env.ReadInbox(ctx, func(in *app.Inbox) error {
 		var done app.Exported
 		err := cancelOnSignal(ctx, env, func(ctx context.Context) error {

@@ -62,7 +62,7 @@ func printLimits(env *cli.Env, limits []app.QueueLimit) {
 	if len(limits) == 0 {
 		env.Note("no publisher keeps more than the default")
 	}
-	t := cli.Table{Head: []string{"QUEUE", "OWNER", "MAX ITEMS", "MAX AGE"}, Whole: 2}
+	t := cli.Table{Head: []string{"QUEUE", "OWNER", "MAX ITEMS", "MAX AGE"}, UncutColumns: 2}
 	for _, l := range limits {
 		items, age := "no limit", "no limit"
 		if l.MaxItems > 0 {

@@ -53,7 +53,7 @@ func copyVisible(env *cli.Env, out io.Writer, from io.Reader) error {
 	lines := bufio.NewScanner(from)
 	lines.Buffer(nil, math.MaxInt)
 	for lines.Scan() {
-		if _, err := fmt.Fprintf(out, "%s\n", env.Visible(lines.Bytes())); err != nil {
+		if _, err := fmt.Fprintf(out, "%s\n", env.EscapeJSON(lines.Bytes())); err != nil {
 			return err
 		}
 	}

@@ -66,7 +66,7 @@ func doctorDeps(env *cli.Env) doctor.Deps {
 		Deps:            setupDeps(env),
 		Now:             func() time.Time { return env.Clock.Now() }, // opening a server replaces the clock
 		Place:           func() (settings.Place, error) { return env.Place(false) },
-		Sandboxed:       env.Sandboxed,
+		Sandboxed:       env.ExplainSandbox,
 		RemedyForDamage: func(line string) string { return admincmd.Remedy(env, line) },
 	}
 }

@@ -48,7 +48,7 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 			case cmd.Flags().Changed("auto") && !ok:
 				return cli.Usage("name the host that starts the server, such as codex", "--auto: there is no host %q", domain.Shorten(auto))
 			case ok && auto == "" && agentHost.ModeOf(env.Getenv) != host.Headless: // the name of the hooks, so that answers come back
-				deps.Role = cmp.Or(env.Served(agentHost), agentHost.Name)
+				deps.Role = cmp.Or(env.ServedSubscriber(agentHost), agentHost.Name)
 			}
 			if cmd.Flags().Changed("as") {
 				if err := inbox.CheckSubscriber(as); err != nil {

@@ -39,7 +39,7 @@ Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
   tundish ack --through 21 --as reviewer`,
 		Args: ackOperands,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			flags.subscriber = env.Self(cmd, flags.subscriber)
+			flags.subscriber = env.SubscriberOrPerson(cmd, flags.subscriber)
 			request, err := flags.request(cmd, args)
 			if err != nil {
 				return err

@@ -67,7 +67,7 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 			return nil
 		}
 	} else {
-		f.as, f.due = env.Self(cmd, f.as), f.due || len(args) == 0 && (env.Caller().Host != "" || cli.IsTerminal(env.Stdout))
+		f.as, f.due = env.SubscriberOrPerson(cmd, f.as), f.due || len(args) == 0 && (env.Caller().Host != "" || cli.IsTerminal(env.Stdout))
 	}
 	request, err := f.request(env, cmd, args)
 	if err != nil {
@@ -92,7 +92,7 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	}
 	do := pull
 	if f.peek {
-		do, env.Changes = peek, false
+		do, env.MayWrite = peek, false
 	}
 	return unknownName(cmd, env, request, do(env, cmd, request, limit))
 }

@@ -76,7 +76,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h host.Host, ok bool, err error)
 		return h, false, cli.Usage("use one of "+strings.Join(host.Names(), ", "), "there is no host %q", f.host)
 	}
 	for _, name := range f.recipes {
-		if !f.auto && name != recipes.Watch || !recipes.Routed(name) {
+		if !f.auto && name != recipes.Watch || !recipes.HasBranchEvents(name) {
 			return h, false, cli.Usage("give --auto and a recipe such as github-ci", "the events of %q cannot go to the session on their branch", domain.Shorten(name))
 		}
 	}
@@ -88,7 +88,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h host.Host, ok bool, err error)
 // host has ended the shell of the hook, nobody reads the output, and the write fails
 // (HOOK-2).
 func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull, limit timeLimit, f hookFlags) (err error) {
-	if env.Yields(h, f.plugin) {
+	if env.YieldsToOtherHook(h, f.plugin) {
 		return nil
 	}
 	env.Out.Parent = os.Getppid()

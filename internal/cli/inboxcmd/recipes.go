@@ -62,7 +62,7 @@ func listRecipes(env *cli.Env) {
 	t := cli.Table{Head: []string{"RECIPE", "QUEUE", "WHAT IT SELECTS"}}
 	for _, r := range recipes.All() {
 		if env.JSON {
-			env.PrintJSON(recipeJSON{r.Name, r.Queue, r.About, r.Filter, r.TextFor(false)})
+			env.PrintJSON(recipeJSON{r.Name, r.Queue, r.About, r.Filter, r.TemplateFor(false)})
 		} else if !env.Tabular() {
 			env.Print("%s\t%s\t%s\n", r.Name, r.Queue, r.About)
 		}
@@ -132,7 +132,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (named, er
 		f.queue = r.Queue
 	}
 	if !flags.Changed("template") {
-		f.template = r.TextFor(f.consume == "on-ack")
+		f.template = r.TemplateFor(f.consume == "on-ack")
 	}
 	for _, given := range []string{"queue", "filter", "template"} {
 		flags.Lookup(given).Changed = true
@@ -158,10 +158,10 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 	if !n.chosen {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
 	}
-	if r.Misses != "" {
-		n.notes = []string{r.Misses}
+	if r.NarrowingWarning != "" {
+		n.notes = []string{r.NarrowingWarning}
 	}
-	return r.Here(n.worktree, n.repository, n.branch), nil
+	return r.ForWorktree(n.worktree, n.repository, n.branch), nil
 }
 
 // freeName returns the name of the subscription. If the same branch of another repository

@@ -39,7 +39,7 @@ func Show(env *cli.Env) *cobra.Command {
 				if env.JSON {
 					return env.PrintRaw(item.JSON())
 				}
-				text := env.Visible(item.JSON())
+				text := env.EscapeJSON(item.JSON())
 				if !json.Valid(text) {
 					return &domain.Error{
 						Code: domain.Corrupt, Text: fmt.Sprintf("the payload of item %d is not JSON", id),

@@ -14,7 +14,7 @@ const maxBranchesOfAgent = 5
 
 // branchTable lists the watched branches with their verdicts and pull requests (SEE-1.7).
 func branchTable(branches []service.WatchedBranch, all bool) cli.Table {
-	table := cli.Table{Head: []string{"BRANCH", "AGENT", "PULL REQUEST", "CHECKS"}, Brief: []string{"BRANCH", "AGENT", "PR", "CHECKS"}, Whole: 1}
+	table := cli.Table{Head: []string{"BRANCH", "AGENT", "PULL REQUEST", "CHECKS"}, Brief: []string{"BRANCH", "AGENT", "PR", "CHECKS"}, UncutColumns: 1}
 	shown, hidden := map[string]int{}, 0
 	for _, branch := range branches {
 		if !all && !branch.IsRed() && shown[branch.Agent()] >= maxBranchesOfAgent {

@@ -101,7 +101,7 @@ func needsText(env *cli.Env, title string, needs []service.Finding) string {
 
 // AgentsText lists agents, and then their sessions, for a person (SES-8).
 func AgentsText(env *cli.Env, agents []service.Agent) string {
-	sessions := cli.Table{Head: []string{"SESSION", "STATE", "HOST", "BRANCH", "FOLDER"}, Whole: 2}
+	sessions := cli.Table{Head: []string{"SESSION", "STATE", "HOST", "BRANCH", "FOLDER"}, UncutColumns: 2}
 	for _, a := range agents {
 		for _, s := range a.Wake.Sessions {
 			folder := humanize.Path(s.Folder, env.Getenv("HOME"))
@@ -134,7 +134,7 @@ func stateText(s session.Session, now time.Time) string {
 }
 
 func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
-	t := cli.Table{Head: []string{"AGENT", "UNREAD", "OLDEST", "LEASED", "LAST MAIL", "LISTENING", "WOKEN TODAY"}, Whole: 1}
+	t := cli.Table{Head: []string{"AGENT", "UNREAD", "OLDEST", "LEASED", "LAST MAIL", "LISTENING", "WOKEN TODAY"}, UncutColumns: 1}
 	you := person(env)
 	for _, a := range agents {
 		oldest, last := "", "never"

@@ -32,6 +32,6 @@ func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 			}
 			return err
 		})
-		return cli.Offer(names, begun, err)
+		return cli.CompleteFrom(names, begun, err)
 	}
 }

@@ -77,7 +77,7 @@ func entryLine(e outbox.Entry, now time.Time) string {
 func entryTable(entries []outbox.Entry, now time.Time) cli.Table {
 	t := cli.Table{
 		Head:  []string{"ID", "WORKSPACE", "SESSION", "STATUS", "ATTEMPTS", "DUE"},
-		Brief: []string{"ID", "SPACE", "SESSION", "STATUS", "TRIES", "DUE"}, Whole: 1,
+		Brief: []string{"ID", "SPACE", "SESSION", "STATUS", "TRIES", "DUE"}, UncutColumns: 1,
 	}
 	for _, e := range entries {
 		due := dueIn(e, now)

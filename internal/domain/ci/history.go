@@ -12,14 +12,14 @@ import (
 // History is what the poller remembers about a branch's checks from one poll to the next. It is
 // stored as JSON.
 type History struct {
-	Head   string   `json:"head,omitempty"`
-	Groups []string `json:"groups,omitempty"` // the groups of Head's checks
-	Before []string `json:"before,omitempty"` // the groups of the last earlier commit that had any checks
-	// Names maps each group in Groups and Before to its display name. It is empty if an earlier
+	Head          string   `json:"head,omitempty"`
+	Groups        []string `json:"groups,omitempty"` // the groups of Head's checks
+	EarlierGroups []string `json:"before,omitempty"` // the groups of the last earlier commit that had any checks
+	// Names maps each group in Groups and EarlierGroups to its display name. It is empty if an earlier
 	// release stored the history.
 	Names map[string]string `json:"names,omitempty"`
 
-	Woke            int64  `json:"woke,omitempty"`             // when a failure of Head last woke a session
+	WokeAt          int64  `json:"woke,omitempty"`             // when a failure of Head last woke a session
 	WokeFingerprint string `json:"woke_fingerprint,omitempty"` // the fingerprint of the checks at that time
 }
 
@@ -27,9 +27,9 @@ type History struct {
 func (h History) AfterPoll(look forge.Look) History {
 	if look.Head != h.Head {
 		h.Head = look.Head
-		h.Woke, h.WokeFingerprint = 0, ""
+		h.WokeAt, h.WokeFingerprint = 0, ""
 		if len(h.Groups) > 0 {
-			h.Before = h.Groups
+			h.EarlierGroups = h.Groups
 		}
 	}
 
@@ -50,10 +50,10 @@ func (h History) AfterPoll(look forge.Look) History {
 // release.
 func (h History) IsFromEarlierRelease() bool { return len(h.Groups) > 0 && len(h.Names) == 0 }
 
-// PreviousGroups maps each group in Before to its name.
+// PreviousGroups maps each group in EarlierGroups to its name.
 func (h History) PreviousGroups() map[string]string {
 	names := map[string]string{}
-	for _, group := range h.Before {
+	for _, group := range h.EarlierGroups {
 		names[group] = h.Names[group]
 	}
 	return names
@@ -63,7 +63,7 @@ func (h History) PreviousGroups() map[string]string {
 // failure woke a session.
 func (h History) AfterMail(look forge.Look, mail []forge.Mail) History {
 	if slices.ContainsFunc(mail, func(m forge.Mail) bool { return m.Kind == "failed" && m.Wake && m.SHA == look.Head }) {
-		h.Woke, h.WokeFingerprint = look.Time, fingerprint(look.Checks)
+		h.WokeAt, h.WokeFingerprint = look.Time, fingerprint(look.Checks)
 	}
 	return h
 }

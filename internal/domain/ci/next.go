@@ -57,9 +57,9 @@ type Answer struct {
 // are rounded to seconds. So if the requested commit was not pushed yet, a margin keeps the push
 // just before the request from counting as a newer one.
 func (r Request) hasNewPush(f Facts) bool {
-	isLater := f.PushedAt >= r.Asked
+	isLater := f.PushedAt >= r.AskedAt
 	if r.Unpushed && r.LastState == verdict.None {
-		isLater = f.PushedAt > r.Asked+1
+		isLater = f.PushedAt > r.AskedAt+1
 	}
 	return f.Pushed != "" && f.Pushed != r.Commit && isLater
 }
@@ -90,7 +90,7 @@ func (r Request) IsOutdated(f Facts) bool {
 // last answer before it could be withdrawn. keep is false if the request has served its purpose and
 // should be deleted.
 func (r Request) Renew(f Facts, wasRead bool) (next Request, keep bool) {
-	next = Request{Branch: r.Branch, Commit: r.Commit, Asked: r.Asked, Unpushed: r.Unpushed}
+	next = Request{Branch: r.Branch, Commit: r.Commit, AskedAt: r.AskedAt, Unpushed: r.Unpushed}
 	switch {
 	case r.hasNewPush(f):
 		next.Commit, next.Unpushed, next.OutageReported = f.Pushed, false, r.OutageReported
@@ -139,8 +139,8 @@ func (r Request) observe(f Facts) Request {
 	if found != r.Fingerprint || r.Since > now {
 		r.Fingerprint, r.Since = found, now
 	}
-	if r.Started == 0 || r.Started > now {
-		r.Started = now
+	if r.FirstPolledAt == 0 || r.FirstPolledAt > now {
+		r.FirstPolledAt = now
 	}
 	r.Merge = mergeOf(r.Commit, f.Look.Pulls)
 	if r.OutageReported {
@@ -165,7 +165,7 @@ func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer)
 // nextAtHead is the part of Next for a commit that is the branch's head.
 func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if !f.Verdict.IsFinished() {
-		if r.OverdueReported || f.Look.Time-r.Started < overdueSeconds {
+		if r.OverdueReported || f.Look.Time-r.FirstPolledAt < overdueSeconds {
 			return r, nil
 		}
 		r.OverdueReported = true
@@ -174,7 +174,7 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 
 	// A merged commit is answered at once, because its branch may not be polled for much longer.
 	isMerged := r.Merge.Pull != 0
-	hasSettled := quietPeriods >= PeriodsAwaitingChecks || quietPeriods >= 1 && !f.Verdict.MayGrow()
+	hasSettled := quietPeriods >= PeriodsAwaitingChecks || quietPeriods >= 1 && !f.Verdict.MayGainChecks()
 	if !isMerged && !hasSettled {
 		return r, nil
 	}
@@ -184,7 +184,7 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	// A failure may have woken the session already. If the checks are unchanged since then,
 	// the answer is not worth a second wake-up.
 	answer := r.verdictAnswer(f)
-	wokenByFailure := f.ReceivesBranchMail && f.History.Woke >= r.Asked
+	wokenByFailure := f.ReceivesBranchMail && f.History.WokeAt >= r.AskedAt
 	answer.Wake = !wokenByFailure || f.History.WokeFingerprint != r.Fingerprint
 	return r, answer
 }

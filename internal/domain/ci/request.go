@@ -24,9 +24,9 @@ type Branch struct{ Host, Repo, Branch string }
 // A request is open until it gets its final answer. It is kept after that, so that an outdated
 // answer can be withdrawn, and the request reopened for a rerun or for the session's next push.
 type Request struct {
-	Branch Branch `json:"branch"`
-	Commit string `json:"commit"`
-	Asked  int64  `json:"asked"` // when the session made the request
+	Branch  Branch `json:"branch"`
+	Commit  string `json:"commit"`
+	AskedAt int64  `json:"asked"` // when the session made the request
 
 	Fingerprint string `json:"signs,omitempty"` // a hash of what the last poll found
 	Since       int64  `json:"since,omitempty"` // when a poll first found that; the quiet period starts here
@@ -35,9 +35,9 @@ type Request struct {
 
 	Unpushed bool `json:"unpushed,omitempty"` // git had logged no push of Commit when the session asked
 
-	Started   int64         `json:"started,omitempty"`    // the time of the first poll for Commit
-	LastState verdict.State `json:"last_state,omitempty"` // the state of Commit when it was last the head
-	Merge     Merge         `json:"merge,omitzero"`       // the merge of Commit, once a poll has shown it
+	FirstPolledAt int64         `json:"started,omitempty"`    // the time of the first poll for Commit
+	LastState     verdict.State `json:"last_state,omitempty"` // the state of Commit when it was last the head
+	Merge         Merge         `json:"merge,omitzero"`       // the merge of Commit, once a poll has shown it
 
 	OutageReported  bool `json:"knows_outage,omitempty"`  // the session was told that the forge is unreachable
 	OverdueReported bool `json:"knows_overdue,omitempty"` // the session was told that the checks are taking long
@@ -86,8 +86,8 @@ func Decode(data []byte) (r Request, ok bool) {
 // request. last is the request as this process last stored it. Restore returns last if r is a
 // stripped copy of it, and otherwise r.
 func (r Request) Restore(last Request) Request {
-	isFromEarlierRelease := r.Fingerprint != "" && r.Started == 0 && r.Sent.Item == 0
-	isSameRequest := last.Asked == r.Asked && last.Commit == r.Commit
+	isFromEarlierRelease := r.Fingerprint != "" && r.FirstPolledAt == 0 && r.Sent.Item == 0
+	isSameRequest := last.AskedAt == r.AskedAt && last.Commit == r.Commit
 	wasOpen := last.AnswerKey == ""
 	if isFromEarlierRelease && isSameRequest && wasOpen {
 		return last

@@ -44,7 +44,7 @@ func TestRequestFollowsOnlyALaterPush(t *testing.T) {
 		"the push before an unpushed one":   {Request{Unpushed: true}, "other", 101, false},
 		"an amended commit in place of one": {Request{Unpushed: true}, "other", 110, true},
 	} {
-		c.request.Commit, c.request.Asked = "asked", 100
+		c.request.Commit, c.request.AskedAt = "asked", 100
 		facts := Facts{Pushed: c.pushed, PushedAt: c.pushedAt}
 		if got := c.request.IsOutdated(facts); got != c.follows || c.request.Awaits("other", facts) != c.follows {
 			t.Errorf("%s: it follows: %v", name, got)

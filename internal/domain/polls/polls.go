@@ -20,14 +20,14 @@ func maxActive(interval time.Duration) int { return max(2, int(interval/(1500*ti
 // Branch holds the facts about a branch that determine its place in the order.
 type Branch struct {
 	Name       string
-	Pushed     int64 // the time of its last known push; 0 if there is none
+	PushedAt   int64 // the time of its last known push; 0 if there is none
 	CheckedOut bool  // somebody works on it
 	Building   bool  // its last poll found checks that had not finished
 	LastRound  int   // the number of the round that last polled it; 0 for none
 }
 
 func (b Branch) isActive(now int64) bool {
-	return b.CheckedOut || b.Building || now-b.Pushed < activeAfterPushSeconds
+	return b.CheckedOut || b.Building || now-b.PushedAt < activeAfterPushSeconds
 }
 
 // Order splits the branches into two lists for one round. All active branches are polled, the most
@@ -35,7 +35,7 @@ func (b Branch) isActive(now int64) bool {
 // one that has waited longest.
 func Order(branches []Branch, now int64, interval time.Duration) (active, quiet []Branch) {
 	byPush := slices.SortedStableFunc(slices.Values(branches), func(a, b Branch) int {
-		return cmp.Compare(b.Pushed, a.Pushed)
+		return cmp.Compare(b.PushedAt, a.PushedAt)
 	})
 	for _, branch := range byPush {
 		if branch.isActive(now) && len(active) < maxActive(interval) {

@@ -24,13 +24,13 @@ func names(branches []Branch) string {
 // Rules: WATCH-2.3
 func TestOrderPutsActiveBranchesFirst(t *testing.T) {
 	active, quiet := Order([]Branch{
-		{Name: "just-polled", Pushed: now - day, LastRound: 9},
+		{Name: "just-polled", PushedAt: now - day, LastRound: 9},
 		{Name: "checked-out", CheckedOut: true, LastRound: 9},
-		{Name: "overdue", Pushed: now - 9*day, LastRound: 2},
-		{Name: "building", Pushed: now - day, Building: true, LastRound: 9},
-		{Name: "never-polled", Pushed: now - activeAfterPushSeconds},
-		{Name: "recent", Pushed: now - activeAfterPushSeconds + 1, LastRound: 9},
-		{Name: "fresh", Pushed: now - 5, LastRound: 9},
+		{Name: "overdue", PushedAt: now - 9*day, LastRound: 2},
+		{Name: "building", PushedAt: now - day, Building: true, LastRound: 9},
+		{Name: "never-polled", PushedAt: now - activeAfterPushSeconds},
+		{Name: "recent", PushedAt: now - activeAfterPushSeconds + 1, LastRound: 9},
+		{Name: "fresh", PushedAt: now - 5, LastRound: 9},
 	}, now, 30*time.Second)
 
 	if got, want := names(active), "fresh recent building checked-out"; got != want {
@@ -46,10 +46,10 @@ func TestFreshPushLeadsAndNoBranchStarves(t *testing.T) {
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		interval := time.Duration(1+random.IntN(60)) * time.Second
-		branches := []Branch{{Name: "0", Pushed: now}}
+		branches := []Branch{{Name: "0", PushedAt: now}}
 		for n := range random.IntN(100) {
 			branches = append(branches, Branch{
-				Name: strconv.Itoa(n + 1), Pushed: now - 1 - random.Int64N(3*activeAfterPushSeconds),
+				Name: strconv.Itoa(n + 1), PushedAt: now - 1 - random.Int64N(3*activeAfterPushSeconds),
 				CheckedOut: random.IntN(5) == 0, Building: random.IntN(5) == 0,
 			})
 		}

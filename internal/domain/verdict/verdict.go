@@ -184,8 +184,8 @@ func (v Verdict) LooksClean() bool {
 	return len(v.Succeeded) > 0 && !hasObstacle
 }
 
-// MayGrow reports whether there is a reason to expect a check that has not shown up yet.
-func (v Verdict) MayGrow() bool {
+// MayGainChecks reports whether there is a reason to expect a check that has not shown up yet.
+func (v Verdict) MayGainChecks() bool {
 	hasResult := len(v.AllFailed())+len(v.Waiting)+len(v.Cancelled)+len(v.Succeeded) > 0
 	missingMayStart := !v.Conflict && len(v.Absent)+len(v.Unreported) > 0
 	return !hasResult || v.MergeUnknown || missingMayStart

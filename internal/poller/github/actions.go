@@ -56,22 +56,22 @@ func (r run) group() string { return fmt.Sprint(workflowGroup, r.Workflow, " ", 
 
 // fetchRuns returns the head's workflow runs in a repository. It drops the runs of the same commit
 // on other branches and in other forks.
-func (s *branchPoll) fetchRuns(ctx context.Context, repo string) ([]run, error) {
-	path := repoPath(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head))
+func (poll *branchPoll) fetchRuns(ctx context.Context, repo string) ([]run, error) {
+	path := repoPath(repo, "/actions/runs?head_sha=%s", url.QueryEscape(poll.look.Head))
 	entries := func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }
-	runs, err := list(ctx, s.cache, path, entries, runOf)
+	runs, err := list(ctx, poll.cache, path, entries, runOf)
 	if err != nil && !hasStatus(err, http.StatusNotFound) { // a server may have Actions turned off
 		return nil, err
 	}
 	return slices.DeleteFunc(runs, func(r run) bool {
-		isOnBranch := s.repo.isSame(r.From) && (r.Branch == "" || r.Branch == s.look.Branch)
-		return !isOnBranch && !s.isOnPull(repo, r)
+		isOnBranch := poll.repo.isSame(r.From) && (r.Branch == "" || r.Branch == poll.look.Branch)
+		return !isOnBranch && !poll.isOnPull(repo, r)
 	}), nil
 }
 
 // isOnPull reports whether a run has the ref of one of the branch's pull requests as its branch.
-func (s *branchPoll) isOnPull(repo string, r run) bool {
-	return slices.ContainsFunc(s.pullNumbers[repo], func(number int) bool {
+func (poll *branchPoll) isOnPull(repo string, r run) bool {
+	return slices.ContainsFunc(poll.pullNumbers[repo], func(number int) bool {
 		return strings.HasPrefix(r.Branch, fmt.Sprintf("refs/pull/%d/", number))
 	})
 }
@@ -116,26 +116,26 @@ func replaces(newer, older run, checks []checkReport) bool {
 	return true
 }
 
-// addRuns adds a check for each current run and each of its jobs to s.look. checks has the check
+// addRuns adds a check for each current run and each of its jobs to poll.look. checks has the check
 // runs of the head.
-func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, checks []checkReport) error {
+func (poll *branchPoll) addRuns(ctx context.Context, repo string, runs []run, checks []checkReport) error {
 	for _, r := range currentRuns(runs, checks) {
-		s.runOfGroup[r.group()] = runOfGroup{r, repo}
+		poll.runOfGroup[r.group()] = runOfGroup{r, repo}
 		if slices.ContainsFunc(runs, func(other run) bool { return other.group() == r.group() && other.ID > r.ID }) {
-			s.look.Details.Overtaken[r.group()] = true
+			poll.look.Details.Overtaken[r.group()] = true
 		}
-		isPrompted := slices.Contains([]string{"push", "pull_request", "pull_request_target", "workflow_run"}, r.Event) || s.isOnPull(repo, r)
+		isPrompted := slices.Contains([]string{"push", "pull_request", "pull_request_target", "workflow_run"}, r.Event) || poll.isOnPull(repo, r)
 		if r.Event == "push" {
-			s.look.Pusher = cmp.Or(r.Actor, s.look.Pusher)
+			poll.look.Pusher = cmp.Or(r.Actor, poll.look.Pusher)
 		}
 		runCheck := forge.Check{
 			Group: r.group(), Attempt: fmt.Sprint(r.ID, r.Attempt), Unprompted: !isPrompted,
 			Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out", Name: r.Name, URL: r.URL,
 			Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion),
-			Command: fmt.Sprintf("gh run view %d %s", r.ID, s.repoFlag(repo)),
+			Command: fmt.Sprintf("gh run view %d %s", r.ID, poll.repoFlag(repo)),
 		}
 
-		jobs, err := s.jobChecks(ctx, repo, r, runCheck, checks)
+		jobs, err := poll.jobChecks(ctx, repo, r, runCheck, checks)
 		if err != nil {
 			return err
 		}
@@ -145,19 +145,19 @@ func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, check
 		case r.Conclusion == "startup_failure":
 			runCheck.Cause = func(int) string { return "The workflow could not start, so there is no log. Check its file." }
 		case runCheck.Result == forge.Red:
-			if runCheck.Result, err = s.recheckRun(ctx, repo, r); err != nil {
+			if runCheck.Result, err = poll.recheckRun(ctx, repo, r); err != nil {
 				return err
 			}
 		}
-		s.look.Checks = append(append(s.look.Checks, runCheck), jobs...)
+		poll.look.Checks = append(append(poll.look.Checks, runCheck), jobs...)
 	}
 	return nil
 }
 
 // recheckRun fetches a run again that is red although none of its jobs is. A rerun may have begun
 // between the two requests, and then the result is Undecided.
-func (s *branchPoll) recheckRun(ctx context.Context, repo string, r run) (forge.Result, error) {
-	now, err := get(ctx, s.cache, repoPath(repo, "/actions/runs/%d", r.ID), runOf)
+func (poll *branchPoll) recheckRun(ctx context.Context, repo string, r run) (forge.Result, error) {
+	now, err := get(ctx, poll.cache, repoPath(repo, "/actions/runs/%d", r.ID), runOf)
 	if err == nil && (now.Attempt != r.Attempt || now.Conclusion != r.Conclusion) {
 		return forge.Undecided, nil
 	}

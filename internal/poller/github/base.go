@@ -20,8 +20,8 @@ type targetFacts struct {
 	Required []string `json:",omitempty"` // the checks that its protection requires
 }
 
-func (s *branchPoll) fetchTarget(ctx context.Context, t targetBranch) (targetFacts, error) {
-	return get(ctx, s.sharedCache(), repoPath(t.repo, "/branches/%s", escapePath(t.branch)), func(b *gh.Branch) (targetFacts, bool) {
+func (poll *branchPoll) fetchTarget(ctx context.Context, t targetBranch) (targetFacts, error) {
+	return get(ctx, poll.sharedCache(), repoPath(t.repo, "/branches/%s", escapePath(t.branch)), func(b *gh.Branch) (targetFacts, bool) {
 		facts := targetFacts{Head: b.GetCommit().GetSHA(), Required: b.GetProtection().GetRequiredStatusChecks().GetContexts()}
 		if b.Commit != nil && len(b.Commit.Parents) > 0 {
 			facts.Parent = b.Commit.Parents[0].GetSHA()
@@ -32,11 +32,11 @@ func (s *branchPoll) fetchTarget(ctx context.Context, t targetBranch) (targetFac
 
 // base returns the branch that the work will be merged into: the target of an open pull request, or
 // else the default branch. The boolean is false if there is none, as for the default branch itself.
-func (s *branchPoll) base() (targetBranch, bool) {
-	if len(s.targets) > 0 {
-		return s.targets[0], true
+func (poll *branchPoll) base() (targetBranch, bool) {
+	if len(poll.targets) > 0 {
+		return poll.targets[0], true
 	}
-	return targetBranch{s.repo.Name, s.repo.Default}, !s.look.Default && s.repo.Default != ""
+	return targetBranch{poll.repo.Name, poll.repo.Default}, !poll.look.Default && poll.repo.Default != ""
 }
 
 // baseReader looks up failures on the base branch. It is used only when a failure is new, and

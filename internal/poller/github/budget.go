@@ -45,8 +45,8 @@ func (b *budget) charge(resp *http.Response, now time.Time) {
 	}
 	window := min(max(0, time.Unix(headerInt(resp, gh.HeaderRateReset), 0).Sub(serverTime(resp, now))), time.Hour)
 	price := max(time.Hour/time.Duration(hourlyLimit)*100/ownShare, 2*window/time.Duration(max(1, remaining)))
-	paid := max(int64(*b), now.UnixMilli()) + price.Milliseconds()
-	*b = budget(min(paid, now.Add(window+credit).UnixMilli()))
+	paidOffAt := max(int64(*b), now.UnixMilli()) + price.Milliseconds()
+	*b = budget(min(paidOffAt, now.Add(window+credit).UnixMilli()))
 }
 
 // headerInt returns the value of a numeric header, or 0 if it is missing.

@@ -29,11 +29,11 @@ type page struct {
 	// ETags holds one ETag for each token, since GitHub's ETags differ between tokens. The key is
 	// that token's signature of the path and the facts. Somebody who can write to the database
 	// therefore cannot forge a page that makes us query another repository (WATCH-3).
-	ETags map[string]string `json:"etags,omitempty"`
-	More  bool              `json:"more,omitempty"`  // the response linked to a next page
-	Noisy bool              `json:"noisy,omitempty"` // the response has changed at least once although its facts did not
-	Asked int64             `json:"asked,omitempty"` // when it was fetched, in Unix seconds; a 304 updates this only if there is a maxAge
-	Facts json.RawMessage   `json:"facts"`
+	ETags     map[string]string `json:"etags,omitempty"`
+	HasNext   bool              `json:"more,omitempty"`  // the response linked to a next page
+	Noisy     bool              `json:"noisy,omitempty"` // the response has changed at least once although its facts did not
+	FetchedAt int64             `json:"asked,omitempty"` // when it was fetched, in Unix seconds; a 304 updates this only if there is a maxAge
+	Facts     json.RawMessage   `json:"facts"`
 }
 
 // cache makes conditional requests. It reads pages from previous, and writes each page that it uses
@@ -69,7 +69,7 @@ func (c cache) newPage(path string, header http.Header, facts []byte) page {
 	old := c.previous[path]
 	signature := c.token.sign(path, facts)
 	_, hasSameFacts := old.ETags[signature]
-	p := page{ETags: map[string]string{}, Noisy: old.Noisy || hasSameFacts, Asked: c.Now().Unix(), Facts: facts}
+	p := page{ETags: map[string]string{}, Noisy: old.Noisy || hasSameFacts, FetchedAt: c.Now().Unix(), Facts: facts}
 	if bytes.Equal(old.Facts, facts) && len(old.ETags) <= maxTokens {
 		maps.Copy(p.ETags, old.ETags)
 	}
@@ -86,7 +86,7 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		return none, err
 	}
 	p, facts := cachedPage[F](c, path)
-	if p.Asked >= c.notBefore && c.isRecent(p.Asked, c.maxAge) {
+	if p.FetchedAt >= c.notBefore && c.isRecent(p.FetchedAt, c.maxAge) {
 		c.current[path] = p
 		return facts, nil
 	}
@@ -107,9 +107,9 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		p = c.newPage(path, header, []byte(domain.JSON(facts)))
 	}
 
-	p.More = p.More || strings.Contains(header.Get("Link"), `rel="next"`)
+	p.HasNext = p.HasNext || strings.Contains(header.Get("Link"), `rel="next"`)
 	if c.maxAge > 0 {
-		p.Asked = c.Now().Unix()
+		p.FetchedAt = c.Now().Unix()
 	}
 	c.current[path] = p
 	return facts, nil
@@ -132,7 +132,7 @@ func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A
 
 		// A full page keeps its ETag when a further page begins, so a 304 would not reveal that
 		// page. The page after a full one is therefore always requested.
-		if !c.current[pagePath].More && len(facts) != pageSize {
+		if !c.current[pagePath].HasNext && len(facts) != pageSize {
 			return all, nil
 		}
 	}

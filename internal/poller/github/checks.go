@@ -107,105 +107,105 @@ func statusOf(s *gh.RepoStatus) (checkReport, bool) {
 	}, s.State != nil
 }
 
-// findChecks adds the head's workflow runs, jobs, check runs and commit statuses to s.look.
-func (s *branchPoll) findChecks(ctx context.Context) error {
-	if s.look.Head == "" {
+// findChecks adds the head's workflow runs, jobs, check runs and commit statuses to poll.look.
+func (poll *branchPoll) findChecks(ctx context.Context) error {
+	if poll.look.Head == "" {
 		return nil
 	}
-	s.runOfGroup = map[string]runOfGroup{}
-	s.checkRunNames = map[string]bool{}
-	s.excerpts = map[int64]string{}
-	s.look.Details.Overtaken = map[string]bool{}
+	poll.runOfGroup = map[string]runOfGroup{}
+	poll.checkRunNames = map[string]bool{}
+	poll.excerpts = map[int64]string{}
+	poll.look.Details.Overtaken = map[string]bool{}
 
-	for i, repo := range s.checkRepos {
-		runs, err := s.fetchRuns(ctx, repo) // before the check runs, so that those of a finished run are final
+	for i, repo := range poll.checkRepos {
+		runs, err := poll.fetchRuns(ctx, repo) // before the check runs, so that those of a finished run are final
 		if err != nil {
 			return err
 		}
-		checks, err := s.fetchCheckRuns(ctx, repo)
+		checks, err := poll.fetchCheckRuns(ctx, repo)
 		if err != nil {
 			return err
 		}
-		if err := s.addRuns(ctx, repo, runs, checks); err != nil {
+		if err := poll.addRuns(ctx, repo, runs, checks); err != nil {
 			return err
 		}
 		for _, r := range checks {
-			s.checkRunNames[r.Name] = true
+			poll.checkRunNames[r.Name] = true
 		}
-		s.look.Details.Hidden = s.look.Details.Hidden || s.checksRefused(repo)
+		poll.look.Details.Hidden = poll.look.Details.Hidden || poll.checksRefused(repo)
 
-		checks = slices.DeleteFunc(checks, s.isJob)
-		path := repoPath(repo, "/commits/%s/status", escapePath(s.look.Head))
+		checks = slices.DeleteFunc(checks, poll.isJob)
+		path := repoPath(repo, "/commits/%s/status", escapePath(poll.look.Head))
 		entries := func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }
-		statuses, err := list(ctx, s.cache, path, entries, statusOf)
+		statuses, err := list(ctx, poll.cache, path, entries, statusOf)
 		if err != nil {
 			return err
 		}
-		s.addReports(ctx, i, repo, slices.Concat(checks, statuses))
+		poll.addReports(ctx, i, repo, slices.Concat(checks, statuses))
 	}
 	return nil
 }
 
-// addReports adds the newest report of each app and name to s.look. repoIndex is the place of
-// repo in s.checkRepos, which keeps apart the checks of a fork and of its parent.
-func (s *branchPoll) addReports(ctx context.Context, repoIndex int, repo string, reports []checkReport) {
+// addReports adds the newest report of each app and name to poll.look. repoIndex is the place of
+// repo in poll.checkRepos, which keeps apart the checks of a fork and of its parent.
+func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo string, reports []checkReport) {
 	group := func(r checkReport) string { return fmt.Sprintf("%d %s %q", repoIndex, r.App, r.Name) }
 	for _, r := range newestOfEach(reports, group, func(r checkReport) int64 { return r.ID }) {
-		s.look.Checks = append(s.look.Checks, forge.Check{
+		poll.look.Checks = append(poll.look.Checks, forge.Check{
 			Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL,
 			Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
 			Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion),
-			Cause: func(limit int) string { return s.reportCause(ctx, repo, r, limit) },
+			Cause: func(limit int) string { return poll.reportCause(ctx, repo, r, limit) },
 		})
 	}
 }
 
 // isJob reports whether a check run is a job of Actions, which addRuns has covered already.
-func (s *branchPoll) isJob(r checkReport) bool {
+func (poll *branchPoll) isJob(r checkReport) bool {
 	id := strconv.FormatInt(r.ID, 10)
-	return r.App == "" || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool { return c.Key != "" && c.Attempt == id })
+	return r.App == "" || slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool { return c.Key != "" && c.Attempt == id })
 }
 
 // fetchCheckRuns returns the check runs of the head. A fine-grained token is not allowed to read
 // them. In that case it returns none, warns once, and does not try again for an hour.
-func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkReport, error) {
-	if s.checksRefused(repo) {
+func (poll *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkReport, error) {
+	if poll.checksRefused(repo) {
 		return nil, nil
 	}
-	path := repoPath(repo, "/commits/%s/check-runs", escapePath(s.look.Head))
+	path := repoPath(repo, "/commits/%s/check-runs", escapePath(poll.look.Head))
 	entries := func(a *gh.ListCheckRunsResults) []*gh.CheckRun { return a.CheckRuns }
-	checks, err := list(ctx, s.cache, path, entries, checkRunOf)
+	checks, err := list(ctx, poll.cache, path, entries, checkRunOf)
 	if err == nil {
-		delete(s.memory.NoChecks, repo)
+		delete(poll.memory.ChecksRefusedAt, repo)
 	} else if hasStatus(err, http.StatusForbidden) {
-		if s.memory.NoChecks[repo] == 0 {
-			s.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; a token from gh auth login can read them", repo)
+		if poll.memory.ChecksRefusedAt[repo] == 0 {
+			poll.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; a token from gh auth login can read them", repo)
 		}
-		s.memory.NoChecks[repo] = s.look.Time
+		poll.memory.ChecksRefusedAt[repo] = poll.look.Time
 		return checks, nil
 	}
 	return checks, err
 }
 
 // checksRefused reports whether GitHub has recently refused to list the check runs of a repository.
-func (s *branchPoll) checksRefused(repo string) bool {
-	return s.isRecent(s.memory.NoChecks[repo], rareCheckInterval)
+func (poll *branchPoll) checksRefused(repo string) bool {
+	return poll.isRecent(poll.memory.ChecksRefusedAt[repo], rareCheckInterval)
 }
 
 // reportCause returns about limit bytes that explain a failed check: its summary and, for a check
 // run, its annotations.
-func (s *branchPoll) reportCause(ctx context.Context, repo string, r checkReport, limit int) string {
+func (poll *branchPoll) reportCause(ctx context.Context, repo string, r checkReport, limit int) string {
 	if r.App == "" {
 		return r.Summary
 	}
-	notes, _ := s.fetchAnnotations(ctx, s.uncached(), repo, r.ID) // after an error, the mail is sent without them
+	notes, _ := poll.fetchAnnotations(ctx, poll.uncached(), repo, r.ID) // after an error, the mail is sent without them
 	return joinLines(domain.Truncate(r.Summary, max(limit/2, limit-len(notes)-1)), notes)
 }
 
 // fetchAnnotations returns the text of a check run's first annotations. A time-out comes first, and
 // then the failures.
-func (s *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
-	if s.checksRefused(repo) {
+func (poll *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
+	if poll.checksRefused(repo) {
 		return "", nil
 	}
 	path := repoPath(repo, "/check-runs/%d/annotations?per_page=%d", id, pageSize)

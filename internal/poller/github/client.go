@@ -72,8 +72,8 @@ type hostMemory struct {
 	Limit  rateLimit       `json:"limit,omitzero"`
 	Budget budget          `json:"budget,omitempty"`
 	Pages  map[string]page `json:"pages,omitempty"` // responses about the user, repositories and base branches
-	// NoChecks maps each repository whose check runs were refused to the time of the last attempt.
-	NoChecks map[string]int64 `json:"no_checks,omitempty"`
+	// ChecksRefusedAt maps each repository whose check runs were refused to the time of the last attempt.
+	ChecksRefusedAt map[string]int64 `json:"no_checks,omitempty"`
 }
 
 // New returns a client for a host. address is the base URL of its API; if it is empty, the usual
@@ -121,15 +121,15 @@ func (c *Client) BeginRound(stored []byte) {
 	if kept.Pages == nil {
 		kept.Pages = map[string]page{}
 	}
-	if kept.NoChecks == nil {
-		kept.NoChecks = map[string]int64{}
+	if kept.ChecksRefusedAt == nil {
+		kept.ChecksRefusedAt = map[string]int64{}
 	}
 	if kept.Limit.Until < c.memory.Limit.Until {
 		kept.Limit = c.memory.Limit
 	}
 	kept.Budget = max(kept.Budget, c.memory.Budget)
-	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.isRecent(p.Asked, pageLifetime) })
-	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.isRecent(asked, pageLifetime) })
+	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.isRecent(p.FetchedAt, pageLifetime) })
+	maps.DeleteFunc(kept.ChecksRefusedAt, func(_ string, asked int64) bool { return !c.isRecent(asked, pageLifetime) })
 	c.memory = kept
 
 	c.user = nil

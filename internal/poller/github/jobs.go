@@ -54,7 +54,7 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 // fetchJobs returns the jobs of a run. GitHub's list of jobs changes with every step, so it would
 // cost a request at each poll. As long as nothing has gone wrong, the jobs are therefore derived
 // from the check runs (WATCH-4).
-func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
+func (poll *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
 	isUneventful := func(conclusion string) bool {
 		isRunning := conclusion == "" && r.Conclusion == ""
 		return isRunning || isGreenOrSkipped(conclusion)
@@ -78,13 +78,13 @@ func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks [
 	}
 	if derived != nil {
 		// A cached list of any age will do if it agrees with the check runs.
-		cached, err := listJobs(s.withMaxAge(pageLifetime))
+		cached, err := listJobs(poll.withMaxAge(pageLifetime))
 		agree := func(a, b job) bool { return a.ID == b.ID && a.Conclusion == b.Conclusion && a.Attempt == r.Attempt }
 		if err != nil || slices.EqualFunc(sortedJobs(cached), sortedJobs(derived), agree) {
 			return cached, err
 		}
 	}
-	return listJobs(s.cache)
+	return listJobs(poll.cache)
 }
 
 // sortedJobs returns the jobs sorted by id and without duplicates, which occur when pages shift
@@ -94,13 +94,13 @@ func sortedJobs(jobs []job) []job {
 }
 
 // jobChecks returns a check for each job of a run. runCheck is the check of the run itself.
-func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck forge.Check, reports []checkReport) (checks []forge.Check, err error) {
+func (poll *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck forge.Check, reports []checkReport) (checks []forge.Check, err error) {
 	if runCheck.Result == forge.Skipped {
 		return nil, nil
 	}
-	jobs, err := s.fetchJobs(ctx, repo, r, reports)
+	jobs, err := poll.fetchJobs(ctx, repo, r, reports)
 	if hasStatus(err, http.StatusNotFound) { // the run was just deleted, which must not be reported as a refusal
-		return nil, s.badResponseError(repoPath(repo, "/actions/runs"), "lists a run that does not exist")
+		return nil, poll.badResponseError(repoPath(repo, "/actions/runs"), "lists a run that does not exist")
 	} else if err != nil {
 		return nil, err
 	}
@@ -113,11 +113,11 @@ func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck
 			Group: runCheck.Group, Key: fmt.Sprint(countByName[j.Name], " ", j.Name),
 			Attempt: strconv.FormatInt(j.ID, 10), Copied: endedInEarlierAttempt, Unprompted: runCheck.Unprompted,
 			Result: resultOf(j.Conclusion), TimedOut: j.Conclusion == "timed_out", Stopped: isStopped(j.Conclusion),
-			Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: s.logCommand(repo, r, j),
-			Cause: func(limit int) string { return s.jobCause(ctx, repo, j, limit) },
+			Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: poll.logCommand(repo, r, j),
+			Cause: func(limit int) string { return poll.jobCause(ctx, repo, j, limit) },
 		}
 		if j.Conclusion == "cancelled" {
-			timedOut, err := s.hasTimedOut(ctx, repo, j)
+			timedOut, err := poll.hasTimedOut(ctx, repo, j)
 			if err != nil {
 				return nil, err
 			}
@@ -131,24 +131,24 @@ func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck
 }
 
 // hasTimedOut reports whether a cancelled job was cancelled because it took too long.
-func (s *branchPoll) hasTimedOut(ctx context.Context, repo string, j job) (bool, error) {
-	pages := s.cache
-	if !s.isRecent(j.Ended, 5*time.Minute) { // its annotations are final, and a matrix can have hundreds of jobs
-		pages = s.withMaxAge(rareCheckInterval)
+func (poll *branchPoll) hasTimedOut(ctx context.Context, repo string, j job) (bool, error) {
+	pages := poll.cache
+	if !poll.isRecent(j.Ended, 5*time.Minute) { // its annotations are final, and a matrix can have hundreds of jobs
+		pages = poll.withMaxAge(rareCheckInterval)
 	}
-	annotations, err := s.fetchAnnotations(ctx, pages, repo, j.CheckRun)
+	annotations, err := poll.fetchAnnotations(ctx, pages, repo, j.CheckRun)
 	return strings.Contains(annotations, timeoutPhrase), err
 }
 
 // logCommand returns a shell command that prints a job's log. While the run is unfinished it uses
 // gh api, because gh run view refuses until the whole run has ended.
-func (s *branchPoll) logCommand(repo string, r run, j job) string {
+func (poll *branchPoll) logCommand(repo string, r run, j job) string {
 	if r.Conclusion != "" && r.Conclusion != statusWaiting {
-		return fmt.Sprintf("gh run view --job %d %s --log", j.ID, s.repoFlag(repo))
+		return fmt.Sprintf("gh run view --job %d %s --log", j.ID, poll.repoFlag(repo))
 	}
 	command := "gh api " + repoPath(repo, "/actions/jobs/%d/logs", j.ID)
-	if s.host != "github.com" {
-		command += " --hostname " + s.host
+	if poll.host != "github.com" {
+		command += " --hostname " + poll.host
 	}
 	// A new gh prints a colored log only with this flag, and an old gh rejects the flag.
 	return command + " --allow-escape-sequences || " + command

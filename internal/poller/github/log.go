@@ -19,24 +19,24 @@ const (
 
 // jobCause returns about limit bytes that explain a failed job: an excerpt of its log, or else its
 // annotations, or else "" (WATCH-7).
-func (s *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int) string {
-	text, err := s.readExcerpt(ctx, repo, j, limit)
+func (poll *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int) string {
+	text, err := poll.readExcerpt(ctx, repo, j, limit)
 	// A log can appear a moment after its job has ended.
 	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} {
-		mayAppear := !s.isBase && hasStatus(err, http.StatusNotFound)
-		if !mayAppear || time.Until(s.logDeadline) <= wait {
+		mayAppear := !poll.isBase && hasStatus(err, http.StatusNotFound)
+		if !mayAppear || time.Until(poll.logDeadline) <= wait {
 			break
 		}
 		if sleep(ctx, wait) != nil {
 			break
 		}
-		text, err = s.readExcerpt(ctx, repo, j, limit)
+		text, err = poll.readExcerpt(ctx, repo, j, limit)
 	}
 
 	if err == nil && text != "" {
-		s.excerpts[j.ID] = s.token.redact(text)
+		poll.excerpts[j.ID] = poll.token.redact(text)
 	}
-	if excerpt, wasRead := s.excerpts[j.ID]; wasRead { // it may be from an earlier call with another limit
+	if excerpt, wasRead := poll.excerpts[j.ID]; wasRead { // it may be from an earlier call with another limit
 		return excerpt
 	}
 
@@ -47,24 +47,24 @@ func (s *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int
 		} else if errors.Is(err, context.DeadlineExceeded) || errors.As(err, new(*http.MaxBytesError)) {
 			why = "is too long or too slow"
 		}
-		s.Note("the log of job %d of %s %s; the mail comes without it", j.ID, repo, why)
+		poll.Note("the log of job %d of %s %s; the mail comes without it", j.ID, repo, why)
 	}
-	text, _ = s.fetchAnnotations(ctx, s.uncached(), repo, j.CheckRun) // after an error, the mail is sent without them
+	text, _ = poll.fetchAnnotations(ctx, poll.uncached(), repo, j.CheckRun) // after an error, the mail is sent without them
 	return text
 }
 
 // readExcerpt downloads a job's log, and returns an excerpt. The first call starts the time limit
 // for all logs of the poll.
-func (s *branchPoll) readExcerpt(ctx context.Context, repo string, j job, limit int) (string, error) {
-	if s.logDeadline.IsZero() {
-		s.logDeadline = time.Now().Add(logTimeout)
+func (poll *branchPoll) readExcerpt(ctx context.Context, repo string, j job, limit int) (string, error) {
+	if poll.logDeadline.IsZero() {
+		poll.logDeadline = time.Now().Add(logTimeout)
 	}
-	ctx, cancel := context.WithDeadline(ctx, s.logDeadline)
+	ctx, cancel := context.WithDeadline(ctx, poll.logDeadline)
 	defer cancel()
-	if err := s.ready(ctx); err != nil {
+	if err := poll.ready(ctx); err != nil {
 		return "", err
 	}
-	log, err := s.openLog(ctx, repoPath(repo, "/actions/jobs/%d/logs", j.ID))
+	log, err := poll.openLog(ctx, repoPath(repo, "/actions/jobs/%d/logs", j.ID))
 	if err != nil {
 		return "", err
 	}

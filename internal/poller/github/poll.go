@@ -74,36 +74,36 @@ type branchPoll struct {
 // that follows from this poll. An error has the code Denied if access is refused, and Busy if a
 // rate limit is reached.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
-	s := branchPoll{cache: c.cacheFrom(memory), state: old, pushRights: map[string]bool{}, pullNumbers: map[string][]int{}}
-	s.look = forge.Look{
+	poll := branchPoll{cache: c.cacheFrom(memory), state: old, pushRights: map[string]bool{}, pullNumbers: map[string][]int{}}
+	poll.look = forge.Look{
 		Repo:   repo,
 		Branch: branch,
 		Time:   c.Now().Unix(),
 		Head:   old.Head,
 		URL:    "https://" + c.host + "/" + escapePath(repo),
 	}
-	s.look.Details = verdict.Details{Rerun: s.rerunCommand, Reviewed: map[string]string{}}
-	for _, step := range []func(context.Context) error{s.findUser, s.findHead, s.findPulls, s.findChecks, s.findUnreported} {
+	poll.look.Details = verdict.Details{Rerun: poll.rerunCommand, Reviewed: map[string]string{}}
+	for _, step := range []func(context.Context) error{poll.findUser, poll.findHead, poll.findPulls, poll.findChecks, poll.findUnreported} {
 		if err := step(ctx); err != nil {
-			return s.look, nil, err
+			return poll.look, nil, err
 		}
 	}
-	if base, exists := s.base(); exists {
-		reader := baseReader{poll: &s, base: base, checks: map[string][]forge.Check{}}
-		s.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
+	if base, exists := poll.base(); exists {
+		reader := baseReader{poll: &poll, base: base, checks: map[string][]forge.Check{}}
+		poll.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
 	}
-	memory = []byte(domain.JSON(s.current))
+	memory = []byte(domain.JSON(poll.current))
 	if len(memory) > maxMemory {
-		return s.look, nil, c.badResponseError("the branch "+branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))
+		return poll.look, nil, c.badResponseError("the branch "+branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))
 	}
-	return s.look, memory, nil
+	return poll.look, memory, nil
 }
 
 // HasMoved reports whether the branch's head has changed since look. It returns false if that
 // cannot be found out.
 func (c *Client) HasMoved(ctx context.Context, look forge.Look, memory []byte) bool {
-	s := branchPoll{cache: c.cacheFrom(memory), state: forge.State{Head: look.Head}, look: look}
-	return s.findHead(ctx) == nil && s.look.Head != look.Head
+	poll := branchPoll{cache: c.cacheFrom(memory), state: forge.State{Head: look.Head}, look: look}
+	return poll.findHead(ctx) == nil && poll.look.Head != look.Head
 }
 
 // cacheFrom returns a cache with the pages that an earlier call of Look returned as its memory.
@@ -123,55 +123,55 @@ func (c *Client) sharedCache() cache {
 
 // findUser finds the token's login, once per round. If that request fails, the host is taken to be
 // down for the rest of the round.
-func (s *branchPoll) findUser(ctx context.Context) error {
-	if s.user == nil {
-		login, err := get(ctx, s.sharedCache(), "user", func(u *gh.User) (string, bool) { return u.GetLogin(), u.GetLogin() != "" })
+func (poll *branchPoll) findUser(ctx context.Context) error {
+	if poll.user == nil {
+		login, err := get(ctx, poll.sharedCache(), "user", func(u *gh.User) (string, bool) { return u.GetLogin(), u.GetLogin() != "" })
 		if ignoreUnavailable(err) != nil { // the token of an app has no user
-			s.roundErr = err
+			poll.roundErr = err
 			return err
 		}
-		s.user = &login
+		poll.user = &login
 	}
-	s.look.User = *s.user
+	poll.look.User = *poll.user
 	return nil
 }
 
 // findHead finds the repository, the branch's head and who pushed it. The head is "" if the branch
 // does not exist.
-func (s *branchPoll) findHead(ctx context.Context) (err error) {
-	s.repo, err = get(ctx, s.sharedCache().withMaxAge(rareCheckInterval), repoPath(s.look.Repo, ""), repositoryDetailsOf)
+func (poll *branchPoll) findHead(ctx context.Context) (err error) {
+	poll.repo, err = get(ctx, poll.sharedCache().withMaxAge(rareCheckInterval), repoPath(poll.look.Repo, ""), repositoryDetailsOf)
 	if err != nil {
 		return err
 	}
-	s.look.Default = s.look.Branch == s.repo.Default
-	s.checkRepos = []string{s.repo.Name}
+	poll.look.Default = poll.look.Branch == poll.repo.Default
+	poll.checkRepos = []string{poll.repo.Name}
 
-	wasMissing := s.state.Head == "" && s.state.Since != 0
+	wasMissing := poll.state.Head == "" && poll.state.Since != 0
 	if wasMissing {
-		if absent, err := s.isUnpushed(ctx); absent || err != nil {
+		if absent, err := poll.isBranchMissing(ctx); absent || err != nil {
 			return err
 		}
 	}
 
-	head, err := get(ctx, s.cache, repoPath(s.repo.Name, "/branches/%s", escapePath(s.look.Branch)), s.headOf)
+	head, err := get(ctx, poll.cache, repoPath(poll.repo.Name, "/branches/%s", escapePath(poll.look.Branch)), poll.headOf)
 	if hasStatus(err, http.StatusNotFound) { // either the branch is gone, or we may no longer see the repository
-		_, err = get(ctx, s.uncached(), repoPath(s.repo.Name, ""), func(*gh.Repository) (bool, bool) { return true, true })
+		_, err = get(ctx, poll.uncached(), repoPath(poll.repo.Name, ""), func(*gh.Repository) (bool, bool) { return true, true })
 	}
 	if err != nil {
 		return err
 	}
 
-	s.look.Head = head.SHA
-	s.look.Pusher = head.Committer
+	poll.look.Head = head.SHA
+	poll.look.Pusher = head.Committer
 	if head.SHA != "" {
-		s.look.URL += "/commit/" + escapePath(head.SHA)
+		poll.look.URL += "/commit/" + escapePath(head.SHA)
 	}
 	return nil
 }
 
 // headOf extracts the head of the polled branch. Its Committer is the best guess at who pushed.
-func (s *branchPoll) headOf(b *gh.Branch) (commit, bool) {
-	if b.Name != nil && b.GetName() != s.look.Branch { // the branch was renamed, and GitHub has redirected us
+func (poll *branchPoll) headOf(b *gh.Branch) (commit, bool) {
+	if b.Name != nil && b.GetName() != poll.look.Branch { // the branch was renamed, and GitHub has redirected us
 		return commit{}, true
 	}
 	c := b.GetCommit()
@@ -196,9 +196,9 @@ func branchHead(ctx context.Context, c cache, repo, branch string) (string, erro
 	})
 }
 
-// isUnpushed reports whether GitHub confirms that the branch does not exist.
-func (s *branchPoll) isUnpushed(ctx context.Context) (bool, error) {
-	head, err := branchHead(ctx, s.cache, s.repo.Name, s.look.Branch)
+// isBranchMissing reports whether GitHub confirms that the branch does not exist.
+func (poll *branchPoll) isBranchMissing(ctx context.Context) (bool, error) {
+	head, err := branchHead(ctx, poll.cache, poll.repo.Name, poll.look.Branch)
 	if hasStatus(err, http.StatusConflict) { // the repository is empty
 		return true, nil
 	}

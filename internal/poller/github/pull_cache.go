@@ -26,59 +26,59 @@ type quietPeriod struct {
 // A response about a pull request embeds the repository, so any push or star changes its ETag, and
 // the next poll costs a request. Once that has happened, the cached pages are reused without a
 // request for as long as a fingerprint of cheaper responses stays the same (WATCH-4).
-func (s *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) {
-	last, pulls := cachedPage[[]pull](s.cache, firstPage(s.pullListPath(repo, "all")))
-	isWorthwhile := last.Noisy && !last.More && len(pulls) > 0
-	if !isWorthwhile || s.noFingerprint[repo] {
-		return s.cache, nil
+func (poll *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) {
+	last, pulls := cachedPage[[]pull](poll.cache, firstPage(poll.pullListPath(repo, "all")))
+	isWorthwhile := last.Noisy && !last.HasNext && len(pulls) > 0
+	if !isWorthwhile || poll.noFingerprint[repo] {
+		return poll.cache, nil
 	}
-	fingerprint, err := s.pullsFingerprint(ctx, repo, pulls)
+	fingerprint, err := poll.pullsFingerprint(ctx, repo, pulls)
 	if err != nil {
-		s.noFingerprint[repo] = ignoreUnavailable(err) == nil
-		return s.cache, ignoreUnavailable(err)
+		poll.noFingerprint[repo] = ignoreUnavailable(err) == nil
+		return poll.cache, ignoreUnavailable(err)
 	}
 
 	key := "calm " + repo
 	var quiet quietPeriod
-	if json.Unmarshal(s.previous[key].Facts, &quiet) != nil || quiet.Fingerprint != fingerprint {
-		quiet = quietPeriod{Fingerprint: fingerprint, Since: s.Now().Unix()}
+	if json.Unmarshal(poll.previous[key].Facts, &quiet) != nil || quiet.Fingerprint != fingerprint {
+		quiet = quietPeriod{Fingerprint: fingerprint, Since: poll.Now().Unix()}
 	}
-	s.current[key] = page{Facts: json.RawMessage(domain.JSON(quiet))}
+	poll.current[key] = page{Facts: json.RawMessage(domain.JSON(quiet))}
 
 	// The fingerprint does not change when GitHub finishes its trial merge.
 	isTestingMerge := slices.ContainsFunc(pulls, func(listed pull) bool {
-		_, detailed := cachedPage[pull](s.cache, repoPath(repo, "/pulls/%d", listed.Number))
+		_, detailed := cachedPage[pull](poll.cache, repoPath(repo, "/pulls/%d", listed.Number))
 		return !listed.Closed && detailed.Mergeable == forge.Undecided
 	})
 	if isTestingMerge {
-		return s.cache, nil
+		return poll.cache, nil
 	}
-	pages := s.withMaxAge(rareCheckInterval)
+	pages := poll.withMaxAge(rareCheckInterval)
 	pages.notBefore = quiet.Since + pullLagSeconds
 	return pages, nil
 }
 
 // pullsFingerprint returns a text that changes when a pull request is opened, edited or closed, or
 // may have gained a conflict. pulls has the known pull requests, newest first.
-func (s *branchPoll) pullsFingerprint(ctx context.Context, repo string, pulls []pull) (string, error) {
-	fingerprint := s.look.Head
+func (poll *branchPoll) pullsFingerprint(ctx context.Context, repo string, pulls []pull) (string, error) {
+	fingerprint := poll.look.Head
 	open := slices.DeleteFunc(slices.Clone(pulls), func(p pull) bool { return p.Closed })
 	if len(open) == 0 {
-		opened, err := list(ctx, s.cache, s.pullListPath(repo, "open"), plainList, pullOf)
+		opened, err := list(ctx, poll.cache, poll.pullListPath(repo, "open"), plainList, pullOf)
 		if err != nil {
 			return "", err
 		}
-		base, err := branchHead(ctx, s.sharedCache(), repo, pulls[0].Base) // one may be opened and merged between two polls
+		base, err := branchHead(ctx, poll.sharedCache(), repo, pulls[0].Base) // one may be opened and merged between two polls
 		return fmt.Sprint(fingerprint, " ", len(opened), " ", base), err
 	}
 	for _, p := range open {
-		issue, err := get(ctx, s.cache, repoPath(repo, "/issues/%d", p.Number), func(i *gh.Issue) (string, bool) {
+		issue, err := get(ctx, poll.cache, repoPath(repo, "/issues/%d", p.Number), func(i *gh.Issue) (string, bool) {
 			return fmt.Sprint(i.GetState(), " ", unixSeconds(i.UpdatedAt), i.GetComments()), i.State != nil
 		})
 		if err != nil {
 			return "", err
 		}
-		base, err := branchHead(ctx, s.sharedCache(), repo, p.Base)
+		base, err := branchHead(ctx, poll.sharedCache(), repo, p.Base)
 		if err != nil {
 			return "", err
 		}

@@ -62,51 +62,51 @@ func (p pull) toForge() forge.Pull {
 
 // findPulls finds the pull requests from the branch, both in its repository and, for a fork, in the
 // parent.
-func (s *branchPoll) findPulls(ctx context.Context) error {
-	if err := s.findPullsIn(ctx, s.repo.Name); err != nil || s.repo.Parent == "" {
+func (poll *branchPoll) findPulls(ctx context.Context) error {
+	if err := poll.findPullsIn(ctx, poll.repo.Name); err != nil || poll.repo.Parent == "" {
 		return err
 	}
-	own := len(s.look.Pulls)
-	err := s.findPullsIn(ctx, s.repo.Parent)
-	if slices.ContainsFunc(s.look.Pulls[own:], func(p forge.Pull) bool { return !p.Closed || p.Head == s.look.Head }) {
-		s.checkRepos = append(s.checkRepos, s.repo.Parent)
+	own := len(poll.look.Pulls)
+	err := poll.findPullsIn(ctx, poll.repo.Parent)
+	if slices.ContainsFunc(poll.look.Pulls[own:], func(p forge.Pull) bool { return !p.Closed || p.Head == poll.look.Head }) {
+		poll.checkRepos = append(poll.checkRepos, poll.repo.Parent)
 	}
 	return err
 }
 
 // pullListPath returns the API path that lists the branch's pull requests in repo. state is "open"
 // or "all".
-func (s *branchPoll) pullListPath(repo, state string) string {
-	owner, _, _ := strings.Cut(s.repo.Name, "/")
-	return repoPath(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+s.look.Branch))
+func (poll *branchPoll) pullListPath(repo, state string) string {
+	owner, _, _ := strings.Cut(poll.repo.Name, "/")
+	return repoPath(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+poll.look.Branch))
 }
 
-// findPullsIn adds the branch's pull requests in one repository to s.look, oldest first.
-func (s *branchPoll) findPullsIn(ctx context.Context, repo string) error {
-	pages, err := s.pullCache(ctx, repo)
+// findPullsIn adds the branch's pull requests in one repository to poll.look, oldest first.
+func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) error {
+	pages, err := poll.pullCache(ctx, repo)
 	if err != nil {
 		return err
 	}
-	pulls, err := list(ctx, pages, s.pullListPath(repo, "all"), plainList, pullOf)
+	pulls, err := list(ctx, pages, poll.pullListPath(repo, "all"), plainList, pullOf)
 	if err != nil {
 		return err
 	}
 	for _, p := range slices.Backward(pulls) {
-		isFromBranch := s.repo.isSame(p.From) && p.Branch == s.look.Branch
-		isDuplicate := slices.ContainsFunc(s.look.Pulls, func(other forge.Pull) bool { return other.ID == p.ID })
+		isFromBranch := poll.repo.isSame(p.From) && p.Branch == poll.look.Branch
+		isDuplicate := slices.ContainsFunc(poll.look.Pulls, func(other forge.Pull) bool { return other.ID == p.ID })
 		if !isFromBranch || isDuplicate {
 			continue
 		}
 		found := p.toForge()
-		if s.state.Follows(found) {
-			if found, err = s.fetchPullDetails(ctx, pages, repo, p.Number); err != nil {
+		if poll.state.Follows(found) {
+			if found, err = poll.fetchPullDetails(ctx, pages, repo, p.Number); err != nil {
 				return err
 			}
 		}
-		s.look.Pulls = append(s.look.Pulls, found)
-		s.pullNumbers[repo] = append(s.pullNumbers[repo], found.Number)
+		poll.look.Pulls = append(poll.look.Pulls, found)
+		poll.pullNumbers[repo] = append(poll.pullNumbers[repo], found.Number)
 		if !found.Closed {
-			s.targets = append(s.targets, targetBranch{repo, found.Base})
+			poll.targets = append(poll.targets, targetBranch{repo, found.Base})
 		}
 	}
 	return nil
@@ -114,21 +114,21 @@ func (s *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 
 // fetchPullDetails returns a pull request with the facts that the list omits: whether it can be
 // merged, its remarks, and its removal from the merge queue.
-func (s *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo string, number int) (forge.Pull, error) {
+func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo string, number int) (forge.Pull, error) {
 	path := repoPath(repo, "/pulls/%d", number)
 	p, err := get(ctx, pullPages, path, pullOf)
 	found := p.toForge()
-	if err != nil || !s.state.Follows(found) {
+	if err != nil || !poll.state.Follows(found) {
 		return found, err
 	}
 
-	pages := s.cache
+	pages := poll.cache
 	var before pull
-	if json.Unmarshal(s.previous[path].Facts, &before) != nil || before.Activity != p.Activity {
+	if json.Unmarshal(poll.previous[path].Facts, &before) != nil || before.Activity != p.Activity {
 		pages.previous = nil // fetch anew, since a 304 would not link to a page that has just been added
 	}
-	if err = s.findRemarks(ctx, pages, repo, &found); err == nil {
-		err = s.findQueueRemoval(ctx, repo, &found)
+	if err = poll.findRemarks(ctx, pages, repo, &found); err == nil {
+		err = poll.findQueueRemoval(ctx, repo, &found)
 	}
 	return found, err
 }

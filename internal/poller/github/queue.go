@@ -31,18 +31,18 @@ func queueEventOf(e *gh.IssueEvent) (queueEvent, bool) {
 }
 
 // findQueueRemoval finds out whether the merge queue has removed a pull request (WATCH-12.1).
-func (s *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge.Pull) error {
-	if s.state.Since == 0 || p.Closed {
+func (poll *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge.Pull) error {
+	if poll.state.Since == 0 || p.Closed {
 		return nil
 	}
 	path := repoPath(repo, "/issues/%d/events", p.Number)
-	if refusal := s.previous[path]; s.isRecent(refusal.Asked, rareCheckInterval) { // GitHub refused recently, and each refusal costs a request
-		s.current[path] = refusal
+	if refusal := poll.previous[path]; poll.isRecent(refusal.FetchedAt, rareCheckInterval) { // GitHub refused recently, and each refusal costs a request
+		poll.current[path] = refusal
 		return nil
 	}
-	events, err := list(ctx, s.cache, path, plainList, queueEventOf)
+	events, err := list(ctx, poll.cache, path, plainList, queueEventOf)
 	if err != nil {
-		s.current[path] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
+		poll.current[path] = page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
 		return ignoreUnavailable(err)
 	}
 	var queued int64
@@ -52,16 +52,16 @@ func (s *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge
 		}
 	}
 	branch := fmt.Sprintf("gh-readonly-queue/%s/pr-%d-", p.Base, p.Number)
-	p.QueueChecks = func() []forge.Check { return s.queueChecks(ctx, repo, branch, queued) }
+	p.QueueChecks = func() []forge.Check { return poll.queueChecks(ctx, repo, branch, queued) }
 	return nil
 }
 
 // queueChecks returns the checks of the newest commit that the merge queue has tested since the
 // given time, on a branch whose name has the prefix. It ignores errors, since the mail is useful
 // without the checks.
-func (s *branchPoll) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
+func (poll *branchPoll) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
 	path := firstPage(repoPath(repo, "/actions/runs?event=merge_group"))
-	attempt, _ := get(ctx, s.uncached(), path, func(a *gh.WorkflowRuns) (forge.Look, bool) {
+	attempt, _ := get(ctx, poll.uncached(), path, func(a *gh.WorkflowRuns) (forge.Look, bool) {
 		i := slices.IndexFunc(a.WorkflowRuns, func(r *gh.WorkflowRun) bool {
 			return strings.HasPrefix(r.GetHeadBranch(), prefix) && r.GetCreatedAt().Unix() >= since
 		})
@@ -71,10 +71,10 @@ func (s *branchPoll) queueChecks(ctx context.Context, repo, prefix string, since
 		return forge.Look{
 			Branch: a.WorkflowRuns[i].GetHeadBranch(),
 			Head:   a.WorkflowRuns[i].GetHeadSHA(),
-			Time:   s.look.Time,
+			Time:   poll.look.Time,
 		}, true
 	})
-	queue := branchPoll{cache: s.uncached(), look: attempt, repo: repository{Name: repo}, checkRepos: []string{repo}}
+	queue := branchPoll{cache: poll.uncached(), look: attempt, repo: repository{Name: repo}, checkRepos: []string{repo}}
 	_ = queue.findChecks(ctx)
 	return queue.look.Checks
 }

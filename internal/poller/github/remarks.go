@@ -62,34 +62,34 @@ func commentOf(c *gh.IssueComment) (remark, bool) {
 
 // findRemarks fills in the reviews and comments of a pull request. It fetches the reviews before
 // the line comments, so that each listed review has all its comments.
-func (s *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
-	if p.Reviews, err = listRemarks(ctx, s, pages, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
+func (poll *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
+	if p.Reviews, err = listRemarks(ctx, poll, pages, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
 		return err
 	}
 	lines := pages
-	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return s.state.IsNew(*p, r) }) {
+	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return poll.state.IsNew(*p, r) }) {
 		lines.previous = nil // the review's comments may be cached from when it was pending, but now their text is needed
 	}
-	if p.LineComments, err = listRemarks(ctx, s, lines, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
+	if p.LineComments, err = listRemarks(ctx, poll, lines, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
 		return err
 	}
 	unifyCopilotLogin(p)
-	if p.Comments, err = s.fetchComments(ctx, pages, repo, *p); err != nil {
+	if p.Comments, err = poll.fetchComments(ctx, pages, repo, *p); err != nil {
 		return err
 	}
-	s.addCommands(repo, p)
-	return s.findPrivateMembers(ctx, repo, p)
+	poll.addCommands(repo, p)
+	return poll.findPrivateMembers(ctx, repo, p)
 }
 
 // findPrivateMembers sets Member in new remarks whose authors look like outsiders, but may push.
-func (s *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) (err error) {
+func (poll *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) (err error) {
 	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
 		for i, r := range all {
-			looksLikeOutsider := !r.Member && r.Author != "" && r.Author != s.look.User
-			if !looksLikeOutsider || !s.state.IsNew(*p, r) {
+			looksLikeOutsider := !r.Member && r.Author != "" && r.Author != poll.look.User
+			if !looksLikeOutsider || !poll.state.IsNew(*p, r) {
 				continue
 			}
-			if all[i].Member, err = s.mayPush(ctx, repo, r.Author); err != nil {
+			if all[i].Member, err = poll.mayPush(ctx, repo, r.Author); err != nil {
 				return err
 			}
 		}
@@ -99,22 +99,22 @@ func (s *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *for
 
 // fetchComments returns the plain comments of a pull request. It bypasses the cache while an edit
 // is being debounced, because that needs the comment's text at each poll.
-func (s *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
+func (poll *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
 	path := repoPath(repo, "/issues/%d/comments", p.Number)
-	all, err := listRemarks(ctx, s, pages, path, commentOf)
-	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && s.state.IsNew(p, r) }) {
+	all, err := listRemarks(ctx, poll, pages, path, commentOf)
+	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && poll.state.IsNew(p, r) }) {
 		pages.previous = nil
-		return listRemarks(ctx, s, pages, path, commentOf)
+		return listRemarks(ctx, poll, pages, path, commentOf)
 	}
 	return all, err
 }
 
 // addCommands gives each remark a shell command that prints it, without the remarks of other
 // people.
-func (s *branchPoll) addCommands(repo string, p *forge.Pull) {
+func (poll *branchPoll) addCommands(repo string, p *forge.Pull) {
 	api := "gh api "
-	if s.host != "github.com" {
-		api += "--hostname " + s.host + " "
+	if poll.host != "github.com" {
+		api += "--hostname " + poll.host + " "
 	}
 	for i, r := range p.Reviews {
 		review := api + repoPath(repo, "/pulls/%d/reviews/%s", p.Number, r.ID[1:])
@@ -145,11 +145,11 @@ func unifyCopilotLogin(p *forge.Pull) {
 
 // listRemarks fetches a list of remarks, and records in the poll's Details which commit each is
 // about.
-func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
+func listRemarks[E any](ctx context.Context, poll *branchPoll, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
 	found, err := list(ctx, c, path, plainList, extract)
 	listed := map[string]bool{} // to drop duplicates, since pages can shift between two requests
 	for _, r := range found {
-		s.look.Details.Reviewed[r.ID] = r.commit
+		poll.look.Details.Reviewed[r.ID] = r.commit
 		if listed[r.ID] {
 			continue
 		}
@@ -162,17 +162,17 @@ func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string
 
 // mayPush reports whether a user has write access to a repository. This identifies collaborators
 // whose membership is private, whom a comment shows as outsiders.
-func (s *branchPoll) mayPush(ctx context.Context, repo, login string) (bool, error) {
+func (poll *branchPoll) mayPush(ctx context.Context, repo, login string) (bool, error) {
 	if strings.HasSuffix(login, "[bot]") { // an app may repeat what strangers wrote, so it is never trusted this way
 		return false, nil
 	}
 	path := repoPath(repo, "/collaborators/%s/permission", url.PathEscape(login))
-	if may, asked := s.pushRights[path]; asked {
+	if may, asked := poll.pushRights[path]; asked {
 		return may, nil
 	}
-	may, err := get(ctx, s.uncached(), path, func(p *gh.RepositoryPermissionLevel) (bool, bool) {
+	may, err := get(ctx, poll.uncached(), path, func(p *gh.RepositoryPermissionLevel) (bool, bool) {
 		return p.GetPermission() == "admin" || p.GetPermission() == "write", true
 	})
-	s.pushRights[path] = may
+	poll.pushRights[path] = may
 	return may, ignoreUnavailable(err)
 }

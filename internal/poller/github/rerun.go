@@ -16,21 +16,21 @@ type runOfGroup struct {
 }
 
 // repoFlag returns the --repo flag that selects a repository in a gh command.
-func (s *branchPoll) repoFlag(repo string) string {
-	return "--repo " + strings.TrimPrefix(s.host+"/"+repo, "github.com/")
+func (poll *branchPoll) repoFlag(repo string) string {
+	return "--repo " + strings.TrimPrefix(poll.host+"/"+repo, "github.com/")
 }
 
 // rerunCommand implements verdict.Details.Rerun. The command reruns only the given jobs and those
 // that depend on them, because another red job of the run may be a deployment.
-func (s *branchPoll) rerunCommand(ids []verdict.CheckID) string {
-	r, isRun := s.runOfGroup[ids[0].Group]
+func (poll *branchPoll) rerunCommand(ids []verdict.CheckID) string {
+	r, isRun := poll.runOfGroup[ids[0].Group]
 	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamicEvent { // GitHub cannot rerun either of these
 		return ""
 	}
 
 	var firstJob string
 	coversAll := true
-	for _, c := range s.look.Checks {
+	for _, c := range poll.look.Checks {
 		id := verdict.CheckID{Group: c.Group, Key: c.Key}
 		if id == ids[0] {
 			firstJob = c.Attempt
@@ -41,12 +41,12 @@ func (s *branchPoll) rerunCommand(ids []verdict.CheckID) string {
 		}
 	}
 
-	command := fmt.Sprintf("gh run rerun --job %s %s", firstJob, s.repoFlag(r.repo))
+	command := fmt.Sprintf("gh run rerun --job %s %s", firstJob, poll.repoFlag(r.repo))
 	switch {
 	case ids[0].Key == "":
-		command = fmt.Sprintf("gh run rerun %d %s", r.ID, s.repoFlag(r.repo))
+		command = fmt.Sprintf("gh run rerun %d %s", r.ID, poll.repoFlag(r.repo))
 	case coversAll && len(ids) > 1:
-		command = fmt.Sprintf("gh run rerun %d --failed %s", r.ID, s.repoFlag(r.repo))
+		command = fmt.Sprintf("gh run rerun %d --failed %s", r.ID, poll.repoFlag(r.repo))
 	}
 	if r.Conclusion == "" || r.Conclusion == statusWaiting {
 		command += " # once the run has ended"

@@ -89,7 +89,7 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 		for _, subscription := range b.Join {
 			if recipe, ok := recipes.Find(subscription.Recipe); ok && recipe.HasBranch() {
 				selects := inbox.DefaultRules(recipe.Queue)
-				selects.Filter, selects.Template = recipe.Branch(subscription.Repo, subscription.Branch).Filter, recipe.TextFor(false)
+				selects.Filter, selects.Template = recipe.ForBranch(subscription.Repo, subscription.Branch).Filter, recipe.TemplateFor(false)
 				subscriptions = append(subscriptions, inbox.Route(user, subscription.Recipe, subscription.Repo, subscription.Branch, selects))
 			}
 		}
