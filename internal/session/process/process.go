@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/win"
@@ -51,12 +53,14 @@ func (p Process) isIntermediary() bool {
 	return p.runs("gaff") || slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(between, p.runs)
 }
 
-// runs reports whether the name of a process's program, or of the script that node runs, begins
-// with program.
+// runs reports whether a process is a program of that name, or node with such a script. The name may
+// have a suffix, as in codex-x86_64 or gemini.js, but must not begin a longer word, as pi does in pipenv.
 func (p Process) runs(program string) bool {
 	for _, arg := range p.Args {
 		if name := filepath.Base(arg); name != "node" && name != "node.exe" && !strings.HasPrefix(arg, "-") {
-			return program != "" && strings.HasPrefix(name, program)
+			suffix, found := strings.CutPrefix(name, program)
+			next, _ := utf8.DecodeRuneInString(suffix)
+			return program != "" && found && !unicode.IsLetter(next)
 		}
 	}
 	return false

@@ -27,6 +27,19 @@ func TestOnlyInteractiveProcessesAreAttended(t *testing.T) {
 	}
 }
 
+func TestAHostIsNotTakenForAProgramWithALongerName(t *testing.T) {
+	for line, want := range map[string]bool{
+		"pi pi": true, "pi node /usr/bin/pi": true, "pi pi-rpc": true, "codex /x/codex-x86_64": true, "claude-code claude.exe": true,
+		"pi /usr/bin/pipenv run tundish": false, "pi pixi run test": false,
+	} {
+		words := strings.Fields(line)
+		agentHost, _ := host.Find(words[0])
+		if got := (Process{Args: words[1:]}).Is(agentHost); got != want {
+			t.Errorf("%s: got %v", line, got)
+		}
+	}
+}
+
 // Rules: WAKE-7.1
 func TestProcessListIncludesThisProcess(t *testing.T) {
 	if runtime.GOOS != "linux" && runtime.GOOS != "darwin" {
