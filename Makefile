@@ -442,15 +442,21 @@ HOST_gemini          := @google/gemini-cli@0.72.0
 HOST_copilot         := @github/copilot@1.0.102
 HOST_opencode        := opencode-ai@1.19.5
 HOST_opencode-plugin := @opencode-ai/plugin@1.19.3
+HOST_pi              := @earendil-works/pi-coding-agent@1.10.0
+HOST_pi-node         := nodejs=22
 HOST_gaff            := gaffr==0.1.4
 
 .PHONY: hosts
-hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
+hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
 		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
 
 $(HOSTS)/%/node_modules:
 	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)
+
+# pi needs a later Node.js than the other hosts.
+$(HOSTS)/pi-node/bin/node:
+	micromamba create -y -p "$(abspath $(HOSTS))/pi-node" -c conda-forge $(HOST_pi-node)
 
 $(HOSTS)/gaff/bin/gaff:
 	python3 -m venv $(HOSTS)/gaff

@@ -64,6 +64,7 @@ func knownHosts() []knownHost {
 		{"gaff", "", Gaff},
 		{"cursor", "", Cursor},
 		{"copilot", "COPILOT_AGENT_SESSION_ID", Copilot},
+		{"pi", "PI_SESSION_ID", Pi},
 		{"text", "", plainText},
 	}
 }

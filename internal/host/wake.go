@@ -1,6 +1,9 @@
 package host
 
-import "runtime"
+import (
+	"runtime"
+	"strings"
+)
 
 // WokeMail is the exit code of tundish wake if it has printed mail.
 const WokeMail = 10
@@ -28,6 +31,18 @@ func Wakeable() (names []string) {
 		}
 	}
 	return names
+}
+
+// WakeableList names the hosts that tundish can wake on some system. It is for the help, which is the same
+// on all systems.
+func WakeableList() string {
+	var names []string
+	for _, h := range All() {
+		if h.Wakeable {
+			names = append(names, h.Name)
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // WakesFrom returns the end of a sentence about waking, for a host that runs no hook before a session's

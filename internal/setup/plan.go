@@ -149,6 +149,9 @@ func (plan *Plan) planHooks(p *HostPlan) error {
 	if recipe, _ := recipes.Find(r.Recipe); recipe.NarrowingWarning != "" && r.ByBranch() && r.GitHub != settings.On {
 		p.note(recipe.NarrowingWarning)
 	}
+	for _, limit := range p.Host.Limits(r.Place) {
+		p.note(limit)
+	}
 	if inVersionedFolder(binary) {
 		p.note("an upgrade may remove " + binary + "; tundish doctor then says whether to run init again")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/setup"
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
@@ -47,7 +48,7 @@ been tested.
 branch. While sessions are open, "tundish watch" polls GitHub with your gh
 login.
 
---wake lets mail wake idle sessions of claude-code, codex, opencode and copilot.
+--wake lets mail wake idle sessions of ` + host.WakeableList() + `.
 Each wake-up costs a model request.
 
 --allow lets agents reply without a permission prompt, even in a sandbox. Every

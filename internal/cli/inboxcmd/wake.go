@@ -38,8 +38,8 @@ func Wake(env *cli.Env) *cobra.Command {
 		Use:   "wake HOST [--auto | --as WHO]",
 		Short: "Wait for mail that wakes an idle session",
 		Long: `Wait for mail for WHO, print it and exit 10. This is run by the hooks and
-plugins that "tundish init HOST --wake" installs. HOST is claude-code, codex,
-opencode or copilot.
+plugins that "tundish init HOST --wake" installs. HOST is one of
+` + host.WakeableList() + `.
 
 Each wake-up costs a model request, so they are rate limited: see
 "tundish docs how-to-wake".

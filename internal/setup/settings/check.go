@@ -39,6 +39,9 @@ func (s Settings) Check(p Place, expected Expected) Report {
 		if hasPlugin {
 			r.notePlugin(s, p, plugin)
 		}
+		for _, limit := range s.Limits(p) {
+			r.Add(Finding{Note, limit, ""})
+		}
 		if !s.Proven {
 			r.Add(unknown("whether "+s.Title+" takes it: written from its documentation, never seen to run", "watch a session"))
 		}

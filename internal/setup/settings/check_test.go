@@ -217,6 +217,7 @@ func TestCheckReportsWhetherCodexTrustsAHook(t *testing.T) {
 func TestEachHostsFilesAreFound(t *testing.T) {
 	moved := map[string]string{
 		"CLAUDE_CONFIG_DIR": "/c", "CODEX_HOME": "/x", "GEMINI_CLI_HOME": "/g", "XDG_CONFIG_HOME": "/cfg", "COPILOT_HOME": "relative",
+		"PI_CODING_AGENT_DIR": "/agent",
 	}
 	for _, test := range []struct{ host, user, project, moved string }{
 		{"claude-code", "/h/.claude/settings.json", "/p/.claude/settings.json", "/c/settings.json"},
@@ -226,6 +227,7 @@ func TestEachHostsFilesAreFound(t *testing.T) {
 		{"gaff", "/h/.config/gaff/handlers.yml", "", "/h/.config/gaff/handlers.yml"},
 		{"cursor", "/h/.cursor/hooks.json", "/p/.cursor/hooks.json", "/h/.cursor/hooks.json"},
 		{"copilot", "/h/.copilot/hooks/tundish.json", "/p/.github/hooks/tundish.json", "/h/.copilot/hooks/tundish.json"},
+		{"pi", "/h/.pi/agent/extensions/tundish.js", "/p/.pi/extensions/tundish.js", "/agent/extensions/tundish.js"},
 	} {
 		h, _ := Find(test.host)
 		none := func(string) string { return "" }

@@ -79,11 +79,18 @@ func (d desk) write(t testing.TB, text []byte) {
 	}
 }
 
+// hasScript reports whether a host's file of hooks is a script that init writes as a whole.
+func hasScript(host string) bool {
+	s, _ := Find(host)
+	_, ok := s.hookFile.editor.(script)
+	return ok
+}
+
 // samples are real-looking files of a host's kind, and no file at all.
 func samples(t testing.TB, host string) map[string][]byte {
 	t.Helper()
-	folder := map[string]string{"gaff": "yaml", "opencode": ""}[host]
-	if host != "gaff" && host != "opencode" {
+	folder := map[string]string{"gaff": "yaml"}[host]
+	if host != "gaff" && !hasScript(host) {
 		folder = "json"
 	}
 	found := map[string][]byte{"no file": nil}

@@ -50,6 +50,8 @@ type Settings struct {
 	checkVersion func(context.Context) []Finding
 	// manualSteps returns what the user must still do after init. It may be nil.
 	manualSteps func(Place) []string
+	// limits returns what tundish cannot do in the host, where a user would expect it. It may be nil.
+	limits func(Place) []string
 	// wakeScreenNote describes what the user sees when mail wakes a session, if that is surprising.
 	wakeScreenNote string
 }
@@ -71,6 +73,7 @@ func known() []knownSettings {
 		{"gaff", gaff},
 		{"cursor", cursor},
 		{"copilot", copilot},
+		{"pi", pi},
 	}
 }
 
@@ -163,6 +166,14 @@ func (s Settings) ManualSteps(p Place, wakes bool) (lines []string) {
 		lines = append(lines, s.wakeScreenNote)
 	}
 	return lines
+}
+
+// Limits returns what tundish cannot do in the host. Both init and doctor note it (SETUP-6.8).
+func (s Settings) Limits(p Place) []string {
+	if s.limits == nil {
+		return nil
+	}
+	return s.limits(p)
 }
 
 // StartAs returns the command that starts a session with a role (SES-7).

@@ -92,7 +92,7 @@ func TestBrokenFilesStay(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, host := range Names() {
-			if host == "opencode" || (filepath.Ext(path) == ".yml") != (host == "gaff") {
+			if hasScript(host) || (filepath.Ext(path) == ".yml") != (host == "gaff") {
 				continue
 			}
 			if filepath.Base(path) == "twice.json" && host != "codex" {

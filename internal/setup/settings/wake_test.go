@@ -145,7 +145,7 @@ func TestEachVersionOfAScriptIsKnown(t *testing.T) {
 // and go with --remove, while the rest of a user's file keeps its bytes.
 // Rules: WAKE-1.1, WAKE-1.2
 func TestExtraFilesForWakeComeAndGoWithIt(t *testing.T) {
-	for _, host := range []string{"opencode", "copilot"} {
+	for _, host := range []string{"opencode", "copilot", "pi"} {
 		for _, before := range []string{"", "{}\n", "{\n  // mine\n  \"theme\": \"dark\",\n}\n", `{"plugin":["./a.js"],"x":1}`, "{\n\t\"plugin\": [\n\t\t\"./a.js\"\n\t]\n}"} {
 			d := newDesk(t, host)
 			file := d.host.wakeFiles[len(d.host.wakeFiles)-1].path(d.place)

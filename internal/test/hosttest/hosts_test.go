@@ -31,7 +31,7 @@ type parent interface {
 }
 
 func agents() []agent {
-	return []agent{claude{}, codex{}, gemini{}, opencode{}, gaff{}, copilot{}}
+	return []agent{claude{}, codex{}, gemini{}, opencode{}, gaff{}, copilot{}, pi{}}
 }
 
 // marketplace is the root of the repository.

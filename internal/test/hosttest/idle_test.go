@@ -3,6 +3,7 @@
 package hosttest_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"runtime"
@@ -20,7 +21,7 @@ const (
 )
 
 // sleepers are the hosts whose idle sessions mail can wake.
-func sleepers() []agent { return []agent{claude{}, codex{}, opencode{}, copilot{}} }
+func sleepers() []agent { return []agent{claude{}, codex{}, opencode{}, copilot{}, pi{}} }
 
 // TestMailWakesAnIdleSession has a session of a role in which nobody types. Mail wakes it that is
 // there at the start, and later mail. Each mail takes a request, and its ack another one.
@@ -53,7 +54,7 @@ func TestMailWakesAnIdleSession(t *testing.T) {
 			rest()
 			took = append(took, wake(r, l))
 		}
-		s.say("/exit", s.ended)
+		s.say(cmp.Or(h.look().exit, "/exit"), s.ended)
 		left := time.Now()
 		r.until("nothing waits for mail", func() bool { return r.processes("wake") == nil })
 		if late := time.Since(left); late > 5*time.Second {

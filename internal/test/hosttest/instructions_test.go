@@ -29,6 +29,8 @@ func TestInstructionsReachTheModel(t *testing.T) {
 		{opencode{}, ".config/opencode/AGENTS.md"},
 		{opencode{}, ".claude/CLAUDE.md"},
 		{copilot{}, ".copilot/copilot-instructions.md"},
+		{pi{}, ".pi/agent/AGENTS.md"},
+		{pi{}, ".pi/agent/CLAUDE.md"},
 	} {
 		t.Run(c.host.name()+"-"+filepath.Base(c.file), func(t *testing.T) {
 			t.Parallel()

@@ -4,6 +4,7 @@ package hosttest_test
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +15,8 @@ import (
 // 8954868 wrote. With today's program they still deliver, also without a terminal, and wake.
 func TestReleasedHooksStillDeliverAndWake(t *testing.T) {
 	t.Parallel()
-	each(t, named(), func(t *testing.T, h agent) {
+	released := slices.DeleteFunc(named(), func(h agent) bool { return h == pi{} })
+	each(t, released, func(t *testing.T, h agent) {
 		r := newRun(t, h)
 		written, err := txtar.ParseFile(filepath.Join("testdata", "released", h.name()+".txtar"))
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 type look struct {
 	ready  string // when it takes the first prompt
 	dialog string // when it asks for a permission
+	exit   string // is no pattern, but the command that ends it; empty for /exit
 }
 
 // terminal is a session of a host with its user in front of it.
