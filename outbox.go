@@ -33,12 +33,12 @@ func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 		return nil, err
 	}
 	o.Log = cmp.Or(o.Log, slog.Default())
-	maker := routes.Maker{Receivers: receivers.New(in.publishPrompt)}
-	configured, err := maker.Routes(nil, *in.outbox)
+	builder := routes.Builder{Receivers: receivers.New(in.publishPrompt)}
+	configured, err := builder.Routes(nil, *in.outbox)
 	if err != nil {
 		return nil, err
 	}
-	if err := maker.Ready(func(warning string) { o.Log.Warn("tundish: " + warning) }); err != nil {
+	if err := builder.CheckReady(func(warning string) { o.Log.Warn("tundish: " + warning) }); err != nil {
 		return nil, err
 	}
 	o.Store, _ = in.store.(storage.Outbox) // all stores that Open creates implement it

@@ -23,9 +23,9 @@ func NewLedger(command string) (delivery.LedgerProbe, error) {
 
 // runLedger runs a ledger's program. It returns the printed state with its prefix, or "" for no
 // record.
-func runLedger(ctx context.Context, words command, env []string, l timeouts) (string, error) {
+func runLedger(ctx context.Context, words command, env []string, limits timeouts) (string, error) {
 	const prefix = "LEDGER_STATE_"
-	answer, _, err := runForOutput(ctx, words, env, nil, l)
+	answer, _, err := runForOutput(ctx, words, env, nil, limits)
 	switch {
 	case err != nil || answer == "":
 		return "", err

@@ -51,13 +51,13 @@ type exitStatus struct {
 //
 // Linux kills the program when the thread that started it ends, so the goroutine stays locked to
 // its thread until then.
-func startProcess(ctx context.Context, words command, env []string, stdout io.Writer, l timeouts) (*process, error) {
+func startProcess(ctx context.Context, words command, env []string, stdout io.Writer, limits timeouts) (*process, error) {
 	secrets, longest := secretValues()
-	p := &process{timeouts: l, secrets: secrets, stderr: tailBuffer{limit: maxQuote + longest}}
+	p := &process{timeouts: limits, secrets: secrets, stderr: tailBuffer{limit: maxQuote + longest}}
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Env = env
 	cmd.SysProcAttr = processAttributes()
-	cmd.WaitDelay = l.killAfter
+	cmd.WaitDelay = limits.killAfter
 	cmd.Cancel = func() error {
 		p.cancelled = true
 		return terminate(cmd.Process)

@@ -42,7 +42,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	if err != nil {
 		return outbox.VerdictInconclusive, err
 	}
-	answer, end, err := runForOutput(ctx, v.command, entryEnv(ctx, entry), line, v.timeouts)
+	answer, exit, err := runForOutput(ctx, v.command, entryEnv(ctx, entry), line, v.timeouts)
 	if err != nil {
 		return outbox.VerdictInconclusive, err
 	}
@@ -52,8 +52,8 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	case "absent":
 		return outbox.VerdictAbsent, nil
 	case "inconclusive":
-		if end.stderr != "" {
-			return outbox.VerdictInconclusive, errors.New(end.stderr)
+		if exit.stderr != "" {
+			return outbox.VerdictInconclusive, errors.New(exit.stderr)
 		}
 		return outbox.VerdictInconclusive, fmt.Errorf("%s finds no proof", v.command.name())
 	}
@@ -62,19 +62,19 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 
 // runForOutput runs a program with the given input, and returns its output without surrounding
 // white space. It returns an error if the program fails or prints more than maxOutput bytes.
-func runForOutput(ctx context.Context, words command, env []string, input []byte, l timeouts) (string, exitStatus, error) {
+func runForOutput(ctx context.Context, words command, env []string, input []byte, limits timeouts) (string, exitStatus, error) {
 	printed := headBuffer{limit: maxOutput}
-	p, err := startProcess(ctx, words, env, &printed, l)
+	p, err := startProcess(ctx, words, env, &printed, limits)
 	if err != nil {
 		return "", exitStatus{}, err
 	}
 	p.writeInput(input)
-	end := p.wait()
+	exit := p.wait()
 	switch {
-	case end.cancelled || end.code != 0:
-		return "", end, end.err(words)
+	case exit.cancelled || exit.code != 0:
+		return "", exit, exit.err(words)
 	case len(printed.kept) > maxOutput:
-		return "", end, fmt.Errorf("%s printed more than %d bytes", words.name(), maxOutput)
+		return "", exit, fmt.Errorf("%s printed more than %d bytes", words.name(), maxOutput)
 	}
-	return strings.TrimSpace(string(printed.kept)), end, nil
+	return strings.TrimSpace(string(printed.kept)), exit, nil
 }

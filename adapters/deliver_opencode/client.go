@@ -58,14 +58,14 @@ type response struct {
 
 // do sends one request, and returns its response within timeout. It calls checkLease right before
 // the first byte. If nothing was sent, the error is an *httpsend.UnsentError.
-func (s client) do(ctx context.Context, method, path string, body []byte, timeout time.Duration, checkLease func() error) (response, error) {
+func (c client) do(ctx context.Context, method, path string, body []byte, timeout time.Duration, checkLease func() error) (response, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	request, secrets, err := s.newRequest(ctx, method, path, body)
+	request, secrets, err := c.newRequest(ctx, method, path, body)
 	if err != nil {
 		return response{}, &httpsend.UnsentError{Err: err}
 	}
-	raw, err := s.dialer.Do(request, checkLease)
+	raw, err := c.dialer.Do(request, checkLease)
 	if _, unsent := errors.AsType[*httpsend.UnsentError](err); unsent {
 		return response{}, err
 	}
@@ -78,12 +78,12 @@ func (s client) do(ctx context.Context, method, path string, body []byte, timeou
 }
 
 // newRequest builds a request. It also returns the secrets in it, which no error may show.
-func (s client) newRequest(ctx context.Context, method, path string, body []byte) (*http.Request, []string, error) {
+func (c client) newRequest(ctx context.Context, method, path string, body []byte) (*http.Request, []string, error) {
 	var content io.Reader
 	if body != nil {
 		content = io.NopCloser(bytes.NewReader(body)) // cannot be rewound, so the transport cannot repeat it
 	}
-	request, err := http.NewRequestWithContext(ctx, method, s.address+path, content)
+	request, err := http.NewRequestWithContext(ctx, method, c.address+path, content)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -93,10 +93,10 @@ func (s client) newRequest(ctx context.Context, method, path string, body []byte
 		request.ContentLength = int64(len(body))
 		request.Header.Set("Content-Type", "application/json")
 	}
-	if s.login == nil {
+	if c.login == nil {
 		return request, nil, nil
 	}
-	user, password, err := s.login()
+	user, password, err := c.login()
 	if err != nil {
 		return nil, nil, fmt.Errorf("the password of opencode cannot be read: %w", err)
 	}

@@ -26,20 +26,20 @@ const (
 
 // checkMessage fetches a message by its id from version 1, and returns its state. For any state but
 // stored, the error explains it.
-func (s client) checkMessage(ctx context.Context, session, id string) (messageState, error) {
-	a, err := s.do(ctx, http.MethodGet, sessionPath(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
+func (c client) checkMessage(ctx context.Context, session, id string) (messageState, error) {
+	resp, err := c.do(ctx, http.MethodGet, sessionPath(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {
 		return unknown, err
 	}
-	switch a.status {
+	switch resp.status {
 	case http.StatusOK:
 	case http.StatusNotFound:
 		return absent, errors.New("opencode has no such message")
 	default:
-		return unknown, a.err()
+		return unknown, resp.err()
 	}
 	var m message
-	if json.Unmarshal(a.body, &m) != nil || m.Info.ID != id {
+	if json.Unmarshal(resp.body, &m) != nil || m.Info.ID != id {
 		return unknown, errors.New("opencode answered with something other than the message")
 	}
 	return m.state()
@@ -48,16 +48,16 @@ func (s client) checkMessage(ctx context.Context, session, id string) (messageSt
 // findMessageOfEntry searches a session of version 1 for a message from any send of an entry. Its
 // results are those of checkMessage. If the session is too long for one response, the state is
 // unknown.
-func (s client) findMessageOfEntry(ctx context.Context, session, entryID string) (messageState, error) {
-	a, err := s.do(ctx, http.MethodGet, sessionPath(session)+"/message", nil, readTimeout, noLeaseCheck)
+func (c client) findMessageOfEntry(ctx context.Context, session, entryID string) (messageState, error) {
+	resp, err := c.do(ctx, http.MethodGet, sessionPath(session)+"/message", nil, readTimeout, noLeaseCheck)
 	if err != nil {
 		return unknown, err
 	}
-	if a.status != http.StatusOK {
-		return unknown, a.err()
+	if resp.status != http.StatusOK {
+		return unknown, resp.err()
 	}
 	var all []message
-	if json.Unmarshal(a.body, &all) != nil || all == nil {
+	if json.Unmarshal(resp.body, &all) != nil || all == nil {
 		return unknown, errors.New("opencode answered with something other than the messages of the session")
 	}
 	for _, m := range all {

@@ -15,24 +15,24 @@ import (
 const maxQuote = 300
 
 // classify returns nil for a status of 2xx, and otherwise the response as a marked error.
-func (a response) classify(now time.Time) error {
-	return httpsend.MarkByStatus(a.err(), a.status, a.header.Get("Retry-After"), now)
+func (r response) classify(now time.Time) error {
+	return httpsend.MarkByStatus(r.err(), r.status, r.header.Get("Retry-After"), now)
 }
 
 // err describes the response as an error. It quotes the server's message, unless that contains a
 // secret.
-func (a response) err() error {
-	err := fmt.Errorf("opencode answered %d %s", a.status, http.StatusText(a.status))
+func (r response) err() error {
+	err := fmt.Errorf("opencode answered %d %s", r.status, http.StatusText(r.status))
 	var body struct {
 		Data struct {
 			Message string `json:"message"`
 		} `json:"data"`
 		Message string `json:"message"` // of version 2
 	}
-	if json.Unmarshal(a.body, &body) != nil {
+	if json.Unmarshal(r.body, &body) != nil {
 		return err
 	}
-	if text := cmp.Or(body.Data.Message, body.Message); text != "" && !containsSecret(text, a.secrets) {
+	if text := cmp.Or(body.Data.Message, body.Message); text != "" && !containsSecret(text, r.secrets) {
 		err = fmt.Errorf("%w: %s", err, clip(text))
 	}
 	return err

@@ -35,40 +35,40 @@ type modelRef struct {
 // getSession fetches a session, and finds out the server's version on the way. The version is not
 // cached, because a server can be upgraded while a worker runs. An error is never ambiguous,
 // because the prompt has not been sent yet.
-func (s client) getSession(ctx context.Context, id string, checkLease func() error) (session, error) {
+func (c client) getSession(ctx context.Context, id string, checkLease func() error) (session, error) {
 	var found session
-	a, err := s.do(ctx, http.MethodGet, sessionPath(id), nil, readTimeout, checkLease)
+	resp, err := c.do(ctx, http.MethodGet, sessionPath(id), nil, readTimeout, checkLease)
 	if err != nil {
 		return session{}, outbox.Transient(err)
 	}
-	if a.decodeInto(&found) && found.ID == id {
+	if resp.decodeInto(&found) && found.ID == id {
 		return found, nil
 	}
 	// Version 1 has routes under /api too, but they address a different conversation. So the
 	// version is checked before those routes are used.
-	info, err := s.do(ctx, http.MethodGet, "/api/info", nil, readTimeout, checkLease)
+	info, err := c.do(ctx, http.MethodGet, "/api/info", nil, readTimeout, checkLease)
 	switch {
 	case err != nil:
 		return session{}, outbox.Transient(err)
 	case info.isVersion2():
-		return s.getSessionV2(ctx, id, checkLease)
-	case a.status == http.StatusOK: // the web client's page, which needs no password, so the other response says more
+		return c.getSessionV2(ctx, id, checkLease)
+	case resp.status == http.StatusOK: // the web client's page, which needs no password, so the other response says more
 		return session{}, info.unexpected("the session")
 	}
-	return session{}, a.unexpected("the session")
+	return session{}, resp.unexpected("the session")
 }
 
 // inheritFromLastPrompt returns a session of version 1 with the agent and the model of its last
 // prompt. A forked session shows neither until it gets a prompt of its own.
-func (s client) inheritFromLastPrompt(ctx context.Context, target session, checkLease func() error) (session, error) {
+func (c client) inheritFromLastPrompt(ctx context.Context, target session, checkLease func() error) (session, error) {
 	path := sessionPath(target.ID) + "/message"
 	var newest []message
-	if err := s.getJSON(ctx, path+"?limit=1", "the session's last message", &newest, checkLease); err != nil || len(newest) == 0 {
+	if err := c.getJSON(ctx, path+"?limit=1", "the session's last message", &newest, checkLease); err != nil || len(newest) == 0 {
 		return target, err
 	}
 	last := newest[len(newest)-1]
 	if parent := last.Info.ParentID; parent != "" { // a reply, which may come from an internal agent, so use its prompt
-		if err := s.getJSON(ctx, path+"/"+url.PathEscape(parent), "the session's last prompt", &last, checkLease); err != nil {
+		if err := c.getJSON(ctx, path+"/"+url.PathEscape(parent), "the session's last prompt", &last, checkLease); err != nil {
 			return target, err
 		}
 	}
@@ -79,23 +79,23 @@ func (s client) inheritFromLastPrompt(ctx context.Context, target session, check
 
 // getJSON fetches a path, and decodes the response into result. Wanted describes the expected
 // content for an error.
-func (s client) getJSON(ctx context.Context, path, wanted string, result any, checkLease func() error) error {
-	a, err := s.do(ctx, http.MethodGet, path, nil, readTimeout, checkLease)
+func (c client) getJSON(ctx context.Context, path, wanted string, result any, checkLease func() error) error {
+	resp, err := c.do(ctx, http.MethodGet, path, nil, readTimeout, checkLease)
 	if err != nil {
 		return outbox.Transient(err)
 	}
-	if !a.decodeInto(result) {
-		return a.unexpected(wanted)
+	if !resp.decodeInto(result) {
+		return resp.unexpected(wanted)
 	}
 	return nil
 }
 
 // isVersion2 reports whether a response from /api/info names version 2 or a later one.
-func (a response) isVersion2() bool {
+func (r response) isVersion2() bool {
 	var info struct {
 		Version string `json:"version"`
 	}
-	if !a.decodeInto(&info) {
+	if !r.decodeInto(&info) {
 		return false
 	}
 	major, _, _ := strings.Cut(info.Version, ".")
@@ -105,36 +105,36 @@ func (a response) isVersion2() bool {
 
 // decodeInto decodes the body into result. It reports false unless the status is 200 and the body
 // is fitting JSON.
-func (a response) decodeInto(result any) bool {
-	return a.status == http.StatusOK && json.Unmarshal(a.body, result) == nil
+func (r response) decodeInto(result any) bool {
+	return r.status == http.StatusOK && json.Unmarshal(r.body, result) == nil
 }
 
 // unexpected returns the marked error for a response that is not the wanted one. It is for requests
 // other than the prompt, so the error is never ambiguous.
-func (a response) unexpected(wanted string) error {
-	err := a.classify(time.Now())
+func (r response) unexpected(wanted string) error {
+	err := r.classify(time.Now())
 	if err == nil {
 		return fmt.Errorf("opencode answered with something other than %s; check the address of the route", wanted)
 	}
 	if _, unclear := errors.AsType[*outbox.AmbiguousError](err); unclear {
-		return outbox.Transient(a.err())
+		return outbox.Transient(r.err())
 	}
 	return err
 }
 
 // postPrompt sends a prompt. The error is nil if the server has accepted it, and is otherwise
 // marked with the outcome.
-func (s client) postPrompt(ctx context.Context, path string, prompt any, checkLease func() error) (response, error) {
+func (c client) postPrompt(ctx context.Context, path string, prompt any, checkLease func() error) (response, error) {
 	body, err := json.Marshal(prompt)
 	if err != nil {
 		return response{}, outbox.Pointless(fmt.Errorf("the prompt cannot be written as JSON: %w", err))
 	}
-	a, err := s.do(ctx, http.MethodPost, path, body, promptTimeout, checkLease)
+	resp, err := c.do(ctx, http.MethodPost, path, body, promptTimeout, checkLease)
 	if _, unsent := errors.AsType[*httpsend.UnsentError](err); unsent {
 		return response{}, outbox.Transient(fmt.Errorf("nothing was sent: %w", err))
 	}
 	if err != nil {
 		return response{}, outbox.Ambiguous(err)
 	}
-	return a, a.classify(time.Now())
+	return resp, resp.classify(time.Now())
 }

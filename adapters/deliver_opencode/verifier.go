@@ -50,11 +50,11 @@ func _() delivery.Verifier { return (*Verifier)(nil) }
 // NewVerifier returns a verifier for the server at an http or https address. An address with a
 // password or a query is rejected with code Invalid.
 func NewVerifier(address string, options Options) (*Verifier, error) {
-	s, err := newClient(address, options)
+	c, err := newClient(address, options)
 	if err != nil {
 		return nil, err
 	}
-	return &Verifier{client: s, now: time.Now, firstMisses: make(map[sendKey]miss)}, nil
+	return &Verifier{client: c, now: time.Now, firstMisses: make(map[sendKey]miss)}, nil
 }
 
 // Kind is "opencode".
@@ -136,9 +136,9 @@ func (v *Verifier) evictOldestMiss() {
 	}
 	var oldest sendKey
 	var at time.Time
-	for key, l := range v.firstMisses {
-		if at.IsZero() || l.at.Before(at) {
-			oldest, at = key, l.at
+	for key, m := range v.firstMisses {
+		if at.IsZero() || m.at.Before(at) {
+			oldest, at = key, m.at
 		}
 	}
 	delete(v.firstMisses, oldest)

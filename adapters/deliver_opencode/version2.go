@@ -29,9 +29,9 @@ func inputID(entry outbox.Entry) string {
 	return messageID(uint64(max(0, entry.AcceptedAt.UnixMilli()))*idsPerMillisecond, entry.ID)
 }
 
-func (s client) getSessionV2(ctx context.Context, id string, checkLease func() error) (session, error) {
+func (c client) getSessionV2(ctx context.Context, id string, checkLease func() error) (session, error) {
 	var found envelope[session]
-	if err := s.getJSON(ctx, sessionPathV2(id), "the session", &found, checkLease); err != nil {
+	if err := c.getJSON(ctx, sessionPathV2(id), "the session", &found, checkLease); err != nil {
 		return session{}, err
 	}
 	found.Data.version2 = true
@@ -39,32 +39,32 @@ func (s client) getSessionV2(ctx context.Context, id string, checkLease func() e
 }
 
 // deliverV2 sends a prompt to version 2, which responds only after it has stored the prompt.
-func (s client) deliverV2(ctx context.Context, entry outbox.Entry, target session, model json.RawMessage, checkLease func() error) error {
+func (c client) deliverV2(ctx context.Context, entry outbox.Entry, target session, model json.RawMessage, checkLease func() error) error {
 	if model != nil && !target.Model.matches(model) {
-		if err := s.switchModel(ctx, entry.SessionID, toModelRef(model), checkLease); err != nil {
+		if err := c.switchModel(ctx, entry.SessionID, toModelRef(model), checkLease); err != nil {
 			return err
 		}
 	}
 	id := inputID(entry)
-	a, err := s.postPrompt(ctx, sessionPathV2(entry.SessionID)+"/prompt", map[string]string{"id": id, "text": entry.Text}, checkLease)
+	resp, err := c.postPrompt(ctx, sessionPathV2(entry.SessionID)+"/prompt", map[string]string{"id": id, "text": entry.Text}, checkLease)
 	if err != nil {
 		return err
 	}
-	if admitted := (envelope[input]{}); !a.decodeInto(&admitted) || admitted.Data.ID != id {
+	if admitted := (envelope[input]{}); !resp.decodeInto(&admitted) || admitted.Data.ID != id {
 		return outbox.Ambiguous(errors.New("opencode answered with something other than the prompt"))
 	}
 	return nil
 }
 
 // switchModel sets the model of a session, because a prompt of version 2 cannot name one.
-func (s client) switchModel(ctx context.Context, session string, model modelRef, checkLease func() error) error {
+func (c client) switchModel(ctx context.Context, session string, model modelRef, checkLease func() error) error {
 	body := []byte(domain.JSON(map[string]modelRef{"model": model}))
-	a, err := s.do(ctx, http.MethodPost, sessionPathV2(session)+"/model", body, promptTimeout, checkLease)
+	resp, err := c.do(ctx, http.MethodPost, sessionPathV2(session)+"/model", body, promptTimeout, checkLease)
 	if err != nil {
 		return outbox.Transient(err)
 	}
-	if a.status != http.StatusNoContent {
-		return a.unexpected("the change of the model")
+	if resp.status != http.StatusNoContent {
+		return resp.unexpected("the change of the model")
 	}
 	return nil
 }
@@ -72,33 +72,33 @@ func (s client) switchModel(ctx context.Context, session string, model modelRef,
 // checkPromptV2 returns the state of an entry's prompt at version 2, as checkMessage does for
 // version 1. A prompt moves from the session's inbox to its messages, so they are read in that
 // order.
-func (s client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageState, error) {
+func (c client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageState, error) {
 	var waiting envelope[[]input]
-	if err := s.getJSON(ctx, sessionPathV2(entry.SessionID)+"/inbox", "the session's inbox", &waiting, noLeaseCheck); err != nil {
+	if err := c.getJSON(ctx, sessionPathV2(entry.SessionID)+"/inbox", "the session's inbox", &waiting, noLeaseCheck); err != nil {
 		return unknown, err
 	}
 	id := inputID(entry)
 	if slices.Contains(waiting.Data, input{id}) {
 		return stored, nil
 	}
-	state, err := s.checkMessageV2(ctx, entry.SessionID, id)
+	state, err := c.checkMessageV2(ctx, entry.SessionID, id)
 	if state == absent && isMessageID(entry.PeerID) { // the send may have gone to version 1, before an upgrade
-		return s.checkMessageV2(ctx, entry.SessionID, entry.PeerID)
+		return c.checkMessageV2(ctx, entry.SessionID, entry.PeerID)
 	}
 	return state, err
 }
 
 // checkMessageV2 is checkMessage for version 2.
-func (s client) checkMessageV2(ctx context.Context, session, id string) (messageState, error) {
-	a, err := s.do(ctx, http.MethodGet, sessionPathV2(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
+func (c client) checkMessageV2(ctx context.Context, session, id string) (messageState, error) {
+	resp, err := c.do(ctx, http.MethodGet, sessionPathV2(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {
 		return unknown, err
 	}
-	if a.status == http.StatusNotFound {
+	if resp.status == http.StatusNotFound {
 		return absent, errors.New("opencode has no such message")
 	}
-	if found := (envelope[input]{}); !a.decodeInto(&found) || found.Data.ID != id {
-		return unknown, a.unexpected("the message")
+	if found := (envelope[input]{}); !resp.decodeInto(&found) || found.Data.ID != id {
+		return unknown, resp.unexpected("the message")
 	}
 	return stored, nil
 }

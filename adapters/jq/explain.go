@@ -16,14 +16,14 @@ import (
 // space-separated tokens occurs. Occurrences in comments, strings and field names do not count. If
 // there is none, the error has no position.
 func errorAtToken(text, tokens, reason, hint string) *ports.CompileError {
-	f := &ports.CompileError{Text: text, Offset: -1, Reason: reason, Hint: hint}
+	problem := &ports.CompileError{Text: text, Offset: -1, Reason: reason, Hint: hint}
 	names := regexp.MustCompile(`#[^\n]*|"(?:[^"\\]|\\[^(])*(?:"|\\\()|[.$@]?[a-zA-Z_]\w*`)
 	for _, at := range names.FindAllStringIndex(text, -1) {
-		if f.Offset < 0 && strings.Contains(" "+tokens+" ", " "+text[at[0]:at[1]]+" ") {
-			f.Offset = at[0]
+		if problem.Offset < 0 && strings.Contains(" "+tokens+" ", " "+text[at[0]:at[1]]+" ") {
+			problem.Offset = at[0]
 		}
 	}
-	return f
+	return problem
 }
 
 // explainSyntaxError turns an error of gojq's parser into a CompileError, with a hint for the
@@ -33,22 +33,22 @@ func explainSyntaxError(text string, err error) error {
 	if !ok {
 		return errorAtToken(text, "", err.Error(), "")
 	}
-	f := &ports.CompileError{Text: text, Offset: min(max(bad.Offset-len(bad.Token), 0), len(text)), Reason: bad.Error()}
+	problem := &ports.CompileError{Text: text, Offset: min(max(bad.Offset-len(bad.Token), 0), len(text)), Reason: bad.Error()}
 	first, _ := utf8.DecodeRuneInString(bad.Token)
 	switch lookalike, remedy := humanize.Lookalike(first); {
 	case lookalike != "":
-		f.Reason, f.Hint = "there is "+lookalike, remedy
-		return f
-	case bad.Token == "'" || strings.HasPrefix(f.Reason, `unexpected token "'`):
-		f.Reason, f.Hint = "single quotes are not jq", "put text in double quotes"
-		return f
-	case strings.HasPrefix(f.Reason, "unexpected EOF"):
-		f.Reason = "the expression ends too early"
-	case strings.HasPrefix(f.Reason, "unterminated"):
-		f.Reason = "a string is not closed"
+		problem.Reason, problem.Hint = "there is "+lookalike, remedy
+		return problem
+	case bad.Token == "'" || strings.HasPrefix(problem.Reason, `unexpected token "'`):
+		problem.Reason, problem.Hint = "single quotes are not jq", "put text in double quotes"
+		return problem
+	case strings.HasPrefix(problem.Reason, "unexpected EOF"):
+		problem.Reason = "the expression ends too early"
+	case strings.HasPrefix(problem.Reason, "unterminated"):
+		problem.Reason = "a string is not closed"
 	}
-	f.Hint = hintForToken(bad.Token, text[:f.Offset], text[f.Offset:])
-	return f
+	problem.Hint = hintForToken(bad.Token, text[:problem.Offset], text[problem.Offset:])
+	return problem
 }
 
 // hintForToken returns a hint for a token that the parser did not expect, or "". Before is the text
@@ -103,19 +103,19 @@ func explainCompileError(text string, err error) error {
 		return errorAtToken(text, "", err.Error(), "")
 	}
 	bare, _, _ := strings.Cut(name, "/")
-	f := errorAtToken(text, bare, "unknown "+kind+" "+name, "")
+	problem := errorAtToken(text, bare, "unknown "+kind+" "+name, "")
 	switch {
 	case kind == "variable":
-		f.Hint = "bind it first: … as " + name + " | …"
-	case !strings.HasSuffix(name, "/0") || f.Offset < 0: // the hints below are for a bare word
+		problem.Hint = "bind it first: … as " + name + " | …"
+	case !strings.HasSuffix(name, "/0") || problem.Offset < 0: // the hints below are for a bare word
 	case strings.Contains(itemFields, " "+bare+" "):
-		f.Hint = "did you mean ." + bare + "?"
+		problem.Hint = "did you mean ." + bare + "?"
 	case strings.Contains(" True TRUE False FALSE None nil NULL undefined ", " "+bare+" "):
-		f.Hint = "write true, false or null"
-	case standsForValue(text[:f.Offset], text[f.Offset+len(bare):]):
-		f.Hint = textHint
+		problem.Hint = "write true, false or null"
+	case standsForValue(text[:problem.Offset], text[problem.Offset+len(bare):]):
+		problem.Hint = textHint
 	}
-	return f
+	return problem
 }
 
 // standsForValue reports whether a word between before and after is in a place where a string would

@@ -43,20 +43,20 @@ type condition struct {
 
 // parseSimpleFilter returns the filter q as a simple expression, or nil if it needs gojq.
 func parseSimpleFilter(q *gojq.Query) *simpleExpr {
-	p := &simpleExpr{}
+	expr := &simpleExpr{}
 	if q = stripParens(q); isCall(q, "select", 1) { // select(f) yields the item, which is truthy, exactly if f is
 		q = q.Term.Func.Args[0]
 	}
-	if p.condition = p.parseCondition(q, nil); p.condition == nil {
+	if expr.condition = expr.parseCondition(q, nil); expr.condition == nil {
 		return nil
 	}
-	return p
+	return expr
 }
 
 // parseSimpleTemplate returns the template q as a simple expression, or nil if it needs gojq. Root
 // is the path from the item to the template's input.
 func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
-	p := &simpleExpr{}
+	expr := &simpleExpr{}
 	q = stripParens(q)
 	parts := []*gojq.Query{q}
 	if t := bareTerm(q); t != nil && t.Type == gojq.TermTypeString && t.Str.Queries != nil { // "a\(.b)"
@@ -64,16 +64,16 @@ func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 	}
 	for _, part := range parts {
 		text, ok := literalString(part)
-		s := operand{literal: text}
+		piece := operand{literal: text}
 		if !ok {
-			s, ok = p.parseOperand(stripParens(part), root)
+			piece, ok = expr.parseOperand(stripParens(part), root)
 		}
 		if !ok {
 			return nil
 		}
-		p.pieces = append(p.pieces, s)
+		expr.pieces = append(expr.pieces, piece)
 	}
-	return p
+	return expr
 }
 
 // requiredKey returns K for a filter of the form .key == "K", alone or as the first operand of an
@@ -94,74 +94,74 @@ func requiredKey(q *gojq.Query) (key string, ok bool) {
 
 // parseCondition returns the condition for q, or nil if q needs gojq. Path leads from the item to
 // the input of q.
-func (p *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition {
+func (expr *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition {
 	q = stripParens(q)
-	p.conditionCount++
-	if p.conditionCount > maxConditions || len(q.FuncDefs)+len(q.Patterns) > 0 {
+	expr.conditionCount++
+	if expr.conditionCount > maxConditions || len(q.FuncDefs)+len(q.Patterns) > 0 {
 		return nil
 	}
 
-	t := &condition{op: q.Op}
+	c := &condition{op: q.Op}
 	ok := true
 	switch {
 	case q.Op == gojq.OpPipe && isCall(q.Right, "not", 0):
-		t.left = p.parseCondition(q.Left, path)
-		t.right = t.left // never evaluated, but checked below
+		c.left = expr.parseCondition(q.Left, path)
+		c.right = c.left // never evaluated, but checked below
 	case q.Op == gojq.OpPipe:
 		if path, ok = pathOf(stripParens(q.Left), path); ok {
-			return p.parseCondition(q.Right, path)
+			return expr.parseCondition(q.Right, path)
 		}
 	case q.Op == gojq.OpAnd || q.Op == gojq.OpOr:
-		t.left, t.right = p.parseCondition(q.Left, path), p.parseCondition(q.Right, path)
+		c.left, c.right = expr.parseCondition(q.Left, path), expr.parseCondition(q.Right, path)
 	case isComparison(q.Op):
 		value, literal := stripParens(q.Left), stripParens(q.Right)
 		symmetric := q.Op == gojq.OpEq || q.Op == gojq.OpNe
 		if _, literalFirst := literalOf(value); literalFirst && symmetric {
 			value, literal = literal, value
 		}
-		if t.literal, ok = literalOf(literal); ok {
-			t.value, ok = p.parseOperand(value, path)
+		if c.literal, ok = literalOf(literal); ok {
+			c.value, ok = expr.parseOperand(value, path)
 		}
 	default:
-		t.value, ok = p.parseOperand(q, path)
+		c.value, ok = expr.parseOperand(q, path)
 	}
 
-	isLeaf := t.value.itemField != ""
-	hasChildren := t.left != nil && t.right != nil
+	isLeaf := c.value.itemField != ""
+	hasChildren := c.left != nil && c.right != nil
 	if !ok || !isLeaf && !hasChildren {
 		return nil
 	}
-	return t
+	return c
 }
 
 // parseOperand returns the operand for the path expression q, whose input is at root. It adds a
 // path into the payload to p.payload. Ok is false if q needs gojq.
-func (p *simpleExpr) parseOperand(q *gojq.Query, root []string) (s operand, ok bool) {
+func (expr *simpleExpr) parseOperand(q *gojq.Query, root []string) (o operand, ok bool) {
 	path, ok := pathOf(q, root)
 	if !ok || len(path) == 0 {
-		return s, false
+		return o, false
 	}
-	s.itemField = path[0]
-	switch s.itemField {
+	o.itemField = path[0]
+	switch o.itemField {
 	case "id", "queue", "key", "created_at":
-		return s, len(path) == 1
+		return o, len(path) == 1
 	case "payload":
 	default:
-		return s, false
+		return o, false
 	}
-	if p.payload == nil {
-		p.payload, p.fieldCount = &field{}, 1
+	if expr.payload == nil {
+		expr.payload, expr.fieldCount = &field{}, 1
 	}
-	node := p.payload
+	node := expr.payload
 	for _, name := range path[1:] {
 		i := slices.IndexFunc(node.children, func(f *field) bool { return f.name == name })
 		if i < 0 {
 			i = len(node.children)
-			node.children = append(node.children, &field{name: name, slot: p.fieldCount})
-			p.fieldCount++
+			node.children = append(node.children, &field{name: name, slot: expr.fieldCount})
+			expr.fieldCount++
 		}
 		node = node.children[i]
 	}
-	s.slot = node.slot
-	return s, p.fieldCount <= maxFields
+	o.slot = node.slot
+	return o, expr.fieldCount <= maxFields
 }

@@ -13,12 +13,12 @@ import (
 
 // scanPayload returns the JSON text of each payload field that the expression reads, by slot. Ok is
 // false if the payload needs gojq, or if ctx has ended.
-func (p *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][]byte, ok bool) {
-	if p.payload == nil {
+func (expr *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][]byte, ok bool) {
+	if expr.payload == nil {
 		return nil, ctx.Err() == nil
 	}
-	s := scanner{text: payload, found: make([][]byte, p.fieldCount)}
-	if ctx.Err() != nil || !s.scanValue(p.payload) {
+	s := scanner{text: payload, found: make([][]byte, expr.fieldCount)}
+	if ctx.Err() != nil || !s.scanValue(expr.payload) {
 		return s.found, false
 	}
 	return s.found, s.offset == len(payload)
@@ -26,34 +26,34 @@ func (p *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][
 
 // match evaluates a simple filter, with the same result as gojq. If ok is false, the caller must
 // use gojq instead.
-func (p *simpleExpr) match(ctx context.Context, doc *ports.Document) (matched, ok bool) {
-	found, ok := p.scanPayload(ctx, doc.Payload)
+func (expr *simpleExpr) match(ctx context.Context, doc *ports.Document) (matched, ok bool) {
+	found, ok := expr.scanPayload(ctx, doc.Payload)
 	if !ok {
 		return false, false
 	}
-	return p.condition.evaluate(doc, found)
+	return expr.condition.evaluate(doc, found)
 }
 
 // evaluate returns the truth of the condition. Found is the result of scanPayload. If ok is false,
 // the caller must use gojq instead.
-func (t *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bool) {
-	if t.left != nil {
-		result, ok = t.left.evaluate(doc, found)
-		if t.op == gojq.OpPipe {
+func (c *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bool) {
+	if c.left != nil {
+		result, ok = c.left.evaluate(doc, found)
+		if c.op == gojq.OpPipe {
 			return !result, ok
 		}
-		shortCircuits := result == (t.op == gojq.OpOr) // "true or …", or "false and …"
+		shortCircuits := result == (c.op == gojq.OpOr) // "true or …", or "false and …"
 		if !ok || shortCircuits {
 			return result, ok
 		}
-		return t.right.evaluate(doc, found)
+		return c.right.evaluate(doc, found)
 	}
 
-	v, ok := t.value.resolve(doc, found)
-	if t.op == 0 {
+	v, ok := c.value.resolve(doc, found)
+	if c.op == 0 {
 		return v != nil && v != false, ok
 	}
-	return satisfies(t.op, gojq.Compare(v, t.literal)), ok
+	return satisfies(c.op, gojq.Compare(v, c.literal)), ok
 }
 
 // satisfies reports whether a comparison is true of two values for which gojq.Compare returns order.
@@ -77,10 +77,10 @@ func satisfies(comparison gojq.Operator, order int) bool {
 
 // resolve returns the operand's value. An array or object is returned empty, which compares with a
 // literal as the full one would. If ok is false, the caller must use gojq instead.
-func (s *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) {
-	switch s.itemField {
+func (o *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) {
+	switch o.itemField {
 	case "":
-		return s.literal, true
+		return o.literal, true
 	case "id":
 		return jqInteger(doc.ID), true
 	case "created_at":
@@ -93,7 +93,7 @@ func (s *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) 
 		}
 		return *doc.Key, true
 	}
-	text := found[s.slot]
+	text := found[o.slot]
 	switch {
 	case text == nil || text[0] == 'n':
 		return nil, true
@@ -112,20 +112,20 @@ func (s *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) 
 
 // render evaluates a simple template. If ok is false, the caller must use gojq instead. That
 // includes a result that is too long, so that gojq's path reports the error.
-func (p *simpleExpr) render(ctx context.Context, doc *ports.Document) (text string, ok bool) {
-	found, ok := p.scanPayload(ctx, doc.Payload)
+func (expr *simpleExpr) render(ctx context.Context, doc *ports.Document) (text string, ok bool) {
+	found, ok := expr.scanPayload(ctx, doc.Payload)
 	var b strings.Builder
-	for _, s := range p.pieces {
+	for _, piece := range expr.pieces {
 		if !ok || b.Len() > maxResult {
 			return "", false
 		}
-		inPayload := s.itemField == "payload" && found[s.slot] != nil
-		if inPayload && found[s.slot][0] != '"' { // anything but a string is printed as it is stored
-			b.Write(found[s.slot])
+		inPayload := piece.itemField == "payload" && found[piece.slot] != nil
+		if inPayload && found[piece.slot][0] != '"' { // anything but a string is printed as it is stored
+			b.Write(found[piece.slot])
 			continue
 		}
 		var v any
-		v, ok = s.resolve(doc, found)
+		v, ok = piece.resolve(doc, found)
 		if v == nil {
 			v = "null"
 		}

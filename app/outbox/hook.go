@@ -47,15 +47,15 @@ func (s *Service) notifyChange(ctx context.Context, result eventResult) {
 // marked as done.
 func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRecord) {
 	id := seen.Entry.ID
-	ran, started := s.localHookState(id)
-	if started && !ran {
+	succeeded, started := s.localHookState(id)
+	if started && !succeeded {
 		return // it is still running, or its failure is being stored
 	}
 	record, ok, err := s.claimHook(ctx, seen)
 	switch {
 	case err != nil:
 		s.log.Warn("a delivered hook could not be claimed", "entry", id, "err", err)
-	case ok && (ran || s.onDelivered == nil):
+	case ok && (succeeded || s.onDelivered == nil):
 		s.recordHookResult(ctx, record, true)
 	case ok:
 		s.runHook(ctx, record)

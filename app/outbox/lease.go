@@ -63,8 +63,8 @@ func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup
 	waiting.Go(func() {
-		finalStep := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
-		for _, step := range []time.Duration{left - finalStep, finalStep} {
+		secondWait := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
+		for _, step := range []time.Duration{left - secondWait, secondWait} {
 			select {
 			case <-disarmed:
 				return

@@ -75,14 +75,14 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 // entry. Otherwise a ledger that answers all along would restart verifications forever (OUT-14.4).
 func (s *Service) recordLedgerContact(e Entry, answered bool) {
 	s.mu.Lock()
-	recovered := answered && s.failedLedgerQuery[e.WorkspaceID] == e.ID
-	if recovered {
+	answersAgain := answered && s.failedLedgerQuery[e.WorkspaceID] == e.ID
+	if answersAgain {
 		delete(s.failedLedgerQuery, e.WorkspaceID)
 	} else if !answered {
 		s.failedLedgerQuery[e.WorkspaceID] = e.ID
 	}
 	s.mu.Unlock()
-	if recovered || !answered {
+	if answersAgain || !answered {
 		s.recordContact(e.WorkspaceID, answered)
 	}
 }

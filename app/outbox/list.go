@@ -17,11 +17,11 @@ func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]En
 	firstIDs := map[outbox.Lane]string{}
 	for i := range entries {
 		e := &entries[i]
-		head, ok := firstIDs[e.Lane()]
+		firstID, ok := firstIDs[e.Lane()]
 		if !ok {
 			firstIDs[e.Lane()] = e.ID
 		} else if s.routeOrDefault(e.WorkspaceID).Order == OrderStrict {
-			e.BlockedBy = head
+			e.BlockedBy = firstID
 		}
 	}
 	return entries, err

@@ -45,16 +45,16 @@ func (w *worker) scan(ctx context.Context) (found scanResult, err error) {
 // queueDueLanes replaces the worker's queue with the lanes that have work, and dequeues those that
 // can start now. The orphaned lanes, whose workers are dead, come first, then the lanes that have
 // waited longest. Lanes whose workspace or route is over its share go last.
-func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, now time.Time) (found []outbox.Lane, err error) {
+func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, now time.Time) (startable []outbox.Lane, err error) {
 	parked, err := parkedWorkspaces(r)
 	if err != nil {
 		return nil, err
 	}
-	var waiting laneCandidates
-	err = w.collectDueLanes(r, orphaned, parked, now, &waiting)
-	w.replaceQueue(append(waiting.withinShare, waiting.overShare...), waiting.more)
-	found, _ = w.dequeue()
-	return found, err
+	var candidates laneCandidates
+	err = w.collectDueLanes(r, orphaned, parked, now, &candidates)
+	w.replaceQueue(append(candidates.withinShare, candidates.overShare...), candidates.more)
+	startable, _ = w.dequeue()
+	return startable, err
 }
 
 // laneCandidates collects the lanes that a scan finds, in the order in which they are to be served.
@@ -84,13 +84,13 @@ func (c *laneCandidates) add(lane outbox.Lane, overShare bool) bool {
 // collectDueLanes adds the orphaned lanes and then the due ones to found, until that is full. It
 // skips lanes for which the worker cannot start a job.
 func (w *worker) collectDueLanes(
-	r storage.OutboxReader, orphaned []outbox.Lane, parked map[string]bool, now time.Time, found *laneCandidates,
+	r storage.OutboxReader, orphaned []outbox.Lane, parked map[string]bool, now time.Time, candidates *laneCandidates,
 ) error {
 	for _, lane := range orphaned {
 		if _, ok := w.routeIfEligible(lane); !ok {
 			continue
 		}
-		if !found.add(lane, w.overShare(lane)) {
+		if !candidates.add(lane, w.overShare(lane)) {
 			return nil
 		}
 	}
@@ -109,7 +109,7 @@ func (w *worker) collectDueLanes(
 		if blocked {
 			return true
 		}
-		return found.add(due.Lane, w.overShare(due.Lane))
+		return candidates.add(due.Lane, w.overShare(due.Lane))
 	})
 	return cmp.Or(readErr, err)
 }
@@ -137,8 +137,8 @@ func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Ro
 	if route.Order != OrderStrict {
 		return false, nil
 	}
-	head, ok, err := firstEntry(r, lane)
-	return ok && !head.Interrupted() && !s.config.Due(head, now), err
+	first, ok, err := firstEntry(r, lane)
+	return ok && !first.Interrupted() && !s.config.Due(first, now), err
 }
 
 // parkedWorkspaces returns the set of parked workspaces.
@@ -153,7 +153,7 @@ func parkedWorkspaces(r storage.OutboxReader) (map[string]bool, error) {
 
 // firstEntry returns the oldest entry of a lane, without its text. The entry may be unreadable. Ok
 // is false if the lane is empty.
-func firstEntry(r storage.OutboxReader, lane outbox.Lane) (head Entry, ok bool, err error) {
+func firstEntry(r storage.OutboxReader, lane outbox.Lane) (first Entry, ok bool, err error) {
 	heads, err := r.Entries(storage.EntryQuery{Workspace: lane.Workspace, Session: lane.Session, Limit: 1, HeadsOnly: true})
 	if err != nil || len(heads) == 0 {
 		return Entry{}, false, err

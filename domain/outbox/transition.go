@@ -95,9 +95,9 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 	if ev.Outcome == PriorPending {
 		return e.awaitPriorAttempt(now), Store, nil
 	}
-	after := min(ev.After, MaxRetryAfter)
+	minPause := min(ev.After, MaxRetryAfter)
 	if e.Unknown { // this send repeated one with an unknown outcome, so only a success would prove anything
-		return p.countInconclusive(before, e, after, ev.Ledger, now)
+		return p.countInconclusive(before, e, minPause, ev.Ledger, now)
 	}
 	switch ev.Outcome {
 	case UnknownOutcome:
@@ -105,15 +105,15 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 		setStage(&e, StatusVerifying, now.Add(p.Config.VerifyDelay))
 		return e, Store, nil
 	case TransientOutcome:
-		return p.countTransientFailure(before, e, after, ev.Ledger, now)
+		return p.countTransientFailure(before, e, minPause, ev.Ledger, now)
 	}
-	return p.countFailure(before, e, ev.Outcome == PointlessOutcome, after, ev.Ledger, now)
+	return p.countFailure(before, e, ev.Outcome == PointlessOutcome, minPause, ev.Ledger, now)
 }
 
 // countTransientFailure records a send that did not reach the receiver, and schedules the next one.
 // If the receiver was still deciding about this attempt, it may have admitted it since, so the
 // attempt stays open. For before and e, see giveUp.
-func (p Policy) countTransientFailure(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+func (p Policy) countTransientFailure(before, e Entry, minPause time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	attemptOpen := !e.PriorSince.IsZero()
 	e.TransientFails++
 	if e.TransientFails >= p.Config.MaxTransientFailures {
@@ -126,7 +126,7 @@ func (p Policy) countTransientFailure(before, e Entry, after time.Duration, ledg
 		status = StatusDelivering
 	}
 	wait := Backoff(p.Config.RetryBackoff, p.Config.MaxBackoff, e.TransientFails)
-	setStage(&e, status, now.Add(max(wait, after)))
+	setStage(&e, status, now.Add(max(wait, minPause)))
 	return e, Store, nil
 }
 
@@ -142,7 +142,7 @@ func (e Entry) awaitPriorAttempt(now time.Time) Entry {
 
 // countFailure records a send that has certainly failed. It schedules the next send, or gives up if
 // the refusal is permanent or no attempts are left. For before and e, see giveUp.
-func (p Policy) countFailure(before, e Entry, pointless bool, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+func (p Policy) countFailure(before, e Entry, pointless bool, minPause time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	e.Attempts++
 	e.FailedNo, e.Unknown = e.AttemptNo, false
 	switch {
@@ -154,13 +154,13 @@ func (p Policy) countFailure(before, e Entry, pointless bool, after time.Duratio
 		return p.giveUp(before, e, ledger, now)
 	}
 	wait := Backoff(p.Config.RetryBackoff, p.Config.MaxBackoff, e.Attempts)
-	setStage(&e, StatusPending, now.Add(max(wait, after)))
+	setStage(&e, StatusPending, now.Add(max(wait, minPause)))
 	return e, Store, nil
 }
 
 // countInconclusive records a verification that proved nothing. It schedules the next one, or gives
 // up at MaxVerifyAttempts. For before and e, see giveUp.
-func (p Policy) countInconclusive(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+func (p Policy) countInconclusive(before, e Entry, minPause time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	e.VerifyAttempts = min(e.VerifyAttempts+1, p.Config.MaxVerifyAttempts)
 	if e.VerifyAttempts == p.Config.MaxVerifyAttempts {
 		setErrorReason(&e, ReasonUnverifiable)
@@ -171,7 +171,7 @@ func (p Policy) countInconclusive(before, e Entry, after time.Duration, ledger *
 	if e.fromBackup() {
 		status = StatusPending
 	}
-	setStage(&e, status, now.Add(max(wait, after)))
+	setStage(&e, status, now.Add(max(wait, minPause)))
 	return e, Store, nil
 }
 

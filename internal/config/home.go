@@ -8,8 +8,8 @@ import (
 // UnderHome replaces a leading ~/ in a path with the home folder. Shells do that too, but not in an
 // argument such as --db=~/x.db (CFG-3).
 func UnderHome(path string, home func() (string, error)) (string, error) {
-	rest, short := strings.CutPrefix(path, "~/")
-	if !short {
+	rest, hasTilde := strings.CutPrefix(path, "~/")
+	if !hasTilde {
 		return path, nil
 	}
 	folder, err := home()

@@ -67,7 +67,7 @@ func newConn(deps netprogram.ServerDeps) *conn {
 	closed := make(chan struct{})
 	close(closed)
 	return &conn{
-		lines: &stdio.LineReader{File: deps.Input, Most: maxLineBytes}, out: deps.Output, note: deps.Note,
+		lines: &stdio.LineReader{File: deps.Input, MaxBytes: maxLineBytes}, out: deps.Output, note: deps.Note,
 		writeLock: make(chan struct{}, 1), openCalls: map[jsonrpc.ID]*call{}, lastYielded: closed, stopped: make(chan struct{}),
 		inputEnded:    make(chan struct{}),
 		errorResponse: toolErrorResponse, flushPending: func() {},

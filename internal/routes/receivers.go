@@ -1,5 +1,5 @@
 // Package routes builds the outbox's routes from the configuration and from --deliver. Start
-// reading at [Maker.Routes].
+// reading at [Builder.Routes].
 //
 // A route names its receiver, verifier and ledger by a SPEC, such as exec:PROGRAM. A SPEC consists
 // of a form and the rest (spec.go). The adapters come in through [Receivers], so the program

@@ -44,13 +44,13 @@ type keyError struct {
 
 func (e keyError) Unwrap() error { return e.error }
 
-// Maker builds routes, and records their SPECs so that Ready can check them.
-type Maker struct {
+// Builder builds routes, and records their SPECs so that CheckReady can check them.
+type Builder struct {
 	Receivers
 	specs []spec // without duplicates
 }
 
-func (m *Maker) parseAndRecord(what, text string, forms ...string) (spec, error) {
+func (m *Builder) parseAndRecord(what, text string, forms ...string) (spec, error) {
 	parsed, err := parseSpec(what, text, forms...)
 	if err == nil && !slices.Contains(m.specs, parsed) {
 		m.specs = append(m.specs, parsed)
@@ -58,9 +58,9 @@ func (m *Maker) parseAndRecord(what, text string, forms ...string) (spec, error)
 	return parsed, err
 }
 
-// Ready checks the SPECs of the built routes before a worker starts. A secret that cannot be read
+// CheckReady checks the SPECs of the built routes before a worker starts. A secret that cannot be read
 // is an error. For something that may still be installed, such as a program, it calls warn.
-func (m *Maker) Ready(warn func(string)) error {
+func (m *Builder) CheckReady(warn func(string)) error {
 	for _, s := range m.specs {
 		warning, err := m.Check(s.form, s.rest)
 		if err != nil {
@@ -75,7 +75,7 @@ func (m *Maker) Ready(warn func(string)) error {
 
 // buildRoute builds one route. An opencode server is its own verifier by default, and a route to
 // the inbox is always idempotent. An error is a keyError.
-func (m *Maker) buildRoute(r config.Route) (route outbox.Route, err error) {
+func (m *Builder) buildRoute(r config.Route) (route outbox.Route, err error) {
 	route = outbox.Route{Workspace: r.Workspace, Receiver: r.Deliver, Idempotent: r.Idempotent, Order: r.Order}
 	receiver, err := m.parseAndRecord("receiver", r.Deliver, delivererForms()...)
 	if err == nil {
@@ -110,7 +110,7 @@ func (m *Maker) buildRoute(r config.Route) (route outbox.Route, err error) {
 }
 
 // Routes builds the routes for the values of --deliver, followed by those of the configuration.
-func (m *Maker) Routes(delivers []string, o config.Outbox) (all []outbox.Route, err error) {
+func (m *Builder) Routes(delivers []string, o config.Outbox) (all []outbox.Route, err error) {
 	for _, text := range delivers {
 		glob, to := splitDeliver(text)
 		if _, err := path.Match(glob, ""); err != nil {

@@ -99,7 +99,7 @@ func handler(deps netprogram.ListenDeps) http.Handler {
 	foreign := rejectWith(http.StatusMisdirectedRequest, "the Host of the request is not in listen.hosts of the configuration")
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := strings.ToLower((&url.URL{Host: r.Host}).Hostname())
-		if loopback.Host(r.Host) || slices.Contains(deps.Hosts, name) {
+		if loopback.IsLocalHost(r.Host) || slices.Contains(deps.Hosts, name) {
 			guarded.ServeHTTP(w, r)
 		} else {
 			foreign.ServeHTTP(w, r)

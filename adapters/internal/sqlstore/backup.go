@@ -33,7 +33,7 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 		return storage.Backup{}, err
 	}
 	s.removeAbandoned()
-	temp, err := atomicfile.Create(target, atomicfile.Options{Replace: replace, NoteAt: s.path})
+	temp, err := atomicfile.Create(target, atomicfile.Options{Replace: replace, LinkBeside: s.path})
 	if err != nil {
 		return storage.Backup{}, fileError("write", target, err)
 	}

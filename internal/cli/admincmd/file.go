@@ -21,7 +21,7 @@ func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) er
 	if err := checkWritable(env, path, replace); err != nil {
 		return err
 	}
-	file, err := atomicfile.Create(path, atomicfile.Options{Replace: replace, NoteAt: env.Database})
+	file, err := atomicfile.Create(path, atomicfile.Options{Replace: replace, LinkBeside: env.Database})
 	if err != nil {
 		return fileError("written", path, err)
 	}

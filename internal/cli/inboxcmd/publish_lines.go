@@ -52,7 +52,7 @@ const maxPreamble = 5
 func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message app.Message) error {
 	env.NoteTyping("waiting for one JSON document a line from the terminal; end them with Ctrl-D")
 	defer env.ClearProgress()
-	source := &stdio.LineReader{File: env.Stdin, Most: app.MaxPayloadBytes}
+	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes}
 	var waiting batch
 	for {
 		var until time.Time // wait for the first line of a batch, and take further ones only if they are there

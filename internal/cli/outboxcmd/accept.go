@@ -66,7 +66,7 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 		env.PrintResult(acceptedJSON{duplicate.AcceptedID, duplicate.State, true, duplicate.BodyDiffers}, "duplicate %s %s%s\n", duplicate.AcceptedID, duplicate.State, differs)
 		return nil
 	case errors.Is(err, outbox.ErrCapped):
-		return describeFullLane(env, request)
+		return newFullLaneError(env, request)
 	case domain.CodeOf(err) == domain.Invalid:
 		return invalidPromptError(err)
 	case err != nil:
@@ -100,8 +100,8 @@ type acceptedJSON struct {
 	BodyDiffers bool   `json:"body_differs,omitempty"`
 }
 
-// describeFullLane returns the error for a session that has reached outbox.cap, with that limit.
-func describeFullLane(env *cli.Env, request outbox.Entry) error {
+// newFullLaneError returns the error for a session that has reached outbox.cap, with that limit.
+func newFullLaneError(env *cli.Env, request outbox.Entry) error {
 	settings, _, err := env.Configuration()
 	if err != nil {
 		return err

@@ -62,9 +62,9 @@ func withOutbox(ctx context.Context, env *cli.Env, do func(*outbox.Service) erro
 	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(service *outbox.Service, _ []outbox.Route) error { return do(service) })
 }
 
-// withWorker calls do with an outbox that has receivers, and with its routes. It is for the
+// withReceivers calls do with an outbox that has receivers, and with its routes. It is for the
 // commands that deliver or verify, which run in tundish-net.
-func withWorker(ctx context.Context, env *cli.Env, o workerOptions, do func(*outbox.Service, []outbox.Route) error) error {
+func withReceivers(ctx context.Context, env *cli.Env, o workerOptions, do func(*outbox.Service, []outbox.Route) error) error {
 	return openOutbox(ctx, env, o, routesWithReceivers, do)
 }
 
@@ -136,15 +136,15 @@ func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, 
 		_, err = in.Publish(ctx, app.Message{Queue: queue, Key: &key, Payload: payload, Dedupe: dedupe})
 		return err
 	}
-	maker := &routes.Maker{Receivers: env.Net.Receivers(publish)}
-	all, err := maker.Routes(o.delivers, settings.Outbox)
+	builder := &routes.Builder{Receivers: env.Net.Receivers(publish)}
+	all, err := builder.Routes(o.delivers, settings.Outbox)
 	if err != nil || !o.needsRoute {
 		return all, err
 	}
 	if len(all) == 0 {
 		return nil, cli.Usage("give --deliver, such as --deliver exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
 	}
-	return all, maker.Ready(func(warning string) { env.Note("%s", warning) })
+	return all, builder.CheckReady(func(warning string) { env.Note("%s", warning) })
 }
 
 // busyError returns the error for a prompt that is being sent or verified. It names the worker if

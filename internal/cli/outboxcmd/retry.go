@@ -23,7 +23,7 @@ is unknown, the route's verifier is asked first. Without a verifier you need
 		Args:              promptOperands,
 		ValidArgsFunction: completeEntries(env, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withWorker(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, _ []outbox.Route) error {
+			return withReceivers(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, _ []outbox.Route) error {
 				workspace, session, id, err := locatePrompt(cmd.Context(), service, args)
 				if err != nil {
 					return err

@@ -59,7 +59,7 @@ timeout send each signal twice.`,
 				return cli.Usage("leave one of them out", "--metrics was given with --once")
 			}
 			reportClosedPipes()
-			return withWorker(cmd.Context(), env, options, func(service *outbox.Service, _ []outbox.Route) error {
+			return withReceivers(cmd.Context(), env, options, func(service *outbox.Service, _ []outbox.Route) error {
 				return withMetrics(cmd.Context(), env, service, flags.metrics, func() error {
 					return runOutbox(cmd.Context(), env, service, flags.once)
 				})

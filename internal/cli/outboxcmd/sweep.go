@@ -28,7 +28,7 @@ ledger or verifier to ask.`,
 			if err := domain.CheckLabel("workspace", args[0]); err != nil {
 				return err
 			}
-			return withWorker(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, all []outbox.Route) error {
+			return withReceivers(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, all []outbox.Route) error {
 				done, err := service.SweepWorkspace(cmd.Context(), args[0])
 				if err != nil {
 					return err

@@ -12,7 +12,7 @@ import (
 const tempExtension = ".part"
 
 // Abandoned lists the temporary files that killed processes have left behind for path. That
-// includes those in other folders that were created with Options.NoteAt set to path, their links,
+// includes those in other folders that were created with Options.LinkBeside set to path, their links,
 // and the files that SQLite keeps beside them. All of them can be removed, in the order of the
 // list.
 func Abandoned(path string) (left []string) {

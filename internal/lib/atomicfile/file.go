@@ -19,10 +19,10 @@ import (
 // Options say how a file is written. The zero value makes a new file that only its owner
 // can read.
 type Options struct {
-	Replace bool        // replace an existing file; if the path is a link, replace its target
-	Mode    fs.FileMode // 0 stands for 0600
-	Like    fs.FileInfo // if set, the new file gets this file's owner and group, as far as possible
-	NoteAt  string      // if set, Abandoned finds the temporary file for this path too
+	Replace    bool        // replace an existing file; if the path is a link, replace its target
+	Mode       fs.FileMode // 0 stands for 0600
+	Like       fs.FileInfo // if set, the new file gets this file's owner and group, as far as possible
+	LinkBeside string      // if set, Abandoned finds the temporary file for this path too
 }
 
 // File is a file that is being written.
@@ -30,7 +30,7 @@ type File struct {
 	*os.File
 	target  string
 	replace bool
-	link    string // the symbolic link that was created for Options.NoteAt
+	link    string // the symbolic link that was created for Options.LinkBeside
 }
 
 // Create starts writing the file at path. The caller must call Discard in the end, even after
@@ -48,8 +48,8 @@ func Create(path string, o Options) (*File, error) {
 		return nil, err
 	}
 	f := &File{File: temp, target: target, replace: o.Replace}
-	if o.NoteAt != "" {
-		f.linkBeside(o.NoteAt)
+	if o.LinkBeside != "" {
+		f.linkBeside(o.LinkBeside)
 	}
 	if o.Like != nil {
 		if info, err := f.Stat(); err == nil {

@@ -87,7 +87,7 @@ func TestLinkStaysAndItsTargetIsWritten(t *testing.T) {
 func TestOnlyAbandonedFilesAreFound(t *testing.T) {
 	home, away := t.TempDir(), t.TempDir()
 	database := filepath.Join(home, "t.db")
-	f, err := Create(filepath.Join(away, "copy.db"), Options{NoteAt: database})
+	f, err := Create(filepath.Join(away, "copy.db"), Options{LinkBeside: database})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 // another program has the port, the error wraps syscall.EADDRINUSE.
 func Listen(ctx context.Context, address string) (net.Listener, error) {
 	host, port, err := net.SplitHostPort(address)
-	if err != nil || !Host(address) {
+	if err != nil || !IsLocalHost(address) {
 		return nil, &domain.Error{
 			Code: domain.Invalid, Text: "the address " + domain.Shorten(address) + " is not one of this machine",
 			Remedy: "use 127.0.0.1:PORT; to reach it from another machine, forward the port with ssh -L",
@@ -36,9 +36,9 @@ func Listen(ctx context.Context, address string) (net.Listener, error) {
 	return l, nil
 }
 
-// Host reports whether the Host header of a request names the loopback interface. Any port is
+// IsLocalHost reports whether the Host header of a request names the loopback interface. Any port is
 // allowed, because a tunnel uses another port than the server (SEC-2).
-func Host(host string) bool {
+func IsLocalHost(host string) bool {
 	name := host
 	if without, _, err := net.SplitHostPort(host); err == nil {
 		name = without
@@ -53,7 +53,7 @@ func Host(host string) bool {
 // DNS rebinding, where a foreign web page reaches the server under the page's own name (SEC-2).
 func OnlyThisMachine(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !Host(r.Host) {
+		if !IsLocalHost(r.Host) {
 			http.Error(w, "this server answers only to 127.0.0.1, localhost and [::1]", http.StatusMisdirectedRequest)
 			return
 		}

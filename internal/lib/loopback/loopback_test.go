@@ -37,7 +37,7 @@ func TestOnlyLoopbackHostsAreAnswered(t *testing.T) {
 		"": false, "evil.example": false, "evil.example:7717": false, "127.0.0.1.evil.example:7717": false, "localhost.evil.example": false,
 		"127.0.0.1:80:80": false, "127.0.0.2:80": false, "0.0.0.0:80": false, "::1:80": false,
 	} {
-		if got := Host(host); got != want {
+		if got := IsLocalHost(host); got != want {
 			t.Errorf("%q: %v", host, got)
 		}
 	}

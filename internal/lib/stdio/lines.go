@@ -14,16 +14,16 @@ import (
 // LineReader reads lines with a deadline. It polls for input before it reads, so it needs no
 // goroutine.
 type LineReader struct {
-	File   *os.File
-	Most   int   // the most bytes of a line that are returned
-	Number int64 // the number of the last returned line, from 1
+	File     *os.File
+	MaxBytes int   // the most bytes of a line that are returned
+	Number   int64 // the number of the last returned line, from 1
 
 	unread     []byte // read from File, but not returned yet
 	inLongLine bool   // the rest of a line that was too long must still be skipped
 	atEOF      bool
 }
 
-// Line is a line without its newline. If Long is set, the line exceeded LineReader.Most, and Text
+// Line is a line without its newline. If Long is set, the line exceeded LineReader.MaxBytes, and Text
 // is only its beginning.
 type Line struct {
 	Text []byte
@@ -47,7 +47,7 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 			return r.takeLine(searched+end, 1), nil
 		}
 		searched = len(r.unread)
-		r.inLongLine = searched > r.Most
+		r.inLongLine = searched > r.MaxBytes
 		lacksFinalNewline := r.atEOF && searched > 0
 		if r.inLongLine || lacksFinalNewline {
 			return r.takeLine(searched, 0), nil
@@ -67,7 +67,7 @@ func (r *LineReader) HasLine() bool { return bytes.IndexByte(r.unread, '\n') >= 
 // takeLine consumes n buffered bytes as a line, plus the newline after them, whose length is 0 or
 // 1.
 func (r *LineReader) takeLine(n, newline int) Line {
-	line := Line{Text: domain.TrimBOM(r.unread[:min(n, r.Most)]), Long: n > r.Most}
+	line := Line{Text: domain.TrimBOM(r.unread[:min(n, r.MaxBytes)]), Long: n > r.MaxBytes}
 	r.unread = r.unread[n+newline:]
 	r.Number++
 	return line

@@ -11,18 +11,18 @@ import (
 
 // ReadSecret returns the text of a file of up to most bytes, without what editors add: a byte
 // order mark and white space around it (IN-1). No error shows any of the text.
-func ReadSecret(path string, most int) (string, error) {
+func ReadSecret(path string, maxBytes int) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
 	}
 	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, int64(most)+1))
+	text, err := io.ReadAll(io.LimitReader(file, int64(maxBytes)+1))
 	if err != nil {
 		return "", err
 	}
-	if len(text) > most {
-		return "", &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%s is longer than %d bytes", path, most), Remedy: "check that it is the right file"}
+	if len(text) > maxBytes {
+		return "", &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%s is longer than %d bytes", path, maxBytes), Remedy: "check that it is the right file"}
 	}
 	if err := domain.CheckEncoding(path, text); err != nil {
 		return "", err

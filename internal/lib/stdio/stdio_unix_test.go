@@ -87,7 +87,7 @@ func TestBrokenOutputsGiveErrors(t *testing.T) {
 // Rules: PUB-3.9
 func TestIncompleteLineWaitsForItsEnd(t *testing.T) {
 	r, w := pipe(t)
-	lines := &LineReader{File: r, Most: 100}
+	lines := &LineReader{File: r, MaxBytes: 100}
 	write := func(text string) {
 		t.Helper()
 		if _, err := io.WriteString(w, text); err != nil {
@@ -133,7 +133,7 @@ func TestOverlongLineIsCutAndFlagged(t *testing.T) {
 		_, err := io.WriteString(w, "short\n"+long+"\nexactly10!\n"+long)
 		wrote <- errors.Join(err, w.Close())
 	}()
-	lines := &LineReader{File: r, Most: 10}
+	lines := &LineReader{File: r, MaxBytes: 10}
 	cut := Line{[]byte(long[:10]), true}
 	for _, want := range []Line{{[]byte("short"), false}, cut, {[]byte("exactly10!"), false}, cut} {
 		line, err := lines.Next(time.Time{})
@@ -158,7 +158,7 @@ func TestUnreadableInputGivesAnError(t *testing.T) {
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
 	}
-	lines := &LineReader{File: r, Most: 10}
+	lines := &LineReader{File: r, MaxBytes: 10}
 	if _, err := lines.Next(time.Time{}); err == nil || errors.Is(err, io.EOF) || domain.CodeOf(err) != domain.IO {
 		t.Errorf("a closed input gives %v", err)
 	}
@@ -171,7 +171,7 @@ func TestEndlessLineIsRefusedWithoutWaiting(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer zeros.Close()
-	lines := &LineReader{File: zeros, Most: 10}
+	lines := &LineReader{File: zeros, MaxBytes: 10}
 	if line, err := lines.Next(time.Time{}); err != nil || !line.Long {
 		t.Fatalf("%+v, %v", line, err)
 	}
@@ -191,7 +191,7 @@ func FuzzLineReader(f *testing.F) {
 		if _, err := w.Write(text[at:]); errors.Join(err, w.Close()) != nil {
 			t.Fatal(err)
 		}
-		lines := &LineReader{File: r, Most: most, unread: bytes.Clone(text[:at])}
+		lines := &LineReader{File: r, MaxBytes: most, unread: bytes.Clone(text[:at])}
 		for want := range bytes.Lines(text) {
 			want = bytes.TrimSuffix(want, []byte("\n"))
 			got, err := lines.Next(time.Time{})

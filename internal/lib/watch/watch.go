@@ -154,7 +154,7 @@ func (w *Watch) watchFolder() (changed bool) {
 	}
 	if err := w.notify.Add(folder); err != nil {
 		w.folder = ""
-		if _, gone := os.Stat(folder); gone == nil {
+		if _, statErr := os.Stat(folder); statErr == nil {
 			w.fallBackToPolling(err)
 		}
 		return false

@@ -16,9 +16,11 @@ const (
 
 // SocketUsers returns the user ids that own the TCP sockets with the local port from and the remote
 // port to. On systems other than macOS, it returns none.
-func SocketUsers(from, to int) []int { return socketUsers(sockets(), from, to) }
+func SocketUsers(localPort, remotePort int) []int {
+	return socketUsers(sockets(), localPort, remotePort)
+}
 
-func socketUsers(table []byte, from, to int) (users []int) {
+func socketUsers(table []byte, localPort, remotePort int) (users []int) {
 	var wanted bool
 	for at := headBytes; ; {
 		size := numberAt(table, at)
@@ -27,7 +29,7 @@ func socketUsers(table []byte, from, to int) (users []int) {
 		}
 		switch record := table[at : at+size]; numberAt(record, 4) {
 		case kindPorts:
-			wanted = int(binary.BigEndian.Uint16(record[localPortAt:])) == from && int(binary.BigEndian.Uint16(record[remotePortAt:])) == to
+			wanted = int(binary.BigEndian.Uint16(record[localPortAt:])) == localPort && int(binary.BigEndian.Uint16(record[remotePortAt:])) == remotePort
 		case kindSocket:
 			if user := numberAt(record, userAt); wanted && user >= 0 {
 				users = append(users, user)

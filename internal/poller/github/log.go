@@ -104,5 +104,5 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 
 // isSafeRedirect reports whether a redirect uses HTTPS, or stays on this machine.
 func isSafeRedirect(from, to *url.URL) bool {
-	return to.Scheme == "https" || loopback.Host(from.Host) && loopback.Host(to.Host)
+	return to.Scheme == "https" || loopback.IsLocalHost(from.Host) && loopback.IsLocalHost(to.Host)
 }
