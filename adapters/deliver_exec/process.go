@@ -150,7 +150,7 @@ func (p *process) wait() exitStatus {
 		kill(p.cmd.Process) // the rest of the group
 	}
 	p.releaseGroup(p.cancelled)
-	if err == nil && p.cmd.Stdout == nil {
+	if err == nil && p.cmd.Stdout == nil { // nobody needs the output of a deliverer that has succeeded
 		p.drain(0)
 	} else {
 		p.drain(p.timeouts.drainOutput)

@@ -52,7 +52,7 @@ func (c client) getSession(ctx context.Context, id string, checkLease func() err
 		return session{}, outbox.Transient(err)
 	case info.isVersion2():
 		return c.getSessionV2(ctx, id, checkLease)
-	case resp.status == http.StatusOK: // the web client's page, which needs no password, so the other response says more
+	case resp.status == http.StatusOK: // the web client's page, which needs no password, so the response of /api/info says more
 		return session{}, info.unexpected("the session")
 	}
 	return session{}, resp.unexpected("the session")

@@ -65,7 +65,7 @@ func (*Verifier) Kind() string { return Kind }
 // message without text, at least 30 seconds apart. The session must exist each time. For an entry
 // from a restored backup, Verify looks for a message from any send.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
-	restored := entry.Status == outbox.StatusPending
+	restored := entry.Status == outbox.StatusPending // only an entry from a backup is verified while pending
 	if !restored && !isMessageID(entry.PeerID) {
 		return outbox.VerdictInconclusive, errors.New("the last send has no id of a message")
 	}

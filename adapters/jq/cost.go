@@ -12,6 +12,18 @@ import (
 // guardCosts returns the cost function of each guard, by the guard's name without its leading __. A
 // cost function gets the input of a jq function and its first argument, or the two operands of an
 // operator, and returns units of work.
+//
+// The guards without a comment below charge for:
+//
+//   - size: copying a value without what is nested in it
+//   - both: building the sum of two values
+//   - walk, sort: visiting or sorting everything in a value
+//   - clock: parsing or formatting a time
+//   - pairs: comparing each value in one with each value in the other
+//   - times: the operator *
+//   - path, paths: setting the values at one path or several
+//   - reach, index: reading the value at a path or an index
+//   - caught: building the message of a caught error
 func guardCosts() map[string]func(m *meter, v, arg any) int {
 	return map[string]func(m *meter, v, arg any) int{
 		"size": func(m *meter, v, _ any) int { return m.shallowCost(v) },

@@ -42,7 +42,7 @@ func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any
 		return nil, false
 	}
 
-	shared := len(copies) == 0
+	shared := len(copies) == 0 // not copied yet, so it must not be changed in place
 	err := m.spend(256 + indexCost(m, path[0], nil))
 	if err == nil && shared {
 		err = m.spend(512 + m.shallowCost(in))

@@ -17,10 +17,10 @@ type program struct {
 	text           string
 	key            string // the item key that the filter requires, if hasKey
 	hasKey         bool
-	simpleFilter   *simpleExpr // each of these three is nil if that use needs gojq
-	simpleTemplate *simpleExpr
-	simpleQuery    *simpleExpr
-	stepLimit      int // gojq instructions for one evaluation
+	simpleFilter   *simpleExpr // for Match; nil if that needs gojq
+	simpleTemplate *simpleExpr // the same for Render
+	simpleQuery    *simpleExpr // the same for Run, whose input is a payload and not an item
+	stepLimit      int         // gojq instructions for one evaluation
 
 	// The following fields are for gojq. A simple expression always compiles, so its tree and its
 	// meters are built only when an input makes it fall back to gojq.

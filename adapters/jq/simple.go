@@ -44,7 +44,7 @@ type condition struct {
 // parseSimpleFilter returns the filter q as a simple expression, or nil if it needs gojq.
 func parseSimpleFilter(q *gojq.Query) *simpleExpr {
 	expr := &simpleExpr{}
-	if q = stripParens(q); isCall(q, "select", 1) { // select(f) yields the item, which is truthy, exactly if f is
+	if q = stripParens(q); isCall(q, "select", 1) { // as a filter, select(f) matches the same items as f
 		q = q.Term.Func.Args[0]
 	}
 	if expr.condition = expr.parseCondition(q, nil); expr.condition == nil {

@@ -88,9 +88,9 @@ func (f *frame) addName(name string, start, end int) {
 		f.index[name] = at
 		f.members = append(f.members, member{})
 	}
+	f.repeats = f.repeats || seen
 	// Equal names have the same bytes in canonical text, so the later one can replace
 	// the first.
-	f.repeats = f.repeats || seen
 	f.members[at].name, f.members[at].value = start, end+1
 	f.open = at
 }

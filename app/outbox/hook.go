@@ -24,8 +24,8 @@ func (s *Service) runHookIfDelivered(ctx context.Context, result eventResult, ma
 	}
 }
 
-// notifyChange calls OnChange with the entry's new state, if it has one. It waits for at most
-// BookkeepingTimeout plus StopGrace.
+// notifyChange calls OnChange with the entry's new state, unless nothing has changed. It waits for
+// at most BookkeepingTimeout plus StopGrace.
 func (s *Service) notifyChange(ctx context.Context, result eventResult) {
 	e := result.entry
 	if result.delivered {

@@ -56,9 +56,12 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 // armExpiry calls onExpired when the time that is left of the lease has passed, unless disarm is
 // called first.
 //
-// It waits on two timers in turn. If the process is suspended past the end of its lease, only the
-// first timer fires when it resumes, and the second leaves it time to renew. After a slow renewal
-// the second timer is shorter, so that it fires by the time another worker may take over (OUT-5).
+// The wait is split into two timers that run in turn. If the process is suspended past the end of
+// its lease, only the first timer fires when it resumes, and the second leaves it time to renew.
+//
+// The second timer normally takes half of LeaseTTL. If a slow renewal has left less than that, it
+// takes what is left, but at least TakeoverDelay. So it fires by the time another worker may take
+// over (OUT-5).
 func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (disarm func()) {
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup

@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// maxQueue is the most lanes that one scan queues for a slot. Lanes that are over their share have
-// a second allowance of the same size.
+// maxQueue is the most lanes that one scan queues for a slot. It queues as many again of those whose
+// workspace or route already uses its whole share of the slots (see [outbox.Load.Admits]).
 const maxQueue = 512
 
 // freeSlots returns how many more jobs may start. The caller holds w.mu.

@@ -117,7 +117,7 @@ func (w *worker) collectDueLanes(
 // forEachDueLane calls yield for each due lane, until it returns false. If the store supports it,
 // workspaces that are parked or have no deliverer are left out (OUT-3.8).
 func (w *worker) forEachDueLane(r storage.OutboxReader, parked map[string]bool, now time.Time, yield func(storage.DueLane) bool) error {
-	beyond := now.Add(w.s.config.LongestDelay())
+	beyond := now.Add(w.s.config.LongestDelay()) // a later time comes from a wrong clock, and counts as due
 	filter, ok := r.(storage.DueFilter)
 	if !ok {
 		return r.DueLanes(now, beyond, yield)

@@ -159,7 +159,7 @@ func (s *Service) SetOnDelivered(h DeliveredHook) {
 // SetOnStaged sets the staged hook. Call it before Run.
 func (s *Service) SetOnStaged(h StagedHook) { s.onStaged = h }
 
-// syncedNow is now for callers that have not run a transaction yet. A server's clock reads zero
+// syncedNow returns the current time, even before the first transaction. A server's clock reads zero
 // until the store is first used, so in that case it reads an empty snapshot first (CLOCK-1).
 func (s *Service) syncedNow(ctx context.Context) (time.Time, error) {
 	if !s.clock.Now().IsZero() {

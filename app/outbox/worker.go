@@ -101,8 +101,8 @@ func (w *worker) serveUntilNextTick(ctx, jobCtx context.Context, tick time.Durat
 	}
 }
 
-// waitForSlot blocks until a slot is free, and then returns true. It returns false if no lane is
-// waiting for one, or if ctx has ended.
+// waitForSlot blocks until the worker is woken, usually by a slot that has become free, and then
+// returns true. It returns false if no lane is waiting for a slot, or if ctx has ended.
 func (w *worker) waitForSlot(ctx context.Context) bool {
 	if !w.hasWaitingLanes() {
 		return false

@@ -114,7 +114,7 @@ type Hold struct {
 type Facts struct {
 	Dedupe *Dedupe // the record of the client message id, or nil
 	Status string  // the status of Dedupe's entry, while that exists
-	Held   int     // the number of entries in the lane
+	Held   int     // the number of entries in the lane; unrelated to Hold
 	Hold   *Hold   // nil unless the workspace is parked
 }
 

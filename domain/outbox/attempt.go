@@ -9,7 +9,7 @@ func (e Entry) withNextAttemptNo() Entry {
 	switch {
 	case e.AttemptNo > e.FailedNo: // the last number is not used up
 	case e.AttemptNo > 0 && e.Attempts == 0 && e.TransientFails > 0:
-		e.FailedNo--
+		e.FailedNo-- // frees the last number again
 	default:
 		e.AttemptNo++
 	}

@@ -31,6 +31,7 @@ func (c Config) HookDue(owner string, until, now time.Time) bool {
 // claim on it for HookTakeoverDelay. Thus a clock jump never lets two workers run it at once
 // (OUT-7).
 func (c Config) ObserveHook(before Observation, owner string, until, now time.Time, elapsed time.Duration) (after Observation, free bool) {
+	// A claim does not count its renewals, but each one changes until.
 	after = Observation{Token: owner, Renewals: until.UnixMilli(), Since: elapsed}
 	if before.Token == after.Token && before.Renewals == after.Renewals {
 		after.Since = before.Since

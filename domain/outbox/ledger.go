@@ -52,7 +52,7 @@ func (a Answer) noRecord() bool  { return !a.Failed && a.State == "" }
 func (a Answer) rejected() bool  { return !a.Failed && a.state() == LedgerStateFailed }
 
 // admitted reports whether the receiver has accepted one of the two attempts, even if it has
-// rejected the other.
+// rejected the other. It is false if the query about Last has failed.
 func (l Ledger) admitted() bool {
 	return l.Last.admitted() || !l.Last.Failed && l.Next.admitted()
 }

@@ -66,6 +66,8 @@ func (p Policy) onStageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, 
 	}
 	if e.Status == StatusPending { // a repeated send keeps its number
 		e = e.withNextAttemptNo()
+		// An entry from a backup stays in doubt only if the receiver ignores duplicates. Otherwise
+		// nothing can check it, and it is sent like a new one (see mustVerifyFirst).
 		e.Unknown = e.Unknown && p.Idempotent
 		e.LastAttemptAt = now // a verifier considers all sends since this time
 	}
@@ -178,8 +180,8 @@ func (p Policy) countInconclusive(before, e Entry, minPause time.Duration, ledge
 // giveUp moves an entry to error. If the route has a ledger, that is queried first: an admitted
 // entry is finished instead, and an undecided one keeps waiting.
 //
-// E is the entry with the latest failure counted, and before is the same entry without it. Before
-// is used if the ledger shows that the failure was none.
+// The entry e has the latest failure counted, and before is the same entry without it. If the
+// ledger shows that the send has not failed after all, giveUp continues from before.
 func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	if p.Ledgered {
 		switch {
@@ -187,10 +189,10 @@ func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, E
 			return e, Probe, nil
 		case ledger.admitted():
 			return before, Finish, nil
-		case ledger.undecided() && before.Sending() && !before.Unknown:
+		case ledger.undecided() && before.Sending() && !before.Unknown: // a send has just ended, so repeat it later
 			before.LastError = e.LastError
 			return before.awaitPriorAttempt(now), Store, nil
-		case ledger.undecided():
+		case ledger.undecided(): // the outcome was being verified, so verify it again later
 			before.LastError = e.LastError
 			setStage(&before, StatusVerifying, now.Add(PriorDelay))
 			return before, Store, nil

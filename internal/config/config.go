@@ -39,7 +39,8 @@ type Config struct {
 	Database string
 	// Password is the password of the server's address. It has been removed from Database.
 	Password string
-	// ContainerOnly says that a container's host never opens the database (STO-5).
+	// ContainerOnly says that only a container opens the database, and never the machine that
+	// runs the container (STO-5).
 	ContainerOnly bool
 	// Queues holds the retention limits of the queues that the file lists.
 	Queues map[string]inbox.Retention

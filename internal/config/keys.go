@@ -24,7 +24,7 @@ type Outbox struct {
 // Route says how the prompts of some workspaces are delivered.
 type Route struct {
 	Workspace  string // a pattern; empty matches everything
-	Deliver    string // a SPEC such as exec:PROGRAM, not parsed yet; so are Verify and Ledger
+	Deliver    string // an unparsed SPEC such as exec:PROGRAM, like Verify and Ledger
 	Verify     string
 	Ledger     string
 	Idempotent bool

@@ -1,6 +1,6 @@
 // Package outboxcmd has the subcommands of tundish outbox, which sends prompts to agents. Each is
-// in the file of its name. Start reading at outbox.go, which lists them and opens the outbox for
-// them.
+// in the file of its name, except that unpark is in park.go. Start reading at outbox.go, which
+// lists them and opens the outbox for them.
 package outboxcmd
 
 import (

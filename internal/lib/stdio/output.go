@@ -33,8 +33,8 @@ var (
 	errParentEnded = errors.New("the process that started this one has ended")
 )
 
-// SetWriteDeadline sets the time at which a write fails. The zero time means no limit. It
-// has no effect on systems that cannot report whether a write would block.
+// SetWriteDeadline sets the time at which a write fails. The zero time means no limit. On
+// systems that cannot report whether a write would block, a late write fails only once it has ended.
 func (o *Output) SetWriteDeadline(t time.Time) error {
 	o.deadline = t
 	return nil

@@ -34,7 +34,8 @@ func WriteUntil(file *os.File, p []byte, deadline time.Time) (int, error) {
 }
 
 // waitReady waits until a file is ready for the poll events, or is broken, which the next operation
-// on it will report. If the time passes first, the error is os.ErrDeadlineExceeded.
+// on it will report. If the time passes first, the error is os.ErrDeadlineExceeded. A time of more
+// than a minute is cut to a minute.
 func waitReady(fd int, events int16, left time.Duration) error {
 	end := time.Now().Add(left)
 	for {

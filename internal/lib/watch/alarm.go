@@ -27,7 +27,7 @@ func (disabledAlarm) set(string) bool { return false }
 type watchAlarm struct{ watch *Watch }
 
 func newWatchAlarm(path string) watchAlarm {
-	return watchAlarm{New(path, func(error) {})} // set reports the loss
+	return watchAlarm{New(path, func(error) {})} // if notifications stop, set returns false
 }
 
 func (a watchAlarm) set(string) bool {

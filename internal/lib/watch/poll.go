@@ -66,7 +66,7 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 			if err != nil {
 				return err
 			}
-			if written { // this check comes early, so the two usual ones still follow
+			if written { // check at once; the check for the change and the recheck still follow
 				p.changePending, p.minTicks = true, 1
 				return nil
 			}
