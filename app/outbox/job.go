@@ -144,7 +144,8 @@ func (j *job) verify(ctx context.Context) eventResult {
 			verified.Err = err.Error()
 		}
 	}
-	if ctx.Err() != nil && verified.Verdict == VerdictInconclusive && !verified.NoVerifier {
+	provedNothing := !verified.NoVerifier && verified.Verdict == VerdictInconclusive
+	if provedNothing && ctx.Err() != nil {
 		return j.recordOutcome(ctx, nil)
 	}
 	return j.recordOutcome(ctx, func(ledger *outbox.Ledger) outbox.Event {
@@ -160,7 +161,7 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	switch {
 	case j.priorSendRunning:
 		return VerdictInconclusive, errors.New("the program of the last send still runs")
-	case verifier.Kind() != "" && j.entry.Deliverer != "" && verifier.Kind() != j.entry.Deliverer:
+	case kindsDiffer(verifier.Kind(), j.entry.Deliverer):
 		return VerdictInconclusive, fmt.Errorf("the last send used a deliverer of kind %q, which a verifier of kind %q cannot check", j.entry.Deliverer, verifier.Kind())
 	}
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.VerifyTimeout)
@@ -181,3 +182,6 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	}
 	return verdict, err
 }
+
+// kindsDiffer reports whether two kinds of deliverer differ. An empty kind fits any other.
+func kindsDiffer(a, b string) bool { return a != "" && b != "" && a != b }

@@ -37,7 +37,9 @@ func (w *worker) pollForNewEntries(ctx context.Context, store storage.OutboxWatc
 func (w *worker) startNewlyDue(ctx, jobCtx context.Context) {
 	w.mu.Lock()
 	shouldScan := w.scanNeeded && w.freeSlots() > 0
-	w.scanNeeded = w.scanNeeded && !shouldScan
+	if shouldScan {
+		w.scanNeeded = false
+	}
 	w.mu.Unlock()
 	if !shouldScan {
 		return

@@ -114,7 +114,10 @@ func (j *job) commitEvent(
 	parent := ctx
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
-	defer context.AfterFunc(parent, func() { time.AfterFunc(j.s.config.BookkeepingTimeout, cancel) })()
+	cancelSoon := func() { time.AfterFunc(j.s.config.BookkeepingTimeout, cancel) }
+	stopWatchingParent := context.AfterFunc(parent, cancelSoon)
+	defer stopWatchingParent()
+
 	err = j.s.store.UpdateLane(ctx, j.lane, func(w storage.LaneWriter) (err error) {
 		result, err = j.applyAndRelease(w, event, ledger)
 		return err

@@ -75,7 +75,9 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 // Run and RunOnce do this themselves. To be sure that a worker is dead, Recover first observes its
 // expired lease for a third of the lease's length, so it can take that long (OUT-5).
 func (s *Service) Recover(ctx context.Context) int {
-	if err := s.awaitTakeoverDelay(ctx, []Route{{}}, false); err != nil {
+	const includeHooks = false
+	allWorkspaces := []Route{{}} // an empty pattern matches every workspace
+	if err := s.awaitTakeoverDelay(ctx, allWorkspaces, includeHooks); err != nil {
 		return 0
 	}
 	var lanes []outbox.Lane

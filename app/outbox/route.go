@@ -3,6 +3,7 @@ package outbox
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -82,7 +83,8 @@ func (s *Service) findRoute(routes []Route, workspace string) (Route, bool) {
 // routeOrDefault returns the Service's route for a workspace. If none matches, it returns a route
 // with no deliverer, and with the default verifier and ledger.
 func (s *Service) routeOrDefault(workspace string) Route {
-	r, _ := s.findRoute(append(s.routes[:len(s.routes):len(s.routes)], Route{}), workspace)
+	matchAll := Route{}
+	r, _ := s.findRoute(append(slices.Clip(s.routes), matchAll), workspace)
 	return r
 }
 

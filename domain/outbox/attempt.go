@@ -27,7 +27,9 @@ func (e Entry) withNextAttemptNo() Entry {
 // Only the worker of package app/outbox needs this method. It stays exported because it was
 // released.
 func (e Entry) Earlier(ask func(attempt int) Answer) (Answer, Outcome) {
-	if e.TransientFails == 0 || max(e.FailedNo, e.AttemptNo-1) <= e.Attempts {
+	usedUp := max(e.FailedNo, e.AttemptNo-1)
+	failuresExplainAll := usedUp <= e.Attempts
+	if e.TransientFails == 0 || failuresExplainAll {
 		return Answer{}, Definitive
 	}
 	for attempt := max(1, e.AttemptNo-e.TransientFails-e.Attempts); attempt <= e.AttemptNo; attempt++ {

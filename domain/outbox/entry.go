@@ -186,5 +186,9 @@ func (e Entry) fromBackup() bool { return e.Unknown && e.Stage() == StatusPendin
 // Due reports whether the entry waits and its time has come. A time further away than LongestDelay
 // must have been stored with a wrong clock, so such an entry is due too.
 func (c Config) Due(e Entry, now time.Time) bool {
-	return e.Waits() && (!e.NextAttemptAt.After(now) || e.NextAttemptAt.After(now.Add(c.LongestDelay())))
+	if !e.Waits() {
+		return false
+	}
+	timeHasCome := !e.NextAttemptAt.After(now)
+	return timeHasCome || e.NextAttemptAt.After(now.Add(c.LongestDelay()))
 }

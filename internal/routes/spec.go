@@ -49,29 +49,32 @@ func isHTTPURL(text string) bool {
 // its host, or a command without its arguments. If there may be a password, it shows only
 // the form.
 func redact(text string) string {
-	end := len(text)
-	if strings.Contains(text, "@") {
-		end = strings.IndexAny(text, ":@") + 1
-		if text[end-1] == '@' {
-			end = 0
-		}
-	} else {
-		from := 0
-		if at := strings.Index(text, "://"); at >= 0 {
-			from = at + len("://")
-		}
-		cut := " ?#&="
-		if from > 0 {
-			cut += "/"
-		}
-		if at := strings.IndexAny(text[from:], cut); at >= 0 {
-			end = from + at
-		}
+	safe := safePrefix(text)
+	if shown := domain.Shorten(safe); safe == text || shown != safe {
+		return shown // it is complete, or Shorten has marked the cut
 	}
-	if shown := domain.Shorten(text[:end]); end == len(text) || shown != text[:end] {
-		return shown
+	return safe + "…"
+}
+
+// safePrefix returns the beginning of a SPEC that cannot contain a secret.
+func safePrefix(text string) string {
+	if strings.Contains(text, "@") { // there may be a user and a password
+		first := strings.IndexAny(text, ":@")
+		if text[first] == '@' {
+			return ""
+		}
+		return text[:first+1]
 	}
-	return text[:end] + "…"
+
+	from, separators := 0, " ?#&="
+	if at := strings.Index(text, "://"); at >= 0 { // an address also ends with its host
+		from = at + len("://")
+		separators += "/"
+	}
+	if at := strings.IndexAny(text[from:], separators); at >= 0 {
+		return text[:from+at]
+	}
+	return text
 }
 
 // listForms shows how to write each of the forms, for an error message.

@@ -147,14 +147,12 @@ func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelF
 				return
 			case <-signals:
 			}
-			if !first && env.Clock.Elapsed()-firstAt < duplicateSignalWindow {
-				continue
-			}
-			if first {
+			switch {
+			case first:
 				firstAt = env.Clock.Elapsed()
 				env.Note("the outbox worker starts no more sends and waits for the running ones; a second signal cancels them")
 				cancel()
-			} else {
+			case env.Clock.Elapsed()-firstAt >= duplicateSignalWindow:
 				env.Note("the outbox worker cancels its sends")
 				service.CancelSends()
 			}

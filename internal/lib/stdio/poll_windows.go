@@ -44,8 +44,10 @@ func WaitOutput(file *os.File, _ time.Duration) error {
 // cannot be polled, and count as having input unless that time is zero or less.
 func WaitInput(file *os.File, timeout time.Duration) error {
 	for end := time.Now().Add(timeout); ; time.Sleep(time.Millisecond) { // no event signals input in a pipe
-		switch readable, open, ok := pipeState(file); {
-		case ok && (readable > 0 || !open), !ok && timeout > 0:
+		readable, open, isPipe := pipeState(file)
+		hasInputOrEnded := readable > 0 || !open
+		switch {
+		case isPipe && hasInputOrEnded, !isPipe && timeout > 0:
 			return nil
 		case !time.Now().Before(end):
 			return os.ErrDeadlineExceeded
