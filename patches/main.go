@@ -116,11 +116,12 @@ func applyHunks(hunks, old []string) (changed []string, err error) {
 		lines := strings.Split(hunk, "\n")
 		number, _, _ := strings.Cut(lines[0], ",")
 		first, err := strconv.Atoi(number)
-		if err != nil || first <= next || first > len(old) {
+		start := first - 1 // a diff counts lines from 1
+		if err != nil || start < next || start >= len(old) {
 			return nil, fmt.Errorf("there is no line %s", number)
 		}
-		changed = append(changed, old[next:first-1]...)
-		next = first - 1
+		changed = append(changed, old[next:start]...)
+		next = start
 		for _, line := range lines[1:] {
 			if line == "" {
 				continue // the end of the diff

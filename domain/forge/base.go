@@ -79,13 +79,13 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 			red.baseMatch = compareCauses(check, cause, *red.onBase)
 		}
 
-		before.Holds = isRepeat
 		switch {
 		case red.baseMatch == unknownCause: // the failure may be the branch's own, so the next one is compared again
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true}
 		case red.baseMatch == sameCause:
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true, Step: check.Step, Lines: cause.hashes()}
 		case wasShared:
+			before.Holds = isRepeat
 			b.Shared[check.id()] = before
 		}
 		if !isRepeat {
@@ -151,8 +151,7 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 		}
 		hash := fnv.New32a()
 		_, _ = fmt.Fprintln(hash, text, countByText[text]) // it never fails
-		isSuspicious := features.suspicious || features.location
-		lines[hash.Sum32()] = features.failure || isSuspicious && !features.harmless
+		lines[hash.Sum32()] = features.looksLikeError()
 	}
 	return lines
 }

@@ -84,7 +84,8 @@ func (b *buildState) recordFailures(look Look, pushed, storedByEarlierRelease bo
 	for _, check := range look.Checks {
 		attempt, wasReported := b.Reported[check.id()]
 		ranAgain := attempt != check.Attempt && !check.Copied
-		if check.Result != Red || wasReported && !ranAgain {
+		isKnown := wasReported && !ranAgain
+		if check.Result != Red || isKnown {
 			continue
 		}
 		b.Reported[check.id()] = check.Attempt
@@ -139,7 +140,8 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 			isNew = isNew || pushed || !slices.Contains(approval.Checks, check.id())
 		}
 	}
-	if !isNew && len(ids) > 0 {
+	isStillWaiting := !isNew && len(ids) > 0
+	if isStillWaiting {
 		return
 	}
 
@@ -165,7 +167,8 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 	maps.Copy(still, reported)
 	maps.DeleteFunc(still, func(id, _ string) bool {
 		group, _, _ := strings.Cut(id, "\n")
-		return listed[group] && !red[id]
+		isOver := listed[group] && !red[id]
+		return isOver
 	})
 	return still
 }

@@ -22,11 +22,13 @@ type debounced struct {
 // observe returns the tracker after a poll has seen value at the time now. The boolean is true if a
 // change has just lasted for wait seconds, and should be reported.
 func (d debounced) observe(value string, now, wait int64) (debounced, bool) {
+	isPending := value == d.Next && d.Since != 0
+	clockWentBack := d.Since > now
 	switch {
 	case value == d.Told:
 		return debounced{Told: value}, false
-	case value != d.Next || d.Since == 0 || d.Since > now:
-		return debounced{d.Told, value, now}, false
+	case !isPending || clockWentBack:
+		return debounced{Told: d.Told, Next: value, Since: now}, false
 	case now-d.Since < wait:
 		return d, false
 	}

@@ -112,7 +112,9 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 		s.headerStamp = stamp
 		s.beforeHeader = s.step
 	case text == logGroupEnd:
-		if s.inRunGroup && (s.sawSettings || s.step.count == s.beforeHeader.count) {
+		isEmptyGroup := s.step.count == s.beforeHeader.count
+		wasHeader := s.inRunGroup && (s.sawSettings || isEmptyGroup)
+		if wasHeader {
 			s.step = s.beforeHeader
 			s.endStep(s.headerStamp)
 		}

@@ -15,6 +15,14 @@ type lineFeatures struct {
 	kind       uint32 // a hash of the first two words, shared by lines that begin alike
 }
 
+// looksLikeError reports whether the line names a failure, or hints at one and has no harmless word.
+func (f *lineFeatures) looksLikeError() bool {
+	if f.failure {
+		return true
+	}
+	return (f.suspicious || f.location) && !f.harmless
+}
+
 // parseFeatures returns the features of a line. It ignores a word after "0" or "no", as in "0
 // errors".
 func parseFeatures(text string) (f lineFeatures) {
@@ -107,5 +115,7 @@ func (f *lineFeatures) weight(marked, red bool) float64 {
 		}
 		return 0
 	}
-	return (count(f.failure) + count(marked) + count(red) + (count(f.suspicious)+count(f.location))/2) * (1 - 0.7*count(f.harmless))
+	strongSigns := count(f.failure) + count(marked) + count(red)
+	weakSigns := count(f.suspicious) + count(f.location)
+	return (strongSigns + weakSigns/2) * (1 - 0.7*count(f.harmless))
 }

@@ -23,12 +23,19 @@ type pullState struct {
 
 // Follows reports whether a poll must fetch the remarks of a pull request. That is so while the
 // pull request is open, and for the poll that finds it closed, unless that is the very first poll.
-func (s State) Follows(p Pull) bool { return !p.Closed || s.Since != 0 && !s.Pulls[p.ID].Closed }
+func (s State) Follows(p Pull) bool {
+	if !p.Closed {
+		return true
+	}
+	isFirstPoll := s.Since == 0
+	return !isFirstPoll && !s.Pulls[p.ID].Closed
+}
 
 // IsNew reports whether a remark can still become mail. A poll needs to fetch the remark's body
 // only if it can.
 func (s State) IsNew(p Pull, r Remark) bool {
-	return s.isUnseen(p, r) || s.Pulls[p.ID].Edits[r.ID].Since != 0
+	hasPendingEdit := s.Pulls[p.ID].Edits[r.ID].Since != 0
+	return s.isUnseen(p, r) || hasPendingEdit
 }
 
 // isUnseen reports whether a remark was submitted since the previous poll. Remarks that existed at

@@ -37,7 +37,10 @@ func (w Webhook) Overtakes(failure Webhook) bool {
 	isNewer := w.id > failure.id
 	switch {
 	case isSameBuild && w.id == failure.id && w.sha == failure.sha:
-		return w.attempt > failure.attempt || w.passed && w.attempt == failure.attempt
+		if w.attempt == failure.attempt {
+			return w.passed
+		}
+		return w.attempt > failure.attempt
 	case isSameBuild && isNewer && w.passed:
 		return true
 	case failure.branch == "" || w.branch != failure.branch:

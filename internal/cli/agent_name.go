@@ -20,8 +20,8 @@ func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	if flag := flags.Lookup("as"); flag == nil || flag.Changed {
 		return nil
 	}
-	isHook := flags.Changed("hook") || cmd.Name() == "wake" && flags.Changed("auto")
-	if isHook {
+	isWakeHook := cmd.Name() == "wake" && flags.Changed("auto")
+	if flags.Changed("hook") || isWakeHook {
 		return nil
 	}
 

@@ -114,7 +114,8 @@ func commandIndex(args []string, root *cobra.Command) int {
 // version. It is false if --help, or a word after "--", might need the list of commands.
 func asksOnlyForVersion(args []string) bool {
 	return slices.Contains(args, "--version") && !slices.ContainsFunc(args, func(word string) bool {
-		return word == "--" || strings.HasPrefix(word, "-") && strings.Contains(word, "h")
+		mayAskForHelp := strings.HasPrefix(word, "-") && strings.Contains(word, "h") // --help, -h or -Vh
+		return word == "--" || mayAskForHelp
 	})
 }
 

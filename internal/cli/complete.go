@@ -21,9 +21,10 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 		}
 	}
 	words := append(strings.Fields(cmd.Use), "")
-	first := map[string]func(app.Overview) []string{"NAME": subscriptions, "WHO": subscribers}[strings.Trim(words[1], "[]")]
-	if first != nil && cmd.ValidArgsFunction == nil {
-		named := env.completeFromInbox(first)
+	firstOperand := strings.Trim(words[1], "[]")
+	namesByOperand := map[string]func(app.Overview) []string{"NAME": subscriptions, "WHO": subscribers}
+	if names := namesByOperand[firstOperand]; names != nil && cmd.ValidArgsFunction == nil {
+		named := env.completeFromInbox(names)
 		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp

@@ -26,7 +26,8 @@ func (env *Env) ConfigurationFile() (string, error) {
 
 func (env *Env) readConfiguration() (config.Config, string, error) {
 	settings, err := config.Load(env.global.config, home.Folder)
-	if err != nil || env.global.database == "" && settings.Database != "" {
+	usesConfigured := env.global.database == "" && settings.Database != ""
+	if err != nil || usesConfigured {
 		return settings, settings.Database, err
 	}
 	if address.Is(env.global.database) {

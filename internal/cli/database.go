@@ -197,7 +197,8 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 		return nil, err
 	}
 	file, ok := store.(interface{ Path() string })
-	if !ok || file.Path() == Label(path) {
+	isLink := ok && file.Path() != Label(path)
+	if !isLink {
 		return store, nil
 	}
 	info, err := os.Stat(file.Path())

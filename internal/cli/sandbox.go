@@ -29,15 +29,8 @@ func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	if cmd.Flags().Changed("hook") && host.InHook(env.Getenv) {
 		return nil
 	}
-	var before []string
-	for _, word := range env.Args[:max(0, commandIndex(env.Args, cmd.Root()))] {
-		if name, value, ok := strings.Cut(word, "="); ok && strings.HasPrefix(name, "--") {
-			before = append(before, name, value)
-		} else {
-			before = append(before, word)
-		}
-	}
-	if env.WithFlags(before).global == env.global {
+	allPrecedeCommand := env.WithFlags(env.wordsBeforeCommand(cmd.Root())).global == env.global
+	if allPrecedeCommand {
 		return nil
 	}
 	for _, shell := range settings.Shells(env.Getenv) {
@@ -47,6 +40,20 @@ func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 		}
 	}
 	return nil
+}
+
+// wordsBeforeCommand returns the arguments that precede the command's name, with each --name=value
+// split into two words.
+func (env *Env) wordsBeforeCommand(root *cobra.Command) []string {
+	var before []string
+	for _, word := range env.Args[:max(0, commandIndex(env.Args, root))] {
+		if name, value, ok := strings.Cut(word, "="); ok && strings.HasPrefix(name, "--") {
+			before = append(before, name, value)
+		} else {
+			before = append(before, word)
+		}
+	}
+	return before
 }
 
 // usesSameInbox reports whether this run's --db and --config give access to no more than flags

@@ -38,7 +38,8 @@ func (s *server) ownCaller(conversation string) session.Caller {
 	if own.Sender == "" || s.deps.Host != "" {
 		found := s.deps.Caller(conversation)
 		// The session stands in for a configured subscriber that is its own name or role.
-		if slices.Contains([]string{"", found.Name, found.ServerRole}, own.Sender) {
+		namesSession := own.Sender == found.Name || own.Sender == found.ServerRole
+		if own.Sender == "" || namesSession {
 			own = found
 		}
 	}

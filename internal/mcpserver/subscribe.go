@@ -74,8 +74,8 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 // rules returns the subscription's rules, or nil if the input only joins an existing subscription.
 func (i subscribeInput) rules() (*inbox.Rules, error) {
 	if i.Queue == "" {
-		i.Name, i.As = "", ""
-		if i != (subscribeInput{}) {
+		withoutRules := subscribeInput{Name: i.Name, As: i.As}
+		if i != withoutRules {
 			return nil, invalid("add queue, and all rules that you want to keep", "a rule was given, and queue is missing")
 		}
 		return nil, nil

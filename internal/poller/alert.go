@@ -45,7 +45,8 @@ func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look 
 // last failure does not count as an outage.
 func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wasAsleep bool) (alert, []forge.Mail) {
 	if isRateLimit(cause) {
-		if a.Text == "" { // the forge is responding, so an unreported outage is over
+		wasReported := a.Text != ""
+		if !wasReported { // the forge is responding, so an unreported outage is over
 			a = alert{WatchAlert: service.WatchAlert{Cause: service.RateLimited}}
 		}
 		return a, nil

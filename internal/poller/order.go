@@ -43,8 +43,8 @@ func (p *poller) inPollOrder(ctx context.Context, src source, branches []session
 		deadline := p.Now().Add(p.Every / 2)
 		active, quiet := polls.Order(schedule.sortedBranches(), p.Now().Unix(), p.Every)
 		for i, next := range slices.Concat(active, quiet) {
-			isOptional := i > len(active)
-			if isOptional && (p.Now().After(deadline) || !src.HasSpareRequests()) {
+			isRequired := i <= len(active) // an active branch, or the first quiet one
+			if !isRequired && (p.Now().After(deadline) || !src.HasSpareRequests()) {
 				return
 			}
 			branch := byName[next.Name]

@@ -116,10 +116,14 @@ func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bo
 	}
 	name, _, _ := p.branchKeyOf(ctx, r)
 	stored, err := load[branchState](ctx, p, service.BranchPrefix+name)
-	if latest := stored.value; !latest.History.IsFromEarlierRelease() {
-		return domain.JSON([]any{latest.Verdict, latest.History}) != domain.JSON([]any{facts.Verdict, facts.History}), err
+	latest := stored.value
+	if latest.History.IsFromEarlierRelease() {
+		return latest.History.Head != facts.Look.Head, err
 	}
-	return stored.value.History.Head != facts.Look.Head, err
+	// They are compared as JSON, because storing turns empty lists and maps into nil.
+	hasSameVerdict := domain.JSON(latest.Verdict) == domain.JSON(facts.Verdict)
+	hasSameHistory := domain.JSON(latest.History) == domain.JSON(facts.History)
+	return !hasSameVerdict || !hasSameHistory, err
 }
 
 // renewRequest withdraws the last answer to an outdated request, and replaces the request with its

@@ -150,7 +150,9 @@ func WorktreeOf(filter string) string {
 	if !marked {
 		return ""
 	}
+	start := max(0, strings.LastIndex(before, ` "`))
+	quoted := before[start:] + `"`
 	var worktree string
-	_ = json.Unmarshal([]byte(before[max(0, strings.LastIndex(before, ` "`)):]+`"`), &worktree) // after an error, worktree stays empty
+	_ = json.Unmarshal([]byte(quoted), &worktree) // after an error, worktree stays empty
 	return worktree
 }

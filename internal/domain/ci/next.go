@@ -97,7 +97,8 @@ func (r Request) Renew(f Facts, wasRead bool) (next Request, keep bool) {
 	case wasRead && f.Look.Head != r.Commit: // stay silent, since the new head may turn out to be the session's own push
 		next.AnswerKey = answeredNotHead
 	}
-	return next, !(r.Done && wasRead)
+	isFulfilled := r.Done && wasRead
+	return next, !isFulfilled
 }
 
 // Next returns the request after one round of the poller, and the answer that is now due, or nil.
@@ -174,7 +175,11 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 
 	// A merged commit is answered at once, because its branch may not be polled for much longer.
 	isMerged := r.Merge.Pull != 0
-	hasSettled := quietPeriods >= PeriodsAwaitingChecks || quietPeriods >= 1 && !f.Verdict.MayGainChecks()
+	periodsToSettle := int64(1)
+	if f.Verdict.MayGainChecks() {
+		periodsToSettle = PeriodsAwaitingChecks
+	}
+	hasSettled := quietPeriods >= periodsToSettle
 	if !isMerged && !hasSettled {
 		return r, nil
 	}

@@ -44,7 +44,9 @@ func (b *budget) charge(resp *http.Response, now time.Time) {
 		return
 	}
 	window := min(max(0, time.Unix(headerInt(resp, gh.HeaderRateReset), 0).Sub(serverTime(resp, now))), time.Hour)
-	price := max(time.Hour/time.Duration(hourlyLimit)*100/ownShare, 2*window/time.Duration(max(1, remaining)))
+	usualPrice := time.Hour / time.Duration(hourlyLimit) * 100 / ownShare
+	scarcityPrice := 2 * window / time.Duration(max(1, remaining))
+	price := max(usualPrice, scarcityPrice)
 	paidOffAt := max(int64(*b), now.UnixMilli()) + price.Milliseconds()
 	*b = budget(min(paidOffAt, now.Add(window+credit).UnixMilli()))
 }

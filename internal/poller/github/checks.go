@@ -162,8 +162,12 @@ func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo stri
 
 // isJob reports whether a check run is a job of Actions, which addRuns has covered already.
 func (poll *branchPoll) isJob(r checkReport) bool {
+	if r.App == "" { // checkRunOf has recognized it as a job
+		return true
+	}
 	id := strconv.FormatInt(r.ID, 10)
-	return r.App == "" || slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool { return c.Key != "" && c.Attempt == id })
+	isJobWithID := func(c forge.Check) bool { return c.Key != "" && c.Attempt == id }
+	return slices.ContainsFunc(poll.look.Checks, isJobWithID)
 }
 
 // fetchCheckRuns returns the check runs of the head. A fine-grained token is not allowed to read
@@ -195,7 +199,7 @@ func (poll *branchPoll) checksRefused(repo string) bool {
 // reportCause returns about limit bytes that explain a failed check: its summary and, for a check
 // run, its annotations.
 func (poll *branchPoll) reportCause(ctx context.Context, repo string, r checkReport, limit int) string {
-	if r.App == "" {
+	if isCommitStatus := r.App == ""; isCommitStatus {
 		return r.Summary
 	}
 	notes, _ := poll.fetchAnnotations(ctx, poll.uncached(), repo, r.ID) // after an error, the mail is sent without them

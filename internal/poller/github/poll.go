@@ -42,7 +42,8 @@ func repositoryDetailsOf(r *gh.Repository) (repository, bool) {
 
 // isSame reports whether r and other are the same repository, even if it was renamed.
 func (r repository) isSame(other repository) bool {
-	return r.ID != 0 && r.ID == other.ID || strings.EqualFold(r.Name, other.Name)
+	hasSameID := r.ID != 0 && r.ID == other.ID
+	return hasSameID || strings.EqualFold(r.Name, other.Name)
 }
 
 // commit holds the facts of a branch's head that are cached.

@@ -68,7 +68,9 @@ func (poll *branchPoll) findPulls(ctx context.Context) error {
 	}
 	own := len(poll.look.Pulls)
 	err := poll.findPullsIn(ctx, poll.repo.Parent)
-	if slices.ContainsFunc(poll.look.Pulls[own:], func(p forge.Pull) bool { return !p.Closed || p.Head == poll.look.Head }) {
+	inParent := poll.look.Pulls[own:]
+	concernsHead := func(p forge.Pull) bool { return !p.Closed || p.Head == poll.look.Head }
+	if slices.ContainsFunc(inParent, concernsHead) {
 		poll.checkRepos = append(poll.checkRepos, poll.repo.Parent)
 	}
 	return err

@@ -102,7 +102,11 @@ func (poll *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *
 func (poll *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
 	path := repoPath(repo, "/issues/%d/comments", p.Number)
 	all, err := listRemarks(ctx, poll, pages, path, commentOf)
-	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && poll.state.IsNew(p, r) }) {
+	needsText := func(r forge.Remark) bool {
+		isFromCache := r.URL == ""
+		return isFromCache && poll.state.IsNew(p, r)
+	}
+	if err == nil && slices.ContainsFunc(all, needsText) {
 		pages.previous = nil
 		return listRemarks(ctx, poll, pages, path, commentOf)
 	}
