@@ -21,7 +21,7 @@ const comparedBytes = 8000
 // branch (WATCH-9.2).
 type sharedFailure struct {
 	Base  string   `json:"base"`            // the name of the base branch
-	Holds bool     `json:"holds,omitempty"` // the check's latest failure is still this one
+	Holds bool     `json:"holds,omitempty"` // this record still describes the check's latest failure
 	Step  string   `json:"step,omitempty"`  // the step that failed
 	Lines []uint32 `json:"lines,omitempty"` // hashes of the cause's lines; empty unless the base had the same cause
 }

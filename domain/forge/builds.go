@@ -12,7 +12,7 @@ import (
 // buildState is the part of a [State] that concerns the branch's checks. Its maps are keyed by
 // Check.id.
 type buildState struct {
-	Pushed   int64             `json:"pushed,omitempty"`   // when a poll first saw the head
+	Pushed   int64             `json:"pushed,omitempty"`   // when a poll first saw the head, which stands in for the time of the push
 	Reported map[string]string `json:"reported,omitempty"` // for each red check, the attempt that was reported
 	Open     []openItem        `json:"open,omitempty"`     // failure mail that has not been withdrawn
 	Broken   []string          `json:"broken,omitempty"`   // the groups that have failed since everything last passed
@@ -20,7 +20,7 @@ type buildState struct {
 	// Streaks counts each check's consecutive failures. It is nil only if an earlier release stored
 	// the state. Such a release keeps only Wakes, which is the length of the longest streak.
 	Streaks map[string]streak `json:"streaks,omitzero"`
-	Wakes   int               `json:"wakes,omitempty"`
+	Wakes   int               `json:"wakes,omitempty"` // the length of the longest streak, not a count of wake-ups
 
 	Shared map[string]sharedFailure `json:"shared,omitempty"` // failures that the base branch has too
 }

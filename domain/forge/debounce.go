@@ -19,8 +19,8 @@ type debounced struct {
 	Since int64  `json:"since,omitempty"` // when Next was first seen; 0 if no change is pending
 }
 
-// observe returns the tracker after a poll has seen value at the time now. The boolean is true if a
-// change has just lasted for wait seconds, and should be reported.
+// observe returns the tracker after a poll has seen value at the time now. The boolean is true if
+// value is new, has now stayed the same for wait seconds, and should be reported.
 func (d debounced) observe(value string, now, wait int64) (debounced, bool) {
 	isPending := value == d.Next && d.Since != 0
 	clockWentBack := d.Since > now

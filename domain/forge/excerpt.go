@@ -96,9 +96,10 @@ type logScanner struct {
 	step, best logStep // the step being read, and the likeliest culprit before it
 	cleaningUp bool    // the runner's own cleanup steps have begun
 
-	// A step opens with a header: a group that echoes its script and settings. A script can print a
-	// group with the same kind of title, so the scanner decides only at the end of the group
-	// whether it was a header. If it was, the scanner goes back to beforeHeader and ends that step.
+	// A step opens with a header: a group titled "Run …" that echoes its script and settings. A
+	// script can print a group with the same kind of title, so the scanner decides only at the end
+	// of the group: it was a header if it echoed settings or was empty. The scanner then goes back
+	// to beforeHeader, and ends that step.
 	inRunGroup, sawSettings bool
 	headerStamp             string
 	beforeHeader            logStep

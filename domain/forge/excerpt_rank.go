@@ -21,7 +21,7 @@ const (
 )
 
 const (
-	lastLinesKept = 2 // how many lines at the end of a step get the top rank, like its first error
+	lastLinesKept = 2 // how many lines at the end of a step get the top rank, as its topError does
 	excerptGap    = "[...]"
 )
 
@@ -68,7 +68,9 @@ func (s *logStep) excerpt(limit int) string {
 		gapCost  = lineCost + len(excerptGap)
 		short    = 15 // bytes; short lines, such as closing brackets, give structure to others
 	)
-	taken := map[int]string{0: ""} // by line number; line 0 spares the first line a gap
+	// taken holds the chosen lines by number. It starts with a placeholder for line 0, so that no
+	// gap is marked or paid for before line 1.
+	taken := map[int]string{0: ""}
 	takenTexts := map[string]bool{}
 	room := limit + lineCost
 	ranked := s.rankedLines()

@@ -89,7 +89,8 @@ func (c causeGroup) checks() (all []redCheck) {
 }
 
 // groupByCause reads the log of each check, and groups the checks that failed in the same way
-// (WATCH-7.3). Each excerpt is read in the size that it could have if it had all of room to itself.
+// (WATCH-7.3). It sizes each excerpt to fill room, as if the mail quoted no other. explain shortens
+// it later if necessary.
 func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGroup) {
 	for _, check := range red {
 		alone := causeGroup{{redCheck: check}}

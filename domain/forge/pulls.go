@@ -14,7 +14,7 @@ import (
 type pullState struct {
 	Closed   bool     `json:"closed,omitempty"`
 	Conflict bool     `json:"conflict,omitempty"`
-	Unread   bool     `json:"unread,omitempty"` // it was already closed at the first poll, so Seen was never filled
+	Unread   bool     `json:"unread,omitempty"` // its remarks were never fetched, because it was already closed at the first poll
 	Seen     []string `json:"seen,omitempty"`   // the IDs of remarks, sorted
 
 	Edits map[string]debounced `json:"edits,omitempty"` // the text of trusted apps' comments, by comment ID

@@ -21,7 +21,7 @@ type Webhook struct {
 	name         string // identifies the build across its repeats
 	id, attempt  int64
 	passed       bool
-	trigger      string // the event that started the build; set only if such ids order the branch's heads
+	trigger      string // the event that started the build; set only if a higher id of that event means a newer head
 	replaced     string // for a push, the previous head
 }
 

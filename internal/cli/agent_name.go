@@ -71,8 +71,8 @@ func (env *Env) Caller() session.Caller {
 	return env.Sessions().Caller(session.Call{Getenv: env.Getenv})
 }
 
-// Person returns the subscriber name of the person at a shell. That is as if it is set, and
-// otherwise the login name. It returns "" if there is neither (MSG-2, WEB-2).
+// Person returns the subscriber name of the person at a shell: the value of --as, or else the login
+// name. It returns "" if there is neither (MSG-2, WEB-2).
 func Person(as string) string {
 	return cmp.Or(as, inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes))
 }

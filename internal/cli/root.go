@@ -113,6 +113,8 @@ func (env *Env) addCommands(root *cobra.Command) {
 	}
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
+			// Hidden commands take the slow way, because gen-man and its siblings describe all
+			// commands.
 			if c.Name == commandName && group.Title != "" {
 				env.addCommand(root, c, subcommandName)
 				return

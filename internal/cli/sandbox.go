@@ -101,7 +101,8 @@ func (env *Env) refuseLinks() {
 // sandbox is the likely cause (SES-3). It returns other errors unchanged.
 func (env *Env) ExplainSandbox(err error) error { return env.explainSandbox(err, atomicfile.Refused) }
 
-// explainSandbox implements ExplainSandbox. refuses returns an error if this process may not write at path.
+// explainSandbox implements ExplainSandbox. refuses returns an error if this process may not write
+// at path.
 func (env *Env) explainSandbox(err error, refuses func(path string) error) error {
 	failed, ok := errors.AsType[*domain.Error](err)
 	isAccessError := ok && slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code)

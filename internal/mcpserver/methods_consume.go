@@ -56,7 +56,7 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 		return c, err
 	}
 	if i.Drain == "0" {
-		c.Drain = -1
+		c.Drain = -1 // cancel the handlers at once; 0 would mean the default
 		return c, nil
 	}
 	c.Drain, err = optionalDuration("drain", i.Drain)
@@ -149,6 +149,8 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 		case <-s.conn.inputEnded:
 		case <-s.conn.stopped:
 		}
+		// The connection has ended. If a result arrived just before that, the next iteration
+		// returns it.
 		if len(result) == 0 {
 			return trouble.ErrHandlerGone
 		}

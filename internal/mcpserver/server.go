@@ -105,7 +105,7 @@ func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
 			current := callOf(call.Extra)
-			current.conversation, _ = call.Params.Meta["threadId"].(string)
+			current.conversation, _ = call.Params.Meta["threadId"].(string) // the host's id for the conversation, if it sends one
 			ctx = current.addToContext(ctx)
 			defer reportProgress(ctx, call)()
 			select {

@@ -52,8 +52,8 @@ func CheckCaller(version string) error {
 	}
 }
 
-// findNetProgram looks for tundish-net, first beside the program own under its name plus "-net",
-// and then on PATH. It skips a file that is own itself, which would run itself forever.
+// findNetProgram looks for tundish-net. self is the path of this program. It tries that path plus
+// "-net", and then PATH. It skips a file that is the same as self, which would run itself forever.
 func findNetProgram(self string) (string, error) {
 	extension := ""
 	if runtime.GOOS == "windows" {

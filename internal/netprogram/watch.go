@@ -35,7 +35,8 @@ type PollerDeps struct {
 	// FindPushes assigns new pushes to the open sessions. It is called before each call of
 	// Branches, and may be nil.
 	FindPushes func(context.Context, pushes.QueryHead)
-	// ClosedPushes stores the pushes of closed sessions, whose watch the poller ends. It may be nil.
+	// ClosedPushes stores the pushes that closed sessions have left behind. The poller stops
+	// watching each once its checks have ended. It may be nil.
 	ClosedPushes *records.Store
 	// RoundEnded is called at the end of each round, with that round's result of Branches.
 	RoundEnded func(context.Context, []session.Upstream)

@@ -250,6 +250,8 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 
 	bindings, err := p.Inbox.Status(ctx)
 	hasOtherReader := slices.ContainsFunc(bindings, func(b app.BindingStatus) bool {
+		// A binding's status lacks the rules, so assume those of a branch subscription. IsRoute
+		// then decides by the name alone.
 		route := inbox.Subscription{Name: b.Subscription, Rules: inbox.Rules{
 			Queue:   mailQueue,
 			Share:   inbox.One,

@@ -137,8 +137,8 @@ func branchSuffix(repository, branch string) string {
 // worktreeMarker follows the worktree's path in a filter that ForWorktree has made.
 const worktreeMarker = " as $worktree | "
 
-// ForWorktree is like ForBranch, but for the sessions in one worktree. It records the worktree's path in the
-// filter, as a jq variable that does not affect the result (SES-10).
+// ForWorktree is like ForBranch, but for the sessions in one worktree. It records the worktree's
+// path in the filter, as a jq variable that does not affect the result (SES-10).
 func (r Recipe) ForWorktree(worktree, repository, branch string) Recipe {
 	r.branchExpr = domain.JSON(worktree) + worktreeMarker + r.branchExpr
 	return r.ForBranch(repository, branch)

@@ -31,7 +31,7 @@ have been sent since the backup. Review them with "tundish outbox list", then
 run "tundish outbox unpark WORKSPACE". A route with a verifier first checks
 whether they arrived.`,
 		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
-		Args:    cli.Operands("[FILE]"),
+		Args:    cli.Operands("[FILE]"), // backupOperand requires it, but first rejects a server
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := backupOperand(env, cmd, args)
 			if err != nil {

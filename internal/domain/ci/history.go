@@ -15,8 +15,8 @@ type History struct {
 	Head          string   `json:"head,omitempty"`
 	Groups        []string `json:"groups,omitempty"` // the groups of Head's checks
 	EarlierGroups []string `json:"before,omitempty"` // the groups of the last earlier commit that had any checks
-	// Names maps each group in Groups and EarlierGroups to its display name. It is empty if an earlier
-	// release stored the history.
+	// Names maps each group in Groups and EarlierGroups to its display name. It is empty if an
+	// earlier release stored the history.
 	Names map[string]string `json:"names,omitempty"`
 
 	WokeAt          int64  `json:"woke,omitempty"`             // when a failure of Head last woke a session

@@ -144,7 +144,7 @@ func (r Request) observe(f Facts) Request {
 		r.FirstPolledAt = now
 	}
 	r.Merge = mergeOf(r.Commit, f.Look.Pulls)
-	if r.OutageReported {
+	if r.OutageReported { // the outage is over; clearing Sent makes the caller withdraw the notice
 		r.OutageReported, r.Sent = false, Sent{}
 	}
 	return r

@@ -2,7 +2,8 @@
 // forge.Look. It never writes to GitHub. Its requests are conditional, are sent one at a time, and
 // obey the rate limits that GitHub announces (WATCH-4).
 //
-// Start reading at [Client.Look] in poll.go. Every request goes through get in cache.go.
+// Start reading at [Client.Look] in poll.go. Every request goes through get in cache.go, except the
+// download of a log, which is in log.go.
 //
 // The functions named xOf reduce one of GitHub's objects to a small struct of facts, and return
 // false if the object lacks a required field. Those structs are stored as JSON, mostly without

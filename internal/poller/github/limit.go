@@ -45,7 +45,7 @@ func (l *rateLimit) observe(resp *http.Response, err error, now time.Time) (refu
 		l.Strikes = 0
 	}
 	if wait > 0 {
-		l.Until = now.Add(min(wait, maxWait) + time.Second - 1).Unix()
+		l.Until = now.Add(min(wait, maxWait) + time.Second - 1).Unix() // rounded up to a whole second
 	}
 	return refused
 }

@@ -45,6 +45,8 @@ func (poll *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *fo
 		poll.current[path] = page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
 		return ignoreUnavailable(err)
 	}
+	// The queue's last event decides. Unless that is a removal by the queue, it leaves Dequeued at
+	// 0.
 	var queued int64
 	for _, e := range events {
 		if e != (queueEvent{}) {
