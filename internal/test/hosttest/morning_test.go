@@ -21,10 +21,11 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 	inEach(t, terminals(), func(t *testing.T, at seat) {
 		r := newRun(t, at.host)
 		repo := r.withOrigin()
+		r.repository("blog", "main")
 		name := func(folder string) string { return folder + "." + strings.TrimSuffix(at.host.name(), "-code") }
 		givesUp := at.open(r, "app", name("app"))
 		notified := givesUp.notifying()
-		quits, expires := at.open(r, "tree", name("tree")), at.open(r, "code/clone", name("clone"))
+		quits, expires := at.open(r, "tree", name("tree")), at.open(r, "blog", name("blog"))
 		push := func(s *session, folder, branch string) *githubtest.Job {
 			s.runs("", commit+"git push -u origin HEAD")
 			repo.Reset(branch, r.command(r.env, "git", "-C", filepath.Join(r.home, folder), "rev-parse", "HEAD"), githubtest.Login)
