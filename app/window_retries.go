@@ -16,9 +16,8 @@ const fewLeases = 64
 // addLowestRetries adds the items whose leases have ended, the lowest id first, and counts those
 // that must be parked (PULL-1, PULL-6).
 //
-// No index has ended leases in this order, so two cheap cases are tried first: only a few leases
-// have ended, or the subscription's first leases already fill the window. Only otherwise does the
-// store sort all ended leases.
+// It is cheaper for a store to find ended leases in any order than to find the lowest. Usually only
+// a few have ended, so that is tried first.
 func (w *windowBuilder) addLowestRetries() error {
 	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a branch subscription grants no leases
 		return nil
@@ -36,16 +35,13 @@ func (w *windowBuilder) addLowestRetries() error {
 	}
 
 	expiry := inbox.LeaseExpiryAt(w.evaluator.now)
-	for _, query := range []storage.LeaseQuery{
-		{Limit: fewLeases},
-		{Limit: stepItems + 1},
-		{Limit: stepItems + 1, State: storage.OpenLease, Ended: &expiry, BelowAttempts: w.rules().MaxAttempts},
-	} {
+	for _, limit := range []int{fewLeases, stepItems + 1} {
+		query := storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry, BelowAttempts: w.rules().MaxAttempts, Limit: limit}
 		leases, err := w.reader.Leases(w.name(), query)
 		if err != nil {
 			return err
 		}
-		if err := w.setRetries(leases); err != nil || w.complete || len(leases) < query.Limit {
+		if err := w.setRetries(leases); err != nil || w.complete || len(leases) < limit {
 			return err
 		}
 	}

@@ -14,6 +14,7 @@ func leaseTopics() []topic {
 	return []topic{
 		{"a lease is stored and replaced", testLease},
 		{"lease queries count and list alike", testLeaseQueries},
+		{"the first ended leases are found behind many others", testEndedLeasesBehindManyOthers},
 		{"parking affects only the selected leases", testPark},
 		{"ended leases include those that ended first", testEndedLeasesIncludeTheFirstOnes},
 		{"only the selected leases are removed", testRemoveLeases},
@@ -140,6 +141,31 @@ func testLeaseQueries(t *testing.T, f Factory) {
 		}
 		same(t, "absent subscription", one(r.Leases("absent", storage.LeaseQuery{})), nil)
 		same(t, "count in an absent subscription", one(r.CountLeases("absent", storage.LeaseQuery{})), 0)
+	})
+}
+
+// Rules: PULL-6.1
+func testEndedLeasesBehindManyOthers(t *testing.T, f Factory) {
+	const count = 2100
+	s := newSite(t, f)
+	var ended []inbox.Lease
+	s.update(func(w storage.Writer) {
+		fill(w, "q", count)
+		join(w, "s", "q", "w")
+		for item := int64(1); item <= count; item++ {
+			l := inbox.Lease{Subscription: "s", Item: item, Owner: "w", Granted: noon, Until: noon + 600, Attempts: 1}
+			if item == 5 || item >= count-1 {
+				l.Until = noon - item // the lowest item has ended last
+				ended = append(ended, l)
+			}
+			done(w.PutLease(l))
+		}
+	})
+	s.view(func(r storage.Reader) {
+		for limit := 1; limit <= len(ended); limit++ {
+			q := storage.LeaseQuery{State: storage.OpenLease, Ended: new(inbox.LeaseExpiryAt(noon)), Limit: limit}
+			same(t, named(q), one(r.Leases("s", q)), ended[:limit])
+		}
 	})
 }
 

@@ -90,9 +90,31 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 	if found, known := r.prefetchedLeases(subscription, query); known {
 		return found[:min(int64(len(found)), sqlLimit(query.Limit))], nil
 	}
+
+	wantsFirstEnded := query.State == storage.OpenLease && query.Ended != nil && query.Limit > 0
+	hasOtherConditions := query.Item != 0 || query.MinAttempts != 0
+	if wantsFirstEnded && !hasOtherConditions {
+		if leases, err := r.endedAmongFirst(subscription, query); err != nil || len(leases) == query.Limit {
+			return leases, err
+		}
+	}
+
 	c := leaseConditions(subscription, query)
 	limit := hiddenLimit(fmt.Sprintf("$%d", len(c.args)+1))
 	return r.queryLeases(c.String()+" ORDER BY item"+limit, append(c.args, sqlLimit(query.Limit))...)
+}
+
+// firstLeases is how many leases endedAmongFirst examines at most.
+const firstLeases = 2000
+
+// endedAmongFirst looks for the ended leases of query only among the subscription's first leases.
+// No index has ended leases in the order of their items, so for the complete query the server may
+// sort them all. But if many have ended, the first ones are usually near the start.
+func (r Reader) endedAmongFirst(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
+	return db.Collect(r.tx, leaseDest, `
+SELECT * FROM (SELECT * FROM lease WHERE subscription = $1 ORDER BY item`+hiddenLimit("$6")+`) AS first
+WHERE NOT parked AND (until <= $2 OR granted > $3) AND ($4::bigint = 0 OR attempts < $4) ORDER BY item LIMIT $5`,
+		subscription, query.Ended.UntilAtMost, query.Ended.GrantedAfter, query.BelowAttempts, query.Limit, firstLeases)
 }
 
 var _ storage.EndedLeaseReader = Reader{}

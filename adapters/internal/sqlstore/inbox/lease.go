@@ -14,8 +14,31 @@ func (r Reader) Lease(subscription string, item int64) (inbox.Lease, bool, error
 
 // Leases implements [storage.LeaseReader].
 func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
+	wantsFirstEnded := query.State == storage.OpenLease && query.Ended != nil && query.Limit > 0
+	hasOtherConditions := query.Item != 0 || query.MinAttempts != 0
+	if wantsFirstEnded && !hasOtherConditions {
+		if leases, err := r.endedAmongFirst(subscription, query); err != nil || len(leases) == query.Limit {
+			return leases, err
+		}
+	}
+
 	where, args := leaseConditions(subscription, query)
 	return r.queryLeases(where+" ORDER BY l.item_id LIMIT ? + 0", append(args, sqlLimit(query.Limit))...)
+}
+
+// firstLeases is how many leases endedAmongFirst examines at most.
+const firstLeases = 2000
+
+// endedAmongFirst looks for the ended leases of query only among the subscription's first leases.
+// No index has ended leases in the order of their items, so the complete query has to sort them
+// all. But if many have ended, the first ones are usually near the start.
+func (r Reader) endedAmongFirst(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
+	return r.queryLeases(`WHERE s.name = +?1 AND l.item_id IN (
+  SELECT item_id FROM (
+    SELECT * FROM lease WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?1) ORDER BY item_id LIMIT ?6 + 0)
+  WHERE parked = 0 AND (until_ms <= ?2 OR granted_ms > ?3) AND (?4 = 0 OR attempts < ?4) ORDER BY item_id LIMIT ?5 + 0)
+ORDER BY l.item_id`,
+		subscription, toMS(query.Ended.UntilAtMost), toMS(query.Ended.GrantedAfter), query.BelowAttempts, query.Limit, firstLeases)
 }
 
 var _ storage.EndedLeaseReader = Reader{}
@@ -48,10 +71,14 @@ func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
 }
 
 func (r Reader) queryLeases(where string, args ...any) (leases []inbox.Lease, err error) {
-	err = r.tx.Select(&leases, `
-SELECT s.name AS subscription, l.item_id AS item, l.owner,
-  l.granted_ms / 1000 AS granted, l.until_ms / 1000 AS until, l.attempts, l.parked <> 0 AS parked
-FROM lease AS l JOIN subscription AS s ON s.id = l.subscription_id `+where, args...)
+	var lease inbox.Lease
+	dest := []any{&lease.Subscription, &lease.Item, &lease.Owner, &lease.Granted, &lease.Until, &lease.Attempts, &lease.Parked}
+	err = r.tx.Scan(`
+SELECT s.name, l.item_id, l.owner, l.granted_ms / 1000, l.until_ms / 1000, l.attempts, l.parked <> 0
+FROM lease AS l JOIN subscription AS s ON s.id = l.subscription_id `+where, args, dest, func() (bool, error) {
+		leases = append(leases, lease)
+		return true, nil
+	})
 	return leases, err
 }
 
@@ -68,13 +95,16 @@ const openEnded = ` AND l.item_id IN (
 // selective condition: very many leases may have ended, but few are at their last attempt.
 const openAttempted = ` AND l.item_id IN (
   SELECT item_id FROM lease
-  WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND attempts > 0 AND attempts >= ?)`
+  WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND attempts <> 0 AND attempts >= ?)`
 
 // createAttemptsIndex creates the index for openAttempted. The index is not part of any schema
 // version. SQLite maintains it for earlier releases too, and the query also works without it
 // (decision 20).
+//
+// The query has to repeat the index's condition, so that condition must not be a range. With
+// attempts > 0, SQLite would start its search there, and read all postponed jobs.
 func (w Writer) createAttemptsIndex() error {
-	_, err := w.tx.Exec("CREATE INDEX IF NOT EXISTS lease_attempts ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts > 0")
+	_, err := w.tx.Exec("CREATE INDEX IF NOT EXISTS lease_attempted ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts <> 0")
 	return err
 }
 
