@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -25,6 +26,7 @@ type lookahead struct {
 	run          *pullRun
 	heads        map[int64]inbox.Item // the items without their payloads, by id
 	createdAt    time.Time
+	newItems     int // an estimate of the cached items that are neither retries nor leased
 	staleRetries int // the number of due retries that the last turn found taken by others or removed
 }
 
@@ -62,16 +64,18 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	}
 	c.mayHaveItems = !plan.Empty()
 	if c.mayHaveItems {
-		c.ahead = &lookahead{run: run, heads: heads, createdAt: time.Now()}
+		c.ahead = &lookahead{run: run, heads: heads, createdAt: time.Now(), newItems: max(0, len(heads)-len(run.fair.due))}
 	}
 	return nil
 }
 
-// nextDue returns the due retries whose leases a turn with n free workers should read. While other
-// consumers take retries first, it returns more than n, so that this consumer catches up.
-func (a *lookahead) nextDue(n int) []int64 {
+// nextDue returns the due retries whose leases a turn should read: as many as their share of the
+// free workers. While other consumers take retries first, it returns more, so that this consumer
+// catches up.
+func (a *lookahead) nextDue(freeWorkers int, newFirst bool) []int64 {
 	due := a.run.fair.due
-	return due[:min(n+2*a.staleRetries, len(due))]
+	share := worker.RetrySlots(freeWorkers, len(due), a.newItems, newFirst)
+	return due[:min(share+2*a.staleRetries, len(due))]
 }
 
 // leaseItems leases cached items that are still available, at most one for each free worker of the
@@ -109,7 +113,7 @@ func (a *lookahead) pruneDueRetries(t *turn) (retries int) {
 		}
 	}
 	a.staleRetries = len(t.due) - len(t.retryable)
-	a.run.fair.due = append(waiting, a.run.fair.due[len(t.due):]...)
+	a.run.fair.due = slices.Replace(a.run.fair.due, 0, len(t.due), waiting...)
 	return retries
 }
 

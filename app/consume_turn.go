@@ -52,7 +52,7 @@ func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 		t.now = t.began.Unix()
 		if c.ahead != nil && c.wantsItems(ctx) {
 			t.freeWorkers = c.Workers - c.running
-			t.due = c.ahead.nextDue(t.freeWorkers)
+			t.due = c.ahead.nextDue(t.freeWorkers, c.newFirst)
 		}
 		return c.storeTurn(storing, tx, t)
 	})
@@ -246,7 +246,9 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 		return
 	}
 	retries := c.ahead.pruneDueRetries(t)
-	c.newFirst = worker.NewFirst(c.newFirst, retries, len(t.batch.Leases)-retries)
+	newItems := len(t.batch.Leases) - retries
+	c.ahead.newItems = max(0, c.ahead.newItems-newItems)
+	c.newFirst = worker.NewFirst(c.newFirst, retries, newItems)
 	if len(t.batch.Leases) < t.freeWorkers && !c.ahead.isCatchingUp() {
 		c.ahead = nil
 	}
