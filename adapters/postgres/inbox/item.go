@@ -79,7 +79,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		} else {
 			scan.After = last
 		}
-		size = min(2*size, max(size, largePageRows)) // double up to largePageRows, but never shrink
+		size = min(4*size, max(size, largePageRows)) // grow up to largePageRows, but never shrink
 	}
 }
 
