@@ -11,9 +11,9 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
@@ -33,31 +33,41 @@ type Delivery struct {
 func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pulled app.Pulled, err error) {
 	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
+	event := d.event()
+
 	s, err := r.Identify(ctx, &d.Hook)
-	if err == nil && s.Script && d.Event.Continues {
-		_ = r.Records.WithLock(ctx, func(context.Context) error { return r.Records.MarkScriptTurn(s) }) // on failure, it stays a script
+	if err != nil {
+		return pulled, err
 	}
-	switch {
-	case err != nil:
+	if s.Script && event.TurnEnd {
+		// If this fails, the next prompt counts as the script's first.
+		_ = r.Records.WithLock(ctx, func(context.Context) error { return r.Records.MarkScriptTurn(s) })
+	}
+	if s.Name == "" {
+		_, err = r.recordWork(ctx, &d.Hook, s, !event.TurnEnd)
 		return pulled, err
-	case s.Name == "":
-		_, err = r.recordWork(ctx, &d.Hook, s, !d.Event.Continues)
-		return pulled, err
-	case r.isOffScreen(ctx, d, s):
+	}
+	if r.isOffScreen(ctx, d, s) {
 		return pulled, nil
 	}
+
 	r.refreshSession(ctx, in, d, s)
-	greeting, turnContinues := r.greeting(d, s), s.Replay || !d.Event.Continues
+	greeting := r.greeting(d, s)
+	replays := s.Replay // print may clear it
 	pulled, err = r.print(ctx, in, d, s, greeting)
-	s.Greeted = s.Greeted || greeting != "" && err == nil
-	if !d.isSessionStart() {
-		s.WorkedAt, s.Working = time.Now().UnixMicro(), turnContinues || pulled.Delivered > 0
-	}
-	if d.Input.Typed {
-		s.ShownAt = s.WorkedAt
-	}
+
+	s.RecordHook(time.Now(), event, rules.HookResult{
+		Greeted:   greeting != "" && err == nil,
+		Delivered: pulled.Delivered > 0,
+		Replayed:  replays,
+	})
 	r.Records.Touch(s)
 	return pulled, err
+}
+
+// event describes the hook's event for the rules.
+func (d *Delivery) event() rules.HookEvent {
+	return rules.HookEvent{SessionStart: d.isSessionStart(), UserTyped: d.Input.Typed, TurnEnd: d.Event.Continues}
 }
 
 func (d *Delivery) isSessionStart() bool {
@@ -96,65 +106,33 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// refreshSession updates all that depends on the session before a pull: its saved mail, its shell's
-// role, its record, its branch subscriptions, its waiter and the poller. It only warns of errors,
-// so that messages are delivered regardless.
-func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
-	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
-		r.Records.DropReplay(s)
-	}
-	if d.Event.Continues && !d.Input.Subagent && s.Key != "" {
-		r.Records.DropTurnMail(s)
-	}
-	var err error
-	if !s.HasOwnName() {
-		err = d.Host.TellShell(s.Name, d.Getenv)
-	}
-	if told := d.Input.Transcript; told != "" && told != s.Transcript && s.Key != "" && !d.Input.Subagent {
-		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.Transcript = told; return nil }))
-	}
-	if s.HasCommandLine {
-		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))
-	}
-	if routed := s.BranchRecipes(d.Recipes); reconcile.MayHaveMoved(s) || !slices.Equal(s.Recipes, routed) {
-		err = errors.Join(err, r.SubscribeToBranch(ctx, in, s, routed))
-	}
-	err = errors.Join(err, r.followPushes(ctx, in, d, s))
-	if d.Host.Sessions.Notify != nil && s.Key != "" && (d.Input.Typed || len(d.Input.GitCommands) > 0) { // only its first hook starts a waiter
-		if liveness, _ := r.Liveness(s.Name, reconcile.LockFileID(s)); !liveness.HasWaiter {
-			err = errors.Join(err, r.Records.RestartWaiter(ctx, s, liveness.WaiterKilled))
-		}
-	}
-	r.StartPoller(ctx, d.Poll, s)
-	if err != nil {
-		d.Note("%v", err)
-		r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
-	}
-}
-
 // isOffScreen reports whether the user has left the hook's conversation, for example while a notice
 // was on its way. Only a turn that no typed prompt has started can begin off the screen (SES-7).
 func (r *Registry) isOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
-	return d.mayNeedReplay(s) && !s.Working && !d.provesOnScreen() && cmp.Or(screen.Showing(ctx, r.Records, d.Host, s), s.Conversation) != s.Conversation
+	if !d.mayNeedReplay(s) || s.Working || d.provesOnScreen() {
+		return false
+	}
+	shown := screen.Showing(ctx, r.Records, d.Host, s)
+	return shown != "" && shown != s.Conversation
 }
 
 // mayNeedReplay reports whether the host can run the session's conversation off the screen, so that
 // its mail may have to be repeated in another conversation.
-func (d *Delivery) mayNeedReplay(s *Record) bool {
-	return d.Host.Sessions.Detached && s.Key != "" && !s.Headless && !s.App
-}
+func (d *Delivery) mayNeedReplay(s *Record) bool { return s.MayRunOffScreen(d.Host.Sessions.Detached) }
 
 // greeting returns the text that introduces tundish to the agent, or "" if none is due. It is due
 // at the start of a conversation, or with the next prompt if the agent has missed it (SES-5).
 func (r *Registry) greeting(d *Delivery, s *Record) string {
-	prompt := d.Input.Typed || d.Host.Sessions.Start == "" && !d.Event.Continues
-	if s.Key == "" || s.Headless || !d.isSessionStart() && (s.Greeted || !prompt) {
+	if !s.NeedsGreeting(d.event(), d.Host.Sessions.Start != "") {
 		return ""
 	}
-	if !d.Auto && d.Host.ModeOf(d.Getenv) != host.Attended && !process.OfHost(d.Host, s.Process).Is(d.Host) {
+	mayBeUsersProgram := !d.Auto && d.Host.ModeOf(d.Getenv) != host.Attended
+	if mayBeUsersProgram && !process.OfHost(d.Host, s.Process).Is(d.Host) {
 		return "" // a program of the user's runs this hook, and expects only mail
 	}
-	return d.Host.Greet(host.Greeting{Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: slices.Contains(s.Recipes, inbox.WatchQueue)})
+	return d.Host.Greet(host.Greeting{
+		Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: slices.Contains(s.Recipes, inbox.WatchQueue),
+	})
 }
 
 // These errors make a pull roll back, and leave the mail unread.
@@ -166,30 +144,31 @@ var (
 // pull prints the greeting followed by the session's new mail. At the end of a turn, it prints only
 // mail that would also wake the session.
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
-	p, text, bound := d.Pull, "", map[string]bool{}
+	var (
+		mail     = deliveryText{session: s}
+		bound    = map[string]bool{} // the subscriptions that the session is bound to
+		anyWakes bool                // one of the items would wake an idle session
+		text     string              // the printed mail
+		items    []int64             // the ids in text
+	)
+	p := d.Pull
 	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), d.Event.Continues
-	mail, items := deliveryText{session: s}, []int64(nil)
 	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-mail.leadBytes()-len(greeting))
 	p.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
 		return readsSubscription(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
 	}
-	wakes := !d.Event.Continues // continuing a turn costs a request, as waking does
-	if !wakes || s.HasOwnName() {
+	if d.Event.Continues || s.HasOwnName() {
 		p.Whole = func(item inbox.Item) {
-			wakes = wakes || item.Wakes()
+			if d.Event.Continues && !anyWakes {
+				anyWakes = item.Wakes()
+			}
 			mail.noteItem(item)
 		}
 	}
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
-		if !wakes && plan.Delivered() > 0 && !slices.ContainsFunc(plan.Batches, func(b inbox.Batch) bool { return b.Status.More }) {
-			return nil, errCanWait
-		}
-		if d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero() {
-			return nil, errCanWait
-		}
-		if r.isReservedByOther(s, plan) {
-			return nil, errReserved
+		if err := r.checkPlan(d, s, plan, anyWakes); err != nil {
+			return nil, err
 		}
 		if text = mail.render(plan); text == "" {
 			return nil, nil
@@ -197,21 +176,26 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		items = itemsOf(plan)
 		return d.Event.Wrap(greeting + text), nil
 	}
+
 	pulled, err := in.Pull(ctx, p, d.Out)
-	if p.Due && domain.CodeOf(err) == domain.NotFound || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
+	hasNoSubscription := p.Due && domain.CodeOf(err) == domain.NotFound
+	if hasNoSubscription || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
 		err = nil // there is no mail for this session
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return pulled, err
-	case text == "":
-		if p.Due && (s.HasOwnName() && len(bound) == 0 || slices.ContainsFunc(s.BranchSubscriptions, func(name string) bool { return !bound[name] })) {
+	}
+	if text == "" {
+		if p.Due && s.LacksBindings(bound) {
 			err = r.Rebind(ctx, in, s)
 		}
 		return pulled, cmp.Or(err, d.write(d.Event.Wrap(greeting)))
-	case pulled.Delivered == 0:
+	}
+	if pulled.Delivered == 0 {
 		return pulled, nil
-	case d.mayNeedReplay(s) && !d.Input.Typed:
+	}
+
+	if d.mayNeedReplay(s) && !d.Input.Typed {
 		_ = r.Records.SaveForReplay(ctx, s, text) // an error would make the host drop the delivered mail
 	}
 	r.saveTurnMail(d.Host, s, text, pulled.Delivered)
@@ -219,11 +203,28 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	return pulled, nil
 }
 
+// checkPlan returns errCanWait or errReserved if the hook must not deliver the mail of a plan.
+func (r *Registry) checkPlan(d *Delivery, s *Record, plan inbox.Plan, anyWakes bool) error {
+	switch {
+	case rules.CanWait(d.event(), plan, anyWakes):
+		return errCanWait
+	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
+		return errCanWait
+	case r.isReservedByOther(s, plan):
+		return errReserved
+	}
+	return nil
+}
+
 // isReservedByOther reports whether another session is being woken for the first item of a plan.
 // Taking that item would leave the other session's wake-up empty (SES-10).
 func (r *Registry) isReservedByOther(s *Record, plan inbox.Plan) bool {
 	first := slices.IndexFunc(plan.Batches, func(b inbox.Batch) bool { return len(b.Items) > 0 })
-	return first >= 0 && s.Process != 0 && r.Records.IsReservedByOther(s, records.MailKey(plan.Batches[first].Binding.Subscriber, plan.Batches[first].Items[0]))
+	if first < 0 || s.Process == 0 {
+		return false
+	}
+	batch := plan.Batches[first]
+	return r.Records.IsReservedByOther(s, records.MailKey(batch.Binding.Subscriber, batch.Items[0]))
 }
 
 // welcome returns a line that shows the user how to send mail to a new session. It returns "" if

@@ -1,19 +1,13 @@
 package session
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/host"
-	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/pushes"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/screen"
@@ -22,89 +16,140 @@ import (
 // Identify returns the session of a hook, and registers it if it is new or has changed. The result
 // has no Name if the session gets no mail (SES-4, SES-6, SES-7).
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
-	id := h.Input.Session
-	if role := h.role(); role != "" && id == "" && h.hostPID() == 0 {
+	conversation := h.Input.Session
+	if role := h.role(); role != "" && conversation == "" && h.hostPID() == 0 {
+		// The host provides nothing by which a record could be found again.
 		return &Record{Name: role, Host: h.Host.Name, Headless: h.Host.ModeOf(h.Getenv) == host.Headless}, nil
 	}
-	known := r.Records.ByConversation(h.Host.Name, id)
+
+	known := r.Records.ByConversation(h.Host.Name, conversation)
 	if known != nil {
 		h.roles = known.Roles
 	}
-	shown := known != nil && known.Conversation == id
-	continued := shown && r.ownsConversation(h, known)
-	if continued && r.isUpToDate(h, known) {
-		return known, nil
-	}
-	if !shown && r.isAbandoned(h) {
-		return &Record{}, nil
-	}
-	s := r.observeSession(h)
-	if continued && known.FitsRole(h.role()) { // the record knows better where the conversation is shown
-		s.Key, s.Process, s.StartTime, s.PIDNamespace, s.App = known.Key, known.Process, known.StartTime, known.PIDNamespace, known.App
-	} else if known = r.Records.ByKey(s.Key); known != nil && !known.SameProcess(s) {
-		known = nil
-	}
+	isCurrentConversation := known != nil && known.Conversation == conversation
 	switch {
-	case h.Nameless(), s.Headless && h.role() != "" && r.hasInheritedRole(h, s):
+	case !isCurrentConversation && r.isAbandoned(h):
 		return &Record{}, nil
-	case known != nil && id == "" && r.isUpToDate(h, known):
+	case !isCurrentConversation || !r.ownsConversation(h, known):
+		return r.identifyByProcess(ctx, h, nil)
+	case !r.isUpToDate(h, known):
+		return r.identifyByProcess(ctx, h, known)
+	}
+	return known, nil // nearly all hooks end here
+}
+
+// identifyByProcess is the slow path of Identify, which inspects the host's process. owner is the
+// outdated record of the session that runs the hook's conversation, or nil.
+func (r *Registry) identifyByProcess(ctx context.Context, h *Hook, owner *Record) (*Record, error) {
+	s := r.observeSession(h)
+	known := owner
+	if owner != nil && owner.FitsRole(h.role()) {
+		s.AdoptProcess(owner)
+	} else {
+		known = r.openRecordOf(s)
+	}
+
+	if h.Nameless() {
+		return &Record{}, nil
+	}
+	if s.Headless && h.role() != "" && r.hasInheritedRole(h, s) {
+		return &Record{}, nil // the mail belongs to the agent that started this run
+	}
+	if known != nil && h.Input.Session == "" && r.isUpToDate(h, known) {
 		return known, nil
-	case s.Script:
-		s.ClassifyScript(known, r.lastRecord(h, s), h.Input.Typed && r.Records.HadScriptTurn(s))
+	}
+
+	if s.Script {
+		last := r.lastRecord(h, s)
+		isSecondPrompt := h.Input.Typed && r.Records.HadScriptTurn(s)
+		s.ClassifyScript(known, last, isSecondPrompt)
 	}
 	if s.Headless && h.role() == "" {
-		return s, nil
+		return s, nil // an unattended run gets no automatic name
 	}
 	return r.register(ctx, h, s, known == nil)
+}
+
+// openRecordOf returns the stored record of an observed session, or nil. It ignores the record of an
+// earlier process with the same id.
+func (r *Registry) openRecordOf(observed *Record) *Record {
+	stored := r.Records.ByKey(observed.Key)
+	if stored == nil || !stored.SameProcess(observed) {
+		return nil
+	}
+	return stored
 }
 
 // ownsConversation reports whether the hook's conversation still runs in the session s that last
 // showed it. The user may have resumed the conversation in another process.
 func (r *Registry) ownsConversation(h *Hook, s *Record) bool {
-	told := h.hostPID()
-	if told == 0 {
-		return !h.provesOnScreen() || r.Alive(s)
+	ownership := s.OwnershipFor(rules.HookOrigin{HostPID: h.hostPID(), HasEvent: h.Input.Event != "", OnScreen: h.provesOnScreen()})
+	switch ownership {
+	case rules.OwnedIfAlive:
+		return r.Alive(s)
+	case rules.OwnedIfAliveHere:
+		return s.PIDNamespace == process.PIDNamespace() && r.Alive(s)
+	default:
+		return ownership == rules.Owned
 	}
-	inTurn := h.Input.Event != "" && !h.provesOnScreen() // otherwise a restarted container may have given the id again
-	return told == s.Process && (inTurn || s.PIDNamespace == process.PIDNamespace() && r.Alive(s))
 }
 
 // isUpToDate reports whether a hook can use a record unchanged. Once a minute it also renews the
 // session's lock file. If that file is gone, a session in another container has taken the name.
 func (r *Registry) isUpToDate(h *Hook, s *Record) bool {
-	recent := time.Now().Unix()/60 == time.UnixMicro(s.WorkedAt).Unix()/60
-	return s.FitsRole(h.role()) && !(s.Script && h.Input.Typed) && (recent || !s.HasOwnName() || r.RenewSession(s.Name, reconcile.LockFileID(s)))
+	freshness := s.FreshnessFor(h.role(), h.Input.Typed, time.Now())
+	if freshness == rules.FreshIfRenewed {
+		return r.RenewSession(s.Name, reconcile.LockFileID(s))
+	}
+	return freshness == rules.Fresh
 }
 
 // isAbandoned reports whether the hook's conversation is still running in the background, although
 // its session has switched to another one.
 func (r *Registry) isAbandoned(h *Hook) bool {
-	return h.Host.Sessions.Detached && !h.provesOnScreen() && !r.Records.LinkedAt(h.Host.Name, h.Input.Session).IsZero() &&
-		process.OfHost(h.Host, h.hostPID()).Is(h.Host)
+	if !h.Host.Sessions.Detached || h.provesOnScreen() {
+		return false
+	}
+	wasShown := !r.Records.LinkedAt(h.Host.Name, h.Input.Session).IsZero()
+	return wasShown && process.OfHost(h.Host, h.hostPID()).Is(h.Host)
 }
 
 // observeSession builds a record for the session of a hook from the hook's input and the host's
 // process. The record has no name yet.
 func (r *Registry) observeSession(h *Hook) *Record {
-	agentHost, p := h.Host, process.OfHost(h.Host, h.hostPID())
-	s := &Record{Host: agentHost.Name, Folder: h.folder(), PIDNamespace: process.PIDNamespace(), Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server}
+	agentHost := h.Host
+	p := process.OfHost(agentHost, h.hostPID())
+	s := &Record{
+		Host: agentHost.Name, Folder: h.folder(), PIDNamespace: process.PIDNamespace(),
+		Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server,
+	}
 	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.IsBatch(agentHost) || h.Input.Unattended()
 	s.Script = s.Headless && p.HasArg(agentHost.Sessions.Script)
+	s.App = agentHost.Sessions.Detached && p.IsServer(agentHost) && !s.Headless
+
 	if h.Process == 0 { // a detached waiter still has the server's environment
 		h.roles = rules.Roles{}
 	}
-	if s.App = agentHost.Sessions.Detached && p.IsServer(agentHost) && !s.Headless; s.App && p.HasArg(agentHost.Sessions.Shared) {
-		terminal, ok := screen.Terminal(r.Records, agentHost, h.Input)
-		if h.roles.Server, _ = p.Role(); ok {
-			h.roles, p, s.App = rolesOf(terminal, p), terminal, false
+	// A conversation in the shared server belongs to the terminal that shows it, if there is one.
+	if s.App && p.HasArg(agentHost.Sessions.Shared) {
+		terminal, found := screen.Terminal(r.Records, agentHost, h.Input)
+		h.roles.Server, _ = p.Role()
+		if found {
+			h.roles = rolesOf(terminal, p)
+			p = terminal
+			s.App = false
 		}
 	}
-	s.Roles, s.Process, s.StartTime, s.Key = h.roles, p.ID, process.StartTime(p.ID), keyOf(agentHost, p, s)
-	if known := r.Records.ByProcess(s.Key, s.PIDNamespace); known != nil {
+	s.Roles = h.roles
+	s.Process, s.StartTime = p.ID, process.StartTime(p.ID)
+
+	key := keyOf(agentHost, p, s)
+	if known := r.Records.ByProcess(key, s.PIDNamespace); known != nil {
 		s.Key = known.Key
 	} else {
-		s.Key = records.KeyIn(s.Key, s.PIDNamespace)
+		s.Key = records.KeyIn(key, s.PIDNamespace)
 	}
+
 	if !p.IsServer(agentHost) && !p.Started.IsZero() {
 		s.Began = -int64(time.Since(p.Started).Seconds()) // register adds the inbox's current time
 	}
@@ -123,7 +168,9 @@ func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 	if p.IsServer(agentHost) {
 		key = records.KeyFor(key, s.Folder)
 	}
-	if s.Headless && !s.Script || agentHost.Sessions.Detached && !p.Is(agentHost) {
+	isSingleRun := s.Headless && !s.Script
+	isUnknownProcess := agentHost.Sessions.Detached && !p.Is(agentHost)
+	if isSingleRun || isUnknownProcess {
 		key = records.KeyFor(key, s.Conversation)
 	}
 	return key
@@ -137,7 +184,11 @@ func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 	}
 	return slices.ContainsFunc(host.Enclosing(h.Getenv), func(agentHost host.Host) bool {
 		parent := r.callingSession(agentHost, Call{Getenv: h.Getenv})
-		return parent != nil && parent.Process != s.Process && (parent.Name == h.role() || parent.Roles.Server == h.role()) && r.Alive(parent)
+		if parent == nil || parent.Process == s.Process {
+			return false
+		}
+		hasSameRole := parent.Name == h.role() || parent.Roles.Server == h.role()
+		return hasSameRole && r.Alive(parent)
 	})
 }
 
@@ -145,7 +196,9 @@ func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 // The record has no name if that name has been forgotten since, or is in use.
 func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 	last := r.Records.Past(s.Host, h.Input.Session)
-	if last == nil && !s.Script && h.Input.Source != "startup" && h.Input.Source != "clear" { // earlier releases kept only the last record of each name
+	isNewConversation := h.Input.Source == "startup" || h.Input.Source == "clear"
+	if last == nil && !s.Script && !isNewConversation {
+		// Earlier releases kept only the last record of each name.
 		closed := r.Records.Closed()
 		if i := slices.IndexFunc(closed, func(c *Record) bool { return c.Host == s.Host && c.Conversation == s.Conversation }); i >= 0 {
 			last = closed[i]
@@ -154,99 +207,12 @@ func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 	if last == nil {
 		return nil
 	}
+
 	closed := r.Records.ClosedAs(last.Name)
-	if closed == nil || closed.NameFolder() != last.NameFolder() || slices.ContainsFunc(r.Living(), func(open *Record) bool { return open.Name == last.Name }) {
+	isForgotten := closed == nil || closed.NameFolder() != last.NameFolder()
+	hasName := func(open *Record) bool { return open.Name == last.Name }
+	if isForgotten || slices.ContainsFunc(r.Living(), hasName) {
 		last.Name, last.Role = "", ""
 	}
 	return last
-}
-
-// register stores a session that observeSession has returned, and returns its final record. fresh
-// is false if the session is open already, and has only changed or switched conversations.
-func (r *Registry) register(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	reconcile.Locate(s)
-	a := rules.Arrival{Session: *s, Short: cmp.Or(h.Host.Sessions.Short, h.Host.Name), Subagent: h.Input.Subagent, Now: time.Now().UnixMicro()}
-	a.Name, a.Role = h.role(), cmp.Or(h.As, h.Host.Name)
-	if fresh && a.Name == "" && len(h.Recipes) > 0 {
-		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
-	}
-	err = h.Inbox(ctx, func(in *app.Inbox) error {
-		if a.Name == "" { // connect to a server before the lock, for which other new sessions wait
-			now, err := in.Now(ctx)
-			if a.Began += now; err != nil {
-				return err
-			}
-			defer r.LockNames(ctx)()
-		}
-		return r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (_ *Record, err error) {
-			entered, err = r.enter(ctx, in, h, set, a)
-			return entered, err
-		})
-	})
-	if err != nil && a.Name != "" { // a role gets its mail all the same
-		s.Name, s.Key = a.Name, ""
-		return s, nil
-	}
-	return entered, err
-}
-
-// enter gathers the facts that the rules need to admit a conversation, and saves what a session
-// leaves behind when it switches conversations. It runs under the store's lock.
-func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.SessionSet, a rules.Arrival) (_ *Record, err error) {
-	var left Record
-	known := set.InProcessOf(&a)
-	if known != nil {
-		left = *known
-	}
-	set.Elsewhere = append(set.Elsewhere, r.Siblings(a.Key)...)
-	if a.Last = r.lastRecord(h, &a.Session); a.Name == "" && set.NeedsName(&a) {
-		user, err := r.User(ctx, in)
-		if err != nil {
-			return nil, err
-		}
-		if a.Stem, err = in.ReserveFolder(ctx, filepath.Base(a.Folder), user+a.Folder); err != nil {
-			return nil, err
-		}
-	}
-	s := set.Enter(a)
-	r.carryFailedMail(set, &left, s)
-	if s == known && s.Conversation != left.Conversation {
-		if h.Host.Sessions.Detached {
-			s.Replay = r.Records.ScheduleReplay(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
-		}
-		left.Pushes = rules.Pushes{} // they stay with the session
-		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s))
-	}
-	if last := r.Records.ClosedAs(s.Name); s != known && s.HasOwnName() && s.Recipes == nil && last != nil {
-		s.Recipes = last.Recipes // for a waiter that starts long before the first hook
-	}
-	return s, nil
-}
-
-// End closes the session of a hook, because its host is about to exit or its app has unloaded the
-// conversation.
-func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
-	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
-		r.Records.EndScript(r.observeSession(h))
-	}
-	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
-	if s == nil || s.Conversation != h.Input.Session || !r.ownsConversation(h, s) || h.Input.Switches() {
-		return nil
-	}
-	// Codex also ends a conversation that a terminal has left with /clear, and gives no reason. So
-	// the session of a terminal is closed only when its process ends (SES-8).
-	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
-		return nil
-	}
-	if s.Polled() { // a push that the poller has not found yet must be watched too (WATCH-14)
-		search, cancel := git.HalfTime(ctx)
-		defer cancel()
-		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
-	}
-	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.SessionSet, s *Record) error {
-		s.Ended = true
-		return nil
-	})
 }

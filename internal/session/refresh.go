@@ -1,0 +1,76 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+)
+
+// refreshSession updates all that depends on the session before a pull: its saved mail, its shell's
+// role, its record, its branch subscriptions, its waiter and the poller. It only warns of errors,
+// so that messages are delivered regardless.
+func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
+	r.dropSavedMail(d, s)
+
+	var err error
+	if !s.HasOwnName() {
+		err = d.Host.TellShell(s.Name, d.Getenv)
+	}
+	err = errors.Join(err, r.updateRecord(ctx, d, s))
+
+	recipes := s.BranchRecipes(d.Recipes)
+	if reconcile.MayHaveMoved(s) || !slices.Equal(s.Recipes, recipes) {
+		err = errors.Join(err, r.SubscribeToBranch(ctx, in, s, recipes))
+	}
+	err = errors.Join(err, r.followPushes(ctx, in, d, s))
+	err = errors.Join(err, r.reviveWaiter(ctx, d, s))
+	r.StartPoller(ctx, d.Poll, s)
+
+	if err != nil {
+		d.Note("%v", err)
+		r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
+	}
+}
+
+// dropSavedMail removes the mail that no longer needs repeating. A typed prompt proves that the user
+// has seen the conversation, and a hook at the end of a turn proves that the turn has not failed.
+func (r *Registry) dropSavedMail(d *Delivery, s *Record) {
+	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
+		r.Records.DropReplay(s)
+	}
+	if d.Event.Continues && !d.Input.Subagent && s.Key != "" {
+		r.Records.DropTurnMail(s)
+	}
+}
+
+// updateRecord stores a changed path of the transcript, and removes a command line that an earlier
+// release has stored.
+func (r *Registry) updateRecord(ctx context.Context, d *Delivery, s *Record) (err error) {
+	transcript := d.Input.Transcript
+	transcriptChanged := transcript != "" && transcript != s.Transcript
+	if transcriptChanged && s.Key != "" && !d.Input.Subagent {
+		err = r.Edit(ctx, s, func(s *Record) error { s.Transcript = transcript; return nil })
+	}
+	if s.HasCommandLine {
+		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))
+	}
+	return err
+}
+
+// reviveWaiter restarts a detached waiter that is gone, because the host starts one only with the
+// session. To keep idle hooks cheap, it checks only at a prompt or after a git command.
+func (r *Registry) reviveWaiter(ctx context.Context, d *Delivery, s *Record) error {
+	hasDetachedWaiter := d.Host.Sessions.Notify != nil && s.Key != ""
+	isTimeToCheck := d.Input.Typed || len(d.Input.GitCommands) > 0
+	if !hasDetachedWaiter || !isTimeToCheck {
+		return nil
+	}
+	liveness, _ := r.Liveness(s.Name, reconcile.LockFileID(s))
+	if liveness.HasWaiter {
+		return nil
+	}
+	return r.Records.RestartWaiter(ctx, s, liveness.WaiterKilled)
+}

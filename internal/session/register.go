@@ -1,0 +1,114 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/pushes"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+)
+
+// register stores a session that observeSession has returned, and returns its final record. fresh
+// is false if the session is open already, and has only changed or switched conversations.
+func (r *Registry) register(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	reconcile.Locate(s)
+	a := rules.Arrival{Session: *s, Short: cmp.Or(h.Host.Sessions.Short, h.Host.Name), Subagent: h.Input.Subagent, Now: time.Now().UnixMicro()}
+	a.Name, a.Role = h.role(), cmp.Or(h.As, h.Host.Name)
+	if fresh && a.Name == "" && len(h.Recipes) > 0 {
+		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
+	}
+	err = h.Inbox(ctx, func(in *app.Inbox) error {
+		if a.Name == "" { // connect to a server before the lock, for which other new sessions wait
+			now, err := in.Now(ctx)
+			if err != nil {
+				return err
+			}
+			a.Began += now
+			defer r.LockNames(ctx)()
+		}
+		return r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (_ *Record, err error) {
+			entered, err = r.enter(ctx, in, h, set, a)
+			return entered, err
+		})
+	})
+	if err != nil && a.Name != "" { // a role gets its mail all the same
+		s.Name, s.Key = a.Name, ""
+		return s, nil
+	}
+	return entered, err
+}
+
+// enter gathers the facts that the rules need to admit a conversation, and saves what a session
+// leaves behind when it switches conversations. It runs under the store's lock.
+func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.SessionSet, a rules.Arrival) (_ *Record, err error) {
+	var left Record
+	known := set.InProcessOf(&a)
+	if known != nil {
+		left = *known
+	}
+	set.Elsewhere = append(set.Elsewhere, r.Siblings(a.Key)...)
+	a.Last = r.lastRecord(h, &a.Session)
+	if a.Name == "" && set.NeedsName(&a) {
+		user, err := r.User(ctx, in)
+		if err != nil {
+			return nil, err
+		}
+		if a.Stem, err = in.ReserveFolder(ctx, filepath.Base(a.Folder), user+a.Folder); err != nil {
+			return nil, err
+		}
+	}
+	// Enter changes known in place, so left keeps its earlier state.
+	s := set.Enter(a)
+	r.carryFailedMail(set, &left, s)
+	if s == known && s.Conversation != left.Conversation {
+		if h.Host.Sessions.Detached {
+			s.Replay = r.Records.ScheduleReplay(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
+		}
+		left.Pushes = rules.Pushes{} // they stay with the session
+		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s))
+	}
+	// A waiter can start long before the first hook, and does not know the recipes.
+	if s != known && s.HasOwnName() && s.Recipes == nil {
+		if last := r.Records.ClosedAs(s.Name); last != nil {
+			s.Recipes = last.Recipes
+		}
+	}
+	return s, nil
+}
+
+// End closes the session of a hook, because its host is about to exit or its app has unloaded the
+// conversation.
+func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
+	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
+		r.Records.EndScript(r.observeSession(h))
+	}
+	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
+	isCurrentConversation := s != nil && s.Conversation == h.Input.Session
+	if !isCurrentConversation || h.Input.Switches() || !r.ownsConversation(h, s) {
+		return nil
+	}
+	// Codex also ends a conversation that a terminal has left with /clear, and gives no reason. So
+	// the session of a terminal is closed only when its process ends (SES-8).
+	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
+		return nil
+	}
+	if s.Polled() { // a push that the poller has not found yet must be watched too (WATCH-14)
+		search, cancel := git.HalfTime(ctx)
+		defer cancel()
+		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
+	}
+	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.SessionSet, s *Record) error {
+		s.Ended = true
+		return nil
+	})
+}
