@@ -114,8 +114,11 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.Session
 	waiter := r.Records.WaiterOf(s).Waiter()
 	liveness, _ := r.Liveness(s.Name, reconcile.LockFileID(s))
 	waiter.Killed = liveness.WaiterKilled && !waiter.Runs
-	f, mail := r.observeFacts(agentHost, s, set, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
-	if f.PausedUntil = r.pausedUntil(s, now); !f.Busy && r.hasFailedMail(s) {
+	f := r.observeFacts(agentHost, s, set, waiter, now)
+	f.PausedUntil = r.pausedUntil(s, now)
+
+	mail := slices.Concat(unread[s.Name], unread[s.Role])
+	if !f.Busy && r.hasFailedMail(s) {
 		mail = append(mail, mailboxOf(s))
 	}
 	if len(mail) > 0 {
@@ -132,7 +135,9 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.Session
 			add(r.blockerFor(f, sub))
 		}
 	}
-	for _, sub := range []inbox.Subscription{mailboxOf(s), inbox.Route("", "", "", "", inbox.Rules{})} {
+	// Lasting blockers are reported even without mail, so try a message and the news of any branch.
+	anyBranch := inbox.Route("", "", "", "", inbox.Rules{})
+	for _, sub := range []inbox.Subscription{mailboxOf(s), anyBranch} {
 		if blocker := r.blockerFor(f, sub); blocker.Reason.IsLasting() {
 			add(blocker)
 		}

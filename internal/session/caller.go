@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -32,7 +33,11 @@ type Caller struct {
 // Wants implements app.Pull.Wants. It excludes the branches of other sessions that share the
 // caller's role.
 func (c Caller) Wants(sub inbox.Subscription) bool {
-	return c.Host == "" || len(c.Also) > 0 || !sub.IsRoute() || slices.Contains(c.BranchSubscriptions, sub.Name)
+	isNamedByRole := c.Host != "" && len(c.Also) == 0
+	if !isNamedByRole || !sub.IsRoute() {
+		return true
+	}
+	return slices.Contains(c.BranchSubscriptions, sub.Name)
 }
 
 // Caller finds the session behind a call (SES-5). If one agent has started another, both match, and
@@ -45,10 +50,11 @@ func (r *Registry) Caller(c Call) Caller {
 			hosts = []host.Host{agentHost}
 		}
 	}
+	began := func(s *Record) time.Time { return r.Records.LinkedAt(s.Host, s.Conversation) }
 	var found *Record
 	for _, agentHost := range hosts {
 		s := r.callingSession(agentHost, c)
-		if s != nil && (found == nil || r.Records.LinkedAt(s.Host, s.Conversation).After(r.Records.LinkedAt(found.Host, found.Conversation))) {
+		if s != nil && (found == nil || began(s).After(began(found))) {
 			found = s
 		}
 	}
@@ -68,31 +74,38 @@ func (r *Registry) Caller(c Call) Caller {
 // callingSession returns the session of one host that a call comes from, or nil. The process takes
 // precedence over the conversation, which may have been resumed in another process.
 func (r *Registry) callingSession(agentHost host.Host, c Call) *Record {
-	shown := r.Records.ByConversation(agentHost.Name, cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID)))
-	if shown != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs all conversations
-		return shown
+	conversation := cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID))
+	byConversation := r.Records.ByConversation(agentHost.Name, conversation)
+	if byConversation != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs all conversations
+		return byConversation
 	}
+
 	h := Hook{Host: agentHost, Getenv: c.Getenv}
-	told := h.hostPID()
+	hostPID := h.hostPID()
 	if c.Host != "" { // an MCP server may have inherited the variable from another session
-		told = 0
+		hostPID = 0
 	}
-	p := process.OfHost(agentHost, told)
-	sure := told != 0 || p.Is(agentHost)
-	if !sure && c.Host == "" {
-		return shown
+	p := process.OfHost(agentHost, hostPID)
+	isSurelyHost := hostPID != 0 || p.Is(agentHost)
+	if !isSurelyHost && c.Host == "" {
+		return byConversation
 	}
-	folder := h.folder()
-	same := slices.DeleteFunc(r.Records.Sessions(), func(s *Record) bool {
-		return s.Host != agentHost.Name || s.Process != p.ID || p.IsServer(agentHost) && (s.Folder != folder || s.Headless || s.App)
+
+	folder, isServer := h.folder(), p.IsServer(agentHost)
+	candidates := slices.DeleteFunc(r.Records.Sessions(), func(s *Record) bool {
+		if s.Host != agentHost.Name || s.Process != p.ID {
+			return true
+		}
+		isSessionOfFolder := s.Folder == folder && !s.Headless && !s.App
+		return isServer && !isSessionOfFolder
 	})
-	if s := rules.LikeliestCaller(same, process.PIDNamespace(), cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID))); s != nil {
+	if s := rules.LikeliestCaller(candidates, process.PIDNamespace(), conversation); s != nil {
 		return s
 	}
-	if sure && !p.IsServer(agentHost) {
+	if isSurelyHost && !isServer {
 		return nil
 	}
-	return shown
+	return byConversation
 }
 
 // MissesOutput reports whether the agent that started a command would not see output that the

@@ -31,7 +31,8 @@ func (r *Registry) failedMail(s *Record) (mail rules.TurnMail, failed bool) {
 	if s.Key == "" {
 		return mail, false
 	}
-	if mail = r.Records.TurnMail(s); mail.Delivered.IsZero() {
+	mail = r.Records.TurnMail(s)
+	if mail.Delivered.IsZero() {
 		return mail, false
 	}
 	return mail, mail.FailedWith(r.traces.LastFailure(s))

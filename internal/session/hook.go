@@ -99,7 +99,10 @@ func readsSubscription(s *Record, sub inbox.Subscription, others func() []string
 	}
 	worktree := recipes.WorktreeOf(sub.Rules.Filter)
 	isThere := func(folder string) bool { return home.SameFolder(folder, worktree) }
-	return worktree == "" || isThere(s.Folder) || others != nil && slices.ContainsFunc(others(), isThere)
+	if worktree == "" || isThere(s.Folder) {
+		return true
+	}
+	return others != nil && slices.ContainsFunc(others(), isThere)
 }
 
 // worktrees returns the worktree of the hook's session, and the one in which the agent is now.

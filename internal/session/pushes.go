@@ -89,7 +89,8 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 
 	// The hook also unbinds the branches whose news was read, unless that takes round trips to a
 	// server.
-	pollerBinds := polled && len(s.Recipes) == 1 && (r.Server || !s.HasPushNews)
+	hookUnbinds := s.HasPushNews && !r.Server
+	pollerBinds := polled && len(s.Recipes) == 1 && !hookUnbinds
 	if !s.HasPushes || pollerBinds {
 		return err
 	}

@@ -95,9 +95,11 @@ func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	case pending.key != "":
 		return w.wakeUnlessBlocked(ctx, in, pending)
 	}
+	w.announced = ""
+
 	// All waiters advance their positions at about the same time, because each one's write wakes
 	// the others.
-	if w.announced = ""; !w.lastAdvance.Truncate(advanceInterval).Equal(time.Now().Truncate(advanceInterval)) {
+	if !w.lastAdvance.Truncate(advanceInterval).Equal(time.Now().Truncate(advanceInterval)) {
 		err = w.advancePositions(ctx, in)
 	}
 	return app.Rest, err
@@ -108,7 +110,11 @@ func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 func (w *Waiter) reload() bool {
 	if key := w.session.Key; key != "" {
 		s := w.registry.Records.ByKey(key)
-		if s == nil || s.HasOwnName() && w.session.HasOwnName() && s.Name != w.session.Name {
+		if s == nil {
+			return false
+		}
+		wasRenamed := s.HasOwnName() && w.session.HasOwnName() && s.Name != w.session.Name
+		if wasRenamed {
 			return false
 		}
 		if s.Name == w.session.Name {
@@ -163,10 +169,14 @@ func (w *Waiter) wakesWhenReady(sub inbox.Subscription, only []string) bool {
 // nextBlocker.
 func (w *Waiter) wakesNow(sub inbox.Subscription) bool {
 	blocker := w.registry.blockerFor(w.facts, sub)
-	if blocker.Reason != "" && (w.nextBlocker.Until.IsZero() || !blocker.Until.IsZero() && blocker.Until.Before(w.nextBlocker.Until)) {
+	if blocker.Reason == "" {
+		return true
+	}
+	endsSooner := !blocker.Until.IsZero() && blocker.Until.Before(w.nextBlocker.Until)
+	if w.nextBlocker.Until.IsZero() || endsSooner {
 		w.nextBlocker = blocker
 	}
-	return blocker.Reason == ""
+	return false
 }
 
 func (w *Waiter) createWatchers(in *app.Inbox) (err error) {
@@ -183,9 +193,13 @@ var errMail = errors.New("there is mail")
 // Otherwise those items would count as unread, and hold back retention, for as long as the session
 // is idle.
 func (w *Waiter) advancePositions(ctx context.Context, in *app.Inbox) error {
-	if w.lastAdvance = time.Now(); !slices.ContainsFunc(w.session.BranchSubscriptions, func(name string) bool { return w.sharers.Leader(w.session, name) == w.session }) {
+	w.lastAdvance = time.Now()
+	leads := func(name string) bool { return w.sharers.Leader(w.session, name) == w.session }
+	if !slices.ContainsFunc(w.session.BranchSubscriptions, leads) {
 		return nil
 	}
+
+	// This pull commits only if it would deliver nothing.
 	p := w.newPull(func(sub inbox.Subscription) bool { return slices.Contains(w.session.BranchSubscriptions, sub.Name) })
 	p.Form = func(plan inbox.Plan) (text []byte, err error) {
 		if plan.Delivered() > 0 {

@@ -43,8 +43,12 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 		return nil, nil
 	}
 	s, err := r.Identify(ctx, &w.Hook)
-	if err != nil || s.Name == "" || s.Headless || s.Script {
+	if err != nil {
 		return nil, err
+	}
+	isAttended := !s.Headless && !s.Script
+	if s.Name == "" || !isAttended {
+		return nil, nil
 	}
 	if w.Host.Sessions.Notify != nil && w.Process == 0 {
 		return nil, detach(ctx, w, s)
@@ -56,9 +60,11 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 	if s.Key != "" { // lock before the previous waiter ends, so that the lock is always held
 		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
 	}
-	wakeable := records.NewWaiterInfo(s)
-	wakeable.ID, wakeable.Every, wakeable.EagerRoutes, wakeable.Only, wakeable.Args = w.Input.Session, w.Every, w.EagerRoutes, w.Only, w.Args
-	registration, ok, err := r.Records.Register(wakeable, w.Host.Sessions.TimesOut)
+	info := records.NewWaiterInfo(s)
+	info.ID = w.Input.Session
+	info.Args = w.Args
+	info.Every, info.EagerRoutes, info.Only = w.Every, w.EagerRoutes, w.Only
+	registration, ok, err := r.Records.Register(info, w.Host.Sessions.TimesOut)
 	if err != nil || !ok {
 		release(false)
 		return nil, err
@@ -78,38 +84,48 @@ func detach(ctx context.Context, w *WakeHook, s *Record) error {
 // wake wakes the session for the mail with the given key. It sends a notice to the conversation on
 // the screen, or prints the mail if the host accepts no notices. cause is recorded with a notice:
 // it holds the first item that is due, or nothing for the mail of a failed turn.
-func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []int64) (app.Step, error) {
-	notifies := w.hook.Host.Sessions.Notify != nil
-	if notifies && w.shown+mail == w.announced {
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause []int64) (app.Step, error) {
+	byNotice := w.hook.Host.Sessions.Notify != nil
+	if byNotice && w.announced == w.shown+mailKey {
 		return app.Rest, nil
 	}
-	release, ok := w.registry.Records.ReserveWake(ctx, w.session, mail)
-	if !ok {
+	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mailKey)
+	if !reserved {
 		return app.Rest, nil
 	}
-	if notifies {
-		if now, err := w.findUnread(ctx); err != nil || now.key != mail { // a hook took the mail before the reservation
-			release()
-			return app.Soon, err
-		}
-		began := time.Now()
-		err := w.RecordWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
-		if w.announced = w.shown + mail; w.notify(ctx) != nil {
-			w.announced = ""
-			release()
-		} else {
-			w.recordWakeUp(began, cause)
-		}
-		return app.Rest, err
+	if byNotice {
+		return w.wakeByNotice(ctx, mailKey, cause, release)
 	}
+
 	defer release()
-	if woke, err := w.print(ctx, in); err != nil || !woke {
+	if printed, err := w.print(ctx, in); err != nil || !printed {
 		return app.Rest, err
 	}
 	_ = w.RecordWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
 	w.recordWakeUp(time.Now(), w.written)
 	w.Printed = true
 	return app.Done, nil
+}
+
+// wakeByNotice sends a notice for reserved mail. It releases the reservation unless the notice was
+// sent, because the session's hook has yet to pull the mail.
+func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64, release func()) (app.Step, error) {
+	unread, err := w.findUnread(ctx)
+	if err != nil || unread.key != mailKey { // a hook took the mail before the reservation
+		release()
+		return app.Soon, err
+	}
+
+	began := time.Now()
+	err = w.RecordWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
+	if noticeErr := w.notify(ctx); noticeErr != nil {
+		w.announced = ""
+		release()
+		return app.Rest, err
+	}
+	w.announced = w.shown + mailKey
+	w.recordWakeUp(began, cause)
+	return app.Rest, err
 }
 
 // print pulls the session's mail and writes it to the host. It reports false if another session has

@@ -94,11 +94,13 @@ func (k Kind) IsState() bool { return k == Held || k == TurnFailed || k == Faile
 
 // IsTrouble reports whether an event describes something that has gone wrong.
 func (e Event) IsTrouble() bool {
-	return e.Kind == Failed || e.Kind == TurnFailed || e.Kind == Checks && e.Reason == checksFailed
+	isRedBuild := e.Kind == Checks && e.Reason == checksFailed
+	return e.Kind == Failed || e.Kind == TurnFailed || isRedBuild
 }
 
 // Repeats reports whether an event describes the same lasting condition as an earlier one (LOG-3).
 func (e Event) Repeats(earlier Event) bool {
-	sameCondition := e.Kind == earlier.Kind && e.Agent == earlier.Agent && e.Reason == earlier.Reason && e.Detail == earlier.Detail
-	return e.Kind.IsState() && sameCondition && e.Until.Unix() == earlier.Until.Unix() && slices.Equal(e.Items, earlier.Items)
+	sameSubject := e.Kind == earlier.Kind && e.Agent == earlier.Agent && slices.Equal(e.Items, earlier.Items)
+	sameCause := e.Reason == earlier.Reason && e.Detail == earlier.Detail && e.Until.Unix() == earlier.Until.Unix()
+	return e.Kind.IsState() && sameSubject && sameCause
 }

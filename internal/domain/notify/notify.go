@@ -68,20 +68,14 @@ func (m Memory) Equal(other Memory) bool {
 // If it allows none, the entries stay due. No text begins with a character that a program could
 // mistake for an option or a file.
 func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Notification) {
-	isNews := func(sent int64) bool { return IsNews(sent, now) }
-	next := Memory{Notified: maps.Collect(maps.All(m.Notified)), Retries: map[string]Retry{}}
-	next.FullBurstAt = min(m.FullBurstAt, now+Burst*Pause)                                   // the clock may have gone back
-	maps.DeleteFunc(next.Notified, func(_ string, sent int64) bool { return !isNews(sent) }) // a recent message may be opened again
-	next.Remembered = maps.Collect(maps.All(m.Remembered))
-	maps.DeleteFunc(next.Remembered, func(_ string, notified int64) bool { return now-notified >= onceFor })
+	next := m.withoutExpired(now)
 
 	var due []Entry
 	for _, e := range entries {
-		_, told := m.Notified[e.Key]
-		if _, remembered := next.Remembered[e.Key]; remembered {
-			told = true
-		}
-		if told {
+		_, wasNotified := m.Notified[e.Key]
+		_, isRemembered := next.Remembered[e.Key]
+		isKnown := wasNotified || isRemembered
+		if isKnown {
 			next.Notified[e.Key] = e.Sent
 		}
 		retry, failed := m.Retries[e.Key]
@@ -89,12 +83,16 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 			retry.Due = min(retry.Due, now+longestRetry)
 			next.Retries[e.Key] = retry
 		}
-		isNew, retryDue := !told && (e.Sent == 0 || isNews(e.Sent)), retry.Due != 0 && retry.Due <= now
-		if (isNew || retryDue) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
+
+		isNew := !isKnown && (e.Sent == 0 || IsNews(e.Sent, now))
+		isRetryDue := retry.Due != 0 && retry.Due <= now
+		if (isNew || isRetryDue) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
 			due = append(due, e)
 		}
 	}
-	allowed := min(len(due), int((now+Burst*Pause-max(now, next.FullBurstAt))/Pause))
+
+	available := int((now + Burst*Pause - max(now, next.FullBurstAt)) / Pause)
+	allowed := min(len(due), available)
 	if allowed == 0 {
 		return next, nil
 	}
@@ -110,6 +108,20 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	}
 	next.FullBurstAt = max(now, next.FullBurstAt) + int64(allowed)*Pause
 	return next, condense(due, allowed)
+}
+
+// withoutExpired returns a copy with only what must be remembered even of entries that are no longer
+// listed. That includes recent messages, because the user may open one again.
+func (m Memory) withoutExpired(now int64) Memory {
+	kept := Memory{
+		Notified:    maps.Collect(maps.All(m.Notified)),
+		FullBurstAt: min(m.FullBurstAt, now+Burst*Pause), // the clock may have gone back
+		Retries:     map[string]Retry{},
+		Remembered:  maps.Collect(maps.All(m.Remembered)),
+	}
+	maps.DeleteFunc(kept.Notified, func(_ string, sent int64) bool { return !IsNews(sent, now) })
+	maps.DeleteFunc(kept.Remembered, func(_ string, notified int64) bool { return now-notified >= onceFor })
+	return kept
 }
 
 // condense turns the entries into n notifications. There must be at least n entries.

@@ -78,7 +78,8 @@ func (s *Session) needsConfirmation(c FoundPush) bool {
 // the best recipient of the branch's news.
 func (d *SessionSet) releaseOvertakenPush(s *Session, push Push) {
 	known := s.Pushes.find(push.Upstream)
-	if known == nil || known.Commit == push.Commit || push.LoggedAt < known.LoggedAt || s.Upstream.Same(push.Upstream) {
+	isOvertaken := known != nil && known.Commit != push.Commit && push.LoggedAt >= known.LoggedAt
+	if !isOvertaken || s.Upstream.Same(push.Upstream) {
 		return
 	}
 	if slices.ContainsFunc(d.Open, func(other *Session) bool { return !other.Ended && other.Upstream.Same(push.Upstream) }) {

@@ -40,8 +40,12 @@ func (d *SessionSet) NeedsName(a *Arrival) bool {
 // prompt will come. So a script counts as attended only from its second prompt on. Until then, it
 // gets mail only if it resumes a conversation that has a name (SES-6).
 func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
-	s.Script = !secondPrompt && (known == nil || known.Script)
-	s.Headless = s.Script && (last == nil || !last.HasOwnName()) && (known == nil || known.Headless)
+	wasScript := known == nil || known.Script
+	s.Script = wasScript && !secondPrompt
+
+	wasHeadless := known == nil || known.Headless
+	resumesName := last != nil && last.HasOwnName()
+	s.Headless = s.Script && wasHeadless && !resumesName
 }
 
 // Enter returns the session for an arrival: the open session of its process, or else a new one. A
@@ -52,19 +56,26 @@ func (d *SessionSet) Enter(a Arrival) *Session {
 		a.Last = d.Open[i] // its host was killed
 	}
 	s := d.InProcessOf(&a)
-	switch {
-	case s == nil:
-	case !s.FitsRole(a.Name) && a.Name != "": // a second hook in the same process, for another subscriber
+	if s == nil {
+		return d.begin(&a)
+	}
+
+	roleChanged := !s.FitsRole(a.Name)
+	if roleChanged && a.Name != "" {
+		// A second hook in the same process reads for another subscriber, and gets no record.
 		return &Session{Name: a.Name, Host: a.Host, Folder: a.Folder, Process: a.Process}
-	case !s.FitsRole(a.Name), s.HasOwnName() && d.OpenElsewhere(s.Name), a.switches(s) && a.Name == "" && d.reusableName(&a) != "":
+	}
+
+	lostName := s.HasOwnName() && d.OpenElsewhere(s.Name)
+	bringsOwnName := a.switches(s) && a.Name == "" && d.reusableName(&a) != ""
+	if roleChanged || lostName || bringsOwnName {
 		if a.resumes(s) {
 			a.Last = s
 		}
-	default:
-		s.switchTo(&a)
-		return s
+		return d.begin(&a)
 	}
-	return d.begin(&a)
+	s.switchTo(&a)
+	return s
 }
 
 // resumes reports whether the arrival is the conversation that s has recorded.
@@ -80,7 +91,10 @@ func (a *Arrival) switches(s *Session) bool {
 // switchTo makes an open session show the conversation of an arrival.
 func (s *Session) switchTo(a *Arrival) {
 	if a.switches(s) {
-		s.Conversation, s.Notified, s.Trace, s.Transcript, s.Greeted, s.ShownAt = a.Conversation, "", a.Trace, a.Transcript, false, a.Now
+		s.Conversation, s.Trace, s.Transcript = a.Conversation, a.Trace, a.Transcript
+		s.Notified = ""
+		s.Greeted = false
+		s.ShownAt = a.Now
 		s.resumePushes(a.Last)
 	}
 	if s.Script && !a.Script {
@@ -97,11 +111,13 @@ func (d *SessionSet) begin(a *Arrival) *Session {
 	s := &a.Session
 	s.ShownAt, s.Rebind = a.Now, true
 	s.resumePushes(a.Last)
-	if s.Name != "" {
+	switch previousName := d.reusableName(a); {
+	case s.Name != "": // it was given a role, which is its only name
 		s.Role = ""
-	} else if s.Name = d.reusableName(a); s.Name != "" {
+	case previousName != "":
+		s.Name = previousName
 		s.Began, s.NamedAfter = a.Last.Began, a.Last.NameFolder()
-	} else {
+	default:
 		s.Name = inbox.SessionName(a.Stem, a.Short, d.isNameTaken)
 	}
 	d.Open = append(d.Open, s)

@@ -43,7 +43,8 @@ func (n Neighbor) isGone() bool { return !n.HasWaiter && (n.WaiterKilled || n.Si
 // the name does not end in one of the hosts' short names.
 func StemOf(name string, hosts []string) string {
 	dot := strings.LastIndexByte(name, '.')
-	if host := strings.TrimSuffix(strings.TrimRight(name[dot+1:], "0123456789"), "-"); dot < 0 || !slices.Contains(hosts, host) {
+	host := strings.TrimSuffix(strings.TrimRight(name[dot+1:], "0123456789"), "-")
+	if dot < 0 || !slices.Contains(hosts, host) {
 		return ""
 	}
 	return name[:dot]

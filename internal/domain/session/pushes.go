@@ -50,7 +50,8 @@ func (p *Pushes) find(branch Upstream) *Push {
 
 // add records a push, unless a later one of that branch is known.
 func (p *Pushes) add(push Push) {
-	if push.Unread = true; len(p.Branches) == 0 {
+	push.Unread = true
+	if len(p.Branches) == 0 {
 		p.Since, p.Seen = push.At-lookBack, nil
 	}
 	if known := p.find(push.Upstream); known == nil || push.At >= known.At {
@@ -79,7 +80,8 @@ func (p *Pushes) Clone() Pushes {
 // Equal reports whether two values have the same contents.
 func (p *Pushes) Equal(other Pushes) bool {
 	sameBranches := slices.Equal(p.Branches, other.Branches) && slices.Equal(p.Candidates, other.Candidates)
-	return sameBranches && slices.Equal(p.Finished, other.Finished) && p.Since == other.Since && maps.Equal(p.Seen, other.Seen)
+	sameProgress := p.Since == other.Since && maps.Equal(p.Seen, other.Seen)
+	return sameBranches && sameProgress && slices.Equal(p.Finished, other.Finished)
 }
 
 // resumePushes takes over the pushes from the previous record of a conversation, which may be nil.
@@ -106,11 +108,14 @@ func (p *Pushes) Reset(now int64) {
 func (d *SessionSet) AssignPush(s *Session, push Push) {
 	if pusher, known := d.lastPusher(push.Upstream); pusher != nil {
 		sameCommit := push.Commit == known.Commit
-		if sameCommit && !push.Evidence.outweighs(known.Evidence) || !sameCommit && push.LoggedAt < known.LoggedAt {
+		isDuplicate := sameCommit && !push.Evidence.outweighs(known.Evidence)
+		isOutdated := !sameCommit && push.LoggedAt < known.LoggedAt
+		if isDuplicate || isOutdated {
 			return
 		}
-		if push.At = max(push.At, known.At); pusher != s {
-			push.At++
+		push.At = max(push.At, known.At)
+		if pusher != s {
+			push.At++ // the later time makes s the last pusher
 		}
 	}
 	s.Pushes.add(push)
@@ -120,7 +125,11 @@ func (d *SessionSet) AssignPush(s *Session, push Push) {
 // no open session has pushed the branch.
 func (d *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
 	for _, s := range d.Open {
-		if push := s.Pushes.find(branch); push != nil && !s.Ended && (lastPush == nil || push.At > lastPush.At) {
+		push := s.Pushes.find(branch)
+		if push == nil || s.Ended {
+			continue
+		}
+		if lastPush == nil || push.At > lastPush.At {
 			last, lastPush = s, push
 		}
 	}
@@ -174,8 +183,12 @@ func (p *Pushes) NoteItem(item inbox.Item, now int64) {
 	p.Seen[item.Queue] = item.ID
 	news := newsOf(item)
 	for _, push := range slices.Clone(p.Branches) {
-		if push.Same(news.Upstream) || news.Branch == "" && bytes.Contains(item.Payload, []byte(domain.JSON(push.Branch))) {
-			push.Unread, push.Closed = true, push.Closed || news.Finished && item.CreatedAt >= push.At
+		// An item that is not the poller's, such as a webhook, may name the branch anywhere.
+		mentionsBranch := news.Branch == "" && bytes.Contains(item.Payload, []byte(domain.JSON(push.Branch)))
+		if push.Same(news.Upstream) || mentionsBranch {
+			finishesPush := news.Finished && item.CreatedAt >= push.At
+			push.Unread = true
+			push.Closed = push.Closed || finishesPush
 			p.put(push)
 		}
 	}

@@ -46,7 +46,8 @@ func (r BranchSubscription) Name(user string) string {
 func (d *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 	s.Recipes, s.Checkout, s.Moved = recipes, c, false
 	for _, other := range d.Open {
-		if len(recipes) > 0 && other.Moved && other.Folder == s.Folder && other.PIDNamespace == s.PIDNamespace {
+		sameWorktree := other.Folder == s.Folder && other.PIDNamespace == s.PIDNamespace
+		if len(recipes) > 0 && sameWorktree && other.Moved {
 			other.Checkout, other.Moved = c, false
 		}
 	}
@@ -63,17 +64,21 @@ func (d *SessionSet) Reconcile(user string) Plan {
 		b := wanted[s.Name]
 		for _, subscription := range d.wantedSubscriptions(s) {
 			name := subscription.Name(user)
-			if names = append(names, name); slices.Contains(s.BranchSubscriptions, name) && !s.Rebind {
+			names = append(names, name)
+			if slices.Contains(s.BranchSubscriptions, name) && !s.Rebind {
 				b.Keep = append(b.Keep, name)
 			} else {
 				b.Join = append(b.Join, subscription)
 			}
 		}
 		wanted[s.Name] = b
-		if !slices.Equal(names, s.BranchSubscriptions) || s.Rebind && (s.HasOwnName() || len(names) > 0) {
+		needsBindings := s.HasOwnName() || len(names) > 0
+		if !slices.Equal(names, s.BranchSubscriptions) || s.Rebind && needsBindings {
 			changed = append(changed, s.Name)
 		}
-		s.BranchSubscriptions, s.Rebind, s.HasPushes, s.HasPushNews = names, false, s.Pushes.Any(), s.Pushes.HasUnread()
+		s.BranchSubscriptions = names
+		s.Rebind = false
+		s.HasPushes, s.HasPushNews = s.Pushes.Any(), s.Pushes.HasUnread()
 	}
 	slices.Sort(changed)
 	for _, name := range slices.Compact(changed) {
@@ -89,7 +94,8 @@ func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 		if !s.Ended {
 			continue
 		}
-		if plan.Close = append(plan.Close, s); s.HasOwnName() && !d.isNameTaken(s.Name) {
+		plan.Close = append(plan.Close, s)
+		if s.HasOwnName() && !d.isNameTaken(s.Name) {
 			plan.Suspend = append(plan.Suspend, s.Name)
 		} else if !s.HasOwnName() && len(s.BranchSubscriptions) > 0 {
 			roles = append(roles, s.Name)
@@ -97,8 +103,11 @@ func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 	}
 	d.Open = slices.DeleteFunc(slices.Clone(d.Open), func(s *Session) bool { return s.Ended })
 	for _, n := range d.Elsewhere {
-		if taken := d.isNameTaken(n.Name); n.isGone() || taken && !n.Alive() {
-			if plan.Evict = append(plan.Evict, n); !taken {
+		taken := d.isNameTaken(n.Name)
+		wasReplaced := taken && !n.Alive()
+		if n.isGone() || wasReplaced {
+			plan.Evict = append(plan.Evict, n)
+			if !taken {
 				plan.Suspend = append(plan.Suspend, n.Name)
 			}
 		}
@@ -111,7 +120,8 @@ func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 func (d *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
 	pusher, _ := d.lastPusher(s.Upstream)
 	for _, recipe := range s.Recipes {
-		if s.Upstream.Repo != "" && (pusher == nil || pusher == s || !slices.Contains(pusher.Recipes, recipe)) {
+		goesToPusher := pusher != nil && pusher != s && slices.Contains(pusher.Recipes, recipe)
+		if s.Upstream.Repo != "" && !goesToPusher {
 			subscriptions = append(subscriptions, BranchSubscription{recipe, s.Upstream})
 		}
 	}

@@ -178,17 +178,22 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 	remote = cmp.Or(last("branch."+local+".pushremote"), last("remote.pushdefault"), fetched, "origin")
 	for _, refspec := range settings["remote."+remote+".push"] {
 		source, target, _ := strings.Cut(strings.ReplaceAll(strings.TrimPrefix(refspec, "+"), heads, ""), ":")
-		prefix, pattern := strings.CutSuffix(source, "*")
-		if rest, ok := strings.CutPrefix(local, prefix); source == "HEAD" || ok && (pattern || rest == "") {
+		prefix, isPattern := strings.CutSuffix(source, "*")
+		rest, hasPrefix := strings.CutPrefix(local, prefix)
+		matchesLocal := hasPrefix && (isPattern || rest == "")
+		if source == "HEAD" || matchesLocal {
 			return remote, cmp.Or(strings.Replace(target, "*", rest, 1), local)
 		}
 	}
 	upstream, tracks := strings.CutPrefix(last("branch."+local+".merge"), heads)
-	switch mode := last("push.default"); {
-	case remote == ".":
-	case remote != fetched || upstream == local || mode == "current" || mode == "matching":
+	mode := last("push.default")
+	keepsName := mode == "current" || mode == "matching"
+	followsUpstream := mode == "upstream" || mode == "tracking"
+	switch {
+	case remote == ".": // the branch tracks another local branch
+	case remote != fetched || upstream == local || keepsName:
 		return remote, local
-	case tracks && (mode == "upstream" || mode == "tracking" || wasPushed(remote, upstream)):
+	case tracks && (followsUpstream || wasPushed(remote, upstream)):
 		return remote, upstream
 	}
 	return "origin", local

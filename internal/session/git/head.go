@@ -66,7 +66,8 @@ func (r Remotes) Upstream(ctx context.Context, worktree string, push Push) (sess
 	branch, known := r[push.Remote]
 	if !known {
 		var err error
-		if branch, err = upstreamOnRemote(ctx, worktree, push.Remote, ""); err != nil && !errors.Is(err, ErrNoServer) {
+		branch, err = upstreamOnRemote(ctx, worktree, push.Remote, "")
+		if err != nil && !errors.Is(err, ErrNoServer) {
 			return branch, errors.Unwrap(err)
 		}
 		r[push.Remote] = branch

@@ -53,7 +53,9 @@ func readLog(path string) (entries []reflogEntry) {
 		second, _ := strconv.ParseInt(fields[len(fields)-2], 10, 64)
 		at := session.Moment{Earliest: second * 1e6, Latest: second*1e6 + 999_999}
 		// The file's own time is more exact for the last entry, unless git gc has written it since.
-		if lag := written.Unix() - second; len(entries) == 0 && written.Nanosecond() != 0 && lag >= -1 && lag <= 1 {
+		lag := written.Unix() - second
+		hasExactTime := written.Nanosecond() != 0 && lag >= -1 && lag <= 1
+		if len(entries) == 0 && hasExactTime {
 			at = session.Moment{Earliest: written.UnixMicro(), Latest: written.Add(clockTick).UnixMicro()}
 		}
 		entries = append(entries, reflogEntry{commit: fields[1], message: message, at: at})
@@ -241,7 +243,8 @@ func wasPushedTo(folder, local, tracked string) bool {
 		return push.isPush() && slices.ContainsFunc(own, func(e reflogEntry) bool {
 			taken := strings.HasPrefix(e.message, "pull") || strings.HasPrefix(e.message, "rebase") || strings.Contains(e.message, tracked)
 			surelyBefore, maybeBefore := e.at.Latest < push.at.Earliest, e.at.Earliest <= push.at.Latest
-			return e.commit == push.commit && (surelyBefore || maybeBefore && !taken)
+			hadItFirst := surelyBefore || maybeBefore && !taken
+			return e.commit == push.commit && hadItFirst
 		})
 	})
 }

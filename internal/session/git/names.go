@@ -86,7 +86,8 @@ func expand(word, home string) string {
 			word = home + rest
 		}
 	}
-	if win.Is && len(word) > 2 && word[0] == '/' && word[2] == '/' { // Git Bash has /c/src for C:/src
+	beginsWithDrive := len(word) > 2 && word[0] == '/' && word[2] == '/'
+	if win.Is && beginsWithDrive { // Git Bash has /c/src for C:/src
 		return word[1:2] + ":" + word[2:]
 	}
 	return word

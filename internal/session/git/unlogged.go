@@ -26,7 +26,8 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 	remote, branch := pushTarget(local, settings, func(string, string) bool { return false })
 	refspecs := []string{"HEAD:" + branch}
 	if remoteAt >= 0 {
-		if remote, refspecs = operands[remoteAt], operands[remoteAt+1:]; len(refspecs) == 0 {
+		remote, refspecs = operands[remoteAt], operands[remoteAt+1:]
+		if len(refspecs) == 0 {
 			refspecs = []string{"HEAD"}
 		}
 	}
@@ -37,7 +38,9 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 		if isHead(target) {
 			target = local
 		}
-		if !isBranch(target) || strings.HasPrefix(target, "refs/") || keepsLogs && tracks(settings["remote."+remote+".fetch"], target) {
+		writesBranch := isBranch(target) && !strings.HasPrefix(target, "refs/")
+		isLogged := keepsLogs && tracks(settings["remote."+remote+".fetch"], target)
+		if !writesBranch || isLogged {
 			continue
 		}
 		commit, err := commitOf(ctx, worktree, source)
@@ -104,5 +107,8 @@ func KnowsCommit(ctx context.Context, worktree, branch, commit string) bool {
 	}
 	head, headErr := commitOf(ctx, worktree, "HEAD")
 	tip, tipErr := commitOf(ctx, worktree, branch)
-	return errors.Join(headErr, tipErr) == nil && commit != "" && (commit == head || commit == tip)
+	if errors.Join(headErr, tipErr) != nil || commit == "" {
+		return false
+	}
+	return commit == head || commit == tip
 }

@@ -49,8 +49,9 @@ func OfHost(agentHost host.Host, knownPID int) Process {
 // isIntermediary reports whether a process only runs a hook on behalf of its host, as a shell does.
 // On Windows that includes tundish, which stays the parent of tundish-net.
 func (p Process) isIntermediary() bool {
-	between := []string{"powershell", "pwsh", "cmd.exe", "bash.exe", "tundish.exe"}
-	return p.runs("gaff") || slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(between, p.runs)
+	onWindows := []string{"powershell", "pwsh", "cmd.exe", "bash.exe", "tundish.exe"}
+	isShell := slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(onWindows, p.runs)
+	return isShell || p.runs("gaff")
 }
 
 // runs reports whether a process is a program of that name, or node with such a script. The name may
@@ -72,9 +73,11 @@ func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions
 // HasArg reports whether any of the given flags or subcommands is among the arguments. The value of
 // a flag, such as the name of a profile or a folder, does not count as a subcommand.
 func (p Process) HasArg(words []string) bool {
-	valued := []string{"-p", "--profile", "-C", "--cd", "--add-dir", "-m", "--model", "--agent", "resume", "fork"}
+	takeValue := []string{"-p", "--profile", "-C", "--cd", "--add-dir", "-m", "--model", "--agent", "resume", "fork"}
 	for i := 1; i < len(p.Args); i++ {
-		if word, _, _ := strings.Cut(p.Args[i], "="); slices.Contains(words, word) && (word[0] == '-' || !slices.Contains(valued, p.Args[i-1])) {
+		word, _, _ := strings.Cut(p.Args[i], "=")
+		isValue := !strings.HasPrefix(word, "-") && slices.Contains(takeValue, p.Args[i-1])
+		if slices.Contains(words, word) && !isValue {
 			return true
 		}
 	}
@@ -88,7 +91,10 @@ func (p Process) IsServer(agentHost host.Host) bool {
 
 // IsBatch reports whether a process is a run of the host that nobody attends.
 func (p Process) IsBatch(agentHost host.Host) bool {
-	return agentHost.Sessions.Batch != nil && p.Is(agentHost) && !p.IsServer(agentHost) && (p.Terminal == "" || p.HasArg(agentHost.Sessions.Batch))
+	if agentHost.Sessions.Batch == nil || !p.Is(agentHost) || p.IsServer(agentHost) {
+		return false
+	}
+	return p.Terminal == "" || p.HasArg(agentHost.Sessions.Batch)
 }
 
 // IsInteractive reports whether a process shows a session of the host in a terminal.

@@ -27,7 +27,8 @@ func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, se
 	for _, s := range sessions {
 		resolved := map[rules.Candidate]*rules.Push{}
 		for _, c := range s.Pushes.Candidates {
-			if nextQuery[c] = f.nextQuery[c]; now < nextQuery[c] {
+			nextQuery[c] = f.nextQuery[c]
+			if now < nextQuery[c] {
 				continue
 			}
 			response := queryCandidate(ctx, query, c)

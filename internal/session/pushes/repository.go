@@ -77,7 +77,8 @@ func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rule
 		if err != nil {
 			return foundPushes, err
 		}
-		if foundPush.Logged = true; foundPush.Repo != "" {
+		foundPush.Logged = true
+		if foundPush.Repo != "" {
 			foundPushes = append(foundPushes, foundPush)
 		}
 	}
@@ -110,7 +111,8 @@ func (r *repository) weigh(work rules.Work, push git.Push) (_ rules.Evidence, fr
 // locate runs git to find the server of a push. The result has no Repo if the remote is not on a
 // server.
 func (r *repository) locate(ctx context.Context, worktree string, push git.Push, evidence rules.Evidence) (foundPush rules.FoundPush, err error) {
-	foundPush.Worktree, foundPush.Commit, foundPush.Evidence, foundPush.LoggedAt = worktree, push.Commit, evidence, push.At.Latest
+	foundPush.Worktree = worktree
+	foundPush.Push = rules.Push{Commit: push.Commit, Evidence: evidence, LoggedAt: push.At.Latest}
 	foundPush.Upstream, err = r.remotes.Upstream(ctx, worktree, push)
 	return foundPush, err
 }
@@ -134,7 +136,8 @@ func findUnlogged(ctx context.Context, work rules.Work, call Call, during rules.
 			push.At = during
 			evidence, _ := repositories[i].weigh(work, push)
 			foundPush, failed := repositories[i].locate(ctx, worktree, push, evidence)
-			if err = errors.Join(err, failed); foundPush.Repo != "" {
+			err = errors.Join(err, failed)
+			if foundPush.Repo != "" {
 				foundPushes = append(foundPushes, foundPush)
 			}
 		}

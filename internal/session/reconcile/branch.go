@@ -18,7 +18,13 @@ const gitRetry = 15 * time.Second
 
 // MayHaveMoved reports whether the worktree of a session may be on another branch than its record says.
 func MayHaveMoved(s *rules.Session) bool {
-	return len(s.Recipes) > 0 && (s.GitFiles == nil || git.Fingerprint(s.GitFiles) != s.Fingerprint || s.RetryAt != 0 && time.Now().Unix() >= s.RetryAt)
+	if len(s.Recipes) == 0 {
+		return false
+	}
+	if s.GitFiles == nil || git.Fingerprint(s.GitFiles) != s.Fingerprint {
+		return true
+	}
+	return s.RetryAt != 0 && time.Now().Unix() >= s.RetryAt
 }
 
 // Checkout runs git to find the branch on a server that a worktree is on. A failure is reported in
@@ -29,7 +35,11 @@ func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Check
 	c.GitFiles = git.UpstreamFiles(folder, r.Home)
 	c.Fingerprint = git.Fingerprint(c.GitFiles) // before git reads them, so that a change meanwhile is noticed
 	var err error
-	if c.Upstream, err = git.UpstreamOf(ctx, folder); err != nil && !errors.Is(err, git.ErrNoServer) && git.CheckedOut(folder) != "" {
+	c.Upstream, err = git.UpstreamOf(ctx, folder)
+	if err == nil || errors.Is(err, git.ErrNoServer) {
+		return c
+	}
+	if git.CheckedOut(folder) != "" { // having no branch is not a failure
 		c.GitError, c.RetryAt = errors.Unwrap(err).Error(), time.Now().Add(gitRetry).Unix()
 	}
 	return c
@@ -83,7 +93,8 @@ var errMail = errors.New("there is mail")
 // awaitPoll makes a session that has come to a new branch wait for the next poll, if the branch's
 // unread news may be stale. watched lists the branches that the session had before.
 func awaitPoll(ctx context.Context, in *app.Inbox, s *rules.Session, watched []rules.Upstream) {
-	if !s.Polled() || !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.ContainsFunc(watched, b.Same) }) {
+	isNew := func(branch rules.Upstream) bool { return !slices.ContainsFunc(watched, branch.Same) }
+	if !s.Polled() || !slices.ContainsFunc(s.Branches(), isNew) {
 		return
 	}
 	peek := app.Pull{

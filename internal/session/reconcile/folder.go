@@ -25,7 +25,8 @@ func (r *Reconciler) FolderDeleted(s *rules.Session) bool {
 }
 
 func (r *Reconciler) observeFolder(s *rules.Session, folder string) (facts rules.FolderFacts) {
-	if facts.Missing = filepath.IsAbs(folder) && isMissing(folder); !facts.Missing {
+	facts.Missing = filepath.IsAbs(folder) && isMissing(folder)
+	if !facts.Missing {
 		return facts
 	}
 	machine, _ := os.Hostname()

@@ -97,7 +97,8 @@ func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next ru
 // arrived. bound is false if a branch with unread news lacks one of its subscriptions.
 func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Session) (next rules.Pushes, bound bool, err error) {
 	now, err := in.Now(ctx)
-	if next, bound = s.Pushes.Clone(), true; err != nil {
+	next, bound = s.Pushes.Clone(), true
+	if err != nil {
 		return next, bound, err
 	}
 	var read []rules.Upstream

@@ -21,33 +21,40 @@ import (
 // derive. If change has admitted a conversation, it returns that session, and otherwise nil.
 func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.SessionSet) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
-		set, watched := r.Observe(), map[*rules.Session][]rules.Upstream{}
-		set.Elsewhere = r.LockFiles.Sessions(func(_, id string) bool {
-			return !strings.HasPrefix(id, rolePrefix) && !slices.ContainsFunc(set.Open, func(s *rules.Session) bool { return LockFileID(s) == id })
-		})
+		set := r.Observe()
+		set.Elsewhere = r.namedNeighbors(set.Open)
+		polledBefore := map[*rules.Session][]rules.Upstream{}
 		for _, s := range set.Open {
 			if s.Polled() {
-				watched[s] = s.Branches()
+				polledBefore[s] = s.Branches()
 			}
 		}
 		before := snapshotOf(set)
+
 		entered, err := change(ctx, set)
-		user := ""
-		if err == nil && slices.ContainsFunc(set.Open, func(s *rules.Session) bool { return len(s.Recipes) > 0 }) {
-			user, err = r.User(ctx, in)
-		}
 		if err != nil {
 			return err
 		}
+		user := "" // only branch subscriptions need the id
+		if slices.ContainsFunc(set.Open, func(s *rules.Session) bool { return len(s.Recipes) > 0 }) {
+			if user, err = r.User(ctx, in); err != nil {
+				return err
+			}
+		}
+
 		plan := set.Reconcile(user)
-		if err = r.bind(ctx, in, plan, user); err == nil {
+		err = r.bind(ctx, in, plan, user)
+		if err == nil {
 			err = r.close(plan)
 		} else if len(plan.Close) > 0 {
 			return err
 		}
+
+		// After an error, as from a busy inbox, the pushes are still saved, but not the records.
 		for _, s := range set.Open {
-			if err = errors.Join(err, r.Records.SavePushes(s)); err == nil { // a push is kept even if the inbox is busy
-				awaitPoll(ctx, in, s, watched[s])
+			err = errors.Join(err, r.Records.SavePushes(s))
+			if err == nil {
+				awaitPoll(ctx, in, s, polledBefore[s])
 				err = r.save(s, s == entered)
 			}
 			r.recordChanges(before, s, err == nil)
@@ -56,6 +63,15 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 			return err
 		}
 		return errors.Join(r.backUpUserID(ctx, in), r.tidy(ctx, in, set))
+	})
+}
+
+// namedNeighbors returns the sessions with an automatic name that have a lock file, but are not among
+// the open records.
+func (r *Reconciler) namedNeighbors(open []*rules.Session) []rules.Neighbor {
+	return r.LockFiles.Sessions(func(_, id string) bool {
+		hasID := func(s *rules.Session) bool { return LockFileID(s) == id }
+		return !strings.HasPrefix(id, rolePrefix) && !slices.ContainsFunc(open, hasID)
 	})
 }
 

@@ -89,7 +89,8 @@ func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, set *rules.S
 			r.Records.UnmarkGone(s.Name)
 			continue
 		}
-		if batch[s.Name] = user + s.NameFolder(); len(batch) < removalBatch {
+		batch[s.Name] = user + s.NameFolder()
+		if len(batch) < removalBatch {
 			continue
 		}
 		if err := r.remove(ctx, in, batch); err != nil || time.Now().After(deadline) {
@@ -122,10 +123,12 @@ func (r *Reconciler) stillGone(gone *rules.Session) bool {
 // Gone returns the last session of a name if its folder is deleted, and the time at which that was
 // noticed. Otherwise it returns nil.
 func (r *Reconciler) Gone(name string) (s *rules.Session, since time.Time) {
-	if s, since = r.Records.Gone(name); s != nil && r.stillGone(s) {
+	s, since = r.Records.Gone(name)
+	if s != nil && r.stillGone(s) {
 		return s, since
 	}
-	if s = r.Records.ClosedAs(name); s != nil && s.HasOwnName() && r.FolderDeleted(s) {
+	s = r.Records.ClosedAs(name)
+	if s != nil && s.HasOwnName() && r.FolderDeleted(s) {
 		return s, time.Now() // the next tidy notices it
 	}
 	return nil, time.Time{}

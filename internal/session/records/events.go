@@ -44,7 +44,10 @@ func (r *Store) RecordEvent(event history.Event) {
 	if len(event.Detail) > maxDetailBytes {
 		event.Detail = strings.ToValidUTF8(event.Detail[:maxDetailBytes], "") + "…"
 	}
-	if !filepath.IsAbs(r.folder) || !r.Used() || event.Kind.IsState() && r.isRecorded(event) {
+	if !filepath.IsAbs(r.folder) || !r.Used() {
+		return
+	}
+	if event.Kind.IsState() && r.isRecorded(event) {
 		return
 	}
 	object, err := json.Marshal(event)
@@ -65,7 +68,9 @@ func (r *Store) isRecorded(state history.Event) bool {
 		if state.Repeats(earlier) {
 			return true
 		}
-		if compared++; compared == repeatWindow || earlier.Agent == state.Agent && !earlier.Kind.IsState() {
+		compared++
+		agentHasMovedOn := earlier.Agent == state.Agent && !earlier.Kind.IsState()
+		if compared == repeatWindow || agentHasMovedOn {
 			break
 		}
 	}
@@ -119,7 +124,13 @@ func (r *Store) Events(q EventQuery) iter.Seq[history.Event] {
 				olderInARow = 0
 
 				isInTime := q.Before.IsZero() || event.At.Before(q.Before)
-				if isInTime && mayMatch(object) && json.Unmarshal(object, &event) == nil && !yield(event) {
+				if !isInTime || !mayMatch(object) {
+					continue
+				}
+				if err := json.Unmarshal(object, &event); err != nil {
+					continue
+				}
+				if !yield(event) {
 					return
 				}
 			}
@@ -144,7 +155,11 @@ func (q EventQuery) lineFilter() func(object []byte) bool {
 		if q.Kind != "" && !has(kind) {
 			return false
 		}
-		return q.Agent == "" || has(agent) || !has([]byte(`"agent":`)) && (has(paused) || has(unpaused))
+		if q.Agent == "" || has(agent) {
+			return true
+		}
+		concernsAll := !has([]byte(`"agent":`))
+		return concernsAll && (has(paused) || has(unpaused))
 	}
 }
 

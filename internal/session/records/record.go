@@ -158,7 +158,8 @@ func (r *Store) Save(s *session.Session) error {
 	if bytes.Equal(stored, rest) {
 		return nil
 	}
-	if first = append(first, '\n'); !found {
+	first = append(first, '\n')
+	if !found {
 		first = head(s)
 	}
 	defer func() { _ = remove(r.Path(sweptFile)) }()

@@ -198,7 +198,8 @@ func (r *Registration) RecordWakeUp(at time.Time) error {
 
 // RecordNoticeError stores why the last notice has failed. A nil failure clears the stored error.
 func (r *Registration) RecordNoticeError(failure error) error {
-	if r.Error = ""; failure != nil {
+	r.Error = ""
+	if failure != nil {
 		r.Error = failure.Error()
 	}
 	return r.write()

@@ -61,7 +61,10 @@ func (r *Store) ScheduleReplay(s *session.Session, opened time.Time) bool {
 // fit into size bytes. It sets s.Replay to whether any are left.
 func (r *Store) Replay(s *session.Session, size int, write func(text string) error) error {
 	all, text := r.savedDeliveries(s), ""
-	for len(all) > 0 && all[0].Again && (text == "" || len(text)+len(all[0].Text) <= size) {
+	for len(all) > 0 && all[0].Again {
+		if text != "" && len(text)+len(all[0].Text) > size {
+			break
+		}
 		text, all = text+all[0].Text, all[1:]
 	}
 	if err := write(text); err != nil {

@@ -174,9 +174,13 @@ func (c screen) conversationOf(s *session.Session, loaded bool) string {
 // be ordered by time.
 func (c screen) initialConversations(ids []string) (firsts []string) {
 	for _, t := range c.terminals {
-		if i := slices.IndexFunc(ids, func(id string) bool {
-			return t.shows == "" && c.fresh[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayShowFolder(c.folderOf(id))
-		}); i >= 0 {
+		if t.shows != "" {
+			continue
+		}
+		mayBeFirst := func(id string) bool {
+			return c.fresh[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayShowFolder(c.folderOf(id))
+		}
+		if i := slices.IndexFunc(ids, mayBeFirst); i >= 0 {
 			firsts = append(firsts, ids[i])
 		}
 	}
