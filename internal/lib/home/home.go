@@ -1,5 +1,6 @@
 // Package home finds the user's home folder and login name, preferably in the system's user
-// database (home.go). It also handles folder names on disks that ignore case (working.go).
+// database (home.go), but on Windows in USERPROFILE (profile.go). It also handles folder names on
+// disks that ignore case (working.go).
 package home
 
 import (

@@ -1,11 +1,6 @@
-//go:build !unix || darwin
-
 package home
 
-import (
-	"os/user"
-	"strings"
-)
+import "os/user"
 
 // Folder returns the home folder from the system's user database, or HOME if the entry or
 // its folder is missing (CFG-1).
@@ -24,5 +19,5 @@ func Login() string {
 	if err != nil {
 		return chooseLogin("")
 	}
-	return chooseLogin(u.Username[strings.LastIndexByte(u.Username, '\\')+1:]) // after the domain, on Windows
+	return chooseLogin(u.Username)
 }
