@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -108,7 +109,8 @@ func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 // database.
 type replayableStream struct {
 	stream io.ReadCloser
-	spool  *os.File // already unlinked, so nothing is left after a crash
+	spool  *os.File
+	named  bool // the spool still has its name, because Windows removes no open file
 	ended  bool
 }
 
@@ -117,8 +119,8 @@ func newReplayableStream(stream io.ReadCloser) (io.ReadSeekCloser, error) {
 	if err != nil {
 		return nil, errors.Join(fileError("created", os.TempDir(), err), stream.Close())
 	}
-	os.Remove(file.Name())
-	return &replayableStream{stream: stream, spool: file}, nil
+	named := os.Remove(file.Name()) != nil // without a name, nothing is left after a crash
+	return &replayableStream{stream: stream, spool: file, named: named}, nil
 }
 
 // Read implements [io.Reader].
@@ -140,4 +142,10 @@ func (r *replayableStream) Seek(offset int64, whence int) (int64, error) {
 }
 
 // Close implements [io.Closer].
-func (r *replayableStream) Close() error { return errors.Join(r.spool.Close(), r.stream.Close()) }
+func (r *replayableStream) Close() error {
+	err := r.spool.Close()
+	if r.named {
+		err = errors.Join(err, atomicfile.Retry(func() error { return os.Remove(r.spool.Name()) }))
+	}
+	return errors.Join(err, r.stream.Close())
+}
