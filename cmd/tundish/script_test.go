@@ -80,6 +80,9 @@ func runScripts(t *testing.T, b build, files []string) {
 			if cond == "direct" {
 				return b.direct, nil
 			}
+			if cond == "mounts" {
+				return exec.Command("unshare", "-rm", "mount", "--bind", "/dev/null", "/dev/null").Run() == nil, nil
+			}
 			return false, fmt.Errorf("unknown condition %s", cond)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "edit": edit},

@@ -77,12 +77,19 @@ func (plan *Plan) applyHost(ctx context.Context, o *Outcome) error {
 	if err := plan.subscribe(ctx, o); err != nil {
 		return err
 	}
+	return plan.applyChanges(o)
+}
+
+// applyChanges changes the files of a host, and removes the folders that this leaves empty.
+func (plan *Plan) applyChanges(o *Outcome) error {
+	folders := o.Host.Folders(plan.Request.Place)
 	for _, change := range o.Changes {
 		if err := change.Apply(); err != nil {
 			return err
 		}
 		o.Applied = append(o.Applied, change)
 	}
+	folders.Tidy(o.Applied, plan.Request.Remove)
 	return nil
 }
 

@@ -30,6 +30,8 @@ type HostPlan struct {
 	Subscription Subscription
 	Changes      []*settings.Change // for a removal, the first is that of the file of hooks
 	Notes        []string           // what the user should know afterward
+
+	KeptInstructions []SharedInstructions // those that a removal leaves to other hosts
 }
 
 func (p *HostPlan) note(line string) { p.Notes = append(p.Notes, line) }
@@ -257,7 +259,7 @@ func (plan *Plan) planInstructions(p *HostPlan) (err error) {
 	var changes []*settings.Change
 	switch {
 	case r.Remove, r.Instructions == settings.Off:
-		changes, err = p.Host.PlanInstructionsRemoval(r.Place)
+		changes, err = plan.planInstructionsRemoval(p)
 	case r.Instructions == settings.On:
 		var note string
 		changes, note, err = p.Host.PlanInstructions(r.Place, text)

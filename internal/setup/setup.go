@@ -113,7 +113,7 @@ func ConfiguredHosts(p settings.Place) (configured []settings.Settings) {
 		if h.Path(p) == "" {
 			continue
 		}
-		if report := h.Check(p, settings.Expected{}); !report.Absent() || h.Allowed(p) || h.HasInstructions(p) {
+		if report := h.Check(p, settings.Expected{}); !report.Absent() || h.Allowed(p) || hasOwnInstructions(h, p) {
 			configured = append(configured, h)
 		}
 	}

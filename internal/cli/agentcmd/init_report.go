@@ -189,6 +189,9 @@ func (c *initCall) printRemains(o *setup.Outcome) {
 	if removal.IsEmpty() {
 		c.env.Print("no hook of tundish in %s\n", removal.Path)
 	}
+	for _, kept := range o.KeptInstructions {
+		c.env.Print("the instructions in %s stay, because the file is shared with %s\n", kept.Path, kept.Readers)
+	}
 	if left.Unknown {
 		c.env.Print("subscriptions stay\n")
 	}

@@ -80,23 +80,43 @@ func Edit(path string, edit func(text []byte) ([]byte, error)) (*Change, error) 
 	return &Change{Path: path, file: f, after: after, mode: cmp.Or(f.mode, 0o600)}, err
 }
 
-// Writable returns an error if the file cannot be replaced, as when Nix has generated it.
+// setText plans the new text of the file, or with nil its removal. A file that is mounted or has other
+// names is emptied instead (SETUP-4.5).
+func (c *Change) setText(text []byte) {
+	if text == nil && c.file.isPinned() {
+		text = c.file.emptyText()
+	}
+	c.after, c.Removes = text, text == nil && c.file.exists
+}
+
+// Writable returns an error if the file cannot be changed, as when Nix has generated it, or a container has
+// mounted it read-only. The error names a way out (SETUP-4.6).
 func (c *Change) Writable() error {
 	if c.IsEmpty() {
 		return nil
 	}
-	if err := atomicfile.Refused(c.file.target); err != nil {
-		return &domain.Error{
-			Code: domain.Denied, Text: c.Path + " cannot be changed in " + filepath.Dir(c.file.target), Err: err,
-			Remedy: "if a program generates the file, make the change there (--print shows it), or use --project",
-		}
+	folder := filepath.Dir(c.file.target)
+	mounted := atomicfile.Mounted(c.file.target)
+	denied := func(text string, err error, remedy string) error {
+		return &domain.Error{Code: domain.Denied, Text: c.Path + text, Err: err, Remedy: remedy + " (--print shows it), or use --project"}
+	}
+
+	if err := c.file.refusesOverwrite(); err != nil && mounted {
+		return denied(" is mounted, and cannot be written", err, "mount it writable, or make the change in its source")
+	} else if err != nil {
+		return denied(" has other hard links, and cannot be written", err, "make it writable, or make the change yourself")
+	}
+	if err := atomicfile.Refused(c.file.target); err != nil && mounted {
+		return denied(" is mounted in a folder that cannot hold its backup", err, "make "+folder+" writable, or make the change yourself")
+	} else if err != nil {
+		return denied(" cannot be changed in "+folder, err, "if a program generates the file, make the change there")
 	}
 	return nil
 }
 
 // Apply changes the file. It writes the copies first and replaces each file atomically, so that the file is
-// always either the old or the new one (SETUP-4). It fails if somebody has changed the file since it was
-// planned.
+// always either the old or the new one (SETUP-4). Only a file that is mounted or has other names is written
+// in place. Apply fails if somebody has changed the file since it was planned.
 func (c *Change) Apply() error {
 	if c.IsEmpty() {
 		return nil
@@ -113,11 +133,7 @@ func (c *Change) Apply() error {
 	case c.removesBackup:
 		return removeFile(c.Backup)
 	case c.restoresBackup:
-		if err := os.Rename(c.Backup, c.file.target); err != nil {
-			return ioError("the file cannot be put back", err)
-		}
-		atomicfile.SyncFolder(filepath.Dir(c.file.target))
-		return nil
+		return c.restoreBackup()
 	case c.Removes:
 		return removeFile(c.file.target)
 	}
@@ -133,7 +149,30 @@ func (c *Change) Apply() error {
 			return err
 		}
 	}
+	if c.file.isPinned() {
+		return c.file.overwrite(c.file.encode(c.after), c.mode)
+	}
 	return replaceFile(c.file.target, c.file.encode(c.after), c.mode, c.file.info)
+}
+
+// restoreBackup makes the backup the file again.
+func (c *Change) restoreBackup() error {
+	if !c.file.isPinned() {
+		if err := os.Rename(c.Backup, c.file.target); err != nil {
+			return ioError("the file cannot be put back", err)
+		}
+		atomicfile.SyncFolder(filepath.Dir(c.file.target))
+		return nil
+	}
+
+	original, err := os.ReadFile(c.Backup)
+	if err != nil {
+		return ioError("the file cannot be put back", err)
+	}
+	if err := c.file.overwrite(original, c.mode); err != nil {
+		return err
+	}
+	return removeFile(c.Backup)
 }
 
 func removeFile(path string) error {
@@ -146,4 +185,4 @@ func removeFile(path string) error {
 
 // SameFile reports whether two changes concern the same file. That happens when a user links the
 // instructions of several hosts.
-func (c *Change) SameFile(other *Change) bool { return c.file.target == other.file.target }
+func (c *Change) SameFile(other *Change) bool { return c.file.isSame(other.file) }

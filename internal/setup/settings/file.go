@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"syscall"
 
 	"github.com/tundish-go/tundish/domain"
@@ -29,7 +30,7 @@ type file struct {
 
 // readFile reads a file, which need not exist.
 func readFile(path string) (file, error) {
-	target, err := atomicfile.Resolve(path)
+	target, err := resolve(path)
 	if err != nil {
 		return file{path: path}, ioError("the file cannot be looked at", err)
 	}
@@ -54,6 +55,21 @@ func readFile(path string) (file, error) {
 	return f, nil
 }
 
+// resolve returns the file to which a path leads, even if that does not exist yet.
+func resolve(path string) (string, error) {
+	target, err := atomicfile.Resolve(path)
+	if err != nil || target == path {
+		return target, err
+	}
+	// If the link is in a linked folder, as with dotfile managers, the system applies its ".." to the
+	// real folder, and arrives elsewhere.
+	reached, err := filepath.EvalSymlinks(path)
+	if assumed, _ := filepath.EvalSymlinks(target); err == nil && assumed != reached {
+		return reached, nil
+	}
+	return target, nil
+}
+
 // checkUnchanged returns an error if the file has changed since it was read.
 func (f file) checkUnchanged() error {
 	now, err := readFile(f.path)
@@ -64,6 +80,42 @@ func (f file) checkUnchanged() error {
 		return &domain.Error{Code: domain.IO, Text: f.path + " was changed meanwhile by somebody else", Remedy: "run the command again"}
 	}
 	return nil
+}
+
+// isSame reports whether two paths lead to one file, through links or mounts.
+func (f file) isSame(other file) bool {
+	return f.target == other.target || f.exists && other.exists && os.SameFile(f.info, other.info)
+}
+
+// isPinned reports whether the file is mounted or has other hard links, and so must be written in place.
+func (f file) isPinned() bool { return f.exists && atomicfile.Pinned(f.target) }
+
+// refusesOverwrite returns the system's error if the file must be written in place, but cannot be.
+func (f file) refusesOverwrite() error {
+	if !f.isPinned() {
+		return nil
+	}
+	opened, err := os.OpenFile(f.target, os.O_WRONLY, 0)
+	if err != nil {
+		return errors.Unwrap(err) // without the path
+	}
+	return opened.Close()
+}
+
+// overwrite writes the file in place.
+func (f file) overwrite(text []byte, mode fs.FileMode) error {
+	if err := atomicfile.Overwrite(f.target, text, mode); err != nil {
+		return ioError("the file cannot be written", err)
+	}
+	return nil
+}
+
+// emptyText returns a text that means the same to a host as a missing file.
+func (f file) emptyText() []byte {
+	if filepath.Ext(f.path) == ".json" {
+		return []byte("{}\n")
+	}
+	return []byte{}
 }
 
 // originalPath is the path of the copy that is made before the first change.
@@ -121,9 +173,12 @@ func unusableFileError(path string, err error) error {
 
 // ioError returns the error for a failed operation on a file.
 func ioError(what string, err error) error {
-	code := domain.IO
-	if errors.Is(err, fs.ErrPermission) {
-		code = domain.Denied
+	failure := &domain.Error{Code: domain.IO, Text: what, Err: err}
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		failure.Code = domain.Denied
+	case errors.Is(err, syscall.EBUSY): // a mount that the system has not reported as one
+		failure.Remedy = "if the file is mounted, mount its folder instead, or make the change yourself (--print shows it)"
 	}
-	return &domain.Error{Code: code, Text: what, Err: err}
+	return failure
 }

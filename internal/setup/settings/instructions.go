@@ -109,11 +109,12 @@ func (s Settings) PlanInstructions(p Place, text string) (changes []*Change, not
 func (s Settings) PlanInstructionsRemoval(p Place) (changes []*Change, err error) {
 	all, err := s.readInstructions(p)
 	for i, in := range all {
-		if !in.Found || i > 0 && in.target == all[0].target {
+		if !in.Found || i > 0 && in.isSame(all[0].file) {
 			continue
 		}
-		c := &Change{Path: in.path, Undoes: true, file: in.file, after: in.Remove(in.text), mode: in.mode}
-		if c.Removes = c.after == nil; in.Edited {
+		c := &Change{Path: in.path, Undoes: true, file: in.file, mode: in.mode}
+		c.setText(in.Remove(in.text))
+		if in.Edited {
 			if c.EditedCopy, err = in.backupPath(); err != nil {
 				return nil, err
 			}
@@ -121,6 +122,16 @@ func (s Settings) PlanInstructionsRemoval(p Place) (changes []*Change, err error
 		changes = append(changes, c)
 	}
 	return changes, err
+}
+
+// ReadsInstructionsIn reports whether the file of a change is the one from which the host reads its
+// instructions now.
+func (s Settings) ReadsInstructionsIn(p Place, c *Change) bool {
+	if !s.CanInstruct(p) {
+		return false
+	}
+	current, err := readFile(s.instructions.paths(p)[0])
+	return err == nil && current.isSame(c.file)
 }
 
 // CheckInstructions reports the state of the instructions, or nothing if there are none. text is what init

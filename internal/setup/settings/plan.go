@@ -185,7 +185,7 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 	case original.exists:
 		c.KeptBackup = f.originalPath()
 	}
-	c.Removes = c.after == nil
+	c.setText(c.after)
 	return c, c.planBackup(editor)
 }
 

@@ -152,9 +152,11 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	if all[key] = (receipt{in, granted, p.Home}); wanted == nil {
 		delete(all, key)
 	}
-	record := &Change{Path: f.path, Quiet: true, Notes: notes, Removes: f.exists && len(all) == 0, file: f, mode: fileMode(Place{}, f, false)}
+	record := &Change{Path: f.path, Quiet: true, Notes: notes, file: f, mode: fileMode(Place{}, f, false)}
 	if len(all) > 0 {
-		record.after = []byte(domain.JSON(all) + "\n")
+		record.setText([]byte(domain.JSON(all) + "\n"))
+	} else {
+		record.setText(nil)
 	}
 	return append(d.changes, record), d.err
 }
@@ -187,7 +189,7 @@ func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
 		return false
 	}
 	changed := !bytes.Equal(text, c.after)
-	c.after, c.Removes = text, text == nil && c.file.exists
+	c.setText(text)
 	return changed
 }
 

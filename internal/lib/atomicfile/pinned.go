@@ -1,0 +1,47 @@
+package atomicfile
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+)
+
+// Pinned reports whether the file at path has to be overwritten rather than replaced. Nothing can be
+// renamed over a mount point, and a rename would separate a file from its other hard links.
+func Pinned(path string) bool { return Mounted(path) || hasOtherLinks(path) }
+
+// Overwrite writes text into an existing file, and sets its mode. Unlike the rest of this package, it is
+// not atomic. If the write fails, as on a full disk, it puts the earlier text back.
+func Overwrite(path string, text []byte, mode fs.FileMode) error {
+	earlier, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	// Only the owner may call Chmod, even with the mode that the file has.
+	if info, err := file.Stat(); err == nil && info.Mode().Perm() != mode {
+		if err := file.Chmod(mode); err != nil {
+			return err
+		}
+	}
+	if err := setContent(file, text); err != nil {
+		return errors.Join(err, setContent(file, earlier))
+	}
+	return nil
+}
+
+// setContent truncates last, so that the file keeps its room on the disk until the text is written.
+func setContent(file *os.File, text []byte) error {
+	if _, err := file.WriteAt(text, 0); err != nil {
+		return err
+	}
+	if err := file.Truncate(int64(len(text))); err != nil {
+		return err
+	}
+	return file.Sync()
+}
