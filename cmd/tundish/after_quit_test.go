@@ -35,6 +35,7 @@ func newEvening(t *testing.T, b build) *evening {
 		t.Skip("git is not installed")
 	}
 	e := &evening{T: t, guide: newGuide(t, b), github: githubtest.New(nil), host: exec.CommandContext(t.Context(), "sleep", "600")}
+	repo := e.github.Repo("me/app")
 	server := httptest.NewServer(e.github)
 	t.Cleanup(server.Close)
 	folder := e.guide.folder
@@ -52,7 +53,6 @@ func newEvening(t *testing.T, b build) *evening {
 	e.hook(`"hook_event_name":"SessionStart"`)
 	e.hook(`"hook_event_name":"UserPromptSubmit"`)
 	e.run("git -c user.name=me -c user.email=me@example.com commit -q --allow-empty -m fix")
-	repo := e.github.Repo("me/app")
 	repo.Reset("fix", strings.TrimSpace(e.run("git rev-parse HEAD")), githubtest.Login)
 	e.job = repo.Run("fix", "CI", "test").Job("test")
 	e.await("the poller and the notifier run", func() bool { return e.sessions.PollerPID() != 0 && notifier.Runs(e.sessions.Records) })

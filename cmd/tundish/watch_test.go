@@ -92,7 +92,7 @@ func TestWatchOncePollsAndLeaksNoSecret(t *testing.T) {
 		s.hub.Intercept(nil)
 		s.hub.SetToken("another")
 		s.run(once, 1, "refuses the token")
-		s.run("status", 0, "fix of me/app is unreachable")
+		s.run("status", 0, "GitHub refuses the login")
 
 		err := filepath.WalkDir(s.dir, func(path string, _ fs.DirEntry, err error) error {
 			if data, _ := os.ReadFile(path); strings.Contains(string(data), githubtest.Token) || strings.Contains(string(data), githubtest.Signature) {

@@ -110,11 +110,12 @@ type PollResult struct {
 // time.
 func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, keep bool) {
 	overdue := push.isOverdue(now)
+	waitsToSettle := push.State == Watching && !overdue
 	cannotSee := result.RateLimited || result.Failures >= lastPollAttempts
 	switch {
 	case result.Irrelevant:
 		return Concluded, false
-	case result.Settled, result.Finished && overdue:
+	case result.Settled, result.Finished && !waitsToSettle:
 		return Concluded, result.Red
 	case result.Seen && !overdue: // also after a rerun of checks that had concluded
 		return Watching, true
