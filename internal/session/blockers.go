@@ -17,7 +17,7 @@ import (
 // observeFacts gathers the facts that may keep mail from waking a session, except for its screen
 // and its pauses.
 func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.SessionSet, w rules.Waiter, now time.Time) rules.Facts {
-	f := rules.Facts{Session: s, Desk: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
+	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
 	f.Busy = f.Busy && (agentHost.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while the session is idle
 	if !f.Busy {

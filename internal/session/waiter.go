@@ -161,7 +161,7 @@ func (w *Waiter) wants(sub inbox.Subscription) bool { return w.wakesWhenReady(su
 // wakesWhenReady reports whether the items of a subscription would wake the session if it were idle
 // and within its limits. only is as in WakeHook.
 func (w *Waiter) wakesWhenReady(sub inbox.Subscription, only []string) bool {
-	ready := rules.Facts{Session: w.session, Desk: w.sharers, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
+	ready := rules.Facts{Session: w.session, Sessions: w.sharers, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
 	return readsSubscription(w.session, sub, w.hook.worktrees) && w.registry.blockerFor(ready, sub).Reason == ""
 }
 

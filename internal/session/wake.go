@@ -101,7 +101,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause 
 	if printed, err := w.print(ctx, in); err != nil || !printed {
 		return app.Rest, err
 	}
-	_ = w.RecordWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
+	_ = w.SaveWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
 	w.recordWakeUp(time.Now(), w.written)
 	w.Printed = true
 	return app.Done, nil
@@ -117,7 +117,7 @@ func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64
 	}
 
 	began := time.Now()
-	err = w.RecordWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
+	err = w.SaveWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
 	if noticeErr := w.notify(ctx); noticeErr != nil {
 		w.announced = ""
 		release()
@@ -161,7 +161,7 @@ func (w *Waiter) notify(ctx context.Context) error {
 		_ = w.registry.Edit(ctx, w.session, func(s *Record) error { s.Notified = w.shown; return nil }) // on failure, the hook has to guess
 	}
 	err := w.hook.Host.Sessions.Notify(ctx, w.shown, w.session.Trace)
-	_ = w.RecordNoticeError(err) // only status reads it
+	_ = w.SaveNoticeError(err) // only status reads it
 	w.recordError(err)
 	return err
 }

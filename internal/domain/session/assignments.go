@@ -19,16 +19,16 @@ type Assignment struct {
 // Assignments returns each branch that an attended session has checked out, or has pushed within a
 // week. The branches of closed sessions come last, unless an open session has taken them over.
 // now is a Unix second.
-func (d *SessionSet) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
+func (set *SessionSet) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
 	isAssigned := func(branch Upstream) bool {
 		return slices.ContainsFunc(all, func(a Assignment) bool { return a.Same(branch) })
 	}
-	for _, s := range d.Open {
+	for _, s := range set.Open {
 		if s.Headless || !s.Polled() {
 			continue
 		}
 		for _, branch := range s.currentBranches(now) {
-			if d.Recipient(branch) == s && !isAssigned(branch) {
+			if set.Recipient(branch) == s && !isAssigned(branch) {
 				all = append(all, Assignment{Upstream: branch, Session: s})
 			}
 		}

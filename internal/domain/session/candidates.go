@@ -36,15 +36,15 @@ type FoundPush struct {
 
 // AttributePush assigns a push to a session, or keeps it as a candidate if the server must confirm
 // it first. A push without evidence was made by somebody else.
-func (d *SessionSet) AttributePush(s *Session, c FoundPush) {
+func (set *SessionSet) AttributePush(s *Session, c FoundPush) {
 	switch {
 	case c.Evidence == Evidence{}:
-		d.releaseOvertakenPush(s, c.Push)
+		set.releaseOvertakenPush(s, c.Push)
 	case s.needsConfirmation(c):
 		s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(old Candidate) bool { return old.Same(c.Upstream) })
 		s.Pushes.Candidates = append(s.Pushes.Candidates[max(0, len(s.Pushes.Candidates)-maxCandidates+1):], c.Candidate)
 	default:
-		d.AssignPush(s, c.Push)
+		set.AssignPush(s, c.Push)
 	}
 }
 
@@ -76,13 +76,13 @@ func (s *Session) needsConfirmation(c FoundPush) bool {
 // releaseOvertakenPush takes a pushed branch away from s after somebody else has pushed to it. It
 // does so only if another session has the branch checked out and s does not. Otherwise s is still
 // the best recipient of the branch's news.
-func (d *SessionSet) releaseOvertakenPush(s *Session, push Push) {
+func (set *SessionSet) releaseOvertakenPush(s *Session, push Push) {
 	known := s.Pushes.find(push.Upstream)
 	isOvertaken := known != nil && known.Commit != push.Commit && push.LoggedAt >= known.LoggedAt
 	if !isOvertaken || s.Upstream.Same(push.Upstream) {
 		return
 	}
-	if slices.ContainsFunc(d.Open, func(other *Session) bool { return !other.Ended && other.Upstream.Same(push.Upstream) }) {
+	if slices.ContainsFunc(set.Open, func(other *Session) bool { return !other.Ended && other.Upstream.Same(push.Upstream) }) {
 		s.Pushes.remove(push.Upstream)
 	}
 }
@@ -112,9 +112,9 @@ func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool)
 }
 
 // ResolveCandidate removes a candidate from a session, and assigns it the confirmed push, if any.
-func (d *SessionSet) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
+func (set *SessionSet) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
 	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool { return other == c })
 	if confirmed != nil {
-		d.AssignPush(s, *confirmed)
+		set.AssignPush(s, *confirmed)
 	}
 }

@@ -18,19 +18,19 @@ type Arrival struct {
 }
 
 // InProcessOf returns the open session that runs in the same process as an arrival, or nil.
-func (d *SessionSet) InProcessOf(a *Arrival) *Session {
-	i := slices.IndexFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Key == a.Key && s.SameProcess(&a.Session) })
+func (set *SessionSet) InProcessOf(a *Arrival) *Session {
+	i := slices.IndexFunc(set.Open, func(s *Session) bool { return !s.Ended && s.Key == a.Key && s.SameProcess(&a.Session) })
 	if i < 0 {
 		return nil
 	}
-	return d.Open[i]
+	return set.Open[i]
 }
 
 // NeedsName reports whether [SessionSet.Enter] may have to make a new name for an arrival without a
 // role. The caller must then fill in Stem.
-func (d *SessionSet) NeedsName(a *Arrival) bool {
-	s := d.InProcessOf(a)
-	return s == nil || !s.HasOwnName() || d.OpenElsewhere(s.Name)
+func (set *SessionSet) NeedsName(a *Arrival) bool {
+	s := set.InProcessOf(a)
+	return s == nil || !s.HasOwnName() || set.OpenElsewhere(s.Name)
 }
 
 // ClassifyScript sets Script and Headless for a session that a program drives. known is the
@@ -51,13 +51,13 @@ func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 // Enter returns the session for an arrival: the open session of its process, or else a new one. A
 // session keeps its name when it starts a new conversation. A resumed conversation gets its
 // previous name back, if that is free (SES-4).
-func (d *SessionSet) Enter(a Arrival) *Session {
-	if i := slices.IndexFunc(d.Open, func(s *Session) bool { return s.Ended && a.resumes(s) }); i >= 0 {
-		a.Last = d.Open[i] // its host was killed
+func (set *SessionSet) Enter(a Arrival) *Session {
+	if i := slices.IndexFunc(set.Open, func(s *Session) bool { return s.Ended && a.resumes(s) }); i >= 0 {
+		a.Last = set.Open[i] // its host was killed
 	}
-	s := d.InProcessOf(&a)
+	s := set.InProcessOf(&a)
 	if s == nil {
-		return d.begin(&a)
+		return set.begin(&a)
 	}
 
 	roleChanged := !s.FitsRole(a.Name)
@@ -66,13 +66,13 @@ func (d *SessionSet) Enter(a Arrival) *Session {
 		return &Session{Name: a.Name, Host: a.Host, Folder: a.Folder, Process: a.Process}
 	}
 
-	lostName := s.HasOwnName() && d.OpenElsewhere(s.Name)
-	bringsOwnName := a.switches(s) && a.Name == "" && d.reusableName(&a) != ""
+	lostName := s.HasOwnName() && set.OpenElsewhere(s.Name)
+	bringsOwnName := a.switches(s) && a.Name == "" && set.reusableName(&a) != ""
 	if roleChanged || lostName || bringsOwnName {
 		if a.resumes(s) {
 			a.Last = s
 		}
-		return d.begin(&a)
+		return set.begin(&a)
 	}
 	s.switchTo(&a)
 	return s
@@ -104,30 +104,30 @@ func (s *Session) switchTo(a *Arrival) {
 }
 
 // begin opens a new session for an arrival. It ends any earlier session with the same key.
-func (d *SessionSet) begin(a *Arrival) *Session {
-	for _, before := range d.Open {
+func (set *SessionSet) begin(a *Arrival) *Session {
+	for _, before := range set.Open {
 		before.Ended = before.Ended || before.Key == a.Key
 	}
 	s := &a.Session
 	s.ShownAt, s.Rebind = a.Now, true
 	s.resumePushes(a.Last)
-	switch previousName := d.reusableName(a); {
+	switch previousName := set.reusableName(a); {
 	case s.Name != "": // it was given a role, which is its only name
 		s.Role = ""
 	case previousName != "":
 		s.Name = previousName
 		s.Began, s.NamedAfter = a.Last.Began, a.Last.NameFolder()
 	default:
-		s.Name = inbox.SessionName(a.Stem, a.Short, d.isNameTaken)
+		s.Name = inbox.SessionName(a.Stem, a.Short, set.isNameTaken)
 	}
-	d.Open = append(d.Open, s)
+	set.Open = append(set.Open, s)
 	return s
 }
 
 // reusableName returns the automatic name that the conversation had before, or "" if it had none or
 // the name is in use.
-func (d *SessionSet) reusableName(a *Arrival) string {
-	if a.Last == nil || !a.Last.HasOwnName() || d.isNameTaken(a.Last.Name) {
+func (set *SessionSet) reusableName(a *Arrival) string {
+	if a.Last == nil || !a.Last.HasOwnName() || set.isNameTaken(a.Last.Name) {
 		return ""
 	}
 	return a.Last.Name
@@ -136,11 +136,11 @@ func (d *SessionSet) reusableName(a *Arrival) string {
 // NameFolder returns the folder that has reserved the session's name.
 func (s *Session) NameFolder() string { return cmp.Or(s.NamedAfter, s.Folder) }
 
-func (d *SessionSet) isNameTaken(name string) bool {
-	return d.OpenElsewhere(name) || slices.ContainsFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
+func (set *SessionSet) isNameTaken(name string) bool {
+	return set.OpenElsewhere(name) || slices.ContainsFunc(set.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
 }
 
 // OpenElsewhere reports whether an open session in another container uses a name.
-func (d *SessionSet) OpenElsewhere(name string) bool {
-	return slices.ContainsFunc(d.Elsewhere, func(other Neighbor) bool { return other.Name == name && other.Alive() })
+func (set *SessionSet) OpenElsewhere(name string) bool {
+	return slices.ContainsFunc(set.Elsewhere, func(other Neighbor) bool { return other.Name == name && other.Alive() })
 }

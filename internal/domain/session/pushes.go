@@ -105,8 +105,8 @@ func (p *Pushes) Reset(now int64) {
 // AssignPush gives the branch of a push to a session. Git logs the pushes of all worktrees in one
 // place, so several sessions can find the same push. It stays with the first one unless a later one
 // has stronger evidence.
-func (d *SessionSet) AssignPush(s *Session, push Push) {
-	if pusher, known := d.lastPusher(push.Upstream); pusher != nil {
+func (set *SessionSet) AssignPush(s *Session, push Push) {
+	if pusher, known := set.lastPusher(push.Upstream); pusher != nil {
 		sameCommit := push.Commit == known.Commit
 		isDuplicate := sameCommit && !push.Evidence.outweighs(known.Evidence)
 		isOutdated := !sameCommit && push.LoggedAt < known.LoggedAt
@@ -123,8 +123,8 @@ func (d *SessionSet) AssignPush(s *Session, push Push) {
 
 // lastPusher returns the open session that has pushed a branch last, and that push. Both are nil if
 // no open session has pushed the branch.
-func (d *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
-	for _, s := range d.Open {
+func (set *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
+	for _, s := range set.Open {
 		push := s.Pushes.find(branch)
 		if push == nil || s.Ended {
 			continue
@@ -137,10 +137,10 @@ func (d *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push)
 }
 
 // keepOnlyLastPushers removes each pushed branch from all sessions but the one that pushed it last.
-func (d *SessionSet) keepOnlyLastPushers() {
-	for _, s := range d.Open {
+func (set *SessionSet) keepOnlyLastPushers() {
+	for _, s := range set.Open {
 		s.Pushes.Branches = slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push Push) bool {
-			pusher, _ := d.lastPusher(push.Upstream)
+			pusher, _ := set.lastPusher(push.Upstream)
 			return pusher != s
 		})
 	}

@@ -43,9 +43,9 @@ func (r BranchSubscription) Name(user string) string {
 
 // CheckOut sets the recipes and the branch of a session. It also updates the outdated branch of
 // other sessions in the same worktree.
-func (d *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
+func (set *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 	s.Recipes, s.Checkout, s.Moved = recipes, c, false
-	for _, other := range d.Open {
+	for _, other := range set.Open {
 		sameWorktree := other.Folder == s.Folder && other.PIDNamespace == s.PIDNamespace
 		if len(recipes) > 0 && sameWorktree && other.Moved {
 			other.Checkout, other.Moved = c, false
@@ -55,14 +55,14 @@ func (d *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 
 // Reconcile removes the sessions that have ended, and derives the branch subscriptions of the
 // others. It updates the sessions in place, and returns the changes for the inbox (SES-8, SES-9).
-func (d *SessionSet) Reconcile(user string) Plan {
-	plan, changed := d.closeEnded()
-	d.keepOnlyLastPushers()
+func (set *SessionSet) Reconcile(user string) Plan {
+	plan, changed := set.closeEnded()
+	set.keepOnlyLastPushers()
 	wanted := map[string]SubscriptionPlan{}
-	for _, s := range d.Open {
+	for _, s := range set.Open {
 		var names []string
 		b := wanted[s.Name]
-		for _, subscription := range d.wantedSubscriptions(s) {
+		for _, subscription := range set.wantedSubscriptions(s) {
 			name := subscription.Name(user)
 			names = append(names, name)
 			if slices.Contains(s.BranchSubscriptions, name) && !s.Rebind {
@@ -89,21 +89,21 @@ func (d *SessionSet) Reconcile(user string) Plan {
 
 // closeEnded removes the ended sessions from the set, and plans their closing. It also returns the
 // roles that lose branch subscriptions as a result.
-func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
-	for _, s := range d.Open {
+func (set *SessionSet) closeEnded() (plan Plan, roles []string) {
+	for _, s := range set.Open {
 		if !s.Ended {
 			continue
 		}
 		plan.Close = append(plan.Close, s)
-		if s.HasOwnName() && !d.isNameTaken(s.Name) {
+		if s.HasOwnName() && !set.isNameTaken(s.Name) {
 			plan.Suspend = append(plan.Suspend, s.Name)
 		} else if !s.HasOwnName() && len(s.BranchSubscriptions) > 0 {
 			roles = append(roles, s.Name)
 		}
 	}
-	d.Open = slices.DeleteFunc(slices.Clone(d.Open), func(s *Session) bool { return s.Ended })
-	for _, n := range d.Elsewhere {
-		taken := d.isNameTaken(n.Name)
+	set.Open = slices.DeleteFunc(slices.Clone(set.Open), func(s *Session) bool { return s.Ended })
+	for _, n := range set.Elsewhere {
+		taken := set.isNameTaken(n.Name)
 		wasReplaced := taken && !n.Alive()
 		if n.isGone() || wasReplaced {
 			plan.Evict = append(plan.Evict, n)
@@ -117,8 +117,8 @@ func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 
 // wantedSubscriptions returns the branch subscriptions that a session should be bound to. A branch
 // belongs to the session that pushed it last, or else to all sessions that have it checked out.
-func (d *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
-	pusher, _ := d.lastPusher(s.Upstream)
+func (set *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
+	pusher, _ := set.lastPusher(s.Upstream)
 	for _, recipe := range s.Recipes {
 		goesToPusher := pusher != nil && pusher != s && slices.Contains(pusher.Recipes, recipe)
 		if s.Upstream.Repo != "" && !goesToPusher {
@@ -140,8 +140,8 @@ const maxBoundPushes = 8
 
 // PolledBranch finds a branch among those of the polled sessions, and returns it as the session's
 // record spells it. The boolean is false if no polled session has the branch.
-func (d *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
-	for _, s := range d.Open {
+func (set *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
+	for _, s := range set.Open {
 		for _, b := range s.Branches() {
 			if s.Polled() && b.Same(branch) && strings.EqualFold(b.Host, branch.Host) {
 				return b, true
@@ -152,20 +152,20 @@ func (d *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
 }
 
 // Recipient returns the session that the poller's news about a branch wakes, or nil.
-func (d *SessionSet) Recipient(branch Upstream) *Session {
-	if pusher, _ := d.lastPusher(branch); pusher != nil && pusher.Polled() {
+func (set *SessionSet) Recipient(branch Upstream) *Session {
+	if pusher, _ := set.lastPusher(branch); pusher != nil && pusher.Polled() {
 		return pusher
 	}
-	if i := slices.IndexFunc(d.Open, func(s *Session) bool { return s.Polled() && s.Upstream.Same(branch) }); i >= 0 {
-		return d.Open[i]
+	if i := slices.IndexFunc(set.Open, func(s *Session) bool { return s.Polled() && s.Upstream.Same(branch) }); i >= 0 {
+		return set.Open[i]
 	}
 	return nil
 }
 
 // Leader returns the session that the news of a branch subscription wakes. Of the sessions that
 // share the subscription with s, that is the one that worked last.
-func (d *SessionSet) Leader(s *Session, subscription string) *Session {
-	for _, other := range d.Open {
+func (set *SessionSet) Leader(s *Session, subscription string) *Session {
+	for _, other := range set.Open {
 		if other.Key == s.Key {
 			break
 		}

@@ -43,9 +43,9 @@ func (r Reason) IsLasting() bool {
 
 // Facts holds what has been observed about a session, as the input of [WakeBlockerFor].
 type Facts struct {
-	Session *Session
-	Desk    *SessionSet
-	Now     time.Time
+	Session  *Session
+	Sessions *SessionSet
+	Now      time.Time
 
 	Busy          bool      // the session is in a turn
 	Dialog        string    // the kind of dialog that the host shows; empty for none
@@ -84,8 +84,8 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 		return WakeBlocker{Reason: Closed}
 	case sub.IsRoute() && s.GitError != "" && !slices.Contains(s.BranchSubscriptions, sub.Name):
 		return WakeBlocker{Reason: GitFailed, Detail: s.GitError}
-	case sub.IsRoute() && f.Desk.Leader(s, sub.Name) != s:
-		return WakeBlocker{Reason: OtherLeads, Detail: f.Desk.Leader(s, sub.Name).Name}
+	case sub.IsRoute() && f.Sessions.Leader(s, sub.Name) != s:
+		return WakeBlocker{Reason: OtherLeads, Detail: f.Sessions.Leader(s, sub.Name).Name}
 	case s.AwaitsPoll(sub, f.Now.Unix()):
 		return WakeBlocker{Reason: AwaitsPoll, Until: time.Unix(s.AwaitPollUntil, 0)}
 	case failed.Reason != "":

@@ -22,8 +22,8 @@ func TestCheckGivesEachReason(t *testing.T) {
 		"closed":            {func(f *Facts) { f.Session.Ended = true }, message, WakeBlocker{Reason: Closed}},
 		"git fails":         {func(f *Facts) { f.Session.GitError, f.Session.BranchSubscriptions = "no", nil }, route, WakeBlocker{Reason: GitFailed, Detail: "no"}},
 		"git and a message": {func(f *Facts) { f.Session.GitError, f.Session.BranchSubscriptions = "no", nil }, message, WakeBlocker{}},
-		"another leads":     {func(f *Facts) { slices.Reverse(f.Desk.Open) }, route, WakeBlocker{Reason: OtherLeads, Detail: "b"}},
-		"that one has left": {func(f *Facts) { f.Desk.Open[1].Moved = true; slices.Reverse(f.Desk.Open) }, route, WakeBlocker{}},
+		"another leads":     {func(f *Facts) { slices.Reverse(f.Sessions.Open) }, route, WakeBlocker{Reason: OtherLeads, Detail: "b"}},
+		"that one has left": {func(f *Facts) { f.Sessions.Open[1].Moved = true; slices.Reverse(f.Sessions.Open) }, route, WakeBlocker{}},
 		"an old failure":    {func(f *Facts) { f.Session.AwaitPollUntil = now.Unix() + 1 }, route, WakeBlocker{Reason: AwaitsPoll, Until: now.Add(time.Second)}},
 		"limited":           {func(f *Facts) { f.Failure.Reset = now.Add(time.Hour) }, message, WakeBlocker{Reason: UsageLimit, Until: now.Add(time.Hour)}},
 		"after the reset":   {func(f *Facts) { f.Failure.Reset = now.Add(-resetSlack) }, message, WakeBlocker{}},
@@ -50,7 +50,7 @@ func TestCheckGivesEachReason(t *testing.T) {
 	} {
 		s := &Session{Name: "a", Key: "1", BranchSubscriptions: []string{route.Name}}
 		f := Facts{Session: s, Now: now, Waiter: Waiter{Runs: true, Every: time.Minute, EagerRoutes: true}}
-		f.Desk = &SessionSet{Open: []*Session{s, {Name: "b", Key: "2", BranchSubscriptions: s.BranchSubscriptions}}}
+		f.Sessions = &SessionSet{Open: []*Session{s, {Name: "b", Key: "2", BranchSubscriptions: s.BranchSubscriptions}}}
 		if c.change(&f); WakeBlockerFor(f, c.sub) != c.want {
 			t.Errorf("%s: %+v, want %+v", name, WakeBlockerFor(f, c.sub), c.want)
 		}

@@ -164,7 +164,7 @@ func (w *world) turn(h *host) {
 // offer asks whether an item wakes a session, and checks the reason against what is true.
 func (w *world) offer(h *host, sub inbox.Subscription) Reason {
 	waiter := Waiter{Runs: w.waits(h), Killed: !w.waits(h), Woken: h.woken, EagerRoutes: true}
-	hold := WakeBlockerFor(Facts{Session: h.Session, Desk: &w.desk, Now: w.now, Failure: Failure{Reset: h.reset}, Waiter: waiter}, sub)
+	hold := WakeBlockerFor(Facts{Session: h.Session, Sessions: &w.desk, Now: w.now, Failure: Failure{Reset: h.reset}, Waiter: waiter}, sub)
 	switch hold.Reason {
 	case "":
 		w.demand(!w.now.Before(h.reset), "%s is woken before its limit resets", h.Name)

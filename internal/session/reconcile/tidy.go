@@ -73,7 +73,7 @@ func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, set *rules.Se
 			names = append(names, s.Name)
 		}
 	}
-	forgotten, err := in.ForgetSessions(ctx, names) // also removes the routes that nobody needs
+	forgotten, err := in.ForgetSessions(ctx, names) // also removes unused branch subscriptions
 	for _, name := range forgotten {
 		r.Records.Forget(name)
 	}

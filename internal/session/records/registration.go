@@ -184,8 +184,8 @@ func IsAt(file *os.File, path string) bool {
 // day is how long wake-ups are kept.
 const day = 24 * time.Hour
 
-// RecordWakeUp adds a wake-up to the waiter's file, and drops those that are older than a day.
-func (r *Registration) RecordWakeUp(at time.Time) error {
+// SaveWakeUp adds a wake-up to the waiter's file, and drops those that are older than a day.
+func (r *Registration) SaveWakeUp(at time.Time) error {
 	var last []int64
 	for _, t := range append(r.Woken, at.UnixMilli()) {
 		if t > at.Add(-day).UnixMilli() {
@@ -196,8 +196,8 @@ func (r *Registration) RecordWakeUp(at time.Time) error {
 	return r.write()
 }
 
-// RecordNoticeError stores why the last notice has failed. A nil failure clears the stored error.
-func (r *Registration) RecordNoticeError(failure error) error {
+// SaveNoticeError stores why the last notice has failed. A nil failure clears the stored error.
+func (r *Registration) SaveNoticeError(failure error) error {
 	r.Error = ""
 	if failure != nil {
 		r.Error = failure.Error()
