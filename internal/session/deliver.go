@@ -170,7 +170,8 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		if err := r.checkPlan(d, s, plan, anyWakes); err != nil {
 			return nil, err
 		}
-		if text = mail.render(plan); text == "" {
+		text = mail.render(plan)
+		if text == "" {
 			return nil, nil
 		}
 		items = itemsOf(plan)

@@ -14,7 +14,8 @@ func MainWorktree(worktree string) string {
 	if common == "" {
 		return worktree
 	}
-	if common = absoluteFrom(own, common); filepath.Base(common) == ".git" {
+	common = absoluteFrom(own, common)
+	if filepath.Base(common) == ".git" {
 		return filepath.Dir(common)
 	}
 	return common // a bare repository

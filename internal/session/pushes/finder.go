@@ -59,7 +59,8 @@ func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rul
 			continue
 		}
 		var failed error
-		if foundPushes[s], failed = f.search(ctx, s, work, repositories); failed == nil {
+		foundPushes[s], failed = f.search(ctx, s, work, repositories)
+		if failed == nil {
 			finished = append(finished, s)
 		}
 		err = errors.Join(err, failed)

@@ -100,7 +100,8 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 		}
 		s.WorkedAt = min(s.WorkedAt, modTime(path).UnixMicro())
 		_ = os.Chtimes(path, time.Time{}, time.Now()) // if the record stays, return it again in a week
-		if old = append(old, s); len(old) == maxOld {
+		old = append(old, s)
+		if len(old) == maxOld {
 			return old, true
 		}
 	}

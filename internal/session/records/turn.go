@@ -21,7 +21,8 @@ func (r *Store) turnPath(s *session.Session) string {
 
 // TurnMail describes the mail that is saved for a session's turn.
 func (r *Store) TurnMail(s *session.Session) (mail session.TurnMail) {
-	if mail.Delivered = modTime(r.turnPath(s)); !mail.Delivered.IsZero() {
+	mail.Delivered = modTime(r.turnPath(s))
+	if !mail.Delivered.IsZero() {
 		_ = json.Unmarshal([]byte(r.cachedText(r.turnPath(s)+countsSuffix)), &mail) // without the file, all counts are zero
 	}
 	return mail
