@@ -19,14 +19,23 @@ func (env *Env) Confirm(yes bool, format string, args ...any) error {
 	if yes || !env.CanAsk() {
 		return nil
 	}
-	_, _ = fmt.Fprint(env.Stderr, domain.Escape(fmt.Sprintf(format, args...))+" [y/N] ")
-	answer, _ := bufio.NewReader(env.Stdin).ReadString('\n') // an error counts as no
-	switch strings.ToLower(strings.TrimSpace(answer)) {
-	case "y", "yes":
+	if answer, _ := env.Ask(fmt.Sprintf(format, args...) + " [y/N] "); answer == "y" || answer == "yes" {
 		return nil
 	}
 	return errDeclined
 }
+
+// Ask prints a prompt, and returns the next line of standard input in lower case, without the space
+// around it. ok is false if the input has ended, as after Ctrl-D.
+func (env *Env) Ask(prompt string) (answer string, ok bool) {
+	_, _ = fmt.Fprint(env.Stderr, domain.Escape(prompt))
+	line, err := bufio.NewReader(env.Stdin).ReadString('\n')
+	answer = strings.ToLower(strings.TrimSpace(line))
+	return answer, err == nil || answer != ""
+}
+
+// Declined returns the error with which a command ends when the person has cancelled it.
+func Declined() error { return errDeclined }
 
 // CanAsk reports whether a person is at the terminal.
 func (env *Env) CanAsk() bool { return IsTerminal(env.Stdin) && IsTerminal(env.Stderr) }

@@ -75,3 +75,22 @@ func (env *Env) PollCommand() []string {
 	self, _ := os.Executable() // after an error, the one on PATH is used
 	return append([]string{cmp.Or(self, "tundish"), "watch", "--sessions"}, env.GlobalFlags()...)
 }
+
+// ConnectedHost returns the first host whose hooks or plugin deliver this database's mail in the
+// working folder. ok is false if there is none.
+func (env *Env) ConnectedHost() (h settings.Settings, ok bool) {
+	place, err := env.Place(false)
+	if err != nil {
+		return h, false
+	}
+	_, database, _ := env.Configuration() // the command has reported that error
+	for _, h := range settings.All() {
+		for _, place := range []settings.Place{place, place.ForProject()} {
+			hook := h.Check(place, settings.Expected{})
+			if _, ofHook, _ := env.WithFlags(hook.Flags).Configuration(); hook.InPlace && Label(ofHook) == Label(database) {
+				return h, true
+			}
+		}
+	}
+	return h, false
+}

@@ -178,7 +178,7 @@ func (env *Env) rejectMissingCommand(cmd *cobra.Command, args []string) error {
 	}
 	if len(args) == 0 {
 		if !cmd.HasParent() {
-			return Usage("tundish --help lists the commands, and tundish docs getting-started explains the first steps", "a command is missing")
+			return env.missingCommand()
 		}
 		return Usage("one of "+strings.Join(commandNames(cmd), ", ")+" must follow, such as "+cmd.CommandPath()+" list --help", "a command is missing")
 	}

@@ -19,6 +19,10 @@ import (
 type Report struct {
 	Warnings []string
 	Hosts    []*Outcome // after an error, the last one may be incomplete
+
+	NotifyFile string   // the configuration in which notifications were turned on; empty if they were not
+	ToDo       []string // the steps that are left for the user
+	Trial      *Trial   // nil for a role, for a removal, and if no host can run its hooks
 }
 
 // Outcome says what Apply has done for one host, and how the host works now.
@@ -64,6 +68,18 @@ func (plan *Plan) Apply(ctx context.Context) (report Report, err error) {
 			return report, err
 		}
 		plan.review(ctx, outcome)
+	}
+
+	if plan.Request.Notify {
+		if err := plan.turnOnNotifications(&report); err != nil {
+			return report, err
+		}
+	}
+	if !plan.Request.Remove {
+		report.ToDo = append(plan.stepsLeft(ctx, report.Hosts), report.ToDo...)
+	}
+	if plan.Request.NamesSessions() {
+		report.Trial = plan.trial(ctx, report.Hosts)
 	}
 	return report, nil
 }

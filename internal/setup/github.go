@@ -71,36 +71,27 @@ func ReviewApps() []string {
 	}
 }
 
-// OfferTrust returns the change that lists the review apps in watch.trust, for the user to accept with
-// AcceptTrust. It returns nil unless the user turns --github on for the first time, and has no such list
-// (WATCH-1.4). If the configuration cannot be changed, the plan gets a note instead.
-func (plan *Plan) OfferTrust() *settings.Change {
-	db := plan.deps.Database
-	configuration, _, err := db.Configuration()
-	if err != nil || configuration.Watch.Trust != nil {
-		return nil
-	}
-	if plan.Request.GitHub != settings.On || anyHostWatchesGitHub(plan.Request.Place) {
-		return nil
-	}
-
-	path, _ := db.ConfigurationFile() // it was just read
-	change, err := settings.Edit(path, func(text []byte) ([]byte, error) { return config.WithTrust(text, ReviewApps()) })
-	if err != nil || change.Writable() != nil {
-		plan.Hosts[0].note("init cannot change " + path + "; to hear review apps, list them there in watch.trust: " + strings.Join(ReviewApps(), ", "))
-		return nil
-	}
-	return change
-}
-
-// AcceptTrust adds the change that OfferTrust has returned to the plan.
-func (plan *Plan) AcceptTrust(change *settings.Change) {
-	plan.Hosts[0].Changes = append(plan.Hosts[0].Changes, change)
-}
-
 // anyHostWatchesGitHub reports whether a hook of the user, or one in the place, has --github already.
 func anyHostWatchesGitHub(p settings.Place) bool {
 	return slices.ContainsFunc(settings.All(), func(h settings.Settings) bool {
 		return watchesGitHub(h.Check(p.ForUser(), settings.Expected{})) || watchesGitHub(h.Check(p, settings.Expected{}))
 	})
+}
+
+// trustIsUndecided reports whether the user has neither a list watch.trust nor a hook with --github. So init
+// offers the review apps only when --github is turned on for the first time (WATCH-1.4).
+func trustIsUndecided(db Database, p settings.Place) bool {
+	configuration, _, err := db.Configuration()
+	return err == nil && configuration.Watch.Trust == nil && !anyHostWatchesGitHub(p)
+}
+
+// PlanTrust returns the change that lists the review apps in watch.trust. If the configuration cannot be
+// changed, it returns nil, and a note on doing that by hand.
+func PlanTrust(db Database) (change *settings.Change, note string) {
+	path, _ := db.ConfigurationFile() // OpenQuestions has read it
+	change, err := settings.Edit(path, func(text []byte) ([]byte, error) { return config.WithTrust(text, ReviewApps()) })
+	if err != nil || change.Writable() != nil {
+		return nil, "init cannot change " + path + "; to hear review apps, list them there in watch.trust: " + strings.Join(ReviewApps(), ", ")
+	}
+	return change, ""
 }

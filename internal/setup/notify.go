@@ -29,59 +29,48 @@ func notificationCommand(getenv func(string) string) (program, script string) {
 	return "", ""
 }
 
-// Notifications is the offer to show a desktop notification when an agent needs the user.
-type Notifications struct {
-	Program string // shows them
-	Path    string // the user's configuration, which would name the program
-	ToDo    string // what the user must still do afterward; may be empty
-
-	script string
-	db     Database
-}
-
-// OfferNotifications returns nil if this machine has no desktop, or if the user's configuration has the key
-// notify, even without a value (NOTIFY-6).
-func OfferNotifications(deps Deps) *Notifications {
-	program, script := notificationCommand(deps.Getenv)
+// canNotify reports whether init can offer notifications: this machine has a desktop, and the user's
+// configuration lacks the key notify. Even a key without a value counts as a decision (NOTIFY-6).
+func canNotify(deps Deps) bool {
+	program, _ := notificationCommand(deps.Getenv)
 	if _, err := exec.LookPath(program); err != nil {
-		return nil
+		return false
 	}
-	path, _ := deps.Database.UserFile() // TurnOn reports a file that cannot be read
-	if text, _ := os.ReadFile(path); regexp.MustCompile(`(?m)^notify:`).Match(text) {
-		return nil
-	}
-
-	offer := &Notifications{Program: program, Path: path, script: script, db: deps.Database}
-	if program == "osascript" {
-		offer.ToDo = AllowScriptEditor
-	}
-	return offer
+	path, _ := deps.Database.UserFile() // turnOnNotifications reports a file that cannot be read
+	text, _ := os.ReadFile(path)
+	return !regexp.MustCompile(`(?m)^notify:`).Match(text)
 }
 
-// TurnOn adds the program to the user's configuration.
-func (n *Notifications) TurnOn() error {
-	if err := n.appendSetting("\nnotify:\n  command: [sh, -c, '" + n.script + "']\n"); err != nil {
+// turnOnNotifications names the desktop's command in the user's configuration.
+func (plan *Plan) turnOnNotifications(report *Report) error {
+	program, script := notificationCommand(plan.deps.Getenv)
+	path, _ := plan.deps.Database.UserFile() // an empty path fails below
+	if err := appendSetting(plan.deps.Database, path, "\nnotify:\n  command: [sh, -c, '"+script+"']\n"); err != nil {
 		return &domain.Error{Code: domain.IO, Text: "notifications were not turned on", Err: err, Remedy: `see "Get notified" in tundish docs how-to-web`}
+	}
+	report.NotifyFile = path
+	if program == "osascript" {
+		report.ToDo = append(report.ToDo, AllowScriptEditor)
 	}
 	return nil
 }
 
-// appendSetting adds lines to the configuration. It takes them back if they make it invalid.
-func (n *Notifications) appendSetting(lines string) error {
-	text, err := os.ReadFile(n.Path)
+// appendSetting adds lines to the user's configuration. It takes them back if they make it invalid.
+func appendSetting(db Database, path, lines string) error {
+	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		text = []byte("format: 1")
-		err = os.MkdirAll(filepath.Dir(n.Path), 0o700)
+		err = os.MkdirAll(filepath.Dir(path), 0o700)
 	}
 	if err != nil {
 		return err
 	}
 
-	if err := os.WriteFile(n.Path, append(slices.Clip(text), lines...), 0o600); err != nil {
+	if err := os.WriteFile(path, append(slices.Clip(text), lines...), 0o600); err != nil {
 		return err
 	}
-	if _, err := n.db.NotifySettings(); err != nil {
-		return errors.Join(err, os.WriteFile(n.Path, text, 0o600))
+	if _, err := db.NotifySettings(); err != nil {
+		return errors.Join(err, os.WriteFile(path, text, 0o600))
 	}
 	return nil
 }

@@ -3,14 +3,11 @@ package setup
 import (
 	"cmp"
 	"context"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/setup/settings"
-	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Plan is what one call of init will change.
@@ -56,11 +53,19 @@ func NewPlan(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 			p.Notes = append(p.Notes, change.Notes...)
 		}
 	}
-
-	for _, change := range plan.Changes() {
-		if request.Preview {
-			break
+	if request.TrustApps {
+		first := plan.Hosts[0]
+		if change, note := PlanTrust(deps.Database); change != nil {
+			first.Changes = append(first.Changes, change)
+		} else {
+			first.note(note)
 		}
+	}
+
+	if request.Preview {
+		return plan, nil
+	}
+	for _, change := range plan.Changes() {
 		if err := change.Writable(); err != nil {
 			return nil, err
 		}
@@ -202,9 +207,6 @@ func (plan *Plan) recipeFlags(p *HostPlan) (flags []string) {
 	return flags
 }
 
-// NotOnPath describes the problem of an agent whose shell does not find tundish.
-const NotOnPath = "agents answer by running tundish, which is not on the PATH"
-
 // planAllow plans the settings of --allow or their removal. Without the flag, it notes what they would be
 // (SES-2).
 func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
@@ -237,43 +239,6 @@ func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 	default:
 		p.note("agents may answer unattended; " + AllowCost)
 	}
-	if _, err := exec.LookPath("tundish"); err != nil {
-		p.note(NotOnPath + "; add " + filepath.Dir(binary) + " to it")
-	}
 	p.Changes, err = h.PlanAllow(place, in, p.Changes)
-	return err
-}
-
-// InstructionsText returns the text of --instructions for the inbox that flags such as --db select.
-func (d Deps) InstructionsText(flags []string) string {
-	return settings.Instructions(cmp.Or(d.Person, "user"), shell.Call(flags))
-}
-
-// planInstructions plans --instructions, or their removal (SES-19). Without the flag, they stay as they are.
-func (plan *Plan) planInstructions(p *HostPlan) (err error) {
-	r := plan.Request
-	text := plan.deps.InstructionsText(plan.deps.Database.GlobalFlags())
-	outdated := p.Host.OutdatedInstructions(r.Place, text)
-	wakes := (p.Wakes || p.Before.Wakes) && r.Wake != settings.Off
-
-	var changes []*settings.Change
-	switch {
-	case r.Remove, r.Instructions == settings.Off:
-		changes, err = plan.planInstructionsRemoval(p)
-	case r.Instructions == settings.On:
-		var note string
-		changes, note, err = p.Host.PlanInstructions(r.Place, text)
-		p.note(note)
-	case outdated != "":
-		p.note("the instructions in " + outdated + " are outdated; to renew them, add --instructions")
-	case wakes && p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place):
-		p.note("to let agents act on mail without asking you, add --instructions")
-	}
-
-	for _, change := range changes {
-		if !slices.ContainsFunc(plan.Changes(), change.SameFile) { // hosts may share one file of instructions
-			p.Changes = append(p.Changes, change)
-		}
-	}
 	return err
 }

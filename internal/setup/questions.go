@@ -14,29 +14,95 @@ const (
 	GitHubCost = "while sessions are open, tundish reads GitHub with the login of gh"
 )
 
-// Questions says which features are open to choose: the request does not mention them, and a host that
-// could have them does not yet.
+// Feature is something that the user may turn on besides the delivery of mail.
+type Feature uint8
+
+// The features, in the order in which they are offered.
+const (
+	Waking Feature = iota
+	GitHub
+	TrustedApps // only together with GitHub
+	Notifications
+	Permissions
+	Instructions
+)
+
+// Questions is what a request leaves open.
 type Questions struct {
-	Wake, Allow, GitHub, Instructions bool
+	Hosts []settings.Settings // those that the request concerns
+	// Open has the features that the request does not mention, and that some host could have but lacks.
+	Open []Feature
+	// LacksLogin is true if GitHub is missing from Open only because no login was found.
+	LacksLogin bool
+
+	alreadySetUp bool // every host has hooks of tundish
+}
+
+// ByDefault reports whether a feature is turned on if the user just presses Enter (SES-1). A feature that
+// widens what agents may do, or whom they listen to, needs an explicit yes. So does every feature once the
+// hosts are set up, because the user has gone without it on purpose.
+func (q Questions) ByDefault(f Feature) bool {
+	return !q.alreadySetUp && (f == Waking || f == GitHub || f == Notifications)
 }
 
 // OpenQuestions returns what the user may be asked before a plan is made. It returns the errors of the request
 // that no answer would mend, so that they come before any question.
-func OpenQuestions(ctx context.Context, deps Deps, r Request) (open Questions, err error) {
-	if !r.NamesSessions() {
-		return open, nil
+func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err error) {
+	if r.Remove {
+		return q, nil
 	}
 	plan, err := survey(ctx, deps, r)
 	if err != nil {
-		return open, err
+		return q, err
 	}
+	for _, p := range plan.Hosts {
+		q.Hosts = append(q.Hosts, p.Host)
+	}
+	q.alreadySetUp = !slices.ContainsFunc(plan.Hosts, func(p *HostPlan) bool { return p.Before.Absent() })
+
 	isOpen := func(choice settings.Switch, lacks func(*HostPlan) bool) bool {
-		return choice == settings.Unchanged && slices.ContainsFunc(plan.Hosts, lacks)
+		return r.NamesSessions() && choice == settings.Unchanged && slices.ContainsFunc(plan.Hosts, lacks)
 	}
-	return Questions{
-		Wake:         isOpen(r.Wake, func(p *HostPlan) bool { return p.Host.CanWakeAt(r.Place) && !p.Before.Wakes }),
-		Allow:        isOpen(r.Allow, func(p *HostPlan) bool { return p.Host.CanAllow(r.Place) && !p.Host.Allowed(r.Place) }),
-		GitHub:       isOpen(r.GitHub, func(p *HostPlan) bool { return !watchesGitHub(p.Before) }) && HasGitHubLogin(ctx, deps.Getenv),
-		Instructions: isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place) }),
-	}, nil
+	offer := func(f Feature, open bool) {
+		if open {
+			q.Open = append(q.Open, f)
+		}
+	}
+	lacksGitHub := isOpen(r.GitHub, func(p *HostPlan) bool { return !watchesGitHub(p.Before) })
+	q.LacksLogin = lacksGitHub && !HasGitHubLogin(ctx, deps.Getenv)
+	offersGitHub := lacksGitHub && !q.LacksLogin
+
+	offer(Waking, isOpen(r.Wake, func(p *HostPlan) bool { return p.Host.CanWakeAt(r.Place) && !p.Before.Wakes }))
+	offer(GitHub, offersGitHub)
+	offer(TrustedApps, (offersGitHub || r.GitHub == settings.On) && trustIsUndecided(deps.Database, r.Place))
+	offer(Notifications, canNotify(deps))
+	offer(Permissions, isOpen(r.Allow, func(p *HostPlan) bool { return p.Host.CanAllow(r.Place) && !p.Host.Allowed(r.Place) }))
+	offer(Instructions, isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place) }))
+	return q, nil
+}
+
+// TurnOn adds a feature to the request.
+func (r *Request) TurnOn(f Feature) {
+	switch f {
+	case Waking:
+		r.Wake = settings.On
+	case GitHub:
+		r.GitHub = settings.On
+	case TrustedApps:
+		r.TrustApps = true
+	case Notifications:
+		r.Notify = true
+	case Permissions:
+		r.Allow = settings.On
+	case Instructions:
+		r.Instructions = settings.On
+	}
+}
+
+// IsPlain reports whether the request leaves all choices to init, which then recommends a setup (SES-1).
+func (r Request) IsPlain() bool {
+	switches := []settings.Switch{r.Wake, r.Allow, r.GitHub, r.Instructions}
+	chosen := slices.ContainsFunc(switches, func(s settings.Switch) bool { return s != settings.Unchanged })
+	subscribes := r.Queue != "" || r.Recipe != ""
+	return r.NamesSessions() && !chosen && !subscribes
 }

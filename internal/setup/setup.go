@@ -38,6 +38,11 @@ type Request struct {
 
 	Wake, Allow, GitHub, Instructions settings.Switch
 	WakeEvery                         string // the value of --every; empty for the default
+
+	// No flag sets these, only an answer on a terminal.
+
+	TrustApps bool // list the well-known review apps in watch.trust
+	Notify    bool // name the desktop's notification command in the user's configuration
 }
 
 // NamesSessions reports whether the request installs hooks that give each session its own name.

@@ -28,6 +28,8 @@ type initCall struct {
 	wake, allow, github, instructions bool
 	every                             string
 
+	suggestsLogin bool // the recommended setup lacked GitHub because there is no login
+
 	given func(name string) bool // reports whether a flag is on the command line
 }
 
@@ -37,12 +39,15 @@ func Init(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--instructions] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hooks that deliver mail to your agents",
-		Long: `Install hooks that deliver mail to a host's sessions. Without HOST, set up every
-installed host except gaff:
+		Long: `Install the hooks that deliver mail to a host's sessions. Without HOST, set up
+every installed host except gaff:
 
 ` + hostList() + `
 A host marked "not proven" is set up as its documentation describes, but has not
 been tested.
+
+On a terminal, plain "tundish init" shows a recommended setup and asks once.
+Elsewhere, and with --yes, it turns on only what these flags name:
 
 --github tells each session about failed builds, reviews and conflicts on its
 branch. While sessions are open, "tundish watch" polls GitHub with your gh
@@ -58,19 +63,20 @@ sandboxed command can then read and forge all mail: see "tundish docs security".
 agents fix builds, follow reviews and take tasks from mail without asking you.
 You can edit them.
 
-These four stay on until you turn them off, as with --wake=false.
+These four stay on until you turn them off, for example with --wake=false.
 
-Each session gets its own name, such as app.claude. With --recipe github-ci, a
-branch's webhooks go to the session on that branch. With --queue, or a recipe
-without branches, each item goes to one session. "tundish recipes" lists the
-recipes.
+Each session gets its own name, such as app.claude. With --recipe github-ci, the
+webhooks about a branch go to the session on that branch. With --queue, or with
+a recipe that is not about branches, each item goes to one of the sessions.
+"tundish recipes" lists the recipes.
 
-With --as, sessions share the role WHO, which is subscribed to that queue or
-recipe. One hook serves all roles: if it already exists, init keeps it and
-prints the command that starts a session as WHO.
+With --as, sessions share the name WHO, which is called a role, and init
+subscribes that role to the queue or recipe. One hook serves all roles: if it
+already exists, init keeps it, and prints the command that starts a session as
+WHO.
 
-Other settings are left untouched. --print previews the changes, and --remove
-reverts them.`,
+init leaves your other settings as they are. --print previews its changes, and
+--remove reverts them.`,
 		Example: `  tundish init
   tundish init --github --wake --allow --instructions --yes
   tundish init claude-code --as reviewer --queue ci
@@ -108,18 +114,18 @@ func (c *initCall) defineFlags(flags *pflag.FlagSet) {
 	c.given = flags.Changed
 	flags.StringVar(&c.request.Role, "as", "", "the role `WHO` that sessions share, instead of individual names")
 	flags.BoolVar(&c.user, "user", false, "change the user's configuration (the default)")
-	flags.BoolVar(&c.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
+	flags.BoolVar(&c.project, "project", false, "change the configuration of this repository, or of this folder if it is in none")
 	flags.StringVar(&c.request.Queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
 	flags.StringVar(&c.request.Recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
-	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
+	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; by default, that of the queue or the recipe")
 	flags.BoolVar(&c.request.NoSubscribe, "no-subscribe", false, "do not change subscriptions")
 	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that is for another role or database")
 	flags.BoolVar(&c.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
 	flags.BoolVar(&c.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
 	flags.BoolVar(&c.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
-	flags.BoolVar(&c.instructions, "instructions", false, "add to your own instructions for the host what mail may ask of an agent")
+	flags.BoolVar(&c.instructions, "instructions", false, "tell agents, in your own instructions, what they may do when mail asks for it")
 	flags.StringVar(&c.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
-	flags.BoolVar(&c.yes, "yes", false, "do not ask on a terminal")
+	flags.BoolVar(&c.yes, "yes", false, "ask no questions, and turn on only what the flags name")
 	flags.BoolVar(&c.request.Preview, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
 	flags.BoolVar(&c.request.Remove, "remove", false, "remove the hook, and what --allow and --instructions added; with --as, only if it is WHO's; subscriptions stay")
 	flags.BoolVar(&c.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")

@@ -2,9 +2,13 @@ package agentcmd
 
 import (
 	"context"
+	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
+	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/setup"
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
@@ -12,81 +16,178 @@ import (
 // mayAsk reports whether a person is at the terminal, and has not given --yes.
 func (c *initCall) mayAsk() bool { return c.env.CanAsk() && !c.yes }
 
-// askQuestions asks about each feature that neither a flag nor an earlier run has settled, and puts the
-// answers into the request.
-func (c *initCall) askQuestions(ctx context.Context) error {
-	open, err := setup.OpenQuestions(ctx, c.deps, c.request)
-	if err != nil {
+// offer is the wording of a feature. Each text fits a line of the recommendation on an 80-column terminal.
+type offer struct {
+	title   string
+	benefit string
+	price   string // what it costs or opens
+}
+
+func offerOf(f setup.Feature) offer {
+	return [...]offer{
+		setup.Waking: {"Waking", "Mail wakes idle agents.", "Each wake-up costs a request to the model."},
+		setup.GitHub: {
+			"GitHub", "Failed builds and reviews reach the agent that pushed.", "While sessions are open, tundish polls with your login.",
+		},
+		setup.TrustedApps: {
+			"Review apps", "Agents also hear Copilot, CodeRabbit and similar apps.", "An app can repeat what strangers wrote.",
+		},
+		setup.Notifications: {
+			"Notifications", "Your desktop tells you when an agent is stuck on you.", "This adds a command to your configuration of tundish.",
+		},
+		setup.Permissions: {
+			"Permissions", "Agents answer mail without asking you, even in a sandbox.", "Sandboxed commands can then read and forge all mail.",
+		},
+		setup.Instructions: {
+			"Instructions", "Agents fix builds, follow reviews and take tasks from mail.", "They then commit and push to their branch without asking.",
+		},
+	}[f]
+}
+
+// ask settles the features that neither a flag nor an earlier run has settled, and adds the answers to the
+// request. A plain init gets one question about all of them. After flags, each has its own (SES-1).
+func (c *initCall) ask(ctx context.Context) error {
+	q, err := setup.OpenQuestions(ctx, c.deps, c.request)
+	switch {
+	case err != nil:
 		return err
+	case c.request.Preview:
+		c.previewTrust(q)
+		return nil
+	case c.request.IsPlain():
+		c.suggestsLogin = q.LacksLogin
+		return c.recommend(q)
 	}
-	ask := func(isOpen bool, answer *settings.Switch, question string) {
-		if isOpen && c.env.Confirm(false, "%s", question) == nil {
-			*answer = settings.On
-		}
+	for _, f := range q.Open {
+		_ = c.askAbout(f, false) // here, the end of the input just means no
 	}
-	ask(open.Wake, &c.request.Wake, "May mail wake idle agents (--wake: "+setup.WakeCost+")?")
-	ask(open.Allow, &c.request.Allow, "May agents answer unattended (--allow: "+setup.AllowCost+")?")
-	ask(open.GitHub, &c.request.GitHub, "Should agents hear of builds and reviews on their branches (--github: "+setup.GitHubCost+")?")
-	if open.Instructions {
-		_, _ = io.WriteString(c.env.Stderr, "\n"+c.deps.InstructionsText(c.env.GlobalFlags())+"\n")
-	}
-	ask(open.Instructions, &c.request.Instructions, "Add this to your own instructions for agents (--instructions; you can edit it)?")
 	return nil
 }
 
-// offerTrust asks whether to trust the review apps. With --print, it shows what a yes would change (WATCH-1.4).
-func (c *initCall) offerTrust(plan *setup.Plan) {
-	if !c.mayAsk() {
+// previewTrust shows what a yes to the review apps would change, which no flag can preview (WATCH-1.4).
+func (c *initCall) previewTrust(q setup.Questions) {
+	if c.request.GitHub != settings.On || !slices.Contains(q.Open, setup.TrustedApps) {
 		return
 	}
-	const question = "Should agents hear these review apps: %s (watch.trust: an app can repeat what strangers wrote)?"
-	switch change := plan.OfferTrust(); {
-	case change == nil:
-	case c.request.Preview:
-		_, _ = io.WriteString(c.env.Stderr, "init would ask whether to trust review apps, with this change:\n"+change.Diff())
-	case c.env.Confirm(false, question, strings.Join(setup.ReviewApps(), ", ")) == nil:
-		plan.AcceptTrust(change)
+	if change, _ := setup.PlanTrust(c.env); change != nil {
+		c.say("init would ask whether to trust review apps, with this change:\n" + change.Diff())
 	}
 }
 
-// offerNotifications asks whether to show notifications on this desktop (NOTIFY-6).
-func (c *initCall) offerNotifications() error {
-	if !c.mayAsk() || c.request.Remove {
+// recommend shows the recommended setup, and asks once whether to take it.
+func (c *initCall) recommend(q setup.Questions) error {
+	if len(q.Open) == 0 {
 		return nil
 	}
-	const question = "Show a desktop notification when an agent is stuck on you? That adds %s to %s."
-	offer := setup.OfferNotifications(c.deps)
-	accepted := offer != nil && c.env.Flush() == nil && c.env.Confirm(false, question, offer.Program, offer.Path) == nil
-	if !accepted {
-		return nil
+	c.say(recommendation(q))
+	for {
+		answer, ok := c.env.Ask("Turn on all of it (y), choose (c), or cancel (n)? ")
+		switch {
+		case !ok, slices.Contains([]string{"n", "no", "cancel", "q"}, answer):
+			return cli.Declined()
+		case answer == "c", answer == "choose":
+			for _, f := range q.Open {
+				if err := c.askAbout(f, q.ByDefault(f)); err != nil {
+					return err
+				}
+			}
+			return nil
+		case slices.Contains([]string{"", "y", "yes", "a", "all"}, answer):
+			for _, f := range q.Open {
+				if answer != "" || q.ByDefault(f) {
+					c.request.TurnOn(f)
+				}
+			}
+			return nil
+		}
 	}
-	if err := offer.TurnOn(); err != nil {
-		return err
+}
+
+// recommendation returns the screen that precedes the one question. With the question, it fits 80 by 24.
+func recommendation(q setup.Questions) string {
+	var titles []string
+	for _, h := range q.Hosts {
+		titles = append(titles, h.Title)
 	}
-	c.env.Print("wrote %s; tundish doctor sends a test notification\n", offer.Path)
-	if offer.ToDo != "" {
-		c.env.Print("  to do: %s\n", offer.ToDo)
+	var screen strings.Builder
+	screen.WriteString(wrap("Found "+strings.Join(titles, ", ")+".", ""))
+	switch {
+	case q.LacksLogin:
+		screen.WriteString("Found no GitHub login, so agents cannot hear of builds and reviews yet.\n")
+	case slices.Contains(q.Open, setup.GitHub):
+		screen.WriteString("Found a GitHub login.\n")
+	}
+	screen.WriteString("init installs hooks that deliver mail, and recommends:\n\n")
+
+	anyExplicit := false
+	for _, f := range q.Open {
+		marker, o := " ", offerOf(f)
+		if !q.ByDefault(f) {
+			marker, anyExplicit = "*", true
+		}
+		fmt.Fprintf(&screen, "%s %-15s%s\n%17s%s\n", marker, o.title, o.benefit, "", o.price)
+	}
+	screen.WriteString("\n")
+	if anyExplicit {
+		screen.WriteString("Enter alone turns on only what has no *. To see the details first, choose.\n")
+	}
+	return screen.String()
+}
+
+// askAbout asks whether to turn one feature on. It returns an error if the input has ended.
+func (c *initCall) askAbout(f setup.Feature, byDefault bool) error {
+	o := offerOf(f)
+	text := wrap(o.benefit+" "+o.price, "")
+	switch f {
+	case setup.TrustedApps:
+		if c.request.GitHub != settings.On {
+			return nil
+		}
+		text += wrap("These go into watch.trust: "+strings.Join(setup.ReviewApps(), ", "), "")
+	case setup.Instructions:
+		text = c.deps.InstructionsText(c.env.GlobalFlags()) + "\nThis text goes into your own instructions for agents, where you can edit it.\n"
+	default:
+	}
+	c.say("\n" + text)
+
+	choices := " [y/N] "
+	if byDefault {
+		choices = " [Y/n] "
+	}
+	answer, ok := c.env.Ask(o.title + ": turn on?" + choices)
+	if !ok {
+		return cli.Declined()
+	}
+	if answer == "y" || answer == "yes" || answer == "" && byDefault {
+		c.request.TurnOn(f)
 	}
 	return nil
 }
 
-// confirm shows each change, and asks about it on a terminal. A removal for which no host was named gets one
-// question instead, and hooks that name sessions get none.
-func (c *initCall) confirm(plan *setup.Plan) error {
-	if c.request.NamesSessions() {
-		return nil
-	}
-	if c.request.Remove && c.request.Host == "" {
-		var titles []string
-		for _, p := range plan.Hosts {
-			titles = append(titles, p.Host.Title)
+// say writes a text that belongs to a question, and therefore goes to standard error.
+func (c *initCall) say(text string) {
+	_, _ = io.WriteString(c.env.Stderr, cli.EscapeForTerminal(c.env.Stderr, text))
+}
+
+// wrap breaks a line at spaces so that it fits 80 columns, and ends it with a newline. Further lines begin with
+// indent. A word that is too long stays whole.
+func wrap(line, indent string) string {
+	const width = 79
+	var wrapped strings.Builder
+	column := 0
+	for i, word := range strings.Split(line, " ") {
+		length := utf8.RuneCountInString(word)
+		switch {
+		case i == 0:
+		case column+1+length > width:
+			wrapped.WriteString("\n" + indent)
+			column = len(indent)
+		default:
+			wrapped.WriteByte(' ')
+			column++
 		}
-		return c.env.Confirm(c.yes, "Remove tundish from %s?", strings.Join(titles, ", "))
+		wrapped.WriteString(word)
+		column += length
 	}
-	for _, change := range plan.Changes() {
-		if err := confirmChange(c.env, change, c.yes); err != nil {
-			return err
-		}
-	}
-	return nil
+	return wrapped.String() + "\n"
 }

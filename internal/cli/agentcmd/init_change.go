@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/setup"
@@ -142,4 +143,25 @@ func printRemoved(env *cli.Env, change *settings.Change) {
 	if change.KeptBackup != "" && !change.IsEmpty() {
 		env.Print("it was edited since, so that the copy of the file as it was before stays: %s\n", change.KeptBackup)
 	}
+}
+
+// confirm shows each change, and asks about it on a terminal. A removal for which no host was named gets one
+// question instead, and hooks that name sessions get none.
+func (c *initCall) confirm(plan *setup.Plan) error {
+	if c.request.NamesSessions() {
+		return nil
+	}
+	if c.request.Remove && c.request.Host == "" {
+		var titles []string
+		for _, p := range plan.Hosts {
+			titles = append(titles, p.Host.Title)
+		}
+		return c.env.Confirm(c.yes, "Remove tundish from %s?", strings.Join(titles, ", "))
+	}
+	for _, change := range plan.Changes() {
+		if err := confirmChange(c.env, change, c.yes); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -2,7 +2,6 @@ package agentcmd
 
 import (
 	"cmp"
-	"context"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,7 +17,7 @@ import (
 )
 
 // printReport prints what init has changed, and how each host works now.
-func (c *initCall) printReport(ctx context.Context, report setup.Report) {
+func (c *initCall) printReport(report setup.Report) {
 	c.env.Notes(report.Warnings)
 	for _, o := range report.Hosts {
 		c.printChanges(o)
@@ -37,7 +36,7 @@ func (c *initCall) printReport(ctx context.Context, report setup.Report) {
 				c.printHostNotes(o)
 			}
 		default:
-			c.printRole(ctx, o)
+			c.printRole(o)
 			if usable {
 				c.printNextSteps(o)
 			}
@@ -45,7 +44,7 @@ func (c *initCall) printReport(ctx context.Context, report setup.Report) {
 	}
 }
 
-// printChanges prints each change of a host. For hooks that name sessions, sumUp does that in one line.
+// printChanges prints each change of a host. For hooks that name sessions, printFileSummary does that in one line.
 func (c *initCall) printChanges(o *setup.Outcome) {
 	detailed := !c.request.NamesSessions()
 	if done := o.Subscribed; done != nil && detailed {
@@ -60,14 +59,6 @@ func (c *initCall) printChanges(o *setup.Outcome) {
 			c.printChange(change)
 		}
 		c.noteShared(change)
-	}
-}
-
-// printGitHub says what --github does, and what it still needs (WATCH-1).
-func printGitHub(ctx context.Context, env *cli.Env) {
-	env.Print("each session hears of builds and reviews on its branch; %s\n", setup.GitHubCost)
-	if !setup.HasGitHubLogin(ctx, env.Getenv) {
-		env.Print("  to do: run gh auth login, or set GH_TOKEN (no login for GitHub was found)\n")
 	}
 }
 
@@ -87,7 +78,7 @@ func (c *initCall) printFileSummary(o *setup.Outcome) {
 		}
 	}
 	if wrote != nil {
-		c.env.Print("%s: wrote %s\n", o.Host.Title, strings.Join(wrote, ", "))
+		c.printLine(o.Host.Title + ": wrote " + strings.Join(wrote, ", "))
 	}
 	if removed != nil {
 		c.env.Print("%s: removed %s\n", o.Host.Title, strings.Join(removed, ", "))
@@ -109,35 +100,71 @@ func (c *initCall) printHostNotes(o *setup.Outcome) {
 	if o.Before.Plugin != "" {
 		o.Notes = append(o.Notes, "the plugin "+o.Before.Plugin+" leaves the mail to this hook")
 	}
-	for _, f := range o.After.Findings {
-		if f.State == settings.Bad || f.Remedy == settings.TrustRemedy { // also for a new hook that delivers no mail
-			o.Notes = append(o.Notes, "to do: "+f.Remedy+" ("+f.What+")")
-		}
-	}
 	if !o.Host.Proven {
 		o.Notes = append(o.Notes, "not proven: this follows its documentation, and was never seen to run")
 	}
 	for _, note := range o.Notes {
-		c.env.Print("  %s\n", domain.Escape(note))
+		c.printLine("  " + note)
 	}
 }
 
-// printClosing prints what holds for all hosts, and a command to try with the first.
-func (c *initCall) printClosing(ctx context.Context, first *setup.HostPlan) {
-	c.env.Print("\neach session is named after its folder and its host; tundish agents lists them\n")
-	if c.request.GitHub == settings.On || c.request.Recipe == recipes.Watch {
-		printGitHub(ctx, c.env)
+const hearsOfBuilds = "each session hears of builds and reviews on its branch; " + setup.GitHubCost
+
+// printClosing prints what holds for all hosts, the steps that are left, and last a command to try (SES-1).
+func (c *initCall) printClosing(report setup.Report) {
+	r := c.request
+	if r.NamesSessions() {
+		c.env.Print("\neach session is named after its folder and its host; tundish agents lists them\n")
+		if r.GitHub == settings.On || r.Recipe == recipes.Watch {
+			c.printLine(hearsOfBuilds)
+		}
+		if r.ByBranch() && r.Recipe != recipes.Watch {
+			c.printLine(r.Recipe + ": an event goes to the session on its branch; to receive events, see tundish docs how-to-webhooks")
+		} else if shared := report.Hosts[0].Subscription; shared.Name != "" {
+			c.printLine("sessions share the subscription " + shared.Name + ", on the queue " + shared.Queue)
+		}
 	}
-	if c.request.ByBranch() && c.request.Recipe != recipes.Watch {
-		c.env.Print("%s: an event goes to the session on its branch; to receive events, see tundish docs how-to-webhooks\n", c.request.Recipe)
-	} else if shared := first.Subscription; shared.Name != "" {
-		c.env.Print("sessions share the subscription %s, on the queue %s\n", shared.Name, domain.Escape(shared.Queue))
+	if report.NotifyFile != "" {
+		c.printLine("wrote " + report.NotifyFile + "; tundish doctor sends a test notification")
 	}
-	c.env.Print("to see it work: %s && %s\n", c.env.CommandLine("send", first.Host.Name, "hello"), first.Host.Start)
+
+	for _, step := range report.ToDo {
+		c.printLine("to do: " + step)
+	}
+	if c.suggestsLogin {
+		c.printLine("to hear of builds and reviews: run gh auth login, and then " + c.env.CommandLine("init") + " again")
+	}
+
+	for _, o := range report.Hosts {
+		if r.Role != "" && !r.Remove && len(o.VersionProblems) == 0 {
+			c.printRoleTrial(o)
+		}
+	}
+	if trial := report.Trial; trial != nil {
+		line := c.env.CommandLine("send", trial.Agent, "Say hello.")
+		if trial.Start != "" {
+			line += " && " + trial.Start
+		}
+		if trial.NeedsPrompt {
+			c.env.Print("the agent gets the message below with your next prompt, so type one\n")
+		}
+		c.env.Print("to see it work: %s\n", line)
+	}
+}
+
+// printLine prints a line of the report. On a terminal it breaks the line between words, and writes ~ for the
+// home folder.
+func (c *initCall) printLine(line string) {
+	line = domain.Escape(line)
+	if !cli.IsTerminal(c.env.Stdout) {
+		c.env.Print("%s\n", line)
+		return
+	}
+	c.env.Print("%s", wrap(strings.ReplaceAll(line, " "+c.request.Place.Home+"/", " ~/"), "    "))
 }
 
 // printRole prints what the hook of a role does.
-func (c *initCall) printRole(ctx context.Context, o *setup.Outcome) {
+func (c *initCall) printRole(o *setup.Outcome) {
 	if !o.Host.Proven && !o.Changes[0].IsEmpty() {
 		c.env.Print("not proven: this follows the documentation of %s and was never seen to run\n", o.Host.Title)
 	}
@@ -159,11 +186,11 @@ func (c *initCall) printRole(ctx context.Context, o *setup.Outcome) {
 		c.env.Print("%s\n", note)
 	}
 	if c.request.GitHub == settings.On {
-		printGitHub(ctx, c.env)
+		c.env.Print("%s\n", hearsOfBuilds)
 	}
 }
 
-// printNextSteps prints what the user must still do, and how to see the role's first mail.
+// printNextSteps prints what the user must still do before the hook of a role runs.
 func (c *initCall) printNextSteps(o *setup.Outcome) {
 	more := c.env.GlobalFlags()
 	if slices.ContainsFunc(more, func(flag string) bool { return address.Shown(flag) != flag }) {
@@ -172,6 +199,11 @@ func (c *initCall) printNextSteps(o *setup.Outcome) {
 	for _, line := range o.Host.ManualSteps(c.request.Place, o.Wakes) {
 		c.env.Print("%s\n", line)
 	}
+}
+
+// printRoleTrial prints a command with which the user can see a role get its first mail.
+func (c *initCall) printRoleTrial(o *setup.Outcome) {
+	more := c.env.GlobalFlags()
 	words, sample := []string{"send", c.request.Role, "hello"}, "" // a filter may refuse what is published
 	switch {
 	case c.request.NoSubscribe:

@@ -27,8 +27,8 @@ func (c *initCall) run(ctx context.Context, args []string) error {
 		return c.checkHooks(ctx)
 	}
 
-	if c.mayAsk() && !c.request.Preview {
-		if err := c.askQuestions(ctx); err != nil {
+	if c.mayAsk() {
+		if err := c.ask(ctx); err != nil {
 			return err
 		}
 	}
@@ -40,7 +40,6 @@ func (c *initCall) run(ctx context.Context, args []string) error {
 		c.env.Print("no host has a hook of tundish\n")
 		return nil
 	}
-	c.offerTrust(plan)
 	if c.request.Preview {
 		return c.preview(plan)
 	}
@@ -49,14 +48,12 @@ func (c *initCall) run(ctx context.Context, args []string) error {
 	}
 
 	report, err := plan.Apply(ctx)
-	c.printReport(ctx, report)
+	c.printReport(report)
 	if err != nil {
 		return err
 	}
-	if c.request.NamesSessions() {
-		c.printClosing(ctx, plan.Hosts[0])
-	}
-	return c.offerNotifications()
+	c.printClosing(report)
+	return nil
 }
 
 // completeRequest fills in the parts of the request that no flag sets directly.

@@ -79,6 +79,9 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole boo
 
 // NoMail returns the text for a person who has neither agents nor queues yet.
 func NoMail(env *cli.Env) string {
+	if h, ok := env.ConnectedHost(); ok {
+		return "There is no mail yet. " + h.Title + " is set up; to get an agent, run: " + h.Start + "\n"
+	}
 	return "There is no mail yet. To connect an agent: " + env.CommandLine("init") + "\n"
 }
 

@@ -1,0 +1,23 @@
+package cli
+
+// overview is what plain tundish shows a person.
+const overview = `tundish: local mail for coding agents
+
+  tundish init              connect Claude Code, Codex and your other hosts
+  tundish status            see what needs you, and what your agents are doing
+  tundish send NAME TEXT    write to an agent
+  tundish doctor            find out why mail does not arrive
+
+"tundish --help" lists all commands. New here? "tundish docs getting-started"
+`
+
+// missingCommand returns the usage error for a call without a command. On a terminal, it prints an
+// overview in place of the error's text (CMD-0).
+func (env *Env) missingCommand() error {
+	err := Usage("tundish --help lists the commands, and tundish docs getting-started explains the first steps", "a command is missing")
+	if !IsTerminal(env.Stdout) {
+		return err
+	}
+	env.Print("%s", overview)
+	return Silent(err)
+}

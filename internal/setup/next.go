@@ -1,0 +1,130 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// NotOnPath describes the problem of an agent whose shell does not find tundish.
+const NotOnPath = "agents answer by running tundish, which is not on the PATH"
+
+// stepsLeft returns what the user must still do before mail arrives and can be answered (SES-1).
+func (plan *Plan) stepsLeft(ctx context.Context, outcomes []*Outcome) (steps []string) {
+	r := plan.Request
+	if _, err := exec.LookPath("tundish"); err != nil && (r.NamesSessions() || r.Allow == settings.On) {
+		steps = append(steps, "add "+filepath.Dir(outcomes[0].After.Binary)+" to the PATH ("+NotOnPath+")")
+	}
+	watches := slices.ContainsFunc(outcomes, func(o *Outcome) bool { return watchesGitHub(o.After) })
+	if watches && !HasGitHubLogin(ctx, plan.deps.Getenv) {
+		steps = append(steps, "run gh auth login, or set GH_TOKEN (no login for GitHub was found)")
+	}
+	if r.NamesSessions() { // the report for a role has each host's ManualSteps instead
+		for _, o := range outcomes {
+			steps = append(steps, o.steps()...)
+		}
+	}
+	return steps
+}
+
+// steps returns what the user must do before the host runs all of its hooks.
+func (o *Outcome) steps() (steps []string) {
+	if len(o.VersionProblems) > 0 {
+		return nil // no step would help
+	}
+	for _, f := range o.After.Findings {
+		if f.State == settings.Bad || f.Remedy == settings.TrustRemedy { // also for a new hook that delivers no mail
+			steps = append(steps, f.Remedy+" ("+f.What+")")
+		}
+	}
+	return steps
+}
+
+// Trial is a first message with which the user can see the setup work (SES-1). It goes to the name that a
+// session in this folder has or will get, so that it creates no further agent.
+type Trial struct {
+	Agent string
+	// Start is the command that starts the session. It is empty if the session is open already.
+	Start string
+	// NeedsPrompt is true if the message does not wake the session, and arrives with the next prompt.
+	NeedsPrompt bool
+}
+
+// trial returns the trial for the host with which it takes the least effort.
+func (plan *Plan) trial(ctx context.Context, outcomes []*Outcome) *Trial {
+	usable := slices.DeleteFunc(slices.Clone(outcomes), func(o *Outcome) bool { return len(o.VersionProblems) > 0 })
+	if len(usable) == 0 {
+		return nil
+	}
+	best := slices.MinFunc(usable, func(a, b *Outcome) int { return a.trialEffort() - b.trialEffort() })
+
+	db := plan.deps.Database
+	sessions, folder := db.Sessions(), git.Worktree(plan.Request.Place.Folder)
+	open := sessions.Living()
+	i := slices.IndexFunc(open, func(s *session.Record) bool { return s.Host == best.Host.Name && s.Folder == folder && !s.Headless })
+	if i >= 0 && best.Before.InPlace && best.Before.Wakes == best.After.Wakes { // it has loaded hooks like the new ones
+		return &Trial{Agent: open[i].Name, NeedsPrompt: !best.After.Wakes}
+	}
+
+	stem := plan.deps.folderStem(ctx, folder, sessions.Records.User())
+	taken := func(name string) bool {
+		return slices.ContainsFunc(open, func(s *session.Record) bool { return s.Name == name })
+	}
+	name := inbox.SessionName(stem, cmp.Or(best.Host.Sessions.Short, best.Host.Name), taken)
+	return &Trial{Agent: name, Start: best.Host.Start, NeedsPrompt: !best.wakesAtStart()}
+}
+
+// trialEffort ranks the hosts for a trial. The lowest is best.
+func (o *Outcome) trialEffort() int {
+	switch {
+	case !o.Host.Proven:
+		return 3
+	case len(o.steps()) > 0:
+		return 2
+	case !o.wakesAtStart():
+		return 1
+	}
+	return 0
+}
+
+// wakesAtStart reports whether waiting mail wakes a new session of the host before its first prompt.
+func (o *Outcome) wakesAtStart() bool {
+	start, _ := o.Host.Event(o.Host.Sessions.Start)
+	return o.After.Wakes && start.Opens
+}
+
+// folderStem returns the stem that [app.Inbox.ReserveFolder] would give a folder, without reserving it. user
+// is the user's id in the records of sessions. If the database cannot be read, it returns the usual stem.
+func (d Deps) folderStem(ctx context.Context, folder, user string) string {
+	identity := user + folder
+	candidates := inbox.FolderStems(filepath.Base(folder), identity)
+	stem := candidates[0]
+	_, path, _ := d.Database.Configuration() // Apply has read it
+	_ = d.Database.WithStore(ctx, path, func(string) {}, func(store service.Store) error {
+		return store.View(ctx, func(tx storage.Reader) error {
+			for _, candidate := range slices.Backward(candidates) {
+				want := inbox.Reservation(candidate, identity)
+				switch have, taken, err := tx.Subscription(want.Name); {
+				case err != nil:
+					return err
+				case !taken:
+					stem = candidate
+				case have.Rules.Queue == want.Rules.Queue:
+					stem = candidate
+					return nil
+				}
+			}
+			return nil
+		})
+	})
+	return stem
+}
