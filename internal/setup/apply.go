@@ -148,7 +148,7 @@ func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
 		return !turnsOff || o.Host.StillWakes(place) == nil // its project may have hooks of its own
 	}
 	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().SwitchWaking(ctx, !turnsOff, concerns); err != nil {
-		o.warn(fmt.Sprintf("restart the open sessions of %s, which keep their waking as it was: %v", o.Host.Title, err))
+		o.warn(fmt.Sprintf("waking could not be changed for the open sessions of %s, so restart them: %v", o.Host.Title, err))
 	}
 }
 

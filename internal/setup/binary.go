@@ -32,7 +32,7 @@ func (d Deps) hookBinary() (string, error) {
 	}
 	if _, err := os.Stat(self); err != nil {
 		return "", &domain.Error{
-			Code: domain.Invalid, Text: "the hook needs the program " + self + ", which is not there", Err: err, Remedy: "install the program under the name " + name,
+			Code: domain.Invalid, Text: "the hook needs the program " + self + ", which does not exist", Err: err, Remedy: "install the program under the name " + name,
 		}
 	}
 	for _, folder := range filepath.SplitList(d.Getenv("PATH")) {

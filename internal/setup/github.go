@@ -59,7 +59,7 @@ func (plan *Plan) stopPolling(ctx context.Context, o *Outcome) {
 		return
 	}
 	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().Unwatch(ctx, o.Host.Name); err != nil {
-		o.warn(fmt.Sprintf("GitHub is read until the open sessions of %s end: %v", o.Host.Title, err))
+		o.warn(fmt.Sprintf("tundish goes on polling GitHub until the open sessions of %s end: %v", o.Host.Title, err))
 	}
 }
 

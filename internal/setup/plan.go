@@ -131,7 +131,7 @@ func (plan *Plan) hookRole(before settings.Report) (string, error) {
 	case plan.Request.Replace, noOtherHook:
 		return wanted, nil
 	case wanted == "" && existing != "":
-		return "", invalid("give --replace for a name for each session, or --as "+existing+" to keep it", "the hook in %s is for the role %s", before.File, existing)
+		return "", invalid("give --replace so that each session gets its own name, or --as "+existing+" to keep the role", "the hook in %s is for the role %s", before.File, existing)
 	}
 	if mismatch := plan.deps.DatabaseMismatch(before); mismatch != "" {
 		return "", invalid("use the same database, or give --replace", "the hook is for %s, but %s", cmp.Or(existing, "all sessions"), mismatch)

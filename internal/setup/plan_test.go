@@ -167,7 +167,7 @@ func TestPlanRefusesWhatCannotBeDone(t *testing.T) {
 	}{
 		`there is no host "vim"`:      {request: Request{Host: "vim"}},
 		"cannot wake an idle session": {request: Request{Host: "gemini", Wake: on}},
-		"in the user's folder only":   {request: Request{Host: "opencode", Wake: on, Place: settings.Place{Project: true}}},
+		"files in the user's folder":  {request: Request{Host: "opencode", Wake: on, Place: settings.Place{Project: true}}},
 		"--name has no meaning":       {request: Request{Recipe: "github-ci", SubscriptionName: "mine"}},
 		"is for the role fixer":       {earlier: Request{Role: "fixer"}},
 		"is for fixer, not for ann":   {earlier: Request{Role: "fixer"}, request: Request{Role: "ann", Remove: true}},

@@ -74,7 +74,7 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 	}
 	for _, path := range reserved {
 		if settings.Within(path, folder) {
-			return "it is also the place of " + path
+			return "it would also contain " + path
 		}
 	}
 	return ""

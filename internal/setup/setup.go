@@ -134,7 +134,7 @@ func namedHost(r Request) (settings.Settings, error) {
 	case !h.CanWake():
 		return h, invalid("leave out --wake, or use "+strings.Join(host.Wakeable(), ", "), "tundish cannot wake an idle session of %s", h.Title)
 	case !h.CanWakeAt(r.Place):
-		return h, invalid("leave --project out", "%s keeps what wakes it in the user's folder only", h.Title)
+		return h, invalid("leave --project out", "waking %s needs files in the user's folder, and cannot be set up for one project", h.Title)
 	}
 	return h, nil
 }

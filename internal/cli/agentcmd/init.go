@@ -153,11 +153,11 @@ func (c *initCall) checkFlags() error {
 	case c.given("every") && !c.wake:
 		return cli.Usage("add --wake", "--every was given without --wake")
 	case c.wake && c.request.Remove:
-		return cli.Usage("leave --wake out", "--remove also removes what wakes sessions")
+		return cli.Usage("leave --wake out", "--remove turns waking off too")
 	case c.given("instructions") && c.request.Remove:
 		return cli.Usage("leave --instructions out, or give --instructions=false alone", "--remove removes the hook and the instructions")
 	case c.given("instructions") && c.project:
-		return cli.Usage("run init again without --project", "--instructions is for your own files, which hold in every project")
+		return cli.Usage("run init again without --project", "--instructions changes your own files, which apply to every project")
 	}
 	if _, err := cli.DurationFlag("every", c.every); err != nil || !c.given("as") {
 		return err

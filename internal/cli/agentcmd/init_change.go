@@ -51,7 +51,7 @@ func previewChange(env *cli.Env, change *settings.Change) error {
 		_, _ = io.WriteString(env.Stderr, cli.EscapeForTerminal(env.Stderr, change.Diff()))
 	}
 	if change.IsEmpty() {
-		env.Note("%s is like that already", change.Path)
+		env.Note("%s needs no change", change.Path)
 	}
 	for _, line := range sideEffects(change) {
 		env.Note("%s", line)

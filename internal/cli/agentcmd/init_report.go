@@ -74,7 +74,7 @@ func (c *initCall) printFileSummary(o *setup.Outcome) {
 			wrote = append(wrote, path)
 		}
 		if change.EditedCopy != "" {
-			o.Notes = append(o.Notes, "your edits of what init wrote into "+filepath.Base(change.Path)+" are taken back; a copy is in "+change.EditedCopy)
+			o.Notes = append(o.Notes, "your edits of tundish's entries in "+filepath.Base(change.Path)+" were overwritten; a copy is in "+change.EditedCopy)
 		}
 	}
 	if wrote != nil {
@@ -95,13 +95,13 @@ func (c *initCall) printHostNotes(o *setup.Outcome) {
 		o.Notes = slices.Insert(o.Notes, 0, "mail comes with the next prompt; to let it wake idle sessions, add --wake")
 	}
 	if role := o.Before.Role(); role != "" {
-		o.Notes = append(o.Notes, "the mail of "+role+" now needs a session that starts with "+o.Host.StartAs(role))
+		o.Notes = append(o.Notes, "to get the mail of "+role+", now start a session with "+o.Host.StartAs(role))
 	}
 	if o.Before.Plugin != "" {
 		o.Notes = append(o.Notes, "the plugin "+o.Before.Plugin+" leaves the mail to this hook")
 	}
 	if !o.Host.Proven {
-		o.Notes = append(o.Notes, "not proven: this follows its documentation, and was never seen to run")
+		o.Notes = append(o.Notes, "not proven: this setup follows the host's documentation, but has not been tested")
 	}
 	for _, note := range o.Notes {
 		c.printLine("  " + note)
@@ -166,7 +166,7 @@ func (c *initCall) printLine(line string) {
 // printRole prints what the hook of a role does.
 func (c *initCall) printRole(o *setup.Outcome) {
 	if !o.Host.Proven && !o.Changes[0].IsEmpty() {
-		c.env.Print("not proven: this follows the documentation of %s and was never seen to run\n", o.Host.Title)
+		c.env.Print("not proven: this follows the documentation of %s but has not been tested\n", o.Host.Title)
 	}
 	if o.Wakes {
 		c.env.Print("mail wakes idle sessions: each wake-up costs a request to the model, at most one every %s except for messages, and 60 an hour\n", c.every)
@@ -194,7 +194,7 @@ func (c *initCall) printRole(o *setup.Outcome) {
 func (c *initCall) printNextSteps(o *setup.Outcome) {
 	more := c.env.GlobalFlags()
 	if slices.ContainsFunc(more, func(flag string) bool { return address.Shown(flag) != flag }) {
-		c.env.Note("the agent's mail has commands with USER in place of the role; so that the agent can run them, name the database in the configuration, not with --db")
+		c.env.Note("the agent cannot run the commands in its mail, because they show USER in place of the role; name the database in the configuration, not with --db")
 	}
 	for _, line := range o.Host.ManualSteps(c.request.Place, o.Wakes) {
 		c.env.Print("%s\n", line)
