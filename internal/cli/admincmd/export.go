@@ -126,6 +126,6 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
 	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
 	if queue != "" && isEmpty {
-		inboxcmd.NoteNoQueue(ctx, env, in, queue)
+		inboxcmd.NoteIfQueueMissing(ctx, env, in, queue)
 	}
 }

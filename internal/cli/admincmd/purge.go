@@ -102,7 +102,7 @@ func planPurge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pur
 		return err
 	}
 	if plan.Items == 0 && plan.Scheduled == 0 {
-		inboxcmd.NoteNoQueue(ctx, env, in, request.Queue)
+		inboxcmd.NoteIfQueueMissing(ctx, env, in, request.Queue)
 	}
 	unread := append([]app.Unread{}, plan.Unread...)
 	lines := fmt.Sprintf("would purge %s: %s, %s%s\n", domain.Escape(request.Queue),
@@ -141,7 +141,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 		if err != nil {
 			return err
 		}
-		noted := inboxcmd.NoteNoQueue(ctx, env, in, request.Queue)
+		noted := inboxcmd.NoteIfQueueMissing(ctx, env, in, request.Queue)
 		if noted && env.Tabular() { // a person needs no count after that note
 			return nil
 		}

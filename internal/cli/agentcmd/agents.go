@@ -78,18 +78,18 @@ func printAgent(env *cli.Env, a service.Agent) {
 	var sessions strings.Builder
 	for _, s := range a.Wake.Sessions {
 		fmt.Fprintf(&sessions, "\thost=%s\tfolder=%s\tbranch=%s\tstate=%s", s.Host, domain.Escape(s.Folder), domain.Escape(s.Branch), s.State)
-		place := service.SessionInfoOf(s)
-		if len(place.Pushed) > 0 {
-			fmt.Fprintf(&sessions, "\tpushed=%s", domain.Escape(strings.Join(place.Pushed, " ")))
+		info := service.SessionInfoOf(s)
+		if len(info.Pushed) > 0 {
+			fmt.Fprintf(&sessions, "\tpushed=%s", domain.Escape(strings.Join(info.Pushed, " ")))
 		}
-		if place.LimitedUntil != "" {
-			fmt.Fprintf(&sessions, "\tlimited_until=%s", place.LimitedUntil)
+		if info.LimitedUntil != "" {
+			fmt.Fprintf(&sessions, "\tlimited_until=%s", info.LimitedUntil)
 		}
-		if place.PausedUntil != "" {
-			fmt.Fprintf(&sessions, "\tpaused_until=%s", place.PausedUntil)
+		if info.PausedUntil != "" {
+			fmt.Fprintf(&sessions, "\tpaused_until=%s", info.PausedUntil)
 		}
-		if place.StoppedBy != "" {
-			fmt.Fprintf(&sessions, "\tstopped_by=%s", place.StoppedBy)
+		if info.StoppedBy != "" {
+			fmt.Fprintf(&sessions, "\tstopped_by=%s", info.StoppedBy)
 		}
 	}
 	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s\n",

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	defaultLogEvents = 50 // without --since
-	maxLeftMessages  = 5  // in the notes after the events
+	defaultLogEvents  = 50 // without --since
+	maxAgendaMessages = 5  // in the notes after the events
 )
 
 // Log is tundish log.
@@ -67,7 +67,7 @@ WHO selects one agent, also if its session is closed. Without --since, the last
 				if env.JSON {
 					return nil
 				}
-				return noteWhatIsLeft(cmd.Context(), env, s, query.Agent)
+				return noteAgenda(cmd.Context(), env, s, query.Agent)
 			})
 		},
 	})
@@ -88,7 +88,7 @@ func printHistory(env *cli.Env, query service.HistoryQuery, part service.History
 	switch {
 	case env.JSON:
 	case len(part.Entries) == 0:
-		env.Note("%s", noHistory(query))
+		env.Note("%s", emptyHistoryText(query))
 	case !part.Older.IsZero():
 		env.Note("there are older events; --since 7d shows a week")
 	}
@@ -110,11 +110,11 @@ func printHistory(env *cli.Env, query service.HistoryQuery, part service.History
 	}
 }
 
-// noteWhatIsLeft ends the log with what still needs the user, since events do not show whether their
+// noteAgenda ends the log with what still needs the user, since events do not show whether their
 // cause has been mended. An empty name selects all agents (LOG-1.5).
-func noteWhatIsLeft(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
+func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
 	person := cmp.Or(env.Notifications().As, s.Sessions.Person())
-	stuck, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: maxLeftMessages})
+	agenda, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: maxAgendaMessages})
 	if err != nil {
 		return err
 	}
@@ -122,12 +122,12 @@ func noteWhatIsLeft(ctx context.Context, env *cli.Env, s *service.Service, name 
 		return err
 	}
 
-	for _, need := range stuck.Findings(env.Clock.Now().Local()) {
-		if name == "" || name == need.Agent || name == need.Message.From {
-			env.Note("still needs you: %s; %s", need.Text, cmp.Or(need.Remedy, "run "+env.CommandLine(need.Command...)))
+	for _, finding := range agenda.Findings(env.Clock.Now().Local()) {
+		if name == "" || name == finding.Agent || name == finding.Message.From {
+			env.Note("still needs you: %s; %s", finding.Text, cmp.Or(finding.Remedy, "run "+env.CommandLine(finding.Command...)))
 		}
 	}
-	if more := stuck.OpenMessages - len(stuck.Messages); more > 0 && name == "" {
+	if more := agenda.OpenMessages - len(agenda.Messages); more > 0 && name == "" {
 		env.Note("still needs you: %s; run %s", humanize.Count(int64(more), "more message"), env.CommandLine("web", "--open"))
 	}
 	return nil
@@ -144,7 +144,7 @@ func eventJSONOf(entry history.Entry) eventJSON {
 	return line
 }
 
-func noHistory(query service.HistoryQuery) string {
+func emptyHistoryText(query service.HistoryQuery) string {
 	text := "nothing has happened"
 	if query.Agent != "" {
 		text += " to " + query.Agent

@@ -74,7 +74,7 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 // serve answers calls until the input ends or a signal comes. caller names the other side
 // for a person who starts the command in a terminal.
 func serve(
-	ctx context.Context, env *cli.Env, deps netprogram.ServerDeps, caller string, answer func(context.Context, netprogram.ServerDeps) error,
+	ctx context.Context, env *cli.Env, deps netprogram.ServerDeps, caller string, run func(context.Context, netprogram.ServerDeps) error,
 ) error {
 	if env.Output != stdio.Open {
 		return &domain.Error{Code: domain.Output, Text: "standard output is closed", Remedy: "let a host start the server; see tundish mcp --help"}
@@ -88,6 +88,6 @@ func serve(
 		deps.Caller = func(id string) session.Caller {
 			return s.Sessions.Caller(session.Call{Getenv: env.Getenv, Host: deps.Host, Session: id})
 		}
-		return answer(ctx, deps)
+		return run(ctx, deps)
 	})
 }

@@ -96,7 +96,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 			return err
 		}
 		all, err := s.Inbox.Overview(ctx)
-		builds = aboutBuilds(all, who, env.CommandLine(), as)
+		builds = buildsIntroduction(all, who, env.CommandLine(), as)
 		return err
 	})
 	if person == who {
@@ -109,7 +109,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 			head += person + " is a person, your user, whom you can ask in the same way.\n"
 		}
 	}
-	env.Print("%s%s", head, otherAgents(names, room-len(head)))
+	env.Print("%s%s", head, otherAgentsText(names, room-len(head)))
 	return err
 }
 
@@ -135,9 +135,9 @@ You are the agent %s. Other agents can send you messages, and you can write to t
 	return text
 }
 
-// aboutBuilds says how the agent hears of builds. It says nothing if no webhook has brought one,
+// buildsIntroduction says how the agent hears of builds. It says nothing if no webhook has brought one,
 // or if the agent gets those of all branches, or of whichever it is on.
-func aboutBuilds(all app.Overview, who, program, as string) string {
+func buildsIntroduction(all app.Overview, who, program, as string) string {
 	reads := func(is func(inbox.Subscription) bool) bool {
 		return slices.ContainsFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool {
 			return is(inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}) &&
@@ -160,8 +160,8 @@ func aboutBuilds(all app.Overview, who, program, as string) string {
 `, program, as, program, as)
 }
 
-// otherAgents lists as many names as fit in room bytes.
-func otherAgents(names []string, room int) string {
+// otherAgentsText lists as many names as fit in room bytes.
+func otherAgentsText(names []string, room int) string {
 	if len(names) == 0 {
 		return "No other agent has read mail here yet.\n"
 	}

@@ -21,7 +21,7 @@ func TestListOfOtherAgentsIsBounded(t *testing.T) {
 			names[i] = fmt.Sprintf("agent-%d", i)
 		}
 		for _, room := range []int{100, 1000} {
-			got := otherAgents(names, room)
+			got := otherAgentsText(names, room)
 			if len(got) > room || !strings.HasSuffix(got, "\n") || count > 1 && !strings.Contains(got, "agent-0, agent-1") {
 				t.Errorf("%d agents in %d bytes: %q", count, room, got)
 			}

@@ -62,7 +62,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 				if _, err := s.Recipients(request); err != nil { // before somebody types the text
 					return err
 				}
-				if request.Text, err = text(env, args[1:]); err != nil {
+				if request.Text, err = messageText(env, args[1:]); err != nil {
 					return err
 				}
 				if request.Wait > 0 {
@@ -72,7 +72,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 				if err != nil {
 					return err
 				}
-				notifyOf(cmd.Context(), env, request.To)
+				startNotifierFor(cmd.Context(), env, request.To)
 				return printSent(env, sent...)
 			})
 		},
@@ -82,9 +82,9 @@ others, it exits 1 immediately and names the message to answer first.`,
 	return cmd
 }
 
-// notifyOf lets a script's message notify the person although no session is open. An agent's shell
+// startNotifierFor lets a script's message notify the person although no session is open. An agent's shell
 // may be a sandbox, so there it is left to hooks.
-func notifyOf(ctx context.Context, env *cli.Env, to string) {
+func startNotifierFor(ctx context.Context, env *cli.Env, to string) {
 	if settings := env.Notifications(); settings.Command != nil && len(host.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
 		env.StartNotifier(ctx, nil)
 	}
@@ -111,7 +111,7 @@ recipient.`,
 				return err
 			}
 			request := app.Reply{Message: id, From: as}
-			if request.Text, err = text(env, args[1:]); err != nil {
+			if request.Text, err = messageText(env, args[1:]); err != nil {
 				return err
 			}
 			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
@@ -147,9 +147,9 @@ func textOperands(name string) cobra.PositionalArgs {
 	}
 }
 
-// text returns the text of a message: an argument, or standard input without its last
+// messageText returns the text of a message: an argument, or standard input without its last
 // newline. A stray byte in a log does not stop the report of a failure (IN-1).
-func text(env *cli.Env, args []string) (given string, err error) {
+func messageText(env *cli.Env, args []string) (given string, err error) {
 	if len(args) == 1 && args[0] != "-" {
 		given = args[0]
 	} else if given, err = env.ReadText("the text", inbox.MaxMessageBytes); err != nil {
@@ -205,7 +205,7 @@ func ask(ctx context.Context, env *cli.Env, s *service.Service, request app.Send
 	if err != nil {
 		return err
 	}
-	notifyOf(ctx, env, request.To)
+	startNotifierFor(ctx, env, request.To)
 	env.Notes(question.Notes)
 	question.Caller = env.Caller()
 	from := request.To

@@ -40,16 +40,16 @@ Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 		Args: ackOperands,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			flags.subscriber = env.SubscriberOrPerson(cmd, flags.subscriber)
-			request, err := flags.request(cmd, args)
+			request, err := flags.buildRequest(cmd, args)
 			if err != nil {
 				return err
 			}
-			return WithTagged(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
 				return ack(cmd.Context(), env, in, request)
 			})
 		},
 	}
-	flags.add(env, cmd, "ack")
+	flags.define(env, cmd, "ack")
 	cmd.Flags().StringVar(&flags.through, "through", "", "ack all items up to this `ID` that WHO was shown or holds")
 	cmd.Flags().StringVar(&flags.note, "note", "", "store this `TEXT` with the ack, up to 4 KiB; show prints it")
 	return cmd
@@ -59,7 +59,7 @@ Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 func ackOperands(cmd *cobra.Command, args []string) error {
 	through := cmd.Flags().Lookup("through")
 	if !through.Changed {
-		return items(cmd, args)
+		return requireIDs(cmd, args)
 	}
 	if len(args) > 0 && !cmd.Flags().Changed("version") {
 		return cli.Usage("leave one of them out", "--through %s and %q were both given", domain.Shorten(through.Value.String()), domain.Shorten(args[0]))
@@ -67,9 +67,9 @@ func ackOperands(cmd *cobra.Command, args []string) error {
 	return cli.Operands()(cmd, args)
 }
 
-func (f *ackFlags) request(cmd *cobra.Command, args []string) (request app.AckMany, err error) {
+func (f *ackFlags) buildRequest(cmd *cobra.Command, args []string) (request app.AckMany, err error) {
 	request = app.AckMany{Subscriber: f.subscriber, Subscription: f.subscription, Note: f.note}
-	if request.Items, err = f.ids(cmd, args); err != nil {
+	if request.Items, err = f.parseIDs(cmd, args); err != nil {
 		return request, err
 	}
 	if cmd.Flags().Changed("through") {
@@ -90,7 +90,7 @@ func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) 
 		noteAcked(env, one)
 	}
 	if err != nil {
-		return refused(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Acked: new(false)})
+		return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Acked: new(false)})
 	}
 	if len(done) == 0 {
 		env.Note("nothing was acked: %s has no items to ack up to %d", request.Subscriber, request.Through)

@@ -17,14 +17,14 @@ type claimFlags struct {
 	tags                     Tags
 }
 
-func (f *claimFlags) add(env *cli.Env, cmd *cobra.Command, verb string) {
+func (f *claimFlags) define(env *cli.Env, cmd *cobra.Command, verb string) {
 	cmd.Flags().StringVar(&f.subscriber, "as", "", "the subscriber `WHO`")
 	cmd.Flags().StringVar(&f.subscription, "subscription", "", "the subscription `NAME` to "+verb+" in, needed if WHO has several on the item's queue")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 }
 
-// ids returns the items of a call, and the errors that need no database.
-func (f *claimFlags) ids(cmd *cobra.Command, args []string) (ids []int64, err error) {
+// parseIDs returns the items of a call, and the errors that need no database.
+func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, err error) {
 	if ids, err = f.tags.IDs(args); err != nil {
 		return nil, err
 	}
@@ -37,9 +37,9 @@ func (f *claimFlags) ids(cmd *cobra.Command, args []string) (ids []int64, err er
 	return ids, err
 }
 
-// WithTagged is WithExisting for a command that names items. It also checks the queues of
+// WithCheckedTags is WithExisting for a command that names items. It also checks the queues of
 // their tags.
-func WithTagged(ctx context.Context, env *cli.Env, named Tags, do func(*app.Inbox) error) error {
+func WithCheckedTags(ctx context.Context, env *cli.Env, named Tags, do func(*app.Inbox) error) error {
 	return env.WithExisting(ctx, func(in *app.Inbox) error {
 		if err := named.Check(ctx, in); err != nil {
 			return err
@@ -48,8 +48,8 @@ func WithTagged(ctx context.Context, env *cli.Env, named Tags, do func(*app.Inbo
 	})
 }
 
-// items requires at least one id.
-func items(cmd *cobra.Command, args []string) error {
+// requireIDs requires at least one id.
+func requireIDs(cmd *cobra.Command, args []string) error {
 	return cli.Operands("ID")(cmd, args[:min(len(args), 1)])
 }
 
@@ -65,10 +65,10 @@ type claimJSON struct {
 	Until        int64  `json:"until,omitempty"` // when another's lease ends
 }
 
-// refused prints which subscriber has the item, if that is the error. If the call has
+// reportClaimed prints which subscriber has the item, if that is the error. If the call has
 // several items, standard error names the item (ACK-1, ACK-3). result says which command
 // was refused.
-func refused(env *cli.Env, err error, items int, result claimJSON) error {
+func reportClaimed(env *cli.Env, err error, items int, result claimJSON) error {
 	claimed, ok := errors.AsType[*inbox.ClaimedError](err)
 	if !ok {
 		return err

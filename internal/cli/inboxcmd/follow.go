@@ -28,16 +28,16 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
   tundish follow --due --as reviewer --json | your-program`,
 		Args: cli.Operands("[NAME]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.request(env, cmd, args)
+			request, err := flags.buildRequest(env, cmd, args)
 			if err != nil {
 				return err
 			}
-			if err := deliverable(env); err != nil {
+			if err := checkOutputOpen(env); err != nil {
 				return err
 			}
-			nameAnswers(env, &request)
+			setReplyProgram(env, &request)
 			if env.JSON {
-				request.Form = func(plan inbox.Plan) ([]byte, error) { return pullForm(env, plan) }
+				request.Form = func(plan inbox.Plan) ([]byte, error) { return planAsJSON(env, plan) }
 			}
 			ctx, stop := cli.UntilSignal(cmd.Context())
 			defer stop()
@@ -53,21 +53,21 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 
 // follow pulls whenever there is something, until a signal comes (WAIT-3).
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
-	told := skipNotes{}
+	notedSkips := skipNotes{}
 	out := &slowOutput{file: env.Stdout}
 	healthy := false // Wait has seen a look succeed since the start or the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
-			out.text = nil // it is from another database
+			out.unmarked = nil // it is from another database
 		}
-		for ctx.Err() == nil || out.text != nil {
-			if ready, err := out.ready(); err != nil {
+		for ctx.Err() == nil || out.unmarked != nil {
+			if ready, err := out.waitUntilReady(); err != nil {
 				return app.Rest, &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
 			} else if !ready {
 				return app.Soon, nil
 			}
 			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
-			told.note(env, pulled.Skipped)
+			notedSkips.note(env, pulled.Skipped)
 			if errors.Is(err, errSlowReader) || domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded) {
 				out.resume()
 				continue
@@ -83,7 +83,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 		return app.Rest, nil
 	})
 	if ctx.Err() != nil {
-		_, _ = out.ready() // to complete the last line, if the reader still reads
+		_, _ = out.waitUntilReady() // to complete the last line, if the reader still reads
 	}
 	return cli.ExitBySignal(err)
 }

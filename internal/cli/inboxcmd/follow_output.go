@@ -14,10 +14,10 @@ import (
 // the pipe is written later. The next pull has the same text, and then marks its items
 // (WAIT-3).
 type slowOutput struct {
-	file  *os.File
-	text  []byte // begun, and not marked yet
-	rest  []byte // of text: what is not written yet
-	large bool   // batches may need more room than one chunk
+	file            *os.File
+	unmarked        []byte // begun, and not marked yet
+	unwritten       []byte // of text: what is not written yet
+	hasLargeBatches bool   // batches may need more room than one chunk
 
 	written chan []byte // gets the text of the last Write when that ends; nil if it failed
 }
@@ -38,7 +38,7 @@ func (o *slowOutput) SetWriteDeadline(time.Time) error {
 // resume waits for the end of an abandoned Write, so that its text is not written twice.
 func (o *slowOutput) resume() {
 	if text := <-o.written; text != nil {
-		o.text = text
+		o.unmarked = text
 	}
 }
 
@@ -50,13 +50,13 @@ func (o *slowOutput) Write(text []byte) (n int, err error) {
 		}
 		close(o.written)
 	}()
-	begun := o.text
-	o.text = nil
+	begun := o.unmarked
+	o.unmarked = nil
 	if begun != nil && bytes.Equal(begun, text) {
 		return len(text), nil
 	}
-	if len(text) > stdio.Chunk && !o.large {
-		o.large = true
+	if len(text) > stdio.Chunk && !o.hasLargeBatches {
+		o.hasLargeBatches = true
 		if stdio.WaitEmpty(o.file, 0) != nil {
 			return 0, errSlowReader
 		}
@@ -68,22 +68,22 @@ func (o *slowOutput) Write(text []byte) (n int, err error) {
 			return n, nil
 		}
 		if n > 0 {
-			o.text, o.rest = text, text[n:]
+			o.unmarked, o.unwritten = text, text[n:]
 		}
 	}
 	return n, err
 }
 
-// ready writes the rest of the last text, and reports whether another one can be written.
+// waitUntilReady writes the rest of the last text, and reports whether another one can be written.
 // It waits a moment for both. If the reader has gone, it returns an error.
-func (o *slowOutput) ready() (bool, error) {
+func (o *slowOutput) waitUntilReady() (bool, error) {
 	until := time.Now().Add(readerWait)
-	n, err := stdio.WriteUntil(o.file, o.rest, until)
-	o.rest = o.rest[n:]
+	n, err := stdio.WriteUntil(o.file, o.unwritten, until)
+	o.unwritten = o.unwritten[n:]
 	if err == nil {
 		err = stdio.WaitOutput(o.file, time.Until(until))
 	}
-	if err == nil && o.large {
+	if err == nil && o.hasLargeBatches {
 		err = stdio.WaitEmpty(o.file, time.Until(until))
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {

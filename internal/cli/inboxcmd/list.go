@@ -43,9 +43,9 @@ number to pass to unschedule, and "at" is the time.`,
   tundish list --scheduled`,
 		Args: cli.Operands("[QUEUE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.request(cmd, args)
+			request, err := flags.buildRequest(cmd, args)
 			if err == nil {
-				err = flags.views(env, cmd, &request)
+				err = flags.applyFilters(env, cmd, &request)
 			}
 			if err != nil {
 				return err
@@ -57,13 +57,13 @@ number to pass to unschedule, and "at" is the time.`,
 				if len(args) == 0 {
 					return listQueues(cmd.Context(), env, in)
 				}
-				some := false
+				foundAny := false
 				err := in.List(cmd.Context(), request, func(item app.ItemView) error {
-					some = true
+					foundAny = true
 					return env.PrintRaw(item.JSON())
 				})
-				if err == nil && !some && !env.Absent(cmd.Context()) {
-					NoteNoQueue(cmd.Context(), env, in, request.Queue)
+				if err == nil && !foundAny && !env.Absent(cmd.Context()) {
+					NoteIfQueueMissing(cmd.Context(), env, in, request.Queue)
 				}
 				return err
 			})
@@ -81,7 +81,7 @@ number to pass to unschedule, and "at" is the time.`,
 	return cmd
 }
 
-func (f listFlags) request(cmd *cobra.Command, args []string) (request app.List, err error) {
+func (f listFlags) buildRequest(cmd *cobra.Command, args []string) (request app.List, err error) {
 	request = app.List{Unacked: f.unacked, Parked: f.parked, Subscription: f.subscription}
 	if f.parked && f.unacked {
 		return request, cli.Usage("leave one of them out", "--parked and --unacked were both given")
@@ -122,10 +122,10 @@ func listQueues(ctx context.Context, env *cli.Env, in *app.Inbox) error {
 	return nil
 }
 
-// NoteNoQueue prints a note if a queue has neither items nor subscriptions, because its
+// NoteIfQueueMissing prints a note if a queue has neither items nor subscriptions, because its
 // name may be mistyped (CARE-6). It ignores errors, because the command has
 // already read the database.
-func NoteNoQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) (missing bool) {
+func NoteIfQueueMissing(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) (missing bool) {
 	all, err := in.Overview(ctx)
 	if err != nil {
 		return false
@@ -148,25 +148,25 @@ func NoteNoQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string)
 	return true
 }
 
-// views reads the flags that narrow a list.
-func (f listFlags) views(env *cli.Env, cmd *cobra.Command, request *app.List) error {
-	var narrow []string
+// applyFilters reads the flags that narrow a list.
+func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.List) error {
+	var filters []string
 	for _, name := range []string{"key", "since", "text"} {
 		if cmd.Flags().Changed(name) {
-			narrow = append(narrow, "--"+name)
+			filters = append(filters, "--"+name)
 		}
 	}
 	if f.unacked {
-		narrow = append(narrow, "--unacked")
+		filters = append(filters, "--unacked")
 	}
 	if f.parked {
-		narrow = append(narrow, "--parked")
+		filters = append(filters, "--parked")
 	}
 	switch {
-	case f.scheduled && len(narrow) > 0:
-		return cli.Usage("leave one of them out", "%s is not for --scheduled", narrow[0])
-	case request.Queue == "" && len(narrow) > 0 && narrow[0] != "--unacked":
-		return cli.Usage("name a queue", "%s selects items of one queue", narrow[0])
+	case f.scheduled && len(filters) > 0:
+		return cli.Usage("leave one of them out", "%s is not for --scheduled", filters[0])
+	case request.Queue == "" && len(filters) > 0 && filters[0] != "--unacked":
+		return cli.Usage("name a queue", "%s selects items of one queue", filters[0])
 	}
 	if cmd.Flags().Changed("key") {
 		request.Key = &f.key
@@ -180,7 +180,7 @@ func (f listFlags) views(env *cli.Env, cmd *cobra.Command, request *app.List) er
 		return err
 	}
 	request.Since, err = inbox.ParsePastIn(f.since, now, time.Local)
-	return ofFlag("since", err)
+	return withFlagName("since", err)
 }
 
 // listScheduled prints what waits for its time, the next one first.

@@ -43,7 +43,7 @@ on loopback only, so use a tunnel or "gh webhook forward". See
 				return err
 			}
 			deps := netprogram.ListenDeps{Address: address, Hosts: settings.Listen.Hosts, Now: env.Clock.Now, Note: env.Note}
-			if deps.Webhooks, err = webhooks(settings.Listen); err != nil {
+			if deps.Webhooks, err = readWebhooks(settings.Listen); err != nil {
 				return err
 			}
 			ctx, stop := cli.UntilSignal(cmd.Context())
@@ -51,7 +51,7 @@ on loopback only, so use a tunnel or "gh webhook forward". See
 			return env.WithService(cmd.Context(), service.Server, func(s *service.Service) error {
 				deps.Publish = s.Publish
 				deps.Ready = func(address string) {
-					greet(env, settings.Listen, deps.Webhooks, "http://"+address)
+					printListenInstructions(env, settings.Listen, deps.Webhooks, "http://"+address)
 					for _, hook := range deps.Webhooks {
 						env.Notes(s.QueueNameNotes(ctx, hook.Queue))
 					}
@@ -64,8 +64,8 @@ on loopback only, so use a tunnel or "gh webhook forward". See
 	return cmd
 }
 
-// webhooks reads the secrets of all senders.
-func webhooks(settings config.Listen) (all []netprogram.Webhook, err error) {
+// readWebhooks reads the secrets of all senders.
+func readWebhooks(settings config.Listen) (all []netprogram.Webhook, err error) {
 	for _, hook := range settings.Webhooks {
 		secret, err := hook.Secret()
 		if err != nil {
@@ -82,9 +82,9 @@ func webhooks(settings config.Listen) (all []netprogram.Webhook, err error) {
 // githubEvents are the events that the recipes read.
 const githubEvents = "workflow_run,check_run,status,push,pull_request,pull_request_review,pull_request_review_comment,issue_comment"
 
-// greet prints the address of the server, and commands that send events to it
+// printListenInstructions prints the address of the server, and commands that send events to it
 // (HOOK-IN-5).
-func greet(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
+func printListenInstructions(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
 	env.Print("Webhooks become items until you stop this command. Events that are sent while it is stopped are lost.\n")
 	for i, hook := range settings.Webhooks {
 		path, err := filepath.Abs(hook.SecretFile) // another terminal may be in another folder

@@ -25,21 +25,21 @@ and show print the latest --reason until the item is acked or unparked.
 Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 		Example: `  tundish nack 17 --as reviewer
   tundish nack 17 18 --as reviewer --delay 10m --reason 'the registry is down'`,
-		Args: items,
+		Args: requireIDs,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			request := app.Nack{Subscriber: flags.subscriber, Subscription: flags.subscription, Reason: reason}
-			if request.Items, err = flags.ids(cmd, args); err != nil {
+			if request.Items, err = flags.parseIDs(cmd, args); err != nil {
 				return err
 			}
 			if cmd.Flags().Changed("delay") {
-				if request.Delay, err = duration("delay", delay); err != nil {
+				if request.Delay, err = parseDurationFlag("delay", delay); err != nil {
 					return err
 				}
 			}
-			return WithTagged(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
 				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Nacked, error) { return in.Nack(cmd.Context(), request) })
 				if err != nil {
-					return refused(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Nacked: new(false)})
+					return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Nacked: new(false)})
 				}
 				for _, one := range done {
 					if one.Parked {
@@ -51,7 +51,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 			})
 		},
 	}
-	flags.add(env, cmd, "nack")
+	flags.define(env, cmd, "nack")
 	cmd.Flags().StringVar(&delay, "delay", "", "deliver them again only after this `DURATION`, such as 90s or 10m")
 	cmd.Flags().StringVar(&reason, "reason", "", "keep the first KiB of this `TEXT` as their last error")
 	return cmd

@@ -54,7 +54,7 @@ counted in dropped=.`,
   tundish publish standup '"begins"' --at 2099-07-29T09:00:00Z`,
 		Args: publishOperands,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			message, err := flags.message(env, cmd, args[0])
+			message, err := flags.buildMessage(env, cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -102,15 +102,15 @@ func publishOperands(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// message returns what the flags say, and the errors that need neither input nor
+// buildMessage returns what the flags say, and the errors that need neither input nor
 // database.
-func (f publishFlags) message(env *cli.Env, cmd *cobra.Command, queue string) (app.Message, error) {
+func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue string) (app.Message, error) {
 	message := app.Message{Queue: queue, KeySelector: f.keySelector, Dedupe: f.dedupe, DedupeSelector: f.dedupeSelector}
 	if err := inbox.CheckQueue(queue); err != nil {
 		return message, err
 	}
 	given := func(name string) bool { return cmd.Flags().Changed(name) }
-	if err := f.times(given, &message); err != nil {
+	if err := f.parseTimes(given, &message); err != nil {
 		return message, err
 	}
 	switch {
@@ -177,28 +177,28 @@ func readPayload(env *cli.Env) ([]byte, error) {
 		return nil, err
 	}
 	if len(payload) > app.MaxPayloadBytes {
-		return nil, longInput(env.Stdin, payload)
+		return nil, longInputError(env.Stdin, payload)
 	}
 	stdio.FreeLargeBuffers(len(payload))
 	return payload, nil
 }
 
-// longInput returns the error for an input whose start is too long already. It reads no more,
+// longInputError returns the error for an input whose start is too long already. It reads no more,
 // because the input may never end (IN-2).
-func longInput(input *os.File, start []byte) error {
+func longInputError(input *os.File, start []byte) error {
 	var size int64
 	if info, err := input.Stat(); err == nil && info.Mode().IsRegular() {
 		size = info.Size()
 	}
-	err := tooLong("the payload", size)
+	err := tooLongError("the payload", size)
 	if hasLines(start) {
 		err.Remedy = linesHint
 	}
 	return err
 }
 
-// tooLong returns the error for more than an item holds. Size is 0 if it is not known.
-func tooLong(what string, size int64) *domain.Error {
+// tooLongError returns the error for more than an item holds. Size is 0 if it is not known.
+func tooLongError(what string, size int64) *domain.Error {
 	length := fmt.Sprintf("at least %d bytes", app.MaxPayloadBytes+1)
 	if size > 0 {
 		length = fmt.Sprintf("%d bytes", size)
@@ -231,7 +231,7 @@ func payloadHint(queue, text string, argument bool) string {
 		return linesHint
 	case !argument:
 		return ""
-	case isFile(text):
+	case looksLikeFile(text):
 		return "to publish what is in the file: " + shell.Call(nil, "publish", queue, "-") + " <" + shell.Quote(text)
 	case strings.ContainsAny(text[:1], "{[") && !strings.ContainsAny(text, `"'`) && strings.ContainsFunc(text, unicode.IsLetter):
 		return "the shell may have removed the quotation marks: put the JSON in single quotes"
@@ -241,8 +241,8 @@ func payloadHint(queue, text string, argument bool) string {
 	return ""
 }
 
-// isFile reports whether an argument looks like a file's name, or is one.
-func isFile(word string) bool {
+// looksLikeFile reports whether an argument looks like a file's name, or is one.
+func looksLikeFile(word string) bool {
 	if strings.ContainsAny(word, "{}[]\"'\n") {
 		return false
 	}

@@ -28,8 +28,8 @@ const (
 	batchBytes = app.MaxPayloadBytes
 )
 
-// batch has the lines that wait for the next commit, and the counts of those before.
-type batch struct {
+// lineBatch has the lines that wait for the next commit, and the counts of those before.
+type lineBatch struct {
 	drafts      []app.Draft
 	bytes       int
 	first, last int64 // line numbers
@@ -53,47 +53,47 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 	env.NoteTyping("waiting for one JSON document a line from the terminal; end them with Ctrl-D")
 	defer env.ClearProgress()
 	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes}
-	var waiting batch
+	var batch lineBatch
 	for {
 		var until time.Time // wait for the first line of a batch, and take further ones only if they are there
-		if len(waiting.drafts) > 0 {
+		if len(batch.drafts) > 0 {
 			until = time.Now()
 		}
 		line, err := source.Next(until)
 		if err == nil {
-			err = addLine(ctx, env, s, message, &waiting, line, source.Number)
+			err = addLine(ctx, env, s, message, &batch, line, source.Number)
 		}
-		ended, none := errors.Is(err, io.EOF), errors.Is(err, os.ErrDeadlineExceeded)
-		if err != nil && !ended && !none {
-			return waiting.partly(err)
+		ended, noLineYet := errors.Is(err, io.EOF), errors.Is(err, os.ErrDeadlineExceeded)
+		if err != nil && !ended && !noLineYet {
+			return batch.withStoredCount(err)
 		}
-		if ended || none || waiting.full() {
-			if err := commitLines(ctx, env, s, message.Queue, &waiting); err != nil {
-				return waiting.partly(err)
+		if ended || noLineYet || batch.isFull() {
+			if err := commitLines(ctx, env, s, message.Queue, &batch); err != nil {
+				return batch.withStoredCount(err)
 			}
 		}
 		if ended {
-			reportRefused(env, &waiting)
-			if waiting.duplicates > 0 {
-				env.Note("%d of %d lines were published before", waiting.duplicates, waiting.stored+waiting.refused+waiting.duplicates)
+			reportRefused(env, &batch)
+			if batch.duplicates > 0 {
+				env.Note("%d of %d lines were published before", batch.duplicates, batch.stored+batch.refused+batch.duplicates)
 			}
-			return waiting.outcome()
+			return batch.finalError()
 		}
 	}
 }
 
-func (b *batch) full() bool { return len(b.drafts) >= batchLines || b.bytes >= batchBytes }
+func (b *lineBatch) isFull() bool { return len(b.drafts) >= batchLines || b.bytes >= batchBytes }
 
 // addLine checks a line and adds it to the batch. If the line is wrong, addLine reports
 // it and leaves it out. It returns an error only if no line can be stored: if the
 // input has another encoding, if an expression does not compile, or
 // if the failure has nothing to do with the line.
-func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, b *batch, line stdio.Line, number int64) error {
+func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, b *lineBatch, line stdio.Line, number int64) error {
 	if err := domain.CheckEncoding("standard input", line.Text); err != nil && number == 1 {
 		return &domain.Error{Code: domain.Payload, Text: "nothing was stored", Err: err}
 	}
 	if line.Long {
-		return refuseLine(env, b, refusedLine{number, tooLong("the line", 0)}, nil)
+		return refuseLine(env, b, refusedLine{number, tooLongError("the line", 0)}, nil)
 	}
 	if len(bytes.TrimSpace(line.Text)) == 0 {
 		return nil
@@ -114,7 +114,7 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 	return nil
 }
 
-func refuseLine(env *cli.Env, b *batch, line refusedLine, text []byte) error {
+func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error {
 	var uncompiled *ports.CompileError
 	switch domain.CodeOf(line.err) {
 	case domain.Payload, domain.Expression, domain.Invalid:
@@ -141,7 +141,7 @@ func isProse(line []byte) bool {
 }
 
 // reportRefused reports the lines that are refused.
-func reportRefused(env *cli.Env, b *batch) {
+func reportRefused(env *cli.Env, b *lineBatch) {
 	for _, line := range b.preamble {
 		b.refused++
 		env.ClearProgress()
@@ -151,7 +151,7 @@ func reportRefused(env *cli.Env, b *batch) {
 }
 
 // commitLines stores the batch and then prints the ids.
-func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue string, b *batch) error {
+func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue string, b *lineBatch) error {
 	if len(b.drafts) == 0 {
 		return nil
 	}
@@ -185,16 +185,16 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 	return nil
 }
 
-// partly adds to an error how many items were stored before.
-func (b *batch) partly(err error) error {
+// withStoredCount adds to an error how many items were stored before.
+func (b *lineBatch) withStoredCount(err error) error {
 	if b.stored == 0 {
 		return err
 	}
 	return &domain.Error{Code: domain.CodeOf(err), Text: fmt.Sprintf("stopped after %d stored items", b.stored), Err: err}
 }
 
-// outcome returns the result after the end of the input.
-func (b *batch) outcome() error {
+// finalError returns the result after the end of the input.
+func (b *lineBatch) finalError() error {
 	if b.refused == 0 {
 		return nil
 	}

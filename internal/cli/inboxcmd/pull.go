@@ -69,15 +69,15 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	} else {
 		f.as, f.due = env.SubscriberOrPerson(cmd, f.as), f.due || len(args) == 0 && (env.Caller().Host != "" || cli.IsTerminal(env.Stdout))
 	}
-	request, err := f.request(env, cmd, args)
+	request, err := f.buildRequest(env, cmd, args)
 	if err != nil {
 		return err
 	}
-	limit, err := findLimit(env, f.timeout, cmd.Flags().Changed("timeout"))
+	limit, err := pullTimeLimit(env, f.timeout, cmd.Flags().Changed("timeout"))
 	if err != nil {
 		return err
 	}
-	h, hooked, err := f.hook.find(cmd.Flags())
+	h, hooked, err := f.hook.findHost(cmd.Flags())
 	switch {
 	case err != nil:
 		return err
@@ -86,15 +86,15 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	case hooked:
 		return pullInHook(env, cmd, h, request, limit, f.hook)
 	}
-	nameAnswers(env, &request)
+	setReplyProgram(env, &request)
 	if env.JSON {
-		request.Form = func(plan inbox.Plan) ([]byte, error) { return pullForm(env, plan) }
+		request.Form = func(plan inbox.Plan) ([]byte, error) { return planAsJSON(env, plan) }
 	}
 	do := pull
 	if f.peek {
 		do, env.MayWrite = peek, false
 	}
-	return unknownName(cmd, env, request, do(env, cmd, request, limit))
+	return explainNotFound(cmd, env, request, do(env, cmd, request, limit))
 }
 
 func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
@@ -107,7 +107,7 @@ func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
 	f.hook.define(flags)
 }
 
-func (f *pullFlags) request(env *cli.Env, cmd *cobra.Command, args []string) (app.Pull, error) {
+func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string) (app.Pull, error) {
 	request := app.Pull{Due: f.due, Subscriber: f.as}
 	var caller session.Caller
 	if !cmd.Flags().Changed("hook") {
@@ -133,18 +133,18 @@ func (f *pullFlags) request(env *cli.Env, cmd *cobra.Command, args []string) (ap
 	return request, err
 }
 
-// nameAnswers makes the commands in messages use the database of this pull. Otherwise an
+// setReplyProgram makes the commands in messages use the database of this pull. Otherwise an
 // answer would go to the default database (MSG-3). Other texts do not change.
-func nameAnswers(env *cli.Env, request *app.Pull) {
+func setReplyProgram(env *cli.Env, request *app.Pull) {
 	request.Program, request.MessagesOnly = shownProgram(env, request.MaxBytes), true
 }
 
 // defaultMaxBytes is inbox.DefaultMaxBytes as the text of a flag.
 const defaultMaxBytes = "1024"
 
-// deliverable returns an error if standard output was closed, because then nothing can be
+// checkOutputOpen returns an error if standard output was closed, because then nothing can be
 // delivered.
-func deliverable(env *cli.Env) error {
+func checkOutputOpen(env *cli.Env) error {
 	if env.Output == stdio.Open {
 		return nil
 	}
@@ -156,26 +156,26 @@ func deliverable(env *cli.Env) error {
 }
 
 func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
-	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return in.Pull(ctx, request, env.Out)
 	})
 }
 
 func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
-	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return in.Peek(ctx, request, cmd.OutOrStdout())
 	})
 }
 
-// timely calls do with the time limit of the pull.
-func timely(env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(context.Context, *app.Inbox) (app.Pulled, error)) error {
-	if err := deliverable(env); err != nil {
+// withTimeLimit calls do with the time limit of the pull.
+func withTimeLimit(env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(context.Context, *app.Inbox) (app.Pulled, error)) error {
+	if err := checkOutputOpen(env); err != nil {
 		return err
 	}
-	if err := limit.over(env.Begun); err != nil {
+	if err := limit.checkExpired(env.Begun); err != nil {
 		return err
 	}
-	ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+	ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 	defer cancel()
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
 		pulled, err := do(ctx, in)

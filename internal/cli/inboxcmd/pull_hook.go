@@ -62,8 +62,8 @@ func (f *hookFlags) complete(cmd *cobra.Command) {
 	}
 }
 
-// find returns the host in --hook. Ok is false without that flag.
-func (f *hookFlags) find(flags *pflag.FlagSet) (h host.Host, ok bool, err error) {
+// findHost returns the host in --hook. Ok is false without that flag.
+func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err error) {
 	if !flags.Changed("hook") {
 		for _, name := range []string{"event", "subagents", "auto", "recipe"} {
 			if flags.Changed(name) {
@@ -92,10 +92,10 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		return nil
 	}
 	env.Out.Parent = os.Getppid()
-	if !limit.set {
-		limit = timeLimit{set: true, given: hookTime, by: "--hook"}
+	if !limit.isSet {
+		limit = timeLimit{isSet: true, length: hookTime, source: "--hook"}
 		if _, database, _ := env.Configuration(); address.Is(database) {
-			limit.given = serverHookTime
+			limit.length = serverHookTime
 		}
 	}
 	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Poll: env.PollCommand}
@@ -105,21 +105,21 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
 	}
 	request.Program = shownProgram(env, request.MaxBytes-hook.LeadBytes())
-	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
-		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+	if hook.Input = readHookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
+		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
 		// Without a deadline the store shortens its log at the end. No mail is lost if the host kills that.
 		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
 	}
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.Dialog {
-		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
 		return env.Sessions().RecordDialog(ctx, h.Name, in.Session)
 	}
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
 		if why == "" && len(f.recipes) > 0 && hook.Input.Subagent {
-			ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+			ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 			defer cancel()
 			hook.Inbox = env.WithInbox
 			return env.Sessions().RecordSubagentWork(ctx, &hook)
@@ -127,7 +127,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		if why == "" {
 			return nil
 		}
-		if err := limit.over(env.Begun); err != nil {
+		if err := limit.checkExpired(env.Begun); err != nil {
 			return err // standard input may have had more to say
 		}
 		env.Note("nothing was pulled: %s", why)
@@ -136,7 +136,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if hook.Input.Typed || hook.Input.Notice || event.Name == h.Sessions.Start || h.Sessions.Start == "" && hook.Input.Session != "" {
 		defer env.StartNotifier(cmd.Context(), func() string { return env.Sessions().KeyOf(&hook) }) // once the session is recorded
 	}
-	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return env.Sessions().Deliver(ctx, in, &session.Delivery{
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Out: env.Out, Note: env.Note,
 		})
@@ -170,9 +170,9 @@ func hookBudget(h host.Host, given int, set bool) int {
 	return given
 }
 
-// hookInput returns what the host says about the event. It waits at most until a time
+// readHookInput returns what the host says about the event. It waits at most until a time
 // (HOOK-1).
-func hookInput(env *cli.Env, h host.Host, until time.Time) host.Input {
+func readHookInput(env *cli.Env, h host.Host, until time.Time) host.Input {
 	switch {
 	case h.Variable != "":
 		return host.Input{Event: env.Getenv(h.Variable)}

@@ -17,9 +17,9 @@ type pullItemJSON struct {
 	Text         string `json:"text"`
 }
 
-// pullForm returns a plan as JSON, one object per line, in the order of its text
+// planAsJSON returns a plan as JSON, one object per line, in the order of its text
 // (VIEW-2).
-func pullForm(env *cli.Env, plan inbox.Plan) (out []byte, err error) {
+func planAsJSON(env *cli.Env, plan inbox.Plan) (out []byte, err error) {
 	for _, b := range plan.Batches {
 		if !b.Printed {
 			continue

@@ -19,13 +19,13 @@ const fallbackTimeout = 300 * time.Millisecond
 
 // timeLimit is the time limit of a pull (PULL-11).
 type timeLimit struct {
-	set   bool
-	given time.Duration
-	by    string // what set it, for messages
+	isSet  bool
+	length time.Duration
+	source string // what set it, for messages
 }
 
-// findLimit returns the shorter limit of the environment and the flag.
-func findLimit(env *cli.Env, flag string, set bool) (timeLimit, error) {
+// pullTimeLimit returns the shorter limit of the environment and the flag.
+func pullTimeLimit(env *cli.Env, flag string, set bool) (timeLimit, error) {
 	limit := environmentLimit(env)
 	if !set {
 		return limit, nil
@@ -34,8 +34,8 @@ func findLimit(env *cli.Env, flag string, set bool) (timeLimit, error) {
 	if err != nil {
 		return limit, err
 	}
-	if !limit.set || given < limit.given {
-		limit = timeLimit{set: true, given: given, by: "--timeout " + flag}
+	if !limit.isSet || given < limit.length {
+		limit = timeLimit{isSet: true, length: given, source: "--timeout " + flag}
 	}
 	return limit, nil
 }
@@ -51,31 +51,31 @@ func environmentLimit(env *cli.Env) timeLimit {
 		env.Note("%s is not a number of milliseconds; tundish uses %d ms", by, fallbackTimeout.Milliseconds())
 		given = fallbackTimeout
 	}
-	return timeLimit{set: true, given: given, by: by}
+	return timeLimit{isSet: true, length: given, source: by}
 }
 
 // usable is the time until the commit. The rest is for the exit of the process.
 func (l timeLimit) usable() time.Duration {
-	return l.given - min(l.given/4, 100*time.Millisecond)
+	return l.length - min(l.length/4, 100*time.Millisecond)
 }
 
-// bound returns a context that ends when the usable time is over. Its cause names the
+// withDeadline returns a context that ends when the usable time is over. Its cause names the
 // variable or flag that set the limit.
-func (l timeLimit) bound(ctx context.Context, begun time.Time) (context.Context, context.CancelFunc) {
-	if !l.set {
+func (l timeLimit) withDeadline(ctx context.Context, begun time.Time) (context.Context, context.CancelFunc) {
+	if !l.isSet {
 		return ctx, func() {}
 	}
 	return context.WithDeadlineCause(ctx, begun.Add(l.usable()), l.cause())
 }
 
-// over returns an error if the usable time is over.
-func (l timeLimit) over(begun time.Time) error {
-	if !l.set || time.Since(begun) < l.usable() {
+// checkExpired returns an error if the usable time is over.
+func (l timeLimit) checkExpired(begun time.Time) error {
+	if !l.isSet || time.Since(begun) < l.usable() {
 		return nil
 	}
 	return &domain.Error{Code: domain.Deadline, Text: "the time limit is too short for a pull", Err: l.cause(), Remedy: "raise the limit"}
 }
 
 func (l timeLimit) cause() error {
-	return fmt.Errorf("%s leaves %v until the commit", l.by, l.usable())
+	return fmt.Errorf("%s leaves %v until the commit", l.source, l.usable())
 }

@@ -38,7 +38,7 @@ func TestTimeIsReservedForTheExit(t *testing.T) {
 		0: 0, 4: 3, 200 * time.Millisecond: 150 * time.Millisecond, 400 * time.Millisecond: 300 * time.Millisecond,
 		time.Second: 900 * time.Millisecond, math.MaxInt64: math.MaxInt64 - 100*time.Millisecond,
 	} {
-		if got := (timeLimit{given: given}).usable(); got != want {
+		if got := (timeLimit{length: given}).usable(); got != want {
 			t.Errorf("of %v, %v is usable; want %v", given, got, want)
 		}
 	}
@@ -65,8 +65,8 @@ func TestSmallerTimeLimitWins(t *testing.T) {
 			t.Fatal(err)
 		}
 		env := cli.NewEnv(cli.Program{Stderr: stderr, Getenv: func(string) string { return test.env }})
-		got, err := findLimit(env, test.flag, test.flag != "")
-		if err != nil || got.given != test.want || got.by != test.by || got.set != (test.by != "") {
+		got, err := pullTimeLimit(env, test.flag, test.flag != "")
+		if err != nil || got.length != test.want || got.source != test.by || got.isSet != (test.by != "") {
 			t.Errorf("%q and %q give %+v, %v", test.env, test.flag, got, err)
 		}
 		note, err := os.ReadFile(stderr.Name())
@@ -82,17 +82,17 @@ func TestSmallerTimeLimitWins(t *testing.T) {
 // Rules: PULL-11.1
 func TestTimeLimitSetsTheDeadlineAndItsCause(t *testing.T) {
 	begun := time.Now()
-	ctx, cancel := timeLimit{set: true, given: time.Hour, by: "--timeout 1h"}.bound(t.Context(), begun)
+	ctx, cancel := timeLimit{isSet: true, length: time.Hour, source: "--timeout 1h"}.withDeadline(t.Context(), begun)
 	defer cancel()
 	if at, ok := ctx.Deadline(); !ok || !at.Equal(begun.Add(time.Hour-100*time.Millisecond)) {
 		t.Errorf("deadline %v", at)
 	}
-	late, cancel := timeLimit{set: true, by: "GAFF_TIMEOUT_MS=0"}.bound(t.Context(), begun)
+	late, cancel := timeLimit{isSet: true, source: "GAFF_TIMEOUT_MS=0"}.withDeadline(t.Context(), begun)
 	defer cancel()
 	if cause := context.Cause(late); cause == nil || !strings.Contains(cause.Error(), "GAFF_TIMEOUT_MS=0") {
 		t.Errorf("the cause is %v", cause)
 	}
-	free, cancel := timeLimit{}.bound(t.Context(), begun)
+	free, cancel := timeLimit{}.withDeadline(t.Context(), begun)
 	defer cancel()
 	if _, ok := free.Deadline(); ok {
 		t.Error("no limit is a limit")

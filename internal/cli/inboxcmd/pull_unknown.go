@@ -10,10 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// unknownName adds to the error of a pull why its subscriber was not found: there is no
+// explainNotFound adds to the error of a pull why its subscriber was not found: there is no
 // database, or the name is probably mistyped (MSG-6). A hook does not look for that. For a
 // person who gave no name, it is no error that nobody has written yet (NAME-6).
-func unknownName(cmd *cobra.Command, env *cli.Env, request app.Pull, err error) error {
+func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err error) error {
 	missing, ok := errors.AsType[*domain.Error](err)
 	if !ok || missing.Code != domain.NotFound {
 		return err

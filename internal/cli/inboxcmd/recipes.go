@@ -88,43 +88,43 @@ func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.renew, "renew", false, "replace the recipe of an earlier release with the current one; the branch and the other rules stay")
 }
 
-// named is the name of a subscription. With --here it also has the repository and the
+// subscriptionName is the name of a subscription. With --here it also has the repository and the
 // branch.
-type named struct {
+type subscriptionName struct {
 	name               string
 	repository, branch string
 	worktree           string
 	notes              []string
-	chosen             bool // the name was given
+	isExplicit         bool // the name was given
 }
 
 // useRecipe sets the rules that were not given to those of the recipe, if there is one,
 // and names the subscription.
-func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (named, error) {
-	flags, made := cmd.Flags(), named{chosen: len(args) > 0}
-	if made.chosen {
-		made.name = args[0]
+func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscriptionName, error) {
+	flags, name := cmd.Flags(), subscriptionName{isExplicit: len(args) > 0}
+	if name.isExplicit {
+		name.name = args[0]
 	}
 	if f.recipe.renew {
-		return made, checkRenew(flags)
+		return name, checkRenew(flags)
 	}
 	if !flags.Changed("recipe") {
 		if f.recipe.here || f.recipe.asCommand {
-			return made, cli.Usage("add --recipe, such as --recipe github-ci", "--here and --print belong to --recipe")
+			return name, cli.Usage("add --recipe, such as --recipe github-ci", "--here and --print belong to --recipe")
 		}
-		return made, nil
+		return name, nil
 	}
 	r, err := recipes.Get(f.recipe.name)
 	if err != nil {
-		return made, err
+		return name, err
 	}
-	made.name = cmp.Or(made.name, r.Name)
+	name.name = cmp.Or(name.name, r.Name)
 	if flags.Changed("filter") {
 		r.Filter = f.filter
 	}
 	if f.recipe.here {
-		if r, err = made.narrow(cmd.Context(), r); err != nil {
-			return made, err
+		if r, err = name.limitToBranch(cmd.Context(), r); err != nil {
+			return name, err
 		}
 	}
 	f.filter = r.Filter
@@ -137,11 +137,11 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (named, er
 	for _, given := range []string{"queue", "filter", "template"} {
 		flags.Lookup(given).Changed = true
 	}
-	return made, nil
+	return name, nil
 }
 
-// narrow limits a recipe to the branch of the working folder.
-func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, error) {
+// limitToBranch limits a recipe to the branch of the working folder.
+func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) (recipes.Recipe, error) {
 	if !r.HasBranch() {
 		return r, cli.Usage("leave --here out", "the events of %s have no branch", r.Name)
 	}
@@ -155,7 +155,7 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 		return r, err
 	}
 	n.repository, n.branch = upstream.Repo, upstream.Branch
-	if !n.chosen {
+	if !n.isExplicit {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
 	}
 	if r.NarrowingWarning != "" {
@@ -167,8 +167,8 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 // freeName returns the name of the subscription. If the same branch of another repository
 // has a subscription of that name, the new name also contains the repository. In another
 // clone of the same repository, it also has a number.
-func (n *named) freeName(ctx context.Context, in *app.Inbox) (string, error) {
-	if n.repository == "" || n.chosen {
+func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string, error) {
+	if n.repository == "" || n.isExplicit {
 		return n.name, nil
 	}
 	all, err := in.Overview(ctx)

@@ -14,22 +14,22 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// times reads the flags for when an item is published and when it expires.
-func (f publishFlags) times(given func(string) bool, message *app.Message) (err error) {
+// parseTimes reads the flags for when an item is published and when it expires.
+func (f publishFlags) parseTimes(given func(string) bool, message *app.Message) (err error) {
 	switch {
 	case given("delay") && given("at"):
 		return cli.Usage("give one of them", "--delay and --at were both given")
 	case (given("delay") || given("at")) && f.lines:
 		return cli.Usage("publish such items one at a time", "--delay and --at are not for --lines")
 	case given("delay"):
-		message.Release.In, err = duration("delay", f.delay)
+		message.Release.In, err = parseDurationFlag("delay", f.delay)
 	case given("at"):
 		message.Release.At, err = inbox.ParseTimeIn(f.at, time.Local)
-		err = ofFlag("at", err)
+		err = withFlagName("at", err)
 	}
 	if err == nil && given("expires") {
 		message.Expires, err = inbox.ParseWhenIn(f.expires, time.Local)
-		err = ofFlag("expires", err)
+		err = withFlagName("expires", err)
 	}
 	return err
 }

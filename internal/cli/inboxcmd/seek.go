@@ -47,7 +47,7 @@ leases and counters are unchanged.`,
 			if err != nil {
 				return err
 			}
-			if request.To, err = place(to, now); err != nil {
+			if request.To, err = parsePosition(to, now); err != nil {
 				return err
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
@@ -55,7 +55,7 @@ leases and counters are unchanged.`,
 				if err != nil {
 					return err
 				}
-				printSought(env, request, done)
+				printSeekResult(env, request, done)
 				return nil
 			})
 		},
@@ -66,8 +66,8 @@ leases and counters are unchanged.`,
 	return cmd
 }
 
-// place parses --to. Digits alone are the id of an item.
-func place(text string, now int64) (inbox.Place, error) {
+// parsePosition parses --to. Digits alone are the id of an item.
+func parsePosition(text string, now int64) (inbox.Place, error) {
 	const forms = "use an item's id, new, all, @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2h for two hours ago"
 	switch {
 	case text == "all":
@@ -96,7 +96,7 @@ type seekJSON struct {
 	Shared       bool   `json:"shared"`
 }
 
-func printSought(env *cli.Env, request app.Seek, done app.Sought) {
+func printSeekResult(env *cli.Env, request app.Seek, done app.Sought) {
 	name, who := request.Subscription, request.Subscriber
 	env.PrintResult(seekJSON{name, who, done.Position, done.From, done.Shared}, "%s %s position %d\n", name, who, done.Position)
 	if done.Shared {

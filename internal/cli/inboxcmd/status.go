@@ -79,20 +79,20 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 			env.Note("%s", alert.Text)
 		}
 	}
-	noteHolds(env, alerts)
+	noteRemedies(env, alerts)
 	if err != nil {
 		return err
 	}
 	holds, err := s.WakeFindings(ctx)
-	noteHolds(env, holds)
+	noteRemedies(env, holds)
 	return err
 }
 
-// noteHolds says why mail waits for sessions (WAKE-9).
-func noteHolds(env *cli.Env, holds []service.Finding) {
-	for _, hold := range holds {
-		if hold.Remedy != "" {
-			env.Note("%s; %s", hold.Text, hold.Remedy)
+// noteRemedies says why mail waits for sessions (WAKE-9).
+func noteRemedies(env *cli.Env, findings []service.Finding) {
+	for _, finding := range findings {
+		if finding.Remedy != "" {
+			env.Note("%s; %s", finding.Text, finding.Remedy)
 		}
 	}
 }

@@ -11,17 +11,17 @@ import (
 
 // printOverview prints status --all (VIEW-9).
 func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error {
-	g, err := s.Status(ctx, person(env))
+	status, err := s.Status(ctx, personName(env))
 	if err != nil {
 		return err
 	}
-	for _, need := range g.NeedsUser {
-		line := needOverview{"need", need.Text, env.CommandLine(need.Command...)}
+	for _, finding := range status.NeedsUser {
+		line := findingOverview{"need", finding.Text, env.CommandLine(finding.Command...)}
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
-	noteHolds(env, append(g.NeedsUser, g.WaitingMail...))
+	noteRemedies(env, append(status.NeedsUser, status.WaitingMail...))
 	now := env.Clock.Now().Unix()
-	for _, sub := range g.Overview.Subscriptions {
+	for _, sub := range status.Overview.Subscriptions {
 		if env.JSON {
 			env.PrintJSON(overviewOf(sub, now))
 		} else {
@@ -31,7 +31,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 			env.Note("the rules of %s cannot be used: %s", sub.Subscription, sub.Broken)
 		}
 	}
-	for _, q := range g.Overview.Queues {
+	for _, q := range status.Overview.Queues {
 		env.PrintResult(queueOverview{"queue", q},
 			"queue\t%s\titems=%d\tscheduled=%d\tnext_at=%d\n", domain.Escape(q.Queue), q.Items, q.Scheduled, q.NextAt)
 	}
@@ -62,7 +62,7 @@ func printSubscription(env *cli.Env, sub app.SubscriptionStatus, now int64) {
 	}
 }
 
-type needOverview struct {
+type findingOverview struct {
 	Kind    string `json:"kind"`
 	Text    string `json:"text"`
 	Command string `json:"command"` // that helps

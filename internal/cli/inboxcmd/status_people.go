@@ -39,12 +39,12 @@ func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool
 	return cli.ExitBySignal(err)
 }
 
-// person returns the name of who works in this shell (SEE-1).
-func person(env *cli.Env) string { return cli.Person(env.Getenv(host.NameVariable)) }
+// personName returns the name of who works in this shell (SEE-1).
+func personName(env *cli.Env) string { return cli.Person(env.Getenv(host.NameVariable)) }
 
 // statusText is the status for a person.
-func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole bool) (string, error) {
-	g, err := s.Status(ctx, person(env))
+func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool) (string, error) {
+	status, err := s.Status(ctx, personName(env))
 	if err != nil {
 		return "", err
 	}
@@ -54,15 +54,15 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole boo
 	}
 	now := env.Clock.Now()
 	parts := []string{
-		needsText(env, "NEEDS YOU", g.NeedsUser), needsText(env, "WAITING MAIL", g.WaitingMail),
-		env.TableText(branchTable(branches, whole)), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix())),
+		findingsText(env, "NEEDS YOU", status.NeedsUser), findingsText(env, "WAITING MAIL", status.WaitingMail),
+		env.TableText(branchTable(branches, all)), AgentsText(env, status.Agents), env.TableText(queueTable(status.Queues, now.Unix())),
 	}
-	if whole {
+	if all {
 		bindings, err := s.Inbox.Status(ctx)
 		if err != nil {
 			return "", err
 		}
-		parts = append(parts, env.TableText(subscriptionTable(bindings, g.Overview, now.Unix())), env.TableText(leaseTable(g.Overview.Subscriptions, now)))
+		parts = append(parts, env.TableText(subscriptionTable(bindings, status.Overview, now.Unix())), env.TableText(leaseTable(status.Overview.Subscriptions, now)))
 	}
 	text := ""
 	for _, part := range parts {
@@ -85,19 +85,19 @@ func NoMail(env *cli.Env) string {
 	return "There is no mail yet. To connect an agent: " + env.CommandLine("init") + "\n"
 }
 
-// needsText lists each need with what helps.
-func needsText(env *cli.Env, title string, needs []service.Finding) string {
-	if len(needs) == 0 {
+// findingsText lists each need with what helps.
+func findingsText(env *cli.Env, title string, findings []service.Finding) string {
+	if len(findings) == 0 {
 		return ""
 	}
 	var b strings.Builder
 	b.WriteString(env.Bold(title) + "\n")
-	for _, need := range needs {
-		command := cmp.Or(need.Remedy, env.CommandLine(need.Command...))
-		if need.OtherCommand != nil {
-			command += ", or " + env.CommandLine(need.OtherCommand...)
+	for _, finding := range findings {
+		command := cmp.Or(finding.Remedy, env.CommandLine(finding.Command...))
+		if finding.OtherCommand != nil {
+			command += ", or " + env.CommandLine(finding.OtherCommand...)
 		}
-		b.WriteString(domain.Escape(need.Text) + "\n    " + domain.Escape(command) + "\n")
+		b.WriteString(domain.Escape(finding.Text) + "\n    " + domain.Escape(command) + "\n")
 	}
 	return b.String()
 }
@@ -138,7 +138,7 @@ func stateText(s session.Session, now time.Time) string {
 
 func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 	t := cli.Table{Head: []string{"AGENT", "UNREAD", "OLDEST", "LEASED", "LAST MAIL", "LISTENING", "WOKEN TODAY"}, UncutColumns: 1}
-	you := person(env)
+	you := personName(env)
 	for _, a := range agents {
 		oldest, last := "", "never"
 		if a.Unread > 0 {
@@ -147,13 +147,13 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 		if a.LastDelivery != 0 {
 			last = humanize.Short(now.Unix()-a.LastDelivery) + " ago"
 		}
-		t.Rows = append(t.Rows, []string{a.Name, number(a.Unread), oldest, number(a.Leased), last, listening(a, you), strconv.Itoa(a.Wake.Today)})
+		t.Rows = append(t.Rows, []string{a.Name, number(a.Unread), oldest, number(a.Leased), last, listeningText(a, you), strconv.Itoa(a.Wake.Today)})
 	}
 	return t
 }
 
-// listening says when an agent reads new mail, or where a person does.
-func listening(a service.Agent, you string) string {
+// listeningText says when an agent reads new mail, or where a person does.
+func listeningText(a service.Agent, you string) string {
 	switch {
 	case a.Wake.Can:
 		return "yes"

@@ -19,7 +19,7 @@ import (
 
 type subscribeFlags struct {
 	as, queue                            string
-	filter, selected, limit, consume     string
+	filter, selection, limit, consume    string
 	share, every, template, lease, start string
 	attempts                             string
 	recipe                               recipeFlags
@@ -69,11 +69,11 @@ them.`,
 }
 
 func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) error {
-	place, err := f.useRecipe(cmd, args)
+	wanted, err := f.useRecipe(cmd, args)
 	if err != nil {
 		return err
 	}
-	rules, err := f.rules(cmd.Flags())
+	rules, err := f.buildRules(cmd.Flags())
 	if err != nil {
 		return err
 	}
@@ -81,11 +81,11 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 		return cli.Missing(cmd, "--as WHO")
 	}
 	if f.recipe.asCommand {
-		printSubscribe(env, place.name, f.as, cmd.Flags())
+		printSubscribe(env, wanted.name, f.as, cmd.Flags())
 		return nil
 	}
 	return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
-		name, err := place.freeName(cmd.Context(), s.Inbox)
+		name, err := wanted.freeName(cmd.Context(), s.Inbox)
 		if err == nil && f.recipe.renew {
 			rules, err = renewedRules(cmd.Context(), s.Inbox, name)
 		}
@@ -95,9 +95,9 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 		request := app.Subscribe{Name: name, Subscriber: f.as, Rules: rules}
 		done, err := s.Subscribe(cmd.Context(), request)
 		if err != nil {
-			return f.naming(err)
+			return f.withExpressionFlag(err)
 		}
-		done.Notes = append(done.Notes, place.notes...)
+		done.Notes = append(done.Notes, wanted.notes...)
 		if env.JSON {
 			env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
 		} else {
@@ -115,7 +115,7 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a stable name, such as the agent's role")
 	flags.StringVar(&f.queue, "queue", "", "create the subscription on this `QUEUE`, or replace its rules")
 	flags.StringVar(&f.filter, "filter", "", "a jq `EXPRESSION`; an item matches if any output is neither false nor null")
-	flags.StringVar(&f.selected, "select", "since-last-read", "`HOW` to choose items: since-last-read for all unread ones, latest for only the newest --limit ones, latest-per-key for only the newest of each key")
+	flags.StringVar(&f.selection, "select", "since-last-read", "`HOW` to choose items: since-last-read for all unread ones, latest for only the newest --limit ones, latest-per-key for only the newest of each key")
 	flags.StringVar(&f.limit, "limit", "", "at most `N` items per pull")
 	flags.StringVar(&f.consume, "consume", "on-read", "`HOW` an item is done: on-read once printed, on-ack once acked")
 	flags.StringVar(&f.share, "share", "all", "`HOW` to share items: all for each subscriber, one for only one of them")
@@ -132,8 +132,8 @@ func ruleFlags() []string {
 	return []string{"filter", "select", "limit", "consume", "share", "every", "template", "lease", "max-attempts", "start"}
 }
 
-// rules returns the rules that the flags describe (CMD-2), or nil without --queue.
-func (f *subscribeFlags) rules(flags *pflag.FlagSet) (*inbox.Rules, error) {
+// buildRules returns the rules that the flags describe (CMD-2), or nil without --queue.
+func (f *subscribeFlags) buildRules(flags *pflag.FlagSet) (*inbox.Rules, error) {
 	if !flags.Changed("queue") {
 		for _, name := range ruleFlags() {
 			if flags.Changed(name) {
@@ -144,7 +144,7 @@ func (f *subscribeFlags) rules(flags *pflag.FlagSet) (*inbox.Rules, error) {
 	}
 	rules := inbox.DefaultRules(f.queue)
 	rules.Filter, rules.Template = f.filter, f.template
-	if err := f.choices(&rules); err != nil {
+	if err := f.parseChoices(&rules); err != nil {
 		return nil, err
 	}
 	for _, each := range []struct{ name, text string }{{"filter", f.filter}, {"template", f.template}} {
@@ -152,13 +152,13 @@ func (f *subscribeFlags) rules(flags *pflag.FlagSet) (*inbox.Rules, error) {
 			return nil, &domain.Error{Code: domain.Expression, Text: fmt.Sprintf("--%s %q is empty", each.name, each.text), Remedy: "give a jq expression, or leave it out"}
 		}
 	}
-	if err := f.numbers(flags, &rules); err != nil {
+	if err := f.parseNumbers(flags, &rules); err != nil {
 		return nil, err
 	}
 	return &rules, rules.Check()
 }
 
-func (f *subscribeFlags) numbers(flags *pflag.FlagSet, rules *inbox.Rules) (err error) {
+func (f *subscribeFlags) parseNumbers(flags *pflag.FlagSet, rules *inbox.Rules) (err error) {
 	if flags.Changed("limit") {
 		if rules.Limit, err = cli.Number("limit", f.limit, 1); err != nil {
 			return err
@@ -168,31 +168,31 @@ func (f *subscribeFlags) numbers(flags *pflag.FlagSet, rules *inbox.Rules) (err 
 		return err
 	}
 	if flags.Changed("every") {
-		if rules.Every, err = duration("every", f.every); err != nil {
+		if rules.Every, err = parseDurationFlag("every", f.every); err != nil {
 			return err
 		}
 	}
-	rules.Lease, err = duration("lease", f.lease)
+	rules.Lease, err = parseDurationFlag("lease", f.lease)
 	return err
 }
 
-func (f *subscribeFlags) choices(rules *inbox.Rules) (err error) {
-	if rules.Select, err = choice("select", f.selected, inbox.SinceLastRead, inbox.Latest, inbox.LatestPerKey); err != nil {
+func (f *subscribeFlags) parseChoices(rules *inbox.Rules) (err error) {
+	if rules.Select, err = parseChoice("select", f.selection, inbox.SinceLastRead, inbox.Latest, inbox.LatestPerKey); err != nil {
 		return err
 	}
-	if rules.Consume, err = choice("consume", f.consume, inbox.OnRead, inbox.OnAck); err != nil {
+	if rules.Consume, err = parseChoice("consume", f.consume, inbox.OnRead, inbox.OnAck); err != nil {
 		return err
 	}
-	if rules.Share, err = choice("share", f.share, inbox.All, inbox.One); err != nil {
+	if rules.Share, err = parseChoice("share", f.share, inbox.All, inbox.One); err != nil {
 		return err
 	}
-	rules.Start, err = choice("start", f.start, inbox.StartAll, inbox.StartNew)
+	rules.Start, err = parseChoice("start", f.start, inbox.StartAll, inbox.StartNew)
 	return err
 }
 
-// choice parses a flag that has one of several values. Flags have a hyphen where the
+// parseChoice parses a flag that has one of several values. Flags have a hyphen where the
 // stored value has an underscore.
-func choice[T ~string](flag, text string, values ...T) (T, error) {
+func parseChoice[T ~string](flag, text string, values ...T) (T, error) {
 	names := make([]string, len(values))
 	for i, value := range values {
 		if names[i] = strings.ReplaceAll(string(value), "_", "-"); names[i] == text {
@@ -203,22 +203,22 @@ func choice[T ~string](flag, text string, values ...T) (T, error) {
 	return "", cli.Usage("use "+strings.Join(names[:last], ", ")+" or "+names[last], "--%s %q is unknown", flag, domain.Shorten(text))
 }
 
-// duration parses the duration in a flag and returns seconds (OBJ-6).
-func duration(flag, text string) (int64, error) {
+// parseDurationFlag parses the duration in a flag and returns seconds (OBJ-6).
+func parseDurationFlag(flag, text string) (int64, error) {
 	seconds, err := inbox.ParseDuration(text)
-	return seconds, ofFlag(flag, err)
+	return seconds, withFlagName(flag, err)
 }
 
-// ofFlag adds the flag to an error about its value.
-func ofFlag(flag string, err error) error {
+// withFlagName adds the flag to an error about its value.
+func withFlagName(flag string, err error) error {
 	if err == nil {
 		return nil
 	}
 	return &domain.Error{Code: domain.Invalid, Text: "--" + flag, Err: err}
 }
 
-// naming adds the flag to the error of an expression (CMD-3).
-func (f *subscribeFlags) naming(err error) error {
+// withExpressionFlag adds the flag to the error of an expression (CMD-3).
+func (f *subscribeFlags) withExpressionFlag(err error) error {
 	var broken *ports.CompileError
 	if !errors.As(err, &broken) {
 		return err

@@ -12,12 +12,15 @@ func TestCompletionsOfferWhatTheFlagsTake(t *testing.T) {
 	cmd := Subscribe(cli.NewEnv(cli.Program{}))
 	for name, read := range map[string]func(string) error{
 		"select": func(text string) error {
-			_, err := choice("select", text, inbox.SinceLastRead, inbox.Latest, inbox.LatestPerKey)
+			_, err := parseChoice("select", text, inbox.SinceLastRead, inbox.Latest, inbox.LatestPerKey)
 			return err
 		},
-		"consume": func(text string) error { _, err := choice("consume", text, inbox.OnRead, inbox.OnAck); return err },
-		"share":   func(text string) error { _, err := choice("share", text, inbox.All, inbox.One); return err },
-		"start":   func(text string) error { _, err := choice("start", text, inbox.StartAll, inbox.StartNew); return err },
+		"consume": func(text string) error { _, err := parseChoice("consume", text, inbox.OnRead, inbox.OnAck); return err },
+		"share":   func(text string) error { _, err := parseChoice("share", text, inbox.All, inbox.One); return err },
+		"start": func(text string) error {
+			_, err := parseChoice("start", text, inbox.StartAll, inbox.StartNew)
+			return err
+		},
 	} {
 		offer, ok := cmd.GetFlagCompletionFunc(name)
 		if !ok {

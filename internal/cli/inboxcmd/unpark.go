@@ -27,7 +27,7 @@ prints what it has unparked even if it then fails.
 			if all {
 				return cli.Operands()(cmd, args)
 			}
-			return items(cmd, args)
+			return requireIDs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if request.Items, err = named.IDs(args); err != nil {
@@ -39,7 +39,7 @@ prints what it has unparked even if it then fails.
 			if err := inbox.CheckSubscription(request.Subscription); err != nil {
 				return err
 			}
-			return WithTagged(cmd.Context(), env, named, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, named, func(in *app.Inbox) error {
 				var done []int64
 				if all {
 					done, err = service.UnparkAll(cmd.Context(), in, request.Subscription)

@@ -26,7 +26,7 @@ subscription, that is an error.`,
   tundish wait --due --as reviewer --timeout 10m`,
 		Args: cli.Operands("[NAME]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.request(env, cmd, args)
+			request, err := flags.buildRequest(env, cmd, args)
 			if err != nil {
 				return err
 			}
@@ -54,17 +54,17 @@ subscription, that is an error.`,
 
 // wait waits until a pull would deliver something (WAIT-1).
 func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
-	var out *app.Watcher
-	told := skipNotes{}
+	var watcher *app.Watcher
+	notedSkips := skipNotes{}
 	result := waitJSON{Subscription: request.Subscription, Subscriber: request.Subscriber}
 	err := s.Wait(ctx, func(ctx context.Context, reopened bool) (next app.Step, err error) {
 		if reopened {
-			if out, err = s.Inbox.Watch(request); err != nil {
+			if watcher, err = s.Inbox.Watch(request); err != nil {
 				return app.Rest, err
 			}
 		}
-		pending, err := out.Look(ctx)
-		told.note(env, pending.Skipped)
+		pending, err := watcher.Look(ctx)
+		notedSkips.note(env, pending.Skipped)
 		result.Items = pending.Items
 		switch {
 		case err != nil:
@@ -86,10 +86,10 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 // skipNotes notes each skipped subscription once.
 type skipNotes map[string]bool
 
-func (told skipNotes) note(env *cli.Env, skipped []app.Skip) {
+func (noted skipNotes) note(env *cli.Env, skipped []app.Skip) {
 	for _, skip := range skipped {
-		if !told[skip.Subscription] {
-			told[skip.Subscription] = true
+		if !noted[skip.Subscription] {
+			noted[skip.Subscription] = true
 			noteSkip(env, skip)
 		}
 	}

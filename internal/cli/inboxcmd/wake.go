@@ -58,13 +58,13 @@ session, or when the session is not interactive, as with "claude -p".`,
 				return cli.Usage("use one of "+strings.Join(host.Wakeable(), ", "), "tundish cannot wake a session of %q", args[0])
 			}
 			if flags.direct {
-				return guardWake(cmd.Context(), env)
+				return runWaiterAsChild(cmd.Context(), env)
 			}
 			every, err := cli.DurationFlag("every", flags.every)
 			if err != nil {
 				return err
 			}
-			waking := flags.waking(env, agentHost)
+			waking := flags.wakeHook(env, agentHost)
 			if waking.Nameless() || flags.transcript == "" && env.YieldsToOtherHook(agentHost, flags.plugin) {
 				return nil
 			}
@@ -89,11 +89,11 @@ session, or when the session is not interactive, as with "claude -p".`,
 	return cmd
 }
 
-func (f *wakeFlags) waking(env *cli.Env, agentHost host.Host) *session.WakeHook {
+func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHook {
 	hook := session.Hook{Host: agentHost, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
 	hook.Input = host.Input{Session: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ID)), Transcript: f.transcript}
 	if agentHost.Sessions.Notify != nil && f.process == 0 {
-		hook.Input = hookInput(env, agentHost, time.Now().Add(hookInputTime))
+		hook.Input = readHookInput(env, agentHost, time.Now().Add(hookInputTime))
 	}
 	return &session.WakeHook{
 		Hook: hook, Only: f.only, Program: shownProgram(env, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
@@ -101,9 +101,9 @@ func (f *wakeFlags) waking(env *cli.Env, agentHost host.Host) *session.WakeHook 
 	}
 }
 
-// guardWake waits in a second process, and exits with 2 only if that has printed mail. A Go program
+// runWaiterAsChild waits in a second process, and exits with 2 only if that has printed mail. A Go program
 // that crashes exits with 2 too, which would wake the session again and again (WAKE-3).
-func guardWake(ctx context.Context, env *cli.Env) error {
+func runWaiterAsChild(ctx context.Context, env *cli.Env) error {
 	self, err := os.Executable()
 	if err != nil {
 		return &domain.Error{Code: domain.IO, Text: "the path of this program is not known", Err: err}

@@ -28,7 +28,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 			return nil
 		}
 		w.Out = &stdio.Output{File: env.Stderr} // nothing but mail may be there
-		restore, err := mute(env)
+		restore, err := muteNotes(env)
 		if err != nil {
 			return err
 		}
@@ -41,8 +41,8 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 	return waitToWake(ctx, env, w.Host, waiter)
 }
 
-// mute discards notes until restore is called.
-func mute(env *cli.Env) (restore func(), err error) {
+// muteNotes discards notes until restore is called.
+func muteNotes(env *cli.Env) (restore func(), err error) {
 	before := env.Stderr
 	nowhere, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil {

@@ -114,7 +114,7 @@ func watchSettings(env *cli.Env) func() netprogram.PollerSettings {
 
 func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, error) {
 	if cmd.Flags().Changed("repo") || cmd.Flags().Changed("branch") {
-		only, err := f.named()
+		only, err := f.namedBranch()
 		return func(context.Context) []session.Upstream { return []session.Upstream{only} }, err
 	}
 	pushedSince := time.Now().Add(-24 * time.Hour)
@@ -130,8 +130,8 @@ func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, err
 	}, nil
 }
 
-// named returns the branch of the flags.
-func (f *watchFlags) named() (session.Upstream, error) {
+// namedBranch returns the branch of the flags.
+func (f *watchFlags) namedBranch() (session.Upstream, error) {
 	u := session.Upstream{Host: "github.com", Repo: strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(f.repo, "https://"), "/"), ".git"), Branch: f.branch}
 	if host, repo, _ := strings.Cut(u.Repo, "/"); strings.Contains(repo, "/") {
 		u.Host, u.Repo = strings.ToLower(host), repo
