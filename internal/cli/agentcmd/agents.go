@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Agents is tundish agents.
+// Agents returns the command tundish agents.
 func Agents(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "agents",

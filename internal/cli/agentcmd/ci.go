@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// CI is tundish ci.
+// CI returns the command tundish ci.
 func CI(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ci",

@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// Doctor is tundish doctor.
+// Doctor returns the command tundish doctor.
 func Doctor(env *cli.Env) *cobra.Command {
 	var options doctor.Options
 	cmd := cli.ReadOnly(&cobra.Command{

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	defaultLogEvents  = 50 // without --since
-	maxAgendaMessages = 5  // in the notes after the events
+	defaultLogEvents  = 50 // shown without --since
+	maxAgendaMessages = 5  // open messages that are listed after the events
 )
 
-// Log is tundish log.
+// Log returns the command tundish log.
 func Log(env *cli.Env) *cobra.Command {
 	var since string
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -110,8 +110,8 @@ func printHistory(env *cli.Env, query service.HistoryQuery, part service.History
 	}
 }
 
-// noteAgenda ends the log with what still needs the user, since events do not show whether their
-// cause has been mended. An empty name selects all agents (LOG-1.5).
+// noteAgenda prints what still needs the user, because the events do not show whether a problem has
+// been solved. An empty name selects all agents (LOG-1.5).
 func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
 	person := cmp.Or(env.Notifications().As, s.Sessions.Person())
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: maxAgendaMessages})

@@ -18,10 +18,10 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// mcpMaxBytes is the default limit of a pull. Hosts do not cut a text of this size.
+// mcpMaxBytes is the default size limit of a pull. No host truncates a result of this size.
 const mcpMaxBytes = 9000
 
-// MCP is tundish mcp.
+// MCP returns the command tundish mcp.
 func MCP(env *cli.Env) *cobra.Command {
 	var as, maxBytes, auto, plugin string
 	cmd := &cobra.Command{
@@ -47,7 +47,7 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 			switch agentHost, ok := host.Find(deps.Host); {
 			case cmd.Flags().Changed("auto") && !ok:
 				return cli.Usage("name the host that starts the server, such as codex", "--auto: there is no host %q", domain.Shorten(auto))
-			case ok && auto == "" && agentHost.ModeOf(env.Getenv) != host.Headless: // the name of the hooks, so that answers come back
+			case ok && auto == "" && agentHost.ModeOf(env.Getenv) != host.Headless: // use the same name as the hooks, so that they deliver the replies
 				deps.Role = cmp.Or(env.ServedSubscriber(agentHost), agentHost.Name)
 			}
 			if cmd.Flags().Changed("as") {
@@ -71,8 +71,8 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 	return cmd
 }
 
-// serve answers calls until the input ends or a signal comes. caller names the other side
-// for a person who starts the command in a terminal.
+// serve runs the MCP or JSON-RPC server until its input ends or a signal arrives. caller describes
+// the expected client, for a user who starts the command in a terminal.
 func serve(
 	ctx context.Context, env *cli.Env, deps netprogram.ServerDeps, caller string, run func(context.Context, netprogram.ServerDeps) error,
 ) error {

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Notifier is tundish notifier, which hooks start.
+// Notifier returns the hidden command tundish notifier, which hooks start.
 func Notifier(env *cli.Env) *cobra.Command {
 	var starter string
 	cmd := &cobra.Command{
@@ -31,7 +31,8 @@ func Notifier(env *cli.Env) *cobra.Command {
 	return cmd
 }
 
-// notifySettings returns the current settings at each call. It reads their file only after a change.
+// notifySettings returns a function that gives the current notification settings. It rereads their
+// file only after that has changed.
 func notifySettings(env *cli.Env) func() (person string, command []string, err error) {
 	var cache filecache.Cache[config.Notify]
 	path, _ := env.UserFile() // without it nothing is cached, and NotifySettings has the error

@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Pause is tundish pause.
+// Pause returns the command tundish pause.
 func Pause(env *cli.Env) *cobra.Command {
 	var lift bool
 	cmd := &cobra.Command{
@@ -68,7 +68,7 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 	if err != nil {
 		return fmt.Errorf("the length of the pause: %w", err)
 	}
-	if strings.Trim(duration, "0123456789") == "" { // elsewhere that means seconds, which few would mean here
+	if strings.Trim(duration, "0123456789") == "" { // elsewhere a bare number means seconds, which is unlikely to be meant here
 		return cli.Usage(fmt.Sprintf("write %dm for minutes, or %dh for hours", seconds, seconds), "the length of the pause: %q has no unit", duration)
 	}
 
@@ -83,7 +83,8 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 	return nil
 }
 
-// liftPause prints the pauses that remain, since one of them may still hold for the name.
+// liftPause ends the pause of name, or all pauses. It prints those that remain, because one of them
+// may still apply to name.
 func liftPause(ctx context.Context, env *cli.Env, name string) error {
 	lifted, err := env.Sessions().LiftPause(ctx, name, time.Now())
 	if err != nil {

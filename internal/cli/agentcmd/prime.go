@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Prime is tundish prime.
+// Prime returns the command tundish prime.
 func Prime(env *cli.Env) *cobra.Command {
 	var as string
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -63,7 +63,8 @@ item 17. Ack it before you act on it; exit 3 means another agent has it: leave i
 Read more: tundish docs list; tundish <command> --help
 `
 
-// flagsLine names the flags that the commands of primeText need to find the same mail.
+// flagsLine returns a line with the flags that the commands in primeText need to use this database,
+// or "" if they need none.
 func flagsLine(env *cli.Env) string {
 	flags, found := strings.CutPrefix(env.CommandLine(), "tundish ")
 	if !found {
@@ -113,7 +114,8 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	return err
 }
 
-// introduction says how an agent writes to others. person may be empty.
+// introduction returns the text that tells the agent who how to write to others. as is the flag
+// --as for its commands, or empty. person may be empty.
 func introduction(program, as, who, person string) string {
 	quoting := `In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
 lines as a here-document: <<'EOF' in place of '<text>'.`
@@ -135,8 +137,9 @@ You are the agent %s. Other agents can send you messages, and you can write to t
 	return text
 }
 
-// buildsIntroduction says how the agent hears of builds. It says nothing if no webhook has brought one,
-// or if the agent gets those of all branches, or of whichever it is on.
+// buildsIntroduction returns the text that tells an agent how it learns of failed builds. It
+// returns "" if the agent already gets them from webhooks, or if it has no poller's subscription
+// and no webhook has arrived.
 func buildsIntroduction(all app.Overview, who, program, as string) string {
 	reads := func(is func(inbox.Subscription) bool) bool {
 		return slices.ContainsFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool {
@@ -160,7 +163,7 @@ func buildsIntroduction(all app.Overview, who, program, as string) string {
 `, program, as, program, as)
 }
 
-// otherAgentsText lists as many names as fit in room bytes.
+// otherAgentsText lists as many names as fit in room bytes, and counts the rest.
 func otherAgentsText(names []string, room int) string {
 	if len(names) == 0 {
 		return "No other agent has read mail here yet.\n"

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// RPC is tundish rpc.
+// RPC returns the command tundish rpc.
 func RPC(env *cli.Env) *cobra.Command {
 	var as string
 	cmd := &cobra.Command{

@@ -20,7 +20,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Send is tundish send.
+// Send returns the command tundish send.
 func Send(env *cli.Env) *cobra.Command {
 	var as, wait string
 	cmd := &cobra.Command{
@@ -59,7 +59,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 				return err
 			}
 			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
-				if _, err := s.Recipients(request); err != nil { // before somebody types the text
+				if _, err := s.Recipients(request); err != nil { // fail before the user types the text
 					return err
 				}
 				if request.Text, err = messageText(env, args[1:]); err != nil {
@@ -82,15 +82,16 @@ others, it exits 1 immediately and names the message to answer first.`,
 	return cmd
 }
 
-// startNotifierFor lets a script's message notify the person although no session is open. An agent's shell
-// may be a sandbox, so there it is left to hooks.
+// startNotifierFor starts the notifier if the message is for the user, so that a script's message
+// notifies even while no session is open. In an agent's shell, which may be a sandbox, it leaves
+// that to the hooks.
 func startNotifierFor(ctx context.Context, env *cli.Env, to string) {
 	if settings := env.Notifications(); settings.Command != nil && len(host.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
 		env.StartNotifier(ctx, nil)
 	}
 }
 
-// Reply is tundish reply.
+// Reply returns the command tundish reply.
 func Reply(env *cli.Env) *cobra.Command {
 	var as string
 	cmd := &cobra.Command{
@@ -136,8 +137,8 @@ recipient.`,
 	return cmd
 }
 
-// textOperands checks the arguments of a command that takes a text. If there are too
-// many, the shell has split a text without quotation marks.
+// textOperands checks the arguments of a command that takes a text. If there are too many, the text
+// lacked quotation marks and was split by the shell.
 func textOperands(name string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) > 2 {
@@ -147,8 +148,9 @@ func textOperands(name string) cobra.PositionalArgs {
 	}
 }
 
-// messageText returns the text of a message: an argument, or standard input without its last
-// newline. A stray byte in a log does not stop the report of a failure (IN-1).
+// messageText returns the text of a message: the argument, or else standard input without its last
+// newline. It escapes bytes that are not UTF-8, so that a stray byte in a log does not prevent the
+// report of a failure (IN-1).
 func messageText(env *cli.Env, args []string) (given string, err error) {
 	if len(args) == 1 && args[0] != "-" {
 		given = args[0]
@@ -156,7 +158,7 @@ func messageText(env *cli.Env, args []string) (given string, err error) {
 		return "", err
 	}
 	if utf8.ValidString(given) || len(given) > inbox.MaxMessageBytes || strings.Contains(given, "\x00") {
-		return given, nil // a send refuses a long text, and a binary file
+		return given, nil // Send itself refuses a text that is too long or binary
 	}
 	env.Note(`the text has bytes that are not UTF-8; they are sent in the form \xfc`)
 	return escapeInvalid(given), nil

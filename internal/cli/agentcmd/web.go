@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Web is tundish web.
+// Web returns the command tundish web.
 func Web(env *cli.Env) *cobra.Command {
 	var open bool
 	deps := netprogram.WebDeps{}
@@ -42,7 +42,7 @@ You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 			}
 			deps.Ready = func(address string) {
 				env.Print("%s\n", address)
-				_ = env.Flush() // the page works without it, and a service has no reader
+				_ = env.Flush() // the page works even if nobody reads this, as under a service manager
 				if open {
 					openBrowser(context.WithoutCancel(cmd.Context()), env, address)
 				}
@@ -57,7 +57,7 @@ You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 	return cmd
 }
 
-// serveWeb serves the page until a signal comes. The database stays open.
+// serveWeb serves the page until a signal arrives. It keeps the database open all that time.
 func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error {
 	settings, path, err := env.Configuration()
 	if err != nil {
@@ -78,13 +78,13 @@ func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error 
 			if now := env.Clock.Now(); !now.IsZero() {
 				return now.Local()
 			}
-			return time.Now() // a server has not said yet what time it is
+			return time.Now() // the database server's time is not known yet
 		}
 		return env.Net.Web(ctx, deps)
 	})
 }
 
-// openBrowser opens an address where there is a display.
+// openBrowser opens an address in the user's browser, or prints a note if it cannot.
 func openBrowser(ctx context.Context, env *cli.Env, address string) {
 	program, args := "xdg-open", []string{address}
 	switch {

@@ -12,13 +12,13 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// ackFlags are those of ack.
+// ackFlags holds the flags of tundish ack.
 type ackFlags struct {
 	claimFlags
 	through, note string
 }
 
-// Ack is tundish ack.
+// Ack returns the command tundish ack.
 func Ack(env *cli.Env) *cobra.Command {
 	var flags ackFlags
 	cmd := &cobra.Command{
@@ -98,7 +98,7 @@ func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) 
 	return nil
 }
 
-// noteAcked prints notes about an ack that may surprise the subscriber.
+// noteAcked prints a note for each fact about an ack that may surprise the subscriber.
 func noteAcked(env *cli.Env, done app.Acked) {
 	if done.WasParked {
 		env.Note("item %d had been parked in %s: its last lease ran out", done.Item, done.Subscription)

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// claimFlags are those of the commands by which a subscriber claims items.
+// claimFlags holds the flags that ack, nack and extend share.
 type claimFlags struct {
 	subscriber, subscription string
 	tags                     Tags
@@ -23,7 +23,7 @@ func (f *claimFlags) define(env *cli.Env, cmd *cobra.Command, verb string) {
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 }
 
-// parseIDs returns the items of a call, and the errors that need no database.
+// parseIDs returns the ids in args. It also checks the flags as far as that needs no database.
 func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, err error) {
 	if ids, err = f.tags.IDs(args); err != nil {
 		return nil, err
@@ -37,8 +37,8 @@ func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, e
 	return ids, err
 }
 
-// WithCheckedTags is WithExisting for a command that names items. It also checks the queues of
-// their tags.
+// WithCheckedTags opens an existing database, checks that each tag's item is in the queue that the
+// tag names, and then calls do.
 func WithCheckedTags(ctx context.Context, env *cli.Env, named Tags, do func(*app.Inbox) error) error {
 	return env.WithExisting(ctx, func(in *app.Inbox) error {
 		if err := named.Check(ctx, in); err != nil {
@@ -48,12 +48,13 @@ func WithCheckedTags(ctx context.Context, env *cli.Env, named Tags, do func(*app
 	})
 }
 
-// requireIDs requires at least one id.
+// requireIDs is a cobra.PositionalArgs that requires at least one id.
 func requireIDs(cmd *cobra.Command, args []string) error {
 	return cli.Operands("ID")(cmd, args[:min(len(args), 1)])
 }
 
-// claimJSON is the result of an ack, or says which subscriber has the item.
+// claimJSON is the JSON output of a successful ack, and of an ack, nack or extend that was refused
+// because another subscriber has the item.
 type claimJSON struct {
 	Item         int64  `json:"item"`
 	Subscription string `json:"subscription,omitempty"`
@@ -61,13 +62,13 @@ type claimJSON struct {
 	Nacked       *bool  `json:"nacked,omitempty"`
 	Extended     *bool  `json:"extended,omitempty"`
 	Owner        string `json:"owner"`
-	At           int64  `json:"at,omitempty"`    // when another acked it
-	Until        int64  `json:"until,omitempty"` // when another's lease ends
+	At           int64  `json:"at,omitempty"`    // when the other subscriber acked the item
+	Until        int64  `json:"until,omitempty"` // when the other subscriber's lease ends
 }
 
-// reportClaimed prints which subscriber has the item, if that is the error. If the call has
-// several items, standard error names the item (ACK-1, ACK-3). result says which command
-// was refused.
+// reportClaimed prints which subscriber has the item if err is an *inbox.ClaimedError, and returns
+// the command's error. result identifies the refused command, and items is the number of ids in the
+// call. If there are several, the error is printed too, because it names the item (ACK-1, ACK-3).
 func reportClaimed(env *cli.Env, err error, items int, result claimJSON) error {
 	claimed, ok := errors.AsType[*inbox.ClaimedError](err)
 	if !ok {

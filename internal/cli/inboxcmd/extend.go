@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Extend is tundish extend.
+// Extend returns the command tundish extend.
 func Extend(env *cli.Env) *cobra.Command {
 	var flags claimFlags
 	var lease string

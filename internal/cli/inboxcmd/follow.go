@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Follow is tundish follow.
+// Follow returns the command tundish follow.
 func Follow(env *cli.Env) *cobra.Command {
 	var flags pullFlags
 	cmd := &cobra.Command{
@@ -51,14 +51,14 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 	return cmd
 }
 
-// follow pulls whenever there is something, until a signal comes (WAIT-3).
+// follow pulls whenever there are new items, until a signal arrives (WAIT-3).
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	notedSkips := skipNotes{}
 	out := &slowOutput{file: env.Stdout}
-	healthy := false // Wait has seen a look succeed since the start or the last error
+	healthy := false // a pull has succeeded since the start, or since the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
-			out.unmarked = nil // it is from another database
+			out.unmarked = nil // that text came from the replaced database
 		}
 		for ctx.Err() == nil || out.unmarked != nil {
 			if ready, err := out.waitUntilReady(); err != nil {
@@ -76,14 +76,14 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			if healthy = err == nil; err != nil || pulled.Delivered == 0 {
 				return app.Rest, err
 			}
-			if !wasHealthy && ctx.Err() == nil { // only then does Wait outlast an outage in this backlog (SRV-3)
+			if !wasHealthy && ctx.Err() == nil { // Wait survives an outage only after it has seen a check succeed (SRV-3)
 				return app.Soon, nil
 			}
 		}
 		return app.Rest, nil
 	})
 	if ctx.Err() != nil {
-		_, _ = out.waitUntilReady() // to complete the last line, if the reader still reads
+		_, _ = out.waitUntilReady() // complete the last line, if the reader is still there
 	}
 	return cli.ExitBySignal(err)
 }

@@ -9,27 +9,27 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
-// slowOutput is standard output for follow, whose reader may be slow. A pull holds the
-// write lock while it writes, so it never waits for the reader. What does not fit into
-// the pipe is written later. The next pull has the same text, and then marks its items
-// (WAIT-3).
+// slowOutput is the standard output of follow, whose reader may be slow. A pull holds the write
+// lock while it writes, so Write never waits for the reader. If the text does not fit into the
+// pipe, the pull fails, and waitUntilReady writes the rest. The next pull then produces the same
+// text, which Write accepts without writing it again, and so marks the items as delivered (WAIT-3).
 type slowOutput struct {
 	file            *os.File
-	unmarked        []byte // begun, and not marked yet
-	unwritten       []byte // of text: what is not written yet
-	hasLargeBatches bool   // batches may need more room than one chunk
+	unmarked        []byte // a text that is at least partly written, but whose items are not marked as delivered
+	unwritten       []byte // the end of unmarked that is still to be written
+	hasLargeBatches bool   // a text has exceeded stdio.Chunk, so the pipe must be empty before each pull
 
-	written chan []byte // gets the text of the last Write when that ends; nil if it failed
+	written chan []byte // receives the text of the last Write when that returns; is only closed if it failed
 }
 
-// errSlowReader says that the reader has not taken the whole text yet.
+// errSlowReader reports that the pipe had no room for the whole text.
 var errSlowReader = errors.New("the reader is slow")
 
-// readerWait is how long one look waits for a slow reader.
+// readerWait is how long one call of waitUntilReady waits for a slow reader.
 const readerWait = 250 * time.Millisecond
 
-// SetWriteDeadline lets the pull abandon a Write that blocks all the same, as on a stalled
-// terminal. Call resume then.
+// SetWriteDeadline lets the pull abandon a Write that blocks anyway, as on a stalled terminal. The
+// caller must then call resume.
 func (o *slowOutput) SetWriteDeadline(time.Time) error {
 	o.written = make(chan []byte, 1)
 	return nil
@@ -42,7 +42,8 @@ func (o *slowOutput) resume() {
 	}
 }
 
-// Write writes as much as fits now. It succeeds if the reader has the whole text already.
+// Write writes as much of text as fits without blocking, and returns errSlowReader if that is not
+// all. If text is the same as the unmarked text, Write succeeds without writing.
 func (o *slowOutput) Write(text []byte) (n int, err error) {
 	defer func() {
 		if err == nil {
@@ -64,7 +65,7 @@ func (o *slowOutput) Write(text []byte) (n int, err error) {
 	n, err = stdio.WriteUntil(o.file, text, time.Now())
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = errSlowReader
-		if n == len(text) { // where a write cannot be bounded
+		if n == len(text) { // on systems without write deadlines
 			return n, nil
 		}
 		if n > 0 {
@@ -74,8 +75,8 @@ func (o *slowOutput) Write(text []byte) (n int, err error) {
 	return n, err
 }
 
-// waitUntilReady writes the rest of the last text, and reports whether another one can be written.
-// It waits a moment for both. If the reader has gone, it returns an error.
+// waitUntilReady writes the rest of the last text, and reports whether there is room for another.
+// It waits for readerWait at most. It returns an error if the reader has gone.
 func (o *slowOutput) waitUntilReady() (bool, error) {
 	until := time.Now().Add(readerWait)
 	n, err := stdio.WriteUntil(o.file, o.unwritten, until)

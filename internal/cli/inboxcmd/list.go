@@ -21,7 +21,7 @@ type listFlags struct {
 	parked              bool
 }
 
-// List is tundish list.
+// List returns the command tundish list.
 func List(env *cli.Env) *cobra.Command {
 	var flags listFlags
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -122,8 +122,8 @@ func listQueues(ctx context.Context, env *cli.Env, in *app.Inbox) error {
 	return nil
 }
 
-// NoteIfQueueMissing prints a note if a queue has neither items nor subscriptions, because its
-// name may be mistyped (CARE-6). It ignores errors, because the command has
+// NoteIfQueueMissing prints a note if a queue has neither items nor subscriptions, because its name
+// may be mistyped (CARE-6). It reports whether it did. It ignores errors, because the command has
 // already read the database.
 func NoteIfQueueMissing(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) (missing bool) {
 	all, err := in.Overview(ctx)
@@ -148,7 +148,7 @@ func NoteIfQueueMissing(ctx context.Context, env *cli.Env, in *app.Inbox, queue 
 	return true
 }
 
-// applyFilters reads the flags that narrow a list.
+// applyFilters checks the flags that select items, and copies them into request.
 func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.List) error {
 	var filters []string
 	for _, name := range []string{"key", "since", "text"} {
@@ -183,7 +183,7 @@ func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.L
 	return withFlagName("since", err)
 }
 
-// listScheduled prints what waits for its time, the next one first.
+// listScheduled prints the scheduled items, the soonest first.
 func listScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) error {
 	waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit)
 	for _, m := range waiting {

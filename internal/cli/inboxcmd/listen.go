@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Listen is tundish listen.
+// Listen returns the command tundish listen.
 func Listen(env *cli.Env) *cobra.Command {
 	var address string
 	cmd := &cobra.Command{
@@ -64,7 +64,7 @@ on loopback only, so use a tunnel or "gh webhook forward". See
 	return cmd
 }
 
-// readWebhooks reads the secrets of all senders.
+// readWebhooks returns the configured webhooks with their secrets. It fails if there are none.
 func readWebhooks(settings config.Listen) (all []netprogram.Webhook, err error) {
 	for _, hook := range settings.Webhooks {
 		secret, err := hook.Secret()
@@ -82,8 +82,8 @@ func readWebhooks(settings config.Listen) (all []netprogram.Webhook, err error) 
 // githubEvents are the events that the recipes read.
 const githubEvents = "workflow_run,check_run,status,push,pull_request,pull_request_review,pull_request_review_comment,issue_comment"
 
-// printListenInstructions prints the address of the server, and commands that send events to it
-// (HOOK-IN-5).
+// printListenInstructions prints the server's address, and for each sender a command that sends
+// events to it (HOOK-IN-5). read is the result of readWebhooks.
 func printListenInstructions(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
 	env.Print("Webhooks become items until you stop this command. Events that are sent while it is stopped are lost.\n")
 	for i, hook := range settings.Webhooks {
@@ -105,11 +105,11 @@ func printListenInstructions(env *cli.Env, settings config.Listen, read []netpro
 			env.Print("GitLab.com disables a webhook that keeps failing. After a break, send a test event from its settings.\n")
 		}
 	}
-	_ = env.Flush() // a server needs no reader
+	_ = env.Flush() // the server works even if nobody reads this
 }
 
-// shellSecret returns how a shell gets the secret from its file. Cat would keep a byte order mark
-// and a carriage return, which are not part of it.
+// shellSecret returns a shell expression that reads the secret from its file. If the file has extra
+// bytes, such as a byte order mark or a carriage return, the expression filters them out.
 func shellSecret(path, secret string) string {
 	info, err := os.Stat(path)
 	if err == nil && info.Size() > int64(len(secret+"\n")) && domain.Plain(secret) && !strings.Contains(secret, " ") {

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Nack is tundish nack.
+// Nack returns the command tundish nack.
 func Nack(env *cli.Env) *cobra.Command {
 	var flags claimFlags
 	var delay, reason string

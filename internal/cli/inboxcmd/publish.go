@@ -1,5 +1,9 @@
-// Package inboxcmd has the commands of the inbox: they publish, subscribe, read and
-// acknowledge items.
+// Package inboxcmd defines the commands that publish, subscribe to, read and acknowledge items, and
+// also status, watch and wake.
+//
+// Each command has a file of its name, with an exported function that returns its cobra.Command. A
+// command parses its flags, calls app or service, and prints the result. nack.go is a short
+// example; pull.go and pull_hook.go are the path that every hook takes.
 package inboxcmd
 
 import (
@@ -30,7 +34,7 @@ type publishFlags struct {
 	lines                  bool
 }
 
-// Publish is tundish publish.
+// Publish returns the command tundish publish.
 func Publish(env *cli.Env) *cobra.Command {
 	var flags publishFlags
 	cmd := &cobra.Command{
@@ -59,9 +63,9 @@ counted in dropped=.`,
 				return err
 			}
 			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
-				if flags.lines { // which may go on for days
+				if flags.lines { // the input may last for days, so check the database first
 					if _, err := s.Inbox.Now(cmd.Context()); err != nil {
-						return err // a server that was never reached
+						return err // the server cannot be reached
 					}
 					env.Notes(s.DurationNotes(message))
 					env.Notes(s.QueueNameNotes(cmd.Context(), message.Queue))
@@ -83,8 +87,8 @@ counted in dropped=.`,
 	return cmd
 }
 
-// publishOperands checks the arguments. If there are too many, the shell has probably
-// split JSON without quotation marks (CMD-5).
+// publishOperands checks the arguments. If there are too many, the JSON probably lacked quotation
+// marks and was split by the shell (CMD-5).
 func publishOperands(cmd *cobra.Command, args []string) error {
 	if err := cli.Operands("QUEUE", "[JSON]")(cmd, args[:min(len(args), 2)]); err != nil {
 		return err
@@ -102,8 +106,8 @@ func publishOperands(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// buildMessage returns what the flags say, and the errors that need neither input nor
-// database.
+// buildMessage returns the message that the flags describe, without its payload. It checks
+// everything that needs neither the input nor the database.
 func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue string) (app.Message, error) {
 	message := app.Message{Queue: queue, KeySelector: f.keySelector, Dedupe: f.dedupe, DedupeSelector: f.dedupeSelector}
 	if err := inbox.CheckQueue(queue); err != nil {
@@ -157,7 +161,7 @@ func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message a
 	return env.FlushStored(fmt.Sprintf("the item is stored under id %d", published.ID), "publish")
 }
 
-// dedupeFlag returns the flag that made a message a duplicate.
+// dedupeFlag returns the flag, with its value, by which a message was recognized as a duplicate.
 func dedupeFlag(m app.Message) string {
 	if m.DedupeSelector != "" {
 		return "--dedupe-jq " + m.DedupeSelector
@@ -183,8 +187,8 @@ func readPayload(env *cli.Env) ([]byte, error) {
 	return payload, nil
 }
 
-// longInputError returns the error for an input whose start is too long already. It reads no more,
-// because the input may never end (IN-2).
+// longInputError returns the error for an input that exceeds the limit; start is what has been
+// read. It reads no more to find the size, because the input may never end (IN-2).
 func longInputError(input *os.File, start []byte) error {
 	var size int64
 	if info, err := input.Stat(); err == nil && info.Mode().IsRegular() {
@@ -197,7 +201,8 @@ func longInputError(input *os.File, start []byte) error {
 	return err
 }
 
-// tooLongError returns the error for more than an item holds. Size is 0 if it is not known.
+// tooLongError returns the error for a payload that exceeds the size limit. size is 0 if it is
+// unknown.
 func tooLongError(what string, size int64) *domain.Error {
 	length := fmt.Sprintf("at least %d bytes", app.MaxPayloadBytes+1)
 	if size > 0 {
@@ -218,8 +223,8 @@ func hasLines(text []byte) bool {
 	return len(rest) > 0 && json.Valid(first)
 }
 
-// payloadHint guesses what is wrong with a payload that is not JSON (CMD-5). It returns
-// "" if the error itself says what to do.
+// payloadHint guesses why a payload is not JSON, and returns a remedy, or "" if it has none
+// (CMD-5). argument says that the payload came from the command line and not from standard input.
 func payloadHint(queue, text string, argument bool) string {
 	text = strings.TrimSpace(text)
 	switch {
@@ -241,7 +246,7 @@ func payloadHint(queue, text string, argument bool) string {
 	return ""
 }
 
-// looksLikeFile reports whether an argument looks like a file's name, or is one.
+// looksLikeFile reports whether an argument names an existing file, or ends with ".json".
 func looksLikeFile(word string) bool {
 	if strings.ContainsAny(word, "{}[]\"'\n") {
 		return false
@@ -250,7 +255,7 @@ func looksLikeFile(word string) bool {
 	return err == nil && info.Mode().IsRegular() || strings.HasSuffix(word, ".json")
 }
 
-// withHint adds a remedy to an error about a payload that has none.
+// withHint sets the remedy of an error about a payload, unless it has one already.
 func withHint(err error, hint string) error {
 	var e *domain.Error
 	if hint == "" || !errors.As(err, &e) || e.Code != domain.Payload || e.Remedy != "" {

@@ -22,20 +22,21 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Bounds of one commit of publish --lines (PUB-3).
+// The most lines and bytes that publish --lines stores in one commit (PUB-3).
 const (
 	batchLines = 500
 	batchBytes = app.MaxPayloadBytes
 )
 
-// lineBatch has the lines that wait for the next commit, and the counts of those before.
+// lineBatch holds the lines that wait for the next commit, and counts the outcomes of all earlier
+// lines.
 type lineBatch struct {
 	drafts      []app.Draft
 	bytes       int
 	first, last int64 // line numbers
 
 	stored, refused, duplicates int64
-	preamble                    []refusedLine // text before the first JSON document
+	preamble                    []refusedLine // refused lines that are not reported yet, because they may be a preamble
 }
 
 // refusedLine is a line that is not stored, and the reason.
@@ -44,8 +45,8 @@ type refusedLine struct {
 	err    error
 }
 
-// maxPreamble is how many lines of text a program may print before its first JSON
-// document. Older versions of gh webhook forward do that. These lines count as no error.
+// maxPreamble is how many lines of prose may precede the first JSON document without counting as
+// errors. Older versions of gh webhook forward print such lines.
 const maxPreamble = 5
 
 // publishLines publishes each line of standard input as an item (PUB-3).
@@ -55,7 +56,7 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes}
 	var batch lineBatch
 	for {
-		var until time.Time // wait for the first line of a batch, and take further ones only if they are there
+		var until time.Time // block for the first line of a batch, and then take only lines that are already there
 		if len(batch.drafts) > 0 {
 			until = time.Now()
 		}
@@ -84,10 +85,9 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 
 func (b *lineBatch) isFull() bool { return len(b.drafts) >= batchLines || b.bytes >= batchBytes }
 
-// addLine checks a line and adds it to the batch. If the line is wrong, addLine reports
-// it and leaves it out. It returns an error only if no line can be stored: if the
-// input has another encoding, if an expression does not compile, or
-// if the failure has nothing to do with the line.
+// addLine adds a valid line to the batch, and reports an invalid one. It returns an error only if
+// no further line could be stored either: the input has the wrong encoding, an expression does not
+// compile, or the failure is unrelated to the line.
 func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, b *lineBatch, line stdio.Line, number int64) error {
 	if err := domain.CheckEncoding("standard input", line.Text); err != nil && number == 1 {
 		return &domain.Error{Code: domain.Payload, Text: "nothing was stored", Err: err}
@@ -114,6 +114,8 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 	return nil
 }
 
+// refuseLine records a line that cannot be stored, and reports it unless it may be part of a
+// preamble. If the error is not the line's fault, refuseLine returns it.
 func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error {
 	var uncompiled *ports.CompileError
 	switch domain.CodeOf(line.err) {
@@ -132,7 +134,7 @@ func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error
 	return nil
 }
 
-// isProse reports whether a line is words for a person, and neither JSON nor a damaged piece of it.
+// isProse reports whether a line is text for a person, and not JSON or a fragment of JSON.
 func isProse(line []byte) bool {
 	line = bytes.TrimSpace(line)
 	first, _ := utf8.DecodeRune(line)
@@ -140,7 +142,7 @@ func isProse(line []byte) bool {
 		bytes.Count(line, []byte(`"`))%2 == 0 && !bytes.HasSuffix(line, []byte("]"))
 }
 
-// reportRefused reports the lines that are refused.
+// reportRefused prints and counts the refused lines that have been held back.
 func reportRefused(env *cli.Env, b *lineBatch) {
 	for _, line := range b.preamble {
 		b.refused++
@@ -185,7 +187,7 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 	return nil
 }
 
-// withStoredCount adds to an error how many items were stored before.
+// withStoredCount adds to an error how many items were stored before it.
 func (b *lineBatch) withStoredCount(err error) error {
 	if b.stored == 0 {
 		return err
@@ -193,7 +195,7 @@ func (b *lineBatch) withStoredCount(err error) error {
 	return &domain.Error{Code: domain.CodeOf(err), Text: fmt.Sprintf("stopped after %d stored items", b.stored), Err: err}
 }
 
-// finalError returns the result after the end of the input.
+// finalError returns the command's error at the end of the input, or nil if no line was refused.
 func (b *lineBatch) finalError() error {
 	if b.refused == 0 {
 		return nil

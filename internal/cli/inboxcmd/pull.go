@@ -15,13 +15,14 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
+// pullFlags holds the flags of pull. follow and wait use some of them too.
 type pullFlags struct {
 	as, maxBytes, timeout string
 	due, peek             bool
 	hook                  hookFlags
 }
 
-// Pull is tundish pull.
+// Pull returns the command tundish pull.
 func Pull(env *cli.Env) *cobra.Command {
 	var flags pullFlags
 	cmd := &cobra.Command{
@@ -133,8 +134,9 @@ func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string
 	return request, err
 }
 
-// setReplyProgram makes the commands in messages use the database of this pull. Otherwise an
-// answer would go to the default database (MSG-3). Other texts do not change.
+// setReplyProgram makes the reply commands in delivered messages name this pull's database.
+// Otherwise a reply would go to the default database (MSG-3). Items other than messages are
+// unaffected.
 func setReplyProgram(env *cli.Env, request *app.Pull) {
 	request.Program, request.MessagesOnly = shownProgram(env, request.MaxBytes), true
 }
@@ -142,8 +144,8 @@ func setReplyProgram(env *cli.Env, request *app.Pull) {
 // defaultMaxBytes is inbox.DefaultMaxBytes as the text of a flag.
 const defaultMaxBytes = "1024"
 
-// checkOutputOpen returns an error if standard output was closed, because then nothing can be
-// delivered.
+// checkOutputOpen returns an error if standard output is closed, because items would then be marked
+// as delivered and be lost.
 func checkOutputOpen(env *cli.Env) error {
 	if env.Output == stdio.Open {
 		return nil
@@ -167,7 +169,8 @@ func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) e
 	})
 }
 
-// withTimeLimit calls do with the time limit of the pull.
+// withTimeLimit opens the inbox, and calls do with a context that ends at the time limit. It prints
+// a note for each subscription that the pull has skipped.
 func withTimeLimit(env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(context.Context, *app.Inbox) (app.Pulled, error)) error {
 	if err := checkOutputOpen(env); err != nil {
 		return err

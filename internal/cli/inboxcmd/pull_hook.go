@@ -22,11 +22,11 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Bounds of a pull in a hook (HOOK-1).
+// The time limits of a pull in a hook (HOOK-1).
 const (
-	hookTime       = 2 * time.Second         // unless the environment or --timeout say another
-	serverHookTime = 4500 * time.Millisecond // for a server, which may be far away; hosts wait 5 s
-	hookInputTime  = 200 * time.Millisecond  // from the first look at standard input
+	hookTime       = 2 * time.Second         // the default, without a limit from the environment or --timeout
+	serverHookTime = 4500 * time.Millisecond // the default with a database server, which may be far away; hosts wait 5 s
+	hookInputTime  = 200 * time.Millisecond  // the longest wait for the host's standard input
 )
 
 type hookFlags struct {
@@ -34,7 +34,7 @@ type hookFlags struct {
 	subagents   bool
 	auto        bool
 	recipes     []string
-	plugin      bool // the host's plugin runs this, and not a hook that init has installed
+	plugin      bool // the hook belongs to the host's plugin, and was not installed by init
 }
 
 func (f *hookFlags) define(flags *pflag.FlagSet) {
@@ -62,7 +62,8 @@ func (f *hookFlags) complete(cmd *cobra.Command) {
 	}
 }
 
-// findHost returns the host in --hook. Ok is false without that flag.
+// findHost returns the host that --hook names, and checks the flags that depend on it. ok is false
+// if --hook was not given.
 func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err error) {
 	if !flags.Changed("hook") {
 		for _, name := range []string{"event", "subagents", "auto", "recipe"} {
@@ -83,10 +84,12 @@ func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err er
 	return h, true, nil
 }
 
-// pullInHook pulls at an event of a host (HOOK-1). If the host takes no text at the
-// event, or in a subagent, nothing is printed or taken, and only a push opens the database. If the
-// host has ended the shell of the hook, nobody reads the output, and the write fails
-// (HOOK-2).
+// pullInHook handles one event of a host (HOOK-1). It records the end of a session or a dialog, or
+// else delivers mail.
+//
+// If the host accepts no text at the event, or the event is a subagent's, it delivers nothing, and
+// opens the database only to record a push. If the host has killed the hook's shell, the write
+// fails, so that nothing is marked as delivered (HOOK-2).
 func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull, limit timeLimit, f hookFlags) (err error) {
 	if env.YieldsToOtherHook(h, f.plugin) {
 		return nil
@@ -108,7 +111,8 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if hook.Input = readHookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
-		// Without a deadline the store shortens its log at the end. No mail is lost if the host kills that.
+		// The store gets the context without a deadline, so that it truncates its log when it
+		// closes. No mail is lost if the host kills the process during that.
 		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
 	}
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.Dialog {
@@ -128,7 +132,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 			return nil
 		}
 		if err := limit.checkExpired(env.Begun); err != nil {
-			return err // standard input may have had more to say
+			return err // the time limit may have cut standard input short
 		}
 		env.Note("nothing was pulled: %s", why)
 		return nil
@@ -143,18 +147,18 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	})
 }
 
-// recordFailure adds the error of a hook or a waiter to the history, since hosts hide it or show it
-// only for a moment (LOG-1).
+// recordFailure records the error of a hook or a waiter in the history, because hosts hide such
+// errors or show them only briefly (LOG-1). part is "hook" or "waiter".
 func recordFailure(env *cli.Env, hook *session.Hook, part string, err error) {
 	if _, isFailure := errors.AsType[*domain.Error](err); isFailure { // others only set the exit code
 		env.Sessions().RecordHookError(hook, part, err)
 	}
 }
 
-// shownProgram returns how commands begin in the text of a hook. The agent's shell does
-// not know the flags of its hook, and without them an answer would go to another database
-// (HOOK-7). If they would fill the text, it has an ellipsis instead. Such a command does
-// nothing.
+// shownProgram returns the start of the commands in a hook's text, such as "tundish --db
+// /srv/t.db". The agent's shell lacks the hook's flags, and without them a reply would go to
+// another database (HOOK-7). If the flags would take more than a quarter of maxBytes, an ellipsis
+// replaces them, and the command does nothing until the agent completes it.
 func shownProgram(env *cli.Env, maxBytes int) string {
 	if program := env.CommandLine(); len(program) <= maxBytes/4 {
 		return program
@@ -162,7 +166,8 @@ func shownProgram(env *cli.Env, maxBytes int) string {
 	return inbox.Program + " --db …"
 }
 
-// hookBudget returns the size of a hook's text in bytes (HOOK-4).
+// hookBudget returns the most bytes that a hook may print: the value of --max-bytes if that is set
+// and within the host's limit, or else the host's limit if it has one (HOOK-4).
 func hookBudget(h host.Host, given int, set bool) int {
 	if h.MaxBytes > 0 && (!set || given > h.MaxBytes) {
 		return h.MaxBytes
@@ -170,8 +175,8 @@ func hookBudget(h host.Host, given int, set bool) int {
 	return given
 }
 
-// readHookInput returns what the host says about the event. It waits at most until a time
-// (HOOK-1).
+// readHookInput reads the host's description of the event, from a variable or from standard input.
+// It waits no longer than until (HOOK-1).
 func readHookInput(env *cli.Env, h host.Host, until time.Time) host.Input {
 	switch {
 	case h.Variable != "":
@@ -185,7 +190,7 @@ func readHookInput(env *cli.Env, h host.Host, until time.Time) host.Input {
 	return host.Read(&boundedInput{file: env.Stdin, until: until})
 }
 
-// boundedInput stops reading at a time. It needs no goroutine.
+// boundedInput is a reader that fails once its deadline has passed. It needs no goroutine.
 type boundedInput struct {
 	file  *os.File
 	until time.Time

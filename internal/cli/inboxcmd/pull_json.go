@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// pullItemJSON is an item after its status line.
+// pullItemJSON is the JSON line of one item. It follows the status line of its subscription.
 type pullItemJSON struct {
 	Item         int64  `json:"item"`
 	Queue        string `json:"queue"`
@@ -17,8 +17,8 @@ type pullItemJSON struct {
 	Text         string `json:"text"`
 }
 
-// planAsJSON returns a plan as JSON, one object per line, in the order of its text
-// (VIEW-2).
+// planAsJSON formats a pull's output as one JSON object per line, in the same order as the text
+// form (VIEW-2).
 func planAsJSON(env *cli.Env, plan inbox.Plan) (out []byte, err error) {
 	for _, b := range plan.Batches {
 		if !b.Printed {

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// timeoutVariable has the time limit that a hook runner gives its handlers, in
-// milliseconds.
+// timeoutVariable is the environment variable in which the hook runner gaff passes its time limit,
+// in milliseconds.
 const timeoutVariable = "GAFF_TIMEOUT_MS"
 
 // fallbackTimeout is used if the variable has no valid value.
@@ -21,10 +21,11 @@ const fallbackTimeout = 300 * time.Millisecond
 type timeLimit struct {
 	isSet  bool
 	length time.Duration
-	source string // what set it, for messages
+	source string // the flag or variable that set the limit, for messages
 }
 
-// pullTimeLimit returns the shorter limit of the environment and the flag.
+// pullTimeLimit returns the shorter of the limits from the environment and from --timeout. flag is
+// the value of --timeout, and set says whether it was given.
 func pullTimeLimit(env *cli.Env, flag string, set bool) (timeLimit, error) {
 	limit := environmentLimit(env)
 	if !set {
@@ -54,13 +55,14 @@ func environmentLimit(env *cli.Env) timeLimit {
 	return timeLimit{isSet: true, length: given, source: by}
 }
 
-// usable is the time until the commit. The rest is for the exit of the process.
+// usable returns the part of the limit within which the pull must commit. The rest is reserved for
+// the process to exit.
 func (l timeLimit) usable() time.Duration {
 	return l.length - min(l.length/4, 100*time.Millisecond)
 }
 
-// withDeadline returns a context that ends when the usable time is over. Its cause names the
-// variable or flag that set the limit.
+// withDeadline returns a context that ends when the usable time since begun is over. Its cause
+// names the source of the limit.
 func (l timeLimit) withDeadline(ctx context.Context, begun time.Time) (context.Context, context.CancelFunc) {
 	if !l.isSet {
 		return ctx, func() {}
@@ -68,7 +70,7 @@ func (l timeLimit) withDeadline(ctx context.Context, begun time.Time) (context.C
 	return context.WithDeadlineCause(ctx, begun.Add(l.usable()), l.cause())
 }
 
-// checkExpired returns an error if the usable time is over.
+// checkExpired returns an error if the usable time since begun is over.
 func (l timeLimit) checkExpired(begun time.Time) error {
 	if !l.isSet || time.Since(begun) < l.usable() {
 		return nil

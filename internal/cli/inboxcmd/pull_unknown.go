@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// explainNotFound adds to the error of a pull why its subscriber was not found: there is no
-// database, or the name is probably mistyped (MSG-6). A hook does not look for that. For a
-// person who gave no name, it is no error that nobody has written yet (NAME-6).
+// explainNotFound adds the likely cause to a pull's "not found" error: there is no database, or the
+// subscriber's name is mistyped (MSG-6). If the user gave no name and has never had mail, it prints
+// a note and returns nil (NAME-6). Hooks do not call it.
 func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err error) error {
 	missing, ok := errors.AsType[*domain.Error](err)
 	if !ok || missing.Code != domain.NotFound {

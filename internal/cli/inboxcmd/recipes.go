@@ -20,7 +20,7 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Recipes is tundish recipes.
+// Recipes returns the command tundish recipes.
 func Recipes(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "recipes [NAME]",
@@ -88,18 +88,18 @@ func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.renew, "renew", false, "replace the recipe of an earlier release with the current one; the branch and the other rules stay")
 }
 
-// subscriptionName is the name of a subscription. With --here it also has the repository and the
-// branch.
+// subscriptionName is the name that subscribe wants to use. With --here, it also holds the
+// repository and the branch, from which freeName can derive another name.
 type subscriptionName struct {
 	name               string
 	repository, branch string
 	worktree           string
 	notes              []string
-	isExplicit         bool // the name was given
+	isExplicit         bool // the user gave the name, so it must not change
 }
 
-// useRecipe sets the rules that were not given to those of the recipe, if there is one,
-// and names the subscription.
+// useRecipe fills the flags that were not given from the recipe, if there is one, and marks them as
+// changed. It returns the subscription's name.
 func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscriptionName, error) {
 	flags, name := cmd.Flags(), subscriptionName{isExplicit: len(args) > 0}
 	if name.isExplicit {
@@ -140,7 +140,8 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 	return name, nil
 }
 
-// limitToBranch limits a recipe to the branch of the working folder.
+// limitToBranch returns the recipe restricted to the branch of the working directory, and records
+// that branch in n.
 func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) (recipes.Recipe, error) {
 	if !r.HasBranch() {
 		return r, cli.Usage("leave --here out", "the events of %s have no branch", r.Name)
@@ -164,9 +165,8 @@ func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) 
 	return r.ForWorktree(n.worktree, n.repository, n.branch), nil
 }
 
-// freeName returns the name of the subscription. If the same branch of another repository
-// has a subscription of that name, the new name also contains the repository. In another
-// clone of the same repository, it also has a number.
+// freeName returns a name that no other repository or clone uses. If the default name is taken,
+// freeName adds the repository to it, and then a number.
 func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 	if n.repository == "" || n.isExplicit {
 		return n.name, nil
@@ -189,7 +189,7 @@ func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string,
 	return name, nil
 }
 
-// printSubscribe prints the command that subscribes without the recipe.
+// printSubscribe prints the subscribe command that has the same effect without --recipe.
 func printSubscribe(env *cli.Env, name, who string, flags *pflag.FlagSet) {
 	last := "" // a name that begins with a dash goes after all flags (IN-4)
 	if strings.HasPrefix(name, "-") {

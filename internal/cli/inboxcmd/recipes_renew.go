@@ -22,8 +22,8 @@ func checkRenew(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// renewedRules returns a subscription's rules with today's version of its recipe (REC-6). They
-// are nil if it does not exist, which the subscribe then reports.
+// renewedRules returns a subscription's rules with the current version of its recipe (REC-6). It
+// returns nil if the subscription does not exist, which Subscribe then reports.
 func renewedRules(ctx context.Context, in *app.Inbox, name string) (*inbox.Rules, error) {
 	all, err := in.Overview(ctx)
 	for _, sub := range all.Subscriptions {

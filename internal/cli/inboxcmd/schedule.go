@@ -14,7 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// parseTimes reads the flags for when an item is published and when it expires.
+// parseTimes sets a message's release and expiry from --delay, --at and --expires. given reports
+// whether a flag was set.
 func (f publishFlags) parseTimes(given func(string) bool, message *app.Message) (err error) {
 	switch {
 	case given("delay") && given("at"):
@@ -51,7 +52,7 @@ func printScheduled(env *cli.Env, message app.Message, published service.Publish
 	return env.FlushStored(fmt.Sprintf("the item waits for its time under number %d", number), "publish")
 }
 
-// Unschedule is tundish unschedule.
+// Unschedule returns the command tundish unschedule.
 func Unschedule(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unschedule NUMBER",

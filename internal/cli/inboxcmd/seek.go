@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Seek is tundish seek.
+// Seek returns the command tundish seek.
 func Seek(env *cli.Env) *cobra.Command {
 	var as, to string
 	cmd := &cobra.Command{
@@ -66,7 +66,7 @@ leases and counters are unchanged.`,
 	return cmd
 }
 
-// parsePosition parses --to. Digits alone are the id of an item.
+// parsePosition parses the value of --to. A bare number is the id of an item.
 func parsePosition(text string, now int64) (inbox.Place, error) {
 	const forms = "use an item's id, new, all, @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2h for two hours ago"
 	switch {

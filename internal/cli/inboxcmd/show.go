@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// Show is tundish show.
+// Show returns the command tundish show.
 func Show(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:     "show ID",

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Status is tundish status.
+// Status returns the command tundish status.
 func Status(env *cli.Env) *cobra.Command {
 	var all, watch bool
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -63,7 +63,8 @@ to 100 per subscription) and queues (with their scheduled items).`,
 	return cmd
 }
 
-// printBindings is the status for a pipe. What is broken or unreachable goes into notes.
+// printBindings prints the status for programs: one line for each binding. Findings go to standard
+// error.
 func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error {
 	bindings, err := s.Bindings(ctx)
 	for _, b := range bindings {
@@ -88,7 +89,7 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	return err
 }
 
-// noteRemedies says why mail waits for sessions (WAKE-9).
+// noteRemedies prints a note for each finding that has a remedy in words (WAKE-9).
 func noteRemedies(env *cli.Env, findings []service.Finding) {
 	for _, finding := range findings {
 		if finding.Remedy != "" {
@@ -104,7 +105,7 @@ func printStatus(env *cli.Env, b service.Binding) {
 		b.Counts.Dropped, b.Counts.Errors, b.Counts.Parked, statusError(b.BindingStatus))
 }
 
-// statusError returns what is wrong with a subscription as JSON text, or "".
+// statusError returns a subscription's error as a quoted JSON string.
 func statusError(b app.BindingStatus) string {
 	if b.Broken != "" {
 		return cli.Quoted(b.Broken)

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// printOverview prints status --all (VIEW-9).
+// printOverview prints status --all for programs (VIEW-9).
 func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error {
 	status, err := s.Status(ctx, personName(env))
 	if err != nil {
@@ -47,7 +47,7 @@ func printSubscription(env *cli.Env, sub app.SubscriptionStatus, now int64) {
 	for _, l := range sub.Leases {
 		owner := l.Owner
 		if owner == "" {
-			owner = "-" // given back, and nobody's until then
+			owner = "-" // the item was nacked, and nobody holds it during the delay
 		}
 		env.Print("lease\t%s\t%s\titem=%d\tuntil=%d\tage=%d\tattempts=%d\n", sub.Subscription, owner, l.Item, l.Until, now-l.Granted, l.Attempts)
 	}
@@ -65,7 +65,7 @@ func printSubscription(env *cli.Env, sub app.SubscriptionStatus, now int64) {
 type findingOverview struct {
 	Kind    string `json:"kind"`
 	Text    string `json:"text"`
-	Command string `json:"command"` // that helps
+	Command string `json:"command"` // a command that helps
 }
 
 type subscriptionOverview struct {

@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// maxBranchesOfAgent is how many branches of one agent status shows without --all. It shows red
-// ones in any case.
+// maxBranchesOfAgent is how many branches of one agent status shows without --all. Red branches are
+// shown even beyond that.
 const maxBranchesOfAgent = 5
 
 // branchTable lists the watched branches with their verdicts and pull requests (SEE-1.7).

@@ -17,7 +17,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// watchStatus shows the status on a terminal until a signal comes (SEE-1).
+// watchStatus redraws the status on a terminal whenever it changes, until a signal arrives (SEE-1).
 func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool) error {
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()
@@ -39,10 +39,10 @@ func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool
 	return cli.ExitBySignal(err)
 }
 
-// personName returns the name of who works in this shell (SEE-1).
+// personName returns the name under which the user of this shell gets mail (SEE-1).
 func personName(env *cli.Env) string { return cli.Person(env.Getenv(host.NameVariable)) }
 
-// statusText is the status for a person.
+// statusText returns the status as tables for a terminal. all adds subscriptions and leases.
 func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool) (string, error) {
 	status, err := s.Status(ctx, personName(env))
 	if err != nil {
@@ -77,7 +77,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 	return text, nil
 }
 
-// NoMail returns the text for a person who has neither agents nor queues yet.
+// NoMail returns the text to show while there are neither agents nor queues.
 func NoMail(env *cli.Env) string {
 	if h, ok := env.ConnectedHost(); ok {
 		return "There is no mail yet. " + h.Title + " is set up; to get an agent, run: " + h.Start + "\n"
@@ -85,7 +85,7 @@ func NoMail(env *cli.Env) string {
 	return "There is no mail yet. To connect an agent: " + env.CommandLine("init") + "\n"
 }
 
-// findingsText lists each need with what helps.
+// findingsText lists findings with their remedies under a title. It returns "" if there are none.
 func findingsText(env *cli.Env, title string, findings []service.Finding) string {
 	if len(findings) == 0 {
 		return ""
@@ -102,7 +102,7 @@ func findingsText(env *cli.Env, title string, findings []service.Finding) string
 	return b.String()
 }
 
-// AgentsText lists agents, and then their sessions, for a person (SES-8).
+// AgentsText returns the tables of agents and of their sessions for a terminal (SES-8).
 func AgentsText(env *cli.Env, agents []service.Agent) string {
 	sessions := cli.Table{Head: []string{"SESSION", "STATE", "HOST", "BRANCH", "FOLDER"}, UncutColumns: 2}
 	for _, a := range agents {
@@ -152,7 +152,8 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 	return t
 }
 
-// listeningText says when an agent reads new mail, or where a person does.
+// listeningText returns the cell of the column LISTENING, which says when or where new mail is
+// read. you is the user's name.
 func listeningText(a service.Agent, you string) string {
 	switch {
 	case a.Wake.Can:
@@ -182,7 +183,7 @@ func queueTable(queues []service.Queue, now int64) cli.Table {
 }
 
 func subscriptionTable(bindings []app.BindingStatus, all app.Overview, now int64) cli.Table {
-	unread := map[[2]string]int64{} // after filtering, unlike that of a binding
+	unread := map[[2]string]int64{} // counted after filtering, unlike a binding's Unread
 	for _, sub := range all.Subscriptions {
 		for _, lag := range sub.Subscribers {
 			unread[[2]string{sub.Subscription, lag.Subscriber}] = lag.Unread

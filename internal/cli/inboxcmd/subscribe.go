@@ -25,7 +25,7 @@ type subscribeFlags struct {
 	recipe                               recipeFlags
 }
 
-// Subscribe is tundish subscribe.
+// Subscribe returns the command tundish subscribe.
 func Subscribe(env *cli.Env) *cobra.Command {
 	var flags subscribeFlags
 	cmd := &cobra.Command{
@@ -127,7 +127,7 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	f.recipe.define(flags)
 }
 
-// ruleFlags returns the flags that need --queue.
+// ruleFlags returns the names of the flags that set rules, and so need --queue.
 func ruleFlags() []string {
 	return []string{"filter", "select", "limit", "consume", "share", "every", "template", "lease", "max-attempts", "start"}
 }
@@ -190,7 +190,7 @@ func (f *subscribeFlags) parseChoices(rules *inbox.Rules) (err error) {
 	return err
 }
 
-// parseChoice parses a flag that has one of several values. Flags have a hyphen where the
+// parseChoice returns the one of values that a flag's text names. Flags have a hyphen where the
 // stored value has an underscore.
 func parseChoice[T ~string](flag, text string, values ...T) (T, error) {
 	names := make([]string, len(values))
@@ -203,13 +203,13 @@ func parseChoice[T ~string](flag, text string, values ...T) (T, error) {
 	return "", cli.Usage("use "+strings.Join(names[:last], ", ")+" or "+names[last], "--%s %q is unknown", flag, domain.Shorten(text))
 }
 
-// parseDurationFlag parses the duration in a flag and returns seconds (OBJ-6).
+// parseDurationFlag parses a flag's duration, and returns it in seconds (OBJ-6).
 func parseDurationFlag(flag, text string) (int64, error) {
 	seconds, err := inbox.ParseDuration(text)
 	return seconds, withFlagName(flag, err)
 }
 
-// withFlagName adds the flag to an error about its value.
+// withFlagName prefixes an error with the flag whose value caused it. It returns nil for nil.
 func withFlagName(flag string, err error) error {
 	if err == nil {
 		return nil
@@ -217,14 +217,15 @@ func withFlagName(flag string, err error) error {
 	return &domain.Error{Code: domain.Invalid, Text: "--" + flag, Err: err}
 }
 
-// withExpressionFlag adds the flag to the error of an expression (CMD-3).
+// withExpressionFlag prefixes a compile error with --filter or --template. It returns other errors
+// unchanged (CMD-3).
 func (f *subscribeFlags) withExpressionFlag(err error) error {
 	var broken *ports.CompileError
 	if !errors.As(err, &broken) {
 		return err
 	}
 	flag := "--template"
-	if broken.Text == f.filter || broken.Text != f.template && strings.HasPrefix(f.filter, broken.Text) { // a long one is cut
+	if broken.Text == f.filter || broken.Text != f.template && strings.HasPrefix(f.filter, broken.Text) { // the error has only the start of a long expression
 		flag = "--filter"
 	}
 	return &domain.Error{Code: domain.CodeOf(err), Text: flag, Err: err}
@@ -237,7 +238,7 @@ func PrintSubscribed(env *cli.Env, name, who string, done app.Subscribed) {
 		env.Print("created %s\n", name)
 	case done.MovedFrom != "":
 		env.Print("moved %s from %s; its positions, acks, and leases were reset\n", name, domain.Escape(done.MovedFrom))
-	case done.Same && cli.IsTerminal(env.Stdout): // programs read the next line (CMD-0)
+	case done.Same && cli.IsTerminal(env.Stdout): // programs always get "replaced the rules" (CMD-0)
 		if !done.Bound {
 			env.Print("nothing has changed\n")
 		}
@@ -255,10 +256,10 @@ type subscribedJSON struct {
 	Created      bool            `json:"created"`
 	Replaced     bool            `json:"replaced"`
 	MovedFrom    string          `json:"moved_from,omitempty"`
-	Bound        bool            `json:"bound"` // by this call
+	Bound        bool            `json:"bound"` // this call added the subscriber
 	Rules        json.RawMessage `json:"rules"`
-	SharedWith   []string        `json:"shared_with,omitempty"` // whose rules were replaced too
-	Lost         []int64         `json:"lost,omitempty"`        // leased items that nobody gets again
+	SharedWith   []string        `json:"shared_with,omitempty"` // the other subscribers, whose rules were replaced too
+	Lost         []int64         `json:"lost,omitempty"`        // leased items that will not be delivered again
 	Notes        []string        `json:"notes,omitempty"`       // as on standard error
 }
 

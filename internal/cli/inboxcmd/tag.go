@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// tag is an item as an argument names it.
+// tag is a parsed argument that names an item, such as "17" or "[ci#17]".
 type tag struct {
 	queue string // empty when only the id was given
 	item  int64
@@ -35,7 +35,8 @@ func parseTag(text string) (tag, error) {
 	return tag{queue, id}, nil
 }
 
-// Tags are the tags in the arguments of a call.
+// Tags collects the arguments of a command that name a queue as well as an id, so that Check can
+// verify the queues.
 type Tags []tag
 
 // ID parses an argument that names an item, and keeps its tag for Check.
@@ -60,8 +61,9 @@ func (t *Tags) IDs(args []string) ([]int64, error) {
 	return ids, nil
 }
 
-// Check returns an error if the item of a tag is in another queue. Then the tag is from
-// another database, or mistyped. The command itself reports items that do not exist.
+// Check returns an error if a tag's item is in another queue, which means that the tag is mistyped
+// or comes from another database. It ignores items that do not exist, because the command itself
+// reports those.
 func (t *Tags) Check(ctx context.Context, in *app.Inbox) error {
 	for _, named := range *t {
 		item, err := in.Item(ctx, named.item)
@@ -80,7 +82,7 @@ func (t *Tags) Check(ctx context.Context, in *app.Inbox) error {
 	return nil
 }
 
-// tagQueue returns the name of a queue as tags have it.
+// tagQueue escapes the name of a queue as printed tags do.
 func tagQueue(queue string) string {
 	return strings.ReplaceAll(domain.Escape(queue), "]", `\u005d`)
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Unpark is tundish unpark.
+// Unpark returns the command tundish unpark.
 func Unpark(env *cli.Env) *cobra.Command {
 	var request app.Unpark
 	var named Tags
@@ -59,7 +59,7 @@ prints what it has unparked even if it then fails.
 	return cmd
 }
 
-// unparkJSON is what an unpark did.
+// unparkJSON is the JSON output for one unparked item.
 type unparkJSON struct {
 	Item         int64  `json:"item"`
 	Subscription string `json:"subscription"`

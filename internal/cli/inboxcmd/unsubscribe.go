@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Unsubscribe is tundish unsubscribe.
+// Unsubscribe returns the command tundish unsubscribe.
 func Unsubscribe(env *cli.Env) *cobra.Command {
 	var as string
 	cmd := &cobra.Command{

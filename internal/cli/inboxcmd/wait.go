@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Wait is tundish wait.
+// Wait returns the command tundish wait.
 func Wait(env *cli.Env) *cobra.Command {
 	var flags pullFlags
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -83,7 +83,7 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 	return err
 }
 
-// skipNotes notes each skipped subscription once.
+// skipNotes is the set of skipped subscriptions that have had a note, so that each gets only one.
 type skipNotes map[string]bool
 
 func (noted skipNotes) note(env *cli.Env, skipped []app.Skip) {
@@ -96,8 +96,8 @@ func (noted skipNotes) note(env *cli.Env, skipped []app.Skip) {
 }
 
 type waitJSON struct {
-	Subscription string `json:"subscription,omitempty"` // none: all that are due
+	Subscription string `json:"subscription,omitempty"` // empty with --due
 	Subscriber   string `json:"subscriber"`
 	Deliverable  bool   `json:"deliverable"`
-	Items        int64  `json:"items"` // that the next pull delivers
+	Items        int64  `json:"items"` // how many the next pull would deliver
 }

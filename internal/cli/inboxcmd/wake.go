@@ -25,13 +25,13 @@ type wakeFlags struct {
 	auto      bool
 	direct    bool
 
-	// For the plugins that init writes, and for Codex.
+	// These hidden flags are for the plugins that init writes, and for Codex.
 	process             int
 	session, transcript string
 	plugin              bool // see hookFlags
 }
 
-// Wake is tundish wake.
+// Wake returns the command tundish wake.
 func Wake(env *cli.Env) *cobra.Command {
 	var flags wakeFlags
 	cmd := &cobra.Command{
@@ -101,8 +101,9 @@ func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHoo
 	}
 }
 
-// runWaiterAsChild waits in a second process, and exits with 2 only if that has printed mail. A Go program
-// that crashes exits with 2 too, which would wake the session again and again (WAKE-3).
+// runWaiterAsChild runs the waiter in a child process, and exits with 2 only if the child has
+// printed mail. Claude Code wakes the session at exit code 2, but a Go program that crashes also
+// exits with 2, which would wake the session again and again (WAKE-3).
 func runWaiterAsChild(ctx context.Context, env *cli.Env) error {
 	self, err := os.Executable()
 	if err != nil {

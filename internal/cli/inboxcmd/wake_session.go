@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// wakeSession waits for mail, and wakes the session with it. It returns at once where
-// nobody sits in front of the session (WAKE-5).
+// wakeSession waits for mail, and wakes the session with it. It returns at once if the session is
+// not interactive (WAKE-5).
 func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 	if _, _, err := env.Configuration(); err != nil {
 		return err
@@ -27,7 +27,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 			}
 			return nil
 		}
-		w.Out = &stdio.Output{File: env.Stderr} // nothing but mail may be there
+		w.Out = &stdio.Output{File: env.Stderr} // the host shows all of standard error to the agent
 		restore, err := muteNotes(env)
 		if err != nil {
 			return err
@@ -41,7 +41,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 	return waitToWake(ctx, env, w.Host, waiter)
 }
 
-// muteNotes discards notes until restore is called.
+// muteNotes discards everything that env writes to standard error, until restore is called.
 func muteNotes(env *cli.Env) (restore func(), err error) {
 	before := env.Stderr
 	nowhere, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
@@ -55,10 +55,10 @@ func muteNotes(env *cli.Env) (restore func(), err error) {
 	}, nil
 }
 
-// waitToWake waits until the session was woken, or has ended.
+// waitToWake waits until the waiter has woken the session, or the session has ended.
 func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *session.Waiter) error {
 	until := ctx
-	if agentHost.Sessions.TimesOut { // its next hook ends this one, but not between the commit and the exit code
+	if agentHost.Sessions.TimesOut { // the host's next hook ends this process, which must not happen between the commit and the exit
 		var stop func()
 		until, stop = cli.UntilSignal(ctx)
 		defer stop()
@@ -68,7 +68,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 	err := env.WithService(ctx, service.Waker, func(s *service.Service) error {
 		return s.Wait(until, func(_ context.Context, reopened bool) (app.Step, error) {
 			if reopened && !env.Absent(ctx) {
-				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // else the first message does it, and takes the agent for unknown
+				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // otherwise the first sender would be told that the agent is unknown
 			}
 			return waiter.CheckInbox(ctx, s.Inbox, reopened)
 		})

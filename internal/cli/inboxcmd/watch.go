@@ -22,7 +22,7 @@ type watchFlags struct {
 	repo, branch   string
 }
 
-// Watch is tundish watch.
+// Watch returns the command tundish watch.
 func Watch(env *cli.Env) *cobra.Command {
 	var f watchFlags
 	cmd := &cobra.Command{
@@ -90,18 +90,19 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 		Published: func(id int64, text string) {
 			line, _, _ := strings.Cut(text, "\n")
 			env.Print("%d %s\n", id, domain.Escape(line))
-			_ = env.Flush() // a watcher needs no reader
+			_ = env.Flush() // polling goes on even if nobody reads this
 		},
 	}
-	if f.sessions { // doctor takes all output for a failure
+	if f.sessions { // any output of the background poller is reported as its failure
 		deps.Note, deps.Published = func(string, ...any) {}, func(int64, string) {}
 	}
 	return env.Net.Watch(ctx, deps)
 }
 
-// watchSettings reads the configuration at each call, since nobody restarts a watcher in the
-// background. While the file is broken, the last settings hold; other commands report that.
-// The hosts stay, so that the loss of the file cannot send a token elsewhere.
+// watchSettings returns a function that rereads the poller's settings, because nobody restarts a
+// poller in the background. While the file is invalid, the last settings stay in effect; other
+// commands report the error. The hosts never change, so that losing the file cannot send a token to
+// another server.
 func watchSettings(env *cli.Env) func() netprogram.PollerSettings {
 	last, _, _ := env.Configuration()
 	return func() netprogram.PollerSettings {
@@ -112,6 +113,8 @@ func watchSettings(env *cli.Env) func() netprogram.PollerSettings {
 	}
 }
 
+// branches returns the function that lists the branches to poll: the one that the flags name, or
+// else those of the sessions and, for a user's own call, of the working directory.
 func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, error) {
 	if cmd.Flags().Changed("repo") || cmd.Flags().Changed("branch") {
 		only, err := f.namedBranch()
@@ -130,7 +133,7 @@ func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, err
 	}, nil
 }
 
-// namedBranch returns the branch of the flags.
+// namedBranch parses --repo and --branch.
 func (f *watchFlags) namedBranch() (session.Upstream, error) {
 	u := session.Upstream{Host: "github.com", Repo: strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(f.repo, "https://"), "/"), ".git"), Branch: f.branch}
 	if host, repo, _ := strings.Cut(u.Repo, "/"); strings.Contains(repo, "/") {
