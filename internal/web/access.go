@@ -38,8 +38,8 @@ type guard struct {
 
 func newGuard(key []byte, now func() time.Time) *guard { return &guard{key: key, now: now} }
 
-// secretIn reads a secret from a private file, or makes it.
-func secretIn(path string) ([]byte, error) {
+// loadOrCreateSecret reads a secret from a private file, or makes it.
+func loadOrCreateSecret(path string) ([]byte, error) {
 	fail := func(err error) error {
 		return &domain.Error{Code: domain.IO, Text: "the secret of this server cannot be stored in " + path, Err: err}
 	}
@@ -83,8 +83,8 @@ func readRegular(path string) ([]byte, fs.FileInfo, error) {
 	return text, named, err
 }
 
-// newAddress returns the path of an address that lets one browser in.
-func (g *guard) newAddress() string {
+// newSignInPath returns the path of an address that lets one browser in.
+func (g *guard) newSignInPath() string {
 	code := rand.Text()
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -93,8 +93,8 @@ func (g *guard) newAddress() string {
 	return "/?code=" + code
 }
 
-// use reports whether a code lets a browser in, and forgets it.
-func (g *guard) use(code string) bool {
+// redeemCode reports whether a code lets a browser in, and forgets it.
+func (g *guard) redeemCode(code string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for i, known := range g.codes {
@@ -114,13 +114,13 @@ func (g *guard) ticket(until int64) string {
 	return end + "." + hex.EncodeToString(mac.Sum(nil))
 }
 
-func (g *guard) valid(ticket string) bool {
+func (g *guard) isValidTicket(ticket string) bool {
 	end, _, _ := strings.Cut(ticket, ".")
 	until, err := strconv.ParseInt(end, 10, 64)
 	return err == nil && until > g.now().Unix() && hmac.Equal([]byte(ticket), []byte(g.ticket(until)))
 }
 
-func (g *guard) cookie(host string) *http.Cookie {
+func (g *guard) newCookie(host string) *http.Cookie {
 	_, port, err := net.SplitHostPort(host) // browsers send a cookie to all ports of a host
 	if err != nil {
 		port = "80"
@@ -134,21 +134,21 @@ func (g *guard) cookie(host string) *http.Cookie {
 // authenticated lets only browsers pass that have a cookie, and exchanges codes for one.
 func (s *server) authenticated(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !ownUser(r) {
+		if !isFromOwnUser(r) {
 			http.Error(w, "this page belongs to another user of this machine", http.StatusForbidden)
 			return
 		}
-		cookie := s.guard.cookie(r.Host)
-		known := false
+		cookie := s.guard.newCookie(r.Host)
+		isSignedIn := false
 		if sent, err := r.Cookie(cookie.Name); err == nil {
-			known = s.guard.valid(sent.Value)
+			isSignedIn = s.guard.isValidTicket(sent.Value)
 		}
 		code := r.URL.Query().Get("code")
 		switch {
-		case code != "" && r.Method == http.MethodGet && (s.guard.use(code) || known):
+		case code != "" && r.Method == http.MethodGet && (s.guard.redeemCode(code) || isSignedIn):
 			http.SetCookie(w, cookie)
 			http.Redirect(w, r, "/", http.StatusSeeOther)
-		case known:
+		case isSignedIn:
 			next.ServeHTTP(w, r)
 		default:
 			s.render(w, http.StatusForbidden, "locked", page{Title: "Locked", Data: code != "", Command: s.Command("web")})
@@ -156,36 +156,36 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 	})
 }
 
-// join asks the page that has the port already for a way in. If it is a page of this user
+// joinRunningServer asks the page that has the port already for a way in. If it is a page of this user
 // for the same database, that is what the user wants to see.
-func (s *server) join(ctx context.Context, taken error) error {
+func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	base := "http://" + s.Listen
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base+"/address", nil)
 	if err != nil {
-		return taken
+		return portErr
 	}
-	request.AddCookie(s.guard.cookie(s.Listen))
+	request.AddCookie(s.guard.newCookie(s.Listen))
 	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	answer, err := client.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
-		return taken
+		return portErr
 	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 10_000))
-	way, shown, ok := strings.Cut(string(text), "\n")
+	defer func() { _ = response.Body.Close() }()
+	text, err := io.ReadAll(io.LimitReader(response.Body, 10_000))
+	signInPath, shown, ok := strings.Cut(string(text), "\n")
 	switch {
-	case err != nil || !ok || answer.StatusCode != http.StatusOK || !strings.HasPrefix(way, "/?code="):
-		return taken
-	case shown != s.shows():
+	case err != nil || !ok || response.StatusCode != http.StatusOK || !strings.HasPrefix(signInPath, "/?code="):
+		return portErr
+	case shown != s.description():
 		return &domain.Error{
 			Code: domain.IO, Text: s.Listen + " has another page, " + domain.Shorten(domain.Escape(shown)), Remedy: "name another port with --listen",
 		}
 	}
-	if answer.Header.Get(versionHeader) != s.Version {
+	if response.Header.Get(versionHeader) != s.Version {
 		s.Note("%s is still served by another version of tundish, and this is %s; restart that tundish web", s.Listen, s.Version)
 	}
-	s.Ready(base + way)
+	s.Ready(base + signInPath)
 	return nil
 }

@@ -35,7 +35,7 @@ func TestStrangersGetAndChangeNothing(t *testing.T) {
 		"foreign host":           {"GET", "/", func(q *http.Request) { q.Host = "evil.example" }, 421},
 		"rebound host":           {"POST", "/do/send", func(q *http.Request) { q.Host = "127.0.0.1.evil.example" }, 421},
 		"no cookie":              {"GET", "/", header("Cookie", ""), 403},
-		"wrong cookie":           {"GET", "/events", header("Cookie", strings.Replace(r.page.guard.cookie(r.url[7:]).String(), "=18", "=19", 1)), 403},
+		"wrong cookie":           {"GET", "/events", header("Cookie", strings.Replace(r.page.guard.newCookie(r.url[7:]).String(), "=18", "=19", 1)), 403},
 		"cookie of another port": {"GET", "/", func(q *http.Request) { q.Host = "127.0.0.1:1" }, 403},
 		"unknown code":           {"GET", "/?code=ABC", header("Cookie", ""), 403},
 		"foreign form":           {"POST", "/do/send", header("Origin", "https://evil.example"), 403},
@@ -60,7 +60,7 @@ func TestStrangersGetAndChangeNothing(t *testing.T) {
 // Rules: SEC-3.1, SEC-3.2
 func TestCodeLetsOneBrowserInFor30Days(t *testing.T) {
 	r := newRig(t)
-	way := r.page.guard.newAddress()
+	way := r.page.guard.newSignInPath()
 	none := func(q *http.Request) { q.Header.Del("Cookie") }
 	status, _, header := r.ask("GET", way, "", none)
 	cookie, err := http.ParseSetCookie(header.Get("Set-Cookie"))
@@ -100,17 +100,17 @@ func TestEveryResponseHasTheSecurityHeaders(t *testing.T) {
 // Rules: SEC-3.2
 func TestKeyIsPrivateAndSurvivesARestart(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state", "web.key")
-	first, err := secretIn(path)
+	first, err := loadOrCreateSecret(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := secretIn(path); err != nil || !bytes.Equal(first, again) {
+	if again, err := loadOrCreateSecret(path); err != nil || !bytes.Equal(first, again) {
 		t.Error(again, err)
 	}
 	if err := os.Chmod(path, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := secretIn(path); domain.CodeOf(err) != domain.IO {
+	if _, err := loadOrCreateSecret(path); domain.CodeOf(err) != domain.IO {
 		t.Error(err)
 	}
 }
@@ -176,7 +176,7 @@ func TestSecretIsNotReadThroughALink(t *testing.T) {
 	if err := errors.Join(os.WriteFile(other, []byte(strings.Repeat("s", 60)), 0o600), os.Symlink(other, link)); err != nil {
 		t.Fatal(err)
 	}
-	if secret, err := secretIn(link); err == nil || !strings.Contains(err.Error(), "is a link") {
+	if secret, err := loadOrCreateSecret(link); err == nil || !strings.Contains(err.Error(), "is a link") {
 		t.Errorf("the secret is %q (%v)", secret, err)
 	}
 }

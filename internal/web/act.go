@@ -36,9 +36,9 @@ func (f form) items() (ids []int64) {
 	return ids
 }
 
-// id is the same if a form is sent again, and differs between the forms of a page and after
+// dedupeID is the same if a form is sent again, and differs between the forms of a page and after
 // an edit. It is empty for a form without a token.
-func (f form) id(action string) string {
+func (f form) dedupeID(action string) string {
 	if f.Get("once") == "" {
 		return ""
 	}
@@ -47,18 +47,18 @@ func (f form) id(action string) string {
 	return fmt.Sprintf("%s:%x", action, sha256.Sum256([]byte(fields.Encode())))
 }
 
-// question is an error that asks before something is lost.
-type question struct {
+// confirmation is an error that asks before something is lost.
+type confirmation struct {
 	Text, Yes string
 	Field     string // that says yes
 }
 
-func (q question) Error() string { return q.Text }
+func (q confirmation) Error() string { return q.Text }
 
-// act does what a form asks for, once, and leads back to the page (WEB-3).
-func (s *server) act(w http.ResponseWriter, r *http.Request) {
+// serveAction does what a form asks for, once, and leads back to the page (WEB-3).
+func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	action := r.PathValue("action")
-	does, known := map[string]func(context.Context, form) error{
+	perform, known := map[string]func(context.Context, form) error{
 		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "undo": s.undo, "nack": s.nack, "unpark": s.unpark,
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume,
 	}[action]
@@ -68,26 +68,26 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 		err = fmt.Errorf("the text is longer than %d KiB; store it in a file and send its path", inbox.MaxMessageBytes>>10)
 	}
 	if err != nil || !known {
-		s.fail(w, &domain.Error{Code: domain.Invalid, Text: "the form cannot be used", Err: err})
+		s.renderError(w, &domain.Error{Code: domain.Invalid, Text: "the form cannot be used", Err: err})
 		return
 	}
 	if s.ReadOnly {
-		s.fail(w, &domain.Error{Code: domain.Invalid, Text: "this page was started with --read-only"})
+		s.renderError(w, &domain.Error{Code: domain.Invalid, Text: "this page was started with --read-only"})
 		return
 	}
 	f := form{Values: r.PostForm}
 	f.item, _ = strconv.ParseInt(f.Get("item"), 10, 64)
-	back, once := ownPath(f.Get("back")), f.id(action)
-	s.acts.Lock()
-	defer s.acts.Unlock()
-	if s.sent.take(once) {
-		if err := does(context.WithoutCancel(r.Context()), f); err != nil { // a second click ends the first request
-			s.sent.forget(once)
-			if q, asks := errors.AsType[question](err); asks {
-				s.ask(w, q, action, back, f)
+	back, once := localURL(f.Get("back")), f.dedupeID(action)
+	s.actionMu.Lock()
+	defer s.actionMu.Unlock()
+	if s.usedForms.take(once) {
+		if err := perform(context.WithoutCancel(r.Context()), f); err != nil { // a second click ends the first request
+			s.usedForms.forget(once)
+			if q, asks := errors.AsType[confirmation](err); asks {
+				s.renderConfirmation(w, q, action, back, f)
 				return
 			}
-			s.fail(w, err)
+			s.renderError(w, err)
 			return
 		}
 	}
@@ -96,24 +96,24 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 	if action == "ack" && f.Get("as") == s.Person && inbox.MailboxOwner(f.Get("subscription")) == s.Person {
 		values["item"] = f.Values["item"]
 	}
-	if to := s.reader(r.Context(), action, f); to != "" && s.IsClosed(to) {
+	if to := s.recipientOf(r.Context(), action, f); to != "" && s.IsClosed(to) {
 		values.Set("done", "closed")
 	}
 	back.RawQuery = values.Encode()
 	http.Redirect(w, r, back.String(), http.StatusSeeOther)
 }
 
-// reader returns to whom a form has written, or "".
-func (s *server) reader(ctx context.Context, action string, f form) string {
+// recipientOf returns to whom a form has written, or "".
+func (s *server) recipientOf(ctx context.Context, action string, f form) string {
 	if action != "reply" {
 		return f.Get("to")
 	}
-	l, _ := s.letter(ctx, f.item) // without it the notice says less
+	l, _ := s.readMessage(ctx, f.item) // without it the notice says less
 	return l.From
 }
 
-// ask shows a question whose answer repeats the form with one more field.
-func (s *server) ask(w http.ResponseWriter, q question, action string, back *url.URL, f form) {
+// renderConfirmation shows a question whose answer repeats the form with one more field.
+func (s *server) renderConfirmation(w http.ResponseWriter, q confirmation, action string, back *url.URL, f form) {
 	p := page{Title: "Sure?", Person: s.Person, Database: s.Database, Version: s.Version, Back: back.String(), Once: f.Get("once")}
 	b := p.Button(action, q.Yes, q.Field, "yes")
 	for name, values := range f.Values {
@@ -128,8 +128,8 @@ func (s *server) ask(w http.ResponseWriter, q question, action string, back *url
 	s.render(w, http.StatusOK, "ask", p)
 }
 
-// ownPath returns the page to which a form leads back. It never leaves this server.
-func ownPath(back string) *url.URL {
+// localURL returns the page to which a form leads back. It never leaves this server.
+func localURL(back string) *url.URL {
 	u, err := url.Parse(back)
 	if err != nil || !strings.HasPrefix(u.Path, "/") || strings.HasPrefix(u.Path, "//") {
 		return &url.URL{Path: "/"}
@@ -141,7 +141,7 @@ func (s *server) sendTo(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // else agents are told that nobody reads it
 		return err
 	}
-	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: lines(f.Get("text")), Dedupe: f.id("send")})
+	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: normalizeNewlines(f.Get("text")), Dedupe: f.dedupeID("send")})
 	return err
 }
 
@@ -149,21 +149,21 @@ func (s *server) reply(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil {
 		return err
 	}
-	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: lines(f.Get("text")), Dedupe: f.id("reply")})
+	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: normalizeNewlines(f.Get("text")), Dedupe: f.dedupeID("reply")})
 	return err
 }
 
-// lines undoes what browsers make of line breaks in forms.
-func lines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
+// normalizeNewlines undoes what browsers make of line breaks in forms.
+func normalizeNewlines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 
-// declined is the answer to a question that is marked as done while it blocks its sender.
-const declined = "[No answer: your question was closed on the web page. This is not an approval.]"
+// declinedAnswer is the answer to a question that is marked as done while it blocks its sender.
+const declinedAnswer = "[No answer: your question was closed on the web page. This is not an approval.]"
 
 func (s *server) ack(ctx context.Context, f form) error {
 	blocking, err := s.BlockingQuestions(ctx)
 	for _, q := range blocking {
 		if err == nil && q.To == s.Person && f.Get("as") == s.Person && slices.Contains(f.items(), q.ID) {
-			_, err = s.Reply(ctx, app.Reply{Message: q.ID, From: s.Person, Text: declined})
+			_, err = s.Reply(ctx, app.Reply{Message: q.ID, From: s.Person, Text: declinedAnswer})
 		}
 	}
 	if err != nil {
@@ -191,25 +191,25 @@ func (s *server) retry(ctx context.Context, f form) error {
 	done, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), outbox.RetryOptions{Resend: f.Get("resend") != "", Ask: true})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
-		return question{"Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice.", "Send it again", "resend"}
+		return confirmation{"Nobody knows whether this prompt arrived. Look at the session first: if you send it again, it may be there twice.", "Send it again", "resend"}
 	case err == nil && done != outbox.RetryUpdated:
-		return changed()
+		return errPromptChanged()
 	}
 	return err
 }
 
 func (s *server) dismiss(ctx context.Context, f form) error {
 	if f.Get("sure") == "" {
-		return question{"The prompt and its text will be deleted for good.", "Delete it", "sure"}
+		return confirmation{"The prompt and its text will be deleted for good.", "Delete it", "sure"}
 	}
 	done, err := s.Outbox.Dismiss(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"))
 	if err == nil && done != outbox.DismissRemoved {
-		return changed()
+		return errPromptChanged()
 	}
 	return err
 }
 
-func changed() error {
+func errPromptChanged() error {
 	return &domain.Error{Code: domain.Claimed, Text: "the prompt has changed meanwhile", Remedy: "look at the outbox again"}
 }
 
@@ -223,15 +223,15 @@ func (s *server) resume(ctx context.Context, f form) error {
 	return err
 }
 
-// tokens are those of the forms that were sent. A form that is sent twice works once. For
+// formTokens are those of the forms that were sent. A form that is sent twice works once. For
 // messages, the database remembers that across a restart too.
-type tokens struct {
+type formTokens struct {
 	mu   sync.Mutex
 	used []string // the oldest first
 }
 
 // take reports whether a token was not used before.
-func (t *tokens) take(token string) bool {
+func (t *formTokens) take(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if token == "" || slices.Contains(t.used, token) {
@@ -242,7 +242,7 @@ func (t *tokens) take(token string) bool {
 }
 
 // forget lets a form be sent again whose action failed.
-func (t *tokens) forget(token string) {
+func (t *formTokens) forget(token string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.used = slices.DeleteFunc(t.used, func(used string) bool { return used == token })

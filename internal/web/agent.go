@@ -37,13 +37,13 @@ type agentQueue struct {
 	app.Lag
 }
 
-func (s *server) agent(r *http.Request, p *page) error {
+func (s *server) fillAgent(r *http.Request, p *page) error {
 	name := r.FormValue("name")
 	if err := inbox.CheckSubscriber(name); err != nil {
 		return err
 	}
 	p.Title, p.Part = name, "agents"
-	state, err := s.current(r.Context(), p)
+	state, err := s.loadSnapshot(r.Context(), p)
 	if err != nil {
 		return err
 	}
@@ -51,14 +51,14 @@ func (s *server) agent(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	data := &agentData{Asked: r.FormValue("next") != "", All: r.FormValue("with") == "all" || name == s.Person, Before: integer(r, "before")}
+	data := &agentData{Asked: r.FormValue("next") != "", All: r.FormValue("with") == "all" || name == s.Person, Before: queryInt(r, "before")}
 	p.Data = data
 	data.describe(name, state, blocking)
 	data.Others, _ = s.repositories(state, blocking)
 	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Agent: name, Limit: recentEvents}); err != nil {
 		return err
 	}
-	if err := s.thread(r, data); err != nil {
+	if err := s.readThread(r, data); err != nil {
 		return err
 	}
 	if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != s.Person {
@@ -94,14 +94,14 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 	}
 }
 
-// thread reads the agent's messages with the person. If there are none, it shows all (WEB-9).
-func (s *server) thread(r *http.Request, d *agentData) (err error) {
+// readThread reads the agent's messages with the person. If there are none, it shows all (WEB-9).
+func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 	if !d.All {
-		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before, Limit: pageLetters})
+		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before, Limit: pageMessages})
 		d.All = err == nil && len(d.Letters) == 0 && d.Older == 0 && r.FormValue("with") == ""
 	}
 	if d.All {
-		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, Before: d.Before, Limit: pageLetters})
+		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, Before: d.Before, Limit: pageMessages})
 	}
 	for i, l := range d.Letters {
 		d.Letters[i].Blocks = slices.ContainsFunc(d.Waits, func(q app.Letter) bool { return q.ID == l.ID })
@@ -156,9 +156,9 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, 
 	if r.FormValue("re") != "0" {
 		question = agent.openQuestion(s.Person)
 	}
-	if id := integer(r, "re"); id > 0 {
+	if id := queryInt(r, "re"); id > 0 {
 		var chosen app.Letter
-		if chosen, err = s.letter(r.Context(), id); chosen.From == agent.Name {
+		if chosen, err = s.readMessage(r.Context(), id); chosen.From == agent.Name {
 			question = chosen
 		}
 	}
@@ -170,11 +170,11 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, 
 	return &answer, err
 }
 
-// letter returns a message, or the zero Letter if the item is gone or is no message.
-func (s *server) letter(ctx context.Context, id int64) (app.Letter, error) {
+// readMessage returns a message, or the zero Letter if the item is gone or is no message.
+func (s *server) readMessage(ctx context.Context, id int64) (app.Letter, error) {
 	item, err := s.Inbox.Item(ctx, id)
 	if domain.CodeOf(err) == domain.NotFound {
 		err = nil
 	}
-	return letterOf(item.Item), err
+	return messageOf(item.Item), err
 }

@@ -67,7 +67,7 @@ func TestDraftsStayWithTheirMessages(t *testing.T) {
 	b.see(".notice", "Your answer was sent.")
 	b.drafts("1=Yes")
 	b.until("document.querySelectorAll('.mine').length === 1")
-	if got := r.answerTo(urgent) + "," + r.answerTo(other); got != "No,"+declined {
+	if got := r.answerTo(urgent) + "," + r.answerTo(other); got != "No,"+declinedAnswer {
 		t.Errorf("the agents have got %q", got)
 	}
 }

@@ -42,7 +42,7 @@ func (r *rig) open() *browser {
 	ctx, cancel := chromedp.NewContext(all)
 	r.Cleanup(cancel)
 	b := &browser{rig: r, ctx: ctx}
-	r.must(chromedp.Do(ctx, chromedp.Navigate(r.url+r.page.guard.newAddress()))) // this starts it, for as long as ctx lives
+	r.must(chromedp.Do(ctx, chromedp.Navigate(r.url+r.page.guard.newSignInPath()))) // this starts it, for as long as ctx lives
 	return b
 }
 

@@ -10,7 +10,7 @@ import (
 // excerpt is the summary of an item in a list. For a message, it has the sender and the place
 // where a text was found.
 func excerpt(item inbox.Item, find string) string {
-	l := letterOf(item)
+	l := messageOf(item)
 	if l.ID == 0 {
 		return service.Summary(item.Payload)
 	}

@@ -32,7 +32,7 @@ type historyDay struct {
 	Entries []history.Entry
 }
 
-func (s *server) history(r *http.Request, p *page) error {
+func (s *server) fillHistory(r *http.Request, p *page) error {
 	query := service.HistoryQuery{Agent: r.FormValue("name"), Limit: pageEvents}
 	p.Title, p.Part = "History", "agents"
 	if query.Agent != "" {
@@ -41,11 +41,11 @@ func (s *server) history(r *http.Request, p *page) error {
 		}
 		p.Title = "History of " + query.Agent
 	}
-	before := integer(r, "before")
+	before := queryInt(r, "before")
 	if before > 0 {
 		query.Before = time.Unix(before, 0)
 	}
-	if _, err := s.badge(r.Context(), p); err != nil {
+	if _, err := s.loadAnySnapshot(r.Context(), p); err != nil {
 		return err
 	}
 	data, err := s.readHistory(r.Context(), query)

@@ -73,25 +73,25 @@ type findingRow struct {
 	Purge       string // for a queue that nobody reads
 }
 
-// current reads the inbox and completes the head of the page.
-func (s *server) current(ctx context.Context, p *page) (*snapshot, error) {
-	if state, err := s.badge(ctx, p); err != nil || p.Early {
+// loadSnapshot reads the inbox and completes the head of the page.
+func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
+	if state, err := s.loadAnySnapshot(ctx, p); err != nil || p.Early {
 		return state, err
 	}
-	return s.newest(ctx, p)
+	return s.loadFreshSnapshot(ctx, p)
 }
 
-// newest is current for a page that does not wait after a start.
-func (s *server) newest(ctx context.Context, p *page) (*snapshot, error) {
-	state, err := s.state.get(ctx, p.wait())
+// loadFreshSnapshot is current for a page that does not wait after a start.
+func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
+	state, err := s.state.get(ctx, p.snapshotWait())
 	if state != nil {
-		p.Late = s.late(state.At)
+		p.Late = s.ageInSeconds(state.At)
 	}
-	return head(p, state), err
+	return fillHeader(p, state), err
 }
 
-// head completes the head of the page. Without a state, it returns an empty one (WEB-6).
-func head(p *page, state *snapshot) *snapshot {
+// fillHeader completes the head of the page. Without a state, it returns an empty one (WEB-6).
+func fillHeader(p *page, state *snapshot) *snapshot {
 	if p.Early = state == nil; p.Early {
 		return &snapshot{}
 	}
@@ -99,23 +99,23 @@ func head(p *page, state *snapshot) *snapshot {
 	return state
 }
 
-// late returns how many seconds ago something was read.
-func (s *server) late(at time.Time) int64 { return int64(s.Now().Sub(at).Seconds()) }
+// ageInSeconds returns how many seconds ago something was read.
+func (s *server) ageInSeconds(at time.Time) int64 { return int64(s.Now().Sub(at).Seconds()) }
 
-// badge completes the head of a page that shows nothing else of the inbox's state.
-func (s *server) badge(ctx context.Context, p *page) (*snapshot, error) {
-	state, err := s.state.recent(ctx, startWait)
-	return head(p, state), err
+// loadAnySnapshot completes the head of a page that shows nothing else of the inbox's state.
+func (s *server) loadAnySnapshot(ctx context.Context, p *page) (*snapshot, error) {
+	state, err := s.state.getAny(ctx, startWait)
+	return fillHeader(p, state), err
 }
 
-func (s *server) home(r *http.Request, p *page) error {
+func (s *server) fillHome(r *http.Request, p *page) error {
 	p.Title, p.Part = "Inbox", "agents"
-	state, err := s.newest(r.Context(), p)
+	state, err := s.loadFreshSnapshot(r.Context(), p)
 	if err != nil {
 		return err
 	}
 	data := &homeData{Dead: state.Dead, Start: s.Command("init", "--wake")}
-	if err := s.openLetters(r, p, data); err != nil {
+	if err := s.readOpenMessages(r, p, data); err != nil {
 		return err
 	}
 	if state.Stopped > 0 {
@@ -126,7 +126,7 @@ func (s *server) home(r *http.Request, p *page) error {
 	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Limit: recentEvents}); err != nil {
 		return err
 	}
-	s.addNeeds(data, state)
+	s.addFindings(data, state)
 	blocking, err := s.BlockingQuestions(r.Context())
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
 	data.Queues, data.More.Queues = state.Rows[:min(maxRows, len(state.Rows))], max(0, len(state.Rows)-maxRows)
@@ -134,8 +134,8 @@ func (s *server) home(r *http.Request, p *page) error {
 	return err
 }
 
-// addNeeds adds and counts what needs the person besides messages.
-func (s *server) addNeeds(d *homeData, state *snapshot) {
+// addFindings adds and counts what needs the person besides messages.
+func (s *server) addFindings(d *homeData, state *snapshot) {
 	shown := map[string]int64{}
 	for _, dead := range d.Dead {
 		shown[dead.Subscription]++
@@ -159,10 +159,10 @@ func (s *server) addNeeds(d *homeData, state *snapshot) {
 	}
 }
 
-// openLetters reads a page of the messages that wait for the person (WEB-2).
-func (s *server) openLetters(r *http.Request, p *page, d *homeData) (err error) {
-	for _, d.Skip = range []int{int(min(integer(r, "skip"), math.MaxInt)), 0} { // the messages of a later page may all be done
-		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageLetters})
+// readOpenMessages reads a page of the messages that wait for the person (WEB-2).
+func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err error) {
+	for _, d.Skip = range []int{int(min(queryInt(r, "skip"), math.MaxInt)), 0} { // the messages of a later page may all be done
+		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
 		if err != nil || d.Skip == 0 || len(d.Letters) > 0 {
 			break
 		}
@@ -213,12 +213,12 @@ func lastError(item app.ItemView, lease inbox.Lease) string {
 // queueRow is a queue with the places of its readers.
 type queueRow struct {
 	service.Queue
-	Marks []mark // the last one first
-	Worst int64  // items that the last one has not read
+	Marks []readerMark // the last one first
+	Worst int64        // items that the last one has not read
 }
 
-// mark is the position of a subscriber in a queue.
-type mark struct {
+// readerMark is the position of a subscriber in a queue.
+type readerMark struct {
 	Reader, Subscription string
 	Unread, Parked       int64
 	Place                int // per mille of the queue
@@ -226,10 +226,10 @@ type mark struct {
 
 // queueRows returns the queues, those first whose readers are furthest behind.
 func queueRows(state *snapshot) []queueRow {
-	marks := map[string][]mark{}
+	marks := map[string][]readerMark{}
 	for _, sub := range state.Subscriptions {
 		for _, lag := range sub.Subscribers {
-			marks[sub.Queue] = append(marks[sub.Queue], mark{Reader: lag.Subscriber, Subscription: sub.Subscription, Unread: lag.Unread, Parked: sub.Parked})
+			marks[sub.Queue] = append(marks[sub.Queue], readerMark{Reader: lag.Subscriber, Subscription: sub.Subscription, Unread: lag.Unread, Parked: sub.Parked})
 		}
 	}
 	rows := make([]queueRow, 0, len(state.Status.Queues))
@@ -245,7 +245,9 @@ func queueRows(state *snapshot) []queueRow {
 		if len(row.Marks) == 0 {
 			row.Worst = q.Items
 		}
-		slices.SortFunc(row.Marks, func(a, b mark) int { return cmp.Or(cmp.Compare(b.Unread, a.Unread), cmp.Compare(a.Reader, b.Reader)) })
+		slices.SortFunc(row.Marks, func(a, b readerMark) int {
+			return cmp.Or(cmp.Compare(b.Unread, a.Unread), cmp.Compare(a.Reader, b.Reader))
+		})
 		rows = append(rows, row)
 	}
 	slices.SortStableFunc(rows, func(a, b queueRow) int { return cmp.Compare(b.Worst, a.Worst) })

@@ -14,10 +14,10 @@ import (
 
 // Sizes of messages in lists.
 const (
-	pageLetters = 20
-	foldLines   = 12       // a longer message is folded
-	lineBytes   = 90       // about where a line wraps
-	listBytes   = 16 << 10 // the rest is on the page of the item
+	pageMessages = 20
+	foldLines    = 12       // a longer message is folded
+	lineBytes    = 90       // about where a line wraps
+	listBytes    = 16 << 10 // the rest is on the page of the item
 )
 
 // body is the text of a message in a list.
@@ -70,13 +70,13 @@ func (p page) Answer(l app.Letter) field {
 func (p page) Done(label string, letters ...app.Letter) button {
 	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person)
 	for _, l := range letters {
-		b.Fields = append(b.Fields, "item", text(l.ID))
+		b.Fields = append(b.Fields, "item", toString(l.ID))
 	}
 	return b
 }
 
-// letterOf returns the zero Letter for an item that is no message.
-func letterOf(item inbox.Item) (l app.Letter) {
+// messageOf returns the zero Letter for an item that is no message.
+func messageOf(item inbox.Item) (l app.Letter) {
 	if m, ok := inbox.ParseMessage(item.Queue, item.Payload); ok {
 		l = app.Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}
 	}

@@ -14,14 +14,14 @@ import (
 
 // Times of the stream of changes.
 const (
-	beat  = time.Second      // the shortest time between two messages
-	stale = 20 * time.Second // after this time a page is told to look again, because ages have changed
+	checkInterval   = time.Second      // the shortest time between two messages
+	refreshInterval = 20 * time.Second // after this time a page is told to look again, because ages have changed
 )
 
-// events is the stream that the tabs of a browser share (WEB-5). "changed" makes them fetch
+// serveEvents is the stream that the tabs of a browser share (WEB-5). "changed" makes them fetch
 // their pages. "mail" has what calls the person, and does not wait until a large inbox is read.
 // Without "alive", a page could not tell a quiet server from a frozen one.
-func (s *server) events(w http.ResponseWriter, r *http.Request) {
+func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // or the server would end the stream when the time for a request is over
 	w.Header().Set("Content-Type", "text/event-stream")
@@ -42,31 +42,31 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	defer close(changes)
 	settling.Go(func() {
 		for range changes {
-			s.state.settle(ctx, s.over)
+			s.state.waitUntilFresh(ctx, s.stopped)
 			send("changed", s.Version)
 		}
 	})
 	told := ""
-	s.onChange(ctx, func() { send("alive", "yes") }, func() {
+	s.watchChanges(ctx, func() { send("alive", "yes") }, func() {
 		select {
 		case changes <- struct{}{}:
 		default:
 		}
-		if mail, err := s.mail(ctx); err == nil && mail != told {
+		if mail, err := s.agendaJSON(ctx); err == nil && mail != told {
 			told = mail
 			send("mail", mail)
 		}
 	})
 }
 
-// onChange calls changed at once, and then at most once a second. In other seconds it calls alive.
-func (s *server) onChange(ctx context.Context, alive, changed func()) {
+// watchChanges calls changed at once, and then at most once a second. In other seconds it calls alive.
+func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 	var seen [2]any
 	var told time.Time
-	for tick := time.Tick(beat); ; {
+	for tick := time.Tick(checkInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		version := [2]any{stored, s.Sessions.Version(s.Now())}
-		if err == nil && version != seen || time.Since(told) > stale {
+		if err == nil && version != seen || time.Since(told) > refreshInterval {
 			seen, told = version, time.Now()
 			changed()
 		} else {
@@ -75,29 +75,29 @@ func (s *server) onChange(ctx context.Context, alive, changed func()) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.over: // before the server waits for its requests
+		case <-s.stopped: // before the server waits for its requests
 			return
 		case <-tick:
 		}
 	}
 }
 
-// mail returns how many are stuck on the person, the newest messages and who else is, as JSON (WEB-12).
-func (s *server) mail(ctx context.Context) (string, error) {
-	stuck, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
+// agendaJSON returns how many are stuck on the person, the newest messages and who else is, as JSON (WEB-12).
+func (s *server) agendaJSON(ctx context.Context) (string, error) {
+	agenda, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {
 		return "", err
 	}
 	newest, err := s.Inbox.Browse(ctx, app.Browse{Queue: "mail:" + s.Person, Limit: 10})
 	letters := []map[string]any{}
 	for _, item := range newest.Items {
-		if l := letterOf(item.Item); l.ID != 0 && len(item.Acks) == 0 {
+		if l := messageOf(item.Item); l.ID != 0 && len(item.Acks) == 0 {
 			letters = append(letters, map[string]any{"id": l.ID, "at": l.At, "from": l.From, "asks": l.Until != 0, "text": service.Gist(l.Text)})
 		}
 	}
 	stopped := []map[string]any{}
-	for _, n := range stuck.Alarms {
+	for _, n := range agenda.Alarms {
 		stopped = append(stopped, map[string]any{"key": n.Key, "text": n.NotificationText()})
 	}
-	return domain.JSON(map[string]any{"open": stuck.Count(), "letters": letters, "stopped": stopped}), err
+	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": stopped}), err
 }

@@ -83,7 +83,7 @@ func TestFormWorksOnceAcrossARestart(t *testing.T) {
 		r.post("reply", "item", "1", "text", "The first", "once", "A")
 		r.post("send", "to", "fixer", "text", "Deploy", "once", "A")
 		r.post("send", "to", "fixer", "text", "Deploy now", "once", "A")
-		r.page.sent = tokens{}
+		r.page.usedForms = formTokens{}
 	}
 	if _, n, err := r.inbox.OpenMail(t.Context(), app.OpenMail{To: "fixer"}); n != 3 {
 		t.Errorf("fixer has %d messages (%v)", n, err)
@@ -106,7 +106,7 @@ func TestSearchListsMessagesFirst(t *testing.T) {
 func TestAgentsAreGroupedByRepository(t *testing.T) {
 	r := newRig(t)
 	r.team()
-	r.page.state.settle(t.Context(), nil)
+	r.page.state.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "<h3>me/api", ">api.codex<", "has waited 2 minutes for", ">api.claude<",
 		"<h3>me/shop", ">search.codex<", "idle", "checks incomplete (conflict)", "has conflicts", ">shop.claude<", "on fix/limit", "checks failed: test", "PR #212")
 
@@ -117,7 +117,7 @@ func TestAgentsAreGroupedByRepository(t *testing.T) {
 	r.must(os.WriteFile(filepath.Join(linked, ".git"), []byte("gitdir: "+own+"\n"), 0o600))
 	r.page.state.wait()
 	r.sessions(map[string]session.Agent{"a": {Sessions: []session.Session{{Folder: linked}}}, "b": {Sessions: []session.Session{{Folder: main}}}})
-	r.page.state.settle(t.Context(), nil)
+	r.page.state.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "<h3>"+main+"<", ">a</a>", ">b</a>", "<h3>Without a session here")
 }
 
@@ -127,7 +127,7 @@ func TestPageShowsAnItemsLastError(t *testing.T) {
 	r.village()
 	_, err := r.inbox.Nack(t.Context(), app.Nack{Items: []int64{44}, Subscriber: "fixer", Reason: "no <notes>"})
 	r.must(err)
-	r.page.state.settle(t.Context(), nil)
+	r.page.state.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "Write the release notes", "no &lt;notes&gt;", "Deliver again")
 	inOrder(t, r.get("/item?id=44"), "attempt 1 failed in jobs", "no &lt;notes&gt;")
 }

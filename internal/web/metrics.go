@@ -30,7 +30,7 @@ type metrics struct {
 
 // metricsToken reads the token from a private file in a folder, or makes it.
 func metricsToken(folder string) (string, error) {
-	token, err := secretIn(filepath.Join(folder, "metrics.token"))
+	token, err := loadOrCreateSecret(filepath.Join(folder, "metrics.token"))
 	return strings.TrimSpace(string(token)), err
 }
 
@@ -49,7 +49,7 @@ func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() erro
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	ended := make(chan error, 1)
-	go func() { ended <- loopback.Serve(ctx, listener, loopback.OnlyThisMachine(headed(mux))) }()
+	go func() { ended <- loopback.Serve(ctx, listener, loopback.OnlyThisMachine(withSecurityHeaders(mux))) }()
 	deps.Ready("http://" + listener.Addr().String() + "/metrics")
 	err = work()
 	stop()
@@ -72,14 +72,14 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		all.ofInbox(state)
+		all.writeInbox(state)
 	}
 	prompts, err := m.outbox.Status(r.Context())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	all.ofOutbox(prompts, m.now())
+	all.writeOutbox(prompts, m.now())
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	_, _ = all.WriteTo(w)
 }
@@ -87,27 +87,27 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // gauges is a text in the format of Prometheus.
 type gauges struct{ bytes.Buffer }
 
-// head begins a gauge. Its values follow.
-func (g *gauges) head(name, help string) { g.declare(name, "gauge", help) }
+// declareGauge begins a gauge. Its values follow.
+func (g *gauges) declareGauge(name, help string) { g.declare(name, "gauge", help) }
 
 // declare begins a metric of any type.
 func (g *gauges) declare(name, kind, help string) {
 	fmt.Fprintf(&g.Buffer, "# HELP tundish_%s %s\n# TYPE tundish_%[1]s %[3]s\n", name, help, kind)
 }
 
-// one writes a gauge with one value.
-func (g *gauges) one(name, help string, value int64) {
-	g.head(name, help)
+// writeSingle writes a gauge with one value.
+func (g *gauges) writeSingle(name, help string, value int64) {
+	g.declareGauge(name, help)
 	fmt.Fprintf(&g.Buffer, "tundish_%s %d\n", name, value)
 }
 
-// of writes the value of a gauge for a label.
-func (g *gauges) of(name, label, text string, value int64) {
+// writeLabelled writes the value of a gauge for a label.
+func (g *gauges) writeLabelled(name, label, text string, value int64) {
 	text = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(text, "\uFFFD"))
 	fmt.Fprintf(&g.Buffer, "tundish_%s{%s=\"%s\"} %d\n", name, label, text, value)
 }
 
-func (g *gauges) ofInbox(state app.Overview) {
+func (g *gauges) writeInbox(state app.Overview) {
 	var items, unread, oldest, dead, leases int64
 	for _, q := range state.Queues {
 		items += q.Items
@@ -118,31 +118,31 @@ func (g *gauges) ofInbox(state app.Overview) {
 	for _, a := range state.Agents {
 		unread, oldest = unread+a.Unread, max(oldest, a.Age)
 	}
-	g.one("items", "Items in all queues.", items)
-	g.one("dead_letters", "Items on which every attempt failed.", dead)
-	g.one("leases", "Items that a subscriber holds now.", leases)
-	g.one("subscribers", "Subscribers.", int64(len(state.Agents)))
-	g.one("unread_items", "Unread items of all subscribers, without those that filters reject.", unread)
-	g.one("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
+	g.writeSingle("items", "Items in all queues.", items)
+	g.writeSingle("dead_letters", "Items on which every attempt failed.", dead)
+	g.writeSingle("leases", "Items that a subscriber holds now.", leases)
+	g.writeSingle("subscribers", "Subscribers.", int64(len(state.Agents)))
+	g.writeSingle("unread_items", "Unread items of all subscribers, without those that filters reject.", unread)
+	g.writeSingle("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
 	if len(state.Agents) > maxSeries {
 		return
 	}
-	g.head("subscriber_unread_items", "Unread items of a subscriber, without those that filters reject.")
+	g.declareGauge("subscriber_unread_items", "Unread items of a subscriber, without those that filters reject.")
 	for _, a := range state.Agents {
-		g.of("subscriber_unread_items", "subscriber", a.Name, a.Unread)
+		g.writeLabelled("subscriber_unread_items", "subscriber", a.Name, a.Unread)
 	}
-	g.head("subscriber_oldest_unread_seconds", "Age of the oldest unread item of a subscriber, or 0.")
+	g.declareGauge("subscriber_oldest_unread_seconds", "Age of the oldest unread item of a subscriber, or 0.")
 	for _, a := range state.Agents {
-		g.of("subscriber_oldest_unread_seconds", "subscriber", a.Name, a.Age)
+		g.writeLabelled("subscriber_oldest_unread_seconds", "subscriber", a.Name, a.Age)
 	}
 }
 
-func (g *gauges) ofOutbox(prompts outbox.Status, now time.Time) {
-	g.head("outbox_entries", "Prompts in the outbox by status; error is for those that somebody must decide about.")
+func (g *gauges) writeOutbox(prompts outbox.Status, now time.Time) {
+	g.declareGauge("outbox_entries", "Prompts in the outbox by status; error is for those that somebody must decide about.")
 	for _, status := range []string{
 		outbox.StatusPending, outbox.StatusDelivering, outbox.StatusVerifying, outbox.StatusError, outbox.StatusParked, outbox.StatusUnreadable,
 	} {
-		g.of("outbox_entries", "status", status, prompts.Entries[status])
+		g.writeLabelled("outbox_entries", "status", status, prompts.Entries[status])
 	}
 	var oldest, lastLoop, stale int64
 	if !prompts.OldestAt.IsZero() {
@@ -156,13 +156,13 @@ func (g *gauges) ofOutbox(prompts outbox.Status, now time.Time) {
 			stale++
 		}
 	}
-	g.one("outbox_oldest_entry_seconds", "Age of the oldest prompt in any status, or 0.", oldest)
-	g.one("outbox_last_loop_timestamp_seconds", "Unix time at which a worker last started or swept, or 0.", lastLoop)
-	g.one("outbox_leases", "Lanes that a worker holds.", int64(len(prompts.Leases)))
-	g.one("outbox_stale_leases", "Lanes whose worker seems to be dead.", stale)
-	g.one("outbox_parked_workspaces", "Workspaces that are parked.", int64(len(prompts.Holds)))
+	g.writeSingle("outbox_oldest_entry_seconds", "Age of the oldest prompt in any status, or 0.", oldest)
+	g.writeSingle("outbox_last_loop_timestamp_seconds", "Unix time at which a worker last started or swept, or 0.", lastLoop)
+	g.writeSingle("outbox_leases", "Lanes that a worker holds.", int64(len(prompts.Leases)))
+	g.writeSingle("outbox_stale_leases", "Lanes whose worker seems to be dead.", stale)
+	g.writeSingle("outbox_parked_workspaces", "Workspaces that are parked.", int64(len(prompts.Holds)))
 	g.declare("outbox_swept_total", "counter", "Prompts in error that sweeps have looked at, by outcome.")
 	for _, outcome := range []string{"completed", "rearmed", "unchanged", "indeterminate"} {
-		g.of("outbox_swept_total", "outcome", outcome, prompts.Sweeps[outcome])
+		g.writeLabelled("outbox_swept_total", "outcome", outcome, prompts.Sweeps[outcome])
 	}
 }

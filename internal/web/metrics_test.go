@@ -84,7 +84,7 @@ func TestMetricsShowTheInboxToTheToken(t *testing.T) {
 func TestMetricsEscapeNamesAndSumManyOfThem(t *testing.T) {
 	hostile := "a\"} 1\ntundish_items 9\\n\\"
 	var one, many gauges
-	one.ofInbox(app.Overview{Agents: []app.Agent{{Name: hostile, Unread: 7, Age: 8}}})
+	one.writeInbox(app.Overview{Agents: []app.Agent{{Name: hostile, Unread: 7, Age: 8}}})
 	want := map[string]int64{
 		"items ": 0, "dead_letters ": 0, "leases ": 0, "subscribers ": 1, "unread_items ": 7, "oldest_unread_seconds ": 8,
 		"subscriber_unread_items " + hostile: 7, "subscriber_oldest_unread_seconds " + hostile: 8,
@@ -96,7 +96,7 @@ func TestMetricsEscapeNamesAndSumManyOfThem(t *testing.T) {
 	for i := range maxSeries + 1 {
 		all.Agents = append(all.Agents, app.Agent{Name: fmt.Sprint("a", i), Unread: 2})
 	}
-	many.ofInbox(all)
+	many.writeInbox(all)
 	if got := figures(t, many.String()); len(got) != 6 || got["unread_items "] != 2*(maxSeries+1) {
 		t.Error(got)
 	}
@@ -130,14 +130,14 @@ func TestWorkerServesTheMetricsOfTheOutbox(t *testing.T) {
 func TestMetricsShowAStuckOutbox(t *testing.T) {
 	now := time.Unix(5000, 0)
 	var empty, stuck gauges
-	empty.ofOutbox(outbox.Status{}, now)
+	empty.writeOutbox(outbox.Status{}, now)
 	want := figures(t, empty.String())
 	for name, n := range want {
 		if n != 0 {
 			t.Errorf("%s of an empty outbox is %d", name, n)
 		}
 	}
-	stuck.ofOutbox(outbox.Status{
+	stuck.writeOutbox(outbox.Status{
 		OldestAt: time.Unix(1000, 0), LastLoopAt: time.Unix(2000, 0), Sweeps: map[string]int64{"rearmed": 3},
 		Leases: []outbox.ActiveLane{{Stale: true}, {}}, Holds: []outbox.ParkedWorkspace{{}},
 	}, now)

@@ -7,9 +7,9 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// notice says what the last action did. "Done" names its message and can be undone. It stays, as a
+// setNotice says what the last action did. "Done" names its message and can be undone. It stays, as a
 // warning does, and other notices go away by themselves (WEB-3).
-func (s *server) notice(r *http.Request, p *page) {
+func (s *server) setNotice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{
 		"send": "Your message was sent.", "reply": "Your answer was sent.", "ack": "Done: it is acked.", "undo": "Open again.",
@@ -24,9 +24,9 @@ func (s *server) notice(r *http.Request, p *page) {
 	}
 	p.Undo = new(p.Button("undo", "Undo"))
 	for _, id := range items {
-		p.Undo.Fields = append(p.Undo.Fields, "item", text(id))
+		p.Undo.Fields = append(p.Undo.Fields, "item", toString(id))
 	}
-	switch l, _ := s.letter(r.Context(), items[0]); { // the id will do without it
+	switch l, _ := s.readMessage(r.Context(), items[0]); { // the id will do without it
 	case len(items) > 1:
 		p.Notice = fmt.Sprintf("Done with %d messages.", len(items))
 	case l.ID == 0:

@@ -26,19 +26,19 @@ type promptGroup struct {
 // fewRows is how many prompts of each status the page shows before somebody asks for more.
 const fewRows = 20
 
-func (s *server) outbox(r *http.Request, p *page) error {
+func (s *server) fillOutbox(r *http.Request, p *page) error {
 	p.Title, p.Part = "Outbox", "outbox"
-	if _, err := s.prompts.recent(r.Context(), forever); err != nil { // after a start there is nothing yet
+	if _, err := s.prompts.getAny(r.Context(), forever); err != nil { // after a start there is nothing yet
 		return err
 	}
-	status, err := s.prompts.get(r.Context(), p.wait())
+	status, err := s.prompts.get(r.Context(), p.snapshotWait())
 	if err != nil {
 		return err
 	}
-	if state, _ := s.state.recent(r.Context(), 0); state != nil { // the title can do without it
-		head(p, state)
+	if state, _ := s.state.getAny(r.Context(), 0); state != nil { // the title can do without it
+		fillHeader(p, state)
 	}
-	p.Stopped, p.Late = status.Entries[outbox.StatusError], s.late(status.At)
+	p.Stopped, p.Late = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)
 	data := &outboxData{Status: status.Status, Start: s.Command("outbox", "accept", "WORKSPACE", "SESSION", "run the tests again"), Worker: s.Command("outbox", "run", "--deliver", "exec:PROGRAM")}
 	only := r.URL.Query().Get("status")
 	rows := fewRows

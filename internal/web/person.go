@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// attend lets agents know the person while the page is served. It creates no database: it waits
+// announcePerson lets agents know the person while the page is served. It creates no database: it waits
 // until there is one, because a new user may open the page first (WEB-3).
-func (s *server) attend(ctx context.Context) {
+func (s *server) announcePerson(ctx context.Context) {
 	for s.IsDatabaseAbsent(ctx) {
 		select {
 		case <-ctx.Done():

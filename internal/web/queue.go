@@ -34,22 +34,22 @@ type queueData struct {
 	Purge     string // the command for a queue that was a mistake
 }
 
-func (s *server) queue(r *http.Request, p *page) error {
+func (s *server) fillQueue(r *http.Request, p *page) error {
 	values := r.URL.Query()
 	data := &queueData{Name: values.Get("name"), Whole: true}
-	data.Before = integer(r, "before")
+	data.Before = queryInt(r, "before")
 	p.Data = data
 	if data.Name == "" {
 		p.Title = "Search"
-		state, err := s.badge(r.Context(), p)
+		state, err := s.loadAnySnapshot(r.Context(), p)
 		if err != nil || p.Find == "" {
 			return err
 		}
 		return s.search(r, p.Find, state, data)
 	}
-	read := s.current
+	read := s.loadSnapshot
 	if p.Find != "" { // the search takes its own time
-		read = s.badge
+		read = s.loadAnySnapshot
 	}
 	state, err := read(r.Context(), p)
 	if err != nil {
@@ -131,31 +131,31 @@ type event struct {
 	Lease *inbox.Lease // if somebody can do something about it
 }
 
-func (s *server) item(r *http.Request, p *page) error {
-	story, err := s.story(r)
+func (s *server) fillItem(r *http.Request, p *page) error {
+	story, err := s.readStory(r)
 	if err != nil {
 		return err
 	}
-	if _, err := s.badge(r.Context(), p); err != nil {
+	if _, err := s.loadAnySnapshot(r.Context(), p); err != nil {
 		return err
 	}
 	p.Title = "#" + strconv.FormatInt(story.ID, 10)
 	data := &itemData{Story: story, Size: len(story.Payload)}
-	if l := letterOf(story.Item); l.ID != 0 {
+	if l := messageOf(story.Item); l.ID != 0 {
 		data.Letter = &l
 	}
-	data.Text, data.Cut = readable(story.Payload)
+	data.Text, data.Cut = formatPayload(story.Payload)
 	begin := event{At: story.CreatedAt, Text: "published"}
 	if data.Letter != nil {
 		begin = event{At: story.CreatedAt, Text: "written by", Who: data.Letter.From}
 	}
-	data.Happened = append(happened(story, s.Now()), begin)
+	data.Happened = append(itemEvents(story, s.Now()), begin)
 	slices.SortStableFunc(data.Happened, func(a, b event) int { return cmp.Compare(a.At, b.At) })
 	p.Data = data
 	return nil
 }
 
-func (s *server) story(r *http.Request) (app.Story, error) {
+func (s *server) readStory(r *http.Request) (app.Story, error) {
 	text := r.URL.Query().Get("id")
 	id, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
@@ -164,13 +164,13 @@ func (s *server) story(r *http.Request) (app.Story, error) {
 	return s.Inbox.Story(r.Context(), id)
 }
 
-// happened returns what acks and leases say.
-func happened(story app.Story, now time.Time) (all []event) {
+// itemEvents returns what acks and leases say.
+func itemEvents(story app.Story, now time.Time) (all []event) {
 	for _, ack := range story.Acks {
 		all = append(all, event{At: ack.At, Text: "acked in " + ack.Subscription + " by", Who: ack.Owner, Note: ack.Note})
 	}
 	for _, f := range story.Failures {
-		all = append(all, event{At: f.At, Text: "attempt " + text(f.Attempt) + " failed in " + f.Subscription, Note: f.Error})
+		all = append(all, event{At: f.At, Text: "attempt " + toString(f.Attempt) + " failed in " + f.Subscription, Note: f.Error})
 	}
 	for _, l := range story.Leases {
 		tries := humanize.Count(l.Attempts, "attempt")
@@ -186,8 +186,8 @@ func happened(story app.Story, now time.Time) (all []event) {
 	return all
 }
 
-// readable returns a payload with line breaks, and whether that is only its beginning.
-func readable(payload []byte) (text string, cut bool) {
+// formatPayload returns a payload with line breaks, and whether that is only its beginning.
+func formatPayload(payload []byte) (text string, cut bool) {
 	if len(payload) > maxPayload {
 		return strings.ToValidUTF8(string(payload[:maxPayload]), ""), true
 	}
@@ -198,11 +198,11 @@ func readable(payload []byte) (text string, cut bool) {
 	return b.String(), false
 }
 
-// payload lets the browser store a whole payload.
-func (s *server) payload(w http.ResponseWriter, r *http.Request) {
-	story, err := s.story(r)
+// servePayload lets the browser store a whole payload.
+func (s *server) servePayload(w http.ResponseWriter, r *http.Request) {
+	story, err := s.readStory(r)
 	if err != nil {
-		s.fail(w, err)
+		s.renderError(w, err)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")

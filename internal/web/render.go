@@ -47,16 +47,16 @@ type page struct {
 // Stuck counts who is stuck on the person.
 func (p page) Stuck() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Halted}.Count() }
 
-// wait is how long this page waits for the newest state.
-func (p page) wait() time.Duration {
+// snapshotWait is how long this page waits for the newest state.
+func (p page) snapshotWait() time.Duration {
 	if p.Notice != "" {
 		return actionWait
 	}
 	return pageWait
 }
 
-// show renders a page with what fill adds to it.
-func (s *server) show(w http.ResponseWriter, r *http.Request, fill func(*http.Request, *page) error) {
+// servePage renders a page with what fill adds to it.
+func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*http.Request, *page) error) {
 	now := s.Now()
 	zone := now.Format("MST")
 	if offset := now.Format("-07:00"); zone != "UTC" && !strings.HasPrefix(zone, offset[:3]) {
@@ -72,20 +72,20 @@ func (s *server) show(w http.ResponseWriter, r *http.Request, fill func(*http.Re
 		Person: s.Person, ReadOnly: s.ReadOnly, Database: s.Database, Version: s.Version, Zone: zone,
 		Find: values.Get("find"), Back: back.RequestURI(), Once: rand.Text(),
 	}
-	s.notice(r, &p)
+	s.setNotice(r, &p)
 	err := fill(r, &p)
 	if err == nil && p.Open == 0 { // the first page has counted them
 		_, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person})
 	}
 	if err != nil {
-		s.fail(w, err)
+		s.renderError(w, err)
 		return
 	}
 	s.render(w, http.StatusOK, templateOf(r.URL.Path), p)
 }
 
-// integer returns a number of the query, or 0 if it is missing, wrong or negative.
-func integer(r *http.Request, name string) int64 {
+// queryInt returns a number of the query, or 0 if it is missing, wrong or negative.
+func queryInt(r *http.Request, name string) int64 {
 	n, _ := strconv.ParseInt(r.FormValue(name), 10, 64)
 	return max(0, n)
 }
@@ -104,8 +104,8 @@ func (s *server) render(w http.ResponseWriter, status int, name string, p page) 
 	_, _ = b.WriteTo(w)
 }
 
-// fail renders an error.
-func (s *server) fail(w http.ResponseWriter, err error) {
+// renderError renders an error.
+func (s *server) renderError(w http.ResponseWriter, err error) {
 	status := http.StatusInternalServerError
 	switch domain.CodeOf(err) {
 	case domain.NotFound:
@@ -131,7 +131,7 @@ type button struct {
 func (p page) Button(action, label string, fields ...any) button {
 	b := button{page: p, Action: action, Label: label}
 	for _, field := range fields {
-		b.Fields = append(b.Fields, text(field))
+		b.Fields = append(b.Fields, toString(field))
 	}
 	return b
 }
@@ -150,7 +150,7 @@ func (b button) As(action, label string) button {
 	return b
 }
 
-func number(n any) int64 {
+func toInt64(n any) int64 {
 	if n, ok := n.(int); ok {
 		return int64(n)
 	}
@@ -158,15 +158,15 @@ func number(n any) int64 {
 	return wide
 }
 
-func text(value any) string {
+func toString(value any) string {
 	if s, ok := value.(string); ok {
 		return s
 	}
 	return fmt.Sprint(value)
 }
 
-// blank says what a reader must fill in before a command does what it should.
-func blank(command string) string {
+// placeholderHint says what a reader must fill in before a command does what it should.
+func placeholderHint(command string) string {
 	for word, meaning := range map[string]string{
 		" WHO ": "WHO is the agent that will read it", " WORKSPACE ": "WORKSPACE and SESSION name an agent's session",
 		"exec:PROGRAM": "PROGRAM gets each prompt on standard input, and gives it to the agent",
@@ -178,12 +178,12 @@ func blank(command string) string {
 	return ""
 }
 
-// functions are what templates call.
-func functions(now func() time.Time) template.FuncMap {
+// templateFuncs are what templates call.
+func templateFuncs(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
 		"until":    func(at time.Time) string { return humanize.Clock(at.Unix(), now().Local()) },
 		"span":     humanize.Span,
-		"count":    func(n any, thing string) string { return humanize.Count(number(n), thing) },
+		"count":    func(n any, thing string) string { return humanize.Count(toInt64(n), thing) },
 		"clock":    func(at int64) string { return humanize.Clock(at, now()) },
 		"ago":      func(at int64) string { return humanize.Distance(at, now().Unix()) },
 		"exact":    func(at int64) string { return time.Unix(at, 0).In(now().Location()).Format("2006-01-02 15:04:05 MST") },
@@ -195,14 +195,14 @@ func functions(now func() time.Time) template.FuncMap {
 		"excerpt":  excerpt,
 		"markdown": markdown.Render,
 		"verbatim": markdown.Verbatim,
-		"blank":    blank,
+		"blank":    placeholderHint,
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()
 		},
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}
 			for i := 0; i+1 < len(pairs); i += 2 {
-				values.Set(text(pairs[i]), text(pairs[i+1]))
+				values.Set(toString(pairs[i]), toString(pairs[i+1]))
 			}
 			return path + "?" + values.Encode()
 		},

@@ -96,7 +96,7 @@ func (r *rig) ask(method, path, body string, change ...func(*http.Request)) (int
 	r.Helper()
 	request, err := http.NewRequestWithContext(r.Context(), method, r.url+path, strings.NewReader(body))
 	r.must(err)
-	request.AddCookie(r.page.guard.cookie(request.URL.Host))
+	request.AddCookie(r.page.guard.newCookie(request.URL.Host))
 	if method == http.MethodPost {
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}

@@ -26,19 +26,19 @@ var assets embed.FS
 // server serves the pages of one database.
 type server struct {
 	netprogram.WebDeps
-	guard   *guard
-	token   string // for metrics
-	pages   *template.Template
-	state   state[snapshot]
-	prompts state[prompts]
-	sent    tokens
-	acts    sync.Mutex      // a form that is sent twice waits for the result of the first
-	over    <-chan struct{} // closed when the server stops
+	guard     *guard
+	token     string // for metrics
+	pages     *template.Template
+	state     cache[snapshot]
+	prompts   cache[outboxSnapshot]
+	usedForms formTokens
+	actionMu  sync.Mutex      // a form that is sent twice waits for the result of the first
+	stopped   <-chan struct{} // closed when the server stops
 }
 
 // Serve serves the page until ctx ends.
 func Serve(ctx context.Context, deps netprogram.WebDeps) error {
-	key, err := secretIn(filepath.Join(deps.Private, "web.key"))
+	key, err := loadOrCreateSecret(filepath.Join(deps.Private, "web.key"))
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 	}
 	listener, err := loopback.Listen(ctx, deps.Listen)
 	if win.Errno(err) == syscall.EADDRINUSE {
-		return s.join(ctx, err)
+		return s.joinRunningServer(ctx, err)
 	}
 	if err != nil {
 		return err
@@ -63,22 +63,22 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 		defer attending.Wait()
 		served, stop := context.WithCancel(ctx)
 		defer stop()
-		attending.Go(func() { s.attend(served) })
+		attending.Go(func() { s.announcePerson(served) })
 	}
-	s.warm(ctx)
-	deps.Ready("http://" + listener.Addr().String() + s.guard.newAddress())
+	s.warmCaches(ctx)
+	deps.Ready("http://" + listener.Addr().String() + s.guard.newSignInPath())
 	return loopback.Serve(ctx, listener, s.handler())
 }
 
 func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token string) (*server, error) {
-	pages, err := template.New("").Funcs(functions(deps.Now)).Funcs(template.FuncMap{
+	pages, err := template.New("").Funcs(templateFuncs(deps.Now)).Funcs(template.FuncMap{
 		"me":     func(name string) bool { return name == deps.Person },
 		"folder": func(path string) string { return humanize.Path(path, deps.Home) },
 	}).ParseFS(assets, "assets/*.html")
 	if err != nil {
 		return nil, &domain.Error{Text: "the templates of the page are broken", Err: err}
 	}
-	s := &server{WebDeps: deps, guard: newGuard(key, deps.Now), token: token, pages: pages, over: ctx.Done()}
+	s := &server{WebDeps: deps, guard: newGuard(key, deps.Now), token: token, pages: pages, stopped: ctx.Done()}
 	s.state.read, s.prompts.read = s.readState, s.readPrompts
 	return s, nil
 }
@@ -87,29 +87,29 @@ func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token s
 func (s *server) handler() http.Handler {
 	private := http.NewServeMux()
 	for path, show := range map[string]func(*http.Request, *page) error{
-		"GET /{$}": s.home, "GET /agent": s.agent, "GET /queue": s.queue, "GET /item": s.item, "GET /outbox": s.outbox,
-		"GET /history": s.history,
+		"GET /{$}": s.fillHome, "GET /agent": s.fillAgent, "GET /queue": s.fillQueue, "GET /item": s.fillItem, "GET /outbox": s.fillOutbox,
+		"GET /history": s.fillHistory,
 	} {
-		private.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) { s.show(w, r, show) })
+		private.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) { s.servePage(w, r, show) })
 	}
-	private.HandleFunc("GET /payload", s.payload)
-	private.HandleFunc("GET /events", s.events)
-	private.HandleFunc("POST /do/{action}", s.act)
-	private.HandleFunc("POST /address", s.address)
+	private.HandleFunc("GET /payload", s.servePayload)
+	private.HandleFunc("GET /events", s.serveEvents)
+	private.HandleFunc("POST /do/{action}", s.serveAction)
+	private.HandleFunc("POST /address", s.serveSignInPath)
 
 	public := http.NewServeMux()
-	public.HandleFunc("GET /style.css", s.file("text/css; charset=utf-8"))
+	public.HandleFunc("GET /style.css", s.serveAsset("text/css; charset=utf-8"))
 	for _, script := range []string{"page", "live", "morph", "drafts", "keys"} {
-		public.HandleFunc("GET /"+script+".js", s.file("text/javascript; charset=utf-8"))
+		public.HandleFunc("GET /"+script+".js", s.serveAsset("text/javascript; charset=utf-8"))
 	}
-	public.HandleFunc("GET /icon.svg", s.file("image/svg+xml"))
+	public.HandleFunc("GET /icon.svg", s.serveAsset("image/svg+xml"))
 	public.Handle("GET /metrics", metrics{s.token, s.Inbox, s.Outbox, s.Now})
 	public.Handle("/", s.authenticated(private))
-	return loopback.OnlyThisMachine(headed(http.NewCrossOriginProtection().Handler(public)))
+	return loopback.OnlyThisMachine(withSecurityHeaders(http.NewCrossOriginProtection().Handler(public)))
 }
 
-// headed adds what a browser must know about every answer (SEC-3, SEC-4).
-func headed(next http.Handler) http.Handler {
+// withSecurityHeaders adds what a browser must know about every answer (SEC-3, SEC-4).
+func withSecurityHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Cache-Control", "no-store")
@@ -123,7 +123,7 @@ func headed(next http.Handler) http.Handler {
 	})
 }
 
-func (s *server) file(kind string) http.HandlerFunc {
+func (s *server) serveAsset(kind string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		text, err := assets.ReadFile("assets" + r.URL.Path)
 		if err != nil {
@@ -137,14 +137,14 @@ func (s *server) file(kind string) http.HandlerFunc {
 
 const versionHeader = "Tundish-Version"
 
-// address gives a new way in to another process of this user, which found the port taken.
-func (s *server) address(w http.ResponseWriter, _ *http.Request) {
+// serveSignInPath gives a new way in to another process of this user, which found the port taken.
+func (s *server) serveSignInPath(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set(versionHeader, s.Version)
-	_, _ = io.WriteString(w, s.guard.newAddress()+"\n"+s.shows())
+	_, _ = io.WriteString(w, s.guard.newSignInPath()+"\n"+s.description())
 }
 
-// shows says what the page is about: whose mail, and what the person may do with it.
-func (s *server) shows() string {
+// description says what the page is about: whose mail, and what the person may do with it.
+func (s *server) description() string {
 	text := "that of " + s.Person + " for " + s.Database
 	if s.ReadOnly {
 		text += ", read only"

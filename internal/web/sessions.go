@@ -133,7 +133,7 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
-		slices.SortStableFunc(groups[name], func(a, b agentRow) int { return cmp.Compare(closed(a.Agent), closed(b.Agent)) })
+		slices.SortStableFunc(groups[name], func(a, b agentRow) int { return cmp.Compare(closedRank(a.Agent), closedRank(b.Agent)) })
 		all = append(all, repository{name, groups[name]})
 	}
 	if len(groups[""]) > 0 {

@@ -123,6 +123,6 @@ func (r *rig) sessions(present map[string]session.Agent) {
 		if err != nil {
 			return nil, err
 		}
-		return r.page.arrange(ctx, service.StatusOf(all, present))
+		return r.page.buildSnapshot(ctx, service.StatusOf(all, present))
 	}
 }

@@ -25,18 +25,18 @@ const startWait = 400 * time.Millisecond
 // forever is the limit for what can do nothing before.
 const forever = time.Hour
 
-// state is something that pages show of the whole database. Reading it takes a moment in a
+// cache is something that pages show of the whole database. Reading it takes a moment in a
 // large one, so one reader works for all requests, and rests between two readings.
-type state[T any] struct {
-	read   func(context.Context) (*T, error)
-	turn   sync.Mutex // held while reading
-	begun  time.Time  // of the last reading; guarded by turn
-	mu     sync.Mutex
-	latest *T
-	slow   int       // how many readings in a row have taken longer than a page waits
-	rested time.Time // when the next reading may begin, if they are slow
-	err    error
-	work   sync.WaitGroup
+type cache[T any] struct {
+	read         func(context.Context) (*T, error)
+	readMu       sync.Mutex // held while reading
+	readStart    time.Time  // of the last reading; guarded by turn
+	mu           sync.Mutex
+	latest       *T
+	slowReadings int       // how many readings in a row have taken longer than a page waits
+	nextReadAt   time.Time // when the next reading may begin, if they are slow
+	err          error
+	readers      sync.WaitGroup
 }
 
 // snapshot is the inbox at one moment.
@@ -50,24 +50,24 @@ type snapshot struct {
 	At       time.Time
 }
 
-// prompts are the counts of the outbox at one moment.
-type prompts struct {
+// outboxSnapshot are the counts of the outbox at one moment.
+type outboxSnapshot struct {
 	outbox.Status
 	At time.Time
 }
 
 // get returns what was read after the call, or before if that takes longer than the limit.
 // It returns nil if nothing was read yet.
-func (s *state[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
+func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
-	latest, rested, vain := s.latest, s.rested, limit == pageWait && s.slow >= 3
+	latest, rested, tooSlowToWait := s.latest, s.nextReadAt, limit == pageWait && s.slowReadings >= 3
 	if s.err != nil { // an error that is over tells nobody anything
-		limit, vain = forever, false
+		limit, tooSlowToWait = forever, false
 	}
 	s.mu.Unlock()
-	if vain { // so the page comes first, and then one reading for all pages since the last
+	if tooSlowToWait { // so the page comes first, and then one reading for all pages since the last
 		if time.Now().After(rested) {
-			s.work.Go(func() {
+			s.readers.Go(func() {
 				<-ctx.Done()
 				s.refresh(context.WithoutCancel(ctx), rested)
 			})
@@ -75,7 +75,7 @@ func (s *state[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 		return latest, nil
 	}
 	done := make(chan struct{})
-	s.work.Go(func() {
+	s.readers.Go(func() {
 		defer close(done)
 		s.refresh(context.WithoutCancel(ctx), time.Now()) // others may wait for it too
 	})
@@ -89,28 +89,28 @@ func (s *state[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 }
 
 // refresh reads, if nobody has begun to since somebody asked for it.
-func (s *state[T]) refresh(ctx context.Context, asked time.Time) {
-	s.turn.Lock()
-	defer s.turn.Unlock()
-	if s.begun.After(asked) {
+func (s *cache[T]) refresh(ctx context.Context, asked time.Time) {
+	s.readMu.Lock()
+	defer s.readMu.Unlock()
+	if s.readStart.After(asked) {
 		return
 	}
-	s.begun = time.Now()
+	s.readStart = time.Now()
 	latest, err := s.read(ctx)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	took := time.Since(s.begun)
-	if s.slow++; took < pageWait {
-		s.slow = 0
+	took := time.Since(s.readStart)
+	if s.slowReadings++; took < pageWait {
+		s.slowReadings = 0
 	}
-	s.rested = time.Now().Add(4 * took)
+	s.nextReadAt = time.Now().Add(4 * took)
 	if s.err = err; err == nil {
 		s.latest = latest
 	}
 }
 
-// recent returns what is there, for a page that hardly shows it. After a start, it is get.
-func (s *state[T]) recent(ctx context.Context, limit time.Duration) (*T, error) {
+// getAny returns what is there, for a page that hardly shows it. After a start, it is get.
+func (s *cache[T]) getAny(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
 	latest := s.latest
 	s.mu.Unlock()
@@ -120,11 +120,11 @@ func (s *state[T]) recent(ctx context.Context, limit time.Duration) (*T, error) 
 	return s.get(ctx, limit)
 }
 
-// settle waits until a page can show what has happened until now, or until over is closed.
-func (s *state[T]) settle(ctx context.Context, over <-chan struct{}) {
+// waitUntilFresh waits until a page can show what has happened until now, or until over is closed.
+func (s *cache[T]) waitUntilFresh(ctx context.Context, over <-chan struct{}) {
 	s.mu.Lock()
-	rest := time.Until(s.rested)
-	if s.slow < 3 {
+	rest := time.Until(s.nextReadAt)
+	if s.slowReadings < 3 {
 		rest = 0
 	}
 	s.mu.Unlock()
@@ -136,12 +136,12 @@ func (s *state[T]) settle(ctx context.Context, over <-chan struct{}) {
 }
 
 // wait waits for the readers.
-func (s *state[T]) wait() { s.work.Wait() }
+func (s *cache[T]) wait() { s.readers.Wait() }
 
-// warm reads what the first pages show, and waits a moment for the inbox. Pages tell errors.
-func (s *server) warm(ctx context.Context) {
+// warmCaches reads what the first pages show, and waits a moment for the inbox. Pages tell errors.
+func (s *server) warmCaches(ctx context.Context) {
 	_, _ = s.state.get(ctx, time.Second)
-	s.prompts.work.Go(func() { s.prompts.refresh(ctx, time.Now()) })
+	s.prompts.readers.Go(func() { s.prompts.refresh(ctx, time.Now()) })
 }
 
 func (s *server) readState(ctx context.Context) (*snapshot, error) {
@@ -149,15 +149,15 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.arrange(ctx, status)
+	return s.buildSnapshot(ctx, status)
 }
 
-func (s *server) arrange(ctx context.Context, status service.Status) (_ *snapshot, err error) {
+func (s *server) buildSnapshot(ctx context.Context, status service.Status) (_ *snapshot, err error) {
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows = queueRows(state)
 	state.Halted, _ = service.SplitNotifiable(state.NeedsUser)
 	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
-		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closed(a), closed(b)))
+		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closedRank(a), closedRank(b)))
 	})
 	if state.Sessions, err = s.readSessions(ctx, state.Status.Agents); err != nil {
 		return nil, err
@@ -166,15 +166,15 @@ func (s *server) arrange(ctx context.Context, status service.Status) (_ *snapsho
 	return state, err
 }
 
-// closed sorts closed sessions last, so that they push no open one off the page.
-func closed(a service.Agent) int {
+// closedRank sorts closed sessions last, so that they push no open one off the page.
+func closedRank(a service.Agent) int {
 	if a.Closed() {
 		return 1
 	}
 	return 0
 }
 
-func (s *server) readPrompts(ctx context.Context) (*prompts, error) {
+func (s *server) readPrompts(ctx context.Context) (*outboxSnapshot, error) {
 	status, err := s.Outbox.Status(ctx)
-	return &prompts{status, s.Now()}, err
+	return &outboxSnapshot{status, s.Now()}, err
 }

@@ -49,7 +49,7 @@ func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 	}
 	inOrder(t, r.get("/agent?name=planner"), "still being read", "May I merge?", "/do/reply")
 	close(free)
-	r.page.state.settle(t.Context(), nil)
+	r.page.state.waitUntilFresh(t.Context(), nil)
 	if text := r.get("/"); !strings.Contains(text, `id="agent-ann"`) || strings.Contains(text, "There is much to read here") {
 		t.Error(text)
 	}
@@ -59,7 +59,7 @@ func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 // Rules: WEB-6.1
 func TestReadingALargeInboxLeavesTimeToOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var s state[int]
+		var s cache[int]
 		reads := 0
 		s.read = func(context.Context) (*int, error) {
 			<-time.After(time.Second)
@@ -76,7 +76,7 @@ func TestReadingALargeInboxLeavesTimeToOthers(t *testing.T) {
 			t.Errorf("%d readings of a second in a minute", reads)
 		}
 		begun := time.Now()
-		if s.settle(t.Context(), nil); time.Since(begun) > 5*time.Second {
+		if s.waitUntilFresh(t.Context(), nil); time.Since(begun) > 5*time.Second {
 			t.Error("it waited for", time.Since(begun))
 		}
 	})

@@ -31,14 +31,14 @@ func TestPageStatusAndStreamShareOneList(t *testing.T) {
 	r.question("fixer", "ann", "May I merge?")
 	r.send("docs", "ann", "a note")
 	r.mute()
-	r.page.state.settle(t.Context(), nil)
+	r.page.state.waitUntilFresh(t.Context(), nil)
 	status, err := r.page.Status(t.Context(), "ann")
 	r.must(err)
 	for _, text := range []string{r.get("/"), fmt.Sprint(status.NeedsUser)} {
 		inOrder(t, text, "May I merge?", "wakes nobody", "a note")
 	}
 	inOrder(t, r.get("/outbox"), "<title>(3) ")
-	mail, err := r.page.mail(t.Context())
+	mail, err := r.page.agendaJSON(t.Context())
 	r.must(err)
 	inOrder(t, mail, `"open":3`, "wakes nobody")
 }
@@ -50,7 +50,7 @@ func TestDoneLeavesNobodyWaitingInSilence(t *testing.T) {
 	r.question("docs", "ann", "May I publish?")
 	_, to := r.post("ack", "item", "1", "as", "ann", "subscription", "mail:ann")
 	inOrder(t, r.get(to), "Done with #1", "no answer")
-	if got := r.answerTo(first); got != declined {
+	if got := r.answerTo(first); got != declinedAnswer {
 		t.Errorf("the agent has got %q", got)
 	}
 	_, err := r.inbox.AckMany(t.Context(), app.AckMany{Items: []int64{2}, Subscriber: "ann", Subscription: "mail:ann"})
@@ -71,7 +71,7 @@ func TestAllDeadLettersCount(t *testing.T) {
 			_, err := r.inbox.Nack(t.Context(), app.Nack{Items: []int64{id}, Subscriber: "fixer"})
 			r.must(err)
 		}
-		r.page.state.settle(t.Context(), nil)
+		r.page.state.waitUntilFresh(t.Context(), nil)
 		page := r.get("/")
 		inOrder(t, page, fmt.Sprintf("Needs you <small>%d<", parked))
 		if got := strings.Count(page, "Deliver again"); got != rows || strings.Contains(page, "failed on every attempt") != (parked > rows) {
@@ -87,7 +87,7 @@ func TestAConversationHasTheFailuresOfItsBranch(t *testing.T) {
 	r.publish("github-watch", "me/shop:fix/limit", `{"text":"me/shop: test failed on fix/limit at 9f2c1e7\n--- FAIL: TestLimit (0.00s)\n    cart_test.go:41: an order of 500 passes"}`)
 	r.publish("github-watch", "me/shop:fix/limit-2", `{"text":"of another branch"}`)
 	r.send("shop.claude", "ann", "I look at it")
-	r.page.state.settle(t.Context(), nil)
+	r.page.state.waitUntilFresh(t.Context(), nil)
 	page := r.get("/agent?name=shop.claude")
 	inOrder(t, page, `href="https://github.com/me/shop/pull/212/checks"`, "checks failed", "Shall I apply it", "--- FAIL: TestLimit", "I look at it",
 		`href="/queue?find=me%2Fapi%3Amain&amp;name=github-watch"`)

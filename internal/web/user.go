@@ -14,11 +14,11 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/xnu"
 )
 
-// ownUser reports whether a request comes from a process of the user who runs the page.
+// isFromOwnUser reports whether a request comes from a process of the user who runs the page.
 // Browsers send a cookie to all ports of a host, and other users can read what a browser is
 // started with, so a code or a cookie alone proves too little on a shared machine. Only
 // Linux and macOS say whose a connection is. Elsewhere, every user counts as the own one.
-func ownUser(r *http.Request) bool {
+func isFromOwnUser(r *http.Request) bool {
 	here, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	there, err := netip.ParseAddrPort(r.RemoteAddr)
 	if !ok || err != nil || win.Is {

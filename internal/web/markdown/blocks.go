@@ -9,10 +9,10 @@ import (
 	"github.com/yuin/goldmark/text"
 )
 
-// indented parses paragraphs whose lines keep their indentation.
-type indented struct{ parser.BlockParser }
+// indentedParagraphs parses paragraphs whose lines keep their indentation.
+type indentedParagraphs struct{ parser.BlockParser }
 
-func (indented) Close(ast.Node, text.Reader, parser.Context) {}
+func (indentedParagraphs) Close(ast.Node, text.Reader, parser.Context) {}
 
 // markedItems parses list items that keep their markers.
 type markedItems struct{ parser.BlockParser }
@@ -27,28 +27,28 @@ func (m markedItems) Open(parent ast.Node, reader text.Reader, context parser.Co
 	return node, state
 }
 
-// diffs parses a diff without fences.
-type diffs struct{ start, goesOn *regexp.Regexp }
+// diffParser parses a diff without fences.
+type diffParser struct{ start, continuation *regexp.Regexp }
 
 // diffAhead is how many bytes are read to tell a diff from a list.
 const diffAhead = 1 << 10
 
-func newDiffs() diffs {
-	return diffs{
+func newDiffParser() diffParser {
+	return diffParser{
 		start: regexp.MustCompile(`\A(diff -|@@+ -\d|(-.*\n)+\+|\+.*\n[-+])`),
-		goesOn: regexp.MustCompile(`\A(\n[ +]|[-+ \t\\]|@@|diff -|index \w|(old|new|deleted) (file )?mode |(dis)?similarity index |` +
+		continuation: regexp.MustCompile(`\A(\n[ +]|[-+ \t\\]|@@|diff -|index \w|(old|new|deleted) (file )?mode |(dis)?similarity index |` +
 			`(rename|copy) (from|to) |Binary files )`),
 	}
 }
 
-func ahead(reader text.Reader) []byte {
+func peekAhead(reader text.Reader) []byte {
 	_, line := reader.PeekLine()
 	rest := reader.Source()[line.Start:]
 	return rest[:min(len(rest), diffAhead)]
 }
 
-func (d diffs) Open(parent ast.Node, reader text.Reader, _ parser.Context) (ast.Node, parser.State) {
-	if parent.Kind() != ast.KindDocument || !d.start.Match(ahead(reader)) {
+func (d diffParser) Open(parent ast.Node, reader text.Reader, _ parser.Context) (ast.Node, parser.State) {
+	if parent.Kind() != ast.KindDocument || !d.start.Match(peekAhead(reader)) {
 		return nil, parser.NoChildren
 	}
 	node := ast.NewFencedCodeBlock(nil)
@@ -56,8 +56,8 @@ func (d diffs) Open(parent ast.Node, reader text.Reader, _ parser.Context) (ast.
 	return node, takeLine(node, reader)
 }
 
-func (d diffs) Continue(node ast.Node, reader text.Reader, _ parser.Context) parser.State {
-	if !d.goesOn.Match(ahead(reader)) {
+func (d diffParser) Continue(node ast.Node, reader text.Reader, _ parser.Context) parser.State {
+	if !d.continuation.Match(peekAhead(reader)) {
 		return parser.Close
 	}
 	return parser.Continue | takeLine(node, reader)
@@ -70,7 +70,7 @@ func takeLine(node ast.Node, reader text.Reader) parser.State {
 	return parser.NoChildren
 }
 
-func (diffs) Trigger() []byte                             { return []byte("d@-+") }
-func (diffs) Close(ast.Node, text.Reader, parser.Context) {}
-func (diffs) CanInterruptParagraph() bool                 { return true }
-func (diffs) CanAcceptIndentedLine() bool                 { return false }
+func (diffParser) Trigger() []byte                             { return []byte("d@-+") }
+func (diffParser) Close(ast.Node, text.Reader, parser.Context) {}
+func (diffParser) CanInterruptParagraph() bool                 { return true }
+func (diffParser) CanAcceptIndentedLine() bool                 { return false }

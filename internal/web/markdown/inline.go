@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// marks finds what is shown specially within a line.
-type marks struct{ span, code, heading *regexp.Regexp }
+// inlineRenderer finds what is shown specially within a line.
+type inlineRenderer struct{ span, code, heading *regexp.Regexp }
 
-func newMarks() marks {
+func newInlineRenderer() inlineRenderer {
 	const address = `https?://[\pL\pN][^\s<>()"'` + "`]*"
 	const code = "``[^`]+``|`[^`]+`"
-	return marks{
+	return inlineRenderer{
 		code:    regexp.MustCompile(code),
 		heading: regexp.MustCompile(`^#{1,6} `),
 		span: regexp.MustCompile(code + "|" + address + `|(?:^| )(?:!?\[[^\[\]]+\]\(` + address + `\)` +
@@ -21,12 +21,12 @@ func newMarks() marks {
 }
 
 // inline returns the lines of a paragraph or a cell as HTML.
-func (m marks) inline(text string) string {
+func (m inlineRenderer) inline(text string) string {
 	lines := strings.Split(strings.TrimRight(text, " \t\n"), "\n")
 	for i, line := range lines {
 		line = m.cleanAroundCode(line)
 		if hashes := m.heading.FindString(line); hashes != "" { // or a comment in a script
-			lines[i] = `<strong class="heading">` + soft(hashes) + m.spans(line[len(hashes):]) + "</strong>"
+			lines[i] = `<strong class="heading">` + dimmed(hashes) + m.spans(line[len(hashes):]) + "</strong>"
 		} else {
 			lines[i] = m.spans(line)
 		}
@@ -35,7 +35,7 @@ func (m marks) inline(text string) string {
 }
 
 // cleanAroundCode applies cleanProse to the parts of a line that are not code.
-func (m marks) cleanAroundCode(line string) string {
+func (m inlineRenderer) cleanAroundCode(line string) string {
 	var b strings.Builder
 	done := 0
 	for _, at := range m.code.FindAllStringIndex(line, -1) {
@@ -45,7 +45,7 @@ func (m marks) cleanAroundCode(line string) string {
 	return b.String() + cleanProse(line[done:])
 }
 
-func (m marks) spans(line string) string {
+func (m inlineRenderer) spans(line string) string {
 	var b strings.Builder
 	done := 0
 	for _, at := range m.span.FindAllStringIndex(line, -1) {
@@ -54,7 +54,7 @@ func (m marks) spans(line string) string {
 		switch done = at[1]; span[0] {
 		case '`': // the shell gives them a meaning too
 			code := strings.Trim(span, "`")
-			ticks := soft(span[:(len(span)-len(code))/2])
+			ticks := dimmed(span[:(len(span)-len(code))/2])
 			b.WriteString("<code>" + ticks + verbatim(code) + ticks + "</code>")
 		case '*':
 			b.WriteString(m.bold(span, at[0] == 0, line[done:]))
@@ -71,8 +71,8 @@ func (m marks) spans(line string) string {
 
 // bold drops its stars only where they cannot be a pattern for files: at the start of a line or
 // around several words, and before a space or the end of a sentence.
-func (m marks) bold(span string, first bool, rest string) string {
-	words, stars := strings.Trim(span, "*"), soft("**")
+func (m inlineRenderer) bold(span string, first bool, rest string) string {
+	words, stars := strings.Trim(span, "*"), dimmed("**")
 	next := strings.TrimLeft(rest[:min(len(rest), 2)], ".,:;!?")
 	if (first || strings.Contains(words, " ")) && (next == "" && len(rest) < 2 || strings.HasPrefix(next, " ")) {
 		stars = ""
@@ -84,5 +84,5 @@ func link(address, label string) string {
 	return `<a href="` + html.EscapeString(address) + `" target="_blank" rel="noreferrer">` + verbatim(label) + "</a>"
 }
 
-// soft shows a mark in a quiet colour.
-func soft(text string) string { return "<i>" + verbatim(text) + "</i>" }
+// dimmed shows a mark in a quiet colour.
+func dimmed(text string) string { return "<i>" + verbatim(text) + "</i>" }

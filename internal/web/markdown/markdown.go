@@ -31,8 +31,8 @@ func Render(message string) template.HTML {
 func newParser() parser.Parser {
 	return parser.NewParser(
 		parser.WithBlockParsers(inOrder(
-			newDiffs(), parser.NewListParser(), markedItems{parser.NewListItemParser()},
-			parser.NewCodeBlockParser(), parser.NewFencedCodeBlockParser(), indented{parser.NewParagraphParser()},
+			newDiffParser(), parser.NewListParser(), markedItems{parser.NewListItemParser()},
+			parser.NewCodeBlockParser(), parser.NewFencedCodeBlockParser(), indentedParagraphs{parser.NewParagraphParser()},
 		)...),
 		parser.WithParagraphTransformers(inOrder(&cellLimit{})...),
 	)
@@ -40,7 +40,7 @@ func newParser() parser.Parser {
 
 func newRenderer() renderer.Renderer {
 	return renderer.NewRenderer(renderer.WithNodeRenderers(inOrder(
-		nodes{newMarks()},
+		nodeRenderer{newInlineRenderer()},
 		extension.NewTableHTMLRenderer(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)), // SEC-4 forbids style=
 		html.NewRenderer(),
 	)...))

@@ -10,10 +10,10 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// nodes renders what the page shows differently from goldmark.
-type nodes struct{ marks }
+// nodeRenderer renders what the page shows differently from goldmark.
+type nodeRenderer struct{ inlineRenderer }
 
-func (n nodes) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
+func (n nodeRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 	for _, kind := range []ast.NodeKind{ast.KindText, ast.KindTextBlock, ast.KindListItem, ast.KindCodeBlock, ast.KindFencedCodeBlock, tables.KindTable} {
 		r.Register(kind, func(w util.BufWriter, source []byte, node ast.Node, entering bool) (ast.WalkStatus, error) {
 			_, err := w.WriteString(n.html(node, source, entering))
@@ -23,7 +23,7 @@ func (n nodes) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 }
 
 // html returns what comes before the children of a node, or else after them.
-func (n nodes) html(node ast.Node, source []byte, before bool) string {
+func (n nodeRenderer) html(node ast.Node, source []byte, before bool) string {
 	switch node := node.(type) {
 	case *ast.Text: // the first one stands for its whole block, from which goldmark has dropped backslashes
 		if before && node.PreviousSibling() == nil {
@@ -45,7 +45,7 @@ func (n nodes) html(node ast.Node, source []byte, before bool) string {
 		}
 	case *ast.FencedCodeBlock:
 		if before {
-			return "<pre><code>" + info(node, source) + code(node, source) + "</code></pre>\n"
+			return "<pre><code>" + fenceInfo(node, source) + codeHTML(node, source) + "</code></pre>\n"
 		}
 	default:
 		if before {
@@ -56,16 +56,16 @@ func (n nodes) html(node ast.Node, source []byte, before bool) string {
 	return ""
 }
 
-// info shows what follows an opening fence, if that is more than a language.
-func info(block *ast.FencedCodeBlock, source []byte) string {
+// fenceInfo shows what follows an opening fence, if that is more than a language.
+func fenceInfo(block *ast.FencedCodeBlock, source []byte) string {
 	if block.Info == nil || block.Info.Segment.Len() == len(block.Language(source)) {
 		return ""
 	}
-	return soft(string(block.Info.Value(source))) + "\n"
+	return dimmed(string(block.Info.Value(source))) + "\n"
 }
 
-// code marks the changed lines of a diff.
-func code(block *ast.FencedCodeBlock, source []byte) string {
+// codeHTML marks the changed lines of a diff.
+func codeHTML(block *ast.FencedCodeBlock, source []byte) string {
 	text, language := string(block.Lines().Value(source)), string(block.Language(source))
 	_, diff := block.AttributeString("diff")
 	if !diff && language != "diff" && language != "patch" && !strings.HasPrefix(text, "diff -") && !strings.Contains("\n"+text, "\n@@ -") {
