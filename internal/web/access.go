@@ -27,18 +27,20 @@ import (
 // cookieLife is how long a browser stays signed in.
 const cookieLife = 30 * 24 * time.Hour
 
-// guard knows who may see the page: who has a code that it printed, and then a cookie
-// (SEC-3).
+// guard decides who may see the page. A browser signs in with a one-time code from a printed link,
+// and gets a signed cookie in exchange (SEC-3).
 type guard struct {
+	// signs the cookies
 	key   []byte
 	now   func() time.Time
 	mu    sync.Mutex
-	codes []string // not used yet, the oldest first
+	codes []string // unused codes, the oldest first; guarded by mu
 }
 
 func newGuard(key []byte, now func() time.Time) *guard { return &guard{key: key, now: now} }
 
-// loadOrCreateSecret reads a secret from a private file, or makes it.
+// loadOrCreateSecret returns the secret in a file, which it creates if needed. It fails if other
+// users can read the file.
 func loadOrCreateSecret(path string) ([]byte, error) {
 	fail := func(err error) error {
 		return &domain.Error{Code: domain.IO, Text: "the secret of this server cannot be stored in " + path, Err: err}
@@ -64,8 +66,8 @@ func loadOrCreateSecret(path string) ([]byte, error) {
 	return key, nil
 }
 
-// readRegular reads a file, but not through a link. Sandboxed commands may write its folder,
-// and must not make another file pass for a secret (SES-2).
+// readRegular reads a regular file, and refuses a symbolic link. Sandboxed commands may be able to
+// write to the folder, and must not substitute a file that they know for a secret (SES-2).
 func readRegular(path string) ([]byte, fs.FileInfo, error) {
 	named, err := os.Lstat(path)
 	if err != nil {
@@ -83,7 +85,7 @@ func readRegular(path string) ([]byte, fs.FileInfo, error) {
 	return text, named, err
 }
 
-// newSignInPath returns the path of an address that lets one browser in.
+// newSignInPath returns a URL path with a new one-time code. Only the ten newest codes stay valid.
 func (g *guard) newSignInPath() string {
 	code := rand.Text()
 	g.mu.Lock()
@@ -93,7 +95,7 @@ func (g *guard) newSignInPath() string {
 	return "/?code=" + code
 }
 
-// redeemCode reports whether a code lets a browser in, and forgets it.
+// redeemCode reports whether a code is valid, and invalidates it.
 func (g *guard) redeemCode(code string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -106,7 +108,7 @@ func (g *guard) redeemCode(code string) bool {
 	return false
 }
 
-// ticket returns the value of a cookie: when it ends, and a signature.
+// ticket returns a cookie's value: the Unix time at which it expires, and a signature of that.
 func (g *guard) ticket(until int64) string {
 	end := strconv.FormatInt(until, 10)
 	mac := hmac.New(sha256.New, g.key)
@@ -131,7 +133,8 @@ func (g *guard) newCookie(host string) *http.Cookie {
 	}
 }
 
-// authenticated lets only browsers pass that have a cookie, and exchanges codes for one.
+// authenticated passes on only the requests with a valid cookie. It exchanges a sign-in code for
+// such a cookie.
 func (s *server) authenticated(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !isFromOwnUser(r) {
@@ -156,8 +159,9 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 	})
 }
 
-// joinRunningServer asks the page that has the port already for a way in. If it is a page of this user
-// for the same database, that is what the user wants to see.
+// joinRunningServer asks the server that already has the port for a sign-in link, and passes the
+// link to Ready. It returns portErr if that server is not this user's tundish web, and another
+// error if it shows a different page.
 func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

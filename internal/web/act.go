@@ -19,12 +19,14 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// maxForm is the longest form: a message of line breaks, which take six bytes each.
+// maxForm is the largest form in bytes. The worst case is a message of line breaks, each of which
+// is encoded in six bytes.
 const maxForm = 6*inbox.MaxMessageBytes + 10_000
 
-// form is what a browser sent.
+// form holds the fields of a submitted form.
 type form struct {
 	url.Values
+	// the first field "item" as a number, or 0
 	item int64
 }
 
@@ -36,8 +38,8 @@ func (f form) items() (ids []int64) {
 	return ids
 }
 
-// dedupeID is the same if a form is sent again, and differs between the forms of a page and after
-// an edit. It is empty for a form without a token.
+// dedupeID returns an id that is the same if the form is submitted again, but differs between the
+// forms of a page and after an edit. It is empty if the form has no field "once".
 func (f form) dedupeID(action string) string {
 	if f.Get("once") == "" {
 		return ""
@@ -47,15 +49,17 @@ func (f form) dedupeID(action string) string {
 	return fmt.Sprintf("%s:%x", action, sha256.Sum256([]byte(fields.Encode())))
 }
 
-// confirmation is an error that asks before something is lost.
+// confirmation is the error of an action that could lose something, and that the user must confirm
+// first.
 type confirmation struct {
-	Text, Yes string
-	Field     string // that says yes
+	Text, Yes string // the question, and the label of the button that confirms
+	Field     string // the form field that the button sets
 }
 
 func (q confirmation) Error() string { return q.Text }
 
-// serveAction does what a form asks for, once, and leads back to the page (WEB-3).
+// serveAction performs the action of a form at most once, and redirects to the page that the form
+// came from (WEB-3).
 func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	action := r.PathValue("action")
 	perform, known := map[string]func(context.Context, form) error{
@@ -81,7 +85,7 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	s.actionMu.Lock()
 	defer s.actionMu.Unlock()
 	if s.usedForms.take(once) {
-		if err := perform(context.WithoutCancel(r.Context()), f); err != nil { // a second click ends the first request
+		if err := perform(context.WithoutCancel(r.Context()), f); err != nil { // a second click cancels the first request
 			s.usedForms.forget(once)
 			if q, asks := errors.AsType[confirmation](err); asks {
 				s.renderConfirmation(w, q, action, back, f)
@@ -103,16 +107,17 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, back.String(), http.StatusSeeOther)
 }
 
-// recipientOf returns to whom a form has written, or "".
+// recipientOf returns the name to which a form has sent a message, or "".
 func (s *server) recipientOf(ctx context.Context, action string, f form) string {
 	if action != "reply" {
 		return f.Get("to")
 	}
-	l, _ := s.readMessage(ctx, f.item) // without it the notice says less
+	l, _ := s.readMessage(ctx, f.item) // after an error, the notice is only less specific
 	return l.From
 }
 
-// renderConfirmation shows a question whose answer repeats the form with one more field.
+// renderConfirmation shows a question, with a button that submits the form again with the
+// confirming field.
 func (s *server) renderConfirmation(w http.ResponseWriter, q confirmation, action string, back *url.URL, f form) {
 	p := page{Title: "Sure?", Person: s.Person, Database: s.Database, Version: s.Version, Back: back.String(), Once: f.Get("once")}
 	b := p.Button(action, q.Yes, q.Field, "yes")
@@ -128,7 +133,7 @@ func (s *server) renderConfirmation(w http.ResponseWriter, q confirmation, actio
 	s.render(w, http.StatusOK, "ask", p)
 }
 
-// localURL returns the page to which a form leads back. It never leaves this server.
+// localURL returns the path and query of back, or "/" if that is not a path on this server.
 func localURL(back string) *url.URL {
 	u, err := url.Parse(back)
 	if err != nil || !strings.HasPrefix(u.Path, "/") || strings.HasPrefix(u.Path, "//") {
@@ -138,7 +143,7 @@ func localURL(back string) *url.URL {
 }
 
 func (s *server) sendTo(ctx context.Context, f form) error {
-	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // else agents are told that nobody reads it
+	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // otherwise agents are told that nobody reads the person's mail
 		return err
 	}
 	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: normalizeNewlines(f.Get("text")), Dedupe: f.dedupeID("send")})
@@ -153,10 +158,10 @@ func (s *server) reply(ctx context.Context, f form) error {
 	return err
 }
 
-// normalizeNewlines undoes what browsers make of line breaks in forms.
+// normalizeNewlines undoes the conversion to CRLF that browsers apply to forms.
 func normalizeNewlines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 
-// declinedAnswer is the answer to a question that is marked as done while it blocks its sender.
+// declinedAnswer is the reply to a question that the user marks as done while it blocks its sender.
 const declinedAnswer = "[No answer: your question was closed on the web page. This is not an approval.]"
 
 func (s *server) ack(ctx context.Context, f form) error {
@@ -223,14 +228,14 @@ func (s *server) resume(ctx context.Context, f form) error {
 	return err
 }
 
-// formTokens are those of the forms that were sent. A form that is sent twice works once. For
-// messages, the database remembers that across a restart too.
+// formTokens remembers the ids of the last 1000 forms, so that a form that is submitted twice acts
+// once. For messages, the database's deduplication also covers a restart of the server.
 type formTokens struct {
 	mu   sync.Mutex
 	used []string // the oldest first
 }
 
-// take reports whether a token was not used before.
+// take records a token, and reports whether it is new. The empty token is always new.
 func (t *formTokens) take(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -241,7 +246,7 @@ func (t *formTokens) take(token string) bool {
 	return true
 }
 
-// forget lets a form be sent again whose action failed.
+// forget removes a token, so that a form whose action has failed can be submitted again.
 func (t *formTokens) forget(token string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

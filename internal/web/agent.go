@@ -19,16 +19,16 @@ import (
 type agentData struct {
 	agentRow
 	app.Thread
-	All           bool   // the thread has its messages with everybody, not only with the person
-	Before        int64  // the thread is an older part
-	Field         *field // nil if the person cannot write to it
-	Known         bool
+	All           bool   // the thread has the agent's messages with everybody, not only with the person
+	Before        int64  // the thread ends before this item; 0 for the newest page
+	Field         *field // nil if the person cannot write to the agent
+	Known         bool   // the inbox or a session knows the name
 	Subscriptions []agentQueue
 	Held          []inbox.Lease
 	Others        []repository
 	History       historyData
-	Next          string // what the agent reads next, if somebody asked for it
-	Asked         bool
+	Next          string // the output of the agent's next pull, if Asked
+	Asked         bool   // the user has requested Next
 }
 
 // agentQueue is a subscription of an agent.
@@ -94,7 +94,8 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 	}
 }
 
-// readThread reads the agent's messages with the person. If there are none, it shows all (WEB-9).
+// readThread reads the agent's messages with the person. If there are none, it reads those with
+// everybody (WEB-9).
 func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 	if !d.All {
 		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before, Limit: pageMessages})
@@ -112,8 +113,8 @@ func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 	return s.addNews(r.Context(), d)
 }
 
-// addNews puts what tundish watch has said about the agent's branches among its messages, as letters
-// without sender and reader. The branches of a closed session are known from its history (WEB-9).
+// addNews merges the poller's items about the agent's branches into the thread, as messages without
+// a sender or a recipient. The branches of a closed session are taken from its history (WEB-9).
 func (s *server) addNews(ctx context.Context, d *agentData) error {
 	for _, key := range d.newsKeys(d.History.branches()) {
 		page, err := s.Inbox.Browse(ctx, app.Browse{Queue: inbox.WatchQueue, Find: key, Before: d.Before, Limit: maxBranches})
@@ -131,10 +132,11 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 	return nil
 }
 
-// openQuestion returns the question with which the agent waits for the person, or else its
-// newest open message. A follow-up of the person must not pass for the answer to an earlier one.
+// openQuestion returns the message that the page's text field should answer: the question with
+// which the agent waits for the person, or else its newest open message. Messages from before the
+// person's last one do not count, so that a follow-up is not sent as an answer.
 func (d *agentData) openQuestion(person string) (question app.Letter) {
-	for _, q := range slices.Backward(d.Waits) { // the command of an earlier one may have been killed
+	for _, q := range slices.Backward(d.Waits) { // newest first, because the command that asked an earlier one may have been killed
 		if q.To == person {
 			return q
 		}
@@ -149,8 +151,8 @@ func (d *agentData) openQuestion(person string) (question app.Letter) {
 	return question
 }
 
-// fieldFor returns the field of a conversation. It answers the message that re names, or
-// else the open question. With re=0, it writes a new message (WEB-9).
+// fieldFor returns the text field below a conversation. The field answers the message that the
+// parameter re names, or else the open question. With re=0, it sends a new message (WEB-9).
 func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, err error) {
 	var question app.Letter
 	if r.FormValue("re") != "0" {
@@ -170,7 +172,7 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, 
 	return &answer, err
 }
 
-// readMessage returns a message, or the zero Letter if the item is gone or is no message.
+// readMessage returns a message, or the zero Letter if the item is gone or is not a message.
 func (s *server) readMessage(ctx context.Context, id int64) (app.Letter, error) {
 	item, err := s.Inbox.Item(ctx, id)
 	if domain.CodeOf(err) == domain.NotFound {

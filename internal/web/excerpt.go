@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// excerpt is the summary of an item in a list. For a message, it has the sender and the place
-// where a text was found.
+// excerpt returns the line that stands for an item in a list. For a message, that is the sender and
+// the part of the text around the search term find.
 func excerpt(item inbox.Item, find string) string {
 	l := messageOf(item)
 	if l.ID == 0 {

@@ -18,7 +18,7 @@ const (
 	pageEvents   = 100
 )
 
-// historyData is a part of the history, as tundish log tells it, but with the newest event first (WEB-13).
+// historyData is one page of the events of tundish log, with the newest first (WEB-13).
 type historyData struct {
 	Agent  string // empty for all
 	Days   []historyDay

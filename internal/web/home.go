@@ -16,21 +16,21 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// maxRows is how many rows a table shows, the ones that need somebody most.
+// maxRows is the most rows that a table shows. The most urgent come first.
 const maxRows = 50
 
 // maxDead is how many dead letters get a row of their own.
 const maxDead = 20
 
-// homeData is what the first page shows.
+// homeData is what the home page shows.
 type homeData struct {
 	Letters    []app.Letter
-	Blocking   int // how many of them come before Halted
+	Blocking   int // how many of Letters block their senders, and so come before Halted
 	Halted     []findingRow
-	Closed     map[string]bool // by sender
-	Skip, Rest int             // open messages before and after them
+	Closed     map[string]bool // by sender: whether that agent is closed
+	Skip, Rest int             // open messages on earlier and on later pages
 	Next       int             // Skip of the next page
-	AllDone    *button         // for those that are no questions, if there are many
+	AllDone    *button         // marks all messages but questions as done; nil if there are few
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
 	Needs      []findingRow
@@ -55,7 +55,7 @@ func (d *homeData) SeesAllBuilds() bool {
 	return true
 }
 
-// Problems counts what needs the person below the messages.
+// Problems counts the entries of "Needs you" that are listed below the agenda.
 func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Halted) }
 
 // deadLetter is an item on which every attempt failed.
@@ -66,14 +66,15 @@ type deadLetter struct {
 	Error string // the reason of its last nack
 }
 
-// findingRow is a service.Need with commands as one line.
+// findingRow is a finding with its commands formatted as command lines.
 type findingRow struct {
 	service.Finding
 	CommandLine string
 	Purge       string // for a queue that nobody reads
 }
 
-// loadSnapshot reads the inbox and completes the head of the page.
+// loadSnapshot returns a snapshot, and fills the page's header from it. Right after the start, it
+// may return an empty one, and set p.Early.
 func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	if state, err := s.loadAnySnapshot(ctx, p); err != nil || p.Early {
 		return state, err
@@ -81,7 +82,7 @@ func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	return s.loadFreshSnapshot(ctx, p)
 }
 
-// loadFreshSnapshot is current for a page that does not wait after a start.
+// loadFreshSnapshot is loadSnapshot without the longer wait for the first reading after the start.
 func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.get(ctx, p.snapshotWait())
 	if state != nil {
@@ -90,7 +91,8 @@ func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, err
 	return fillHeader(p, state), err
 }
 
-// fillHeader completes the head of the page. Without a state, it returns an empty one (WEB-6).
+// fillHeader copies a snapshot's counts into the page, and returns the snapshot. For nil, it sets
+// p.Early and returns an empty one (WEB-6).
 func fillHeader(p *page, state *snapshot) *snapshot {
 	if p.Early = state == nil; p.Early {
 		return &snapshot{}
@@ -99,10 +101,11 @@ func fillHeader(p *page, state *snapshot) *snapshot {
 	return state
 }
 
-// ageInSeconds returns how many seconds ago something was read.
+// ageInSeconds returns how many seconds have passed since a time.
 func (s *server) ageInSeconds(at time.Time) int64 { return int64(s.Now().Sub(at).Seconds()) }
 
-// loadAnySnapshot completes the head of a page that shows nothing else of the inbox's state.
+// loadAnySnapshot is loadSnapshot for a page that needs only the header, and so accepts an old
+// snapshot.
 func (s *server) loadAnySnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.getAny(ctx, startWait)
 	return fillHeader(p, state), err
@@ -134,7 +137,8 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 	return err
 }
 
-// addFindings adds and counts what needs the person besides messages.
+// addFindings adds the snapshot's findings to the page, and counts them in d.Total. It omits what
+// the page already shows as messages, dead letters or prompts.
 func (s *server) addFindings(d *homeData, state *snapshot) {
 	shown := map[string]int64{}
 	for _, dead := range d.Dead {
@@ -161,7 +165,7 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 
 // readOpenMessages reads a page of the messages that wait for the person (WEB-2).
 func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err error) {
-	for _, d.Skip = range []int{int(min(queryInt(r, "skip"), math.MaxInt)), 0} { // the messages of a later page may all be done
+	for _, d.Skip = range []int{int(min(queryInt(r, "skip"), math.MaxInt)), 0} { // fall back to the first page, because the messages of a later one may all be done
 		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
 		if err != nil || d.Skip == 0 || len(d.Letters) > 0 {
 			break
@@ -210,21 +214,21 @@ func lastError(item app.ItemView, lease inbox.Lease) string {
 	return ""
 }
 
-// queueRow is a queue with the places of its readers.
+// queueRow is a queue with the positions of its readers.
 type queueRow struct {
 	service.Queue
-	Marks []readerMark // the last one first
-	Worst int64        // items that the last one has not read
+	Marks []readerMark // the reader that is furthest behind comes first
+	Worst int64        // that reader's unread items, or all items if there is no reader
 }
 
 // readerMark is the position of a subscriber in a queue.
 type readerMark struct {
 	Reader, Subscription string
 	Unread, Parked       int64
-	Place                int // per mille of the queue
+	Place                int // the position in thousandths of the queue's length
 }
 
-// queueRows returns the queues, those first whose readers are furthest behind.
+// queueRows returns the queues, ordered by the backlog of their slowest reader.
 func queueRows(state *snapshot) []queueRow {
 	marks := map[string][]readerMark{}
 	for _, sub := range state.Subscriptions {

@@ -12,20 +12,20 @@ import (
 	"github.com/tundish-go/tundish/internal/web/markdown"
 )
 
-// Sizes of messages in lists.
+// The limits of messages in lists.
 const (
 	pageMessages = 20
 	foldLines    = 12       // a longer message is folded
 	lineBytes    = 90       // about where a line wraps
-	listBytes    = 16 << 10 // the rest is on the page of the item
+	listBytes    = 16 << 10 // longer messages are cut; the item's page has the rest
 )
 
-// body is the text of a message in a list.
+// body is the rendered text of a message in a list.
 type body struct {
 	ID        int64
 	HTML      template.HTML
-	Long, Cut bool
-	Question  template.HTML // with which a long message ends; folding does not hide it
+	Long, Cut bool          // it is folded; it exceeds listBytes
+	Question  template.HTML // the closing question of a long message, which stays visible when that is folded
 }
 
 func bodyOf(l app.Letter) body {
@@ -48,16 +48,16 @@ func bodyOf(l app.Letter) body {
 	return b
 }
 
-// field is a form with a text. The browser keeps the draft under its key (WEB-11).
+// field is a form with a text area. The browser saves its draft under Key (WEB-11).
 type field struct {
 	button
 	Key, To string
 	Re      int64
-	About   string // the message that it answers, if that is not next to it
+	About   string // the gist of the message that it answers, if that is not shown next to it
 }
 
-// Answer returns the field for a message. The time is in the key because a new database
-// counts from 1 again.
+// Answer returns the field for replying to a message. The draft's key includes the message's time,
+// because a new database reuses ids.
 func (p page) Answer(l app.Letter) field {
 	to := l.From
 	if to == p.Person {
@@ -75,7 +75,7 @@ func (p page) Done(label string, letters ...app.Letter) button {
 	return b
 }
 
-// messageOf returns the zero Letter for an item that is no message.
+// messageOf parses an item as a message. It returns the zero Letter if the item is not one.
 func messageOf(item inbox.Item) (l app.Letter) {
 	if m, ok := inbox.ParseMessage(item.Queue, item.Payload); ok {
 		l = app.Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}

@@ -12,18 +12,18 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Times of the stream of changes.
+// The intervals of the event stream.
 const (
-	checkInterval   = time.Second      // the shortest time between two messages
-	refreshInterval = 20 * time.Second // after this time a page is told to look again, because ages have changed
+	checkInterval   = time.Second      // between two checks for changes
+	refreshInterval = 20 * time.Second // the longest time without "changed", because the ages on a page keep growing
 )
 
-// serveEvents is the stream that the tabs of a browser share (WEB-5). "changed" makes them fetch
-// their pages. "mail" has what calls the person, and does not wait until a large inbox is read.
-// Without "alive", a page could not tell a quiet server from a frozen one.
+// serveEvents serves the stream of server-sent events that the tabs of a browser share (WEB-5).
+// "changed" makes the tabs reload their content. "mail" carries the agenda, and does not wait for a
+// slow snapshot. "alive" lets a page distinguish a quiet server from a frozen one.
 func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
-	_ = control.SetReadDeadline(time.Time{}) // or the server would end the stream when the time for a request is over
+	_ = control.SetReadDeadline(time.Time{}) // otherwise the server's read timeout would end the stream
 	w.Header().Set("Content-Type", "text/event-stream")
 	ctx, end := context.WithCancel(r.Context())
 	defer end()
@@ -59,7 +59,9 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// watchChanges calls changed at once, and then at most once a second. In other seconds it calls alive.
+// watchChanges checks the inbox and the sessions once a second, until ctx ends or the server stops.
+// It calls changed at the first check, after a change and after refreshInterval, and otherwise
+// alive.
 func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 	var seen [2]any
 	var told time.Time
@@ -75,14 +77,15 @@ func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.stopped: // before the server waits for its requests
+		case <-s.stopped: // the server's shutdown waits for this request
 			return
 		case <-tick:
 		}
 	}
 }
 
-// agendaJSON returns how many are stuck on the person, the newest messages and who else is, as JSON (WEB-12).
+// agendaJSON returns the size of the person's agenda, the newest messages and the alarms, for the
+// browser's notifications (WEB-12).
 func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {

@@ -16,25 +16,26 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// maxSeries is up to how many subscribers have figures of their own. A monitoring system
-// keeps each name for ever.
+// maxSeries is the most subscribers for which there are separate series. A monitoring system keeps
+// every name forever.
 const maxSeries = 200
 
-// metrics answers a monitoring system that sends the token (WEB-8).
+// metrics serves /metrics to a monitoring system that sends the token (WEB-8).
 type metrics struct {
 	token  string
-	inbox  *app.Inbox // nil if another server has its figures
+	inbox  *app.Inbox // nil if only the outbox's metrics are served
 	outbox *outbox.Service
 	now    func() time.Time
 }
 
-// metricsToken reads the token from a private file in a folder, or makes it.
+// metricsToken returns the token that is stored in a private folder, and creates it if needed.
 func metricsToken(folder string) (string, error) {
 	token, err := loadOrCreateSecret(filepath.Join(folder, "metrics.token"))
 	return strings.TrimSpace(string(token)), err
 }
 
-// ServeMetrics serves the figures of the outbox while work runs.
+// ServeMetrics serves the metrics of the outbox while work runs, and returns the first error of
+// either.
 func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() error) error {
 	token, err := metricsToken(deps.Private)
 	if err != nil {
@@ -84,24 +85,24 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = all.WriteTo(w)
 }
 
-// gauges is a text in the format of Prometheus.
+// gauges builds a response in Prometheus's text format.
 type gauges struct{ bytes.Buffer }
 
-// declareGauge begins a gauge. Its values follow.
+// declareGauge writes the header of a gauge, which must precede its values.
 func (g *gauges) declareGauge(name, help string) { g.declare(name, "gauge", help) }
 
-// declare begins a metric of any type.
+// declare writes the header of a metric of the given type.
 func (g *gauges) declare(name, kind, help string) {
 	fmt.Fprintf(&g.Buffer, "# HELP tundish_%s %s\n# TYPE tundish_%[1]s %[3]s\n", name, help, kind)
 }
 
-// writeSingle writes a gauge with one value.
+// writeSingle writes the header and the value of a gauge without labels.
 func (g *gauges) writeSingle(name, help string, value int64) {
 	g.declareGauge(name, help)
 	fmt.Fprintf(&g.Buffer, "tundish_%s %d\n", name, value)
 }
 
-// writeLabelled writes the value of a gauge for a label.
+// writeLabelled writes one value of a metric, whose label has the value text.
 func (g *gauges) writeLabelled(name, label, text string, value int64) {
 	text = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(text, "\uFFFD"))
 	fmt.Fprintf(&g.Buffer, "tundish_%s{%s=\"%s\"} %d\n", name, label, text, value)

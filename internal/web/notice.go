@@ -7,8 +7,9 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// setNotice says what the last action did. "Done" names its message and can be undone. It stays, as a
-// warning does, and other notices go away by themselves (WEB-3).
+// setNotice sets the page's notice about the last action, which the parameter "done" names. The
+// notice of a message that was marked as done has an Undo button. That notice and warnings stay on
+// the page, and the others disappear by themselves (WEB-3).
 func (s *server) setNotice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{
@@ -26,7 +27,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 	for _, id := range items {
 		p.Undo.Fields = append(p.Undo.Fields, "item", toString(id))
 	}
-	switch l, _ := s.readMessage(r.Context(), items[0]); { // the id will do without it
+	switch l, _ := s.readMessage(r.Context(), items[0]); { // after an error, the notice has only the id
 	case len(items) > 1:
 		p.Notice = fmt.Sprintf("Done with %d messages.", len(items))
 	case l.ID == 0:

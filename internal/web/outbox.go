@@ -15,27 +15,27 @@ type outboxData struct {
 	Worker string // the command that sends prompts
 }
 
-// promptGroup has the oldest prompts with a status.
+// promptGroup holds the oldest prompts that have one status.
 type promptGroup struct {
 	Status, Title string
 	Count         int64
 	Prompts       []outbox.Entry
-	Next          int64 // number of the last one, if there are more
+	Next          int64 // the sequence number of the last prompt if more follow; else 0
 }
 
-// fewRows is how many prompts of each status the page shows before somebody asks for more.
+// fewRows is how many prompts of each status the page shows unless one status is selected.
 const fewRows = 20
 
 func (s *server) fillOutbox(r *http.Request, p *page) error {
 	p.Title, p.Part = "Outbox", "outbox"
-	if _, err := s.prompts.getAny(r.Context(), forever); err != nil { // after a start there is nothing yet
+	if _, err := s.prompts.getAny(r.Context(), forever); err != nil { // right after the start, wait for the first reading
 		return err
 	}
 	status, err := s.prompts.get(r.Context(), p.snapshotWait())
 	if err != nil {
 		return err
 	}
-	if state, _ := s.state.getAny(r.Context(), 0); state != nil { // the title can do without it
+	if state, _ := s.state.getAny(r.Context(), 0); state != nil { // the header can do without it
 		fillHeader(p, state)
 	}
 	p.Stopped, p.Late = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)

@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// announcePerson lets agents know the person while the page is served. It creates no database: it waits
-// until there is one, because a new user may open the page first (WEB-3).
+// announcePerson opens the person's mailbox, and marks it as being read until ctx ends, so that
+// agents can write to the person. It waits for the database instead of creating it, because a new
+// user may open the page first (WEB-3).
 func (s *server) announcePerson(ctx context.Context) {
 	for s.IsDatabaseAbsent(ctx) {
 		select {
@@ -15,7 +16,7 @@ func (s *server) announcePerson(ctx context.Context) {
 		case <-time.After(time.Second):
 		}
 	}
-	_ = s.Inbox.OpenMailbox(ctx, s.Person) // if that fails, the first message to the person does it
+	_ = s.Inbox.OpenMailbox(ctx, s.Person) // if this fails, the first message to the person opens it
 	defer s.Sessions.LockAsReader(s.Person)()
 	<-ctx.Done()
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// queueData is what the page of a queue, and a search through all of them, show.
+// queueData is what the page of a queue shows, or the page of a search through all queues.
 type queueData struct {
 	Name      string
 	Row       queueRow
@@ -24,14 +24,14 @@ type queueData struct {
 	Items     []app.ItemView
 	Older     int64 // where the next page begins; 0 for none
 	OlderMail int64 // the same for the messages of a search
-	Seen      int   // number of items that a search looked at
-	Whole     bool  // a search looked at everything
+	Seen      int   // how many items the search has examined
+	Whole     bool  // the search has examined all items
 	Before    int64
 	Names     []string // agents whose names a search found
 	Queues    []string
-	ID        int64  // of the item that was searched for; 0 for none
-	Reads     string // the command that makes a subscription
-	Purge     string // the command for a queue that was a mistake
+	ID        int64  // the item whose id was searched for; 0 for none
+	Reads     string // the command that subscribes to the queue
+	Purge     string // the command that deletes the queue's items
 }
 
 func (s *server) fillQueue(r *http.Request, p *page) error {
@@ -48,7 +48,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 		return s.search(r, p.Find, state, data)
 	}
 	read := s.loadSnapshot
-	if p.Find != "" { // the search takes its own time
+	if p.Find != "" { // a search is slow enough without a fresh snapshot
 		read = s.loadAnySnapshot
 	}
 	state, err := read(r.Context(), p)
@@ -66,13 +66,13 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	return err
 }
 
-// Acked reports whether somebody has acked one of the items.
+// Acked reports whether any of the items has been acked.
 func (d *queueData) Acked() bool {
 	return slices.ContainsFunc(d.Items, func(item app.ItemView) bool { return len(item.Acks) > 0 })
 }
 
-// search looks for names, then for messages, and then for other items. Older results are of
-// one of these two kinds (WEB-6).
+// search finds an id, names of agents and queues, messages, and other items. Messages and other
+// items are paged separately, and the parameter "in" selects one of the two (WEB-6).
 func (s *server) search(r *http.Request, text string, state *snapshot, data *queueData) error {
 	if id, err := strconv.ParseInt(strings.TrimPrefix(text, "#"), 10, 64); err == nil {
 		if _, err := s.Inbox.Item(r.Context(), id); err == nil {
@@ -122,13 +122,13 @@ type itemData struct {
 	Happened []event // the oldest first
 }
 
-// event is something that happened to an item.
+// event is one line in the history of an item.
 type event struct {
 	At    int64
 	Text  string
 	Who   string
 	Note  string
-	Lease *inbox.Lease // if somebody can do something about it
+	Lease *inbox.Lease // set if the user can release or unpark the item
 }
 
 func (s *server) fillItem(r *http.Request, p *page) error {
@@ -164,7 +164,7 @@ func (s *server) readStory(r *http.Request) (app.Story, error) {
 	return s.Inbox.Story(r.Context(), id)
 }
 
-// itemEvents returns what acks and leases say.
+// itemEvents returns the events for an item's acks, failures and leases.
 func itemEvents(story app.Story, now time.Time) (all []event) {
 	for _, ack := range story.Acks {
 		all = append(all, event{At: ack.At, Text: "acked in " + ack.Subscription + " by", Who: ack.Owner, Note: ack.Note})
@@ -186,7 +186,8 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 	return all
 }
 
-// formatPayload returns a payload with line breaks, and whether that is only its beginning.
+// formatPayload returns a payload as indented JSON where possible. cut reports that it is longer
+// than maxPayload, and that text is only its beginning.
 func formatPayload(payload []byte) (text string, cut bool) {
 	if len(payload) > maxPayload {
 		return strings.ToValidUTF8(string(payload[:maxPayload]), ""), true
@@ -198,7 +199,7 @@ func formatPayload(payload []byte) (text string, cut bool) {
 	return b.String(), false
 }
 
-// servePayload lets the browser store a whole payload.
+// servePayload serves an item's whole payload as a download.
 func (s *server) servePayload(w http.ResponseWriter, r *http.Request) {
 	story, err := s.readStory(r)
 	if err != nil {

@@ -20,34 +20,34 @@ import (
 	"github.com/tundish-go/tundish/internal/web/markdown"
 )
 
-// page is what every template gets.
+// page is the data that every template gets. Data holds the part that is specific to one page.
 type page struct {
 	Title    string
-	Part     string // of the navigation: agents, outbox, or empty
+	Part     string // the current entry of the navigation: agents, outbox, or empty
 	Person   string
 	ReadOnly bool
 	Notice   string            // about the last action
-	Passing  bool              // the notice only confirms the action, so it goes away by itself
-	Undo     *button           // for that action, or nil
-	Open     int               // messages that wait for the person
-	Halted   []service.Finding // who else is stuck on them
-	Early    bool              // after a start, the state is still being read
-	Command  string            // that a reader may need
+	Passing  bool              // the notice is only a confirmation, and disappears by itself
+	Undo     *button           // undoes that action; nil if that is impossible
+	Open     int               // the number of messages that wait for the person
+	Halted   []service.Finding // the other entries of the agenda
+	Early    bool              // the server has just started, and has no snapshot yet
+	Command  string            // a command line that the page suggests
 	Find     string
 	Database string
 	Version  string
 	Zone     string
-	Stopped  int64 // prompts that somebody must decide about
-	Late     int64 // seconds since the state was read, if it is not the newest
-	Back     string
-	Once     string // makes a form work once
+	Stopped  int64  // the number of prompts in error
+	Late     int64  // the age of the snapshot in seconds
+	Back     string // the URL to which the page's forms return
+	Once     string // a random token that makes each form act only once
 	Data     any
 }
 
-// Stuck counts who is stuck on the person.
+// Stuck returns the size of the agenda, for the title and the badge.
 func (p page) Stuck() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Halted}.Count() }
 
-// snapshotWait is how long this page waits for the newest state.
+// snapshotWait returns how long the request may wait for a fresh snapshot.
 func (p page) snapshotWait() time.Duration {
 	if p.Notice != "" {
 		return actionWait
@@ -55,7 +55,7 @@ func (p page) snapshotWait() time.Duration {
 	return pageWait
 }
 
-// servePage renders a page with what fill adds to it.
+// servePage serves the page whose data fill provides. The request's path selects the template.
 func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*http.Request, *page) error) {
 	now := s.Now()
 	zone := now.Format("MST")
@@ -74,7 +74,7 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 	}
 	s.setNotice(r, &p)
 	err := fill(r, &p)
-	if err == nil && p.Open == 0 { // the first page has counted them
+	if err == nil && p.Open == 0 { // the home page has already counted them
 		_, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person})
 	}
 	if err != nil {
@@ -84,7 +84,7 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 	s.render(w, http.StatusOK, templateOf(r.URL.Path), p)
 }
 
-// queryInt returns a number of the query, or 0 if it is missing, wrong or negative.
+// queryInt returns a numeric parameter, or 0 if it is missing, invalid or negative.
 func queryInt(r *http.Request, name string) int64 {
 	n, _ := strconv.ParseInt(r.FormValue(name), 10, 64)
 	return max(0, n)
@@ -92,7 +92,8 @@ func queryInt(r *http.Request, name string) int64 {
 
 func templateOf(path string) string { return cmp.Or(strings.Trim(path, "/"), "home") }
 
-// render writes a page in one go, so that an error leaves no half of it.
+// render executes a template into a buffer before it writes, so that an error never leaves half a
+// page.
 func (s *server) render(w http.ResponseWriter, status int, name string, p page) {
 	var b bytes.Buffer
 	if err := s.pages.ExecuteTemplate(&b, name, p); err != nil {
@@ -104,7 +105,7 @@ func (s *server) render(w http.ResponseWriter, status int, name string, p page) 
 	_, _ = b.WriteTo(w)
 }
 
-// renderError renders an error.
+// renderError shows an error page, with the HTTP status that fits the error's code.
 func (s *server) renderError(w http.ResponseWriter, err error) {
 	status := http.StatusInternalServerError
 	switch domain.CodeOf(err) {
@@ -120,14 +121,14 @@ func (s *server) renderError(w http.ResponseWriter, err error) {
 	s.render(w, status, "error", page{Title: "That did not work", Person: s.Person, Database: s.Database, Version: s.Version, Data: err.Error()})
 }
 
-// button is a form that does something.
+// button is a form with hidden fields that posts to /do/Action.
 type button struct {
 	page
 	Action, Label string
-	Fields        []string // names and values
+	Fields        []string // alternating names and values
 }
 
-// Button returns a form for an action with names and values.
+// Button returns a button for an action. fields alternates names and values.
 func (p page) Button(action, label string, fields ...any) button {
 	b := button{page: p, Action: action, Label: label}
 	for _, field := range fields {
@@ -144,7 +145,7 @@ func (b button) Pairs() (pairs [][2]string) {
 	return pairs
 }
 
-// As returns the form for another action with the same fields.
+// As returns a copy of the button with another action and label.
 func (b button) As(action, label string) button {
 	b.Action, b.Label = action, label
 	return b
@@ -165,7 +166,7 @@ func toString(value any) string {
 	return fmt.Sprint(value)
 }
 
-// placeholderHint says what a reader must fill in before a command does what it should.
+// placeholderHint explains the placeholder in a suggested command, or returns "" if it has none.
 func placeholderHint(command string) string {
 	for word, meaning := range map[string]string{
 		" WHO ": "WHO is the agent that will read it", " WORKSPACE ": "WORKSPACE and SESSION name an agent's session",
@@ -178,7 +179,7 @@ func placeholderHint(command string) string {
 	return ""
 }
 
-// templateFuncs are what templates call.
+// templateFuncs returns the functions that templates can call.
 func templateFuncs(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
 		"until":    func(at time.Time) string { return humanize.Clock(at.Unix(), now().Local()) },

@@ -1,6 +1,10 @@
-// Package web is the page that shows a person their agents, and lets the person answer
-// them. Every process and every web page on the machine can reach it, and publishers are
-// hostile: access.go decides who may see it, and html/template writes all text.
+// Package web serves the page on which a user sees their agents and answers them. Every process and
+// every web page on the machine can reach the server, and the text of items is untrusted. So
+// access.go decides who may see the page, and html/template escapes all text.
+//
+// Start reading at Serve and server.handler in serve.go. Each page has a file with a fill method
+// that gathers its data, and a template in assets. act.go handles the forms, and state.go caches
+// what is slow to read.
 package web
 
 import (
@@ -27,16 +31,17 @@ var assets embed.FS
 type server struct {
 	netprogram.WebDeps
 	guard     *guard
-	token     string // for metrics
+	token     string // the bearer token for /metrics
 	pages     *template.Template
 	state     cache[snapshot]
 	prompts   cache[outboxSnapshot]
 	usedForms formTokens
-	actionMu  sync.Mutex      // a form that is sent twice waits for the result of the first
+	actionMu  sync.Mutex      // serializes actions, so that a form that is sent twice waits for the first result
 	stopped   <-chan struct{} // closed when the server stops
 }
 
-// Serve serves the page until ctx ends.
+// Serve serves the page until ctx ends. If this user already serves the same page on that port,
+// Serve only reports a new sign-in link, and returns.
 func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 	key, err := loadOrCreateSecret(filepath.Join(deps.Private, "web.key"))
 	if err != nil {
@@ -83,7 +88,8 @@ func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token s
 	return s, nil
 }
 
-// handler has the checks in the order in which a request passes them.
+// handler returns the server's routes. A request must come from this machine, pass the cross-origin
+// check, and, except for assets and metrics, be signed in.
 func (s *server) handler() http.Handler {
 	private := http.NewServeMux()
 	for path, show := range map[string]func(*http.Request, *page) error{
@@ -108,7 +114,7 @@ func (s *server) handler() http.Handler {
 	return loopback.OnlyThisMachine(withSecurityHeaders(http.NewCrossOriginProtection().Handler(public)))
 }
 
-// withSecurityHeaders adds what a browser must know about every answer (SEC-3, SEC-4).
+// withSecurityHeaders adds the headers that restrict the browser to every response (SEC-3, SEC-4).
 func withSecurityHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
@@ -137,13 +143,14 @@ func (s *server) serveAsset(kind string) http.HandlerFunc {
 
 const versionHeader = "Tundish-Version"
 
-// serveSignInPath gives a new way in to another process of this user, which found the port taken.
+// serveSignInPath responds to joinRunningServer with a new sign-in path and the server's
+// description.
 func (s *server) serveSignInPath(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set(versionHeader, s.Version)
 	_, _ = io.WriteString(w, s.guard.newSignInPath()+"\n"+s.description())
 }
 
-// description says what the page is about: whose mail, and what the person may do with it.
+// description says whose mail the page shows, from which database, and whether it is read-only.
 func (s *server) description() string {
 	text := "that of " + s.Person + " for " + s.Database
 	if s.ReadOnly {

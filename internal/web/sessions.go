@@ -13,14 +13,14 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// repository has the agents with a session in it. Agents without sessions are in one without
-// a name.
+// repository groups the agents that have a session in one git repository. Agents without sessions
+// are in a group without a name.
 type repository struct {
 	Name   string
 	Agents []agentRow
 }
 
-// agentRow is an agent with what it waits for.
+// agentRow is an agent with its sessions and the questions whose answers it waits for.
 type agentRow struct {
 	service.Agent
 	Sessions []sessionRow
@@ -33,8 +33,8 @@ type sessionRow struct {
 	service.BranchSummary
 	News       string // the key of the items about its branch
 	Repository string
-	Others     []branchRow // the latest that it has pushed, besides the one that is checked out
-	More       int         // how many further ones there are
+	Others     []branchRow // the latest branches that it has pushed, except the one that is checked out
+	More       int         // how many pushed branches Others leaves out
 }
 
 // isUnwatched reports whether the session is open on a branch whose builds tundish has not seen.
@@ -52,7 +52,8 @@ const maxBranches = 5
 
 func newsKey(branch session.Upstream) string { return branch.Repo + ":" + branch.Branch }
 
-// newsKeys returns the keys of the items about an agent's branches and some earlier ones, each once.
+// newsKeys returns the distinct keys of the poller's items about the agent's branches and the given
+// earlier ones.
 func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 	for _, branch := range earlier {
 		keys = append(keys, newsKey(branch))
@@ -67,8 +68,9 @@ func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return key == "" })
 }
 
-// readSessions returns the sessions of each agent. A repository has its name on the server if
-// one of its sessions knows that, and else the folder of its main worktree.
+// readSessions returns the sessions of each agent, with the checks of their branches. A repository
+// is called by its name on GitHub if one of its sessions knows that, and otherwise by the folder of
+// its main worktree.
 func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ map[string][]sessionRow, err error) {
 	rows, names := map[string][]sessionRow{}, map[string]string{}
 	for _, a := range agents {
@@ -104,8 +106,9 @@ func (state *snapshot) row(a service.Agent, blocking []app.Letter) agentRow {
 	return agentRow{a, state.Sessions[a.Name], slices.DeleteFunc(slices.Clone(blocking), func(q app.Letter) bool { return q.From != a.Name })}
 }
 
-// repositories groups the agents that matter most, and counts the rest. Both groups and agents
-// are ordered by name, so that they keep their places. Closed ones come last (WEB-1).
+// repositories groups the agents by repository. It includes every agent that is open or waiting,
+// and others up to maxRows; more counts the rest. Groups and agents are ordered by name, so that
+// they keep their places, with closed agents last (WEB-1).
 func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []repository, more int) {
 	shown := map[string]service.Agent{}
 	for _, q := range blocking { // such an agent may have no mailbox yet
@@ -124,7 +127,7 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 		for _, one := range row.Sessions {
 			in[one.Repository] = append(in[one.Repository], one)
 		}
-		if len(in) == 0 && (name != s.Person || row.Unread > 0 || len(shown) > 1) { // a person alone is shown how to begin
+		if len(in) == 0 && (name != s.Person || row.Unread > 0 || len(shown) > 1) { // if the person is alone, the page shows how to begin instead
 			in[""] = nil
 		}
 		for group, sessions := range in {

@@ -12,60 +12,62 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// pageWait is how long a page waits for the newest state. In a large database it then shows
-// the one before, and the browser gets the newest a moment later (WEB-6).
+// pageWait is how long a request waits for a fresh snapshot. With a large database it then uses the
+// previous one, and the browser gets the fresh one a moment later (WEB-6).
 const pageWait = 30 * time.Millisecond
 
-// actionWait is how long the page after an action waits, since it must show what changed.
+// actionWait replaces pageWait after an action, because that page must show the change.
 const actionWait = 2 * time.Second
 
-// startWait is how long a page waits for the first state. Then it shows messages without it.
+// startWait is how long a request waits for the first snapshot. After that, the page shows only
+// messages.
 const startWait = 400 * time.Millisecond
 
-// forever is the limit for what can do nothing before.
+// forever is the limit for a caller that cannot do without the value.
 const forever = time.Hour
 
-// cache is something that pages show of the whole database. Reading it takes a moment in a
-// large one, so one reader works for all requests, and rests between two readings.
+// cache holds the latest result of read, which covers the whole database and can be slow.
+// Concurrent requests share one reading. If readings are slow, they are spaced out, and requests
+// get the previous result. It is safe for concurrent use.
 type cache[T any] struct {
 	read         func(context.Context) (*T, error)
 	readMu       sync.Mutex // held while reading
-	readStart    time.Time  // of the last reading; guarded by turn
-	mu           sync.Mutex
+	readStart    time.Time  // when the last reading began; guarded by readMu
+	mu           sync.Mutex // guards the four fields below
 	latest       *T
-	slowReadings int       // how many readings in a row have taken longer than a page waits
-	nextReadAt   time.Time // when the next reading may begin, if they are slow
+	slowReadings int       // readings in a row that have taken longer than pageWait
+	nextReadAt   time.Time // the earliest start of the next reading, if readings are slow
 	err          error
 	readers      sync.WaitGroup
 }
 
-// snapshot is the inbox at one moment.
+// snapshot is the state of the inbox at one moment.
 type snapshot struct {
 	app.Overview
 	service.Status
-	Rows     []queueRow // those first whose readers are furthest behind
+	Rows     []queueRow // ordered by the backlog of their slowest reader
 	Dead     []deadLetter
-	Halted   []service.Finding       // those of Needs that stop an agent
+	Halted   []service.Finding       // the findings that are on the agenda
 	Sessions map[string][]sessionRow // by agent
 	At       time.Time
 }
 
-// outboxSnapshot are the counts of the outbox at one moment.
+// outboxSnapshot holds the counts of the outbox at one moment.
 type outboxSnapshot struct {
 	outbox.Status
 	At time.Time
 }
 
-// get returns what was read after the call, or before if that takes longer than the limit.
-// It returns nil if nothing was read yet.
+// get returns a value that was read after the call began. If that takes longer than limit, it
+// returns the previous value, which is nil before the first reading has ended.
 func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
 	latest, rested, tooSlowToWait := s.latest, s.nextReadAt, limit == pageWait && s.slowReadings >= 3
-	if s.err != nil { // an error that is over tells nobody anything
+	if s.err != nil { // wait for a new reading, because the error may be over
 		limit, tooSlowToWait = forever, false
 	}
 	s.mu.Unlock()
-	if tooSlowToWait { // so the page comes first, and then one reading for all pages since the last
+	if tooSlowToWait { // respond at once, and read after the request has ended
 		if time.Now().After(rested) {
 			s.readers.Go(func() {
 				<-ctx.Done()
@@ -77,7 +79,7 @@ func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	done := make(chan struct{})
 	s.readers.Go(func() {
 		defer close(done)
-		s.refresh(context.WithoutCancel(ctx), time.Now()) // others may wait for it too
+		s.refresh(context.WithoutCancel(ctx), time.Now()) // other requests may share this reading
 	})
 	select {
 	case <-done:
@@ -88,7 +90,7 @@ func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	return s.latest, s.err
 }
 
-// refresh reads, if nobody has begun to since somebody asked for it.
+// refresh calls read and stores the result, unless a reading has begun since the time asked.
 func (s *cache[T]) refresh(ctx context.Context, asked time.Time) {
 	s.readMu.Lock()
 	defer s.readMu.Unlock()
@@ -109,7 +111,7 @@ func (s *cache[T]) refresh(ctx context.Context, asked time.Time) {
 	}
 }
 
-// getAny returns what is there, for a page that hardly shows it. After a start, it is get.
+// getAny returns the latest value however old it is. If there is none yet, it calls get.
 func (s *cache[T]) getAny(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
 	latest := s.latest
@@ -120,7 +122,8 @@ func (s *cache[T]) getAny(ctx context.Context, limit time.Duration) (*T, error) 
 	return s.get(ctx, limit)
 }
 
-// waitUntilFresh waits until a page can show what has happened until now, or until over is closed.
+// waitUntilFresh waits until the cache reflects everything that happened before the call, or until
+// over is closed.
 func (s *cache[T]) waitUntilFresh(ctx context.Context, over <-chan struct{}) {
 	s.mu.Lock()
 	rest := time.Until(s.nextReadAt)
@@ -131,21 +134,22 @@ func (s *cache[T]) waitUntilFresh(ctx context.Context, over <-chan struct{}) {
 	select {
 	case <-over:
 	case <-time.After(rest):
-		_, _ = s.get(ctx, forever) // the page tells errors
+		_, _ = s.get(ctx, forever) // the next page reports an error
 	}
 }
 
-// wait waits for the readers.
+// wait waits for all goroutines that are reading.
 func (s *cache[T]) wait() { s.readers.Wait() }
 
-// warmCaches reads what the first pages show, and waits a moment for the inbox. Pages tell errors.
+// warmCaches starts the first readings, and waits up to a second for that of the inbox. The first
+// page reports any error.
 func (s *server) warmCaches(ctx context.Context) {
 	_, _ = s.state.get(ctx, time.Second)
 	s.prompts.readers.Go(func() { s.prompts.refresh(ctx, time.Now()) })
 }
 
 func (s *server) readState(ctx context.Context) (*snapshot, error) {
-	status, err := s.Status(ctx, "") // a page reads the person's messages itself, since it must not be late with them
+	status, err := s.Status(ctx, "") // each request reads the person's messages itself, so that they are never stale
 	if err != nil {
 		return nil, err
 	}
@@ -166,7 +170,7 @@ func (s *server) buildSnapshot(ctx context.Context, status service.Status) (_ *s
 	return state, err
 }
 
-// closedRank sorts closed sessions last, so that they push no open one off the page.
+// closedRank sorts closed agents last, so that they never push an open one off the page.
 func closedRank(a service.Agent) int {
 	if a.Closed() {
 		return 1

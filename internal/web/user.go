@@ -14,10 +14,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/xnu"
 )
 
-// isFromOwnUser reports whether a request comes from a process of the user who runs the page.
-// Browsers send a cookie to all ports of a host, and other users can read what a browser is
-// started with, so a code or a cookie alone proves too little on a shared machine. Only
-// Linux and macOS say whose a connection is. Elsewhere, every user counts as the own one.
+// isFromOwnUser reports whether a request comes from a process of the user who runs the server. On
+// a shared machine, a code or a cookie alone proves too little: browsers send a cookie to all ports
+// of a host, and other users can read a browser's command line. Only Linux and macOS reveal the
+// owner of a connection; elsewhere it returns true.
 func isFromOwnUser(r *http.Request) bool {
 	here, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	there, err := netip.ParseAddrPort(r.RemoteAddr)

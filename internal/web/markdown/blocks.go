@@ -9,12 +9,13 @@ import (
 	"github.com/yuin/goldmark/text"
 )
 
-// indentedParagraphs parses paragraphs whose lines keep their indentation.
+// indentedParagraphs is a paragraph parser that keeps the indentation of lines. It does so by
+// skipping goldmark's Close, which trims them.
 type indentedParagraphs struct{ parser.BlockParser }
 
 func (indentedParagraphs) Close(ast.Node, text.Reader, parser.Context) {}
 
-// markedItems parses list items that keep their markers.
+// markedItems is a list item parser that stores each item's marker in the attribute "marker".
 type markedItems struct{ parser.BlockParser }
 
 func (m markedItems) Open(parent ast.Node, reader text.Reader, context parser.Context) (ast.Node, parser.State) {
@@ -27,10 +28,10 @@ func (m markedItems) Open(parent ast.Node, reader text.Reader, context parser.Co
 	return node, state
 }
 
-// diffParser parses a diff without fences.
+// diffParser parses a diff that has no code fence around it, as a code block.
 type diffParser struct{ start, continuation *regexp.Regexp }
 
-// diffAhead is how many bytes are read to tell a diff from a list.
+// diffAhead is how many bytes of lookahead are used to distinguish a diff from a list.
 const diffAhead = 1 << 10
 
 func newDiffParser() diffParser {

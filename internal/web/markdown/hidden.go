@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Verbatim returns text as HTML that leaves nothing out. A character that has no shape, or that
-// would act on others, is shown as a marked escape (WEB-10.4).
+// Verbatim escapes text for HTML and omits nothing. A character that is invisible, or that would
+// change how others look, is shown as a highlighted escape sequence (WEB-10.4).
 func Verbatim(text string) template.HTML { return template.HTML(verbatim(text)) }
 
 func verbatim(text string) string {
@@ -48,8 +48,8 @@ func escape(r rune) string {
 	return fmt.Sprintf(`\u%04x`, r)
 }
 
-// cleanProse removes colors and hidden characters from text that is not code. The words within a
-// terminal's sequence stay, since the text may be a command without a fence.
+// cleanProse removes colors and hidden characters from text that is not code. It keeps the words
+// inside a terminal's control strings, because the text may be a command without a fence.
 func cleanProse(text string) string {
 	if domain.Plain(text) {
 		return text
@@ -57,8 +57,8 @@ func cleanProse(text string) string {
 	return inbox.Strip(strings.NewReplacer("\x1b]", `\u001b]`, "\x1bP", `\u001bP`, "\x1b_", `\u001b_`).Replace(text))
 }
 
-// normalize removes what belongs to the way in which a message was sent, and not to its content:
-// the line ends of Windows, if every line has them, and the colors of git diff --color.
+// normalize removes the artifacts of how a message was sent: Windows line endings, if every line
+// has them, and the colors of git diff --color.
 func normalize(message string) string {
 	message = strings.ToValidUTF8(message, "\uFFFD")
 	if strings.Count(message, "\r\n") == strings.Count(message, "\n") {

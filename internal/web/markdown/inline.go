@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// inlineRenderer finds what is shown specially within a line.
+// inlineRenderer renders the markup within a line: code, links, bold text and headings.
 type inlineRenderer struct{ span, code, heading *regexp.Regexp }
 
 func newInlineRenderer() inlineRenderer {
@@ -25,7 +25,7 @@ func (m inlineRenderer) inline(text string) string {
 	lines := strings.Split(strings.TrimRight(text, " \t\n"), "\n")
 	for i, line := range lines {
 		line = m.cleanAroundCode(line)
-		if hashes := m.heading.FindString(line); hashes != "" { // or a comment in a script
+		if hashes := m.heading.FindString(line); hashes != "" { // it may be a script's comment, so the hashes stay
 			lines[i] = `<strong class="heading">` + dimmed(hashes) + m.spans(line[len(hashes):]) + "</strong>"
 		} else {
 			lines[i] = m.spans(line)
@@ -52,7 +52,7 @@ func (m inlineRenderer) spans(line string) string {
 		span := strings.TrimPrefix(line[at[0]:at[1]], " ")
 		b.WriteString(verbatim(line[done : at[1]-len(span)]))
 		switch done = at[1]; span[0] {
-		case '`': // the shell gives them a meaning too
+		case '`': // the backticks stay, because they mean something to a shell
 			code := strings.Trim(span, "`")
 			ticks := dimmed(span[:(len(span)-len(code))/2])
 			b.WriteString("<code>" + ticks + verbatim(code) + ticks + "</code>")
@@ -69,8 +69,9 @@ func (m inlineRenderer) spans(line string) string {
 	return b.String() + verbatim(line[done:])
 }
 
-// bold drops its stars only where they cannot be a pattern for files: at the start of a line or
-// around several words, and before a space or the end of a sentence.
+// bold renders a span in double stars. It drops the stars only if they cannot be a file pattern:
+// the span must start the line or have several words, and be followed by a space or the end of a
+// sentence. first says that the span starts the line, and rest is the text after it.
 func (m inlineRenderer) bold(span string, first bool, rest string) string {
 	words, stars := strings.Trim(span, "*"), dimmed("**")
 	next := strings.TrimLeft(rest[:min(len(rest), 2)], ".,:;!?")
@@ -84,5 +85,5 @@ func link(address, label string) string {
 	return `<a href="` + html.EscapeString(address) + `" target="_blank" rel="noreferrer">` + verbatim(label) + "</a>"
 }
 
-// dimmed shows a mark in a quiet colour.
+// dimmed returns markup characters as HTML in a faint color.
 func dimmed(text string) string { return "<i>" + verbatim(text) + "</i>" }

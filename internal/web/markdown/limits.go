@@ -14,12 +14,12 @@ import (
 const (
 	maxLines  = 5000 // of a message
 	maxBlocks = 5000 // list items of a message
-	maxIndent = 64   // columns before such a block, which bounds their nesting
+	maxIndent = 64   // the column of a list marker, which bounds the nesting of lists
 	maxCells  = 5000 // in all tables of a message
 )
 
-// tooComplex reports whether a message has too many lines or blocks, or nests too deeply. It
-// takes for a block whatever looks like the marker of one.
+// tooComplex reports whether a message has too many lines or list items, or nests too deeply. It
+// counts everything that looks like a list marker, without parsing.
 func tooComplex(message string) bool {
 	blocks := 0
 	for line := range strings.Lines(message) {
@@ -40,7 +40,8 @@ func tooComplex(message string) bool {
 	return blocks > maxBlocks || strings.Count(message, "\n") > maxLines
 }
 
-// cellLimit finds tables while they stay within maxCells. Short rows count as full ones.
+// cellLimit is a paragraph transformer that recognizes tables until they have maxCells cells in
+// all. A short row counts as a full one.
 type cellLimit struct{ cells int }
 
 func (c *cellLimit) Transform(paragraph *ast.Paragraph, reader text.Reader, context parser.Context) {
@@ -56,8 +57,9 @@ func (c *cellLimit) Transform(paragraph *ast.Paragraph, reader text.Reader, cont
 	}
 }
 
-// isTable reports whether some rows end with a table that loses no pipe of a command such as
-// `ls | xargs rm`: all of its rows are framed by pipes, have the same cells, and close their code.
+// isTable reports whether the rows end with a table that can be rendered without losing the pipe of
+// a command such as `ls | xargs rm`. Every row must begin and end with a pipe, have the same number
+// of cells, and close its code spans within each cell.
 func isTable(rows []string) bool {
 	head := slices.IndexFunc(rows, func(row string) bool { return strings.Contains(row, "-") && strings.Trim(row, "|:- \t") == "" }) - 1
 	if head < 0 {

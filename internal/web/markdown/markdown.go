@@ -1,6 +1,10 @@
-// Package markdown renders messages for the web page. A person approves what it shows, so every
-// mark that could belong to a command or a path stays visible. HTML stays text, nothing is loaded,
-// and links are http or https. Time and output grow linearly with the text (WEB-10).
+// Package markdown renders messages as HTML for the web page. A user may approve a command on the
+// basis of what the page shows, so every Markdown character that could be part of a command or a
+// path stays visible. HTML in a message stays text, nothing is loaded, and links are http or https.
+// Time and output grow linearly with the text (WEB-10).
+//
+// Start reading at Render in markdown.go. goldmark parses the blocks, and inline.go renders what is
+// within a line.
 package markdown
 
 import (
@@ -15,7 +19,8 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// Render returns a message as HTML. What exceeds a limit is shown as it was written.
+// Render returns a message as HTML. A message that exceeds the limits in limits.go is shown as
+// plain text.
 func Render(message string) template.HTML {
 	message = normalize(message)
 	source := []byte(message)
@@ -26,8 +31,8 @@ func Render(message string) template.HTML {
 	return template.HTML(out.String())
 }
 
-// newParser returns a parser for the blocks of one message. It knows no HTML, and none of the
-// blocks that would take a #, > or --- from a script. What is within a line is left to inline.
+// newParser returns a parser for the blocks of one message. It omits HTML, headings, quotes and
+// rules, which would swallow a #, > or --- of a script. Inline markup is left to inlineRenderer.
 func newParser() parser.Parser {
 	return parser.NewParser(
 		parser.WithBlockParsers(inOrder(
@@ -46,7 +51,7 @@ func newRenderer() renderer.Renderer {
 	)...))
 }
 
-// inOrder gives the first part the highest priority.
+// inOrder assigns priorities to goldmark's components, the highest to the first.
 func inOrder(parts ...any) (all []util.PrioritizedValue) {
 	for i, part := range parts {
 		all = append(all, util.Prioritized(part, i))

@@ -10,7 +10,7 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
-// nodeRenderer renders what the page shows differently from goldmark.
+// nodeRenderer renders the nodes that the page shows differently from goldmark.
 type nodeRenderer struct{ inlineRenderer }
 
 func (n nodeRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
@@ -22,10 +22,11 @@ func (n nodeRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
 	}
 }
 
-// html returns what comes before the children of a node, or else after them.
+// html returns the HTML that precedes a node's children if before is set, and otherwise the HTML
+// that follows them.
 func (n nodeRenderer) html(node ast.Node, source []byte, before bool) string {
 	switch node := node.(type) {
-	case *ast.Text: // the first one stands for its whole block, from which goldmark has dropped backslashes
+	case *ast.Text: // render the whole block from its source at the first text node, because goldmark drops backslashes
 		if before && node.PreviousSibling() == nil {
 			return n.inline(string(node.Parent().Lines().Value(source)))
 		}
@@ -49,14 +50,14 @@ func (n nodeRenderer) html(node ast.Node, source []byte, before bool) string {
 		}
 	default:
 		if before {
-			return `<table tabindex="0">` // keys can scroll a wide one
+			return `<table tabindex="0">` // so that the keyboard can scroll a wide table
 		}
 		return "</table>\n"
 	}
 	return ""
 }
 
-// fenceInfo shows what follows an opening fence, if that is more than a language.
+// fenceInfo returns the text after an opening fence as HTML, or "" if it is only a language.
 func fenceInfo(block *ast.FencedCodeBlock, source []byte) string {
 	if block.Info == nil || block.Info.Segment.Len() == len(block.Language(source)) {
 		return ""
@@ -64,7 +65,7 @@ func fenceInfo(block *ast.FencedCodeBlock, source []byte) string {
 	return dimmed(string(block.Info.Value(source))) + "\n"
 }
 
-// codeHTML marks the changed lines of a diff.
+// codeHTML returns the content of a code block as HTML. In a diff, it highlights the changed lines.
 func codeHTML(block *ast.FencedCodeBlock, source []byte) string {
 	text, language := string(block.Lines().Value(source)), string(block.Language(source))
 	_, diff := block.AttributeString("diff")
