@@ -3,7 +3,7 @@
 // access.go decides who may see the page, and html/template escapes all text.
 //
 // Start reading at Serve and server.handler in serve.go. Each page has a file with a fill method
-// that gathers its data, and a template in assets. act.go handles the forms, and state.go caches
+// that gathers its data, and a template in assets. act.go handles the forms, and snapshot.go caches
 // what is slow to read.
 package web
 
