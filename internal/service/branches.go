@@ -97,6 +97,19 @@ type WatchedBranch struct {
 	BranchSummary
 }
 
+// predatesPush reports whether the summary is about an earlier commit, because the branch has not
+// been polled since the session's last push. A newer commit by somebody else does not count.
+func (b WatchedBranch) predatesPush() bool {
+	commit, pushedAt := b.LastPush()
+	return commit != "" && commit != b.Head && b.Since < pushedAt
+}
+
+// hasFinalResult reports whether a poll has seen the checks of the session's last push end.
+func (b WatchedBranch) hasFinalResult() bool {
+	isRunning := b.Checks == string(verdict.Pending) || len(b.Verdict.Running) > 0
+	return b.Polled && !isRunning && !b.predatesPush()
+}
+
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).
 func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
 	return s.summaries.read(ctx, s.Inbox, s.Sessions.Assignments(s.options.Now()))

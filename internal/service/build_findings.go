@@ -149,11 +149,13 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 		return nil
 	}
 	isMuted := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
-	isUnseen := b.Closed.State == rules.GivenUp || b.Closed.State == rules.Watching && f.pollerIsDown
+	isRed := b.IsRed() && !b.predatesPush()
+	isAbandoned := isClosed && f.pollerIsDown && !b.hasFinalResult() // as after a shutdown
+	isUnseen := b.Closed.State == rules.GivenUp || isAbandoned
 
 	switch {
-	case b.IsRed() && isMuted: // its alert is listed
-	case b.IsRed() && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
+	case isRed && isMuted: // its alert is listed
+	case isRed && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
 		return []Finding{f.redFinding(b)}
 	case isUnseen && !b.IsOver():
 		return []Finding{{

@@ -30,6 +30,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		}
 	}
 	const red = "notifies: checks have failed on fix of me/app (CI / test), and app.claude "
+	const unseen = "is listed: app.claude has pushed fix of me/app and is closed, and tundish has not seen the checks end"
 
 	for name, c := range map[string]struct {
 		change func(*buildFacts, *WatchedBranch)
@@ -65,11 +66,36 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		"the watch was given up": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Checks = "pending"
 			closeSession(b, rules.GivenUp)
-		}, "is listed: app.claude has pushed fix of me/app and is closed, and tundish has not seen the checks end"},
+		}, unseen},
 		"a restart has ended the watch": {func(f *buildFacts, b *WatchedBranch) {
 			f.pollerIsDown, b.Checks = true, "pending"
 			closeSession(b, rules.Watching)
 		}, "is listed: app.claude has pushed fix of me/app and is closed"},
+
+		"it has pushed a fix and quit before the next poll": {func(_ *buildFacts, b *WatchedBranch) {
+			closeSession(b, rules.Watching)
+			b.Closed.Commit, b.Closed.PushedAt = "def", now.Unix()
+		}, ""},
+		"its fix has not been polled": {func(_ *buildFacts, b *WatchedBranch) {
+			b.Session.Pushes.Branches = []rules.Push{{Upstream: fix, Commit: "def", At: ago(time.Hour - time.Minute).Unix()}}
+		}, ""},
+		"its fix was never seen": {func(_ *buildFacts, b *WatchedBranch) {
+			closeSession(b, rules.GivenUp)
+			b.Closed.Commit, b.Closed.PushedAt = "def", now.Unix()
+		}, unseen},
+		"the failed commit was pushed by a clock that is ahead": {func(_ *buildFacts, b *WatchedBranch) {
+			closeSession(b, rules.Concluded)
+			b.Closed.Commit, b.Closed.PushedAt = b.Head, now.Unix()
+		}, red + "is closed"},
+
+		"the machine was off all night": {func(f *buildFacts, b *WatchedBranch) {
+			f.pollerIsDown, b.Checks = true, "pending"
+			closeSession(b, rules.Concluded) // as for a session that is found dead two hours after its push
+		}, unseen},
+		"it was switched off after the checks had passed": {func(f *buildFacts, b *WatchedBranch) {
+			f.pollerIsDown, b.Checks = true, "passed"
+			closeSession(b, rules.Watching)
+		}, ""},
 
 		"no poller": {func(f *buildFacts, b *WatchedBranch) { f.pollerIsDown, b.Checks = true, "passed" }, "is listed: tundish watch does not run"},
 		"the poller has failed": {func(f *buildFacts, b *WatchedBranch) {
@@ -91,7 +117,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 	} {
 		branch := WatchedBranch{
 			rules.Assignment{Upstream: fix, Session: &session.Record{Name: "app.claude", WorkedAt: ago(time.Hour).UnixMicro()}},
-			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Woke: true, Since: ago(time.Hour).Unix()},
+			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Woke: true, Polled: true, Since: ago(time.Hour).Unix()},
 		}
 		facts := buildFacts{now: now, isBusy: func(*session.Record) bool { return false }, folderExists: func(string) bool { return true }}
 		c.change(&facts, &branch)

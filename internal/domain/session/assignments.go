@@ -68,6 +68,18 @@ func (a Assignment) WasPushed() bool {
 	return a.Session == nil || a.Session.Pushes.find(a.Upstream) != nil
 }
 
+// LastPush returns the commit and the Unix second of the responsible session's last push of the
+// branch. The commit is empty if there was no push, or if an earlier release has recorded it.
+func (a Assignment) LastPush() (commit string, at int64) {
+	if a.Session == nil {
+		return a.Closed.Commit, a.Closed.PushedAt
+	}
+	if push := a.Session.Pushes.find(a.Upstream); push != nil {
+		return push.Commit, push.At
+	}
+	return "", 0
+}
+
 // IsLeftAlone reports whether a branch that has been red since some time needs its user: its session
 // is closed, or has done nothing for [RedPatience]. busy says that the session is in a turn.
 func (a Assignment) IsLeftAlone(redSince time.Time, busy bool, now time.Time) bool {

@@ -31,6 +31,7 @@ const (
 type ClosedPush struct {
 	Upstream `json:"branch"`
 	PushedAt int64      `json:"pushed_at"` // Unix second, by the inbox's clock
+	Commit   string     `json:"commit,omitempty"`
 	State    WatchState `json:"state"`
 
 	// These tell the user how to resume the session.
@@ -52,7 +53,7 @@ func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 			continue
 		}
 		closed := ClosedPush{
-			Upstream: push.Upstream, PushedAt: push.At, State: Watching,
+			Upstream: push.Upstream, PushedAt: push.At, Commit: push.Commit, State: Watching,
 			Agent: s.Name, AgentHost: s.Host, Folder: s.Folder, Conversation: s.Conversation,
 		}
 		if closed.isOverdue(now) {
