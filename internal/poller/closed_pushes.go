@@ -10,8 +10,13 @@ import (
 )
 
 // reviewClosedPushes stores what this round has found out about the pushes of closed sessions, and
-// so ends the watch of those whose checks have ended (WATCH-14).
-func (p *poller) reviewClosedPushes(ctx context.Context) {
+// so ends the watch of those whose checks have ended (WATCH-14). roundErr is the error of the
+// database that has ended the round, if any. It counts as a failed poll of the remaining branches.
+func (p *poller) reviewClosedPushes(ctx context.Context, roundErr error) {
+	p.failedRounds++
+	if roundErr == nil {
+		p.failedRounds = 0
+	}
 	if p.ClosedPushes == nil {
 		return
 	}
@@ -32,7 +37,7 @@ func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.Po
 	summary, seen := p.summaries[service.BranchKey(branch)]
 	if !seen {
 		backoff := p.backoffs[branch]
-		return rules.PollResult{Failures: backoff.failures, RateLimited: domain.CodeOf(backoff.err) == domain.Busy}
+		return rules.PollResult{Failures: max(backoff.failures, p.failedRounds), RateLimited: domain.CodeOf(backoff.err) == domain.Busy}
 	}
 
 	// Checks can start late, and one workflow can start another. So a result counts only once it has

@@ -63,6 +63,7 @@ type poller struct {
 	roundFacts    map[string]ci.Facts          // this round's results for tundish ci, by service.BranchKey
 	lastRequests  map[string]ci.Request        // as the previous round stored them, by state name
 	lastProblems  []string                     // those of the previous round, which have been printed
+	failedRounds  int                          // rounds in a row that an error of the database has ended
 
 	summaries map[string]service.BranchSummary   // of this round's successful polls, by service.BranchKey
 	schedules map[string]*hostSchedule           // by host
@@ -164,7 +165,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	}
 	all := p.Branches(ctx)
 	defer p.RoundEnded(ctx, all)
-	defer p.reviewClosedPushes(ctx)
+	defer func() { p.reviewClosedPushes(ctx, err) }()
 	p.roundFacts = map[string]ci.Facts{}
 	p.summaries = map[string]service.BranchSummary{}
 
