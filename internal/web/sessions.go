@@ -33,13 +33,16 @@ type sessionRow struct {
 	service.BranchSummary
 	News       string // the key of the items about its branch
 	Repository string
+	isWatched  bool        // the poller is asked to poll its branch
 	Others     []branchRow // the latest branches that it has pushed, except the one that is checked out
 	More       int         // how many pushed branches Others leaves out
 }
 
-// isUnwatched reports whether the session is open on a branch whose builds tundish has not seen.
+// isUnwatched reports whether the session is open on a branch whose builds tundish has not
+// seen, or no longer watches.
 func (s sessionRow) isUnwatched() bool {
-	return s.State != session.Closed && s.Branch != "" && !s.Polled
+	isSeen := s.isWatched && s.Polled
+	return s.State != session.Closed && s.Branch != "" && !isSeen
 }
 
 // branchRow is a branch with its checks.
@@ -73,9 +76,11 @@ func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 // its main worktree.
 func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ map[string][]sessionRow, err error) {
 	rows, names := map[string][]sessionRow{}, map[string]string{}
+	watched := s.Sessions.Upstreams()
 	for _, a := range agents {
 		for _, one := range a.Wake.Sessions {
 			row := sessionRow{Session: one, Repository: git.MainWorktree(one.Folder)}
+			row.isWatched = slices.ContainsFunc(watched, one.Upstream.Same)
 			if one.Upstream.Repo != "" {
 				names[row.Repository], row.News = one.Upstream.Repo, newsKey(one.Upstream)
 				if row.BranchSummary, err = s.Branch(ctx, one.Upstream); err != nil {

@@ -1,0 +1,42 @@
+package web
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/process"
+)
+
+// Rules: SEE-4.4
+func TestAnOldVerdictOfAnUnwatchedBranchDoesNotMeanThatAllIsWell(t *testing.T) {
+	branch := session.Upstream{Host: "github.com", Repo: "me/app", Branch: "fix"}
+	for want, recipes := range map[string][]string{
+		"Your agents have what they need":                  {inbox.WatchQueue},
+		"tundish does not see the builds of every session": nil,
+	} {
+		r := newRig(t)
+		passed := func([]int64) ([]byte, error) { return []byte(`{"checks":"passed"}`), nil }
+		_, err := r.inbox.CommitState(t.Context(), app.StateChange{Name: service.BranchPrefix + service.BranchKey(branch), Data: passed})
+		r.must(err)
+		record := &session.Record{
+			Key: "key", Name: "app.claude", Host: "claude-code", Recipes: recipes,
+			Process: os.Getpid(), StartTime: process.StartTime(os.Getpid()), PIDNamespace: process.PIDNamespace(),
+		}
+		record.Upstream = branch
+		records := r.page.Sessions.Records
+		r.must(records.WithLock(t.Context(), func(context.Context) error { return records.Save(record) }))
+		r.sessions(map[string]session.Agent{
+			"app.claude": {Can: true, Sessions: []session.Session{{Host: "claude-code", Branch: "fix", State: session.Idle, Upstream: branch}}},
+		})
+
+		if got := r.get("/"); !strings.Contains(got, want) {
+			t.Errorf("with the recipes %q, the page lacks %q:\n%s", recipes, want, got)
+		}
+	}
+}
