@@ -50,7 +50,12 @@ func (k Agenda) Count() int { return k.OpenMessages + len(k.Alarms) }
 // BlockingCount returns how many of Messages block their senders. Those are at the front of
 // Messages.
 func (k Agenda) BlockingCount() int {
-	return slices.IndexFunc(append(slices.Clip(k.Messages), app.Letter{}), func(l app.Letter) bool { return !l.Blocks })
+	for i, message := range k.Messages {
+		if !message.Blocks {
+			return i
+		}
+	}
+	return len(k.Messages)
 }
 
 // Findings returns the entries by urgency: blocking questions, then Alarms, then the other

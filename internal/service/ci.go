@@ -156,8 +156,9 @@ func (s *Service) requesterOf(caller session.Caller) (*session.Record, error) {
 	if caller.Key != "" {
 		requester = s.Sessions.Records.ByKey(caller.Key)
 	}
+	isNamedSession := requester != nil && requester.Name != ""
 	switch {
-	case requester == nil || requester.Name == "" || requester.Headless || requester.Script:
+	case !isNamedSession || requester.Headless || requester.Script:
 		return refuse("this is no agent's session that mail can wake", "")
 	case !slices.Contains(requester.Recipes, recipes.Watch):
 		return refuse("this session gets no mail from GitHub", "ask the user to run "+s.options.Program+" init --github; until then, ")

@@ -40,7 +40,8 @@ type database struct {
 // reused.
 func (d *database) openCurrent(ctx context.Context) (opened bool, err error) {
 	file, _ := os.Stat(d.options.Database) // the store reports what is wrong with the path
-	if d.Store != nil && (file == nil && d.file == nil || os.SameFile(file, d.file)) {
+	isStillMissing := file == nil && d.file == nil
+	if d.Store != nil && (isStillMissing || os.SameFile(file, d.file)) {
 		return false, nil
 	}
 	store, err := d.options.Open(ctx)

@@ -87,7 +87,8 @@ func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _
 			return done, err
 		}
 		unparked, err := unparkInBatches(ctx, in, sub.Subscription, parked, unparkBatch)
-		if done = append(done, unparked...); err != nil {
+		done = append(done, unparked...)
+		if err != nil {
 			return done, err
 		}
 	}
@@ -100,11 +101,13 @@ func unparkInBatches(ctx context.Context, in *app.Inbox, subscription string, it
 	for batch := range slices.Chunk(items, size) {
 		unparked, err := in.Unpark(ctx, app.Unpark{Subscription: subscription, Items: batch})
 		if domain.CodeOf(err) == domain.NotFound {
-			if err = nil; size > 1 {
+			err = nil
+			if size > 1 {
 				unparked, err = unparkInBatches(ctx, in, subscription, batch, 1)
 			}
 		}
-		if done = append(done, unparked...); err != nil {
+		done = append(done, unparked...)
+		if err != nil {
 			return done, err
 		}
 	}

@@ -158,7 +158,8 @@ func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, 
 				entries = append(entries, history.Entry{Event: history.Event{At: at, Kind: history.Message, Agent: letter.From, Items: []int64{letter.ID}}})
 			}
 		}
-		if part.Before = thread.Older; part.Before == 0 || r.hasEnough(entries, 0) {
+		part.Before = thread.Older
+		if part.Before == 0 || r.hasEnough(entries, 0) {
 			return entries, nil
 		}
 	}
@@ -187,13 +188,16 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 				continue
 			}
 			event := history.OfNews(item.ID, news.Kind)
-			event.At, event.Repo, event.Branch, event.Commit, event.Pull = at, news.Repo, news.Branch, news.SHA, news.Pull
+			event.At = at
+			event.Repo, event.Branch = news.Repo, news.Branch
+			event.Commit, event.Pull = news.SHA, news.Pull
 			all = append(all, history.Entry{Event: event})
 			if recorded, found := r.news[item.ID]; !found || !r.existedAt(item.ID, recorded.At) {
 				entries = append(entries, history.Entry{Event: event})
 			}
 		}
-		if part.Before = page.Older; part.Before == 0 || r.hasEnough(all, 0) {
+		part.Before = page.Older
+		if part.Before == 0 || r.hasEnough(all, 0) {
 			return entries, nil
 		}
 	}

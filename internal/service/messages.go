@@ -57,7 +57,7 @@ func (status *Status) prependMessages(letters []app.Letter, total int, now time.
 	stopped, rest := SplitNotifiable(slices.DeleteFunc(status.NeedsUser, func(n Finding) bool { return n.Agent == to && slices.Contains(n.Command, mailbox) }))
 	status.NeedsUser = Agenda{letters, total, stopped}.Findings(now)
 	if more := total - len(letters); more > 0 {
-		status.addFinding([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(more), "more message"), to)
+		status.add(Finding{Text: humanize.Count(int64(more), "more message") + " to " + to, Command: []string{"web", "--open"}})
 	}
 	status.NeedsUser = append(status.NeedsUser, rest...)
 }

@@ -30,7 +30,8 @@ func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, e
 // PublishNotes returns the notes that Publish would return, for a message that the caller has
 // stored itself.
 func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Published) (notes []string) {
-	if at := m.Release.At; done.Scheduled != 0 && !done.Duplicate && at != 0 && at <= s.options.Now().Unix() {
+	isScheduledForTime := done.Scheduled != 0 && !done.Duplicate && m.Release.At != 0
+	if isScheduledForTime && m.Release.At <= s.options.Now().Unix() {
 		notes = []string{fmt.Sprintf(
 			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flagName("at"), m.Queue)}
 	}

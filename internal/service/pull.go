@@ -61,7 +61,8 @@ func (s *Service) noteFilterErrors(plan inbox.Plan) {
 		if n := b.Status.Counts.Errors - s.notedErrors[reader]; n > 0 {
 			s.options.Note("%s skipped %d of its items, because the filter failed: %s", reader[0], n, cmp.Or(b.Binding.LastError, b.Subscription.LastError))
 		}
-		if s.notedErrors[reader] = unreported; unreported == 0 {
+		s.notedErrors[reader] = unreported
+		if unreported == 0 {
 			delete(s.notedErrors, reader)
 		}
 	}

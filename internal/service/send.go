@@ -66,7 +66,8 @@ func (s *Service) otherOpenAgents(me string) (names []string, err error) {
 }
 
 func isOpen(a session.Agent) bool {
-	return a.Can || a.Elsewhere || len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
+	hasOpenSession := len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
+	return hasOpenSession || a.Can || a.Elsewhere
 }
 
 // Send stores a message for all of its recipients, or for none. m.Dedupe applies only if there is a
@@ -100,7 +101,8 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
 	switch {
 	case isOpen(reader) || reader.Page || s.Sessions.IsRoleShared(sent.To):
-		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can && !reader.Waits {
+		isIdle := len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle
+		if isIdle && !reader.Can && !reader.Waits {
 			s.recordHold(sent, rules.NoWaiter)
 		}
 	case len(reader.Sessions) > 0:
@@ -140,7 +142,11 @@ func (s *Service) recordHold(sent app.Sent, reason rules.Reason) {
 // IsClosed reports whether an agent has had sessions, and nobody reads its mail now.
 func (s *Service) IsClosed(name string) bool {
 	reader, _ := s.Sessions.Agent(name, s.options.Now()) // after an error, the agent counts as having no session
-	return Agent{Wake: reader}.Closed() && !reader.Page && !s.Sessions.IsRoleShared(name) && !s.Sessions.IsAsking(name)
+	if !(Agent{Wake: reader}).Closed() {
+		return false
+	}
+	hasOtherReader := reader.Page || s.Sessions.IsRoleShared(name) || s.Sessions.IsAsking(name)
+	return !hasOtherReader
 }
 
 func closedNote(name string) string {

@@ -96,7 +96,8 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	present, err := s.Sessions.Agents(now)
 	alerts, buildErr := s.BuildFindings(ctx)
 	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), alerts...)...)
-	if err = cmp.Or(err, buildErr); err != nil || person == "" {
+	err = cmp.Or(err, buildErr)
+	if err != nil || person == "" {
 		return status, err
 	}
 	letters, total, err := s.OpenMail(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
@@ -120,6 +121,7 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 			status.addBacklogs(sub)
 		}
 	}
+
 	first, findings := SplitNotifiable(findings)
 	status.NeedsUser = append(first, status.NeedsUser...)
 	for _, finding := range findings {
@@ -129,6 +131,7 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 			status.NeedsUser = append(status.NeedsUser, finding)
 		}
 	}
+
 	readers, routed := map[string][]string{}, map[string]bool{}
 	for _, sub := range all.Subscriptions {
 		routed[sub.Queue] = routed[sub.Queue] || isBranchSubscription(sub)
@@ -140,8 +143,10 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 		status.addQueue(q, readers[q.Queue], routed[q.Queue])
 	}
 	if all.Stopped > 0 {
-		status.addFinding([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", humanize.Count(all.Stopped, "prompt"))
-		status.lastFinding().About = AboutOutbox
+		status.add(Finding{
+			About: AboutOutbox, Command: []string{"outbox", "list"},
+			Text: humanize.Count(all.Stopped, "prompt") + " of the outbox in error; the list says what happened",
+		})
 	}
 	return status
 }
@@ -150,19 +155,16 @@ func isBranchSubscription(sub app.SubscriptionStatus) bool {
 	return inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}.IsRoute()
 }
 
-func (status *Status) addFinding(do []string, format string, args ...any) {
-	status.NeedsUser = append(status.NeedsUser, Finding{Text: fmt.Sprintf(format, args...), Command: do})
-}
-
-// lastFinding returns the finding that was just added, so that the caller can set more fields.
-func (status *Status) lastFinding() *Finding { return &status.NeedsUser[len(status.NeedsUser)-1] }
+func (status *Status) add(finding Finding) { status.NeedsUser = append(status.NeedsUser, finding) }
 
 // addDeadLetters reports a subscription's items on which every attempt has failed.
 func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
-		status.addFinding([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
-			"%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
-		status.lastFinding().About, status.lastFinding().Queue, status.lastFinding().Subscription = AboutDeadLetters, sub.Queue, sub
+		status.add(Finding{
+			About: AboutDeadLetters, Queue: sub.Queue, Subscription: sub,
+			Text:    fmt.Sprintf("%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription),
+			Command: []string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
+		})
 	}
 }
 
@@ -173,8 +175,7 @@ func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 		fault = cmp.Or(fault, lag.LastError)
 	}
 	if fault != "" {
-		status.addFinding([]string{"doctor"}, "the rules of %s fail: %s", sub.Subscription, fault)
-		status.lastFinding().Queue = sub.Queue
+		status.add(Finding{Queue: sub.Queue, Text: fmt.Sprintf("the rules of %s fail: %s", sub.Subscription, fault), Command: []string{"doctor"}})
 	}
 }
 
@@ -188,9 +189,11 @@ func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 			who += " has not"
 		}
 		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
-			status.addFinding([]string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
-				"%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age))
-			status.lastFinding().About, status.lastFinding().Agent, status.lastFinding().Subscription, status.lastFinding().Lag = AboutBacklog, lag.Subscriber, sub, lag
+			status.add(Finding{
+				About: AboutBacklog, Agent: lag.Subscriber, Subscription: sub, Lag: lag,
+				Text:    fmt.Sprintf("%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
+				Command: []string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
+			})
 		}
 		if sub.Share == inbox.One {
 			return
@@ -217,9 +220,13 @@ func (status *Status) addQueue(q app.QueueStatus, readers []string, routed bool)
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
 	if len(row.Readers) == 0 && q.Items > 0 && !routed {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
-		status.addFinding([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
-		status.lastFinding().About, status.lastFinding().Queue, status.lastFinding().Weight = AboutQueue, q.Queue, Attention // somebody may subscribe later
-		status.lastFinding().OtherCommand = []string{"purge", q.Queue}                                                       // its name may be mistyped
+		status.add(Finding{
+			About: AboutQueue, Queue: q.Queue,
+			Weight:       Attention, // somebody may subscribe later
+			Text:         fmt.Sprintf("nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item")),
+			Command:      []string{"subscribe", name, "--as", "WHO", "--queue", q.Queue},
+			OtherCommand: []string{"purge", q.Queue}, // its name may be mistyped
+		})
 	}
 	status.Queues = append(status.Queues, row)
 }

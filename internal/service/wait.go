@@ -44,7 +44,8 @@ func (s *Service) Wait(ctx context.Context, check Check) error {
 		if err != nil && step != app.Done {
 			step, err = w.handleError(ctx, err)
 		}
-		if first && err == nil && step != app.Done && s.options.Mode != Server && s.IsDatabaseAbsent(ctx) {
+		beginsToWait := first && err == nil && step != app.Done
+		if beginsToWait && s.options.Mode != Server && s.IsDatabaseAbsent(ctx) {
 			s.options.Note("there is no database at %s yet; waiting for it", address.Label(s.options.Database))
 		}
 		first = false
@@ -61,7 +62,8 @@ func (w *waitState) checkOnce(ctx context.Context, check Check) (app.Step, error
 		}
 	}
 	step, err := check(ctx, !w.hasChecked)
-	if w.hasChecked = true; err == nil {
+	w.hasChecked = true
+	if err == nil {
 		w.mayAppear, w.outageNoted, w.failures = false, false, 0
 		w.hasConnected.Store(true)
 	}
@@ -107,7 +109,9 @@ func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error
 		w.outageNoted = true
 		return app.Rest, nil
 	}
-	if w.failures++; !w.hasConnected.Load() || !isTemporary || w.failures > maxFailures {
+
+	w.failures++
+	if !w.hasConnected.Load() || !isTemporary || w.failures > maxFailures {
 		return app.Done, err
 	}
 	return app.Soon, nil
