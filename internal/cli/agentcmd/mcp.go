@@ -82,7 +82,9 @@ func serve(
 	ctx, stop := signal.NotifyContext(ctx, cli.EndSignals()...)
 	defer stop()
 	env.NoteTyping("waiting for " + caller + "; end it with Ctrl-D")
-	deps.Version, deps.Input, deps.Output, deps.Note = env.Version, env.Stdin, env.Out, env.Note
+	deps.Version = env.Version
+	deps.Input, deps.Output = env.Stdin, env.Out
+	deps.Note = env.Note
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		deps.Service = s
 		deps.Caller = func(id string) session.Caller {

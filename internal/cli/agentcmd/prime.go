@@ -148,13 +148,17 @@ func buildsIntroduction(all app.Overview, who, program, as string) string {
 		})
 	}
 	webhooks, _ := recipes.Find("github-ci")
+	readsPoller := reads(func(sub inbox.Subscription) bool { return sub.IsRoute() && sub.Called(recipes.Watch) })
+	readsWebhooks := reads(func(sub inbox.Subscription) bool {
+		return slices.Contains(webhooks.Filters(), sub.Rules.Filter) || sub.IsRoute() && sub.Called(webhooks.Name)
+	})
+	hasWebhookQueue := slices.ContainsFunc(all.Queues, func(q app.QueueStatus) bool { return q.Queue == webhooks.Queue })
+
 	switch {
-	case reads(func(sub inbox.Subscription) bool { return sub.IsRoute() && sub.Called(recipes.Watch) }):
+	case readsPoller:
 		return "Failed builds and reviews of your branch reach you by themselves. After a push,\n" +
 			"  " + program + " ci" + as + "   asks for mail of a pass too. Don't poll.\n"
-	case reads(func(sub inbox.Subscription) bool {
-		return slices.Contains(webhooks.Filters(), sub.Rules.Filter) || sub.IsRoute() && sub.Called(webhooks.Name)
-	}), !slices.ContainsFunc(all.Queues, func(q app.QueueStatus) bool { return q.Queue == webhooks.Queue }):
+	case readsWebhooks || !hasWebhookQueue:
 		return ""
 	}
 	return fmt.Sprintf(`This lets you hear of failed builds of your branch:

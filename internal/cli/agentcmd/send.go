@@ -86,7 +86,11 @@ others, it exits 1 immediately and names the message to answer first.`,
 // notifies even while no session is open. In an agent's shell, which may be a sandbox, it leaves
 // that to the hooks.
 func startNotifierFor(ctx context.Context, env *cli.Env, to string) {
-	if settings := env.Notifications(); settings.Command != nil && len(host.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
+	settings := env.Notifications()
+	if settings.Command == nil || len(host.Enclosing(env.Getenv)) > 0 {
+		return
+	}
+	if to == cmp.Or(settings.As, env.Sessions().Person()) {
 		env.StartNotifier(ctx, nil)
 	}
 }

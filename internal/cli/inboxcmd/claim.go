@@ -74,7 +74,8 @@ func reportClaimed(env *cli.Env, err error, items int, result claimJSON) error {
 	if !ok {
 		return err
 	}
-	result.Item, result.Owner, result.At, result.Until = claimed.Item, claimed.Owner, claimed.At, claimed.Until
+	result.Item, result.Owner = claimed.Item, claimed.Owner
+	result.At, result.Until = claimed.At, claimed.Until
 	outcome := claimed.Outcome()
 	if cli.IsTerminal(env.Stdout) {
 		outcome = claimed.Error() // with the item

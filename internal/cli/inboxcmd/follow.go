@@ -73,7 +73,8 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				continue
 			}
 			wasHealthy := healthy
-			if healthy = err == nil; err != nil || pulled.Delivered == 0 {
+			healthy = err == nil
+			if err != nil || pulled.Delivered == 0 {
 				return app.Rest, err
 			}
 			if !wasHealthy && ctx.Err() == nil { // Wait survives an outage only after it has seen a check succeed (SRV-3)

@@ -112,7 +112,9 @@ func printListenInstructions(env *cli.Env, settings config.Listen, read []netpro
 // bytes, such as a byte order mark or a carriage return, the expression filters them out.
 func shellSecret(path, secret string) string {
 	info, err := os.Stat(path)
-	if err == nil && info.Size() > int64(len(secret+"\n")) && domain.Plain(secret) && !strings.Contains(secret, " ") {
+	hasExtraBytes := err == nil && info.Size() > int64(len(secret+"\n"))
+	survivesFilter := domain.Plain(secret) && !strings.Contains(secret, " ")
+	if hasExtraBytes && survivesFilter {
 		return "$(LC_ALL=C tr -cd '[:graph:]' <" + shell.Quote(path) + ")"
 	}
 	return "$(cat " + shell.Quote(path) + ")"

@@ -100,7 +100,8 @@ func publishOperands(cmd *cobra.Command, args []string) error {
 		return cli.Usage(`put the whole JSON in single quotes: tundish publish `+domain.Escape(args[0])+` '{"a": 1}'`,
 			"unexpected argument %q after %q", domain.Shorten(args[2]), domain.Shorten(args[1]))
 	}
-	if lines, err := cmd.Flags().GetBool("lines"); err == nil && lines && len(args) == 2 && args[1] != "-" {
+	hasPayload := len(args) == 2 && args[1] != "-"
+	if lines, err := cmd.Flags().GetBool("lines"); err == nil && lines && hasPayload {
 		return cli.Usage("leave it out, or leave --lines out", "--lines reads standard input, and %q was given too", domain.Shorten(args[1]))
 	}
 	return nil
@@ -258,7 +259,8 @@ func looksLikeFile(word string) bool {
 // withHint sets the remedy of an error about a payload, unless it has one already.
 func withHint(err error, hint string) error {
 	var e *domain.Error
-	if hint == "" || !errors.As(err, &e) || e.Code != domain.Payload || e.Remedy != "" {
+	isAboutPayload := errors.As(err, &e) && e.Code == domain.Payload
+	if hint == "" || !isAboutPayload || e.Remedy != "" {
 		return err
 	}
 	hinted := *e

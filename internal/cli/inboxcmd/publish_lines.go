@@ -138,8 +138,9 @@ func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error
 func isProse(line []byte) bool {
 	line = bytes.TrimSpace(line)
 	first, _ := utf8.DecodeRune(line)
-	return unicode.IsLetter(first) && !json.Valid(line) && !bytes.ContainsAny(line, "{}") &&
-		bytes.Count(line, []byte(`"`))%2 == 0 && !bytes.HasSuffix(line, []byte("]"))
+	hasOpenString := bytes.Count(line, []byte(`"`))%2 != 0
+	isFragment := hasOpenString || bytes.ContainsAny(line, "{}") || bytes.HasSuffix(line, []byte("]"))
+	return unicode.IsLetter(first) && !isFragment && !json.Valid(line)
 }
 
 // reportRefused prints and counts the refused lines that have been held back.

@@ -68,7 +68,10 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 			return nil
 		}
 	} else {
-		f.as, f.due = env.SubscriberOrPerson(cmd, f.as), f.due || len(args) == 0 && (env.Caller().Host != "" || cli.IsTerminal(env.Stdout))
+		f.as = env.SubscriberOrPerson(cmd, f.as)
+		if !f.due && len(args) == 0 { // a bare pull by an agent or a person means all of their mail
+			f.due = env.Caller().Host != "" || cli.IsTerminal(env.Stdout)
+		}
 	}
 	request, err := f.buildRequest(env, cmd, args)
 	if err != nil {

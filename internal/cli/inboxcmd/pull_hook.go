@@ -108,7 +108,9 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
 	}
 	request.Program = shownProgram(env, request.MaxBytes-hook.LeadBytes())
-	if hook.Input = readHookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
+
+	hook.Input = readHookInput(env, h, env.Begun.Add(limit.usable()))
+	if hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
 		// The store gets the context without a deadline, so that it truncates its log when it
@@ -120,6 +122,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		defer cancel()
 		return env.Sessions().RecordDialog(ctx, h.Name, in.Session)
 	}
+
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
 		if why == "" && len(f.recipes) > 0 && hook.Input.Subagent {
@@ -137,7 +140,10 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		env.Note("nothing was pulled: %s", why)
 		return nil
 	}
-	if hook.Input.Typed || hook.Input.Notice || event.Name == h.Sessions.Start || h.Sessions.Start == "" && hook.Input.Session != "" {
+
+	beginsTurn := hook.Input.Typed || hook.Input.Notice
+	mayBeginSession := event.Name == h.Sessions.Start || h.Sessions.Start == "" && hook.Input.Session != ""
+	if beginsTurn || mayBeginSession {
 		defer env.StartNotifier(cmd.Context(), func() string { return env.Sessions().KeyOf(&hook) }) // once the session is recorded
 	}
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {

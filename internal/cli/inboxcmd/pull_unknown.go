@@ -26,7 +26,8 @@ func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err err
 	absent := false
 	var names []string
 	_ = env.WithInbox(ctx, func(in *app.Inbox) error { // without names there is no hint
-		if absent = env.Absent(ctx); absent || !request.Due {
+		absent = env.Absent(ctx)
+		if absent || !request.Due {
 			return nil
 		}
 		bindings, err := in.Status(ctx)

@@ -102,7 +102,8 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 			env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
 		} else {
 			PrintSubscribed(env, name, f.as, done.Subscribed)
-			if !cmd.Flags().Changed("recipe") && !f.recipe.renew || !cli.IsTerminal(env.Stdout) { // the rules of a recipe fill a screen
+			usesRecipe := cmd.Flags().Changed("recipe") || f.recipe.renew
+			if !usesRecipe || !cli.IsTerminal(env.Stdout) { // the rules of a recipe fill a screen
 				env.Print("rules: %s\n", done.Rules.JSON())
 			}
 		}

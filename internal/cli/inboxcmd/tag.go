@@ -21,7 +21,8 @@ type tag struct {
 func parseTag(text string) (tag, error) {
 	number, queue := text, ""
 	if inner, ok := strings.CutPrefix(text, "["); ok {
-		if number, ok = strings.CutSuffix(inner, "]"); !ok || !strings.Contains(number, "#") {
+		number, ok = strings.CutSuffix(inner, "]")
+		if !ok || !strings.Contains(number, "#") {
 			number = ""
 		}
 	}

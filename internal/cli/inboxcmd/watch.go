@@ -140,10 +140,14 @@ func (f *watchFlags) namedBranch() (session.Upstream, error) {
 		u.Host, u.Repo = strings.ToLower(host), repo
 	}
 	owner, name, _ := strings.Cut(u.Repo, "/")
+	hasBothParts := strings.Trim(owner, ".") != "" && strings.Trim(name, ".") != ""
+	isLabel := domain.Plain(f.repo) && len(f.repo) <= domain.MaxLabelBytes
+	hasURLSyntax := strings.ContainsAny(u.Host+owner+name, `/:@?#%\ `)
+
 	switch {
 	case f.repo == "" || f.branch == "":
 		return u, cli.Usage("give both, or neither to watch the branch of this folder", "--repo and --branch go together")
-	case strings.Trim(owner, ".") == "" || strings.Trim(name, ".") == "" || !domain.Plain(f.repo) || len(f.repo) > domain.MaxLabelBytes || strings.ContainsAny(u.Host+owner+name, `/:@?#%\ `):
+	case !hasBothParts || !isLabel || hasURLSyntax:
 		return u, cli.Usage("write OWNER/NAME or HOST/OWNER/NAME", "--repo %q is not a repository", domain.Shorten(f.repo[strings.LastIndex(f.repo, "@")+1:]))
 	case strings.ContainsAny(f.branch, `~^:?*[\ `) || strings.Contains(f.branch, ".."):
 		return u, cli.Usage("name one branch, such as fix/login", "--branch %q is not the name of a branch", domain.Shorten(f.branch))
