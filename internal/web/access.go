@@ -147,8 +147,10 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 			isSignedIn = s.guard.isValidTicket(sent.Value)
 		}
 		code := r.URL.Query().Get("code")
+		followsLink := code != "" && r.Method == http.MethodGet
+		isCodeValid := followsLink && s.guard.redeemCode(code) // this uses the code up
 		switch {
-		case code != "" && r.Method == http.MethodGet && (s.guard.redeemCode(code) || isSignedIn):
+		case isCodeValid, followsLink && isSignedIn:
 			http.SetCookie(w, cookie)
 			http.Redirect(w, r, "/", http.StatusSeeOther)
 		case isSignedIn:
@@ -179,8 +181,9 @@ func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(io.LimitReader(response.Body, 10_000))
 	signInPath, shown, ok := strings.Cut(string(text), "\n")
+	isOurServer := ok && response.StatusCode == http.StatusOK && strings.HasPrefix(signInPath, "/?code=")
 	switch {
-	case err != nil || !ok || response.StatusCode != http.StatusOK || !strings.HasPrefix(signInPath, "/?code="):
+	case err != nil || !isOurServer:
 		return portErr
 	case shown != s.description():
 		return &domain.Error{

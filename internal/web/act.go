@@ -167,7 +167,8 @@ const declinedAnswer = "[No answer: your question was closed on the web page. Th
 func (s *server) ack(ctx context.Context, f form) error {
 	blocking, err := s.BlockingQuestions(ctx)
 	for _, q := range blocking {
-		if err == nil && q.To == s.Person && f.Get("as") == s.Person && slices.Contains(f.items(), q.ID) {
+		isDeclined := q.To == s.Person && f.Get("as") == s.Person && slices.Contains(f.items(), q.ID)
+		if err == nil && isDeclined {
 			_, err = s.Reply(ctx, app.Reply{Message: q.ID, From: s.Person, Text: declinedAnswer})
 		}
 	}

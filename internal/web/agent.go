@@ -99,7 +99,8 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 	if !d.All {
 		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before, Limit: pageMessages})
-		d.All = err == nil && len(d.Letters) == 0 && d.Older == 0 && r.FormValue("with") == ""
+		isEmpty := err == nil && len(d.Letters) == 0 && d.Older == 0
+		d.All = isEmpty && r.FormValue("with") == ""
 	}
 	if d.All {
 		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, Before: d.Before, Limit: pageMessages})
@@ -123,7 +124,9 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 		}
 		for _, item := range page.Items {
 			var news struct{ Text string }
-			if item.ID >= d.Older && item.Key != nil && strings.EqualFold(*item.Key, key) && json.Unmarshal(item.Payload, &news) == nil {
+			isOnPage := item.ID >= d.Older
+			isAboutBranch := item.Key != nil && strings.EqualFold(*item.Key, key)
+			if isOnPage && isAboutBranch && json.Unmarshal(item.Payload, &news) == nil {
 				d.Letters = append(d.Letters, app.Letter{ID: item.ID, At: item.CreatedAt, Message: inbox.Message{Text: news.Text}})
 			}
 		}
@@ -142,9 +145,11 @@ func (d *agentData) openQuestion(person string) (question app.Letter) {
 		}
 	}
 	for _, l := range d.Letters {
+		isOpen := l.To == person && !l.Done
+		displacesQuestion := l.Until == 0 && question.Until != 0 // a plain message must not do that
 		if l.From == person {
 			question = app.Letter{}
-		} else if l.To == person && !l.Done && (l.Until != 0 || question.Until == 0) {
+		} else if isOpen && !displacesQuestion {
 			question = l
 		}
 	}

@@ -94,7 +94,8 @@ func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, err
 // fillHeader copies a snapshot's counts into the page, and returns the snapshot. For nil, it sets
 // p.Early and returns an empty one (WEB-6).
 func fillHeader(p *page, state *snapshot) *snapshot {
-	if p.Early = state == nil; p.Early {
+	p.Early = state == nil
+	if p.Early {
 		return &snapshot{}
 	}
 	p.Stopped, p.Halted = state.Stopped, state.Halted
@@ -157,7 +158,8 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 		case n.Agent == s.Person: // their messages are there already
 			count = 0
 		}
-		if d.Total += int(max(0, count)); count > 0 && len(*list) < maxRows {
+		d.Total += int(max(0, count))
+		if count > 0 && len(*list) < maxRows {
 			*list = append(*list, findingRow{n, s.Command(n.Command...), s.Command(n.OtherCommand...)})
 		}
 	}
@@ -241,7 +243,8 @@ func queueRows(state *snapshot) []queueRow {
 		row := queueRow{Queue: q, Marks: marks[q.QueueStatus.Queue]}
 		for i := range row.Marks {
 			m := &row.Marks[i]
-			if m.Place = 1000; q.Items > 0 {
+			m.Place = 1000
+			if q.Items > 0 {
 				m.Place = int(1000 - 1000*min(m.Unread, q.Items)/q.Items)
 			}
 			row.Worst = max(row.Worst, m.Unread)

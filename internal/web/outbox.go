@@ -54,7 +54,9 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 		{Status: outbox.StatusPending, Title: "Waiting"},
 		{Status: outbox.StatusParked, Title: "Parked"},
 	} {
-		if g.Count = status.Entries[g.Status]; g.Count == 0 || only != "" && only != g.Status {
+		g.Count = status.Entries[g.Status]
+		isSelected := only == "" || only == g.Status
+		if g.Count == 0 || !isSelected {
 			continue
 		}
 		if g.Prompts, err = s.Outbox.ListSome(r.Context(), g.Status, after, rows); err != nil {

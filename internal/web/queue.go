@@ -62,7 +62,8 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 		data.Row, data.Known = state.Rows[at], true
 	}
 	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
-	data.Items, data.Older, data.Seen, data.Whole = found.Items, found.Older, found.Seen, found.Older == 0
+	data.Items, data.Seen = found.Items, found.Seen
+	data.Older, data.Whole = found.Older, found.Older == 0
 	return err
 }
 

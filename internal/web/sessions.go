@@ -120,7 +120,9 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 		shown[q.From] = service.Agent{Agent: app.Agent{Name: q.From}}
 	}
 	for _, a := range state.Status.Agents {
-		if _, waits := shown[a.Name]; waits || len(shown) < maxRows || len(a.Wake.Sessions) > 0 && !a.Closed() {
+		_, waits := shown[a.Name]
+		isOpen := len(a.Wake.Sessions) > 0 && !a.Closed()
+		if waits || isOpen || len(shown) < maxRows {
 			shown[a.Name] = a
 		} else {
 			more++
@@ -132,7 +134,8 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 		for _, one := range row.Sessions {
 			in[one.Repository] = append(in[one.Repository], one)
 		}
-		if len(in) == 0 && (name != s.Person || row.Unread > 0 || len(shown) > 1) { // if the person is alone, the page shows how to begin instead
+		isPersonAlone := name == s.Person && row.Unread == 0 && len(shown) == 1 // the page then shows how to begin
+		if len(in) == 0 && !isPersonAlone {
 			in[""] = nil
 		}
 		for group, sessions := range in {

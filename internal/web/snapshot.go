@@ -102,11 +102,13 @@ func (s *cache[T]) refresh(ctx context.Context, asked time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	took := time.Since(s.readStart)
-	if s.slowReadings++; took < pageWait {
+	s.slowReadings++
+	if took < pageWait {
 		s.slowReadings = 0
 	}
 	s.nextReadAt = time.Now().Add(4 * took)
-	if s.err = err; err == nil {
+	s.err = err
+	if err == nil {
 		s.latest = latest
 	}
 }

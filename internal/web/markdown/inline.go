@@ -75,7 +75,9 @@ func (m inlineRenderer) spans(line string) string {
 func (m inlineRenderer) bold(span string, first bool, rest string) string {
 	words, stars := strings.Trim(span, "*"), dimmed("**")
 	next := strings.TrimLeft(rest[:min(len(rest), 2)], ".,:;!?")
-	if (first || strings.Contains(words, " ")) && (next == "" && len(rest) < 2 || strings.HasPrefix(next, " ")) {
+	readsAsProse := first || strings.Contains(words, " ")
+	endsWord := next == "" && len(rest) < 2 || strings.HasPrefix(next, " ")
+	if readsAsProse && endsWord {
 		stars = ""
 	}
 	return "<strong>" + stars + m.spans(words) + stars + "</strong>"

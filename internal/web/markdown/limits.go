@@ -28,7 +28,8 @@ func tooComplex(message string) bool {
 		for i, c := range markers {
 			switch {
 			case c <= ' ' && i > 0 && strings.ContainsAny(markers[i-1:i], "-+*.)"):
-				if blocks++; word > maxIndent {
+				blocks++
+				if word > maxIndent {
 					return true
 				}
 				word = i + 1
@@ -67,7 +68,9 @@ func isTable(rows []string) bool {
 	}
 	return !slices.ContainsFunc(rows[head:], func(row string) bool {
 		cells := strings.Split(strings.ReplaceAll(row, `\|`, "x"), "|")
-		return len(cells) != strings.Count(rows[head+1], "|")+1 || cells[0] != "" || cells[len(cells)-1] != "" ||
-			slices.ContainsFunc(cells, func(cell string) bool { return strings.Count(cell, "`")%2 != 0 })
+		isFramed := cells[0] == "" && cells[len(cells)-1] == ""
+		hasAllCells := len(cells) == strings.Count(rows[head+1], "|")+1
+		splitsCode := slices.ContainsFunc(cells, func(cell string) bool { return strings.Count(cell, "`")%2 != 0 })
+		return !isFramed || !hasAllCells || splitsCode
 	})
 }

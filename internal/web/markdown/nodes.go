@@ -68,8 +68,10 @@ func fenceInfo(block *ast.FencedCodeBlock, source []byte) string {
 // codeHTML returns the content of a code block as HTML. In a diff, it highlights the changed lines.
 func codeHTML(block *ast.FencedCodeBlock, source []byte) string {
 	text, language := string(block.Lines().Value(source)), string(block.Language(source))
-	_, diff := block.AttributeString("diff")
-	if !diff && language != "diff" && language != "patch" && !strings.HasPrefix(text, "diff -") && !strings.Contains("\n"+text, "\n@@ -") {
+	_, isUnfencedDiff := block.AttributeString("diff")
+	isDeclaredDiff := language == "diff" || language == "patch"
+	looksLikeDiff := strings.HasPrefix(text, "diff -") || strings.Contains("\n"+text, "\n@@ -")
+	if !isUnfencedDiff && !isDeclaredDiff && !looksLikeDiff {
 		return verbatim(text)
 	}
 	var b strings.Builder
