@@ -56,6 +56,12 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 		a.Outage = forge.Outage{}
 	}
 	refused := domain.CodeOf(cause) == domain.Denied
+	loginCause := loginTrouble(cause)
+	hadLoginTrouble := a.Cause == service.LoginRefused || a.Cause == service.LoginMissing
+	if hadLoginTrouble && !refused { // a failure of the network does not show that the login works
+		loginCause = a.Cause
+	}
+
 	var mail []forge.Mail
 	a.Outage, mail = a.Outage.Fail(look, refused, cause.Error())
 	if a.Outage.Reported {
@@ -65,7 +71,7 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 		}
 		a.WatchAlert = service.NewWatchAlert(code, u)
 	}
-	a.Cause = loginTrouble(cause)
+	a.Cause = loginCause
 	return a, mail
 }
 

@@ -46,3 +46,20 @@ func TestFailedPollUpdatesTheAlert(t *testing.T) {
 		})
 	}
 }
+
+// Rules: SEE-4.3
+func TestARefusedLoginStaysTheCauseUntilGitHubRespondsAgain(t *testing.T) {
+	branch := session.Upstream{Host: "github.com", Repo: "me/app", Branch: "fix"}
+	look := forge.Look{Repo: branch.Repo, Branch: branch.Branch, Time: 10_000}
+	before := alert{WatchAlert: service.NewWatchAlert(service.WatchRefused, branch), Outage: forge.Outage{Since: 9_000, Reported: true}}
+	before.Cause = service.LoginRefused
+
+	for code, want := range map[domain.Code]string{
+		domain.IO:     service.LoginRefused, // the network is down
+		domain.Denied: "",                   // the login works, but not for this repository
+	} {
+		if got, _ := before.afterFailure(branch, look, &domain.Error{Code: code, Text: "no luck"}, false); got.Cause != want {
+			t.Errorf("after the error %v, the cause is %q, want %q", code, got.Cause, want)
+		}
+	}
+}
