@@ -129,7 +129,7 @@ func (f buildFacts) isCurrent(alert storedAlert) bool {
 func (f buildFacts) alertFindings() (findings []Finding) {
 	for _, alert := range f.alerts {
 		isAboutHost := alert.isOwn && alert.Cause != "" // hostFindings reports it
-		if alert.Text == "" || isAboutHost {
+		if alert.Text == "" || isAboutHost || f.isAboutEndedWatch(alert) {
 			continue
 		}
 		worded := NewWatchAlert(alert.Code, alert.branch)
@@ -140,6 +140,19 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		findings = append(findings, finding)
 	}
 	return findings
+}
+
+// isAboutEndedWatch reports whether an alert says that a closed session's push cannot be polled after
+// its watch has ended. Nobody waits for that poll, and the branch has a finding of its own if it is
+// red or unfinished.
+func (f buildFacts) isAboutEndedWatch(alert storedAlert) bool {
+	if alert.Code == WatchMuted {
+		return false
+	}
+	return slices.ContainsFunc(f.branches, func(b WatchedBranch) bool {
+		hasEnded := b.Session == nil && b.Closed.State != rules.Watching
+		return hasEnded && b.Same(alert.branch)
+	})
 }
 
 // branchFindings reports a branch that is red and left alone, or whose result nobody has seen.

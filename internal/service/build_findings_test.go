@@ -97,6 +97,17 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 			closeSession(b, rules.Watching)
 		}, ""},
 
+		"the repository of a finished watch is gone": {func(f *buildFacts, b *WatchedBranch) {
+			f.alerts = []storedAlert{{WatchAlert: NewWatchAlert(WatchRefused, fix), name: "refused", branch: fix, isOwn: true}}
+			b.Checks = "pending"
+			closeSession(b, rules.GivenUp)
+		}, unseen},
+		"a closed session's running checks cannot be seen": {func(f *buildFacts, b *WatchedBranch) {
+			f.alerts = []storedAlert{{WatchAlert: NewWatchAlert(WatchRefused, fix), name: "refused", branch: fix, isOwn: true}}
+			b.Checks = "pending"
+			closeSession(b, rules.Watching)
+		}, "notifies: fix of me/app is unreachable"},
+
 		"no poller": {func(f *buildFacts, b *WatchedBranch) { f.pollerIsDown, b.Checks = true, "passed" }, "is listed: tundish watch does not run"},
 		"the poller has failed": {func(f *buildFacts, b *WatchedBranch) {
 			f.pollerIsDown, f.pollerError, b.Checks = true, "no room", "passed"
