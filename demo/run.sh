@@ -91,6 +91,7 @@ fixer() {
 	shows "$out"
 	hook PostToolBatch '"tool_calls":[{"tool_name":"Bash","tool_input":{"command":"git push -q && tundish ci"}}]'
 	hook Stop
+	: >"$folder/turn-ended" # lets the build end
 	idle
 	scene fixer 'The pass wakes it again:'
 	shows "$out"

@@ -32,8 +32,19 @@ func main() {
 		log.Fatal(err)
 	}
 	for {
-		build().Pass()
+		job := build()
+		for !turnHasEnded() {
+			time.Sleep(50 * time.Millisecond)
+		}
+		job.Pass()
 	}
+}
+
+// turnHasEnded reports whether the fixer is idle again. A real build outlasts the turn that has
+// pushed it, and this one must too, however slow the machine is.
+func turnHasEnded() bool {
+	_, err := os.Stat("turn-ended")
+	return err == nil
 }
 
 // pushed returns the branch's commit.
