@@ -76,6 +76,7 @@ func (f buildFacts) pollerFindings() []Finding {
 	case f.pollerError != "":
 		return []Finding{{
 			About: AboutPoller, Weight: Wrong, Key: "poller " + f.pollerError, Topic: "poller", Command: []string{"watch", "--once"},
+			Once: true, // each new start takes it off the list for a moment
 			Text: "tundish watch has stopped: " + f.pollerError,
 		}}
 	}
@@ -137,6 +138,9 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
 			finding.Weight = Wrong
 		}
+		if alert.isOwn && alert.Code == WatchUnreachable {
+			finding.Key = "github outage" // it hides all branches, and one notification is enough
+		}
 		findings = append(findings, finding)
 	}
 	return findings
@@ -190,8 +194,8 @@ func (f buildFacts) redFinding(b WatchedBranch) Finding {
 		finding.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
 		return finding
 	}
-	if !b.Woke && !b.WasPushed() { // as when a colleague has broken the default branch
-		finding.Text += ", which " + b.Agent() + " has checked out"
+	if pushed, _ := b.LastPush(); !b.Woke && pushed != b.Head { // as when a colleague has broken the default branch
+		finding.Text += ", in a commit that " + b.Agent() + " has not pushed"
 		finding.Remedy = "no agent was woken for that; tell whoever has pushed it"
 		return finding
 	}

@@ -46,7 +46,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		"the base fails too": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Verdict = verdict.Verdict{FailedOnBase: b.Failed, Base: "main"}
 		}, "is listed: checks have failed on fix of me/app (CI / test), as they do on main; get main fixed"},
-		"a colleague has pushed it": {func(_ *buildFacts, b *WatchedBranch) { b.Woke = false }, "is listed: checks have failed on fix of me/app (CI / test), which app.claude has checked out"},
+		"a colleague has pushed it": {func(_ *buildFacts, b *WatchedBranch) { b.Woke = false }, "is listed: checks have failed on fix of me/app (CI / test), in a commit that app.claude has not pushed"},
 		"muted": {func(f *buildFacts, _ *WatchedBranch) {
 			f.alerts = []storedAlert{{WatchAlert: NewWatchAlert(WatchMuted, fix), name: "muted", branch: fix}}
 		}, "notifies: fix of me/app has failed five times"},
@@ -141,5 +141,17 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		if wantCount := min(len(c.want), 1); len(got) != wantCount || !strings.HasPrefix(strings.Join(got, ""), c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+// Rules: SEE-4.4
+func TestTheBranchesOfAnOutageShareOneNotification(t *testing.T) {
+	var facts buildFacts
+	for _, name := range []string{"fix", "feat"} {
+		branch := session.Upstream{Repo: "me/app", Branch: name}
+		facts.alerts = append(facts.alerts, storedAlert{WatchAlert: NewWatchAlert(WatchUnreachable, branch), name: name, branch: branch, isOwn: true})
+	}
+	if got := facts.findings(); len(got) != 2 || got[0].Key == "" || got[0].Key != got[1].Key {
+		t.Errorf("the findings are %+v", got)
 	}
 }

@@ -63,11 +63,6 @@ func (a Assignment) Agent() string {
 	return a.Session.Name
 }
 
-// WasPushed reports whether the responsible session has pushed the branch, and not only checked it out.
-func (a Assignment) WasPushed() bool {
-	return a.Session == nil || a.Session.Pushes.find(a.Upstream) != nil
-}
-
 // LastPush returns the commit and the Unix second of the responsible session's last push of the
 // branch. The commit is empty if there was no push, or if an earlier release has recorded it.
 func (a Assignment) LastPush() (commit string, at int64) {

@@ -51,11 +51,11 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 
 		r.tundish("pause", "1h", givesUp.name)
 		r.tundish("send", givesUp.name, "When you can, look at the docs too.")
-		<-time.After(time.Until(gaveUp.Add(rules.RedPatience - 30*time.Second)))
+		<-time.After(time.Until(gaveUp.Add(rules.RedPatience - 30*time.Second))) // the rule counts real minutes
 		if strings.Contains(notified(), branch) {
 			t.Errorf("the user was notified too early:\n%s", notified())
 		}
-		<-time.After(30 * time.Second)
+		<-time.After(30 * time.Second) // the rest of them
 		r.until("the red branch is notified", func() bool { return strings.Contains(notified(), branch) })
 		rest()
 
