@@ -29,6 +29,10 @@ func Condense(entries []Entry) []Entry {
 			lastPush[pushedTo] = len(condensed)
 		case entry.Kind == Woken:
 			lastWakeUp[entry.Agent] = len(condensed)
+		case entry.Kind == Held:
+			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].wasFor(entry) {
+				continue
+			}
 		case entry.Kind == Delivered && entry.Reason == WithNotice:
 			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].ledTo(entry) {
 				condensed[i].Items = entry.Items
@@ -47,6 +51,12 @@ func (e Entry) creditedTo(later Entry) Entry {
 		e.Agent, e.Reason = later.Agent, later.Reason
 	}
 	return e
+}
+
+// wasFor reports whether the wake-up e was for the mail of a Held entry. Mail stays unread until the
+// notice arrives, and in that moment the waiter finds it blocked by its own wake-up.
+func (e Entry) wasFor(held Entry) bool {
+	return len(held.Items) > 0 && slices.Equal(held.Items, e.Items) && held.At.Sub(e.At) < noticeDelay
 }
 
 // ledTo reports whether the wake-up e caused a delivery. A wake-up by a notice records only the

@@ -114,3 +114,14 @@ func TestEventsAboutOneThingBecomeOneEntry(t *testing.T) {
 		}
 	}
 }
+
+// Rules: LOG-1.4
+func TestMailThatIsWakingItsSessionIsNotShownAsHeld(t *testing.T) {
+	entry := func(kind Kind, item int64) Entry {
+		return Entry{Event: Event{At: time.Unix(1_800_000_000, 0), Kind: kind, Agent: "app.codex", Items: []int64{item}}}
+	}
+	got := Condense([]Entry{entry(Woken, 1), entry(Held, 1), entry(Held, 2)})
+	if len(got) != 2 || got[1].Items[0] != 2 {
+		t.Errorf("the entries are %+v", got)
+	}
+}

@@ -61,7 +61,8 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 
 		status := r.command(r.env, "script", "-qec", "stty cols 120; TERM=dumb tundish status", "/dev/null")
 		t.Logf("$ tundish status\n%s\n$ tundish log --since 12h\n%s\nnotifications:\n%s", status, r.tundish("log", "--since", "12h"), notified())
-		if count := strings.Count(notified(), "tundish: "); count != 3 {
+		dialogs := strings.Count(notified(), "waits at a dialog") // Codex asks before it runs git
+		if count := strings.Count(notified(), "tundish: ") - dialogs; count != 3 {
 			t.Errorf("there were %d notifications, and not 3", count)
 		}
 		r.contains(status, "has been idle since", "are paused until", "login has expired", "failed: CI / test")
