@@ -178,7 +178,7 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 				Oldest:       a.Age,
 				Leased:       a.Leased,
 				LastDelivery: a.LastDelivery,
-				CanWake:      a.Wake.Can,
+				CanWake:      a.Wake.CanWake,
 				Presence:     service.PresenceOf(a.Wake),
 			})
 		}

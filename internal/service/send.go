@@ -67,7 +67,7 @@ func (s *Service) otherOpenAgents(me string) (names []string, err error) {
 
 func isOpen(a session.Agent) bool {
 	hasOpenSession := len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
-	return hasOpenSession || a.Can || a.Elsewhere
+	return hasOpenSession || a.CanWake || a.Elsewhere
 }
 
 // Send stores a message for all of its recipients, or for none. m.Dedupe applies only if there is a
@@ -100,9 +100,9 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
 	switch {
-	case isOpen(reader) || reader.Page || s.Sessions.IsRoleShared(sent.To):
+	case isOpen(reader) || reader.HasPageOpen || s.Sessions.IsRoleShared(sent.To):
 		isIdle := len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle
-		if isIdle && !reader.Can && !reader.Waits {
+		if isIdle && !reader.CanWake && !reader.Waits {
 			s.recordHold(sent, rules.NoWaiter)
 		}
 	case len(reader.Sessions) > 0:
@@ -145,7 +145,7 @@ func (s *Service) IsClosed(name string) bool {
 	if !(Agent{Wake: reader}).Closed() {
 		return false
 	}
-	hasOtherReader := reader.Page || s.Sessions.IsRoleShared(name) || s.Sessions.IsAsking(name)
+	hasOtherReader := reader.HasPageOpen || s.Sessions.IsRoleShared(name) || s.Sessions.IsAsking(name)
 	return !hasOtherReader
 }
 

@@ -15,12 +15,12 @@ import (
 
 // Agent describes the sessions of one subscriber name, and whether mail can wake them.
 type Agent struct {
-	Can   bool // a process waits for mail and would wake a session
-	Waits bool // a process waits for mail, even if a pause or init keeps it from waking
-	Today int  // the number of wake-ups since local midnight
-	// Unread counts the items that went into failed turns. The inbox considers them read.
-	Unread int64
-	Page   bool // the name belongs to a person who has the web page open
+	CanWake      bool // a process waits for mail and would wake a session
+	Waits        bool // a process waits for mail, even if a pause or init keeps it from waking
+	WakeUpsToday int  // the number of wake-ups since local midnight
+	// FailedItems counts the items that went into failed turns. The inbox considers them read.
+	FailedItems int64
+	HasPageOpen bool // the name belongs to a person who has the web page open
 	// Elsewhere is set if a session in another container has the name. It is not among Sessions.
 	Elsewhere bool
 
@@ -35,7 +35,7 @@ type Agent struct {
 // withNeighbor adds an open session of another container. Only that session's lock file can be
 // read, which shows neither its folder nor its state (SES-18).
 func (a Agent) withNeighbor(other rules.Neighbor) Agent {
-	a.Can, a.Elsewhere, a.Gone = a.Can || other.HasWaiter, true, false
+	a.CanWake, a.Elsewhere, a.Gone = a.CanWake || other.HasWaiter, true, false
 	a.Sessions = slices.DeleteFunc(a.Sessions, func(s Session) bool { return s.State == Closed })
 	return a
 }
@@ -117,12 +117,12 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
 		a.Waits = a.Waits || s.Waits
-		a.Can = a.Can || s.Waits && !r.isSwitchedOff(s, now)
+		a.CanWake = a.CanWake || s.Waits && !r.isSwitchedOff(s, now)
 		agents[s.Subscriber] = a
 	}
 	for name, count := range r.WakeUpsToday(now) {
 		a := agents[name]
-		a.Today = count
+		a.WakeUpsToday = count
 		agents[name] = a
 	}
 	for _, other := range r.Neighbors(r.Records.Sessions()) {
@@ -132,7 +132,7 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	}
 	for _, person := range r.People() {
 		a := agents[person]
-		a.Page = true
+		a.HasPageOpen = true
 		agents[person] = a
 	}
 	return agents, nil
@@ -146,7 +146,7 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 	for _, s := range r.Records.Sessions() {
 		if r.Alive(s) {
 			a := agents[s.Name]
-			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.summarize(s, now)), Unread: a.Unread + r.failedItems(s)}
+			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.summarize(s, now)), FailedItems: a.FailedItems + r.failedItems(s)}
 		} else if !s.Headless {
 			s.WorkedAt, s.Branch = r.Records.TouchedAt(s).UnixMicro(), git.CheckedOut(s.Folder)
 			ended = append(ended, s)
@@ -155,9 +155,9 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 	for _, s := range append(ended, closed...) {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
-				Sessions: []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed}},
-				Unread:   r.failedItems(s),
-				Gone:     s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
+				Sessions:    []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed}},
+				FailedItems: r.failedItems(s),
+				Gone:        s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
 			}
 		}
 	}

@@ -185,7 +185,7 @@ func TestTheHostSeesWhetherAContainersSessionCanBeWoken(t *testing.T) {
 		overview, err := d.inbox.Overview(t.Context())
 		d.must(err)
 		holds := d.BlockedSessions(t.Context(), overview, time.Now())
-		if a.Can != canWake || a.Elsewhere == closed || (len(a.Sessions) > 0) != closed || (len(holds) > 0) != closed {
+		if a.CanWake != canWake || a.Elsewhere == closed || (len(a.Sessions) > 0) != closed || (len(holds) > 0) != closed {
 			t.Errorf("%s, the host sees %+v and the holds %+v", when, a, holds)
 		}
 	}

@@ -53,13 +53,13 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 
 	r.refreshSession(ctx, in, d, s)
 	greeting := r.greeting(d, s)
-	replays := s.Replay // print may clear it
+	hadReplay := s.Replay // print may clear it
 	pulled, err = r.print(ctx, in, d, s, greeting)
 
 	s.RecordHook(time.Now(), event, rules.HookResult{
 		Greeted:   greeting != "" && err == nil,
 		Delivered: pulled.Delivered > 0,
-		Replayed:  replays,
+		Replayed:  hadReplay,
 	})
 	r.Records.Touch(s)
 	return pulled, err

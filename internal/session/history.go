@@ -31,8 +31,8 @@ func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
 func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	event.Repo, event.Branch = branch.Repo, branch.Branch
 	open := r.Living()
-	if hearer := (&rules.SessionSet{Open: open}).Recipient(branch); hearer != nil {
-		event.Agent = cmp.Or(event.Agent, hearer.Name)
+	if recipient := (&rules.SessionSet{Open: open}).Recipient(branch); recipient != nil {
+		event.Agent = cmp.Or(event.Agent, recipient.Name)
 	} else if event.Agent == "" {
 		event.Agent = r.lastPusher(branch)
 	}

@@ -42,8 +42,8 @@ func (h *Hook) LeadBytes() int {
 
 // hostPID returns the id of the host's process, or 0 if the host does not provide it.
 func (h *Hook) hostPID() int {
-	told, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
-	return cmp.Or(h.Process, told)
+	fromEnvironment, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
+	return cmp.Or(h.Process, fromEnvironment)
 }
 
 // folder returns the root of the worktree in which the session was started.

@@ -37,8 +37,8 @@ func (r *Registry) isSwitchedOff(waiter records.WaiterInfo, now time.Time) bool 
 func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.WakeBlocker {
 	// The hosts that report their activity start a waiter with the session. Plugins start none before
 	// the first turn has ended.
-	program, _ := host.Find(s.Host)
-	lacksWaiter := program.Sessions.Activity != nil && r.Records.WaiterOf(s).Subscriber == ""
+	agentHost, _ := host.Find(s.Host)
+	lacksWaiter := agentHost.Sessions.Activity != nil && r.Records.WaiterOf(s).Subscriber == ""
 	if s.WakingOff || lacksWaiter {
 		return rules.WakeBlocker{Reason: rules.WakingOff}
 	}

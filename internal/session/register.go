@@ -18,13 +18,13 @@ import (
 
 // register stores a session that observeSession has returned, and returns its final record. fresh
 // is false if the session is open already, and has only changed or switched conversations.
-func (r *Registry) register(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
+func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool) (entered *Record, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	reconcile.Locate(s)
 	a := rules.Arrival{Session: *s, Short: cmp.Or(h.Host.Sessions.Short, h.Host.Name), Subagent: h.Input.Subagent, Now: time.Now().UnixMicro()}
 	a.Name, a.Role = h.role(), cmp.Or(h.As, h.Host.Name)
-	if fresh && a.Name == "" && len(h.Recipes) > 0 {
+	if isNew && a.Name == "" && len(h.Recipes) > 0 {
 		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
 	}
 	err = h.Inbox(ctx, func(in *app.Inbox) error {

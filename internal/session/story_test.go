@@ -107,7 +107,7 @@ func TestAWakeUpByANoticeIsOneEventWithAllItsMail(t *testing.T) {
 		}
 
 		d.is(d.story(history.Woken, history.Delivered), "app.codex woken 1 2")
-		if count := d.agent("app.codex").Today; count != 1 {
+		if count := d.agent("app.codex").WakeUpsToday; count != 1 {
 			t.Errorf("%d wake-ups are counted", count)
 		}
 	}

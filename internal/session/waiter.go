@@ -38,7 +38,7 @@ type Waiter struct {
 	facts              rules.Facts       // the facts by which readyMail filters
 	nextBlocker        rules.WakeBlocker // of the blockers that readyMail has met, the one that ends first
 	shown              string            // the conversation on the screen
-	announced          string            // the conversation and the mail key of the last notice
+	lastNotice         string            // the conversation and the mail key of the last notice
 	lastPushSearch     time.Time
 	lastNotifierStart  time.Time
 	lastAdvance        time.Time
@@ -95,7 +95,7 @@ func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	case pending.key != "":
 		return w.wakeUnlessBlocked(ctx, in, pending)
 	}
-	w.announced = ""
+	w.lastNotice = ""
 
 	// All waiters advance their positions at about the same time, because each one's write wakes
 	// the others.

@@ -86,7 +86,7 @@ func detach(ctx context.Context, w *WakeHook, s *Record) error {
 // it holds the first item that is due, or nothing for the mail of a failed turn.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause []int64) (app.Step, error) {
 	byNotice := w.hook.Host.Sessions.Notify != nil
-	if byNotice && w.announced == w.shown+mailKey {
+	if byNotice && w.lastNotice == w.shown+mailKey {
 		return app.Rest, nil
 	}
 	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mailKey)
@@ -119,11 +119,11 @@ func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64
 	began := time.Now()
 	err = w.SaveWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
 	if noticeErr := w.notify(ctx); noticeErr != nil {
-		w.announced = ""
+		w.lastNotice = ""
 		release()
 		return app.Rest, err
 	}
-	w.announced = w.shown + mailKey
+	w.lastNotice = w.shown + mailKey
 	w.recordWakeUp(began, cause)
 	return app.Rest, err
 }

@@ -98,7 +98,7 @@ func (r *rig) team() {
 	add := func(name, host, repo, branch string, state session.State, checks service.BranchSummary) {
 		up := session.Upstream{Host: "github.com", Repo: repo, Branch: branch}
 		folder, _, _ := strings.Cut(name, ".")
-		present[name] = session.Agent{Can: true, Sessions: []session.Session{{Host: host, Folder: "/home/ann/" + folder, Branch: branch, State: state, Upstream: up}}}
+		present[name] = session.Agent{CanWake: true, Sessions: []session.Session{{Host: host, Folder: "/home/ann/" + folder, Branch: branch, State: state, Upstream: up}}}
 		checks.PullURL = fmt.Sprintf("https://github.example/%s/pull/%d", repo, checks.Pull)
 		data := func([]int64) ([]byte, error) { return []byte(domain.JSON(checks)), nil }
 		if _, err := r.inbox.CommitState(r.Context(), app.StateChange{Name: service.BranchPrefix + service.BranchKey(up), Data: data}); !errors.Is(err, app.ErrStateChanged) {

@@ -69,7 +69,7 @@ type agentJSON struct {
 }
 
 func printAgent(env *cli.Env, a service.Agent) {
-	line := agentJSON{Name: a.Name, Unread: a.Unread, Oldest: a.Age, Leased: a.Leased, CanWake: a.Wake.Can, Wakes: a.Wake.Today, Presence: service.PresenceOf(a.Wake)}
+	line := agentJSON{Name: a.Name, Unread: a.Unread, Oldest: a.Age, Leased: a.Leased, CanWake: a.Wake.CanWake, Wakes: a.Wake.WakeUpsToday, Presence: service.PresenceOf(a.Wake)}
 	last := "never"
 	if a.LastDelivery != 0 {
 		at := time.Unix(a.LastDelivery, 0).UTC()
@@ -93,5 +93,5 @@ func printAgent(env *cli.Env, a service.Agent) {
 		}
 	}
 	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s\n",
-		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.Can, a.Wake.Today, &sessions)
+		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.CanWake, a.Wake.WakeUpsToday, &sessions)
 }

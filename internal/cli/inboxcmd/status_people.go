@@ -147,7 +147,7 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 		if a.LastDelivery != 0 {
 			last = humanize.Short(now.Unix()-a.LastDelivery) + " ago"
 		}
-		t.Rows = append(t.Rows, []string{a.Name, number(a.Unread), oldest, number(a.Leased), last, listeningText(a, you), strconv.Itoa(a.Wake.Today)})
+		t.Rows = append(t.Rows, []string{a.Name, number(a.Unread), oldest, number(a.Leased), last, listeningText(a, you), strconv.Itoa(a.Wake.WakeUpsToday)})
 	}
 	return t
 }
@@ -156,9 +156,9 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 // read. you is the user's name.
 func listeningText(a service.Agent, you string) string {
 	switch {
-	case a.Wake.Can:
+	case a.Wake.CanWake:
 		return "yes"
-	case a.Wake.Page:
+	case a.Wake.HasPageOpen:
 		return "web page"
 	case a.Name == you:
 		return "you"

@@ -17,8 +17,8 @@ const (
 
 	maxGistBytes = 160
 
-	// failedMail stands for the items of a wake-up or a delivery that has none.
-	failedMail = "the mail of its failed turn"
+	// failedTurnWords stands for the items of a wake-up or a delivery that has none.
+	failedTurnWords = "the mail of its failed turn"
 )
 
 // Sentence describes the entry on one line. It leaves out the entry's agent, which is often the
@@ -42,9 +42,9 @@ func (e Entry) words() string {
 	case Message:
 		return messageWords(e.Mail[0])
 	case Woken:
-		return "was woken by " + e.mailNames(failedMail)
+		return "was woken by " + e.mailNames(failedTurnWords)
 	case Delivered:
-		return "got " + e.mailNames(failedMail) + " " + occasions()[e.Reason]
+		return "got " + e.mailNames(failedTurnWords) + " " + occasions()[e.Reason]
 	case Held:
 		return "was not yet woken by " + e.mailNames("its mail") + ", because " + e.blockerWords()
 	case TurnFailed:
@@ -146,7 +146,7 @@ func messageWords(m Mail) string {
 }
 
 // mailNames lists the mail of an event. It returns unknown if the event has no items.
-func (e Entry) mailNames(unknown string) string {
+func (e Entry) mailNames(fallback string) string {
 	var names []string
 	for _, m := range e.Mail[:min(len(e.Mail), NamedItems)] {
 		names = append(names, m.name())
@@ -156,7 +156,7 @@ func (e Entry) mailNames(unknown string) string {
 	}
 	last := len(names) - 1
 	if last < 1 {
-		return cmp.Or(strings.Join(names, ""), unknown)
+		return cmp.Or(strings.Join(names, ""), fallback)
 	}
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }

@@ -14,16 +14,16 @@ const (
 	// Pause is the number of seconds between notifications once a burst is used up.
 	Pause = 60
 
-	recent  = 3600          // seconds for which a message is news
-	onceFor = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
+	newsSeconds = 3600          // seconds for which a message is news
+	onceSeconds = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
 
 	// These are the seconds before the first retry, and the longest wait between two retries. Each
 	// wait is four times as long as the previous one.
 	firstRetry   = 15
 	longestRetry = 1800
-	// promptRetries is the number of retries for which the notifier keeps running after the last
+	// quickRetries is the number of retries for which the notifier keeps running after the last
 	// session has closed. Together they take five minutes.
-	promptRetries = 3
+	quickRetries = 3
 )
 
 // Entry is something that needs the user's attention.
@@ -31,7 +31,7 @@ type Entry struct {
 	Key  string // identifies the entry for as long as it is listed
 	Text string
 	Sent int64 // for a message that blocks no agent, the Unix second of its sending; else 0
-	Once bool  // the entry is not notified again if it returns to the list within onceFor
+	Once bool  // the entry is not notified again if it returns to the list within onceSeconds
 
 	Agent, Topic string // for the history, which has no text of mail
 }
@@ -59,8 +59,8 @@ type Memory struct {
 
 // Equal reports whether two memories are the same.
 func (m Memory) Equal(other Memory) bool {
-	sameTold := maps.Equal(m.Notified, other.Notified) && maps.Equal(m.Remembered, other.Remembered)
-	return sameTold && m.FullBurstAt == other.FullBurstAt && maps.Equal(m.Retries, other.Retries)
+	sameEntries := maps.Equal(m.Notified, other.Notified) && maps.Equal(m.Remembered, other.Remembered)
+	return sameEntries && m.FullBurstAt == other.FullBurstAt && maps.Equal(m.Retries, other.Retries)
 }
 
 // Next returns the updated memory, and the notifications for the entries that are new or due for a
@@ -120,7 +120,7 @@ func (m Memory) withoutExpired(now int64) Memory {
 		Remembered:  maps.Collect(maps.All(m.Remembered)),
 	}
 	maps.DeleteFunc(kept.Notified, func(_ string, sent int64) bool { return !IsNews(sent, now) })
-	maps.DeleteFunc(kept.Remembered, func(_ string, notified int64) bool { return now-notified >= onceFor })
+	maps.DeleteFunc(kept.Remembered, func(_ string, notified int64) bool { return now-notified >= onceSeconds })
 	return kept
 }
 
@@ -155,7 +155,7 @@ func (m Memory) AfterFailure(n Notification, now int64) Memory {
 // RetriesSoon reports whether a retry is near enough for the notifier to keep running until then.
 func (m Memory) RetriesSoon() bool {
 	for _, retry := range m.Retries {
-		if retry.Due != 0 && retry.Failures <= promptRetries {
+		if retry.Due != 0 && retry.Failures <= quickRetries {
 			return true
 		}
 	}
@@ -164,4 +164,4 @@ func (m Memory) RetriesSoon() bool {
 
 // IsNews reports whether a message that blocks nobody is recent enough for a notification. Both times
 // are Unix seconds, and may come from different clocks.
-func IsNews(sent, now int64) bool { return max(now-sent, sent-now) < recent }
+func IsNews(sent, now int64) bool { return max(now-sent, sent-now) < newsSeconds }

@@ -20,7 +20,7 @@ func nextTexts(m Memory, entries []Entry, now int64) (_ Memory, texts []string) 
 
 // Rules: NOTIFY-2.1, NOTIFY-4.1
 func TestEachEntryIsToldOnce(t *testing.T) {
-	dialog, note, old := Entry{Key: "d", Text: "-dialog"}, Entry{Key: "n", Text: "note", Sent: noon}, Entry{Key: "o", Text: "old", Sent: noon - recent}
+	dialog, note, old := Entry{Key: "d", Text: "-dialog"}, Entry{Key: "n", Text: "note", Sent: noon}, Entry{Key: "o", Text: "old", Sent: noon - newsSeconds}
 	var m Memory
 	for i, step := range []struct {
 		entries []Entry
@@ -38,7 +38,7 @@ func TestEachEntryIsToldOnce(t *testing.T) {
 			t.Errorf("step %d: %q, want %q", i, texts, step.want)
 		}
 	}
-	if m, _ = m.Next(nil, noon+recent); len(m.Notified) != 0 {
+	if m, _ = m.Next(nil, noon+newsSeconds); len(m.Notified) != 0 {
 		t.Errorf("%v is still remembered", m.Notified)
 	}
 }
@@ -147,12 +147,12 @@ func TestARedCommitIsNotifiedOnceAlthoughItsAgentWorksInBetween(t *testing.T) {
 	red := []Entry{{Key: "red", Text: "red", Once: true}}
 	memory, first := Memory{}.Next(red, noon)
 	away, _ := memory.Next(nil, noon+1)
-	if _, again := away.Next(red, noon+recent); len(first) != 1 || len(again) != 0 {
+	if _, again := away.Next(red, noon+newsSeconds); len(first) != 1 || len(again) != 0 {
 		t.Errorf("it is notified %d times, and then %d", len(first), len(again))
 	}
 
 	away, _ = memory.AfterFailure(first[0], noon).Next(nil, noon+1)
-	if _, again := away.Next(red, noon+recent); len(again) != 1 {
+	if _, again := away.Next(red, noon+newsSeconds); len(again) != 1 {
 		t.Errorf("after a failed command, it is notified %d times", len(again))
 	}
 }

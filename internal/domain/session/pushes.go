@@ -213,14 +213,14 @@ func newsOf(item inbox.Item) (n news) {
 // a session comes to such a branch, the news waits for the next poll, which may withdraw it
 // (WATCH-6).
 const (
-	oldFailure = 30 // the age in seconds from which a failure may be stale
-	pollWait   = 90 // the most seconds to wait for the poller
+	staleFailureAge = 30 // the age in seconds from which a failure may be stale
+	pollWait        = 90 // the most seconds to wait for the poller
 )
 
 // NoteUnreadNews must be called with each unread item when a session comes to a branch. An old
 // failure makes the session wait for the next poll.
 func (s *Session) NoteUnreadNews(item inbox.Item, now int64) {
-	if newsOf(item).Kind == "failed" && now-item.CreatedAt > oldFailure {
+	if newsOf(item).Kind == "failed" && now-item.CreatedAt > staleFailureAge {
 		s.AwaitPollUntil = now + pollWait
 	}
 }

@@ -61,17 +61,17 @@ func (set *SessionSet) Reconcile(user string) Plan {
 	wanted := map[string]SubscriptionPlan{}
 	for _, s := range set.Open {
 		var names []string
-		b := wanted[s.Name]
+		forName := wanted[s.Name]
 		for _, subscription := range set.wantedSubscriptions(s) {
 			name := subscription.Name(user)
 			names = append(names, name)
 			if slices.Contains(s.BranchSubscriptions, name) && !s.Rebind {
-				b.Keep = append(b.Keep, name)
+				forName.Keep = append(forName.Keep, name)
 			} else {
-				b.Join = append(b.Join, subscription)
+				forName.Join = append(forName.Join, subscription)
 			}
 		}
-		wanted[s.Name] = b
+		wanted[s.Name] = forName
 		needsBindings := s.HasOwnName() || len(names) > 0
 		if !slices.Equal(names, s.BranchSubscriptions) || s.Rebind && needsBindings {
 			changed = append(changed, s.Name)

@@ -49,14 +49,14 @@ type Step struct {
 
 // SpansOf returns the spans that a step of the session adds to its work.
 func (s *Session) SpansOf(step Step) []Span {
-	reach := longestPush
+	maxLength := longestPush
 	switch {
 	case step.Beginning:
-		reach = 0
+		maxLength = 0
 	case !s.Working && !step.Subagent:
-		reach = unannouncedTurn
+		maxLength = unannouncedTurn
 	}
-	from := min(step.Now, max(step.Now-reach, s.WorkedAt, s.ShownAt))
+	from := min(step.Now, max(step.Now-maxLength, s.WorkedAt, s.ShownAt))
 
 	var spans []Span
 	for i, worktree := range slices.Concat([]string{step.Worktree}, step.NamedWorktrees) {

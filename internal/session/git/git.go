@@ -174,8 +174,8 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 		}
 		return ""
 	}
-	fetched := last("branch." + local + ".remote")
-	remote = cmp.Or(last("branch."+local+".pushremote"), last("remote.pushdefault"), fetched, "origin")
+	fetchRemote := last("branch." + local + ".remote")
+	remote = cmp.Or(last("branch."+local+".pushremote"), last("remote.pushdefault"), fetchRemote, "origin")
 	for _, refspec := range settings["remote."+remote+".push"] {
 		source, target, _ := strings.Cut(strings.ReplaceAll(strings.TrimPrefix(refspec, "+"), heads, ""), ":")
 		prefix, isPattern := strings.CutSuffix(source, "*")
@@ -191,7 +191,7 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 	followsUpstream := mode == "upstream" || mode == "tracking"
 	switch {
 	case remote == ".": // the branch tracks another local branch
-	case remote != fetched || upstream == local || keepsName:
+	case remote != fetchRemote || upstream == local || keepsName:
 		return remote, local
 	case tracks && (followsUpstream || wasPushed(remote, upstream)):
 		return remote, upstream

@@ -241,9 +241,9 @@ func wasPushedTo(folder, local, tracked string) bool {
 	own := readLog(repository.path("logs", heads, local))
 	return slices.ContainsFunc(readLog(repository.path(remoteLogs, tracked)), func(push reflogEntry) bool {
 		return push.isPush() && slices.ContainsFunc(own, func(e reflogEntry) bool {
-			taken := strings.HasPrefix(e.message, "pull") || strings.HasPrefix(e.message, "rebase") || strings.Contains(e.message, tracked)
+			mayBeFromRemote := strings.HasPrefix(e.message, "pull") || strings.HasPrefix(e.message, "rebase") || strings.Contains(e.message, tracked)
 			surelyBefore, maybeBefore := e.at.Latest < push.at.Earliest, e.at.Earliest <= push.at.Latest
-			hadItFirst := surelyBefore || maybeBefore && !taken
+			hadItFirst := surelyBefore || maybeBefore && !mayBeFromRemote
 			return e.commit == push.commit && hadItFirst
 		})
 	})

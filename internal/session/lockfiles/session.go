@@ -72,14 +72,14 @@ func (m LockFiles) change(name string, do func(root *os.Root, path string) error
 // LockAsWaiter shows that this process waits for the mail of a session, until release is called. If
 // lasting is true, the waiter counts as killed unless it calls release(true). That state is kept in
 // the file's execute bit, because a write could reach another file through a link.
-func (m LockFiles) LockAsWaiter(name, id string, lasting bool) (release func(done bool)) {
+func (m LockFiles) LockAsWaiter(name, id string, detectKill bool) (release func(done bool)) {
 	m.AddSession(name, id)
 	file, err := openLockFile(m.folder, sessionFile(name, id), 0)
 	if err != nil {
 		return func(bool) {}
 	}
 	filelock.Share(file)
-	if !lasting || !isLockFile(file) {
+	if !detectKill || !isLockFile(file) {
 		return func(bool) { _ = file.Close() }
 	}
 	_ = file.Chmod(0o700) // on failure, a kill goes unnoticed for some minutes
@@ -105,21 +105,21 @@ func (m LockFiles) Liveness(name, id string) (liveness session.Liveness, ok bool
 		return liveness, false
 	}
 	defer file.Close()
-	listens := filelock.Shared(file)
+	hasWaiter := filelock.Shared(file)
 	info, err := file.Stat()
 	if err != nil {
 		return liveness, false
 	}
-	return session.Liveness{HasWaiter: listens, WaiterKilled: !listens && info.Mode()&0o100 != 0, SinceLastHook: time.Since(info.ModTime())}, true
+	return session.Liveness{HasWaiter: hasWaiter, WaiterKilled: !hasWaiter && info.Mode()&0o100 != 0, SinceLastHook: time.Since(info.ModTime())}, true
 }
 
 // Sessions returns the sessions that have a lock file, and for which wanted returns true.
 func (m LockFiles) Sessions(wanted func(name, id string) bool) (all []session.Neighbor) {
 	entries, _ := os.ReadDir(m.folder) // without it there are none
 	for _, entry := range entries {
-		rest, marked := strings.CutSuffix(entry.Name(), sessionSuffix)
+		rest, isSessionFile := strings.CutSuffix(entry.Name(), sessionSuffix)
 		name, id, _ := strings.Cut(rest, "@")
-		if !marked || inbox.CheckSubscriber(name) != nil || !wanted(name, id) {
+		if !isSessionFile || inbox.CheckSubscriber(name) != nil || !wanted(name, id) {
 			continue
 		}
 		if liveness, ok := m.Liveness(name, id); ok {

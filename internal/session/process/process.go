@@ -34,16 +34,16 @@ func OfHost(agentHost host.Host, knownPID int) Process {
 		p.ID = knownPID
 		return p
 	}
-	first := Process{ID: os.Getppid()}
-	for p, ok := Of(first.ID); ok; p, ok = Of(p.Parent) {
+	fallback := Process{ID: os.Getppid()}
+	for p, ok := Of(fallback.ID); ok; p, ok = Of(p.Parent) {
 		if p.Is(agentHost) {
 			return p
 		}
-		if first.Args == nil && !p.isIntermediary() {
-			first = p
+		if fallback.Args == nil && !p.isIntermediary() {
+			fallback = p
 		}
 	}
-	return first
+	return fallback
 }
 
 // isIntermediary reports whether a process only runs a hook on behalf of its host, as a shell does.

@@ -63,8 +63,8 @@ func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session
 	before, ahead := s.Pushes, *s
 	ahead.Pushes = from
 	next, bound, err := r.readNews(ctx, in, &ahead) // without the lock, because usually nothing changes
-	bindingsHold := bound && s.HasPushes            // an earlier release drops HasPushes
-	if err != nil || bindingsHold && slices.Equal(next.Branches, before.Branches) {
+	bindingsAreCurrent := bound && s.HasPushes      // an earlier release drops HasPushes
+	if err != nil || bindingsAreCurrent && slices.Equal(next.Branches, before.Branches) {
 		return next, err
 	}
 

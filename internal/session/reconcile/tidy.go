@@ -101,11 +101,11 @@ func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, set *rules.S
 	return r.remove(ctx, in, batch)
 }
 
-func (r *Reconciler) remove(ctx context.Context, in *app.Inbox, identities map[string]string) error {
-	if len(identities) == 0 {
+func (r *Reconciler) remove(ctx context.Context, in *app.Inbox, folderIDByName map[string]string) error {
+	if len(folderIDByName) == 0 {
 		return nil
 	}
-	done, err := in.RemoveSessions(ctx, identities, rules.Week)
+	done, err := in.RemoveSessions(ctx, folderIDByName, rules.Week)
 	for _, name := range done {
 		r.Records.Forget(name)
 		r.Records.UnmarkGone(name)

@@ -136,7 +136,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 	}
 	removeOldWaiterFiles(folder)
 	// The system does not report when another process releases a lock, so this loop polls.
-	path, waiter, ended := filepath.Join(folder, s.fileName()), 0, 0
+	path, previousPID, signaledPID := filepath.Join(folder, s.fileName()), 0, 0
 	for until := time.Now().Add(takeoverTimeout); ; time.Sleep(20 * time.Millisecond) {
 		file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 		if err != nil {
@@ -155,17 +155,17 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 			_ = own.write() // the lock is what counts, even on a full disk; only status reads the text
 			return own, true, nil
 		}
-		other := filelock.Holder(file)
+		holderPID := filelock.Holder(file)
 		_ = file.Close()
 		existing := session.ExistingWaiter{SameConversation: before.ID == s.ID, Outdated: before.Key != s.Key, TimesOut: timesOut}
 		if !locked && (existing.Stays() || time.Now().After(until)) {
 			return nil, false, nil
 		}
-		if other == waiter && other != ended { // the other waiter has had time to write its file
-			process.End(other) // only once, because a second signal would not let it finish a wake-up
-			ended, until = other, time.Now().Add(exitTimeout)
+		if holderPID == previousPID && holderPID != signaledPID { // the other waiter has had time to write its file
+			process.End(holderPID) // only once, because a second signal would not let it finish a wake-up
+			signaledPID, until = holderPID, time.Now().Add(exitTimeout)
 		}
-		waiter = other
+		previousPID = holderPID
 	}
 }
 
@@ -177,8 +177,8 @@ func registerError(err error) error {
 // replaced it.
 func IsAt(file *os.File, path string) bool {
 	mine, err := file.Stat()
-	there, gone := os.Stat(path)
-	return err == nil && gone == nil && os.SameFile(mine, there)
+	there, statErr := os.Stat(path)
+	return err == nil && statErr == nil && os.SameFile(mine, there)
 }
 
 // day is how long wake-ups are kept.

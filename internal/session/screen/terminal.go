@@ -55,11 +55,11 @@ func terminals(store *records.Store, agentHost host.Host) (all []terminal) {
 // false if no terminal fits, which means that an app shows the conversation.
 func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ process.Process, ok bool) {
 	all, loaded := terminals(store, agentHost), agentHost.Sessions.Loaded(in.Transcript)
-	opened, byTerminal := loaded[in.Session]
-	if !byTerminal {
+	opened, openedByTerminal := loaded[in.Session]
+	if !openedByTerminal {
 		opened = time.Now()
 	}
-	if !byTerminal && len(loaded) > 0 { // an app has begun it; a terminal can only have resumed it, with a prompt
+	if !openedByTerminal && len(loaded) > 0 { // an app has begun it; a terminal can only have resumed it, with a prompt
 		all = slices.DeleteFunc(all, func(t terminal) bool { return in.Source == "startup" || !t.mayHaveOpened(opened) })
 	}
 	t, ok := likeliestTerminal(all, in.Session, git.Resolve(in.Folder), in.Source == "clear", opened)
@@ -115,10 +115,10 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	if opening := agentHost.Sessions.Opening; opening != nil && opening(s.Trace) {
 		return ""
 	}
-	fresh := agentHost.Sessions.Loaded(s.Trace)
-	_, loaded := fresh[s.Conversation]
-	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !store.LinkedAt(s.Host, id).Before(opened) })
-	if len(fresh) == 0 {
+	unseen := agentHost.Sessions.Loaded(s.Trace)
+	_, loaded := unseen[s.Conversation]
+	maps.DeleteFunc(unseen, func(id string, opened time.Time) bool { return !store.LinkedAt(s.Host, id).Before(opened) })
+	if len(unseen) == 0 {
 		return s.Conversation
 	}
 	folders := map[string]string{}
@@ -128,14 +128,14 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 		}
 		return folders[id]
 	}
-	return screen{terminals(store, agentHost), fresh, folderOf, time.Now()}.conversationOf(s, loaded)
+	return screen{terminals(store, agentHost), unseen, folderOf, time.Now()}.conversationOf(s, loaded)
 }
 
 // screen holds what Showing has observed. fresh has the opening time of each conversation in which
 // no hook has run yet.
 type screen struct {
 	terminals []terminal
-	fresh     map[string]time.Time
+	unseen    map[string]time.Time
 	folderOf  func(id string) string
 	now       time.Time
 }
@@ -143,9 +143,9 @@ type screen struct {
 // conversationOf returns the conversation that a session shows, or "" if that is ambiguous. loaded
 // says whether the host still runs the session's last known conversation.
 func (c screen) conversationOf(s *session.Session, loaded bool) string {
-	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
+	ids := slices.SortedFunc(maps.Keys(c.unseen), func(a, b string) int { return c.unseen[a].Compare(c.unseen[b]) })
 	for _, id := range slices.Backward(ids) {
-		opened := c.fresh[id]
+		opened := c.unseen[id]
 		own := func(t terminal) bool { return t.ID == s.Process && t.mayHaveOpened(opened) }
 		stayed := opened.UnixMicro() < s.ShownAt || loaded && c.now.Sub(opened) > unloadTime
 		if stayed || !slices.ContainsFunc(c.terminals, own) {
@@ -178,7 +178,7 @@ func (c screen) initialConversations(ids []string) (firsts []string) {
 			continue
 		}
 		mayBeFirst := func(id string) bool {
-			return c.fresh[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayShowFolder(c.folderOf(id))
+			return c.unseen[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayShowFolder(c.folderOf(id))
 		}
 		if i := slices.IndexFunc(ids, mayBeFirst); i >= 0 {
 			firsts = append(firsts, ids[i])
