@@ -26,7 +26,7 @@ type Caller struct {
 	Name                string   // the subscriber whose mail it reads; empty for a run that gets none
 	Also                []string // other subscribers whose mail it reads: see app.Pull
 	Sender              string   // the name under which it sends, even if Name is empty
-	ServerRole          string   // the TUNDISH_AS that its commands inherit from a shared server; it means Name
+	ServerRole          string   // the TUNDISH_AS that its commands inherit from a shared server; treat it as an alias of Name
 	BranchSubscriptions []string // if Name is a role, the branch subscriptions of this session
 }
 

@@ -22,7 +22,7 @@ import (
 type Delivery struct {
 	Hook
 	Event  host.Event
-	Pull   app.Pull // lacks the subscriber; MaxBytes limits the whole text, greeting included
+	Pull   app.Pull // Deliver fills in the subscriber; MaxBytes limits the whole text, greeting included
 	Plugin bool     // the host's plugin runs the hook, so init has not shown the user how to try it
 	Out    io.Writer
 	Note   func(format string, args ...any) // prints a warning for the user

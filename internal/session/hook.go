@@ -25,7 +25,7 @@ type Hook struct {
 	Getenv  func(name string) string
 	As      string   // the role given on the hook's command line
 	Auto    bool     // a session without a role gets a name of its own
-	Recipes []string // the recipes whose news goes to the session on the branch concerned
+	Recipes []string // the recipes, such as "watch", whose news about its branches the session gets
 	Process int      // the id of the host's process; 0 if the caller does not know it
 	// Poll returns the command that runs the poller. If it is nil, the hook starts none.
 	Poll func() []string

@@ -151,7 +151,8 @@ func (r *Registry) observeSession(h *Hook) *Record {
 	}
 
 	if !p.IsServer(agentHost) && !p.Started.IsZero() {
-		s.Began = -int64(time.Since(p.Started).Seconds()) // register adds the inbox's current time
+		// Began is relative to now, until register adds the inbox's current time.
+		s.Began = -int64(time.Since(p.Started).Seconds())
 	}
 	if trace := agentHost.Sessions.Trace; trace != nil {
 		s.Trace = trace(r.Home, h.Getenv, p.ID, h.Input)

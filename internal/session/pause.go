@@ -33,7 +33,8 @@ func (r *Registry) isSwitchedOff(waiter records.WaiterInfo, now time.Time) bool 
 }
 
 // WakeBlocker returns what will keep mail from waking a session after its current turn: a pause, or
-// waking being turned off. It returns the zero value if it knows of neither.
+// waking being turned off. A session that should have a waiter and has no waiter's file counts as
+// turned off. It returns the zero value if it knows of no blocker.
 func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.WakeBlocker {
 	// The hosts that report their activity start a waiter with the session. Plugins start none before
 	// the first turn has ended.

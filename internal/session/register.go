@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
-// register stores a session that observeSession has returned, and returns its final record. fresh
+// register stores a session that observeSession has returned, and returns its final record. isNew
 // is false if the session is open already, and has only changed or switched conversations.
 func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool) (entered *Record, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
@@ -28,7 +28,9 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
 	}
 	err = h.Inbox(ctx, func(in *app.Inbox) error {
-		if a.Name == "" { // connect to a server before the lock, for which other new sessions wait
+		if a.Name == "" {
+			// This call may have to connect to a server, so it comes before LockNames, which makes
+			// other new sessions wait.
 			now, err := in.Now(ctx)
 			if err != nil {
 				return err

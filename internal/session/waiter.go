@@ -38,7 +38,7 @@ type Waiter struct {
 	facts              rules.Facts       // the facts by which readyMail filters
 	nextBlocker        rules.WakeBlocker // of the blockers that readyMail has met, the one that ends first
 	shown              string            // the conversation on the screen
-	lastNotice         string            // the conversation and the mail key of the last notice
+	lastNotice         string            // shown followed by the mail key, as of the last notice; prevents sending it twice
 	lastPushSearch     time.Time
 	lastNotifierStart  time.Time
 	lastAdvance        time.Time
@@ -79,7 +79,9 @@ func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}
-	if reopened || w.registry.PollerPID() == 0 { // the poller's version is checked only once here, and by hooks
+	// A waiter replaces an outdated poller only when it has opened the inbox. After that it starts
+	// only a missing one, and leaves the check of the version to hooks.
+	if reopened || w.registry.PollerPID() == 0 {
 		w.registry.StartPoller(ctx, w.hook.Poll, w.session)
 	}
 	w.registry.recordFailedTurn(ctx, w.session)

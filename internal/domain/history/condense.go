@@ -44,8 +44,8 @@ func Condense(entries []Entry) []Entry {
 	return condensed
 }
 
-// creditedTo credits an indirect push to the session of a later entry. A push that the first
-// session was seen to make stays with that session.
+// creditedTo returns the push e with the agent and the reason of a later entry for the same commit.
+// If e's own session was seen to make the push, it returns e unchanged.
 func (e Entry) creditedTo(later Entry) Entry {
 	if e.Reason == Indirect {
 		e.Agent, e.Reason = later.Agent, later.Reason

@@ -17,7 +17,7 @@ const (
 
 	maxGistBytes = 160
 
-	// failedTurnWords stands for the items of a wake-up or a delivery that has none.
+	// failedTurnWords names the mail of a wake-up or a delivery without items, which is a repeat.
 	failedTurnWords = "the mail of its failed turn"
 )
 
@@ -145,7 +145,7 @@ func messageWords(m Mail) string {
 	return fmt.Sprintf("%s (#%d%s): %s", verb, m.ID, unread, gist(m.Text))
 }
 
-// mailNames lists the mail of an event. It returns unknown if the event has no items.
+// mailNames lists the mail of an event. It returns fallback if the event has no items.
 func (e Entry) mailNames(fallback string) string {
 	var names []string
 	for _, m := range e.Mail[:min(len(e.Mail), NamedItems)] {
@@ -161,8 +161,8 @@ func (e Entry) mailNames(fallback string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
-// name describes an item in a few words. It quotes the text only of items that have no entry of
-// their own, as messages and news do.
+// name describes an item in a few words. Messages and news have entries of their own, so only the
+// text of other items is quoted.
 func (m Mail) name() string {
 	switch {
 	case m.NewsKind != "":

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// HasUnexpandedVariable reports whether a command uses $TUNDISH_TEXT where nothing expands it. That
-// is the case before the option that passes a script to a shell, and in an argument of its own,
-// which a shell passes on unchanged (NOTIFY-5).
+// HasUnexpandedVariable reports whether a command uses $TUNDISH_TEXT where nothing expands it. The
+// variable is expanded only inside a script, as after sh -c. An argument that consists of the
+// variable alone is not a script, and a shell passes it on unchanged (NOTIFY-5).
 func HasUnexpandedVariable(command []string) bool {
 	for i, word := range command {
 		for _, variable := range []string{"$TUNDISH_TEXT", "${TUNDISH_TEXT}"} {

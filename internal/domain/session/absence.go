@@ -7,8 +7,8 @@ type FolderFacts struct {
 	Missing bool // the system reports that the folder does not exist; false after any other error
 	Foreign bool // the session ran in another container or on another machine
 
-	// MountThen is the mount point that the folder was on. It is empty if an earlier release
-	// recorded the session. The other three fields describe the nearest ancestor folder that
+	// MountThen is the mount point that the folder was on, or empty if an earlier release recorded
+	// the session. MountNow, InHome and HasEntries describe the nearest ancestor folder that still
 	// exists.
 	MountThen, MountNow string
 	InHome, HasEntries  bool

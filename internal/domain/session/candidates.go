@@ -12,7 +12,8 @@ import (
 //
 // The poller reads a pushed branch with the user's token, and mails the results to the agent. A
 // sandboxed agent can forge any command and any repository, so neither may decide which branch is
-// read. However, only somebody who can read or write a branch can know the commit at its head.
+// read. But only somebody with access to a branch can know the commit at its head, so a push counts
+// once the server reports the same commit.
 type Candidate struct {
 	Push
 	Worktree string // the worktree from which the push was made
@@ -61,8 +62,8 @@ func (s *Session) KnowsPush(branch, commit string, pushed Moment, e Evidence) bo
 		slices.ContainsFunc(s.Pushes.Candidates, func(c Candidate) bool { return recorded(c.Push) })
 }
 
-// needsConfirmation reports whether a push must wait as a candidate. Without the poller none has
-// to, because no token is used and no process could query the server.
+// needsConfirmation reports whether a push must wait as a candidate. It is false for a session
+// without the poller, because no token is used for it, and no process could query the server.
 func (s *Session) needsConfirmation(c FoundPush) bool {
 	if !slices.Contains(s.Recipes, inbox.WatchQueue) {
 		return false

@@ -9,7 +9,9 @@ import (
 
 // Arrival is a conversation for which a hook has found no up-to-date record.
 type Arrival struct {
-	Session // as the hook observed it; Name is the role that it was given, if any
+	// Session is as the hook observed it. Name is the role that it was given, or empty. Role is the
+	// shared name that it reads if it gets an automatic name.
+	Session
 
 	Stem, Short string   // the two parts of an automatic name, such as app and claude
 	Subagent    bool     // the hook runs in a subagent, whose conversation is not on the screen

@@ -15,6 +15,7 @@ type Liveness struct {
 }
 
 const (
+	// maxQuiet is how long after its last hook a session without a waiter counts as open.
 	maxQuiet = 10 * time.Minute
 
 	// Week is how long listings show a closed session (SES-8).

@@ -21,7 +21,7 @@ type Session struct {
 	Name       string // its subscriber name; empty if it gets no mail
 	Key        string // its id while it is open; empty if the host gives too little information to record it
 	Host       string
-	Role       string // a shared name that it reads besides its own; empty if Name itself is a role
+	Role       string // the shared name that it reads besides an automatic Name; empty if Name itself is a role
 	Folder     string // the root of its worktree
 	NamedAfter string // the folder from which Name was made; empty if that is Folder
 	Mount      string // the mount point that Folder was on; empty if that is unknown

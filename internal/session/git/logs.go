@@ -78,7 +78,7 @@ func readTail(path string, limit int64) (text string, written time.Time) {
 	if err != nil || !info.Mode().IsRegular() {
 		return "", written
 	}
-	tail, _ := io.ReadAll(io.NewSectionReader(file, max(0, info.Size()-limit), min(limit, info.Size()))) // what was not read is missing
+	tail, _ := io.ReadAll(io.NewSectionReader(file, max(0, info.Size()-limit), min(limit, info.Size()))) // after an error, the part that was read is used
 	return string(tail), info.ModTime()
 }
 

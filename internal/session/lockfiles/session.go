@@ -70,8 +70,8 @@ func (m LockFiles) change(name string, do func(root *os.Root, path string) error
 }
 
 // LockAsWaiter shows that this process waits for the mail of a session, until release is called. If
-// lasting is true, the waiter counts as killed unless it calls release(true). That state is kept in
-// the file's execute bit, because a write could reach another file through a link.
+// detectKill is true, the waiter counts as killed unless it calls release(true). That state is kept
+// in the file's execute bit, because a write could reach another file through a link.
 func (m LockFiles) LockAsWaiter(name, id string, detectKill bool) (release func(done bool)) {
 	m.AddSession(name, id)
 	file, err := openLockFile(m.folder, sessionFile(name, id), 0)

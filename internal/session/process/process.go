@@ -46,8 +46,9 @@ func OfHost(agentHost host.Host, knownPID int) Process {
 	return fallback
 }
 
-// isIntermediary reports whether a process only runs a hook on behalf of its host, as a shell does.
-// On Windows that includes tundish, which stays the parent of tundish-net.
+// isIntermediary reports whether a process only runs a hook on behalf of its host, as a shell or
+// the hook runner gaff does. On Windows that includes tundish, which stays the parent of
+// tundish-net.
 func (p Process) isIntermediary() bool {
 	onWindows := []string{"powershell", "pwsh", "cmd.exe", "bash.exe", "tundish.exe"}
 	isShell := slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(onWindows, p.runs)

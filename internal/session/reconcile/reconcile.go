@@ -18,7 +18,7 @@ import (
 
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
 // lock, it observes the sessions, lets change modify them, and applies the plan that the rules
-// derive. If change has admitted a conversation, it returns that session, and otherwise nil.
+// derive. change must return the session of a conversation that it has admitted, and otherwise nil.
 func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.SessionSet) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
 		set := r.Observe()
@@ -47,7 +47,7 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 		if err == nil {
 			err = r.close(plan)
 		} else if len(plan.Close) > 0 {
-			return err
+			return err // the ended sessions keep their records, so the next Run closes them
 		}
 
 		// After an error, as from a busy inbox, the pushes are still saved, but not the records.

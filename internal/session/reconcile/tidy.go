@@ -16,9 +16,9 @@ const (
 	removalBatch = 25
 )
 
-// tidy cleans up after the sessions whose folders were deleted, at most once a day. After a week
-// their names are freed, unless they have unread messages. After 30 days their mail is removed too
-// (SES-8).
+// tidy removes stored command lines from old records. About once a day, it also cleans up after the
+// sessions whose folders were deleted. After a week their names are freed, unless they have unread
+// messages. After 30 days their mail is removed too (SES-8).
 func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, set *rules.SessionSet) error {
 	r.Records.Scrub()
 	old, ran := r.Records.Tidy()

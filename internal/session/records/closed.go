@@ -69,9 +69,9 @@ func (r *Store) EndScript(s *session.Session) { _ = os.Remove(r.path(scriptsFold
 // maxOld limits the work of a hook that finds many old sessions.
 const maxOld = 50
 
-// Tidy removes old files, at most once a day. It returns the closed sessions that it has not
-// returned within the last week, so that the caller can free their names. ran is false if it did
-// nothing because it had already run that day.
+// Tidy removes old files. It returns up to maxOld closed sessions that it has not returned within
+// the last week, so that the caller can free their names. Once a call has found fewer than maxOld,
+// Tidy does nothing for a day, and ran is false.
 func (r *Store) Tidy() (old []*session.Session, ran bool) {
 	if time.Since(modTime(r.Path("tidied"))) < day {
 		return nil, false

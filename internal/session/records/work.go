@@ -18,7 +18,7 @@ import (
 // reading it. It is apart from the record, because earlier releases drop what they don't know there.
 // Its lines have values with tabs between them:
 //
-//	span	FROM	UNTIL	GOES-ON	MAY-PUSH	"WORKTREE"
+//	span	FROM	UNTIL	TURN-CONTINUES	MAY-PUSH	"WORKTREE"
 //	looked	TIME
 
 // compactAbove is the size in bytes above which a journal is rewritten with its spans merged.

@@ -131,7 +131,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	return screen{terminals(store, agentHost), unseen, folderOf, time.Now()}.conversationOf(s, loaded)
 }
 
-// screen holds what Showing has observed. fresh has the opening time of each conversation in which
+// screen holds what Showing has observed. unseen has the opening time of each conversation in which
 // no hook has run yet.
 type screen struct {
 	terminals []terminal
@@ -160,7 +160,7 @@ func (c screen) conversationOf(s *session.Session, loaded bool) string {
 		folder := c.folderOf(id)
 		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayHaveOpened(opened) || !t.mayShowFolder(folder) })
 		switch {
-		case !slices.ContainsFunc(suspects, own), slices.Contains(c.initialConversations(ids), id):
+		case !slices.ContainsFunc(suspects, own), slices.Contains(c.initialConversations(ids), id): // another terminal has opened it
 		case len(suspects) == 1 || !loaded:
 			return id
 		default:
