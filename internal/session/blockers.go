@@ -19,7 +19,10 @@ import (
 func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.SessionSet, w rules.Waiter, now time.Time) rules.Facts {
 	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
-	f.Busy = f.Busy && (agentHost.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while the session is idle
+	usesPlugin := agentHost.Sessions.Activity == nil
+	if usesPlugin && w.Runs { // a plugin's waiter runs only while the session is idle
+		f.Busy = false
+	}
 	if !f.Busy {
 		f.Failure = r.traces.LastFailure(s)
 	}

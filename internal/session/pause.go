@@ -95,7 +95,8 @@ func pauseError(err error) error {
 // waiters keep running, so the change takes effect at once (WAKE-11).
 func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Record) bool) (err error) {
 	for _, s := range r.Living() {
-		if s.WakingOff != on || s.Headless || !concerns(s) {
+		isOn := !s.WakingOff
+		if isOn == on || s.Headless || !concerns(s) {
 			continue
 		}
 		if failed := r.Edit(ctx, s, func(s *Record) error { s.WakingOff = !on; return nil }); failed != nil {

@@ -83,8 +83,11 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 	polled := d.Poll != nil && s.Polled() && r.PollerPID() != 0
 	if call != nil {
 		err = errors.Join(err, pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call))
-	} else if pollerLooks := polled && r.PollerIsHere(); betweenTurns && !pollerLooks {
-		err = errors.Join(err, pushes.NewFinder(r.Reconciler).FindPushes(ctx, in, s))
+	} else if betweenTurns {
+		pollerSearches := polled && r.PollerIsHere()
+		if !pollerSearches {
+			err = errors.Join(err, pushes.NewFinder(r.Reconciler).FindPushes(ctx, in, s))
+		}
 	}
 
 	// The hook also unbinds the branches whose news was read, unless that takes round trips to a

@@ -58,7 +58,8 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 	}
 	release := func(bool) {}
 	if s.Key != "" { // lock before the previous waiter ends, so that the lock is always held
-		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
+		usesPlugin := w.Host.Sessions.Activity == nil // a plugin may kill its waiter, and that is no fault
+		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), !usesPlugin)
 	}
 	info := records.NewWaiterInfo(s)
 	info.ID = w.Input.Session

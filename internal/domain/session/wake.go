@@ -105,7 +105,9 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 	case w.Only != nil && !slices.ContainsFunc(w.Only, sub.Called):
 		return WakeBlocker{Reason: NotInOnly, Detail: sub.Name}
 	}
-	return f.pacingBlocker(inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.EagerRoutes)
+	isMessage := inbox.MailboxOwner(sub.Name) != ""
+	isUrgentNews := sub.IsRoute() && w.EagerRoutes
+	return f.pacingBlocker(isMessage || isUrgentNews)
 }
 
 // pacingBlocker returns the blocker, if any, of an idle session that has a waiter. Urgent mail does

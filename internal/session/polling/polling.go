@@ -63,9 +63,10 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 // also releases the news that was waiting for this poll.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
 	p.sessions.Sweep(ctx, in)
+	wasSkipped := func(branch rules.Upstream) bool { return !slices.Contains(branches, branch) }
 	for _, s := range p.sessions.Records.Sessions() {
 		_ = p.sessions.Follow(ctx, in, s) // on failure, the session's next hook does it
-		if s.AwaitPollUntil != 0 && !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.Contains(branches, b) }) {
+		if s.AwaitPollUntil != 0 && !slices.ContainsFunc(s.Branches(), wasSkipped) {
 			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.AwaitPollUntil = 0; return nil }) // on failure, the wait times out
 		}
 	}

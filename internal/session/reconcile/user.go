@@ -67,7 +67,12 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	}
 	agents = slices.DeleteFunc(agents, func(a app.Agent) bool {
 		stem := rules.StemOf(a.Name, hosts)
-		return stem == "" || in.List(ctx, app.List{Subscription: inbox.Reservation(stem, "").Name}, nil) != nil // it is a role
+		if stem == "" {
+			return true // it is a role
+		}
+		// A role may look like an automatic name, but no folder has reserved its stem.
+		lookupErr := in.List(ctx, app.List{Subscription: inbox.Reservation(stem, "").Name}, nil)
+		return lookupErr != nil
 	})
 	if err != nil || len(agents) == 0 && !r.Records.Used() {
 		return err
