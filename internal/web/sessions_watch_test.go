@@ -32,7 +32,7 @@ func TestAnOldVerdictOfAnUnwatchedBranchDoesNotMeanThatAllIsWell(t *testing.T) {
 		records := r.page.Sessions.Records
 		r.must(records.WithLock(t.Context(), func(context.Context) error { return records.Save(record) }))
 		r.sessions(map[string]session.Agent{
-			"app.claude": {Can: true, Sessions: []session.Session{{Host: "claude-code", Branch: "fix", State: session.Idle, Upstream: branch}}},
+			"app.claude": {CanWake: true, Sessions: []session.Session{{Host: "claude-code", Branch: "fix", State: session.Idle, Upstream: branch}}},
 		})
 
 		if got := r.get("/"); !strings.Contains(got, want) {
