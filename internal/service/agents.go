@@ -14,7 +14,7 @@ import (
 // Agent is a subscriber together with its sessions on this machine.
 type Agent struct {
 	app.Agent
-	Wake session.Agent
+	Wake session.Agent // its sessions, and whether mail can wake them
 }
 
 // Closed reports whether the agent has had sessions, and none is open.

@@ -22,7 +22,7 @@ const (
 
 // The values of WatchAlert.Code.
 const (
-	WatchMuted       = "muted"
+	WatchMuted       = "muted" // a check has failed so often that it wakes nobody
 	WatchRefused     = "refused"
 	WatchUnreachable = "silent"
 )
@@ -68,7 +68,7 @@ type storedAlert struct {
 	Outage struct{ Since int64 } // the Unix second since which polls fail; else 0
 
 	name   string
-	branch session.Upstream // without its host, which sessions may know by an alias of ssh
+	branch session.Upstream // without its host, for which sessions may use an ssh alias
 	isOwn  bool             // a poller of this user has stored it
 }
 

@@ -76,7 +76,7 @@ func (s *Service) Branch(ctx context.Context, u session.Upstream) (BranchSummary
 
 func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summary BranchSummary, err error) {
 	state, err := in.State(ctx, BranchPrefix+BranchKey(u))
-	if err == nil && state.Version == 0 && u.Host != "github.com" { // it may be an alias of ssh
+	if err == nil && state.Version == 0 && u.Host != "github.com" { // the host may be an ssh alias for github.com
 		u.Host = "github.com"
 		return readSummary(ctx, in, u)
 	}

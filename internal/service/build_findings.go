@@ -16,8 +16,8 @@ import (
 // outageGrace is how long polls may fail before a finding says so. Single failures are common.
 const outageGrace = time.Minute
 
-// BuildFindings reports why GitHub cannot be polled, and which red branches have been left alone
-// (SEE-4).
+// BuildFindings returns the findings about CI builds: why GitHub cannot be polled, and which red
+// branches nobody is working on (SEE-4).
 func (s *Service) BuildFindings(ctx context.Context) ([]Finding, error) {
 	return buildFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.options.Now().Local())
 }
@@ -86,8 +86,9 @@ func (f buildFacts) pollerFindings() []Finding {
 	}}
 }
 
-// hostFindings reports the most serious of the problems that affect all branches at once. The
-// remedy names no host, or a forged alert could send the user to log in at another one (WATCH-11).
+// hostFindings reports the most serious of the problems that affect all branches on a GitHub
+// server. The remedy does not name the server, because a forged alert could then send the user to
+// log in at another one (WATCH-11).
 func (f buildFacts) hostFindings() []Finding {
 	anyAlert := func(matches func(storedAlert) bool) bool {
 		return slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && f.isCurrent(a) && matches(a) })
@@ -125,8 +126,8 @@ func (f buildFacts) isCurrent(alert storedAlert) bool {
 	return len(f.branches) == 0 || slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Same(alert.branch) })
 }
 
-// alertFindings reports the alerts about single branches. Their commands name no repository, or a
-// forged alert could make the user read that one into the inbox.
+// alertFindings reports the alerts about single branches. Their commands name no repository,
+// because a forged alert could then trick the user into polling a foreign one.
 func (f buildFacts) alertFindings() (findings []Finding) {
 	for _, alert := range f.alerts {
 		isAboutHost := alert.isOwn && alert.Cause != "" // hostFindings reports it
@@ -146,9 +147,9 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 	return findings
 }
 
-// isAboutEndedWatch reports whether an alert says that a closed session's push cannot be polled after
-// its watch has ended. Nobody waits for that poll, and the branch has a finding of its own if it is
-// red or unfinished.
+// isAboutEndedWatch reports whether an alert is about a failed poll of a branch whose session is
+// closed, and which is no longer watched. Nobody waits for that poll, and the branch has a finding
+// of its own if it is red or unfinished.
 func (f buildFacts) isAboutEndedWatch(alert storedAlert) bool {
 	if alert.Code == WatchMuted {
 		return false

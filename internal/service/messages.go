@@ -45,9 +45,9 @@ func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
 	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
 }
 
-// prependMessages reorders NeedsUser so that it begins with the agenda, which includes the given
-// first page of OpenMail. It drops the finding about that person's unread mail, which would repeat
-// the page. now is in the user's time zone (SEE-1).
+// prependMessages puts a person's agenda at the front of NeedsUser. letters is the first page of
+// their open messages, and total counts all pages. It drops the finding about their unread mail,
+// which would say the same. now is in the user's time zone (SEE-1).
 func (status *Status) prependMessages(letters []app.Letter, total int, now time.Time) {
 	if len(letters) == 0 {
 		return

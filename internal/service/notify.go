@@ -59,6 +59,7 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		if settingsErr == nil { // otherwise the user is in the middle of an edit
 			blocking, err = s.notifyNewEntries(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
 		}
+		// While the session that started this process is open, the inherited environment is valid.
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
 		}

@@ -65,6 +65,8 @@ func (s *Service) otherOpenAgents(me string) (names []string, err error) {
 	return names, err
 }
 
+// isOpen reports whether an agent is running: it has an open session, a waiter that would wake it,
+// or a session in another container.
 func isOpen(a session.Agent) bool {
 	hasOpenSession := len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
 	return hasOpenSession || a.CanWake || a.Elsewhere

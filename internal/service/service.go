@@ -28,8 +28,9 @@ const (
 	// missing, or be deleted and created again (WAIT-2).
 	Command Mode = iota
 	// Waker is a Command that waits for the mail of one session. Many may run at once, so each
-	// sleeps only until the first write, and polls while the database is busy. It survives every
-	// temporary error, because nothing would restart it while the session is idle.
+	// sleeps while the database is quiet, and polls while it is busy instead of waking for every
+	// write. It survives every temporary error, because nothing would restart it while the session
+	// is idle.
 	Waker
 	// Server is a process that serves concurrent calls. Its notes name arguments instead of flags.
 	Server

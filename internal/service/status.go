@@ -106,8 +106,8 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 }
 
 // StatusOf derives the status from an overview of the inbox and the agents that have sessions. It
-// sorts in the given findings, such as those of WakeFindings and BuildFindings. Texts are not
-// escaped.
+// merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
+// are not escaped.
 func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...Finding) Status {
 	status := Status{Overview: all, Agents: joinAgents(all.Agents, sessions)}
 	for _, sub := range all.Subscriptions {

@@ -30,8 +30,7 @@ const cookieLife = 30 * 24 * time.Hour
 // guard decides who may see the page. A browser signs in with a one-time code from a printed link,
 // and gets a signed cookie in exchange (SEC-3).
 type guard struct {
-	// signs the cookies
-	key   []byte
+	key   []byte // signs the cookies
 	now   func() time.Time
 	mu    sync.Mutex
 	codes []string // unused codes, the oldest first; guarded by mu

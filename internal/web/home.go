@@ -33,8 +33,8 @@ type homeData struct {
 	AllDone    *button         // marks all messages but questions as done; nil if there are few
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
-	Needs      []findingRow
-	Total      int
+	Needs      []findingRow // the findings that are not on the agenda
+	Total      int          // the number of entries under "Needs you"
 	Agents     []repository
 	Queues     []queueRow
 	More       struct{ Agents, Queues int }
@@ -82,7 +82,8 @@ func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	return s.loadFreshSnapshot(ctx, p)
 }
 
-// loadFreshSnapshot is loadSnapshot without the longer wait for the first reading after the start.
+// loadFreshSnapshot waits briefly for a new snapshot, falls back to the previous one, and fills the
+// page's header. Unlike loadSnapshot, it does not wait longer for the first one after the start.
 func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.get(ctx, p.snapshotWait())
 	if state != nil {

@@ -33,7 +33,7 @@ type page struct {
 	Halted   []service.Finding // the other entries of the agenda
 	Early    bool              // the server has just started, and has no snapshot yet
 	Command  string            // a command line that the page suggests
-	Find     string
+	Find     string            // the search term
 	Database string
 	Version  string
 	Zone     string

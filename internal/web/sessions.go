@@ -148,7 +148,7 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 		all = append(all, repository{name, groups[name]})
 	}
 	if len(groups[""]) > 0 {
-		all = append(all[1:], all[0])
+		all = append(all[1:], all[0]) // the group without a name goes last
 	}
 	return all, more
 }

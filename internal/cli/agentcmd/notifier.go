@@ -35,7 +35,7 @@ func Notifier(env *cli.Env) *cobra.Command {
 // file only after that has changed.
 func notifySettings(env *cli.Env) func() (person string, command []string, err error) {
 	var cache filecache.Cache[config.Notify]
-	path, _ := env.UserFile() // without it nothing is cached, and NotifySettings has the error
+	path, _ := env.UserFile() // if this fails, nothing is cached, and NotifySettings reports the error
 	return func() (_ string, _ []string, err error) {
 		settings := cache.Get(filecache.Key{Path: path}, func() (settings config.Notify, lifetime time.Duration) {
 			if settings, err = env.NotifySettings(); err != nil {

@@ -19,7 +19,8 @@ type slowOutput struct {
 	unwritten       []byte // the end of unmarked that is still to be written
 	hasLargeBatches bool   // a text has exceeded stdio.Chunk, so the pipe must be empty before each pull
 
-	written chan []byte // receives the text of the last Write when that returns; is only closed if it failed
+	// written receives the text of the last Write if that succeeds, and is then closed in any case.
+	written chan []byte
 }
 
 // errSlowReader reports that the pipe had no room for the whole text.

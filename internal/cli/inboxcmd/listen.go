@@ -83,7 +83,7 @@ func readWebhooks(settings config.Listen) (all []netprogram.Webhook, err error) 
 const githubEvents = "workflow_run,check_run,status,push,pull_request,pull_request_review,pull_request_review_comment,issue_comment"
 
 // printListenInstructions prints the server's address, and for each sender a command that sends
-// events to it (HOOK-IN-5). read is the result of readWebhooks.
+// events to it (HOOK-IN-5). withSecrets is the result of readWebhooks.
 func printListenInstructions(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
 	env.Print("Webhooks become items until you stop this command. Events that are sent while it is stopped are lost.\n")
 	for i, hook := range settings.Webhooks {
@@ -94,7 +94,7 @@ func printListenInstructions(env *cli.Env, settings config.Listen, read []netpro
 		at, secret := server+"/"+hook.Sender, shellSecret(path, read[i].Secret)
 		env.Print("\n%s goes to the queue %s. ", hook.Sender, hook.Queue)
 		switch hook.Sender {
-		case "github": // the pipe lasts a minute, so a gh that GitHub refuses does not start every second
+		case "github": // sleep 60 limits the restarts to one a minute if GitHub refuses gh
 			env.Print("Run this in another terminal:\n  while sleep 1; do sleep 60 | gh webhook forward --repo OWNER/REPO --events %s --url %s --secret \"%s\"; done\n", githubEvents, at, secret)
 		case "json":
 			env.Print("To try it:\n  curl -d '{\"ok\":true}' -H 'Content-Type: application/json' -H \"Authorization: Bearer %s\" %s\n", secret, at)

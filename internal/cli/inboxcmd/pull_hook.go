@@ -172,8 +172,9 @@ func shownProgram(env *cli.Env, maxBytes int) string {
 	return inbox.Program + " --db …"
 }
 
-// hookBudget returns the most bytes that a hook may print: the value of --max-bytes if that is set
-// and within the host's limit, or else the host's limit if it has one (HOOK-4).
+// hookBudget returns the most bytes that a hook may print. given is the value of --max-bytes, and
+// set says whether the user chose it. If the host has a limit, that replaces the default and caps a
+// chosen value (HOOK-4).
 func hookBudget(h host.Host, given int, set bool) int {
 	if h.MaxBytes > 0 && (!set || given > h.MaxBytes) {
 		return h.MaxBytes
