@@ -18,51 +18,51 @@ type Agenda struct {
 
 // Agenda returns the agenda of the person o.To. Unlike Status, it does not read the whole inbox.
 func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, err error) {
-	alerts, err := s.BuildFindings(ctx)
+	builds, err := s.BuildFindings(ctx)
 	if err != nil {
 		return agenda, err
 	}
 	now := s.options.Now().Local()
-	for _, held := range s.Sessions.Stopped(now) {
-		agenda.Alarms = append(agenda.Alarms, explainBlocker(held, now))
+	for _, blocked := range s.Sessions.Stopped(now) {
+		agenda.Alarms = append(agenda.Alarms, explainBlocker(blocked, now))
 	}
-	notifiable, _ := SplitNotifiable(alerts)
+	notifiable, _ := SplitNotifiable(builds)
 	agenda.Alarms = append(agenda.Alarms, notifiable...)
 	agenda.Messages, agenda.OpenMessages, err = s.OpenMail(ctx, o)
 	return agenda, err
 }
 
 // SplitNotifiable separates the findings that belong on the agenda from the rest.
-func SplitNotifiable(findings []Finding) (stopped, rest []Finding) {
-	for _, n := range findings {
-		if n.Key != "" {
-			stopped = append(stopped, n)
+func SplitNotifiable(findings []Finding) (notifiable, rest []Finding) {
+	for _, finding := range findings {
+		if finding.Key != "" {
+			notifiable = append(notifiable, finding)
 		} else {
-			rest = append(rest, n)
+			rest = append(rest, finding)
 		}
 	}
-	return stopped, rest
+	return notifiable, rest
 }
 
 // Count returns the number of entries, including the messages on other pages.
-func (k Agenda) Count() int { return k.OpenMessages + len(k.Alarms) }
+func (a Agenda) Count() int { return a.OpenMessages + len(a.Alarms) }
 
 // BlockingCount returns how many of Messages block their senders. Those are at the front of
 // Messages.
-func (k Agenda) BlockingCount() int {
-	for i, message := range k.Messages {
+func (a Agenda) BlockingCount() int {
+	for i, message := range a.Messages {
 		if !message.Blocks {
 			return i
 		}
 	}
-	return len(k.Messages)
+	return len(a.Messages)
 }
 
 // Findings returns the entries by urgency: blocking questions, then Alarms, then the other
 // messages. now is in the user's time zone.
-func (k Agenda) Findings(now time.Time) (findings []Finding) {
-	for _, l := range k.Messages {
+func (a Agenda) Findings(now time.Time) (findings []Finding) {
+	for _, l := range a.Messages {
 		findings = append(findings, messageFinding(l, now))
 	}
-	return slices.Insert(findings, k.BlockingCount(), k.Alarms...)
+	return slices.Insert(findings, a.BlockingCount(), a.Alarms...)
 }

@@ -106,28 +106,28 @@ type Presence struct {
 
 // SessionInfoOf converts a session for JSON output.
 func SessionInfoOf(s session.Session) SessionInfo {
-	place := SessionInfo{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
+	info := SessionInfo{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
 	for _, branch := range s.Pushed {
-		place.Pushed = append(place.Pushed, branch.Branch)
+		info.Pushed = append(info.Pushed, branch.Branch)
 	}
 	if !s.LimitedUntil.IsZero() {
-		place.LimitedUntil = s.LimitedUntil.UTC().Format(time.RFC3339)
+		info.LimitedUntil = s.LimitedUntil.UTC().Format(time.RFC3339)
 	}
 	if !s.PausedUntil.IsZero() {
-		place.PausedUntil = s.PausedUntil.UTC().Format(time.RFC3339)
+		info.PausedUntil = s.PausedUntil.UTC().Format(time.RFC3339)
 	}
-	return place
+	return info
 }
 
 // PresenceOf converts the sessions of an agent for JSON output.
 func PresenceOf(a session.Agent) (p Presence) {
 	for i, s := range a.Sessions {
-		place := SessionInfoOf(s)
+		info := SessionInfoOf(s)
 		if i == 0 {
-			p.SessionInfo = place
+			p.SessionInfo = info
 		}
 		if len(a.Sessions) > 1 {
-			p.Sessions = append(p.Sessions, place)
+			p.Sessions = append(p.Sessions, info)
 		}
 	}
 	return p

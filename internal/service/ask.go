@@ -30,18 +30,18 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 		return Question{}, err
 	}
 	release := s.Sessions.LockAsAsker(m.From)
-	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
-	if err == nil && len(ring) > 0 {
-		err = &DeadlockError{Question: ring[len(ring)-1].ID, text: s.deadlockText(sent, ring)}
+	sent, cycle, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
+	if err == nil && len(cycle) > 0 {
+		err = &DeadlockError{Question: cycle[len(cycle)-1].ID, text: s.deadlockText(sent, cycle)}
 	}
 	if err != nil {
 		release()
 		return Question{}, err
 	}
 	s.hasConnected.Store(true)
-	awaited := s.Sessions.LockQuestion(sent.ID)
+	unlockQuestion := s.Sessions.LockQuestion(sent.ID)
 	return Question{Sent: s.withNotes(ctx, sent), release: func(answered bool) {
-		awaited(answered)
+		unlockQuestion(answered)
 		release()
 	}}, nil
 }
@@ -54,18 +54,18 @@ type DeadlockError struct {
 
 func (e *DeadlockError) Error() string { return e.text }
 
-// deadlockText describes a cycle of questions. The last one in ring is addressed to the sender.
-func (s *Service) deadlockText(sent app.Sent, ring []inbox.Question) string {
+// deadlockText describes a cycle of questions. The last one in cycle is addressed to the sender.
+func (s *Service) deadlockText(sent app.Sent, cycle []inbox.Question) string {
 	var chain strings.Builder
-	for _, q := range ring[1:] {
+	for _, q := range cycle[1:] {
 		chain.WriteString(q.From + ", who waits for ")
 	}
-	first, how := ring[len(ring)-1], "reply"
+	toSender, how := cycle[len(cycle)-1], "reply"
 	if s.options.Mode != Server {
-		how = fmt.Sprintf("%s reply %d '…'", s.options.Program, first.ID)
+		how = fmt.Sprintf("%s reply %d '…'", s.options.Program, toSender.ID)
 	}
 	return fmt.Sprintf("%s waits for %syour answer to message %d (%q); your question stays as message %d, and its answer will come as mail; answer first with %s",
-		sent.To, &chain, first.ID, OneLine(first.Text, maxGistBytes), sent.ID, how)
+		sent.To, &chain, toSender.ID, OneLine(toSender.Text, maxGistBytes), sent.ID, how)
 }
 
 // AnswerWriter is the output to which AwaitAnswer writes an answer.

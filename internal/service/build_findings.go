@@ -69,9 +69,9 @@ func (f buildFacts) findings() []Finding {
 
 // pollerFindings reports a poller that does not run although an open session relies on it.
 func (f buildFacts) pollerFindings() []Finding {
-	isRelied := slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Session != nil })
+	isNeeded := slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Session != nil })
 	switch {
-	case !f.pollerIsDown || !isRelied:
+	case !f.pollerIsDown || !isNeeded:
 		return nil
 	case f.pollerError != "":
 		return []Finding{{

@@ -92,8 +92,8 @@ type sharedWatch struct {
 	inUse *atomic.Bool
 }
 
-func (l sharedWatch) Close() error {
-	l.inUse.Store(false)
+func (w sharedWatch) Close() error {
+	w.inUse.Store(false)
 	return nil
 }
 

@@ -52,20 +52,20 @@ func (s *Service) History(ctx context.Context, q HistoryQuery) (History, error) 
 	}
 
 	all := history.Merge(stored, append(items, news...))
-	part := History{Entries: history.Newest(all, q.Limit)}
-	if len(part.Entries) < len(all) {
-		part.Older = part.Entries[0].At.Truncate(time.Second)
+	page := History{Entries: history.Newest(all, q.Limit)}
+	if len(page.Entries) < len(all) {
+		page.Older = page.Entries[0].At.Truncate(time.Second)
 	}
-	part.Entries = history.Condense(part.Entries)
+	page.Entries = history.Condense(page.Entries)
 	zone := s.options.Now().Location()
-	for i := range part.Entries {
-		entry := &part.Entries[i]
+	for i := range page.Entries {
+		entry := &page.Entries[i]
 		entry.At = entry.At.In(zone)
 		if err := r.addMail(ctx, entry); err != nil {
 			return History{}, err
 		}
 	}
-	return part, nil
+	return page, nil
 }
 
 // historyReader is the state of one call of History.
@@ -142,9 +142,9 @@ func (r *historyReader) readSize() int {
 // messages returns an entry for each message that the query's agent has sent or received, the
 // newest first.
 func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, err error) {
-	part := app.Conversation{Who: r.query.Agent, Limit: r.readSize()}
+	request := app.Conversation{Who: r.query.Agent, Limit: r.readSize()}
 	for {
-		thread, err := r.service.Inbox.Conversation(ctx, part)
+		thread, err := r.service.Inbox.Conversation(ctx, request)
 		if err != nil {
 			return nil, err
 		}
@@ -158,8 +158,8 @@ func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, 
 				entries = append(entries, history.Entry{Event: history.Event{At: at, Kind: history.Message, Agent: letter.From, Items: []int64{letter.ID}}})
 			}
 		}
-		part.Before = thread.Older
-		if part.Before == 0 || r.hasEnough(entries, 0) {
+		request.Before = thread.Older
+		if request.Before == 0 || r.hasEnough(entries, 0) {
 			return entries, nil
 		}
 	}
@@ -172,9 +172,9 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 		return nil, nil
 	}
 	var all []history.Entry // also those with an event, which count toward the limit
-	part := app.Browse{Queue: inbox.WatchQueue, Limit: r.readSize()}
+	request := app.Browse{Queue: inbox.WatchQueue, Limit: r.readSize()}
 	for {
-		page, err := r.service.Inbox.Browse(ctx, part)
+		page, err := r.service.Inbox.Browse(ctx, request)
 		if err != nil {
 			return nil, err
 		}
@@ -196,8 +196,8 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 				entries = append(entries, history.Entry{Event: event})
 			}
 		}
-		part.Before = page.Older
-		if part.Before == 0 || r.hasEnough(all, 0) {
+		request.Before = page.Older
+		if request.Before == 0 || r.hasEnough(all, 0) {
 			return entries, nil
 		}
 	}

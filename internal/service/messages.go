@@ -54,8 +54,8 @@ func (status *Status) prependMessages(letters []app.Letter, total int, now time.
 	}
 	to := letters[0].To
 	mailbox, _ := inbox.Mailbox(to) // a message's recipient always has a mailbox
-	stopped, rest := SplitNotifiable(slices.DeleteFunc(status.NeedsUser, func(n Finding) bool { return n.Agent == to && slices.Contains(n.Command, mailbox) }))
-	status.NeedsUser = Agenda{letters, total, stopped}.Findings(now)
+	alarms, rest := SplitNotifiable(slices.DeleteFunc(status.NeedsUser, func(f Finding) bool { return f.Agent == to && slices.Contains(f.Command, mailbox) }))
+	status.NeedsUser = Agenda{letters, total, alarms}.Findings(now)
 	if more := total - len(letters); more > 0 {
 		status.add(Finding{Text: humanize.Count(int64(more), "more message") + " to " + to, Command: []string{"web", "--open"}})
 	}
@@ -65,16 +65,16 @@ func (status *Status) prependMessages(letters []app.Letter, total int, now time.
 // messageFinding returns the finding for an open message.
 func messageFinding(l app.Letter, now time.Time) Finding {
 	id, text := strconv.FormatInt(l.ID, 10), OneLine(l.Text, maxGistBytes)
-	n := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // the time is needed, because a new database reuses ids
+	finding := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // the time is needed, because a new database reuses ids
 	switch {
 	case l.From == "":
-		n.Command, n.Text = []string{"show", id}, fmt.Sprintf("a program wrote to %s (%s): %s", l.To, humanize.Clock(l.At, now), text)
+		finding.Command, finding.Text = []string{"show", id}, fmt.Sprintf("a program wrote to %s (%s): %s", l.To, humanize.Clock(l.At, now), text)
 	case l.Blocks: // an ack would not unblock the sender
-		n.OtherCommand, n.Text = nil, fmt.Sprintf("%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), l.To, text)
+		finding.OtherCommand, finding.Text = nil, fmt.Sprintf("%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), l.To, text)
 	default:
-		n.Text = fmt.Sprintf("%s wrote to %s (%s): %s", l.From, l.To, humanize.Clock(l.At, now), text)
+		finding.Text = fmt.Sprintf("%s wrote to %s (%s): %s", l.From, l.To, humanize.Clock(l.At, now), text)
 	}
-	return n
+	return finding
 }
 
 // Gist shortens a message to one line: its closing question if it has one, or else its beginning.

@@ -35,17 +35,17 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 	var lastVersion [4]any
 	var checkedAt time.Time
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
-		stored, err := s.Inbox.Version(ctx)
-		sessions, working := s.Sessions.TurnFingerprint()
+		inboxVersion, err := s.Inbox.Version(ctx)
+		sessionsVersion, working := s.Sessions.TurnFingerprint()
 		next := app.Rest
-		commands := n.Running()
-		if working || commands > 0 { // neither a dialog nor the end of a command changes the database
+		runningCommands := n.Running()
+		if working || runningCommands > 0 { // neither a dialog nor the end of a command changes the database
 			next = app.Soon
 		}
 		// Check the poller before reading the agenda, so that the last result it stored is
 		// notified.
 		pollerRuns := s.Sessions.PollerPID() != 0
-		version := [4]any{stored, sessions, commands, pollerRuns}
+		version := [4]any{inboxVersion, sessionsVersion, runningCommands, pollerRuns}
 		if err == nil && version == lastVersion && time.Since(checkedAt) < notifyRefresh {
 			return next, nil
 		}
@@ -95,12 +95,12 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 }
 
 // topic returns a few fixed words that describe an entry of the agenda in the history.
-func (n Finding) topic() string {
+func (f Finding) topic() string {
 	switch {
-	case n.Message.Blocks:
+	case f.Message.Blocks:
 		return "question"
-	case n.Message.ID != 0:
+	case f.Message.ID != 0:
 		return "message"
 	}
-	return cmp.Or(n.Topic, "alert")
+	return cmp.Or(f.Topic, "alert")
 }

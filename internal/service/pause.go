@@ -14,9 +14,9 @@ import (
 )
 
 // Pause stops the wake-ups of an agent, or of all sessions if agent is empty. It returns the pause
-// that is now in effect; isLonger reports that this is an earlier pause that ends later. Pause
+// that is now in effect; keptLonger reports that this is an earlier pause that ends later. Pause
 // needs no database, so it also works during an outage of the server (WAKE-11).
-func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (_ rules.Pause, isLonger bool, err error) {
+func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (_ rules.Pause, keptLonger bool, err error) {
 	if err := checkPausable(sessions, agent); err != nil {
 		return rules.Pause{}, false, err
 	}

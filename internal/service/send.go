@@ -105,10 +105,10 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	case isOpen(reader) || reader.HasPageOpen || s.Sessions.IsRoleShared(sent.To):
 		isIdle := len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle
 		if isIdle && !reader.CanWake && !reader.Waits {
-			s.recordHold(sent, rules.NoWaiter)
+			s.recordBlocker(sent, rules.NoWaiter)
 		}
 	case len(reader.Sessions) > 0:
-		s.recordHold(sent, rules.Closed)
+		s.recordBlocker(sent, rules.Closed)
 		return Sent{sent, []string{closedNote(sent.To)}}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // agents are told to ask that name
 		agents, _ := s.Inbox.Agents(ctx) // after an error, the note suggests no name
@@ -130,14 +130,14 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	s.Sessions.RemoveQuestion(r.Message)
 	if s.IsClosed(sent.To) {
 		sent.Notes = append(sent.Notes, closedNote(sent.To))
-		s.recordHold(sent.Sent, rules.Closed)
+		s.recordBlocker(sent.Sent, rules.Closed)
 	}
 	return sent, nil
 }
 
-// recordHold records in the history why a message wakes nobody. The sender does this only if the
+// recordBlocker records in the history why a message wakes nobody. The sender does this only if the
 // recipient has no waiter, which would otherwise record it (LOG-1).
-func (s *Service) recordHold(sent app.Sent, reason rules.Reason) {
+func (s *Service) recordBlocker(sent app.Sent, reason rules.Reason) {
 	s.Sessions.Records.RecordEvent(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
 }
 

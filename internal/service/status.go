@@ -44,14 +44,14 @@ type Finding struct {
 }
 
 // NotificationText returns the text with which the user is notified of the finding.
-func (n Finding) NotificationText() string {
-	switch l := n.Message; {
+func (f Finding) NotificationText() string {
+	switch l := f.Message; {
 	case l.Blocks:
 		return l.From + " waits for your answer: " + Gist(l.Text)
 	case l.ID != 0:
 		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
 	}
-	return OneLine(n.Text, 2*maxGistBytes)
+	return OneLine(f.Text, 2*maxGistBytes)
 }
 
 // The values of Finding.About. doctor prints them as the subjects of its lines.
@@ -94,8 +94,8 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	}
 	now := s.options.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	alerts, buildErr := s.BuildFindings(ctx)
-	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), alerts...)...)
+	builds, buildErr := s.BuildFindings(ctx)
+	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), builds...)...)
 	err = cmp.Or(err, buildErr)
 	if err != nil || person == "" {
 		return status, err
@@ -122,8 +122,8 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 		}
 	}
 
-	first, findings := SplitNotifiable(findings)
-	status.NeedsUser = append(first, status.NeedsUser...)
+	alarms, findings := SplitNotifiable(findings)
+	status.NeedsUser = append(alarms, status.NeedsUser...)
 	for _, finding := range findings {
 		if finding.Weight == Transient {
 			status.WaitingMail = append(status.WaitingMail, finding)
@@ -132,15 +132,15 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 		}
 	}
 
-	readers, routed := map[string][]string{}, map[string]bool{}
+	readers, hasBranchSubs := map[string][]string{}, map[string]bool{}
 	for _, sub := range all.Subscriptions {
-		routed[sub.Queue] = routed[sub.Queue] || isBranchSubscription(sub)
+		hasBranchSubs[sub.Queue] = hasBranchSubs[sub.Queue] || isBranchSubscription(sub)
 		for _, lag := range sub.Subscribers {
 			readers[sub.Queue] = append(readers[sub.Queue], lag.Subscriber)
 		}
 	}
 	for _, q := range all.Queues {
-		status.addQueue(q, readers[q.Queue], routed[q.Queue])
+		status.addQueue(q, readers[q.Queue], hasBranchSubs[q.Queue])
 	}
 	if all.Stopped > 0 {
 		status.add(Finding{
@@ -182,16 +182,16 @@ func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 // addBacklogs reports the subscribers whose oldest unread item has reached backlogAge.
 func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 	for _, lag := range sub.Subscribers {
-		who := lag.Subscriber
+		whoHasNot := lag.Subscriber
 		if sub.Share == inbox.One {
-			who = "nobody has" // the same for all of them
+			whoHasNot = "nobody has" // the same for all of them
 		} else {
-			who += " has not"
+			whoHasNot += " has not"
 		}
 		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
 			status.add(Finding{
 				About: AboutBacklog, Agent: lag.Subscriber, Subscription: sub, Lag: lag,
-				Text:    fmt.Sprintf("%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
+				Text:    fmt.Sprintf("%s read %s; the oldest waits for %s", whoHasNot, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
 				Command: []string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
 			})
 		}
@@ -209,16 +209,16 @@ func itemsOf(sub app.SubscriptionStatus, n int64) string {
 	return humanize.Count(n, "item") + " of " + sub.Subscription
 }
 
-// addQueue adds a queue that is not a mailbox, and reports it if it has items but no readers.
-// routed says that it has branch subscriptions. Such a queue is not reported, because its items
-// wait for the next session on their branch.
-func (status *Status) addQueue(q app.QueueStatus, readers []string, routed bool) {
+// addQueue adds a queue that is not a mailbox, and reports it if it has items but no readers. A
+// queue with branch subscriptions is not reported, because its items wait for the next session on
+// their branch.
+func (status *Status) addQueue(q app.QueueStatus, readers []string, hasBranchSubs bool) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return
 	}
 	slices.Sort(readers)
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
-	if len(row.Readers) == 0 && q.Items > 0 && !routed {
+	if len(row.Readers) == 0 && q.Items > 0 && !hasBranchSubs {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
 		status.add(Finding{
 			About: AboutQueue, Queue: q.Queue,

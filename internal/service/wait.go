@@ -86,8 +86,8 @@ func (w *waitState) reopenIfReplaced(ctx context.Context) error {
 // times after other temporary errors.
 func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error) {
 	code := domain.CodeOf(err)
-	replaced := code == domain.Corrupt || code == domain.NotFound // these occur while the files are being deleted
-	isTemporary := replaced || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
+	mayBeDeleted := code == domain.Corrupt || code == domain.NotFound // these occur while the files are being deleted
+	isTemporary := mayBeDeleted || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
 	switch {
 	case w.db.isServer && ctx.Err() != nil:
 		if errors.Is(err, storage.ErrUnknown) {

@@ -19,8 +19,8 @@ import (
 // WakeFindings explains why unread mail has not woken the sessions of this machine, and lists the
 // pauses (WAKE-9).
 func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (findings []Finding) {
-	for _, held := range sessions.BlockedSessions(ctx, all, now) {
-		findings = append(findings, explainBlocker(held, now))
+	for _, blocked := range sessions.BlockedSessions(ctx, all, now) {
+		findings = append(findings, explainBlocker(blocked, now))
 	}
 	for _, pause := range sessions.Pauses(now) {
 		findings = append(findings, explainPause(pause, now))
@@ -51,117 +51,119 @@ func weightOf(reason rules.Reason) Weight {
 }
 
 // explainBlocker returns the finding for a session that mail does not wake.
-func explainBlocker(h session.BlockedSession, now time.Time) Finding {
-	if h.Reason == rules.FolderGone {
-		return explainRemoval(h, now)
+func explainBlocker(s session.BlockedSession, now time.Time) Finding {
+	if s.Reason == rules.FolderGone {
+		return explainRemoval(s, now)
 	}
-	n := Finding{About: AboutWaking, Agent: h.Name, Command: []string{"agents"}, Weight: weightOf(h.Reason), Topic: string(h.Reason)}
-	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
-	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+terminalOf(h)
-	switch h.Reason {
+	finding := Finding{About: AboutWaking, Agent: s.Name, Command: []string{"agents"}, Weight: weightOf(s.Reason), Topic: string(s.Reason)}
+	say := func(remedy, format string, args ...any) {
+		finding.Text, finding.Remedy = fmt.Sprintf(format, args...), remedy
+	}
+	until, prompt := humanize.Clock(s.Until.Unix(), now), "type a prompt in "+terminalOf(s)
+	switch s.Reason {
 	case rules.Closed:
-		say("start "+h.Host+" in "+h.NameFolder()+" or resume the conversation "+h.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", h.Name)
+		say("start "+s.Host+" in "+s.NameFolder()+" or resume the conversation "+s.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", s.Name)
 	case rules.GitFailed:
-		say("make git work in "+h.Folder+"; tundish tries again by itself", "%s gets no news of its branch, because git failed: %s", h.Name, h.Detail)
+		say("make git work in "+s.Folder+"; tundish tries again by itself", "%s gets no news of its branch, because git failed: %s", s.Name, s.Detail)
 	case rules.OtherLeads:
-		say("to get it here instead, "+prompt, "news does not wake %s, because %s has worked on that branch since", h.Name, h.Detail)
+		say("to get it here instead, "+prompt, "news does not wake %s, because %s has worked on that branch since", s.Name, s.Detail)
 	case rules.AwaitsPoll:
-		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", h.Name)
+		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", s.Name)
 	case rules.UsageLimit, rules.LoginRefused, rules.NoCredit, rules.APIError, rules.Dialog:
-		explainStoppage(&n, h, until)
+		explainStoppage(&finding, s, until)
 	case rules.AwaitsRepeat:
-		say("it comes again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", h.Name)
+		say("it comes again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", s.Name)
 	case rules.Paused:
-		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", h.Name)
+		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", s.Name)
 	case rules.WakingOff:
-		say(prompt+"; tundish init --wake lets mail wake it again", "mail for %s waits for its next prompt, because waking is off", h.Name)
+		say(prompt+"; tundish init --wake lets mail wake it again", "mail for %s waits for its next prompt, because waking is off", s.Name)
 	case rules.Busy:
-		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", h.Name)
+		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", s.Name)
 	case rules.WaiterKilled:
-		say("to start another, "+prompt, "mail cannot wake %s, because its waiter was killed", h.Name)
+		say("to start another, "+prompt, "mail cannot wake %s, because its waiter was killed", s.Name)
 	case rules.NoWaiter:
-		say(prompt+"; tundish init --wake lets mail wake sessions", "mail for %s waits for its next prompt, because it has no waiter", h.Name)
+		say(prompt+"; tundish init --wake lets mail wake sessions", "mail for %s waits for its next prompt, because it has no waiter", s.Name)
 	case rules.NotInOnly:
-		say(prompt+", or name it in init --wake --only", "%s does not wake %s, because --only leaves it out", h.Detail, h.Name)
+		say(prompt+", or name it in init --wake --only", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
 	case rules.NoticeFailed:
-		say("check that "+h.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", h.Name, h.Detail)
+		say("check that "+s.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", s.Name, s.Detail)
 	case rules.RateLimit:
-		say("it can wake again at "+until+"; before that, "+prompt, "mail has woken %s %d times in an hour; further mail waits for its next turn", h.Name, inbox.MaxWakes)
+		say("it can wake again at "+until+"; before that, "+prompt, "mail has woken %s %d times in an hour; further mail waits for its next turn", s.Name, inbox.MaxWakes)
 	case rules.Batched:
-		say("it wakes at "+until+"; init --wake --every sets the pause", "mail for %s waits, because it was woken a moment ago", h.Name)
+		say("it wakes at "+until+"; init --wake --every sets the pause", "mail for %s waits, because it was woken a moment ago", s.Name)
 	case rules.ScreenUnknown:
-		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", h.Name)
+		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", s.Name)
 	}
-	return n
+	return finding
 }
 
 // terminalOf returns the words with which the user can find a session's terminal.
-func terminalOf(h session.BlockedSession) string {
-	return fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
+func terminalOf(s session.BlockedSession) string {
+	return fmt.Sprintf("%s, in %s (process %d)", s.Host, s.Folder, s.Process)
 }
 
 // explainStoppage completes the finding for a session that a limit, a dialog or an error has
 // stopped. It sets Key, so the user is notified. until is the formatted time at which a usage limit
 // ends.
-func explainStoppage(n *Finding, h session.BlockedSession, until string) {
-	if h.Reason == rules.UsageLimit {
-		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
-		n.Text = fmt.Sprintf("%s has hit a usage limit: limited until %s", h.Name, until)
-		n.Remedy = "mail waits until then; to try sooner, type a prompt in " + terminalOf(h)
+func explainStoppage(finding *Finding, s session.BlockedSession, until string) {
+	if s.Reason == rules.UsageLimit {
+		finding.Key = fmt.Sprint("limit ", s.Key, " ", s.Until.Unix())
+		finding.Text = fmt.Sprintf("%s has hit a usage limit: limited until %s", s.Name, until)
+		finding.Remedy = "mail waits until then; to try sooner, type a prompt in " + terminalOf(s)
 		return
 	}
 
-	n.About, n.Command = AboutSession, []string{"doctor"}
-	if h.Reason == rules.Dialog {
-		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.DialogAt)
-		n.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
-		n.Remedy = "answer it in " + terminalOf(h)
+	finding.About, finding.Command = AboutSession, []string{"doctor"}
+	if s.Reason == rules.Dialog {
+		finding.Key = fmt.Sprint("dialog ", s.Key, " ", s.DialogAt)
+		finding.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", s.Name, s.Detail)
+		finding.Remedy = "answer it in " + terminalOf(s)
 		return
 	}
 
-	cause, remedy := explainFailure(h)
-	n.Key = fmt.Sprint(h.Reason, " ", h.Key)
-	n.Text = fmt.Sprintf("%s has stopped, because %s", h.Name, cause)
-	n.Remedy = remedy + ", then type a prompt in " + terminalOf(h) + "; its mail comes with that"
+	cause, remedy := explainFailure(s)
+	finding.Key = fmt.Sprint(s.Reason, " ", s.Key)
+	finding.Text = fmt.Sprintf("%s has stopped, because %s", s.Name, cause)
+	finding.Remedy = remedy + ", then type a prompt in " + terminalOf(s) + "; its mail comes with that"
 }
 
 // explainRemoval returns the finding for a session whose folder is gone, so that its mail will be
 // removed. It needs attention during the last week before that.
-func explainRemoval(h session.BlockedSession, now time.Time) Finding {
-	mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
-	day := h.Until.In(now.Location()).Format(time.DateOnly)
-	n := Finding{
-		About: AboutWaking, Agent: h.Name, Command: []string{"list", mailbox}, Weight: Transient,
-		Text:   fmt.Sprintf("unread mail for %s will be removed on %s or soon after, because its folder %s is gone", h.Name, day, h.Folder),
+func explainRemoval(s session.BlockedSession, now time.Time) Finding {
+	mailbox, _ := inbox.Mailbox(s.Name) // a session's name has one
+	day := s.Until.In(now.Location()).Format(time.DateOnly)
+	finding := Finding{
+		About: AboutWaking, Agent: s.Name, Command: []string{"list", mailbox}, Weight: Transient,
+		Text:   fmt.Sprintf("unread mail for %s will be removed on %s or soon after, because its folder %s is gone", s.Name, day, s.Folder),
 		Remedy: "read it with tundish list " + mailbox + "; to keep it, bring the folder back",
 	}
-	if h.Until.Sub(now) <= rules.Week {
-		n.Weight = Attention
+	if s.Until.Sub(now) <= rules.Week {
+		finding.Weight = Attention
 	}
-	return n
+	return finding
 }
 
 // explainFailure returns the words for the error that has stopped a session, and for what the user
 // must do first.
-func explainFailure(h session.BlockedSession) (cause, remedy string) {
+func explainFailure(s session.BlockedSession) (cause, remedy string) {
 	switch {
-	case h.Reason == rules.LoginRefused && h.Host == "codex":
+	case s.Reason == rules.LoginRefused && s.Host == "codex":
 		return "its login has expired or was refused", "run codex login or renew its API key"
-	case h.Reason == rules.LoginRefused:
+	case s.Reason == rules.LoginRefused:
 		return "its login has expired or was refused", "log in with /login or renew its API key"
-	case h.Reason == rules.NoCredit:
+	case s.Reason == rules.NoCredit:
 		return "it has hit a usage limit that names no reset", "add credit or raise the limit"
-	case h.Detail == "" || h.Detail == "other" || h.Detail == "unknown":
+	case s.Detail == "" || s.Detail == "other" || s.Detail == "unknown":
 		return "its model's API has failed", "read the error on its screen"
 	}
-	return "its model's API has failed (" + quote.Name(h.Detail) + ")", "read the error on its screen"
+	return "its model's API has failed (" + quote.Name(s.Detail) + ")", "read the error on its screen"
 }
 
 // explainPause returns the finding for a pause. A pause is intended, but easy to forget (WAKE-11).
 func explainPause(p rules.Pause, now time.Time) Finding {
-	n := Finding{About: AboutWaking, Agent: p.Agent, Command: strings.Fields("pause --lift " + p.Agent), Weight: Attention}
-	n.Text, n.Remedy = PauseText(p, now), "to lift the pause, run tundish "+strings.Join(n.Command, " ")
-	return n
+	finding := Finding{About: AboutWaking, Agent: p.Agent, Command: strings.Fields("pause --lift " + p.Agent), Weight: Attention}
+	finding.Text, finding.Remedy = PauseText(p, now), "to lift the pause, run tundish "+strings.Join(finding.Command, " ")
+	return finding
 }
 
 // PauseText describes a pause. now is in the user's time zone.

@@ -42,7 +42,7 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 	if err := inbox.CheckSubscriber(name); err != nil {
 		return err
 	}
-	p.Title, p.Part = name, "agents"
+	p.Title, p.NavEntry = name, "agents"
 	state, err := s.loadSnapshot(r.Context(), p)
 	if err != nil {
 		return err

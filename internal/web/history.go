@@ -34,7 +34,7 @@ type historyDay struct {
 
 func (s *server) fillHistory(r *http.Request, p *page) error {
 	query := service.HistoryQuery{Agent: r.FormValue("name"), Limit: pageEvents}
-	p.Title, p.Part = "History", "agents"
+	p.Title, p.NavEntry = "History", "agents"
 	if query.Agent != "" {
 		if err := inbox.CheckSubscriber(query.Agent); err != nil {
 			return err

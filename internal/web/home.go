@@ -25,8 +25,8 @@ const maxDead = 20
 // homeData is what the home page shows.
 type homeData struct {
 	Letters    []app.Letter
-	Blocking   int // how many of Letters block their senders, and so come before Halted
-	Halted     []findingRow
+	Blocking   int // how many of Letters block their senders, and so come before Alarms
+	Alarms     []findingRow
 	Closed     map[string]bool // by sender: whether that agent is closed
 	Skip, Rest int             // open messages on earlier and on later pages
 	Next       int             // Skip of the next page
@@ -56,7 +56,7 @@ func (d *homeData) SeesAllBuilds() bool {
 }
 
 // Problems counts the entries of "Needs you" that are listed below the agenda.
-func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Halted) }
+func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Alarms) }
 
 // deadLetter is an item on which every attempt failed.
 type deadLetter struct {
@@ -74,9 +74,9 @@ type findingRow struct {
 }
 
 // loadSnapshot returns a snapshot, and fills the page's header from it. Right after the start, it
-// may return an empty one, and set p.Early.
+// may return an empty one, and set p.IsStarting.
 func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
-	if state, err := s.loadAnySnapshot(ctx, p); err != nil || p.Early {
+	if state, err := s.loadAnySnapshot(ctx, p); err != nil || p.IsStarting {
 		return state, err
 	}
 	return s.loadFreshSnapshot(ctx, p)
@@ -87,19 +87,19 @@ func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.get(ctx, p.snapshotWait())
 	if state != nil {
-		p.Late = s.ageInSeconds(state.At)
+		p.SnapshotAge = s.ageInSeconds(state.At)
 	}
 	return fillHeader(p, state), err
 }
 
 // fillHeader copies a snapshot's counts into the page, and returns the snapshot. For nil, it sets
-// p.Early and returns an empty one (WEB-6).
+// p.IsStarting and returns an empty one (WEB-6).
 func fillHeader(p *page, state *snapshot) *snapshot {
-	p.Early = state == nil
-	if p.Early {
+	p.IsStarting = state == nil
+	if p.IsStarting {
 		return &snapshot{}
 	}
-	p.Stopped, p.Halted = state.Stopped, state.Halted
+	p.Stopped, p.Alarms = state.Stopped, state.Alarms
 	return state
 }
 
@@ -114,7 +114,7 @@ func (s *server) loadAnySnapshot(ctx context.Context, p *page) (*snapshot, error
 }
 
 func (s *server) fillHome(r *http.Request, p *page) error {
-	p.Title, p.Part = "Inbox", "agents"
+	p.Title, p.NavEntry = "Inbox", "agents"
 	state, err := s.loadFreshSnapshot(r.Context(), p)
 	if err != nil {
 		return err
@@ -147,21 +147,21 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 		shown[dead.Subscription]++
 	}
 	d.Total += len(d.Dead) + len(d.Prompts)
-	for _, n := range state.NeedsUser {
+	for _, finding := range state.NeedsUser {
 		count, list := int64(1), &d.Needs
 		switch {
-		case n.Key != "":
-			list = &d.Halted
-		case n.About == service.AboutDeadLetters:
-			count = n.Subscription.Parked - shown[n.Subscription.Subscription]
-		case n.About == service.AboutOutbox:
+		case finding.Key != "":
+			list = &d.Alarms
+		case finding.About == service.AboutDeadLetters:
+			count = finding.Subscription.Parked - shown[finding.Subscription.Subscription]
+		case finding.About == service.AboutOutbox:
 			count = state.Stopped - int64(len(d.Prompts))
-		case n.Agent == s.Person: // their messages are there already
+		case finding.Agent == s.Person: // their messages are there already
 			count = 0
 		}
 		d.Total += int(max(0, count))
 		if count > 0 && len(*list) < maxRows {
-			*list = append(*list, findingRow{n, s.Command(n.Command...), s.Command(n.OtherCommand...)})
+			*list = append(*list, findingRow{finding, s.Command(finding.Command...), s.Command(finding.OtherCommand...)})
 		}
 	}
 }
@@ -220,8 +220,8 @@ func lastError(item app.ItemView, lease inbox.Lease) string {
 // queueRow is a queue with the positions of its readers.
 type queueRow struct {
 	service.Queue
-	Marks []readerMark // the reader that is furthest behind comes first
-	Worst int64        // that reader's unread items, or all items if there is no reader
+	Marks   []readerMark // the reader that is furthest behind comes first
+	Backlog int64        // that reader's unread items, or all items if there is no reader
 }
 
 // readerMark is the position of a subscriber in a queue.
@@ -248,16 +248,16 @@ func queueRows(state *snapshot) []queueRow {
 			if q.Items > 0 {
 				m.Place = int(1000 - 1000*min(m.Unread, q.Items)/q.Items)
 			}
-			row.Worst = max(row.Worst, m.Unread)
+			row.Backlog = max(row.Backlog, m.Unread)
 		}
 		if len(row.Marks) == 0 {
-			row.Worst = q.Items
+			row.Backlog = q.Items
 		}
 		slices.SortFunc(row.Marks, func(a, b readerMark) int {
 			return cmp.Or(cmp.Compare(b.Unread, a.Unread), cmp.Compare(a.Reader, b.Reader))
 		})
 		rows = append(rows, row)
 	}
-	slices.SortStableFunc(rows, func(a, b queueRow) int { return cmp.Compare(b.Worst, a.Worst) })
+	slices.SortStableFunc(rows, func(a, b queueRow) int { return cmp.Compare(b.Backlog, a.Backlog) })
 	return rows
 }

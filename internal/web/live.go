@@ -36,24 +36,24 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 			end()
 		}
 	}
-	var settling sync.WaitGroup
-	defer settling.Wait()
+	var announcer sync.WaitGroup
+	defer announcer.Wait()
 	changes := make(chan struct{}, 1)
 	defer close(changes)
-	settling.Go(func() {
+	announcer.Go(func() {
 		for range changes {
 			s.state.waitUntilFresh(ctx, s.stopped)
 			send("changed", s.Version)
 		}
 	})
-	told := ""
+	lastSent := ""
 	s.watchChanges(ctx, func() { send("alive", "yes") }, func() {
 		select {
 		case changes <- struct{}{}:
 		default:
 		}
-		if mail, err := s.agendaJSON(ctx); err == nil && mail != told {
-			told = mail
+		if mail, err := s.agendaJSON(ctx); err == nil && mail != lastSent {
+			lastSent = mail
 			send("mail", mail)
 		}
 	})
@@ -64,12 +64,12 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 // alive.
 func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 	var seen [2]any
-	var told time.Time
+	var changedAt time.Time
 	for tick := time.Tick(checkInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		version := [2]any{stored, s.Sessions.Version(s.Now())}
-		if err == nil && version != seen || time.Since(told) > refreshInterval {
-			seen, told = version, time.Now()
+		if err == nil && version != seen || time.Since(changedAt) > refreshInterval {
+			seen, changedAt = version, time.Now()
 			changed()
 		} else {
 			alive()
@@ -98,9 +98,9 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 			letters = append(letters, map[string]any{"id": l.ID, "at": l.At, "from": l.From, "asks": l.Until != 0, "text": service.Gist(l.Text)})
 		}
 	}
-	stopped := []map[string]any{}
-	for _, n := range agenda.Alarms {
-		stopped = append(stopped, map[string]any{"key": n.Key, "text": n.NotificationText()})
+	alarms := []map[string]any{}
+	for _, alarm := range agenda.Alarms {
+		alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText()})
 	}
-	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": stopped}), err
+	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms}), err
 }

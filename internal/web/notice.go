@@ -20,7 +20,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 	}[action]
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {
-		p.Passing = action != "closed"
+		p.NoticeFades = action != "closed"
 		return
 	}
 	p.Undo = new(p.Button("undo", "Undo"))

@@ -27,7 +27,7 @@ type promptGroup struct {
 const fewRows = 20
 
 func (s *server) fillOutbox(r *http.Request, p *page) error {
-	p.Title, p.Part = "Outbox", "outbox"
+	p.Title, p.NavEntry = "Outbox", "outbox"
 	if _, err := s.prompts.getAny(r.Context(), forever); err != nil { // right after the start, wait for the first reading
 		return err
 	}
@@ -38,7 +38,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	if state, _ := s.state.getAny(r.Context(), 0); state != nil { // the header can do without it
 		fillHeader(p, state)
 	}
-	p.Stopped, p.Late = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)
+	p.Stopped, p.SnapshotAge = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)
 	data := &outboxData{Status: status.Status, Start: s.Command("outbox", "accept", "WORKSPACE", "SESSION", "run the tests again"), Worker: s.Command("outbox", "run", "--deliver", "exec:PROGRAM")}
 	only := r.URL.Query().Get("status")
 	rows := fewRows

@@ -18,25 +18,25 @@ import (
 
 // queueData is what the page of a queue shows, or the page of a search through all queues.
 type queueData struct {
-	Name      string
-	Row       queueRow
-	Known     bool
-	Items     []app.ItemView
-	Older     int64 // where the next page begins; 0 for none
-	OlderMail int64 // the same for the messages of a search
-	Seen      int   // how many items the search has examined
-	Whole     bool  // the search has examined all items
-	Before    int64
-	Names     []string // agents whose names a search found
-	Queues    []string
-	ID        int64  // the item whose id was searched for; 0 for none
-	Reads     string // the command that subscribes to the queue
-	Purge     string // the command that deletes the queue's items
+	Name        string
+	Row         queueRow
+	Known       bool
+	Items       []app.ItemView
+	Older       int64 // where the next page begins; 0 for none
+	OlderMail   int64 // the same for the messages of a search
+	Seen        int   // how many items the search has examined
+	SearchedAll bool  // the search has examined all items
+	Before      int64
+	Names       []string // agents whose names a search found
+	Queues      []string
+	ID          int64  // the item whose id was searched for; 0 for none
+	Subscribe   string // the command that subscribes to the queue
+	Purge       string // the command that deletes the queue's items
 }
 
 func (s *server) fillQueue(r *http.Request, p *page) error {
 	values := r.URL.Query()
-	data := &queueData{Name: values.Get("name"), Whole: true}
+	data := &queueData{Name: values.Get("name"), SearchedAll: true}
 	data.Before = queryInt(r, "before")
 	p.Data = data
 	if data.Name == "" {
@@ -57,13 +57,13 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	}
 	p.Title = data.Name
 	name := cmp.Or(inbox.FitName(data.Name, inbox.MaxNameBytes), "NAME")
-	data.Reads, data.Purge = s.Command("subscribe", name, "--as", "WHO", "--queue", data.Name), s.Command("purge", data.Name)
+	data.Subscribe, data.Purge = s.Command("subscribe", name, "--as", "WHO", "--queue", data.Name), s.Command("purge", data.Name)
 	if at := slices.IndexFunc(state.Rows, func(q queueRow) bool { return q.QueueStatus.Queue == data.Name }); at >= 0 {
 		data.Row, data.Known = state.Rows[at], true
 	}
 	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
 	data.Items, data.Seen = found.Items, found.Seen
-	data.Older, data.Whole = found.Older, found.Older == 0
+	data.Older, data.SearchedAll = found.Older, found.Older == 0
 	return err
 }
 
@@ -100,7 +100,7 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 		}
 		data.Items = append(data.Items, found.Items...)
 		data.Seen += found.Seen
-		data.Whole = data.Whole && found.Older == 0
+		data.SearchedAll = data.SearchedAll && found.Older == 0
 		if kind == "mail" {
 			data.OlderMail = found.Older
 		} else {

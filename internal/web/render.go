@@ -22,30 +22,30 @@ import (
 
 // page is the data that every template gets. Data holds the part that is specific to one page.
 type page struct {
-	Title    string
-	Part     string // the current entry of the navigation: agents, outbox, or empty
-	Person   string
-	ReadOnly bool
-	Notice   string            // about the last action
-	Passing  bool              // the notice is only a confirmation, and disappears by itself
-	Undo     *button           // undoes that action; nil if that is impossible
-	Open     int               // the number of messages that wait for the person
-	Halted   []service.Finding // the other entries of the agenda
-	Early    bool              // the server has just started, and has no snapshot yet
-	Command  string            // a command line that the page suggests
-	Find     string            // the search term
-	Database string
-	Version  string
-	Zone     string
-	Stopped  int64  // the number of prompts in error
-	Late     int64  // the age of the snapshot in seconds
-	Back     string // the URL to which the page's forms return
-	Once     string // a random token that makes each form act only once
-	Data     any
+	Title       string
+	NavEntry    string // the current entry of the navigation: agents, outbox, or empty
+	Person      string
+	ReadOnly    bool
+	Notice      string            // about the last action
+	NoticeFades bool              // the notice is only a confirmation, and disappears by itself
+	Undo        *button           // undoes that action; nil if that is impossible
+	Open        int               // the number of messages that wait for the person
+	Alarms      []service.Finding // the other entries of the agenda
+	IsStarting  bool              // the server has just started, and has no snapshot yet
+	Command     string            // a command line that the page suggests
+	Find        string            // the search term
+	Database    string
+	Version     string
+	Zone        string
+	Stopped     int64  // the number of prompts in error
+	SnapshotAge int64  // the age of the snapshot in seconds
+	Back        string // the URL to which the page's forms return
+	Once        string // a random token that makes each form act only once
+	Data        any
 }
 
-// Stuck returns the size of the agenda, for the title and the badge.
-func (p page) Stuck() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Halted}.Count() }
+// AgendaSize returns the size of the agenda, for the title and the badge.
+func (p page) AgendaSize() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Alarms}.Count() }
 
 // snapshotWait returns how long the request may wait for a fresh snapshot.
 func (p page) snapshotWait() time.Duration {

@@ -64,11 +64,11 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 	}
 	defer func() { s.state.wait(); s.prompts.wait() }()
 	if !s.ReadOnly {
-		var attending sync.WaitGroup
-		defer attending.Wait()
+		var announcer sync.WaitGroup
+		defer announcer.Wait()
 		served, stop := context.WithCancel(ctx)
 		defer stop()
-		attending.Go(func() { s.announcePerson(served) })
+		announcer.Go(func() { s.announcePerson(served) })
 	}
 	s.warmCaches(ctx)
 	deps.Ready("http://" + listener.Addr().String() + s.guard.newSignInPath())

@@ -47,7 +47,7 @@ type snapshot struct {
 	service.Status
 	Rows     []queueRow // ordered by the backlog of their slowest reader
 	Dead     []deadLetter
-	Halted   []service.Finding       // the findings that are on the agenda
+	Alarms   []service.Finding       // the findings that are on the agenda
 	Sessions map[string][]sessionRow // by agent
 	At       time.Time
 }
@@ -62,16 +62,16 @@ type outboxSnapshot struct {
 // returns the previous value, which is nil before the first reading has ended.
 func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
-	latest, rested, tooSlowToWait := s.latest, s.nextReadAt, limit == pageWait && s.slowReadings >= 3
+	latest, nextReadAt, tooSlowToWait := s.latest, s.nextReadAt, limit == pageWait && s.slowReadings >= 3
 	if s.err != nil { // wait for a new reading, because the error may be over
 		limit, tooSlowToWait = forever, false
 	}
 	s.mu.Unlock()
 	if tooSlowToWait { // respond at once, and read after the request has ended
-		if time.Now().After(rested) {
+		if time.Now().After(nextReadAt) {
 			s.readers.Go(func() {
 				<-ctx.Done()
-				s.refresh(context.WithoutCancel(ctx), rested)
+				s.refresh(context.WithoutCancel(ctx), nextReadAt)
 			})
 		}
 		return latest, nil
@@ -128,14 +128,14 @@ func (s *cache[T]) getAny(ctx context.Context, limit time.Duration) (*T, error) 
 // over is closed.
 func (s *cache[T]) waitUntilFresh(ctx context.Context, over <-chan struct{}) {
 	s.mu.Lock()
-	rest := time.Until(s.nextReadAt)
+	delay := time.Until(s.nextReadAt)
 	if s.slowReadings < 3 {
-		rest = 0
+		delay = 0
 	}
 	s.mu.Unlock()
 	select {
 	case <-over:
-	case <-time.After(rest):
+	case <-time.After(delay):
 		_, _ = s.get(ctx, forever) // the next page reports an error
 	}
 }
@@ -161,7 +161,7 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 func (s *server) buildSnapshot(ctx context.Context, status service.Status) (_ *snapshot, err error) {
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows = queueRows(state)
-	state.Halted, _ = service.SplitNotifiable(state.NeedsUser)
+	state.Alarms, _ = service.SplitNotifiable(state.NeedsUser)
 	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closedRank(a), closedRank(b)))
 	})

@@ -43,7 +43,7 @@ as it has unread messages.`,
 					return err
 				}
 				if env.Tabular() {
-					env.Print("%s", cmp.Or(inboxcmd.AgentsText(env, found), inboxcmd.NoMail(env)))
+					env.Print("%s", cmp.Or(inboxcmd.AgentsText(env, found), inboxcmd.NoMailText(env)))
 					return nil
 				}
 				for _, a := range found {

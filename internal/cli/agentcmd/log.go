@@ -59,11 +59,11 @@ WHO selects one agent, also if its session is closed. Without --since, the last
 				if err := env.NoteAbsent(cmd.Context()); err != nil {
 					return err
 				}
-				part, err := s.History(cmd.Context(), query)
+				page, err := s.History(cmd.Context(), query)
 				if err != nil {
 					return err
 				}
-				printHistory(env, query, part)
+				printHistory(env, query, page)
 				if env.JSON {
 					return nil
 				}
@@ -84,20 +84,20 @@ type eventJSON struct {
 	Text string `json:"text"`
 }
 
-func printHistory(env *cli.Env, query service.HistoryQuery, part service.History) {
+func printHistory(env *cli.Env, query service.HistoryQuery, page service.History) {
 	switch {
 	case env.JSON:
-	case len(part.Entries) == 0:
+	case len(page.Entries) == 0:
 		env.Note("%s", emptyHistoryText(query))
-	case !part.Older.IsZero():
+	case !page.Older.IsZero():
 		env.Note("there are older events; --since 7d shows a week")
 	}
 
 	isForPerson, nameWidth := env.Tabular(), 0
-	for _, entry := range part.Entries {
+	for _, entry := range page.Entries {
 		nameWidth = max(nameWidth, utf8.RuneCountInString(agentOf(entry)))
 	}
-	for _, entry := range part.Entries {
+	for _, entry := range page.Entries {
 		entry.At = entry.At.Local()
 		switch {
 		case env.JSON:

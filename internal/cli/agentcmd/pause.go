@@ -72,11 +72,11 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 		return cli.Usage(fmt.Sprintf("write %dm for minutes, or %dh for hours", seconds, seconds), "the length of the pause: %q has no unit", duration)
 	}
 
-	pause, isLonger, err := service.Pause(ctx, env.Sessions(), name, time.Duration(seconds)*time.Second, time.Now())
+	pause, keptLonger, err := service.Pause(ctx, env.Sessions(), name, time.Duration(seconds)*time.Second, time.Now())
 	if err != nil {
 		return err
 	}
-	if isLonger {
+	if keptLonger {
 		env.Note("a longer pause holds already; to shorten it, first run %s", env.CommandLine(strings.Fields("pause --lift "+name)...))
 	}
 	printPauses(env, rules.Pauses{pause})

@@ -79,9 +79,9 @@ const primeBytes = 2000
 // primeAgent prints who the other agents are, and how to write to them, in at most room
 // bytes. If the agent's shell knows its name, the commands need no --as (NAME-4).
 func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
-	as := " --as " + who
+	asFlag := " --as " + who
 	if cmp.Or(env.Role(), env.Caller().Name) == who {
-		as = ""
+		asFlag = ""
 	}
 	var names []string
 	person, builds := cli.Person(""), ""
@@ -97,13 +97,13 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 			return err
 		}
 		all, err := s.Inbox.Overview(ctx)
-		builds = buildsIntroduction(all, who, env.CommandLine(), as)
+		builds = buildsIntroduction(all, who, env.CommandLine(), asFlag)
 		return err
 	})
 	if person == who {
 		person = ""
 	}
-	head := introduction(env.CommandLine(), as, who, person) + builds
+	head := introduction(env.CommandLine(), asFlag, who, person) + builds
 	if len(head) > room-100 { // the path of the database can be long
 		head = fmt.Sprintf("\nYou are the agent %s. To write to other agents: tundish send --help\n", who)
 		if person != "" {
@@ -114,9 +114,9 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	return err
 }
 
-// introduction returns the text that tells the agent who how to write to others. as is the flag
+// introduction returns the text that tells the agent who how to write to others. asFlag is the flag
 // --as for its commands, or empty. person may be empty.
-func introduction(program, as, who, person string) string {
+func introduction(program, asFlag, who, person string) string {
 	quoting := `In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
 lines as a here-document: <<'EOF' in place of '<text>'.`
 	if win.Is {
@@ -128,11 +128,11 @@ You are the agent %s. Other agents can send you messages, and you can write to t
   %s send <agent> --wait %s '<question>'%s   (prints the answer; a later one is mail)
   %s reply <id> '<text>'%s
 %s
-`, who, program, as, program, host.SuggestedWait, as, program, as, quoting)
+`, who, program, asFlag, program, host.SuggestedWait, asFlag, program, asFlag, quoting)
 	if person != "" {
 		text += fmt.Sprintf(`%s is a person, your user. To ask:
   %s send %s --wait %s '<question>'%s
-`, person, program, person, host.SuggestedWait, as)
+`, person, program, person, host.SuggestedWait, asFlag)
 	}
 	return text
 }
@@ -140,7 +140,7 @@ You are the agent %s. Other agents can send you messages, and you can write to t
 // buildsIntroduction returns the text that tells an agent how it learns of failed builds. It
 // returns "" if the agent already gets them from webhooks, or if it has no poller's subscription
 // and no webhook has arrived.
-func buildsIntroduction(all app.Overview, who, program, as string) string {
+func buildsIntroduction(all app.Overview, who, program, asFlag string) string {
 	reads := func(is func(inbox.Subscription) bool) bool {
 		return slices.ContainsFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool {
 			return is(inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}) &&
@@ -157,14 +157,14 @@ func buildsIntroduction(all app.Overview, who, program, as string) string {
 	switch {
 	case readsPoller:
 		return "Failed builds and reviews of your branch reach you by themselves. After a push,\n" +
-			"  " + program + " ci" + as + "   asks for mail of a pass too. Don't poll.\n"
+			"  " + program + " ci" + asFlag + "   asks for mail of a pass too. Don't poll.\n"
 	case readsWebhooks || !hasWebhookQueue:
 		return ""
 	}
 	return fmt.Sprintf(`This lets you hear of failed builds of your branch:
   %s subscribe --recipe github-ci --here%s   (prints its name)
   %s unsubscribe <name>%s   (ends it)
-`, program, as, program, as)
+`, program, asFlag, program, asFlag)
 }
 
 // otherAgentsText lists as many names as fit in room bytes, and counts the rest.

@@ -110,8 +110,8 @@ recipient.`,
   tundish reply 17 - <review.md`,
 		Args: textOperands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var named inboxcmd.Tags
-			id, err := named.ID(args[0])
+			var tags inboxcmd.Tags
+			id, err := tags.ID(args[0])
 			if err != nil {
 				return err
 			}
@@ -123,7 +123,7 @@ recipient.`,
 				if err := env.RequireDatabase(cmd.Context()); err != nil {
 					return err
 				}
-				if err := named.Check(cmd.Context(), s.Inbox); err != nil {
+				if err := tags.Check(cmd.Context(), s.Inbox); err != nil {
 					return err
 				}
 				sent, err := s.Reply(cmd.Context(), request)

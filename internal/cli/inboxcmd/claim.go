@@ -39,9 +39,9 @@ func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, e
 
 // WithCheckedTags opens an existing database, checks that each tag's item is in the queue that the
 // tag names, and then calls do.
-func WithCheckedTags(ctx context.Context, env *cli.Env, named Tags, do func(*app.Inbox) error) error {
+func WithCheckedTags(ctx context.Context, env *cli.Env, tags Tags, do func(*app.Inbox) error) error {
 	return env.WithExisting(ctx, func(in *app.Inbox) error {
-		if err := named.Check(ctx, in); err != nil {
+		if err := tags.Check(ctx, in); err != nil {
 			return err
 		}
 		return do(in)

@@ -84,14 +84,14 @@ const githubEvents = "workflow_run,check_run,status,push,pull_request,pull_reque
 
 // printListenInstructions prints the server's address, and for each sender a command that sends
 // events to it (HOOK-IN-5). withSecrets is the result of readWebhooks.
-func printListenInstructions(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
+func printListenInstructions(env *cli.Env, settings config.Listen, withSecrets []netprogram.Webhook, server string) {
 	env.Print("Webhooks become items until you stop this command. Events that are sent while it is stopped are lost.\n")
 	for i, hook := range settings.Webhooks {
 		path, err := filepath.Abs(hook.SecretFile) // another terminal may be in another folder
 		if err != nil {
 			path = hook.SecretFile
 		}
-		at, secret := server+"/"+hook.Sender, shellSecret(path, read[i].Secret)
+		at, secret := server+"/"+hook.Sender, shellSecret(path, withSecrets[i].Secret)
 		env.Print("\n%s goes to the queue %s. ", hook.Sender, hook.Queue)
 		switch hook.Sender {
 		case "github": // sleep 60 limits the restarts to one a minute if GitHub refuses gh

@@ -141,15 +141,15 @@ func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue strin
 }
 
 func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, payload []string) (err error) {
-	given := len(payload) == 1 && payload[0] != "-"
-	if given {
+	isArgument := len(payload) == 1 && payload[0] != "-"
+	if isArgument {
 		message.Payload = []byte(payload[0])
 	} else if message.Payload, err = readPayload(env); err != nil {
 		return err
 	}
 	published, err := s.Publish(ctx, message)
 	if err != nil {
-		return withHint(err, payloadHint(message.Queue, string(message.Payload), given))
+		return withHint(err, payloadHint(message.Queue, string(message.Payload), isArgument))
 	}
 	if published.Scheduled != 0 {
 		return printScheduled(env, message, published)
@@ -225,17 +225,17 @@ func hasLines(text []byte) bool {
 }
 
 // payloadHint guesses why a payload is not JSON, and returns a remedy, or "" if it has none
-// (CMD-5). argument says that the payload came from the command line and not from standard input.
-func payloadHint(queue, text string, argument bool) string {
+// (CMD-5). isArgument says that the payload came from the command line and not from standard input.
+func payloadHint(queue, text string, isArgument bool) string {
 	text = strings.TrimSpace(text)
 	switch {
-	case text == "" && argument:
+	case text == "" && isArgument:
 		return `give one JSON value in single quotes, such as '{"a": 1}', or - for standard input`
 	case text == "":
 		return "standard input held nothing"
-	case !argument && hasLines([]byte(text)):
+	case !isArgument && hasLines([]byte(text)):
 		return linesHint
-	case !argument:
+	case !isArgument:
 		return ""
 	case looksLikeFile(text):
 		return "to publish what is in the file: " + shell.Call(nil, "publish", queue, "-") + " <" + shell.Quote(text)

@@ -127,8 +127,8 @@ func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error
 		return line.err
 	}
 	b.preamble = append(b.preamble, line)
-	first := b.stored+b.refused+b.duplicates+int64(len(b.drafts)) == 0
-	if !first || !isProse(text) || len(b.preamble) > maxPreamble {
+	isAtStart := b.stored+b.refused+b.duplicates+int64(len(b.drafts)) == 0
+	if !isAtStart || !isProse(text) || len(b.preamble) > maxPreamble {
 		reportRefused(env, b)
 	}
 	return nil

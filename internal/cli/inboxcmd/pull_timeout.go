@@ -46,13 +46,13 @@ func environmentLimit(env *cli.Env) timeLimit {
 	if text == "" {
 		return timeLimit{}
 	}
-	by := timeoutVariable + "=" + text
+	source := timeoutVariable + "=" + text
 	given, ok := inbox.ParseMilliseconds(text)
 	if !ok {
-		env.Note("%s is not a number of milliseconds; tundish uses %d ms", by, fallbackTimeout.Milliseconds())
+		env.Note("%s is not a number of milliseconds; tundish uses %d ms", source, fallbackTimeout.Milliseconds())
 		given = fallbackTimeout
 	}
-	return timeLimit{isSet: true, length: given, source: by}
+	return timeLimit{isSet: true, length: given, source: source}
 }
 
 // usable returns the part of the limit within which the pull must commit. The rest is reserved for

@@ -78,13 +78,13 @@ type recipeFlags struct {
 	name      string
 	here      bool
 	renew     bool
-	asCommand bool // --print
+	printOnly bool // --print
 }
 
 func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.name, "recipe", "", "take queue, filter and template from this `RECIPE`, such as github-ci; other flags override them")
 	flags.BoolVar(&f.here, "here", false, "with --recipe: only for the current repository and branch")
-	flags.BoolVar(&f.asCommand, "print", false, "with --recipe: print the equivalent command and change nothing")
+	flags.BoolVar(&f.printOnly, "print", false, "with --recipe: print the equivalent command and change nothing")
 	flags.BoolVar(&f.renew, "renew", false, "replace the recipe of an earlier release with the current one; the branch and the other rules stay")
 }
 
@@ -109,7 +109,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 		return name, checkRenew(flags)
 	}
 	if !flags.Changed("recipe") {
-		if f.recipe.here || f.recipe.asCommand {
+		if f.recipe.here || f.recipe.printOnly {
 			return name, cli.Usage("add --recipe, such as --recipe github-ci", "--here and --print belong to --recipe")
 		}
 		return name, nil

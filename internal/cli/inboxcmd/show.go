@@ -20,13 +20,13 @@ func Show(env *cli.Env) *cobra.Command {
 		Example: "  tundish show 17",
 		Args:    cli.Operands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var named Tags
-			id, err := named.ID(args[0])
+			var tags Tags
+			id, err := tags.ID(args[0])
 			if err != nil {
 				return err
 			}
 			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
-				if err := named.Check(cmd.Context(), in); err != nil {
+				if err := tags.Check(cmd.Context(), in); err != nil {
 					return err
 				}
 				item, err := in.Item(cmd.Context(), id)

@@ -68,24 +68,24 @@ to 100 per subscription) and queues (with their scheduled items).`,
 func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error {
 	bindings, err := s.Bindings(ctx)
 	for _, b := range bindings {
-		printStatus(env, b)
+		printBinding(env, b)
 	}
 	noteBroken(env, bindings)
 	if err != nil {
 		return err
 	}
-	alerts, err := s.BuildFindings(ctx)
-	for _, alert := range alerts {
-		if alert.Remedy == "" {
-			env.Note("%s", alert.Text)
+	builds, err := s.BuildFindings(ctx)
+	for _, finding := range builds {
+		if finding.Remedy == "" {
+			env.Note("%s", finding.Text)
 		}
 	}
-	noteRemedies(env, alerts)
+	noteRemedies(env, builds)
 	if err != nil {
 		return err
 	}
-	holds, err := s.WakeFindings(ctx)
-	noteRemedies(env, holds)
+	blockers, err := s.WakeFindings(ctx)
+	noteRemedies(env, blockers)
 	return err
 }
 
@@ -98,7 +98,7 @@ func noteRemedies(env *cli.Env, findings []service.Finding) {
 	}
 }
 
-func printStatus(env *cli.Env, b service.Binding) {
+func printBinding(env *cli.Env, b service.Binding) {
 	env.PrintResult(b,
 		"%s\t%s\tqueue=%s\tcursor=%d\tunread=%d\tnext_at=%d\tdropped=%d\terrors=%d\tparked=%d\tlast_error=%s\n",
 		b.Subscription, b.Subscriber, domain.Escape(b.Queue), b.Cursor, b.Unread, b.NextAt,
@@ -115,10 +115,10 @@ func statusError(b app.BindingStatus) string {
 
 // noteBroken prints a note for each subscription whose rules cannot be used (PULL-10).
 func noteBroken(env *cli.Env, bindings []service.Binding) {
-	named := ""
+	lastNoted := ""
 	for _, b := range bindings {
-		if b.Broken != "" && b.Subscription != named {
-			named = b.Subscription
+		if b.Broken != "" && b.Subscription != lastNoted {
+			lastNoted = b.Subscription
 			env.Note("the rules of %s cannot be used: %s", b.Subscription, strings.TrimSpace(b.Broken))
 		}
 	}

@@ -72,13 +72,13 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 		text += part
 	}
 	if text == "" {
-		text = NoMail(env)
+		text = NoMailText(env)
 	}
 	return text, nil
 }
 
-// NoMail returns the text to show while there are neither agents nor queues.
-func NoMail(env *cli.Env) string {
+// NoMailText returns the text to show while there are neither agents nor queues.
+func NoMailText(env *cli.Env) string {
 	if h, ok := env.ConnectedHost(); ok {
 		return "There is no mail yet. " + h.Title + " is set up; to get an agent, run: " + h.Start + "\n"
 	}

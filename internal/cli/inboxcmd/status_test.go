@@ -61,7 +61,7 @@ func TestStatusLineShowsBrokenRulesAndOldQueueNames(t *testing.T) {
 			}
 			if got := printed(t, func(env *cli.Env) {
 				env.JSON = asJSON
-				printStatus(env, service.Binding{BindingStatus: test.status})
+				printBinding(env, service.Binding{BindingStatus: test.status})
 			}); got != want+"\n" {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}

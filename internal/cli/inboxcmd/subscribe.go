@@ -49,7 +49,7 @@ them.`,
   tundish subscribe builds --as fixer
   tundish subscribe --as fixer --recipe github-ci --here`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.asCommand { // both need --recipe
+			if cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.printOnly { // both need --recipe
 				return cli.Operands("[NAME]")(cmd, args)
 			}
 			return cli.Operands("NAME")(cmd, args)
@@ -80,7 +80,7 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 	if !cmd.Flags().Changed("as") {
 		return cli.Missing(cmd, "--as WHO")
 	}
-	if f.recipe.asCommand {
+	if f.recipe.printOnly {
 		printSubscribe(env, wanted.name, f.as, cmd.Flags())
 		return nil
 	}
@@ -264,9 +264,9 @@ type subscribedJSON struct {
 	Notes        []string        `json:"notes,omitempty"`       // as on standard error
 }
 
-func subscribedOf(request app.Subscribe, done app.Subscribed, remarks []string) subscribedJSON {
+func subscribedOf(request app.Subscribe, done app.Subscribed, notes []string) subscribedJSON {
 	return subscribedJSON{
 		request.Name, request.Subscriber, done.Created, done.Replaced, done.MovedFrom, done.Bound,
-		json.RawMessage(done.Rules.JSON()), done.SharedWith, done.Lost, remarks,
+		json.RawMessage(done.Rules.JSON()), done.SharedWith, done.Lost, notes,
 	}
 }

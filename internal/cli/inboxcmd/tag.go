@@ -42,11 +42,11 @@ type Tags []tag
 
 // ID parses an argument that names an item, and keeps its tag for Check.
 func (t *Tags) ID(text string) (int64, error) {
-	named, err := parseTag(text)
-	if err == nil && named.queue != "" {
-		*t = append(*t, named)
+	parsed, err := parseTag(text)
+	if err == nil && parsed.queue != "" {
+		*t = append(*t, parsed)
 	}
-	return named.item, err
+	return parsed.item, err
 }
 
 // IDs parses several arguments.

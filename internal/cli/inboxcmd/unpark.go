@@ -12,7 +12,7 @@ import (
 // Unpark returns the command tundish unpark.
 func Unpark(env *cli.Env) *cobra.Command {
 	var request app.Unpark
-	var named Tags
+	var tags Tags
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "unpark ID... --subscription NAME",
@@ -30,7 +30,7 @@ prints what it has unparked even if it then fails.
 			return requireIDs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if request.Items, err = named.IDs(args); err != nil {
+			if request.Items, err = tags.IDs(args); err != nil {
 				return err
 			}
 			if !cmd.Flags().Changed("subscription") {
@@ -39,7 +39,7 @@ prints what it has unparked even if it then fails.
 			if err := inbox.CheckSubscription(request.Subscription); err != nil {
 				return err
 			}
-			return WithCheckedTags(cmd.Context(), env, named, func(in *app.Inbox) error {
+			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Inbox) error {
 				var done []int64
 				if all {
 					done, err = service.UnparkAll(cmd.Context(), in, request.Subscription)

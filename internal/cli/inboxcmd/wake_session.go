@@ -57,16 +57,16 @@ func muteNotes(env *cli.Env) (restore func(), err error) {
 
 // waitToWake waits until the waiter has woken the session, or the session has ended.
 func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *session.Waiter) error {
-	until := ctx
+	waitCtx := ctx
 	if agentHost.Sessions.TimesOut { // the host's next hook ends this process, which must not happen between the commit and the exit
 		var stop func()
-		until, stop = cli.UntilSignal(ctx)
+		waitCtx, stop = cli.UntilSignal(ctx)
 		defer stop()
-		until, stop = process.UntilEnd(until)
+		waitCtx, stop = process.UntilEnd(waitCtx)
 		defer stop()
 	}
 	err := env.WithService(ctx, service.Waker, func(s *service.Service) error {
-		return s.Wait(until, func(_ context.Context, reopened bool) (app.Step, error) {
+		return s.Wait(waitCtx, func(_ context.Context, reopened bool) (app.Step, error) {
 			if reopened && !env.Absent(ctx) {
 				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // otherwise the first sender would be told that the agent is unknown
 			}
@@ -76,7 +76,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 	switch {
 	case waiter.Printed:
 		return cli.Exit(host.WokeMail)
-	case until.Err() != nil:
+	case waitCtx.Err() != nil:
 		return nil
 	}
 	return err

@@ -12,33 +12,33 @@ import (
 
 // Without these limits, parsing takes quadratic time for some texts.
 const (
-	maxLines  = 5000 // of a message
-	maxBlocks = 5000 // list items of a message
-	maxIndent = 64   // the column of a list marker, which bounds the nesting of lists
-	maxCells  = 5000 // in all tables of a message
+	maxLines     = 5000 // of a message
+	maxListItems = 5000 // list items of a message
+	maxIndent    = 64   // the column of a list marker, which bounds the nesting of lists
+	maxCells     = 5000 // in all tables of a message
 )
 
 // tooComplex reports whether a message has too many lines or list items, or nests too deeply. It
 // counts everything that looks like a list marker, without parsing.
 func tooComplex(message string) bool {
-	blocks := 0
+	items := 0
 	for line := range strings.Lines(message) {
 		start := len(line) - len(strings.TrimLeft(line, " \t\r\n-+*0123456789.)"))
-		markers, word := strings.ReplaceAll(line[:start], "\t", "    "), 0
+		markers, wordColumn := strings.ReplaceAll(line[:start], "\t", "    "), 0
 		for i, c := range markers {
 			switch {
 			case c <= ' ' && i > 0 && strings.ContainsAny(markers[i-1:i], "-+*.)"):
-				blocks++
-				if word > maxIndent {
+				items++
+				if wordColumn > maxIndent {
 					return true
 				}
-				word = i + 1
+				wordColumn = i + 1
 			case c <= ' ':
-				word = i + 1
+				wordColumn = i + 1
 			}
 		}
 	}
-	return blocks > maxBlocks || strings.Count(message, "\n") > maxLines
+	return items > maxListItems || strings.Count(message, "\n") > maxLines
 }
 
 // cellLimit is a paragraph transformer that recognizes tables until they have maxCells cells in
