@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -40,11 +39,10 @@ func (s *Service) WakeFindings(ctx context.Context) ([]Finding, error) {
 
 // weightOf returns the weight of the finding for a blocker.
 func weightOf(reason rules.Reason) Weight {
-	switch {
-	case slices.Contains([]rules.Reason{rules.GitFailed, rules.Dialog, rules.WaiterKilled, rules.NoticeFailed}, reason),
-		slices.Contains([]rules.Reason{rules.LoginRefused, rules.NoCredit, rules.APIError}, reason):
+	switch reason {
+	case rules.GitFailed, rules.Dialog, rules.WaiterKilled, rules.NoticeFailed, rules.LoginRefused, rules.NoCredit, rules.APIError:
 		return Wrong
-	case reason == rules.UsageLimit, reason == rules.RateLimit:
+	case rules.UsageLimit, rules.RateLimit:
 		return Attention
 	}
 	return Transient

@@ -240,8 +240,11 @@ type formTokens struct {
 func (t *formTokens) take(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if token == "" || slices.Contains(t.used, token) {
-		return token == ""
+	if token == "" {
+		return true
+	}
+	if slices.Contains(t.used, token) {
+		return false
 	}
 	t.used = append(t.used[max(0, len(t.used)-1000):], token)
 	return true

@@ -168,11 +168,11 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 
 // readOpenMessages reads a page of the messages that wait for the person (WEB-2).
 func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err error) {
-	for _, d.Skip = range []int{int(min(queryInt(r, "skip"), math.MaxInt)), 0} { // fall back to the first page, because the messages of a later one may all be done
-		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
-		if err != nil || d.Skip == 0 || len(d.Letters) > 0 {
-			break
-		}
+	d.Skip = int(min(queryInt(r, "skip"), math.MaxInt))
+	d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
+	if err == nil && d.Skip != 0 && len(d.Letters) == 0 { // all messages of this page are done, so show the first page
+		d.Skip = 0
+		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Limit: pageMessages})
 	}
 	d.Total, d.Blocking, d.Closed = p.Open, service.Agenda{Messages: d.Letters}.BlockingCount(), map[string]bool{}
 	for _, l := range d.Letters {

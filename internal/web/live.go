@@ -68,7 +68,8 @@ func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 	for tick := time.Tick(checkInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		version := [2]any{stored, s.Sessions.Version(s.Now())}
-		if err == nil && version != seen || time.Since(changedAt) > refreshInterval {
+		hasChanged := err == nil && version != seen
+		if hasChanged || time.Since(changedAt) > refreshInterval {
 			seen, changedAt = version, time.Now()
 			changed()
 		} else {

@@ -26,6 +26,9 @@ const startWait = 400 * time.Millisecond
 // forever is the limit for a caller that cannot do without the value.
 const forever = time.Hour
 
+// slowStreak is how many slow readings in a row make a cache space its readings out.
+const slowStreak = 3
+
 // cache holds the latest result of read, which covers the whole database and can be slow.
 // Concurrent requests share one reading. If readings are slow, they are spaced out, and requests
 // get the previous result. It is safe for concurrent use.
@@ -62,7 +65,8 @@ type outboxSnapshot struct {
 // returns the previous value, which is nil before the first reading has ended.
 func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
-	latest, nextReadAt, tooSlowToWait := s.latest, s.nextReadAt, limit == pageWait && s.slowReadings >= 3
+	latest, nextReadAt := s.latest, s.nextReadAt
+	tooSlowToWait := limit == pageWait && s.slowReadings >= slowStreak
 	if s.err != nil { // wait for a new reading, because the error may be over
 		limit, tooSlowToWait = forever, false
 	}
@@ -129,7 +133,7 @@ func (s *cache[T]) getAny(ctx context.Context, limit time.Duration) (*T, error) 
 func (s *cache[T]) waitUntilFresh(ctx context.Context, over <-chan struct{}) {
 	s.mu.Lock()
 	delay := time.Until(s.nextReadAt)
-	if s.slowReadings < 3 {
+	if s.slowReadings < slowStreak {
 		delay = 0
 	}
 	s.mu.Unlock()

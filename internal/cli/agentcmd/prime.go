@@ -34,7 +34,7 @@ if there is one.`,
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			text := primeText + flagsLine(env)
-			if as == "" && len(text) > 700 {
+			if as == "" && len(text) > anonymousPrimeBytes {
 				text = primeText // the path of the database can be long
 			}
 			env.Print("%s", text)
@@ -72,6 +72,9 @@ func flagsLine(env *cli.Env) string {
 	}
 	return "Add to each of these commands: " + flags + "\n"
 }
+
+// anonymousPrimeBytes is the most that prime prints without a name.
+const anonymousPrimeBytes = 700
 
 // primeBytes is the most that prime prints for a named agent (MSG-7).
 const primeBytes = 2000

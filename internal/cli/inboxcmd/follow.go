@@ -68,7 +68,8 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			}
 			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
 			notedSkips.note(env, pulled.Skipped)
-			if errors.Is(err, errSlowReader) || domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded) {
+			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
+			if errors.Is(err, errSlowReader) || writeTimedOut {
 				out.resume()
 				continue
 			}

@@ -77,7 +77,8 @@ func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err er
 		return h, false, cli.Usage("use one of "+strings.Join(host.Names(), ", "), "there is no host %q", f.host)
 	}
 	for _, name := range f.recipes {
-		if !f.auto && name != recipes.Watch || !recipes.HasBranchEvents(name) {
+		lacksAuto := !f.auto && name != recipes.Watch
+		if lacksAuto || !recipes.HasBranchEvents(name) {
 			return h, false, cli.Usage("give --auto and a recipe such as github-ci", "the events of %q cannot go to the session on their branch", domain.Shorten(name))
 		}
 	}

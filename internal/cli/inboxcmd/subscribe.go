@@ -226,7 +226,8 @@ func (f *subscribeFlags) withExpressionFlag(err error) error {
 		return err
 	}
 	flag := "--template"
-	if broken.Text == f.filter || broken.Text != f.template && strings.HasPrefix(f.filter, broken.Text) { // the error has only the start of a long expression
+	isStartOfFilter := broken.Text != f.template && strings.HasPrefix(f.filter, broken.Text) // the error has only the start of a long expression
+	if broken.Text == f.filter || isStartOfFilter {
 		flag = "--filter"
 	}
 	return &domain.Error{Code: domain.CodeOf(err), Text: flag, Err: err}

@@ -65,7 +65,10 @@ session, or when the session is not interactive, as with "claude -p".`,
 				return err
 			}
 			waking := flags.wakeHook(env, agentHost)
-			if waking.Nameless() || flags.transcript == "" && env.YieldsToOtherHook(agentHost, flags.plugin) {
+			if waking.Nameless() {
+				return nil
+			}
+			if flags.transcript == "" && env.YieldsToOtherHook(agentHost, flags.plugin) {
 				return nil
 			}
 			waking.Every, waking.EagerRoutes = every, !cmd.Flags().Changed("every")
