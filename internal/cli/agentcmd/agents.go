@@ -28,9 +28,9 @@ agent's next prompt or pull. For a person, it says "you" or "web page".
 
 Sessions on this machine are shown with their host, folder, branch and state:
 working, idle, waiting for a reply or at a dialog, limited until its usage limit
-resets, stopped by an error, paused, or closed. The other branches that an open
-session has pushed follow. A closed session stays listed for a week, or as long
-as it has unread messages.`,
+resets, stopped by an error, paused, or closed. Any other branches that an open
+session has pushed are listed with it. A closed session stays listed for a week,
+or as long as it has unread messages.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

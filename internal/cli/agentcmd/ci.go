@@ -16,8 +16,8 @@ func CI(env *cli.Env) *cobra.Command {
 Run it in an agent's session after a push, then end the turn. Mail wakes the
 session at the first failure, and with the verdict when all checks have finished.
 The verdict names what failed, was skipped, waits for approval or cannot be seen.
-Until a pass, the request follows reruns and the session's next push of the branch.
-It also outlasts a sleep, and a time in which GitHub is unreachable.
+Until the checks pass, the request also covers reruns and the session's next push
+of the branch. It stays open while the machine sleeps or GitHub is unreachable.
 
 This needs "tundish init --github --wake". See "tundish docs how-to-ci".`,
 		Example: `  git push && tundish ci`,

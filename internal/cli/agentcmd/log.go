@@ -33,9 +33,10 @@ pushes, results of checks, reviews, messages, each wake-up with its cause, mail
 that had to wait and why, and errors of hooks and waiters. Notes at the end say
 what still needs you.
 
-WHO selects one agent, also if its session is closed. Without --since, the last
-50 events are shown. "tundish show ID" prints all of the mail that a line calls
-#ID. When piped, a line has the time, the agent and the text, separated by tabs.`,
+WHO selects one agent, even if its session is closed. Without --since, the last
+50 events are shown. Where a line mentions #ID, "tundish show ID" prints that
+mail in full. When piped, each line has the time, the agent and the text,
+separated by tabs.`,
 		Example: `  tundish log --since 12h
   tundish log app.claude
   tundish log --since 7d --jq 'select(.kind == "woken") | .agent'`,

@@ -21,9 +21,9 @@ func Pause(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pause [DURATION | --lift] [NAME]",
 		Short: "Stop wake-ups for some time",
-		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d. This holds
-at once, for all your sessions on this machine, or for those with the name or
-the role NAME. It also holds for sessions that you start later.
+		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d. The pause
+starts at once. It applies to all your sessions on this machine, or only to those
+whose name or role is NAME, including sessions that you start later.
 
 Mail still comes with prompts and tool calls, but does not keep a turn going.
 When the pause ends or is lifted, waiting mail wakes its session. A new pause can

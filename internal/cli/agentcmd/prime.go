@@ -44,7 +44,7 @@ if there is one.`,
 			return primeAgent(cmd.Context(), env, as, primeBytes-len(text))
 		},
 	})
-	cmd.Flags().StringVar(&as, "as", "", "the agent `WHO` reads this")
+	cmd.Flags().StringVar(&as, "as", "", "write the introduction for the agent `WHO`")
 	return cmd
 }
 

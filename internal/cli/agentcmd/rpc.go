@@ -39,7 +39,7 @@ workers, backoff and drain; see tundish docs how-to-python. It sends the notific
 "handle" for each item, and renews the lease until you call finish with its "job". With
 "error", the item is retried; otherwise it is acked. The notification "abort" asks
 you to finish a job early. To stop, send notifications/cancelled with the call's id as
-"requestId". Then, and at a signal, consume waits for the open jobs.
+"requestId". After that, or after a signal, consume waits for the open jobs.
 finish also takes "park": true, or a duration as "retry_after". dead_letters takes
 "subscription" and "limit"; unpark takes "subscription", and "ids" or "all".
 
@@ -58,6 +58,6 @@ For consume it is "worker".`,
 			return serve(cmd.Context(), env, netprogram.ServerDeps{Subscriber: as, Person: cli.Person("")}, "JSON-RPC requests, one a line", env.Net.ServeMethods)
 		},
 	}
-	cmd.Flags().StringVar(&as, "as", "", "the subscriber `WHO` of calls that name none")
+	cmd.Flags().StringVar(&as, "as", "", "the default subscriber `WHO`, for calls without \"as\"")
 	return cmd
 }

@@ -37,10 +37,10 @@ line. On a terminal, the line also says who got the message.
 Replies go to ME, which defaults to TUNDISH_AS, then the calling session, then
 your login name.
 
---wait blocks until a reply arrives and prints only that. If it is not from WHO,
-standard error names the sender. On timeout the command exits 1, and a late
-reply arrives as ordinary mail. If WHO is waiting for you, directly or through
-others, it exits 1 immediately and names the message to answer first.`,
+--wait blocks until a reply arrives and prints only the reply. If that is not
+from WHO, standard error names the sender. On timeout the command exits 1, and a
+late reply arrives as ordinary mail. If WHO is waiting for you, directly or
+through others, the command exits 1 at once and names the message to answer first.`,
 		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
   verdict=$(tundish send reviewer --wait 10m 'may I merge feat/x?')`,

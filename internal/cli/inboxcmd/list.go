@@ -33,8 +33,8 @@ lines, oldest first. Nothing is marked as read.
 --parked lists a subscription's dead letters: items whose last attempt failed.
 unpark makes them deliverable again.
 
---scheduled lists items to be published later, soonest first. "scheduled" is the
-number to pass to unschedule, and "at" is the time.`,
+--scheduled lists items to be published later, soonest first. In each line,
+"scheduled" is the number to pass to unschedule, and "at" is the time.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds

@@ -85,7 +85,7 @@ func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.name, "recipe", "", "take queue, filter and template from this `RECIPE`, such as github-ci; other flags override them")
 	flags.BoolVar(&f.here, "here", false, "with --recipe: only for the current repository and branch")
 	flags.BoolVar(&f.printOnly, "print", false, "with --recipe: print the equivalent command and change nothing")
-	flags.BoolVar(&f.renew, "renew", false, "replace the recipe of an earlier release with the current one; the branch and the other rules stay")
+	flags.BoolVar(&f.renew, "renew", false, "update the subscription to this release's version of its recipe, keeping its branch and other rules")
 }
 
 // subscriptionName is the name that subscribe wants to use. With --here, it also holds the

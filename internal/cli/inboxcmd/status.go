@@ -20,7 +20,7 @@ func Status(env *cli.Env) *cobra.Command {
 		Short: "Show what needs you, the agents and the queues",
 		Long: `On a terminal, show your open messages and anything else that needs attention,
 such as dead letters and unread queues, followed by agents, sessions and queues.
-It also says why unread mail has not woken a session, and what helps.
+It also says why unread mail has not woken a session, and what to do about it.
 You are TUNDISH_AS, or else your login name. --all adds subscriptions and
 leases.
 

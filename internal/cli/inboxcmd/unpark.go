@@ -54,7 +54,7 @@ prints what it has unparked even if it then fails.
 		},
 	}
 	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` in which they are parked")
-	cmd.Flags().BoolVar(&all, "all", false, "unpark every parked item; give no ID then")
+	cmd.Flags().BoolVar(&all, "all", false, "unpark every parked item, instead of those given by ID")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 	return cmd
 }

@@ -41,7 +41,7 @@ func Wake(env *cli.Env) *cobra.Command {
 plugins that "tundish init HOST --wake" installs. HOST is one of
 ` + host.WakeableList() + `.
 
-Each wake-up costs a model request, so they are rate limited: see
+Wake-ups are rate limited, because each costs a model request: see
 "tundish docs how-to-wake".
 
 Exits 0 when the host exits, when another process takes over the
@@ -77,7 +77,7 @@ session, or when the session is not interactive, as with "claude -p".`,
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO` of sessions that have no name of their own")
+	cmd.Flags().StringVar(&flags.as, "as", "", "use the name `WHO` for sessions that have none of their own")
 	cmd.Flags().BoolVar(&flags.auto, "auto", false, "name each session after its worktree and its host")
 	cmd.Flags().StringVar(&flags.every, "every", "1m", "wake at most once in this `DURATION`, except for messages")
 	cmd.Flags().StringArrayVar(&flags.only, "only", nil, "wake only for items of the subscription `NAME`; repeatable")
