@@ -85,7 +85,7 @@ func ownLines(t *testing.T) []string {
 			t.Fatalf("the mail lacks %q:\n%s", kind, mail)
 		}
 	}
-	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.Again +
+	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.RepeatNote +
 		"tundish: subscription=ci subscriber=fixer delivered=1 more=0\n" +
 		"[mail:fixer#2] from ann; to answer: tundish reply 2 '…'\n"
 	lines := strings.Split(frame+unmarked(mail+"\n"+strings.ReplaceAll(mail, "[github-watch#1] ", "")), "\n")

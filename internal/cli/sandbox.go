@@ -23,7 +23,7 @@ import (
 // line, so it cannot see a --db or --config after the command's name.
 func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	namesInbox := env.global.database != "" || env.global.config != ""
-	if !namesInbox || cmd.Parent() != cmd.Root() || !slices.Contains(settings.Verbs(), cmd.Name()) {
+	if !namesInbox || cmd.Parent() != cmd.Root() || !slices.Contains(settings.AllowedCommands(), cmd.Name()) {
 		return nil
 	}
 	if cmd.Flags().Changed("hook") && host.InHook(env.Getenv) {

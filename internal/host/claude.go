@@ -18,24 +18,24 @@ import (
 func ClaudeCode() Host {
 	return Host{
 		Name: "claude-code", Title: "Claude Code", Proven: true,
-		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
-		Environment: "CLAUDE_ENV_FILE", ProjectVariable: "CLAUDE_PROJECT_DIR",
+		MaxBytes: MaxTextBytes, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		EnvFileVariable: "CLAUDE_ENV_FILE", ProjectVariable: "CLAUDE_PROJECT_DIR",
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Opens: true, Hooked: true},
 			{Name: "UserPromptSubmit", Form: Envelope, Hooked: true},
 			{Name: "PreToolUse", Form: Envelope},
 			{Name: "PostToolUse", Form: Envelope},
 			{Name: "PostToolBatch", Form: Envelope, Hooked: true},
-			{Name: "SubagentStart", Form: Envelope, Child: true},
-			{Name: "SubagentStop", Form: Envelope, Child: true, Continues: true},
+			{Name: "SubagentStart", Form: Envelope, AboutSubagent: true},
+			{Name: "SubagentStop", Form: Envelope, AboutSubagent: true, Continues: true},
 			{Name: "Stop", Form: Envelope, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{
-			Short: "claude", Resume: "claude --resume", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
-			Script: []string{"--input-format"},
-			Start:  "SessionStart", End: EndEvent,
+			ShortName: "claude", Resume: "claude --resume", ConversationVariable: "CLAUDE_CODE_SESSION_ID", ProcessVariable: "CLAUDE_PID", FolderVariable: "CLAUDE_PROJECT_DIR",
+			ScriptArgs: []string{"--input-format"},
+			StartEvent: "SessionStart", EndEvent: EndEvent,
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure,
-			Stderr: true, TimesOut: true, HereDocuments: true,
+			WakesByStderr: true, TimesOut: true, HereDocuments: true,
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}},
 	}

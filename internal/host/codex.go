@@ -23,22 +23,22 @@ const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to t
 func Codex() Host {
 	return Host{
 		Name: "codex", Title: "Codex CLI", Proven: true,
-		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		MaxBytes: MaxTextBytes, Stdin: true, ReportsSubagents: true, Wakeable: true,
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Hooked: true},
 			{Name: "UserPromptSubmit", Form: Envelope, Hooked: true},
 			{Name: "PreToolUse", Form: Envelope},
 			{Name: "PostToolUse", Form: Envelope, Hooked: true},
-			{Name: "SubagentStart", Form: Envelope, Child: true},
-			{Name: "SubagentStop", Form: Block, Child: true, Continues: true},
+			{Name: "SubagentStart", Form: Envelope, AboutSubagent: true},
+			{Name: "SubagentStop", Form: Block, AboutSubagent: true, Continues: true},
 			{Name: "Stop", Form: Block, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{
-			Short: "codex", Resume: "codex resume", ID: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true,
-			Batch:  []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
-			Server: []string{"app-server"},
-			Shared: []string{"--managed-daemon", "unix://"},
-			Start:  "SessionStart", End: EndEvent, Dialog: "PermissionRequest",
+			ShortName: "codex", Resume: "codex resume", ConversationVariable: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true,
+			BatchArgs:        []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
+			ServerArgs:       []string{"app-server"},
+			SharedServerArgs: []string{"--managed-daemon", "unix://"},
+			StartEvent:       "SessionStart", EndEvent: EndEvent, DialogEvent: "PermissionRequest",
 			Trace:    func(_ string, _ func(string) string, _ int, in Input) string { return in.Transcript },
 			Activity: codexActivity, StillAsks: codexStillAsks, Failure: codexFailure,
 			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, Notify: notifyCodex,
@@ -150,8 +150,8 @@ func codexThreads(transcript string, ofTerminals bool) map[string]time.Time {
 	locks, _ := os.ReadDir(filepath.Join(home, "thread-writer-locks"))
 	for _, lock := range locks {
 		id := strings.TrimSuffix(lock.Name(), ".lock")
-		_, other := os.Stat(filepath.Join(home, "tui-thread-reference-capabilities", id))
-		if info, err := lock.Info(); err == nil && (other == nil) == ofTerminals {
+		_, statErr := os.Stat(filepath.Join(home, "tui-thread-reference-capabilities", id))
+		if info, err := lock.Info(); err == nil && (statErr == nil) == ofTerminals {
 			loaded[id] = info.ModTime()
 		}
 	}

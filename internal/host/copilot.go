@@ -5,7 +5,7 @@ package host
 func Copilot() Host {
 	return Host{
 		Name: "copilot", Title: "GitHub Copilot CLI", Proven: true,
-		MaxBytes: Budget, Stdin: true, Wakeable: true,
+		MaxBytes: MaxTextBytes, Stdin: true, Wakeable: true,
 		Events: []Event{
 			{Name: "sessionStart", Form: Addition, Hooked: true},
 			{Name: "userPromptSubmitted", Form: Addition, Hooked: true},
@@ -15,8 +15,8 @@ func Copilot() Host {
 			{Name: "agentStop", Form: Block, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{
-			Short: "copilot", ID: "COPILOT_AGENT_SESSION_ID", Folder: "COPILOT_PROJECT_DIR",
-			Batch: []string{"-p", "--prompt"}, Server: []string{"--acp"}, Start: "sessionStart",
+			ShortName: "copilot", ConversationVariable: "COPILOT_AGENT_SESSION_ID", FolderVariable: "COPILOT_PROJECT_DIR",
+			BatchArgs: []string{"-p", "--prompt"}, ServerArgs: []string{"--acp"}, StartEvent: "sessionStart",
 		},
 	}
 }

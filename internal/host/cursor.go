@@ -9,7 +9,7 @@ const cursorTurns = 5
 // message that follows a turn. beforeSubmitPrompt is left out, because it takes no text for the model.
 func Cursor() Host {
 	return Host{
-		Name: "cursor", Title: "Cursor", MaxBytes: Budget, Stdin: true,
+		Name: "cursor", Title: "Cursor", MaxBytes: MaxTextBytes, Stdin: true,
 		Events: []Event{
 			{Name: "sessionStart", Form: Context, Hooked: true},
 			{Name: "postToolUse", Form: Context, Hooked: true},

@@ -13,22 +13,22 @@ import (
 // ownerVariable is set in an agent's shell, to the agent's name, an @, and the process id of its host.
 const ownerVariable = "TUNDISH_SESSION"
 
-// Inherits reports whether a host's process has inherited its name from the shell of another agent, which
+// InheritsName reports whether a host's process has inherited its name from the shell of another agent, which
 // started it (SES-6).
-func Inherits(name string, process int, getenv func(string) string) bool {
+func InheritsName(name string, process int, getenv func(string) string) bool {
 	owner, found := strings.CutPrefix(getenv(ownerVariable), name+"@")
 	return found && owner != strconv.Itoa(process)
 }
 
 // TellShell writes the agent's name into the environment of its session's shell, so that messages from
 // there have the right sender (NAME-4). It does nothing unless the host has a file for that; see
-// Host.Environment.
+// Host.EnvFileVariable.
 func (h Host) TellShell(name string, getenv func(string) string) error {
-	if h.Environment == "" || getenv(h.Environment) == "" {
+	if h.EnvFileVariable == "" || getenv(h.EnvFileVariable) == "" {
 		return nil
 	}
-	path, set := getenv(h.Environment), "export "+NameVariable+"="
-	if process, err := strconv.Atoi(getenv(h.Sessions.Process)); err == nil {
+	path, set := getenv(h.EnvFileVariable), "export "+NameVariable+"="
+	if process, err := strconv.Atoi(getenv(h.Sessions.ProcessVariable)); err == nil {
 		name += " " + ownerVariable + "=" + name + "@" + strconv.Itoa(process)
 	}
 	text, err := os.ReadFile(path)

@@ -30,8 +30,8 @@ type Event struct {
 	// Opens is true if a session begins here, before any prompt. Mail can wake an interactive session, so
 	// in one of those the hook pulls nothing (HOOK-1).
 	Opens bool
-	// Child is true if the event is about a subagent (HOOK-3).
-	Child bool
+	// AboutSubagent is true if the event is about a subagent (HOOK-3).
+	AboutSubagent bool
 	// Hooked is true if init installs a hook for the event.
 	Hooked bool
 }
@@ -59,17 +59,17 @@ func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why str
 	e, ok = h.Event(name)
 	const long = "standard input is longer than the 1 MiB that a hook reads; the mail waits for the next event"
 	switch {
-	case !ok && in.Long:
+	case !ok && in.TooLong:
 		return e, long, false
 	case !ok && in.Partial:
 		return e, "standard input was not one whole JSON object with a hook_event_name", false
 	case !ok && name == "":
-		return e, "neither " + cmp.Or(h.Variable, "hook_event_name on standard input") + " nor --event names an event", false
+		return e, "neither " + cmp.Or(h.EventVariable, "hook_event_name on standard input") + " nor --event names an event", false
 	case !ok:
 		return e, h.Name + " takes no text at the event " + name + ", but at " + strings.Join(h.EventNames(), ", "), false
-	case !subagents && (in.Subagent || e.Child):
+	case !subagents && (in.Subagent || e.AboutSubagent):
 		return e, "", false
-	case !subagents && in.Long && h.ReportsSubagents:
+	case !subagents && in.TooLong && h.ReportsSubagents:
 		return e, long, false
 	case !subagents && in.Partial && h.ReportsSubagents:
 		return e, "standard input was not one whole JSON object, so that a subagent could not be told", false

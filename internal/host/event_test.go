@@ -16,14 +16,14 @@ func TestEachHostsOutputHasItsRecordedForm(t *testing.T) {
 	for _, name := range host.Names() {
 		h, _ := host.Find(name)
 		var got strings.Builder
-		fmt.Fprintf(&got, "proven=%t stdin=%t tells_of_subagents=%t max_bytes=%d variable=%s\n", h.Proven, h.Stdin, h.ReportsSubagents, h.MaxBytes, h.Variable)
+		fmt.Fprintf(&got, "proven=%t stdin=%t tells_of_subagents=%t max_bytes=%d variable=%s\n", h.Proven, h.Stdin, h.ReportsSubagents, h.MaxBytes, h.EventVariable)
 		events := h.Events
 		if events == nil {
 			e, _ := h.Event("anything")
 			events = []host.Event{e}
 		}
 		for _, e := range events {
-			fmt.Fprintf(&got, "\n%s continues=%t child=%t\n%s", e.Name, e.Continues, e.Child, e.Wrap("Mail \"x\" <b>\n"))
+			fmt.Fprintf(&got, "\n%s continues=%t child=%t\n%s", e.Name, e.Continues, e.AboutSubagent, e.Wrap("Mail \"x\" <b>\n"))
 			if empty := e.Wrap(""); len(empty) > 0 {
 				t.Errorf("%s %s prints %s of nothing", name, e.Name, empty)
 			}
@@ -67,8 +67,8 @@ func TestEventAndSubagentDecideWhetherAHookPulls(t *testing.T) {
 		{name: "claude-code", in: host.Input{Partial: true}, why: "not one whole JSON object with a hook_event_name"},
 		{name: "codex", in: host.Input{Event: "UserPromptSubmit", Subagent: true}},
 		{name: "codex", in: host.Input{Event: "PostToolBatch"}, why: "PostToolBatch"},
-		{name: "claude-code", in: host.Input{Partial: true, Long: true}, why: "1 MiB"},
-		{name: "claude-code", in: host.Input{Event: "Stop", Partial: true, Long: true}, why: "1 MiB"},
+		{name: "claude-code", in: host.Input{Partial: true, TooLong: true}, why: "1 MiB"},
+		{name: "claude-code", in: host.Input{Event: "Stop", Partial: true, TooLong: true}, why: "1 MiB"},
 		{name: "gemini", in: host.Input{Event: "AfterTool", Partial: true}, want: "AfterTool"},
 		{name: "opencode", in: host.Input{Event: "chat.message", Subagent: true}},
 		{name: "gaff", in: host.Input{Event: "prompt"}, given: "stop", want: "prompt"},

@@ -54,7 +54,7 @@ func checkInput(t *testing.T, name, event, file, text string) {
 	var in host.Input
 	if path.Ext(file) == ".env" {
 		for line := range strings.Lines(text) {
-			if value, ok := strings.CutPrefix(line, h.Variable+"="); ok && h.Variable != "" {
+			if value, ok := strings.CutPrefix(line, h.EventVariable+"="); ok && h.EventVariable != "" {
 				in.Event = strings.TrimSpace(value)
 			}
 		}

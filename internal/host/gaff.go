@@ -4,7 +4,7 @@ package host
 // standard input, and cuts their output at the size in its configuration.
 func Gaff() Host {
 	return Host{
-		Name: "gaff", Title: "gaff", Proven: true, Variable: "GAFF_EVENT",
+		Name: "gaff", Title: "gaff", Proven: true, EventVariable: "GAFF_EVENT",
 		Events: []Event{
 			{Name: "session_start", Form: Text, Hooked: true},
 			{Name: "prompt", Form: Text, Hooked: true},

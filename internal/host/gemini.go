@@ -4,14 +4,14 @@ package host
 func Gemini() Host {
 	return Host{
 		Name: "gemini", Title: "Gemini CLI", Proven: true,
-		MaxBytes: Budget, Stdin: true, ProjectVariable: "GEMINI_PROJECT_DIR",
+		MaxBytes: MaxTextBytes, Stdin: true, ProjectVariable: "GEMINI_PROJECT_DIR",
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Hooked: true},
 			{Name: "BeforeAgent", Form: Envelope, Hooked: true},
 			{Name: "AfterTool", Form: Envelope, Hooked: true},
 			{Name: "AfterAgent", Form: Deny, Continues: true, Hooked: true},
 		},
-		Sessions: Sessions{Short: "gemini", Folder: "GEMINI_PROJECT_DIR", Batch: []string{"-p", "--prompt"}, Start: "SessionStart"},
+		Sessions: Sessions{ShortName: "gemini", FolderVariable: "GEMINI_PROJECT_DIR", BatchArgs: []string{"-p", "--prompt"}, StartEvent: "SessionStart"},
 		dialect:  dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
 	}
 }

@@ -12,11 +12,11 @@ import "slices"
 // sessions of a user, so in a hook the variable wins over --as (NAME-2).
 const NameVariable = "TUNDISH_AS"
 
-// Budget is the maximum text for a host that takes JSON, in bytes (HOOK-4).
+// MaxTextBytes is the maximum text for a host that takes JSON, in bytes (HOOK-4).
 //
 // These hosts cut a text at 10,000 characters or bytes after they have decoded the JSON. 9,000 bytes are at
 // most 9,000 characters, and leave space for the text that a host adds.
-const Budget = 9000
+const MaxTextBytes = 9000
 
 // Host describes a program that runs hooks.
 type Host struct {
@@ -37,8 +37,8 @@ type Host struct {
 
 	// These name environment variables of a hook. Each is empty if the host sets no such variable.
 
-	Variable        string // holds the event's name
-	Environment     string // names a file that the session's shell reads (NAME-4)
+	EventVariable   string // holds the event's name
+	EnvFileVariable string // names a file that the session's shell reads (NAME-4)
 	ProjectVariable string // names the project's folder in hooks, and is not set in the agent's shell
 
 	// Sessions describes what the host reveals about its sessions.

@@ -17,7 +17,7 @@ type Input struct {
 	Subagent bool   // the hook runs inside a subagent (HOOK-3)
 	Ending   bool   // the turn ends, whatever a hook prints
 	Partial  bool   // the input was not empty, but not a complete JSON object
-	Long     bool   // the input is Partial because it exceeds maxInputBytes
+	TooLong  bool   // the input is Partial because it exceeds maxInputBytes
 
 	Session    string // the id of the conversation
 	Folder     string // the agent's current working folder
@@ -53,7 +53,7 @@ func Read(r io.Reader) Input {
 		_ = buffered.UnreadRune() // it was just read
 	}
 	in := readObject(buffered)
-	in.Long = in.Partial && limited.N == 0
+	in.TooLong = in.Partial && limited.N == 0
 	return in
 }
 

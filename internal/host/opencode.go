@@ -7,13 +7,13 @@ import "encoding/json"
 func Opencode() Host {
 	return Host{
 		Name: "opencode", Title: "opencode", Proven: true,
-		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		MaxBytes: MaxTextBytes, Stdin: true, ReportsSubagents: true, Wakeable: true,
 		Events: []Event{
 			{Name: "chat.message", Form: Text, Hooked: true},
 			{Name: "tool.execute.after", Form: Text, Hooked: true},
 			{Name: "session.idle", Form: Text, Continues: true, Hooked: true},
 		},
-		Sessions: Sessions{Short: "opencode", Process: "OPENCODE_PID", Batch: []string{"run"}, Server: []string{"serve", "web", "acp"}},
+		Sessions: Sessions{ShortName: "opencode", ProcessVariable: "OPENCODE_PID", BatchArgs: []string{"run"}, ServerArgs: []string{"serve", "web", "acp"}},
 		dialect:  dialect{readMember: readOpencodeMember},
 	}
 }

@@ -8,14 +8,14 @@ package host
 func Pi() Host {
 	return Host{
 		Name: "pi", Title: "pi", Proven: true,
-		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		MaxBytes: MaxTextBytes, Stdin: true, ReportsSubagents: true, Wakeable: true,
 		Events: []Event{
 			{Name: "session_start", Form: Text, Opens: true, Hooked: true},
 			{Name: "before_agent_start", Form: Text, Hooked: true},
 			{Name: "turn_end", Form: Text, Hooked: true},
 			{Name: "agent_before_settle", Form: Text, Continues: true, Hooked: true},
 		},
-		Sessions: Sessions{Short: "pi", ID: "PI_SESSION_ID", Process: "TUNDISH_PI_PID", Start: "session_start", Mode: piMode},
+		Sessions: Sessions{ShortName: "pi", ConversationVariable: "PI_SESSION_ID", ProcessVariable: "TUNDISH_PI_PID", StartEvent: "session_start", Mode: piMode},
 		dialect:  dialect{shellTools: []string{"bash", "powershell"}},
 	}
 }

@@ -7,26 +7,26 @@ import (
 
 // Sessions describes what a host reveals about its sessions. Each field may be empty.
 type Sessions struct {
-	Short  string // ends the names of its sessions, as in app.claude
-	Resume string // the command that resumes a conversation, without its id; empty if there is none
+	ShortName string // ends the names of its sessions, as in app.claude
+	Resume    string // the command that resumes a conversation, without its id; empty if there is none
 
 	// Variables of the environment.
-	ID      string // has the id of the conversation
-	Process string // has the id of the host's process
-	Folder  string // has the folder in which the session began
+	ConversationVariable string // has the id of the conversation
+	ProcessVariable      string // has the id of the host's process
+	FolderVariable       string // has the folder in which the session began
 
 	// Arguments of the host's process.
-	Batch  []string // each makes it a run that nobody attends
-	Server []string // each makes it a server for many sessions
-	Shared []string // each makes it the server that runs the conversations of terminals
-	Script []string // each makes it a run to which a program may send further prompts
+	BatchArgs        []string // each makes it a run that nobody attends
+	ServerArgs       []string // each makes it a server for many sessions
+	SharedServerArgs []string // each makes it the server that runs the conversations of terminals
+	ScriptArgs       []string // each makes it a run to which a program may send further prompts
 
 	// Detached says that conversations run in a server, apart from the terminal or app that shows
 	// them, and go on there after the user has left. Such a host needs Loaded, Opening and FolderOf.
 	Detached bool
 
-	Start string // the event at which a conversation begins
-	End   string // the event at which a hook closes the session; see [Host.HooksEnd]
+	StartEvent string // the event at which a conversation begins
+	EndEvent   string // the event at which a hook closes the session; see [Host.HooksEnd]
 
 	// Mode reports how the host runs, if the environment tells.
 	Mode func(getenv func(string) string) Mode
@@ -34,10 +34,10 @@ type Sessions struct {
 	Trace func(home string, getenv func(string) string, process int, in Input) string
 	// Activity reports whether a turn is under way, and what the host asks its user.
 	Activity func(trace string, now time.Time) (busy bool, dialog string)
-	// Dialog is the event before a permission prompt, if Activity cannot see those. StillAsks then
+	// DialogEvent is the event before a permission prompt, if Activity cannot see those. StillAsks then
 	// reports whether the prompt that it has announced at some time is unanswered.
-	Dialog    string
-	StillAsks func(trace string, since time.Time) bool
+	DialogEvent string
+	StillAsks   func(trace string, since time.Time) bool
 	// Failure returns the error that ended the last turn in the lines of a transcript. changed is the
 	// file's modification time.
 	Failure func(lines [][]byte, changed time.Time) Failure
@@ -57,8 +57,8 @@ type Sessions struct {
 	TimesOut bool
 	// HereDocuments says that what --allow writes covers a command with a here-document.
 	HereDocuments bool
-	// Stderr says that the host takes the mail that wakes a session from standard error.
-	Stderr bool
+	// WakesByStderr says that the host takes the mail that wakes a session from standard error.
+	WakesByStderr bool
 }
 
 // Mode is how a host runs.
@@ -81,4 +81,6 @@ func (h Host) ModeOf(getenv func(string) string) Mode {
 
 // HooksEnd reports whether the host's sessions get a hook at EndEvent that closes them. auto is true for
 // hooks with --auto. A session with a role needs no such hook, unless the host's process can outlive it.
-func (h Host) HooksEnd(auto bool) bool { return h.Sessions.End != "" && (auto || h.Sessions.Detached) }
+func (h Host) HooksEnd(auto bool) bool {
+	return h.Sessions.EndEvent != "" && (auto || h.Sessions.Detached)
+}

@@ -51,19 +51,19 @@ func Lead(subscriber string, queues []string) string {
 // so the line does not call them data. The user may have sent them, but so can any process under any name.
 func MessageLead(subscriber string) string { return leadStart + subscriber + leadMessages }
 
-// Inherited appends to a first line that the messages up to an id were sent before the session began. It
-// adds at most InheritedBytes (SES-12).
-func Inherited(lead string, id int64) string {
+// WithInheritedNote appends to a first line that the messages up to an id were sent before the session began. It
+// adds at most InheritedNoteBytes (SES-12).
+func WithInheritedNote(lead string, id int64) string {
 	return strings.TrimSuffix(lead, "\n") + " Messages up to #" + strconv.FormatInt(id, 10) + inheritedEnd
 }
 
 const inheritedEnd = " were sent before this session began, and may be meant for an earlier one.\n"
 
-// InheritedBytes is what Inherited may add.
-const InheritedBytes = 36 + len(inheritedEnd)
+// InheritedNoteBytes is what WithInheritedNote may add.
+const InheritedNoteBytes = 36 + len(inheritedEnd)
 
-// Again precedes mail that is repeated after a failed turn (WAKE-10).
-const Again = "An error ended the turn that had this mail, so here it is again.\n"
+// RepeatNote precedes mail that is repeated after a failed turn (WAKE-10).
+const RepeatNote = "An error ended the turn that had this mail, so here it is again.\n"
 
 // LeadBytes returns the size of the longest first line.
 func LeadBytes(subscriber string) int {
@@ -80,9 +80,9 @@ func (e Event) Wrap(text string) []byte {
 	return []byte(values.Replace(string(e.Form)) + "\n")
 }
 
-// Notice is Wrap with a further line that the user sees, but the model does not. Only the hosts that have a
+// WrapWithUserLine is Wrap with a further line that the user sees, but the model does not. Only the hosts that have a
 // plugin of tundish support it.
-func (e Event) Notice(line, text string) []byte {
+func (e Event) WrapWithUserLine(line, text string) []byte {
 	rest := "}\n"
 	if text != "" {
 		rest = "," + string(e.Wrap(text)[1:])

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// WokeMail is the exit code of tundish wake if it has printed mail.
-const WokeMail = 10
+// ExitWithMail is the exit code of tundish wake if it has printed mail.
+const ExitWithMail = 10
 
 // DirectFlag makes tundish wake translate its own exit codes, for a host that runs it without a shell. For
 // other hosts, the shell script in the hook's line does that (WAKE-3).
@@ -23,8 +23,8 @@ func (h Host) WakeUnsupportedReason() string {
 	return "mail cannot wake " + h.Title + " on " + runtime.GOOS + ", which does not tell what a terminal shows; it comes with the next prompt"
 }
 
-// Wakeable returns the names of the hosts whose idle sessions tundish can wake.
-func Wakeable() (names []string) {
+// WakeableNames returns the names of the hosts whose idle sessions tundish can wake.
+func WakeableNames() (names []string) {
 	for _, h := range All() {
 		if h.CanWake() {
 			names = append(names, h.Name)
@@ -45,9 +45,9 @@ func WakeableList() string {
 	return strings.Join(names, ", ")
 }
 
-// WakesFrom returns the end of a sentence about waking, for a host that runs no hook before a session's
+// WakeCondition returns the end of a sentence about waking, for a host that runs no hook before a session's
 // first prompt. For other hosts it returns "".
-func (h Host) WakesFrom() string {
+func (h Host) WakeCondition() string {
 	if h.Sessions.Notify == nil {
 		return ""
 	}

@@ -74,7 +74,7 @@ func (r *Registry) Caller(c Call) Caller {
 // callingSession returns the session of one host that a call comes from, or nil. The process takes
 // precedence over the conversation, which may have been resumed in another process.
 func (r *Registry) callingSession(agentHost host.Host, c Call) *Record {
-	conversation := cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID))
+	conversation := cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ConversationVariable))
 	byConversation := r.Records.ByConversation(agentHost.Name, conversation)
 	if byConversation != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs all conversations
 		return byConversation

@@ -71,7 +71,7 @@ func (d *Delivery) event() rules.HookEvent {
 }
 
 func (d *Delivery) isSessionStart() bool {
-	return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.Start
+	return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.StartEvent
 }
 
 // print writes the hook's output. A hook can print only once, so print chooses among a welcome
@@ -85,7 +85,7 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 	case err != nil:
 		return none, err
 	case notice != "":
-		return none, d.write(d.Event.Notice(notice, greeting))
+		return none, d.write(d.Event.WrapWithUserLine(notice, greeting))
 	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == host.Attended:
 		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
 		return none, d.write(d.Event.Wrap(greeting))
@@ -123,7 +123,7 @@ func (d *Delivery) mayNeedReplay(s *Record) bool { return s.MayRunOffScreen(d.Ho
 // greeting returns the text that introduces tundish to the agent, or "" if none is due. It is due
 // at the start of a conversation, or with the next prompt if the agent has missed it (SES-5).
 func (r *Registry) greeting(d *Delivery, s *Record) string {
-	if !s.NeedsGreeting(d.event(), d.Host.Sessions.Start != "") {
+	if !s.NeedsGreeting(d.event(), d.Host.Sessions.StartEvent != "") {
 		return ""
 	}
 	mayBeUsersProgram := !d.Auto && d.Host.ModeOf(d.Getenv) != host.Attended

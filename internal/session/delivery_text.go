@@ -19,7 +19,7 @@ type deliveryText struct {
 // leadBytes returns the most bytes that render puts before the items.
 func (l *deliveryText) leadBytes() int {
 	if l.session.HasOwnName() {
-		return host.LeadBytes(l.session.Name) + host.InheritedBytes
+		return host.LeadBytes(l.session.Name) + host.InheritedNoteBytes
 	}
 	return host.LeadBytes(l.session.Name)
 }
@@ -53,7 +53,7 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 		lead = host.Lead(l.session.Name, queues)
 	}
 	if l.inherited != 0 {
-		lead = host.Inherited(lead, l.inherited)
+		lead = host.WithInheritedNote(lead, l.inherited)
 	}
 	return lead + text
 }

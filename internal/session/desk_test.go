@@ -146,7 +146,9 @@ func (d desk) claude(folder, name string) *window {
 	return w
 }
 
-func (w *window) show(id string) { w.hook.Input.Session, w.env[w.hook.Host.Sessions.ID] = id, id }
+func (w *window) show(id string) {
+	w.hook.Input.Session, w.env[w.hook.Host.Sessions.ConversationVariable] = id, id
+}
 
 func (w *window) kill() {
 	_ = w.process.Process.Kill()
@@ -157,7 +159,7 @@ func (w *window) kill() {
 func (w *window) fire(event string) string {
 	w.Helper()
 	var out bytes.Buffer
-	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: host.Budget, Program: "tundish"}, Out: &out, Note: w.Logf}
+	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: host.MaxTextBytes, Program: "tundish"}, Out: &out, Note: w.Logf}
 	d.Event, _ = d.Host.Event(event)
 	_, err := w.Deliver(w.Context(), w.inbox, &d)
 	w.must(err)

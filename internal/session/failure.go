@@ -18,7 +18,7 @@ func (r *Registry) saveTurnMail(agentHost host.Host, s *Record, text string, ite
 		return
 	}
 	mail := r.Records.TurnMail(s)
-	if all := r.Records.TurnText(s) + text; len(host.Again+all) <= agentHost.MaxBytes {
+	if all := r.Records.TurnText(s) + text; len(host.RepeatNote+all) <= agentHost.MaxBytes {
 		text, items = all, items+mail.Items
 	}
 	mail.Items = items
@@ -53,7 +53,7 @@ func (r *Registry) failedItems(s *Record) int64 {
 
 // repeatFailedMail passes the mail of a failed turn to write, and counts the repeat.
 func (r *Registry) repeatFailedMail(s *Record, write func(text string) error) error {
-	err := write(host.Again + r.Records.TurnText(s))
+	err := write(host.RepeatNote + r.Records.TurnText(s))
 	if err == nil {
 		r.countRepeat(s)
 	}
@@ -73,7 +73,7 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 	if d.Input.Typed { // for a notice, the history has the wake-up already
 		r.recordDelivery(d, s, nil)
 	}
-	first := greeting + host.Again + r.Records.TurnText(s)
+	first := greeting + host.RepeatNote + r.Records.TurnText(s)
 	if len(first) > d.Pull.MaxBytes/2 {
 		return pulled, r.repeatFailedMail(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 	}

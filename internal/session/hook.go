@@ -42,13 +42,13 @@ func (h *Hook) LeadBytes() int {
 
 // hostPID returns the id of the host's process, or 0 if the host does not provide it.
 func (h *Hook) hostPID() int {
-	fromEnvironment, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
+	fromEnvironment, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.ProcessVariable))
 	return cmp.Or(h.Process, fromEnvironment)
 }
 
 // folder returns the root of the worktree in which the session was started.
 func (h *Hook) folder() string {
-	folder := cmp.Or(h.Getenv(h.Host.Sessions.Folder), h.Input.Folder)
+	folder := cmp.Or(h.Getenv(h.Host.Sessions.FolderVariable), h.Input.Folder)
 	if folder == "" {
 		folder, _ = os.Getwd() // without it the session is in no worktree
 	}
@@ -57,7 +57,9 @@ func (h *Hook) folder() string {
 
 // provesOnScreen reports whether the event proves that its conversation is on the screen: it is a
 // typed prompt or the start of a session.
-func (h *Hook) provesOnScreen() bool { return h.Input.Typed || h.Input.Event == h.Host.Sessions.Start }
+func (h *Hook) provesOnScreen() bool {
+	return h.Input.Typed || h.Input.Event == h.Host.Sessions.StartEvent
+}
 
 // rolesOf reads the roles from the environments of a terminal and its server. It returns the zero
 // value if the system does not expose them.

@@ -124,14 +124,14 @@ func (r *Registry) observeSession(h *Hook) *Record {
 		Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server,
 	}
 	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.IsBatch(agentHost) || h.Input.Unattended()
-	s.Script = s.Headless && p.HasArg(agentHost.Sessions.Script)
+	s.Script = s.Headless && p.HasArg(agentHost.Sessions.ScriptArgs)
 	s.App = agentHost.Sessions.Detached && p.IsServer(agentHost) && !s.Headless
 
 	if h.Process == 0 { // a detached waiter still has the server's environment
 		h.roles = rules.Roles{}
 	}
 	// A conversation in the shared server belongs to the terminal that shows it, if there is one.
-	if s.App && p.HasArg(agentHost.Sessions.Shared) {
+	if s.App && p.HasArg(agentHost.Sessions.SharedServerArgs) {
 		terminal, found := screen.Terminal(r.Records, agentHost, h.Input)
 		h.roles.Server, _ = p.Role()
 		if found {
@@ -180,7 +180,7 @@ func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 // hasInheritedRole reports whether a run has its role only because an agent with that role started
 // it.
 func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
-	if host.Inherits(h.role(), s.Process, h.Getenv) {
+	if host.InheritsName(h.role(), s.Process, h.Getenv) {
 		return true
 	}
 	return slices.ContainsFunc(host.Enclosing(h.Getenv), func(agentHost host.Host) bool {

@@ -86,7 +86,7 @@ func TestMailOffTheScreenComesAgain(t *testing.T) {
 	var opened time.Time
 	w.hook.Host.Sessions.Loaded = func(string) map[string]time.Time { return map[string]time.Time{"new": opened} }
 	w.hook.Host.Sessions.Detached = true
-	w.hook.Host.Sessions.Short, w.env["CLAUDE_CODE_ENTRYPOINT"] = "sleep", "" // the host that runs
+	w.hook.Host.Sessions.ShortName, w.env["CLAUDE_CODE_ENTRYPOINT"] = "sleep", "" // the host that runs
 	w.show("old")
 	w.fire("SessionStart")
 	d.send("app.sleep", "letter 1")

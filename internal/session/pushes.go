@@ -35,7 +35,7 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnConti
 	if len(s.Recipes) == 0 && !awaitsName {
 		return nil, nil
 	}
-	starts := h.Input.Event != "" && h.Input.Event == h.Host.Sessions.Start
+	starts := h.Input.Event != "" && h.Input.Event == h.Host.Sessions.StartEvent
 	step := rules.Step{
 		Now: time.Now().UnixMicro(), Worktree: s.Folder, Subagent: h.Input.Subagent,
 		Beginning: starts || h.Input.IsPrompt() && turnContinues, TurnContinues: turnContinues && !starts,

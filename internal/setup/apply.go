@@ -138,7 +138,7 @@ func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
 	if !turnsOff && !o.Wakes {
 		return
 	}
-	concerns := func(open *session.Record) bool {
+	isAffected := func(open *session.Record) bool {
 		inScope := !r.Place.Project || strings.HasPrefix(open.Folder+"/", git.Worktree(r.Place.Folder)+"/")
 		if open.Host != o.Host.Name || !inScope {
 			return false
@@ -147,7 +147,7 @@ func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
 		place.Folder = open.Folder
 		return !turnsOff || o.Host.StillWakes(place) == nil // its project may have hooks of its own
 	}
-	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().SwitchWaking(ctx, !turnsOff, concerns); err != nil {
+	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().SwitchWaking(ctx, !turnsOff, isAffected); err != nil {
 		o.warn(fmt.Sprintf("waking could not be changed for the open sessions of %s, so restart them: %v", o.Host.Title, err))
 	}
 }

@@ -79,7 +79,7 @@ func (plan *Plan) trial(ctx context.Context, outcomes []*Outcome) *Trial {
 	taken := func(name string) bool {
 		return slices.ContainsFunc(open, func(s *session.Record) bool { return s.Name == name })
 	}
-	name := inbox.SessionName(stem, cmp.Or(best.Host.Sessions.Short, best.Host.Name), taken)
+	name := inbox.SessionName(stem, cmp.Or(best.Host.Sessions.ShortName, best.Host.Name), taken)
 	return &Trial{Agent: name, Start: best.Host.Start, NeedsPrompt: !best.wakesAtStart()}
 }
 
@@ -98,7 +98,7 @@ func (o *Outcome) trialEffort() int {
 
 // wakesAtStart reports whether waiting mail wakes a new session of the host before its first prompt.
 func (o *Outcome) wakesAtStart() bool {
-	start, _ := o.Host.Event(o.Host.Sessions.Start)
+	start, _ := o.Host.Event(o.Host.Sessions.StartEvent)
 	return o.After.Wakes && start.Opens
 }
 

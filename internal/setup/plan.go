@@ -215,7 +215,7 @@ func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 	switch {
 	case !h.CanAllow(place):
 		if allow == settings.On {
-			p.note("--allow changes nothing here; " + h.ByHand())
+			p.note("--allow changes nothing here; " + h.ManualAllowAdvice())
 		}
 		return nil
 	case allow == settings.Off && h.Allowed(place):

@@ -86,7 +86,7 @@ func (m machine) install(t *testing.T, r Request) {
 func (m machine) describe(plan *Plan) (files, text string) {
 	var paths, texts []string
 	for _, change := range plan.Changes() {
-		if change.IsEmpty() || change.Quiet {
+		if change.IsEmpty() || change.IsRecord {
 			continue
 		}
 		path := filepath.ToSlash(change.Path[len(m.home)+1:])

@@ -132,7 +132,7 @@ func namedHost(r Request) (settings.Settings, error) {
 	case err != nil, r.Wake != settings.On:
 		return h, err
 	case !h.CanWake():
-		return h, invalid("leave out --wake, or use "+strings.Join(host.Wakeable(), ", "), "tundish cannot wake an idle session of %s", h.Title)
+		return h, invalid("leave out --wake, or use "+strings.Join(host.WakeableNames(), ", "), "tundish cannot wake an idle session of %s", h.Title)
 	case !h.CanWakeAt(r.Place):
 		return h, invalid("leave --project out", "waking %s needs files in the user's folder, and cannot be set up for one project", h.Title)
 	}

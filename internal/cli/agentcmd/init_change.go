@@ -16,7 +16,7 @@ import (
 func (c *initCall) preview(plan *setup.Plan) error {
 	for _, p := range plan.Hosts {
 		for _, change := range p.Changes {
-			if change.Quiet {
+			if change.IsRecord {
 				continue
 			}
 			if err := previewChange(c.env, change); err != nil {
@@ -64,8 +64,8 @@ func previewChange(env *cli.Env, change *settings.Change) error {
 func sideEffects(change *settings.Change) (lines []string) {
 	if mode, changes := change.Mode(); changes {
 		line := fmt.Sprintf("the permissions of %s become %o", change.Path, mode)
-		if change.Private != "" {
-			line += ": " + change.Private
+		if change.WhyPrivate != "" {
+			line += ": " + change.WhyPrivate
 		}
 		lines = append(lines, line)
 	}
@@ -77,7 +77,7 @@ func sideEffects(change *settings.Change) (lines []string) {
 
 // noteShared prints a note if a file in a repository gets paths of this machine.
 func (c *initCall) noteShared(change *settings.Change) {
-	if !c.project || c.request.Remove || change.IsEmpty() || change.Quiet || change.Removes {
+	if !c.project || c.request.Remove || change.IsEmpty() || change.IsRecord || change.Removes {
 		return
 	}
 	if _, err := os.Stat(filepath.Join(c.request.Place.Folder, ".git")); err == nil {
@@ -87,7 +87,7 @@ func (c *initCall) noteShared(change *settings.Change) {
 
 // confirmChange prints a change, and asks for confirmation on a terminal.
 func confirmChange(env *cli.Env, change *settings.Change, yes bool) error {
-	if change.IsEmpty() || change.Quiet {
+	if change.IsEmpty() || change.IsRecord {
 		return nil
 	}
 	env.Print("%s", change.Diff())
@@ -103,7 +103,7 @@ func confirmChange(env *cli.Env, change *settings.Change, yes bool) error {
 // printChange prints what happened to a file.
 func (c *initCall) printChange(change *settings.Change) {
 	switch {
-	case change.Quiet && !c.request.Remove:
+	case change.IsRecord && !c.request.Remove:
 	case c.request.Remove, change.Undoes, change.Removes:
 		printRemoved(c.env, change)
 	case change.IsEmpty():
@@ -125,7 +125,7 @@ func (c *initCall) printChange(change *settings.Change) {
 // printRemoved prints what was taken out of a file.
 func printRemoved(env *cli.Env, change *settings.Change) {
 	switch {
-	case change.IsEmpty(), change.Quiet:
+	case change.IsEmpty(), change.IsRecord:
 	case change.Removes && change.EditedCopy != "":
 		env.Print("removed %s\n", change.Path)
 	case change.Removes:

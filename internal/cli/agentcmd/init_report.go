@@ -67,7 +67,7 @@ func (c *initCall) printFileSummary(o *setup.Outcome) {
 	var wrote, removed []string
 	for _, change := range o.Changes {
 		switch path := strings.Replace(change.Path, c.request.Place.Home+"/", "~/", 1); {
-		case change.IsEmpty(), change.Quiet:
+		case change.IsEmpty(), change.IsRecord:
 		case change.Removes:
 			removed = append(removed, path)
 		default:
@@ -90,7 +90,7 @@ func (c *initCall) printFileSummary(o *setup.Outcome) {
 // printHostNotes prints how hooks that name sessions work, and what still keeps them from running.
 func (c *initCall) printHostNotes(o *setup.Outcome) {
 	if o.After.Wakes {
-		o.Notes = slices.Insert(o.Notes, 0, "mail wakes idle sessions"+o.Host.WakesFrom()+"; "+setup.WakeCost)
+		o.Notes = slices.Insert(o.Notes, 0, "mail wakes idle sessions"+o.Host.WakeCondition()+"; "+setup.WakeCost)
 	} else if o.Host.CanWakeAt(c.request.Place) {
 		o.Notes = slices.Insert(o.Notes, 0, "mail comes with the next prompt; to let it wake idle sessions, add --wake")
 	}

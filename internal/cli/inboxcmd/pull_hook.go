@@ -118,7 +118,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		// closes. No mail is lost if the host kills the process during that.
 		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
 	}
-	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.Dialog {
+	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.DialogEvent {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
 		return env.Sessions().RecordDialog(ctx, h.Name, in.Session)
@@ -143,7 +143,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	}
 
 	beginsTurn := hook.Input.Typed || hook.Input.Notice
-	mayBeginSession := event.Name == h.Sessions.Start || h.Sessions.Start == "" && hook.Input.Session != ""
+	mayBeginSession := event.Name == h.Sessions.StartEvent || h.Sessions.StartEvent == "" && hook.Input.Session != ""
 	if beginsTurn || mayBeginSession {
 		defer env.StartNotifier(cmd.Context(), func() string { return env.Sessions().KeyOf(&hook) }) // once the session is recorded
 	}
@@ -187,8 +187,8 @@ func hookBudget(h host.Host, given int, set bool) int {
 // It waits no longer than until (HOOK-1).
 func readHookInput(env *cli.Env, h host.Host, until time.Time) host.Input {
 	switch {
-	case h.Variable != "":
-		return host.Input{Event: env.Getenv(h.Variable)}
+	case h.EventVariable != "":
+		return host.Input{Event: env.Getenv(h.EventVariable)}
 	case !h.Stdin || cli.IsTerminal(env.Stdin):
 		return host.Input{}
 	}

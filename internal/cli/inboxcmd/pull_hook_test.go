@@ -128,7 +128,7 @@ func TestHookOutputIsOneBoundedObjectForAnyMail(t *testing.T) {
 			}
 		}
 		args := []string{"pull", "--due", "--as", "hooked", "--hook", "codex"}
-		budget := host.Budget
+		budget := host.MaxTextBytes
 		if rapid.Bool().Draw(t, "given") {
 			given := rapid.IntRange(700, 20_000).Draw(t, "bytes")
 			budget = min(budget, given)

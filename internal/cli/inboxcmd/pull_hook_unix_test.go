@@ -48,7 +48,7 @@ func TestHookInputIsBoundedInTimeAndSize(t *testing.T) {
 	const start, end = `{"hook_event_name":"Stop","x":"`, `"}`
 	for size, long := range map[int]bool{1 << 20: false, 1<<20 + 1: true} {
 		got := host.Read(strings.NewReader(start + strings.Repeat("x", size-len(start+end)) + end))
-		if !reflect.DeepEqual(got, host.Input{Event: "Stop", Partial: long, Long: long}) {
+		if !reflect.DeepEqual(got, host.Input{Event: "Stop", Partial: long, TooLong: long}) {
 			t.Errorf("%d bytes give %+v", size, got)
 		}
 	}

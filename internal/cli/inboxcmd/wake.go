@@ -50,12 +50,12 @@ session, or when the session is not interactive, as with "claude -p".`,
   tundish wake claude-code --as fixer --every 5m --only builds`,
 		Args: cli.Operands("HOST"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return host.Wakeable(), cobra.ShellCompDirectiveNoFileComp
+			return host.WakeableNames(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agentHost, ok := host.Find(args[0])
 			if !ok || !agentHost.CanWake() {
-				return cli.Usage("use one of "+strings.Join(host.Wakeable(), ", "), "tundish cannot wake a session of %q", args[0])
+				return cli.Usage("use one of "+strings.Join(host.WakeableNames(), ", "), "tundish cannot wake a session of %q", args[0])
 			}
 			if flags.direct {
 				return runWaiterAsChild(cmd.Context(), env)
@@ -94,7 +94,7 @@ session, or when the session is not interactive, as with "claude -p".`,
 
 func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHook {
 	hook := session.Hook{Host: agentHost, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
-	hook.Input = host.Input{Session: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ID)), Transcript: f.transcript}
+	hook.Input = host.Input{Session: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ConversationVariable)), Transcript: f.transcript}
 	if agentHost.Sessions.Notify != nil && f.process == 0 {
 		hook.Input = readHookInput(env, agentHost, time.Now().Add(hookInputTime))
 	}
@@ -116,7 +116,7 @@ func runWaiterAsChild(ctx context.Context, env *cli.Env) error {
 	waiter.Stdin, waiter.Stdout, waiter.Stderr = env.Stdin, env.Stdout, env.Stderr
 	err = win.RunTied(waiter)
 	switch ended, ok := errors.AsType[*exec.ExitError](err); {
-	case ok && ended.ExitCode() == host.WokeMail:
+	case ok && ended.ExitCode() == host.ExitWithMail:
 		return cli.Exit(2)
 	case ok:
 		return cli.Exit(1)

@@ -20,7 +20,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 	if _, _, err := env.Configuration(); err != nil {
 		return err
 	}
-	if w.Host.Sessions.Stderr {
+	if w.Host.Sessions.WakesByStderr {
 		if w.Host.ModeOf(env.Getenv) == host.Unstated {
 			if cli.IsTerminal(env.Stdin) {
 				env.Note("%s runs this command in a hook; there is no session to wake here", w.Host.Title)
@@ -75,7 +75,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 	})
 	switch {
 	case waiter.Printed:
-		return cli.Exit(host.WokeMail)
+		return cli.Exit(host.ExitWithMail)
 	case waitCtx.Err() != nil:
 		return nil
 	}

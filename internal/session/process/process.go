@@ -69,7 +69,7 @@ func (p Process) runs(program string) bool {
 }
 
 // Is reports whether a process is a program of the host.
-func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions.Short) }
+func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions.ShortName) }
 
 // HasArg reports whether any of the given flags or subcommands is among the arguments. The value of
 // a flag, such as the name of a profile or a folder, does not count as a subcommand.
@@ -87,15 +87,15 @@ func (p Process) HasArg(words []string) bool {
 
 // IsServer reports whether a process runs many sessions of a host.
 func (p Process) IsServer(agentHost host.Host) bool {
-	return agentHost.Sessions.Short == "" || p.Is(agentHost) && p.HasArg(agentHost.Sessions.Server)
+	return agentHost.Sessions.ShortName == "" || p.Is(agentHost) && p.HasArg(agentHost.Sessions.ServerArgs)
 }
 
 // IsBatch reports whether a process is a run of the host that nobody attends.
 func (p Process) IsBatch(agentHost host.Host) bool {
-	if agentHost.Sessions.Batch == nil || !p.Is(agentHost) || p.IsServer(agentHost) {
+	if agentHost.Sessions.BatchArgs == nil || !p.Is(agentHost) || p.IsServer(agentHost) {
 		return false
 	}
-	return p.Terminal == "" || p.HasArg(agentHost.Sessions.Batch)
+	return p.Terminal == "" || p.HasArg(agentHost.Sessions.BatchArgs)
 }
 
 // IsInteractive reports whether a process shows a session of the host in a terminal.

@@ -63,7 +63,7 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	var hosts []string
 	for _, name := range host.Names() {
 		agentHost, _ := host.Find(name)
-		hosts = append(hosts, cmp.Or(agentHost.Sessions.Short, name))
+		hosts = append(hosts, cmp.Or(agentHost.Sessions.ShortName, name))
 	}
 	agents = slices.DeleteFunc(agents, func(a app.Agent) bool {
 		stem := rules.StemOf(a.Name, hosts)

@@ -61,11 +61,11 @@ func (d *diagnosis) checkPoller() {
 // checkNotifications tries the notification command (NOTIFY-5).
 func (d *diagnosis) checkNotifications(ctx context.Context) {
 	const about, guide = "notify", `see "Get notified" in tundish docs how-to-web`
-	given, _, broken := d.deps.Database.Configuration()
+	given, _, configErr := d.deps.Database.Configuration()
 	wanted, err := d.deps.Database.NotifySettings()
 	sessions := d.deps.Database.Sessions()
 	switch {
-	case broken != nil: // which was reported
+	case configErr != nil: // which was reported
 	case err != nil:
 		d.bad(about, err.Error(), "")
 	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, wanted.Command):

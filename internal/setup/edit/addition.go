@@ -17,8 +17,8 @@ type Addition struct {
 
 	// AddJSON and AddTOML set these.
 
-	Had   int    `json:"had,omitempty"`   // how many names of Key existed before
-	Space string `json:"space,omitempty"` // the space inside the last existing container, if that was empty
+	ExistingDepth int    `json:"had,omitempty"`   // how many names of Key existed before
+	Space         string `json:"space,omitempty"` // the space inside the last existing container, if that was empty
 }
 
 // Value returns the element or the table as JSON.
@@ -42,10 +42,10 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	}
 	d.EnsureRoot()
 	at := d.Root
-	for a.Had = 0; a.Had < len(a.Key) && Member(at, a.Key[a.Had]) != nil; a.Had++ {
-		at = Member(at, a.Key[a.Had])
+	for a.ExistingDepth = 0; a.ExistingDepth < len(a.Key) && Member(at, a.Key[a.ExistingDepth]) != nil; a.ExistingDepth++ {
+		at = Member(at, a.Key[a.ExistingDepth])
 	}
-	missing := a.Key[a.Had:]
+	missing := a.Key[a.ExistingDepth:]
 	switch {
 	case len(missing) > 0 && !IsObject(at), len(missing) == 0 && a.Table == nil && !IsArray(at):
 		return nil, d.ErrorAt(at, "this value has the wrong type for "+strings.Join(a.Key, "."))
@@ -79,7 +79,7 @@ func (a *Addition) RemoveJSON(text []byte) ([]byte, error) {
 	if i := a.indexIn(at); a.Table == nil && i >= 0 {
 		d.Remove(at, i)
 	}
-	for n := len(a.Key) - 1; n >= a.Had && (whole || d.Emptied(at, nil)); n-- {
+	for n := len(a.Key) - 1; n >= a.ExistingDepth && (whole || d.Emptied(at, nil)); n-- {
 		at, whole = At(d.Root, a.Key[:n]...), false
 		d.Remove(at, Index(at, a.Key[n]))
 	}

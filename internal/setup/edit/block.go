@@ -24,14 +24,14 @@ type Block struct {
 	start, end int
 }
 
-// FindBlock finds the block in a file. It returns a *PlaceError if there are markers, but not exactly one
+// FindBlock finds the block in a file. It returns a *PositionError if there are markers, but not exactly one
 // pair.
 func FindBlock(text []byte) (Block, error) {
 	marks := regexp.MustCompile(`<!-- tundish (?:begin(.*?)|end *)-->[ \t]*\r?\n?`).FindAllSubmatchIndex(text, 3)
 	for i, mark := range marks {
 		if begins := mark[2] >= 0; begins != (i == 0) || len(marks) == 1 || i == 2 {
 			line := 1 + bytes.Count(text[:mark[0]], []byte("\n"))
-			return Block{}, &PlaceError{Line: line, Text: `it needs one "tundish begin" and then one "tundish end", or neither`}
+			return Block{}, &PositionError{Line: line, Text: `it needs one "tundish begin" and then one "tundish end", or neither`}
 		}
 	}
 	if marks == nil {

@@ -27,7 +27,7 @@ const maxBrackets = 30_000
 
 const byteOrderMark = "\ufeff"
 
-// ParseJSON reads text. An error is a *PlaceError without a path.
+// ParseJSON reads text. An error is a *PositionError without a path.
 func ParseJSON(text []byte) (*JSON, error) {
 	d := &JSON{}
 	if rest, marked := bytes.CutPrefix(text, []byte(byteOrderMark)); marked {
@@ -57,10 +57,10 @@ func ParseJSON(text []byte) (*JSON, error) {
 	return d, nil
 }
 
-// errorAt returns a *PlaceError for an offset in text.
+// errorAt returns a *PositionError for an offset in text.
 func errorAt(text []byte, at int, what string) error {
 	start := bytes.LastIndexByte(text[:at], '\n') + 1
-	return &PlaceError{Line: bytes.Count(text[:at], []byte{'\n'}) + 1, Column: utf8.RuneCount(text[start:at]) + 1, Text: what}
+	return &PositionError{Line: bytes.Count(text[:at], []byte{'\n'}) + 1, Column: utf8.RuneCount(text[start:at]) + 1, Text: what}
 }
 
 // CheckUniqueNames returns an error if any object has the same name twice.
@@ -95,7 +95,7 @@ func (d *JSON) pack() []byte {
 // Line returns the line on which a value begins, counted from 1.
 func (d *JSON) Line(v *Value) int { return 1 + bytes.Count(d.pack()[:v.StartOffset], []byte{'\n'}) }
 
-// ErrorAt returns a *PlaceError for a value that cannot be used.
+// ErrorAt returns a *PositionError for a value that cannot be used.
 func (d *JSON) ErrorAt(v *Value, what string) error { return errorAt(d.pack(), v.StartOffset, what) }
 
 // Item is a member of an object or an element of an array.

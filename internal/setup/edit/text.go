@@ -11,8 +11,8 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 )
 
-// PlaceError says what in a file cannot be used, and where.
-type PlaceError struct {
+// PositionError says what in a file cannot be used, and where.
+type PositionError struct {
 	Path   string
 	Line   int // from 1
 	Column int // characters, from 1; 0 when it is not known
@@ -20,7 +20,7 @@ type PlaceError struct {
 }
 
 // Error begins with the place, as compilers do.
-func (e *PlaceError) Error() string {
+func (e *PositionError) Error() string {
 	if e.Column == 0 {
 		return fmt.Sprintf("%s:%d: %s", e.Path, e.Line, e.Text)
 	}

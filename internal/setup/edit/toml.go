@@ -39,7 +39,7 @@ func parseTOML(text []byte) (*tomlText, error) {
 	if err := toml.Unmarshal(body, &d.values); err != nil {
 		if wrong, ok := errors.AsType[*toml.DecodeError](err); ok {
 			line, column := wrong.Position()
-			return nil, &PlaceError{Line: line, Column: column, Text: wrong.Error()}
+			return nil, &PositionError{Line: line, Column: column, Text: wrong.Error()}
 		}
 		return nil, err
 	}
@@ -115,12 +115,12 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for a.Had = len(a.Key); a.Had > 0 && d.valueAt(a.Key[:a.Had]) == nil; {
-		a.Had--
+	for a.ExistingDepth = len(a.Key); a.ExistingDepth > 0 && d.valueAt(a.Key[:a.ExistingDepth]) == nil; {
+		a.ExistingDepth--
 	}
 	last := len(a.Key) - 1
 	switch list, isList := d.valueAt(a.Key).([]any); {
-	case a.Table != nil && a.Had > last, slices.Contains(list, any(a.Element)):
+	case a.Table != nil && a.ExistingDepth > last, slices.Contains(list, any(a.Element)):
 		return text, nil
 	case a.Table != nil:
 		text = d.insert(a.Key, a.Table)
@@ -128,7 +128,7 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 		text = d.prepend(d.parts[slices.IndexFunc(d.parts, func(p tomlPart) bool { return hasKeyPrefix(p.key, a.Key) })], a.Value())
 	default:
 		if !slices.ContainsFunc(d.parts, func(p tomlPart) bool { return slices.Equal(p.key, a.Key[:last]) }) {
-			a.Had = min(a.Had, last-1) // the table is at most implied, so a header for it is ours
+			a.ExistingDepth = min(a.ExistingDepth, last-1) // the table is at most implied, so a header for it is ours
 		}
 		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: []string{a.Element}})
 	}
@@ -197,7 +197,7 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 		isElement := a.Table == nil && p.element == a.Element
 		added := hasKeyPrefix(p.key, a.Key) && (whole || isElement)
 		bare := p.kind == unstable.Table && (i+1 == len(d.parts) || !hasKeyPrefix(d.parts[i+1].key, p.key))
-		addedParent := hasKeyPrefix(a.Key, p.key) && len(p.key) > a.Had
+		addedParent := hasKeyPrefix(a.Key, p.key) && len(p.key) > a.ExistingDepth
 		emptied := addedParent && (bare || d.isEmpty(p.key))
 		if added || emptied {
 			if d, err = parseTOML(d.without(p)); err != nil {

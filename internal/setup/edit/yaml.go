@@ -17,7 +17,7 @@ type YAML struct {
 	Root *yaml.Node // a mapping; nil when the text holds nothing
 }
 
-// ParseYAML reads text. An error is a *PlaceError without a path.
+// ParseYAML reads text. An error is a *PositionError without a path.
 func ParseYAML(text []byte) (YAML, error) {
 	d := YAML{Text: text}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
@@ -31,13 +31,13 @@ func ParseYAML(text []byte) (YAML, error) {
 	}
 	switch {
 	case err == nil:
-		return d, &PlaceError{Line: second.Line, Text: "there is a second document"}
+		return d, &PositionError{Line: second.Line, Text: "there is a second document"}
 	case !errors.Is(err, io.EOF):
 		line := 1 // the library has no column
 		if found := regexp.MustCompile(`line (\d+)`).FindStringSubmatch(err.Error()); found != nil {
 			line, _ = strconv.Atoi(found[1])
 		}
-		return d, &PlaceError{Line: line, Text: strings.TrimPrefix(err.Error(), "yaml: ")}
+		return d, &PositionError{Line: line, Text: strings.TrimPrefix(err.Error(), "yaml: ")}
 	case IsNothing(doc.Content[0]):
 		return d, nil
 	case doc.Content[0].Kind != yaml.MappingNode:
@@ -47,9 +47,9 @@ func ParseYAML(text []byte) (YAML, error) {
 	return d, nil
 }
 
-// YAMLErrorAt returns a *PlaceError for a value that cannot be used.
+// YAMLErrorAt returns a *PositionError for a value that cannot be used.
 func YAMLErrorAt(n *yaml.Node, what string) error {
-	return &PlaceError{Line: n.Line, Column: n.Column, Text: what}
+	return &PositionError{Line: n.Line, Column: n.Column, Text: what}
 }
 
 // IsNothing reports whether a value was left out, as in "key:".

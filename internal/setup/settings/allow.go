@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Verbs returns the commands that an agent needs to read and answer its mail (SES-2).
-func Verbs() []string {
+// AllowedCommands returns the commands that an agent needs to read and answer its mail (SES-2).
+func AllowedCommands() []string {
 	return []string{"send", "reply", "ack", "nack", "extend", "pull", "show", "agents", "ci"}
 }
 
@@ -24,7 +24,7 @@ type Inbox struct {
 
 // commandPrefixes returns the beginning of each command that --allow permits, as it appears in mail.
 func (in Inbox) commandPrefixes() (lines []string) {
-	for _, verb := range Verbs() {
+	for _, verb := range AllowedCommands() {
 		lines = append(lines, shell.Call(in.Flags, verb))
 	}
 	return lines
@@ -54,8 +54,8 @@ func (s Settings) CanAllow(p Place) bool {
 	return s.permissions.grants != nil && (!p.Project || !s.permissions.userOnly)
 }
 
-// ByHand returns advice on letting agents answer unattended, for when CanAllow is false.
-func (s Settings) ByHand() string {
+// ManualAllowAdvice returns advice on letting agents answer unattended, for when CanAllow is false.
+func (s Settings) ManualAllowAdvice() string {
 	return cmp.Or(s.permissions.byHand, "the host's own permissions decide")
 }
 

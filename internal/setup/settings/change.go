@@ -20,7 +20,7 @@ type Change struct {
 	EarlierSubscriber string // the earlier subscriber of the hook, if it changes
 	Removes           bool   // the file is removed
 	Undoes            bool   // the change takes back what init wrote
-	Private           string // why only the user may read the file; empty if others may
+	WhyPrivate        string // why only the user may read the file; empty if others may
 
 	// These are set only for a removal.
 
@@ -28,8 +28,8 @@ type Change struct {
 	Flags       []string // their --db and --config
 	KeptBackup  string   // the copy of the original file, which stays because the file was edited since
 
-	Notes []string // what the user has to know or to do afterwards
-	Quiet bool     // the file is tundish's own record, and not worth showing
+	Notes    []string // what the user has to know or to do afterwards
+	IsRecord bool     // the file is tundish's own record, and not worth showing
 
 	file           file
 	after          []byte
@@ -137,11 +137,11 @@ func (c *Change) Apply() error {
 	case c.Removes:
 		return removeFile(c.file.target)
 	}
-	private := fs.FileMode(0o700)
+	folderMode := fs.FileMode(0o700)
 	if c.mode&0o044 != 0 {
-		private = 0o755
+		folderMode = 0o755
 	}
-	if err := os.MkdirAll(filepath.Dir(c.file.target), private); err != nil {
+	if err := os.MkdirAll(filepath.Dir(c.file.target), folderMode); err != nil {
 		return ioError("the folder cannot be made", err)
 	}
 	if c.writesBackup {

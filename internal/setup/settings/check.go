@@ -27,7 +27,7 @@ type Expected struct {
 func (s Settings) Check(p Place, expected Expected) Report {
 	r := Report{Host: s.Name, File: s.Path(p), Proven: s.Proven, Events: []string{}, Findings: []Finding{}}
 	_, found, err := s.read(s.hookFile, p)
-	syntax, isSyntaxError := errors.AsType[*edit.PlaceError](err)
+	syntax, isSyntaxError := errors.AsType[*edit.PositionError](err)
 	plugin, hasPlugin := s.Plugin(p)
 	switch {
 	case isSyntaxError:
@@ -57,7 +57,7 @@ func (s Settings) Check(p Place, expected Expected) Report {
 // checkHooks checks the hooks in the host's file, of which there is at least one.
 func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected) {
 	pulls := pullHooks(found)
-	chosen := pulls[max(0, slices.IndexFunc(pulls, func(at hook) bool { return Subscriber(at.words) == expected.Subscriber }))]
+	chosen := pulls[max(0, slices.IndexFunc(pulls, func(installed hook) bool { return Subscriber(installed.words) == expected.Subscriber }))]
 	r.role = Subscriber(chosen.words)
 	r.Subscriber = r.role
 	r.Auto = namesSessions(chosen.words)
@@ -66,15 +66,15 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 	r.Recipes = recipeFlags(chosen.words)
 	r.InPlace, r.Delivers = true, true
 
-	again := repairRemedy(s.Name, p, chosen.words, expected.Subscriber)
-	r.checkEvents(s, pulls, again)
-	r.checkSubscriber(s, pulls, expected.Subscriber, again)
-	r.checkWakeHooks(s, p, found, expected.Wake, again)
+	repair := repairRemedy(s.Name, p, chosen.words, expected.Subscriber)
+	r.checkEvents(s, pulls, repair)
+	r.checkSubscriber(s, pulls, expected.Subscriber, repair)
+	r.checkWakeHooks(s, p, found, expected.Wake, repair)
 	r.Subscriber = cmp.Or(expected.Subscriber, r.Subscriber)
-	r.checkProgram(found, again)
-	if i := slices.IndexFunc(found, func(at hook) bool { return at.unguarded }); i >= 0 {
+	r.checkProgram(found, repair)
+	if i := slices.IndexFunc(found, func(installed hook) bool { return installed.unguarded }); i >= 0 {
 		what := r.positionOf(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + s.Title + " may refuse your prompt"
-		r.Add(Finding{Note, what, again})
+		r.Add(Finding{Note, what, repair})
 	}
 	r.checkTimeLimits(s.timeLimit, pulls)
 	if s.checkHooksEnabled != nil {
@@ -86,12 +86,12 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 // positionOf returns the file and line of a hook.
 func (r *Report) positionOf(h hook) string { return fmt.Sprintf("%s:%d", r.File, h.line) }
 
-// checkEvents checks that each event has a hook that pulls. again is the remedy that repairs the hooks,
+// checkEvents checks that each event has a hook that pulls. repair is the remedy that rewrites the hooks,
 // here and in the checks below.
-func (r *Report) checkEvents(s Settings, found []hook, again string) {
-	for _, at := range found {
-		if !slices.Contains(r.Events, at.event) {
-			r.Events = append(r.Events, at.event)
+func (r *Report) checkEvents(s Settings, found []hook, repair string) {
+	for _, installed := range found {
+		if !slices.Contains(r.Events, installed.event) {
+			r.Events = append(r.Events, installed.event)
 		}
 	}
 	var hooked []string
@@ -100,10 +100,10 @@ func (r *Report) checkEvents(s Settings, found []hook, again string) {
 		case slices.Contains(r.Events, event):
 			hooked = append(hooked, event)
 		case event == s.optionalEvent && !r.Auto:
-			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so mail waits for the next event", again})
+			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so mail waits for the next event", repair})
 		default:
 			r.InPlace = false
-			r.Add(bad("no hook of tundish at "+event+" in "+r.File, again))
+			r.Add(bad("no hook of tundish at "+event+" in "+r.File, repair))
 		}
 	}
 	if r.InPlace {
@@ -112,44 +112,46 @@ func (r *Report) checkEvents(s Settings, found []hook, again string) {
 	if !r.InPlace || !s.Sessions.Detached {
 		return
 	}
-	for _, event := range []string{s.Sessions.Dialog, s.Sessions.End} {
+	for _, event := range []string{s.Sessions.DialogEvent, s.Sessions.EndEvent} {
 		if !slices.Contains(r.Events, event) {
-			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so " + lossWithout(s.Host, event), again})
+			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so " + lossWithout(s.Host, event), repair})
 		}
 	}
 }
 
 // checkSubscriber checks that every event has a hook for the report's subscriber and database. Further
 // hooks for other subscribers do no harm.
-func (r *Report) checkSubscriber(s Settings, found []hook, who, again string) {
+func (r *Report) checkSubscriber(s Settings, found []hook, who, repair string) {
 	served := map[string]bool{}
-	for _, at := range found {
-		served[at.event] = served[at.event] || Subscriber(at.words) == r.Subscriber && slices.Equal(globalFlags(at.words), r.Flags)
+	for _, installed := range found {
+		served[installed.event] = served[installed.event] || Subscriber(installed.words) == r.Subscriber && slices.Equal(globalFlags(installed.words), r.Flags)
 	}
-	other := slices.IndexFunc(found, func(at hook) bool { return !served[at.event] && slices.Contains(s.HookEvents(), at.event) })
+	other := slices.IndexFunc(found, func(installed hook) bool {
+		return !served[installed.event] && slices.Contains(s.HookEvents(), installed.event)
+	})
 	switch {
 	case other >= 0:
 		what := " uses another database than another hook"
 		if is := Subscriber(found[other].words); is != r.Subscriber {
 			what = " pulls for " + is + " and another hook for " + r.Subscriber
 		}
-		r.Add(bad(r.positionOf(found[other])+what, again))
+		r.Add(bad(r.positionOf(found[other])+what, repair))
 	case who == "" && r.Subscriber == "" && !r.Auto:
-		r.Add(bad("the hook has no --as, and reads nothing in sessions without "+host.NameVariable, again))
+		r.Add(bad("the hook has no --as, and reads nothing in sessions without "+host.NameVariable, repair))
 	case who != "" && r.Subscriber != "" && who != r.Subscriber:
 		r.Add(Finding{Note, "the hooks are for " + r.Subscriber + ", and for " + who + " in sessions that start with " + host.NameVariable + "=" + who, ""})
 	}
 }
 
 // checkProgram checks that the host can run the program of every hook.
-func (r *Report) checkProgram(found []hook, again string) {
-	for _, at := range found {
-		if at.misread {
-			r.Add(bad(r.positionOf(at)+" is spelled so that the host's shell does not find "+binaryOf(at.words), again))
+func (r *Report) checkProgram(found []hook, repair string) {
+	for _, installed := range found {
+		if installed.misread {
+			r.Add(bad(r.positionOf(installed)+" is spelled so that the host's shell does not find "+binaryOf(installed.words), repair))
 			return
 		}
-		if why := whyUnusable(at.program()); why != "" {
-			r.Add(bad(r.positionOf(at)+" runs "+binaryOf(at.words)+", "+why, again))
+		if why := whyUnusable(installed.program()); why != "" {
+			r.Add(bad(r.positionOf(installed)+" runs "+binaryOf(installed.words)+", "+why, repair))
 			return
 		}
 	}
@@ -175,9 +177,9 @@ func whyUnusable(binary string) string {
 // the other events.
 func lossWithout(h host.Host, event string) string {
 	switch event {
-	case h.Sessions.Dialog:
+	case h.Sessions.DialogEvent:
 		return "nothing tells you of a permission prompt"
-	case h.Sessions.End:
+	case h.Sessions.EndEvent:
 		return "a conversation that you archive in an app stays open until the app quits"
 	}
 	return ""
@@ -209,7 +211,7 @@ func (l timeLimit) state(written string) State {
 // checkTimeLimits reports the worst time limit: one that stops pulls, or else one that can delay the session.
 func (r *Report) checkTimeLimits(limit timeLimit, found []hook) {
 	for _, state := range []State{Bad, Note} {
-		if i := slices.IndexFunc(found, func(at hook) bool { return limit.state(at.timeout) == state }); i >= 0 {
+		if i := slices.IndexFunc(found, func(installed hook) bool { return limit.state(installed.timeout) == state }); i >= 0 {
 			what := r.positionOf(found[i]) + " has the time limit " + cmp.Or(found[i].timeout, "none")
 			r.Add(Finding{state, what, "set it to " + limit.recommended})
 			return

@@ -7,14 +7,14 @@ import (
 
 // checkWakeHooks checks the hooks that wake idle sessions, if there are any or they are required. They must
 // have the same subscriber and database as the hooks that pull.
-func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool, again string) {
+func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool, repair string) {
 	if why := s.WakeUnsupportedReason(); why != "" {
 		r.Add(Finding{Note, why, ""})
 		return
 	}
-	again += " --wake"
+	repair += " --wake"
 	if len(s.wakeFiles) > 0 {
-		r.checkWakeFiles(s, p, required, again)
+		r.checkWakeFiles(s, p, required, repair)
 		return
 	}
 	if !required && !slices.ContainsFunc(found, hook.wakes) {
@@ -22,44 +22,44 @@ func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool
 	}
 	var there, missing []string
 	for _, event := range s.wakeEvents {
-		i := slices.IndexFunc(found, func(at hook) bool { return isWakeCommand(at.words) && at.event == event })
+		i := slices.IndexFunc(found, func(installed hook) bool { return isWakeCommand(installed.words) && installed.event == event })
 		if i < 0 && slices.Contains(s.rearmEvents, event) {
 			missing = append(missing, event)
 			continue
 		}
 		there = append(there, event)
 		if i < 0 {
-			r.Add(bad("no hook at "+event+" in "+r.File+" wakes an idle session", again))
+			r.Add(bad("no hook at "+event+" in "+r.File+" wakes an idle session", repair))
 			return
 		}
 		if words := found[i].words; Subscriber(words) != r.Subscriber || !slices.Equal(globalFlags(words), r.Flags) {
-			r.Add(bad(r.positionOf(found[i])+" waits for the mail of "+Subscriber(words)+", and the hooks that pull are for "+r.Subscriber+", or for another database", again))
+			r.Add(bad(r.positionOf(found[i])+" waits for the mail of "+Subscriber(words)+", and the hooks that pull are for "+r.Subscriber+", or for another database", repair))
 			return
 		}
 	}
 	r.Wakes = true
-	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions" + s.WakesFrom())) // the host may not run them
+	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions" + s.WakeCondition())) // the host may not run them
 	if i := slices.IndexFunc(found, hook.hasEarlierWakeLimit); i >= 0 {
-		r.Add(Finding{Note, r.positionOf(found[i]) + " stops waking a session that has been idle for a day", strings.TrimSuffix(again, " --wake")})
+		r.Add(Finding{Note, r.positionOf(found[i]) + " stops waking a session that has been idle for a day", strings.TrimSuffix(repair, " --wake")})
 	}
 	if len(missing) > 0 {
-		r.Add(Finding{Note, "mail may not wake a session after an error or Esc: no hook waits at " + strings.Join(missing, " and "), again})
+		r.Add(Finding{Note, "mail may not wake a session after an error or Esc: no hook waits at " + strings.Join(missing, " and "), repair})
 	}
 }
 
 // checkWakeFiles is checkWakeHooks for a host that has wakeFiles.
-func (r *Report) checkWakeFiles(s Settings, p Place, required bool, again string) {
+func (r *Report) checkWakeFiles(s Settings, p Place, required bool, repair string) {
 	var there []string
 	for _, other := range s.wakeFiles {
 		_, found, err := s.read(other, p)
 		if err != nil || len(found) == 0 {
 			if len(there) > 0 || required {
-				r.Add(bad("nothing in "+other.path(p)+" wakes an idle session", again))
+				r.Add(bad("nothing in "+other.path(p)+" wakes an idle session", repair))
 			}
 			return
 		}
 		if words := found[0].words; words != nil && (Subscriber(words) != r.Subscriber || !slices.Equal(globalFlags(words), r.Flags)) {
-			r.Add(bad(other.path(p)+" waits for the mail of "+Subscriber(words)+", and the hooks that pull are for "+r.Subscriber+", or for another database", again))
+			r.Add(bad(other.path(p)+" waits for the mail of "+Subscriber(words)+", and the hooks that pull are for "+r.Subscriber+", or for another database", repair))
 			return
 		}
 		there = append(there, other.path(p))

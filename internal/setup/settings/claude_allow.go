@@ -39,12 +39,12 @@ func claudeGrants(p Place, in Inbox) (grants []grant) {
 		allow(shell+"(", in.commandPrefixes(), ":*)")
 	}
 	if claudePluginID(p) != "" {
-		allow("mcp__plugin_tundish_tundish__", Verbs(), "")
+		allow("mcp__plugin_tundish_tundish__", AllowedCommands(), "")
 	}
 	if in.Folder != "" {
 		return append(grants, listGrant(in.Folder, "sandbox", "filesystem", "allowWrite"))
 	}
-	allow("mcp__tundish__", Verbs(), "")
+	allow("mcp__tundish__", AllowedCommands(), "")
 	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.mcpServer("claude-code")}})
 }
 

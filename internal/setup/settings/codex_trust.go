@@ -146,8 +146,8 @@ func checkCodexPluginTrust(p Place, id string) []Finding {
 		return []Finding{bad("the files of the plugin are gone", "run codex plugin add "+id)}
 	}
 	f, err := readFile(installed[len(installed)-1])
-	found, unread := codex().hookFile.editor.find(f.text)
-	if err = errors.Join(err, unread); err != nil {
+	found, findErr := codex().hookFile.editor.find(f.text)
+	if err = errors.Join(err, findErr); err != nil {
 		return []Finding{unknown("whether the hooks of the plugin are trusted: "+err.Error(), "")}
 	}
 	if wrong := codexSkippedHooks(id+":"+hooks, config, found); len(wrong) > 0 {

@@ -77,7 +77,7 @@ func (s Settings) read(m managedFile, p Place) (f file, found []hook, err error)
 		return f, nil, err
 	}
 	if f.utf16 && !m.readsUTF16 {
-		return f, nil, unusableFileError(path, &edit.PlaceError{Line: 1, Text: "it is saved as UTF-16, not as UTF-8"})
+		return f, nil, unusableFileError(path, &edit.PositionError{Line: 1, Text: "it is saved as UTF-16, not as UTF-8"})
 	}
 	if found, err = m.editorAt(p).find(f.text); err != nil {
 		err = unusableFileError(path, err)
@@ -104,24 +104,26 @@ func fileMode(p Place, f file, private bool) fs.FileMode {
 }
 
 // wakes reports whether the hook waits for mail to wake a session, rather than pulls it.
-func (at hook) wakes() bool { return isWakeCommand(at.words) }
+func (installed hook) wakes() bool { return isWakeCommand(installed.words) }
 
 // pullHooks returns the hooks that pull, or all hooks if none does.
 func pullHooks(found []hook) []hook {
-	if pulls := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return isWakeCommand(at.words) }); len(pulls) > 0 {
+	if pulls := slices.DeleteFunc(slices.Clone(found), func(installed hook) bool { return isWakeCommand(installed.words) }); len(pulls) > 0 {
 		return pulls
 	}
 	return found
 }
 
 // args returns the words after the program.
-func (at hook) args() []string { return at.words[slices.IndexFunc(at.words, isProgram)+1:] }
+func (installed hook) args() []string {
+	return installed.words[slices.IndexFunc(installed.words, isProgram)+1:]
+}
 
 // program returns the program that the hook would run now. That is the one on the PATH if the hook's own is
 // gone and its line has the fallback.
-func (at hook) program() string {
-	binary := binaryOf(at.words)
-	if strings.Contains(at.command, pathFallback) && whyUnusable(binary) != "" {
+func (installed hook) program() string {
+	binary := binaryOf(installed.words)
+	if strings.Contains(installed.command, pathFallback) && whyUnusable(binary) != "" {
 		if found, err := exec.LookPath("tundish"); err == nil {
 			return found
 		}

@@ -121,9 +121,9 @@ func (f file) emptyText() []byte {
 // originalPath is the path of the copy that is made before the first change.
 func (f file) originalPath() string { return f.target + ".before-tundish" }
 
-// backupPath returns the path for a copy of an edited file. It is the first numbered path that is free, or
+// editedCopyPath returns the path for a copy of an edited file. It is the first numbered path that is free, or
 // that already has the same text.
-func (f file) backupPath() (string, error) {
+func (f file) editedCopyPath() (string, error) {
 	for n := 1; ; n++ {
 		path := fmt.Sprintf("%s-%d", f.originalPath(), n)
 		info, err := os.Lstat(path)
@@ -163,7 +163,7 @@ func replaceFile(path string, text []byte, mode fs.FileMode, like fs.FileInfo) e
 
 // unusableFileError adds the path of a file to an editor's error.
 func unusableFileError(path string, err error) error {
-	var place *edit.PlaceError
+	var place *edit.PositionError
 	if errors.As(err, &place) {
 		place.Path = path
 		return &domain.Error{Code: domain.Invalid, Text: "the file cannot be used as it is", Err: err, Remedy: "nothing was changed; correct the file first"}

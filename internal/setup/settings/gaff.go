@@ -71,8 +71,8 @@ func checkGaffConsent(p Place, path string, found []hook) []Finding {
 // prompts for each handler, and the other events use that count up before stop.
 func checkGaffStopHandler(p Place, path string, found []hook) []Finding {
 	for _, stop := range found {
-		for _, at := range found {
-			if stop.event == gaffStop && at.event != gaffStop && at.entryIndex == stop.entryIndex {
+		for _, installed := range found {
+			if stop.event == gaffStop && installed.event != gaffStop && installed.entryIndex == stop.entryIndex {
 				what := fmt.Sprintf("the handler at %s:%d has stop among other events, so that gaff passes it over at stop, which needs one of its own", path, stop.line)
 				return []Finding{bad(what, repairRemedy("gaff", p, stop.words, ""))}
 			}

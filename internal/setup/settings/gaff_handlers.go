@@ -100,8 +100,8 @@ func (d handlersText) add(words []string) []byte {
 
 func (gaffHandlers) loses(before, after []byte) bool {
 	d, err := parseHandlers(before)
-	next, again := parseHandlers(after)
-	if errors.Join(err, again) != nil {
+	next, afterErr := parseHandlers(after)
+	if errors.Join(err, afterErr) != nil {
 		return true // cannot happen, since both texts were parsed before
 	}
 	stay := next.ourHandlers()

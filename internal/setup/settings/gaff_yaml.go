@@ -84,11 +84,11 @@ func (gaffHandlers) find(text []byte) ([]hook, error) {
 	var found []hook
 	for _, h := range d.ourHandlers() {
 		for _, event := range h.events {
-			at := hook{event: event, words: h.words, line: h.node.Line, entryIndex: h.index}
+			installed := hook{event: event, words: h.words, line: h.node.Line, entryIndex: h.index}
 			if _, limit := edit.Pair(h.node, "timeout_ms"); limit != nil {
-				at.timeout = limit.Value
+				installed.timeout = limit.Value
 			}
-			found = append(found, at)
+			found = append(found, installed)
 		}
 	}
 	return found, nil
@@ -183,7 +183,7 @@ func sameExceptOurs(a, b []byte) bool {
 		}
 		return all, err
 	}
-	of, err := rest(a)
-	is, again := rest(b)
-	return errors.Join(err, again) == nil && (len(of)+len(is) == 0 || reflect.DeepEqual(of, is))
+	restOfA, err := rest(a)
+	restOfB, errOfB := rest(b)
+	return errors.Join(err, errOfB) == nil && (len(restOfA)+len(restOfB) == 0 || reflect.DeepEqual(restOfA, restOfB))
 }

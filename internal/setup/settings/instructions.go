@@ -115,7 +115,7 @@ func (s Settings) PlanInstructionsRemoval(p Place) (changes []*Change, err error
 		c := &Change{Path: in.path, Undoes: true, file: in.file, mode: in.mode}
 		c.setText(in.Remove(in.text))
 		if in.Edited {
-			if c.EditedCopy, err = in.backupPath(); err != nil {
+			if c.EditedCopy, err = in.editedCopyPath(); err != nil {
 				return nil, err
 			}
 		}

@@ -70,17 +70,17 @@ func (h jsonHooks) entry(event, line string) string {
 }
 
 // setCommand changes the command of a hook.
-func (h jsonHooks) setCommand(d *edit.JSON, at hook, line string) {
+func (h jsonHooks) setCommand(d *edit.JSON, installed hook, line string) {
 	if !h.direct {
-		d.SetString(at.commandValue, line)
+		d.SetString(installed.commandValue, line)
 		return
 	}
 	words, _ := shell.Split(line)
-	d.SetString(at.commandValue, words[0])
-	if i := edit.Index(at.handler, "args"); i >= 0 {
-		d.Remove(at.handler, i)
+	d.SetString(installed.commandValue, words[0])
+	if i := edit.Index(installed.handler, "args"); i >= 0 {
+		d.Remove(installed.handler, i)
 	}
-	d.Insert(at.handler, "args", domain.JSON(words[1:]))
+	d.Insert(installed.handler, "args", domain.JSON(words[1:]))
 }
 
 // lineOf returns the command of a hook in a file as one line. If the hook has args, it joins them to the
@@ -99,11 +99,11 @@ func (h jsonHooks) lineOf(handler, command *edit.Value) string {
 
 // misread reports whether a shell on Windows cannot run a hook as earlier releases wrote it. Git Bash drops
 // backslashes, and PowerShell treats a quoted path as a string.
-func (h jsonHooks) misread(at hook) bool {
+func (h jsonHooks) misread(installed hook) bool {
 	if h.direct {
-		return edit.Member(at.handler, "args") == nil && strings.Contains(binaryOf(at.words), `\`)
+		return edit.Member(installed.handler, "args") == nil && strings.Contains(binaryOf(installed.words), `\`)
 	}
-	return win.Is && strings.HasPrefix(at.command, `"`)
+	return win.Is && strings.HasPrefix(installed.command, `"`)
 }
 
 // limit returns the usual time limit of a hook, in the host's unit.
@@ -116,7 +116,7 @@ func (h jsonHooks) limit() int {
 
 // limitOf returns the time limit that init writes for a command at an event.
 func (h jsonHooks) limitOf(event, line string) int {
-	if event == h.host.Sessions.End && h.endLimit != 0 {
+	if event == h.host.Sessions.EndEvent && h.endLimit != 0 {
 		return h.endLimit
 	}
 	if words, _ := shell.Split(line); h.rewake && isWakeCommand(words) {
@@ -126,8 +126,8 @@ func (h jsonHooks) limitOf(event, line string) int {
 }
 
 // hasEarlierWakeLimit reports whether a hook that wakes has the time limit of an earlier release.
-func (at hook) hasEarlierWakeLimit() bool {
-	return isWakeCommand(at.words) && at.timeout == earlierWakeLimit
+func (installed hook) hasEarlierWakeLimit() bool {
+	return isWakeCommand(installed.words) && installed.timeout == earlierWakeLimit
 }
 
 // wakeLimit is how long a hook may wait for mail, in seconds: 20 days. That outlasts a weekly

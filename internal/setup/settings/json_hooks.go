@@ -82,17 +82,17 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 			continue // another setting
 		}
 		for i, element := range edit.Items(event.Value) {
-			at := hook{event: event.Name(), array: event.Value, entryIndex: i, handler: element.Value}
+			installed := hook{event: event.Name(), array: event.Value, entryIndex: i, handler: element.Value}
 			if !h.groups {
-				found = h.appendIfOurs(d, found, at)
+				found = h.appendIfOurs(d, found, installed)
 				continue
 			}
-			if at.handlers = edit.Member(element.Value, "hooks"); !edit.IsArray(at.handlers) {
+			if installed.handlers = edit.Member(element.Value, "hooks"); !edit.IsArray(installed.handlers) {
 				continue
 			}
-			for j, inner := range edit.Items(at.handlers) {
-				at.handlerIndex, at.handler = j, inner.Value
-				found = h.appendIfOurs(d, found, at)
+			for j, inner := range edit.Items(installed.handlers) {
+				installed.handlerIndex, installed.handler = j, inner.Value
+				found = h.appendIfOurs(d, found, installed)
 			}
 		}
 	}
@@ -101,18 +101,18 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 
 // appendIfOurs completes a hook and appends it to found, if its command is a single call of tundish for
 // this host.
-func (h jsonHooks) appendIfOurs(d *edit.JSON, found []hook, at hook) []hook {
+func (h jsonHooks) appendIfOurs(d *edit.JSON, found []hook, installed hook) []hook {
 	for _, name := range h.commandKeys {
-		text := edit.Member(at.handler, name)
-		line := h.lineOf(at.handler, text)
+		text := edit.Member(installed.handler, name)
+		line := h.lineOf(installed.handler, text)
 		if words, compound := shell.SplitWithHome(h.home, line); isHookCommand(words, h.host.Name) && !compound {
 			words, ok := cutGuard(words)
-			at.words, at.unguarded = words, !ok
-			at.command, at.commandValue = line, text
-			at.line = d.Line(text)
-			at.timeout = edit.Raw(edit.Member(at.handler, h.timeoutKey))
-			at.misread = h.misread(at)
-			return append(found, at)
+			installed.words, installed.unguarded = words, !ok
+			installed.command, installed.commandValue = line, text
+			installed.line = d.Line(text)
+			installed.timeout = edit.Raw(edit.Member(installed.handler, h.timeoutKey))
+			installed.misread = h.misread(installed)
+			return append(found, installed)
 		}
 	}
 	return found
@@ -125,19 +125,19 @@ func (h jsonHooks) isHookedEvent(event string) bool {
 // pullEvents returns the events that get a hook that pulls.
 func (h jsonHooks) pullEvents(auto bool) []string {
 	events := h.host.HookEvents()
-	if dialog := h.host.Sessions.Dialog; dialog != "" {
+	if dialog := h.host.Sessions.DialogEvent; dialog != "" {
 		events = append(events, dialog)
 	}
 	if h.host.HooksEnd(auto) {
-		events = append(events, h.host.Sessions.End)
+		events = append(events, h.host.Sessions.EndEvent)
 	}
 	return events
 }
 
 // samePurpose reports whether the hook is at an event, and does the same as words: both pull, or both wake.
 // One such hook is enough.
-func (at hook) samePurpose(event string, words []string) bool {
-	return at.event == event && isWakeCommand(at.words) == isWakeCommand(words)
+func (installed hook) samePurpose(event string, words []string) bool {
+	return installed.event == event && isWakeCommand(installed.words) == isWakeCommand(words)
 }
 
 // set adds a hook for each event, or updates the existing one. It reduces several hooks with the same
@@ -153,13 +153,13 @@ func (h jsonHooks) set(text []byte, options Options) ([]byte, error) {
 	}
 
 	words := options.Command
-	for i, at := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
-		needlessEndHook := at.event == h.host.Sessions.End && namesSessions(at.words) && !h.host.HooksEnd(namesSessions(words))
-		unwantedWaiter := options.Wake == Off && at.wakes()
-		repeated := slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i
+	for i, installed := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
+		needlessEndHook := installed.event == h.host.Sessions.EndEvent && namesSessions(installed.words) && !h.host.HooksEnd(namesSessions(words))
+		unwantedWaiter := options.Wake == Off && installed.wakes()
+		repeated := slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(installed.event, installed.words) }) < i
 		if needlessEndHook || unwantedWaiter || repeated {
-			h.drop(d, at)
-			prune(d, edit.Member(d.Root, "hooks"), at.event, nil)
+			h.drop(d, installed)
+			prune(d, edit.Member(d.Root, "hooks"), installed.event, nil)
 		}
 	}
 
@@ -186,7 +186,7 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	all := edit.Member(d.Root, "hooks")
 	array := edit.Member(all, event)
 	found, _ := h.list(d) // set has already listed them without an error
-	i := slices.IndexFunc(found, func(at hook) bool { return at.samePurpose(event, words) })
+	i := slices.IndexFunc(found, func(installed hook) bool { return installed.samePurpose(event, words) })
 	switch {
 	case array == nil:
 		d.Insert(all, event, "["+h.entry(event, line)+"]")
@@ -212,13 +212,15 @@ func (h jsonHooks) sameCommand(a, b string) bool {
 }
 
 // drop removes one hook, and also its group if that holds nothing else.
-func (h jsonHooks) drop(d *edit.JSON, at hook) {
-	if at.onlyHookInGroup() {
-		d.Remove(at.array, at.entryIndex)
+func (h jsonHooks) drop(d *edit.JSON, installed hook) {
+	if installed.onlyHookInGroup() {
+		d.Remove(installed.array, installed.entryIndex)
 	} else {
-		d.Remove(at.handlers, at.handlerIndex)
+		d.Remove(installed.handlers, installed.handlerIndex)
 	}
 }
 
 // onlyHookInGroup reports whether the hook is alone in its element of the event's array.
-func (at hook) onlyHookInGroup() bool { return at.handlers == nil || len(edit.Items(at.handlers)) == 1 }
+func (installed hook) onlyHookInGroup() bool {
+	return installed.handlers == nil || len(edit.Items(installed.handlers)) == 1
+}

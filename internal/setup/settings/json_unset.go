@@ -27,12 +27,12 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, at := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
-		h.drop(d, at)
+	for _, installed := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
+		h.drop(d, installed)
 	}
 	was := edit.Member(before.Root, "hooks")
-	for _, at := range found {
-		prune(d, edit.Member(d.Root, "hooks"), at.event, edit.Member(was, at.event))
+	for _, installed := range found {
+		prune(d, edit.Member(d.Root, "hooks"), installed.event, edit.Member(was, installed.event))
 	}
 	prune(d, d.Root, "hooks", was)
 	h.dropVersion(d, before.Root)
@@ -80,9 +80,9 @@ func (h jsonHooks) dropVersion(d *edit.JSON, before *edit.Value) {
 }
 
 func (h jsonHooks) loses(before, after []byte) bool {
-	found, unread := h.find(before)
-	next, again := h.find(after)
-	if errors.Join(unread, again) != nil {
+	found, beforeErr := h.find(before)
+	next, afterErr := h.find(after)
+	if errors.Join(beforeErr, afterErr) != nil {
 		return true // cannot happen, since both texts were parsed before
 	}
 	type purpose struct {
@@ -90,17 +90,17 @@ func (h jsonHooks) loses(before, after []byte) bool {
 		wakes bool
 	}
 	stays := map[purpose]string{} // the commands
-	for _, at := range next {
-		stays[purpose{at.event, isWakeCommand(at.words)}] = at.command
+	for _, installed := range next {
+		stays[purpose{installed.event, isWakeCommand(installed.words)}] = installed.command
 	}
 	seen := map[purpose]bool{}
-	for _, at := range found {
-		p := purpose{at.event, isWakeCommand(at.words)}
+	for _, installed := range found {
+		p := purpose{installed.event, isWakeCommand(installed.words)}
 		command, stay := stays[p]
 		switch {
 		case seen[p]: // a second hook with the same purpose was added by hand, and is dropped
 			return true
-		case stay && command != at.command && !h.commandIsUnedited(at), !stay && !h.hookIsUnedited(at):
+		case stay && command != installed.command && !h.commandIsUnedited(installed), !stay && !h.hookIsUnedited(installed):
 			return true // a hook that stays can lose only edits of its command
 		}
 		seen[p] = true
@@ -110,44 +110,44 @@ func (h jsonHooks) loses(before, after []byte) bool {
 
 // commandIsUnedited reports whether a hook's command is as init writes it, for any subscriber. The first
 // release wrote it without a guard.
-func (h jsonHooks) commandIsUnedited(at hook) bool {
-	words := withoutEvent(at.words)
+func (h jsonHooks) commandIsUnedited(installed hook) bool {
+	words := withoutEvent(installed.words)
 	if !h.commands().isUnedited(words) {
 		return false
 	}
-	withGuard, withoutGuard := h.line(words, at.event), shell.Join(h.commandAt(words, at.event)...)
-	return asEarlierRelease(at.command) == asEarlierRelease(withGuard) || at.command == withoutGuard
+	withGuard, withoutGuard := h.line(words, installed.event), shell.Join(h.commandAt(words, installed.event)...)
+	return asEarlierRelease(installed.command) == asEarlierRelease(withGuard) || installed.command == withoutGuard
 }
 
 // hookIsUnedited reports whether a hook is as init writes it, apart from white space. That includes its
 // group if the group would be removed with it.
-func (h jsonHooks) hookIsUnedited(at hook) bool {
-	is, want := at.handler, h.handler(at.event, at.command)
-	if at.onlyHookInGroup() {
-		is, want = edit.Items(at.array)[at.entryIndex].Value, h.entry(at.event, at.command)
+func (h jsonHooks) hookIsUnedited(installed hook) bool {
+	is, want := installed.handler, h.handler(installed.event, installed.command)
+	if installed.onlyHookInGroup() {
+		is, want = edit.Items(installed.array)[installed.entryIndex].Value, h.entry(installed.event, installed.command)
 	}
-	if at.hasEarlierWakeLimit() {
+	if installed.hasEarlierWakeLimit() {
 		want = strings.Replace(want, ":"+strconv.Itoa(wakeLimit), ":"+earlierWakeLimit, 1)
 	}
 	var b bytes.Buffer
 	err := json.Compact(&b, []byte(edit.Raw(is))) // takes no comments, which init does not write
-	events := h.pullEvents(namesSessions(at.words))
-	if isWakeCommand(at.words) {
+	events := h.pullEvents(namesSessions(installed.words))
+	if isWakeCommand(installed.words) {
 		events = h.wakeEvents
 	}
 	sameJSON := err == nil && b.String() == want
-	return sameJSON && h.commandIsUnedited(at) && slices.Contains(events, at.event)
+	return sameJSON && h.commandIsUnedited(installed) && slices.Contains(events, installed.event)
 }
 
 // othersFollow reports whether another program's hook comes after a hook of tundish at the same event.
 func othersFollow(found []hook) bool {
 	mine := func(handler *edit.Value) bool {
-		return slices.ContainsFunc(found, func(at hook) bool { return at.handler == handler })
+		return slices.ContainsFunc(found, func(installed hook) bool { return installed.handler == handler })
 	}
-	for _, at := range found {
-		for i, group := range edit.Items(at.array)[at.entryIndex:] {
+	for _, installed := range found {
+		for i, group := range edit.Items(installed.array)[installed.entryIndex:] {
 			for j, it := range edit.Items(edit.Member(group.Value, "hooks")) {
-				if (i > 0 || j > at.handlerIndex) && !mine(it.Value) {
+				if (i > 0 || j > installed.handlerIndex) && !mine(it.Value) {
 					return true
 				}
 			}

@@ -73,9 +73,9 @@ var opencodeWakeText string
 // instead. That file then comes first, because a new AGENTS.md would hide it.
 func opencodeInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
-	_, own := os.Stat(files[0])
-	_, borrowed := os.Stat(files[1])
-	if own != nil && borrowed == nil && p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE")+p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE_PROMPT") == "" {
+	_, ownErr := os.Stat(files[0])
+	_, borrowedErr := os.Stat(files[1])
+	if ownErr != nil && borrowedErr == nil && p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE")+p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE_PROMPT") == "" {
 		slices.Reverse(files)
 	}
 	return files

@@ -85,25 +85,25 @@ func (s Settings) planFile(m managedFile, p Place, options Options) (*Change, er
 	if len(found) > 0 && Subscriber(found[0].words) != Subscriber(options.Command) {
 		c.EarlierSubscriber = Subscriber(found[0].words)
 	}
-	waiters := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return !at.wakes() })
+	waiters := slices.DeleteFunc(slices.Clone(found), func(installed hook) bool { return !installed.wakes() })
 	if options.Wake == Off && m.reorderNote != "" && othersFollow(waiters) {
 		c.Notes = append(c.Notes, m.reorderNote)
 	}
 	if m.private {
-		c.Private = s.Title + " refuses a file that others may read or write"
+		c.WhyPrivate = s.Title + " refuses a file that others may read or write"
 	}
 	// Only a file without hooks of tundish is worth keeping as the original (SETUP-4).
 	if f.exists && len(found) == 0 && !bytes.Equal(after, f.text) {
 		c.writesBackup, c.Backup = true, f.originalPath()
 	}
-	return c, c.planBackup(editor)
+	return c, c.planEditedCopy(editor)
 }
 
-// planBackup plans a copy of the file if the change would lose edits by hand in tundish's own entries
+// planEditedCopy plans a copy of the file if the change would lose edits by hand in tundish's own entries
 // (SETUP-4).
-func (c *Change) planBackup(e editor) (err error) {
+func (c *Change) planEditedCopy(e editor) (err error) {
 	if c.file.exists && e.loses(c.file.text, c.after) {
-		c.EditedCopy, err = c.file.backupPath()
+		c.EditedCopy, err = c.file.editedCopyPath()
 	}
 	return err
 }
@@ -167,8 +167,8 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 	if m.reorderNote != "" && othersFollow(found) {
 		c.Notes = append(c.Notes, m.reorderNote)
 	}
-	for _, at := range found {
-		if who := s.subscriberOf(at.words); at.words != nil && !slices.Contains(c.Subscribers, who) {
+	for _, installed := range found {
+		if who := s.subscriberOf(installed.words); installed.words != nil && !slices.Contains(c.Subscribers, who) {
 			c.Subscribers = append(c.Subscribers, who)
 		}
 	}
@@ -186,7 +186,7 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 		c.KeptBackup = f.originalPath()
 	}
 	c.setText(c.after)
-	return c, c.planBackup(editor)
+	return c, c.planEditedCopy(editor)
 }
 
 // withoutHooks returns a text without the hooks found in it. That is the original, byte for byte, if

@@ -54,8 +54,8 @@ func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 		}
 	}
 	_, found, _ := s.read(s.hookFile, p)
-	for _, at := range found {
-		in := Inbox{Flags: globalFlags(at.words)}
+	for _, installed := range found {
+		in := Inbox{Flags: globalFlags(installed.words)}
 		if inboxes != nil || s.hasAllRules(p, in) {
 			inboxes = append(inboxes, in.Flags)
 		}

@@ -152,7 +152,7 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	if all[key] = (receipt{in, granted, p.Home}); wanted == nil {
 		delete(all, key)
 	}
-	record := &Change{Path: f.path, Quiet: true, Notes: notes, file: f, mode: fileMode(Place{}, f, false)}
+	record := &Change{Path: f.path, IsRecord: true, Notes: notes, file: f, mode: fileMode(Place{}, f, false)}
 	if len(all) > 0 {
 		record.setText([]byte(domain.JSON(all) + "\n"))
 	} else {
@@ -202,7 +202,7 @@ func (g *grant) same(other grant) bool {
 func (g *grant) adoptEarlierState(others []grant) {
 	for _, other := range others {
 		if slices.Equal(g.Key, other.Key) {
-			g.Had, g.Space, g.Created = min(g.Had, other.Had), cmp.Or(g.Space, other.Space), g.Created || other.Created
+			g.ExistingDepth, g.Space, g.Created = min(g.ExistingDepth, other.ExistingDepth), cmp.Or(g.Space, other.Space), g.Created || other.Created
 		}
 	}
 }

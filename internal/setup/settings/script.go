@@ -54,7 +54,7 @@ func (s script) find(text []byte) ([]hook, error) {
 func (s script) set(text []byte, options Options) ([]byte, error) {
 	found, err := s.find(text)
 	if len(text) > 0 && (err != nil || len(found) == 0) {
-		return nil, &edit.PlaceError{Line: 1, Text: "there is a plugin that tundish did not write"}
+		return nil, &edit.PositionError{Line: 1, Text: "there is a plugin that tundish did not write"}
 	}
 	words := options.Command
 	if s.waits() {

@@ -22,9 +22,9 @@ func (s Settings) ServedSubscriber(p Place) (who string) {
 		if err != nil {
 			continue // nor does the host understand it
 		}
-		for _, at := range found {
-			if s.delivers(p, at) {
-				return s.subscriberOf(at.words)
+		for _, installed := range found {
+			if s.delivers(p, installed) {
+				return s.subscriberOf(installed.words)
 			}
 		}
 	}
@@ -33,11 +33,11 @@ func (s Settings) ServedSubscriber(p Place) (who string) {
 
 // hostRuns reports whether a hook is at an event that delivers mail, and no known setting keeps the host
 // from running it.
-func (s Settings) hostRuns(p Place, at hook) bool {
-	if at.event != "" && (at.event == s.Sessions.Dialog || at.event == s.Sessions.End) { // it reads no mail
+func (s Settings) hostRuns(p Place, installed hook) bool {
+	if installed.event != "" && (installed.event == s.Sessions.DialogEvent || installed.event == s.Sessions.EndEvent) { // it reads no mail
 		return false
 	}
-	return s.checkHooksEnabled == nil || !slices.ContainsFunc(s.checkHooksEnabled(p, s.Path(p), []hook{at}), func(f Finding) bool { return f.State == Bad })
+	return s.checkHooksEnabled == nil || !slices.ContainsFunc(s.checkHooksEnabled(p, s.Path(p), []hook{installed}), func(f Finding) bool { return f.State == Bad })
 }
 
 // subscriberOf returns the role whose subscriptions a hook reads, or "".
@@ -49,12 +49,12 @@ func (s Settings) subscriberOf(words []string) string {
 }
 
 // delivers reports whether a hook runs and pulls somebody's mail.
-func (s Settings) delivers(p Place, at hook) bool {
-	pulls := s.subscriberOf(at.words) != "" && !at.wakes()
-	if !pulls || at.misread {
+func (s Settings) delivers(p Place, installed hook) bool {
+	pulls := s.subscriberOf(installed.words) != "" && !installed.wakes()
+	if !pulls || installed.misread {
 		return false
 	}
-	return whyUnusable(at.program()) == "" && s.hostRuns(p, at)
+	return whyUnusable(installed.program()) == "" && s.hostRuns(p, installed)
 }
 
 // Overridden reports whether the running hook is the user's, and must leave the mail to a hook of the
@@ -74,12 +74,14 @@ func (s Settings) Overridden(p Place, args []string) bool {
 	}
 	_, projects, _ := s.read(s.hookFile, p)
 	_, users, _ := s.read(s.hookFile, user)
-	same := func(at hook) bool {
+	same := func(installed hook) bool {
 		if slices.Contains(args, "wake") { // a waiter serves each hook that reads the same mail
-			return Subscriber(at.words) == Subscriber(args) && slices.Equal(globalFlags(at.words), globalFlags(args))
+			return Subscriber(installed.words) == Subscriber(args) && slices.Equal(globalFlags(installed.words), globalFlags(args))
 		}
-		return slices.Equal(withoutEvent(at.args()), withoutEvent(args))
+		return slices.Equal(withoutEvent(installed.args()), withoutEvent(args))
 	}
 	return slices.ContainsFunc(users, same) && !slices.ContainsFunc(projects, same) &&
-		slices.ContainsFunc(projects, func(at hook) bool { return s.delivers(p, at) && slices.Equal(globalFlags(at.words), globalFlags(args)) })
+		slices.ContainsFunc(projects, func(installed hook) bool {
+			return s.delivers(p, installed) && slices.Equal(globalFlags(installed.words), globalFlags(args))
+		})
 }

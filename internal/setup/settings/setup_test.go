@@ -102,7 +102,7 @@ func TestBrokenFilesStay(t *testing.T) {
 				d := newDesk(t, host)
 				d.write(t, text)
 				_, err := d.plan(d.place, d.words("ann"))
-				var place *edit.PlaceError
+				var place *edit.PositionError
 				if !errors.As(err, &place) || place.Line < 1 || place.Path != d.path || domain.CodeOf(err) != domain.Invalid {
 					t.Errorf("the error is %v", err)
 				}
