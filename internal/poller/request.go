@@ -22,7 +22,7 @@ type request struct {
 	ci.Request
 	stored    inbox.State
 	requester *session.Record
-	sessions  *rules.SessionSet // all open sessions of this user
+	sessions  *rules.KnownSessions // all open sessions of this user
 }
 
 func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
@@ -33,7 +33,7 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	if len(states) == 0 {
 		return nil, err
 	}
-	sessions := &rules.SessionSet{Open: p.Sessions()}
+	sessions := &rules.KnownSessions{Open: p.Sessions()}
 	for _, state := range states {
 		decoded, ok := ci.Decode(state.Data)
 		i := slices.IndexFunc(sessions.Open, func(s *session.Record) bool {

@@ -11,7 +11,7 @@ import (
 // Assignments returns the branches that tundish watch polls for this user, each with the session that
 // is responsible for it. A session whose host has ended counts as closed, also before it is swept.
 func (r *Registry) Assignments(now time.Time) []rules.Assignment {
-	var living rules.SessionSet
+	var living rules.KnownSessions
 	closed := r.Records.ClosedPushes()
 	for _, s := range r.Records.Sessions() {
 		switch {

@@ -16,7 +16,7 @@ import (
 
 // observeFacts gathers the facts that may keep mail from waking a session, except for its screen
 // and its pauses.
-func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.SessionSet, w rules.Waiter, now time.Time) rules.Facts {
+func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.KnownSessions, w rules.Waiter, now time.Time) rules.Facts {
 	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
 	usesPlugin := agentHost.Sessions.Activity == nil
@@ -81,7 +81,7 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 
 // blockerOfClosed returns the reason why the mail of a name without an open session waits. ok is
 // false unless the name is the automatic name of a closed session.
-func (r *Registry) blockerOfClosed(name string, set *rules.SessionSet, overview app.Overview, now time.Time) (_ BlockedSession, ok bool) {
+func (r *Registry) blockerOfClosed(name string, set *rules.KnownSessions, overview app.Overview, now time.Time) (_ BlockedSession, ok bool) {
 	var closed *Record
 	if i := slices.IndexFunc(set.Open, func(s *Record) bool { return s.Name == name }); i >= 0 {
 		closed = set.Open[i] // its host has ended since the last sweep
@@ -112,7 +112,7 @@ func oldestMessageAge(overview app.Overview, name string) time.Duration {
 }
 
 // blockersOf returns the blockers of an open session, at most one for each reason.
-func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.SessionSet, unread map[string][]inbox.Subscription, now time.Time) (blockers []rules.WakeBlocker) {
+func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSessions, unread map[string][]inbox.Subscription, now time.Time) (blockers []rules.WakeBlocker) {
 	agentHost, _ := host.Find(s.Host)
 	waiter := r.Records.WaiterOf(s).Waiter()
 	liveness, _ := r.Liveness(s.Name, reconcile.LockFileID(s))

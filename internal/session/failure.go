@@ -86,7 +86,7 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 // carryFailedMail moves the mail of a failed turn to the next conversation with the same name,
 // because a user whose login has expired often starts a new conversation. left is the record that s
 // had before this conversation.
-func (r *Registry) carryFailedMail(set *rules.SessionSet, left, s *Record) {
+func (r *Registry) carryFailedMail(set *rules.KnownSessions, left, s *Record) {
 	if s.Key == "" || s.Headless {
 		return
 	}

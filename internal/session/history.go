@@ -31,7 +31,7 @@ func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
 func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	event.Repo, event.Branch = branch.Repo, branch.Branch
 	open := r.Living()
-	if recipient := (&rules.SessionSet{Open: open}).Recipient(branch); recipient != nil {
+	if recipient := (&rules.KnownSessions{Open: open}).Recipient(branch); recipient != nil {
 		event.Agent = cmp.Or(event.Agent, recipient.Name)
 	} else if event.Agent == "" {
 		event.Agent = r.lastPusher(branch)

@@ -38,7 +38,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 			a.Began += now
 			defer r.LockNames(ctx)()
 		}
-		return r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (_ *Record, err error) {
+		return r.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (_ *Record, err error) {
 			entered, err = r.enter(ctx, in, h, set, a)
 			return entered, err
 		})
@@ -52,7 +52,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 
 // enter gathers the facts that the rules need to admit a conversation, and saves what a session
 // leaves behind when it switches conversations. It runs under the store's lock.
-func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.SessionSet, a rules.Arrival) (_ *Record, err error) {
+func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.KnownSessions, a rules.Arrival) (_ *Record, err error) {
 	var left Record
 	known := set.InProcessOf(&a)
 	if known != nil {
@@ -109,7 +109,7 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 		defer cancel()
 		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
 	}
-	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.SessionSet, s *Record) error {
+	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.KnownSessions, s *Record) error {
 		s.Ended = true
 		return nil
 	})

@@ -33,12 +33,12 @@ type Waiter struct {
 	written  writtenItems
 
 	follower           reconcile.Follower
-	sharers            *rules.SessionSet // the sessions that share its branch subscriptions; empty while there is no mail
-	allMail, readyMail *app.Watcher      // all mail that can wake this session, and the part that wakes it now
-	facts              rules.Facts       // the facts by which readyMail filters
-	nextBlocker        rules.WakeBlocker // of the blockers that readyMail has met, the one that ends first
-	shown              string            // the conversation on the screen
-	lastNotice         string            // shown followed by the mail key, as of the last notice; prevents sending it twice
+	sharers            *rules.KnownSessions // the sessions that share its branch subscriptions; empty while there is no mail
+	allMail, readyMail *app.Watcher         // all mail that can wake this session, and the part that wakes it now
+	facts              rules.Facts          // the facts by which readyMail filters
+	nextBlocker        rules.WakeBlocker    // of the blockers that readyMail has met, the one that ends first
+	shown              string               // the conversation on the screen
+	lastNotice         string               // shown followed by the mail key, as of the last notice; prevents sending it twice
 	lastPushSearch     time.Time
 	lastNotifierStart  time.Time
 	lastAdvance        time.Time
@@ -124,7 +124,7 @@ func (w *Waiter) reload() bool {
 		}
 		w.registry.Records.Renew(s)
 	}
-	w.sharers = new(rules.SessionSet)
+	w.sharers = new(rules.KnownSessions)
 	return process.Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
 }
 

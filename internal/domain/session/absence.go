@@ -35,12 +35,12 @@ type Absence struct {
 
 // ShouldForget reports whether a closed name should lose its subscriptions. A name keeps them while
 // its folder exists. The caller also spares names with unread messages (SES-8).
-func (set *SessionSet) ShouldForget(name string, a Absence) bool {
+func (set *KnownSessions) ShouldForget(name string, a Absence) bool {
 	return !set.isNameTaken(name) && !a.FolderExists && a.For > Week
 }
 
 // InUse reports whether an open session has a name, here or in another container.
-func (set *SessionSet) InUse(name string) bool { return set.isNameTaken(name) }
+func (set *KnownSessions) InUse(name string) bool { return set.isNameTaken(name) }
 
 // Supersedes reports whether s belongs to a later session than another closed record of the same
 // name.

@@ -19,7 +19,7 @@ type Assignment struct {
 // Assignments returns each branch that an attended session has checked out, or has pushed within a
 // week. The branches of closed sessions come last, unless an open session has taken them over.
 // now is a Unix second.
-func (set *SessionSet) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
+func (set *KnownSessions) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
 	isAssigned := func(branch Upstream) bool {
 		return slices.ContainsFunc(all, func(a Assignment) bool { return a.Same(branch) })
 	}

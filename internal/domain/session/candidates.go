@@ -37,7 +37,7 @@ type FoundPush struct {
 
 // AttributePush assigns a push to a session, or keeps it as a candidate if the server must confirm
 // it first. A push without evidence was made by somebody else.
-func (set *SessionSet) AttributePush(s *Session, c FoundPush) {
+func (set *KnownSessions) AttributePush(s *Session, c FoundPush) {
 	switch {
 	case c.Evidence == Evidence{}:
 		set.releaseOvertakenPush(s, c.Push)
@@ -49,7 +49,7 @@ func (set *SessionSet) AttributePush(s *Session, c FoundPush) {
 	}
 }
 
-// KnowsPush reports whether [SessionSet.AttributePush] would change nothing for a push of the named
+// KnowsPush reports whether [KnownSessions.AttributePush] would change nothing for a push of the named
 // branch. The caller can then skip running git to find the branch's server. A later push of the
 // same commit counts as new, because it may have gone to another remote.
 func (s *Session) KnowsPush(branch, commit string, pushed Moment, e Evidence) bool {
@@ -77,7 +77,7 @@ func (s *Session) needsConfirmation(c FoundPush) bool {
 // releaseOvertakenPush takes a pushed branch away from s after somebody else has pushed to it. It
 // does so only if another session has the branch checked out and s does not. Otherwise s is still
 // the best recipient of the branch's news.
-func (set *SessionSet) releaseOvertakenPush(s *Session, push Push) {
+func (set *KnownSessions) releaseOvertakenPush(s *Session, push Push) {
 	known := s.Pushes.find(push.Upstream)
 	isOvertaken := known != nil && known.Commit != push.Commit && push.LoggedAt >= known.LoggedAt
 	if !isOvertaken || s.Upstream.Same(push.Upstream) {
@@ -113,7 +113,7 @@ func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool)
 }
 
 // ResolveCandidate removes a candidate from a session, and assigns it the confirmed push, if any.
-func (set *SessionSet) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
+func (set *KnownSessions) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
 	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool { return other == c })
 	if confirmed != nil {
 		set.AssignPush(s, *confirmed)

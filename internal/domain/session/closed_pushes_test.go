@@ -85,7 +85,7 @@ func TestEachBranchIsAssignedToOneSession(t *testing.T) {
 	closed := ClosedPushes{}.With(pusherOf("closed", Push{Upstream: branch(1), At: pushTime}, Push{Upstream: branch(2), At: pushTime}), pushTime)
 
 	var got []string
-	for _, a := range (&SessionSet{Open: []*Session{visitor, pusher}}).Assignments(closed, pushTime) {
+	for _, a := range (&KnownSessions{Open: []*Session{visitor, pusher}}).Assignments(closed, pushTime) {
 		got = append(got, a.Branch+" "+a.Agent())
 	}
 	want := []string{branch(1).Branch + " pusher", branch(0).Branch + " pusher", branch(2).Branch + " closed"}

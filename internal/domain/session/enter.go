@@ -20,7 +20,7 @@ type Arrival struct {
 }
 
 // InProcessOf returns the open session that runs in the same process as an arrival, or nil.
-func (set *SessionSet) InProcessOf(a *Arrival) *Session {
+func (set *KnownSessions) InProcessOf(a *Arrival) *Session {
 	i := slices.IndexFunc(set.Open, func(s *Session) bool { return !s.Ended && s.Key == a.Key && s.SameProcess(&a.Session) })
 	if i < 0 {
 		return nil
@@ -28,9 +28,9 @@ func (set *SessionSet) InProcessOf(a *Arrival) *Session {
 	return set.Open[i]
 }
 
-// NeedsName reports whether [SessionSet.Enter] may have to make a new name for an arrival without a
+// NeedsName reports whether [KnownSessions.Enter] may have to make a new name for an arrival without a
 // role. The caller must then fill in Stem.
-func (set *SessionSet) NeedsName(a *Arrival) bool {
+func (set *KnownSessions) NeedsName(a *Arrival) bool {
 	s := set.InProcessOf(a)
 	return s == nil || !s.HasOwnName() || set.OpenElsewhere(s.Name)
 }
@@ -53,7 +53,7 @@ func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 // Enter returns the session for an arrival: the open session of its process, or else a new one. A
 // session keeps its name when it starts a new conversation. A resumed conversation gets its
 // previous name back, if that is free (SES-4).
-func (set *SessionSet) Enter(a Arrival) *Session {
+func (set *KnownSessions) Enter(a Arrival) *Session {
 	if i := slices.IndexFunc(set.Open, func(s *Session) bool { return s.Ended && a.resumes(s) }); i >= 0 {
 		a.Last = set.Open[i] // its host was killed
 	}
@@ -106,7 +106,7 @@ func (s *Session) switchTo(a *Arrival) {
 }
 
 // begin opens a new session for an arrival. It ends any earlier session with the same key.
-func (set *SessionSet) begin(a *Arrival) *Session {
+func (set *KnownSessions) begin(a *Arrival) *Session {
 	for _, before := range set.Open {
 		before.Ended = before.Ended || before.Key == a.Key
 	}
@@ -128,7 +128,7 @@ func (set *SessionSet) begin(a *Arrival) *Session {
 
 // reusableName returns the automatic name that the conversation had before, or "" if it had none or
 // the name is in use.
-func (set *SessionSet) reusableName(a *Arrival) string {
+func (set *KnownSessions) reusableName(a *Arrival) string {
 	if a.Last == nil || !a.Last.HasOwnName() || set.isNameTaken(a.Last.Name) {
 		return ""
 	}
@@ -138,11 +138,11 @@ func (set *SessionSet) reusableName(a *Arrival) string {
 // NameFolder returns the folder that has reserved the session's name.
 func (s *Session) NameFolder() string { return cmp.Or(s.NamedAfter, s.Folder) }
 
-func (set *SessionSet) isNameTaken(name string) bool {
+func (set *KnownSessions) isNameTaken(name string) bool {
 	return set.OpenElsewhere(name) || slices.ContainsFunc(set.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
 }
 
 // OpenElsewhere reports whether an open session in another container uses a name.
-func (set *SessionSet) OpenElsewhere(name string) bool {
+func (set *KnownSessions) OpenElsewhere(name string) bool {
 	return slices.ContainsFunc(set.Elsewhere, func(other Neighbor) bool { return other.Name == name && other.Alive() })
 }

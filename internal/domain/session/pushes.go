@@ -105,7 +105,7 @@ func (p *Pushes) Reset(now int64) {
 // AssignPush gives the branch of a push to a session. Git logs the pushes of all worktrees in one
 // place, so several sessions can find the same push. It stays with the first one unless a later one
 // has stronger evidence.
-func (set *SessionSet) AssignPush(s *Session, push Push) {
+func (set *KnownSessions) AssignPush(s *Session, push Push) {
 	if pusher, known := set.lastPusher(push.Upstream); pusher != nil {
 		sameCommit := push.Commit == known.Commit
 		isDuplicate := sameCommit && !push.Evidence.outweighs(known.Evidence)
@@ -123,7 +123,7 @@ func (set *SessionSet) AssignPush(s *Session, push Push) {
 
 // lastPusher returns the open session that has pushed a branch last, and that push. Both are nil if
 // no open session has pushed the branch.
-func (set *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
+func (set *KnownSessions) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
 	for _, s := range set.Open {
 		push := s.Pushes.find(branch)
 		if push == nil || s.Ended {
@@ -137,7 +137,7 @@ func (set *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Pus
 }
 
 // keepOnlyLastPushers removes each pushed branch from all sessions but the one that pushed it last.
-func (set *SessionSet) keepOnlyLastPushers() {
+func (set *KnownSessions) keepOnlyLastPushers() {
 	for _, s := range set.Open {
 		s.Pushes.Branches = slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push Push) bool {
 			pusher, _ := set.lastPusher(push.Upstream)

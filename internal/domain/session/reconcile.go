@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// SessionSet holds one user's sessions of one inbox, as this machine sees them.
-type SessionSet struct {
+// KnownSessions holds one user's sessions of one inbox, as this machine sees them.
+type KnownSessions struct {
 	Open      []*Session // ordered by WorkedAt, the latest first
 	Elsewhere []Neighbor // sessions whose records this process cannot read
 }
@@ -43,7 +43,7 @@ func (r BranchSubscription) Name(user string) string {
 
 // CheckOut sets the recipes and the branch of a session. It also updates the outdated branch of
 // other sessions in the same worktree.
-func (set *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
+func (set *KnownSessions) CheckOut(s *Session, recipes []string, c Checkout) {
 	s.Recipes, s.Checkout, s.Moved = recipes, c, false
 	for _, other := range set.Open {
 		sameWorktree := other.Folder == s.Folder && other.PIDNamespace == s.PIDNamespace
@@ -55,7 +55,7 @@ func (set *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 
 // Reconcile removes the sessions that have ended, and derives the branch subscriptions of the
 // others. It updates the sessions in place, and returns the changes for the inbox (SES-8, SES-9).
-func (set *SessionSet) Reconcile(user string) Plan {
+func (set *KnownSessions) Reconcile(user string) Plan {
 	plan, changed := set.closeEnded()
 	set.keepOnlyLastPushers()
 	wanted := map[string]SubscriptionPlan{}
@@ -89,7 +89,7 @@ func (set *SessionSet) Reconcile(user string) Plan {
 
 // closeEnded removes the ended sessions from the set, and plans their closing. It also returns the
 // roles that lose branch subscriptions as a result.
-func (set *SessionSet) closeEnded() (plan Plan, roles []string) {
+func (set *KnownSessions) closeEnded() (plan Plan, roles []string) {
 	for _, s := range set.Open {
 		if !s.Ended {
 			continue
@@ -117,7 +117,7 @@ func (set *SessionSet) closeEnded() (plan Plan, roles []string) {
 
 // wantedSubscriptions returns the branch subscriptions that a session should be bound to. A branch
 // belongs to the session that pushed it last, or else to all sessions that have it checked out.
-func (set *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
+func (set *KnownSessions) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
 	pusher, _ := set.lastPusher(s.Upstream)
 	for _, recipe := range s.Recipes {
 		goesToPusher := pusher != nil && pusher != s && slices.Contains(pusher.Recipes, recipe)
@@ -140,7 +140,7 @@ const maxBoundPushes = 8
 
 // PolledBranch finds a branch among those of the polled sessions, and returns it as the session's
 // record spells it. The boolean is false if no polled session has the branch.
-func (set *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
+func (set *KnownSessions) PolledBranch(branch Upstream) (Upstream, bool) {
 	for _, s := range set.Open {
 		for _, b := range s.Branches() {
 			if s.Polled() && b.Same(branch) && strings.EqualFold(b.Host, branch.Host) {
@@ -152,7 +152,7 @@ func (set *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
 }
 
 // Recipient returns the session that the poller's news about a branch wakes, or nil.
-func (set *SessionSet) Recipient(branch Upstream) *Session {
+func (set *KnownSessions) Recipient(branch Upstream) *Session {
 	if pusher, _ := set.lastPusher(branch); pusher != nil && pusher.Polled() {
 		return pusher
 	}
@@ -164,7 +164,7 @@ func (set *SessionSet) Recipient(branch Upstream) *Session {
 
 // Leader returns the session that the news of a branch subscription wakes. Of the sessions that
 // share the subscription with s, that is the one that worked last.
-func (set *SessionSet) Leader(s *Session, subscription string) *Session {
+func (set *KnownSessions) Leader(s *Session, subscription string) *Session {
 	for _, other := range set.Open {
 		if other.Key == s.Key {
 			break

@@ -2,8 +2,8 @@
 // gets news about, whether mail wakes it, and when it is closed or forgotten. It reads no file,
 // process or clock.
 //
-// Start with [Session] in session.go. [SessionSet.Enter] admits a conversation,
-// [SessionSet.Reconcile] derives the bindings from the records, and [WakeBlockerFor] says why mail
+// Start with [Session] in session.go. [KnownSessions.Enter] admits a conversation,
+// [KnownSessions.Reconcile] derives the bindings from the records, and [WakeBlockerFor] says why mail
 // does not wake a session.
 package session
 

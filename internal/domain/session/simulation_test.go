@@ -31,12 +31,12 @@ func TestAThousandMonthsKeepAllPromises(t *testing.T) {
 
 func TestTheSimulationFindsFaultyRules(t *testing.T) {
 	firstFree, oldestStays, forgetful := realRules(), realRules(), realRules()
-	firstFree.enter = func(d *SessionSet, a Arrival) *Session {
+	firstFree.enter = func(d *KnownSessions, a Arrival) *Session {
 		a.Last = nil
 		return d.Enter(a)
 	}
 	oldestStays.stays = func(r ExistingWaiter) bool { return r.SameConversation }
-	forgetful.forgets = func(_ *SessionSet, _ string, a Absence) bool { return a.For > Week }
+	forgetful.forgets = func(_ *KnownSessions, _ string, a Absence) bool { return a.For > Week }
 	onlyCalls := realRules()
 	onlyCalls.evidence = func(work *Work, pushed Moment, _ map[string]Sighting) Evidence {
 		return work.EvidenceFor(pushed, map[string]Sighting{"app": {}, "tree": {}})

@@ -44,7 +44,7 @@ func (r Reason) IsLasting() bool {
 // Facts holds what has been observed about a session, as the input of [WakeBlockerFor].
 type Facts struct {
 	Session  *Session
-	Sessions *SessionSet
+	Sessions *KnownSessions
 	Now      time.Time
 
 	Busy          bool      // the session is in a turn

@@ -50,7 +50,7 @@ func TestCheckGivesEachReason(t *testing.T) {
 	} {
 		s := &Session{Name: "a", Key: "1", BranchSubscriptions: []string{route.Name}}
 		f := Facts{Session: s, Now: now, Waiter: Waiter{Runs: true, Every: time.Minute, EagerRoutes: true}}
-		f.Sessions = &SessionSet{Open: []*Session{s, {Name: "b", Key: "2", BranchSubscriptions: s.BranchSubscriptions}}}
+		f.Sessions = &KnownSessions{Open: []*Session{s, {Name: "b", Key: "2", BranchSubscriptions: s.BranchSubscriptions}}}
 		if c.change(&f); WakeBlockerFor(f, c.sub) != c.want {
 			t.Errorf("%s: %+v, want %+v", name, WakeBlockerFor(f, c.sub), c.want)
 		}
@@ -59,7 +59,7 @@ func TestCheckGivesEachReason(t *testing.T) {
 
 // Rules: SES-8.4
 func TestANameIsForgottenOnlyWithoutItsFolder(t *testing.T) {
-	desk := SessionSet{Open: []*Session{{Name: "open"}}}
+	desk := KnownSessions{Open: []*Session{{Name: "open"}}}
 	for absence, want := range map[Absence]bool{
 		{For: 400 * Week, FolderExists: true}: false, {For: Week}: false, {For: Week + 1}: true,
 	} {
@@ -81,7 +81,7 @@ func TestANeighborHoldsItsNameWhileItShowsSignsOfLife(t *testing.T) {
 		{SinceLastHook: Week + 1}:                         {"app.claude", true},
 		{WaiterKilled: true}:                              {"app.claude", true},
 	} {
-		desk := SessionSet{Elsewhere: []Neighbor{{Name: "app.claude", Liveness: signs}}}
+		desk := KnownSessions{Elsewhere: []Neighbor{{Name: "app.claude", Liveness: signs}}}
 		if plan := desk.Reconcile("ann"); len(plan.Evict) > 0 != want.evicted || len(plan.Suspend) != len(plan.Evict) {
 			t.Errorf("%+v: the plan is %+v", signs, plan)
 		}

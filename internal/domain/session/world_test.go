@@ -15,14 +15,14 @@ const hookLimit = 24 * time.Hour
 
 // rules are those that a test may replace by a faulty one.
 type rules struct {
-	enter    func(*SessionSet, Arrival) *Session
+	enter    func(*KnownSessions, Arrival) *Session
 	stays    func(ExistingWaiter) bool
-	forgets  func(*SessionSet, string, Absence) bool
+	forgets  func(*KnownSessions, string, Absence) bool
 	evidence func(*Work, Moment, map[string]Sighting) Evidence
 }
 
 func realRules() rules {
-	return rules{(*SessionSet).Enter, ExistingWaiter.Stays, (*SessionSet).ShouldForget, (*Work).EvidenceFor}
+	return rules{(*KnownSessions).Enter, ExistingWaiter.Stays, (*KnownSessions).ShouldForget, (*Work).EvidenceFor}
 }
 
 // host is a process that shows a session, with what really happens to it.
@@ -53,7 +53,7 @@ type world struct {
 	now    time.Time
 	serial int
 
-	desk         SessionSet
+	desk         KnownSessions
 	closed, past map[string]Session // by name, and by conversation
 	inbox, saved store
 

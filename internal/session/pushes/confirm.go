@@ -23,7 +23,7 @@ func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, se
 		return err
 	}
 	nextQuery := map[rules.Candidate]int64{}
-	changes := map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64){}
+	changes := map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64){}
 	for _, s := range sessions {
 		resolved := map[rules.Candidate]*rules.Push{}
 		for _, c := range s.Pushes.Candidates {
@@ -39,7 +39,7 @@ func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, se
 			}
 		}
 		if len(resolved) > 0 {
-			changes[s] = func(set *rules.SessionSet, stored *rules.Session, _ int64) {
+			changes[s] = func(set *rules.KnownSessions, stored *rules.Session, _ int64) {
 				for c, push := range resolved {
 					set.ResolveCandidate(stored, c, push)
 				}

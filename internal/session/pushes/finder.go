@@ -138,12 +138,12 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 
 // store lets the rules attribute the found pushes, and updates the given sessions.
 func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rules.Session][]rules.FoundPush) error {
-	changes := map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64){}
+	changes := map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64){}
 	for s, ofSession := range foundPushes {
 		if len(ofSession) == 0 {
 			continue
 		}
-		changes[s] = func(set *rules.SessionSet, stored *rules.Session, now int64) {
+		changes[s] = func(set *rules.KnownSessions, stored *rules.Session, now int64) {
 			for _, foundPush := range ofSession {
 				foundPush.At = now - max(0, int64(time.Since(time.UnixMicro(foundPush.LoggedAt)).Seconds()))
 				set.AttributePush(stored, foundPush)
@@ -155,12 +155,12 @@ func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rule
 
 // update applies changes to the stored records of some sessions in one step, and copies the results
 // back. Each change receives the inbox's time as a Unix second.
-func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64)) error {
+func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64)) error {
 	if len(changes) == 0 {
 		return nil
 	}
 	renewed := map[*rules.Session]*rules.Session{}
-	err := f.sessions.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
+	err := f.sessions.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		now, err := in.Now(ctx)
 		for _, stored := range set.Open {
 			for s, change := range changes {

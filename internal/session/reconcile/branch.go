@@ -52,7 +52,7 @@ func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *ru
 	if len(names) > 0 {
 		c = r.Checkout(ctx, s.Folder)
 	}
-	return r.Update(ctx, in, s, func(_ context.Context, set *rules.SessionSet, s *rules.Session) error {
+	return r.Update(ctx, in, s, func(_ context.Context, set *rules.KnownSessions, s *rules.Session) error {
 		set.CheckOut(s, names, c)
 		return nil
 	})
@@ -65,7 +65,7 @@ func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Se
 	c := r.Checkout(ctx, s.Folder)
 	sharesFolder := func(other *rules.Session) bool { return other.Key != s.Key && other.Folder == s.Folder }
 	if c.Upstream != s.Upstream || c.GitError != s.GitError || slices.ContainsFunc(r.Records.Sessions(), sharesFolder) {
-		return r.Update(ctx, in, s, func(_ context.Context, set *rules.SessionSet, s *rules.Session) error {
+		return r.Update(ctx, in, s, func(_ context.Context, set *rules.KnownSessions, s *rules.Session) error {
 			set.CheckOut(s, s.Recipes, c)
 			return nil
 		})
@@ -80,7 +80,7 @@ func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Se
 
 // Rebind binds a session again, after the database was deleted or replaced.
 func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session) error {
-	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.SessionSet, s *rules.Session) error {
+	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.KnownSessions, s *rules.Session) error {
 		now, err := in.Now(ctx)
 		s.Rebind = true
 		s.Pushes.Reset(now)

@@ -68,7 +68,7 @@ func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session
 		return next, err
 	}
 
-	err = r.Update(ctx, in, s, func(ctx context.Context, _ *rules.SessionSet, s *rules.Session) (err error) {
+	err = r.Update(ctx, in, s, func(ctx context.Context, _ *rules.KnownSessions, s *rules.Session) (err error) {
 		if !s.Pushes.Equal(before) {
 			next, _, err = r.readNews(ctx, in, s)
 		}

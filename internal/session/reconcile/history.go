@@ -13,7 +13,7 @@ import (
 // be added to the history afterward (LOG-1).
 type snapshot map[*rules.Session][]rules.Push
 
-func snapshotOf(set *rules.SessionSet) snapshot {
+func snapshotOf(set *rules.KnownSessions) snapshot {
 	before := snapshot{}
 	for _, s := range set.Open {
 		if !s.Headless {

@@ -26,22 +26,22 @@ type Reconciler struct {
 
 // Observe returns the open records, with Ended and Moved set from the current state of their
 // processes and worktrees.
-func (r *Reconciler) Observe() *rules.SessionSet { return r.observe(r.Records.Sessions()) }
+func (r *Reconciler) Observe() *rules.KnownSessions { return r.observe(r.Records.Sessions()) }
 
 // ObserveSharers is like Observe, but returns only s and the sessions that share a branch
-// subscription with it. That is all that [rules.SessionSet.Leader] needs.
-func (r *Reconciler) ObserveSharers(s *rules.Session) *rules.SessionSet {
+// subscription with it. That is all that [rules.KnownSessions.Leader] needs.
+func (r *Reconciler) ObserveSharers(s *rules.Session) *rules.KnownSessions {
 	shared := func(subscription string) bool { return slices.Contains(s.BranchSubscriptions, subscription) }
 	return r.observe(slices.DeleteFunc(r.Records.Sessions(), func(other *rules.Session) bool {
 		return other.Key != s.Key && !slices.ContainsFunc(other.BranchSubscriptions, shared)
 	}))
 }
 
-func (r *Reconciler) observe(open []*rules.Session) *rules.SessionSet {
+func (r *Reconciler) observe(open []*rules.Session) *rules.KnownSessions {
 	for _, s := range open {
 		s.Ended, s.Moved = !r.Alive(s), MayHaveMoved(s)
 	}
-	return &rules.SessionSet{Open: open}
+	return &rules.KnownSessions{Open: open}
 }
 
 // AnyLiving reports whether the host of any wanted session still runs. It stops at the first match,

@@ -19,7 +19,7 @@ import (
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
 // lock, it observes the sessions, lets change modify them, and applies the plan that the rules
 // derive. change must return the session of a conversation that it has admitted, and otherwise nil.
-func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.SessionSet) (*rules.Session, error)) error {
+func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
 		set := r.Observe()
 		set.Elsewhere = r.namedNeighbors(set.Open)
@@ -77,9 +77,9 @@ func (r *Reconciler) namedNeighbors(open []*rules.Session) []rules.Neighbor {
 
 // Update calls Run with a change to one session, and copies the result to s. It skips do if the
 // session has been closed.
-func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session, do func(context.Context, *rules.SessionSet, *rules.Session) error) error {
+func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session, do func(context.Context, *rules.KnownSessions, *rules.Session) error) error {
 	stored := s
-	err := r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
+	err := r.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		i := slices.IndexFunc(set.Open, func(open *rules.Session) bool { return open.Key == s.Key })
 		if i < 0 {
 			return nil, nil
@@ -158,7 +158,7 @@ func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
 		}
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		_ = r.Run(ctx, in, func(context.Context, *rules.SessionSet) (*rules.Session, error) { return nil, nil })
+		_ = r.Run(ctx, in, func(context.Context, *rules.KnownSessions) (*rules.Session, error) { return nil, nil })
 		return
 	}
 	var ids []string

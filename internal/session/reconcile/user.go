@@ -77,7 +77,7 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	if err != nil || len(agents) == 0 && !r.Records.Used() {
 		return err
 	}
-	return r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
+	return r.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		kept, err := in.State(ctx, userStateName())
 		if err == nil && kept.Version != 0 {
 			err = r.Records.SetUser(string(kept.Data))
