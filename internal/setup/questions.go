@@ -100,7 +100,7 @@ func (r *Request) TurnOn(f Feature) {
 }
 
 // IsPlain reports whether the request leaves all choices to init, which then recommends a setup (SES-1).
-func (r Request) IsPlain() bool {
+func (r *Request) IsPlain() bool {
 	switches := []settings.Switch{r.Wake, r.Allow, r.GitHub, r.Instructions}
 	chosen := slices.ContainsFunc(switches, func(s settings.Switch) bool { return s != settings.Unchanged })
 	subscribes := r.Queue != "" || r.Recipe != ""

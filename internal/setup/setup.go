@@ -46,10 +46,10 @@ type Request struct {
 }
 
 // NamesSessions reports whether the request installs hooks that give each session its own name.
-func (r Request) NamesSessions() bool { return r.Role == "" && !r.Remove }
+func (r *Request) NamesSessions() bool { return r.Role == "" && !r.Remove }
 
 // ByBranch reports whether each session subscribes to the recipe itself, for its branch (SES-9).
-func (r Request) ByBranch() bool {
+func (r *Request) ByBranch() bool {
 	recipe, _ := recipes.Find(r.Recipe)
 	return r.Role == "" && recipe.HasBranch()
 }

@@ -119,7 +119,7 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	data := &homeData{Dead: state.Dead, Start: s.Command("init", "--wake")}
+	data := &homeData{Dead: state.Dead, Start: s.Command("init")}
 	if err := s.readOpenMessages(r, p, data); err != nil {
 		return err
 	}

@@ -69,7 +69,7 @@ func TestRowSummarizesItsItem(t *testing.T) {
 func TestEmptyInboxShowsHowToBegin(t *testing.T) {
 	r := newRig(t)
 	for path, want := range map[string]string{
-		"/": "tundish init --wake", "/outbox": "tundish outbox accept", "/agent?name=x": "Nobody has read mail under this name yet",
+		"/": "tundish init", "/outbox": "tundish outbox accept", "/agent?name=x": "Nobody has read mail under this name yet",
 		"/queue?name=..": "This queue is empty", "/queue?find=x": "No item has this text",
 	} {
 		if text := r.get(path); !strings.Contains(text, want) {

@@ -53,18 +53,22 @@ func (p Supervisor) Poll(ctx context.Context, job Job) error {
 func runWhile(ctx context.Context, run func(context.Context) error, condition func() bool) (returned bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	result := make(chan error)
-	go func() { result <- run(ctx) }()
+	var result error
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		result = run(ctx)
+	}()
 
 	for check := time.Tick(pollerCheck); condition(); {
 		select {
-		case err := <-result:
-			return true, err
+		case <-ended:
+			return true, result
 		case <-check:
 		}
 	}
 	cancel()
-	<-result
+	<-ended
 	return false, nil
 }
 

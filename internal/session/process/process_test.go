@@ -29,7 +29,7 @@ func TestOnlyInteractiveProcessesAreAttended(t *testing.T) {
 
 func TestAHostIsNotTakenForAProgramWithALongerName(t *testing.T) {
 	for line, want := range map[string]bool{
-		"pi pi": true, "pi node /usr/bin/pi": true, "pi pi-rpc": true, "codex /x/codex-x86_64": true, "claude-code claude.exe": true,
+		"pi /usr/bin/pi": true, "pi node /usr/bin/pi": true, "pi pi-rpc": true, "codex /x/codex-x86_64": true, "claude-code claude.exe": true,
 		"pi /usr/bin/pipenv run tundish": false, "pi pixi run test": false,
 	} {
 		words := strings.Fields(line)

@@ -106,31 +106,39 @@ type EventQuery struct {
 func (r *Store) Events(q EventQuery) iter.Seq[history.Event] {
 	return func(yield func(history.Event) bool) {
 		mayMatch, olderInARow := q.lineFilter(), 0
+		for at, object := range r.eventLines() {
+			if at.Before(q.Since) {
+				if olderInARow++; olderInARow > MaxDisorder {
+					return
+				}
+				continue
+			}
+			olderInARow = 0
+
+			isInTime := q.Before.IsZero() || at.Before(q.Before)
+			if !isInTime || !mayMatch(object) {
+				continue
+			}
+			event := history.Event{At: at}
+			if err := json.Unmarshal(object, &event); err != nil {
+				continue
+			}
+			if !yield(event) {
+				return
+			}
+		}
+	}
+}
+
+// eventLines yields the time and the undecoded JSON of each stored event, the last one first. It
+// skips damaged lines.
+func (r *Store) eventLines() iter.Seq2[time.Time, []byte] {
+	return func(yield func(time.Time, []byte) bool) {
 		for _, name := range []string{eventsFile, oldEventsFile} {
 			for line := range linesBackward(r.Path(name)) {
 				stamp, object, _ := bytes.Cut(line, []byte(" "))
 				milliseconds, err := strconv.ParseInt(string(stamp), 10, 64)
-				if err != nil {
-					continue
-				}
-
-				event := history.Event{At: time.UnixMilli(milliseconds)}
-				if event.At.Before(q.Since) {
-					if olderInARow++; olderInARow > MaxDisorder {
-						return
-					}
-					continue
-				}
-				olderInARow = 0
-
-				isInTime := q.Before.IsZero() || event.At.Before(q.Before)
-				if !isInTime || !mayMatch(object) {
-					continue
-				}
-				if err := json.Unmarshal(object, &event); err != nil {
-					continue
-				}
-				if !yield(event) {
+				if err == nil && !yield(time.UnixMilli(milliseconds), object) {
 					return
 				}
 			}

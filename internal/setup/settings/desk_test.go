@@ -170,11 +170,11 @@ func (d desk) inPlace(t testing.TB, who string) {
 }
 
 // installed returns the events at which init hooks a role.
-func (h Settings) installed() []string {
-	if h.Name == "codex" {
-		return append(h.HookEvents(), "PermissionRequest", "SessionEnd")
+func (s Settings) installed() []string {
+	if s.Name == "codex" {
+		return append(s.HookEvents(), "PermissionRequest", "SessionEnd")
 	}
-	return h.HookEvents()
+	return s.HookEvents()
 }
 
 // plan plans the installation of a command in the host's file of hooks.
