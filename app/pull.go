@@ -183,9 +183,11 @@ func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	return plan, err
 }
 
-// deliver repeats the plan under the write lock, stores it, prints it, and commits. attempt counts
-// the pull's attempts from 1. If other subscribers have taken all planned items and attempts are
-// left, it returns errLostRace.
+// deliver takes the write lock and plans the pull again, because the inbox may have changed since
+// the snapshot. It then stores the new positions and leases, writes the items to w, and commits.
+//
+// attempt counts the pull's attempts from 1. If other subscribers have taken all planned items and
+// attempts are left, it returns errLostRace.
 func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, attempt int, w io.Writer) (delivered int64, err error) {
 	retryIfEmpty := plan.Delivered() > 0 && attempt < maxPullAttempts
 	err = p.in.store.Update(ctx, func(tx storage.Writer) error {

@@ -70,9 +70,12 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 	return a
 }
 
-// recordLedgerContact records whether the ledger has answered a query about an entry. An answer
-// shows that the receiver is reachable again only if the last failed query was about the same
-// entry. Otherwise a ledger that answers all along would restart verifications forever (OUT-14.4).
+// recordLedgerContact records whether a query of the receiver's ledger about an entry has worked. A
+// failure marks the workspace's receiver as unreachable.
+//
+// A success marks it as reachable again only if the last failure was about the same entry.
+// Otherwise one entry whose queries always fail would make the receiver seem to return again and
+// again, and each return restarts the verifications (OUT-14.4).
 func (s *Service) recordLedgerContact(e Entry, answered bool) {
 	s.mu.Lock()
 	answersAgain := answered && s.failedLedgerQuery[e.WorkspaceID] == e.ID

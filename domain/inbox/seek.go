@@ -9,9 +9,11 @@ type Place struct {
 	New   bool  // after all items
 }
 
-// At returns the position for a place: the id after which the next pull begins. first is the lowest
-// id that was created at Since or later, or 0 for none. newest is the queue's newest id. The
-// position never exceeds it, so that later items are not skipped (SEEK-1).
+// At converts a place into a position, which is the id after which the next pull begins (SEEK-1).
+//
+// newest is the queue's newest id. The position never exceeds it, so that items published later are
+// not skipped. first matters only for a place with Since: it is the id of the first item that was
+// created at that time or later, or 0 if there is none.
 func (p Place) At(first, newest int64) int64 {
 	switch {
 	case p.New, p.Since > 0 && first == 0:

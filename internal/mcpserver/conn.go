@@ -160,8 +160,8 @@ func (c *conn) writeError(id json.RawMessage, code int64, text string) error {
 	return c.writeFrame([]byte(answer))
 }
 
-// admit is like register, but lets a call reuse the id of a pending publish, by answering that
-// first.
+// admit registers an incoming call, and reports false if its id is still in use. If a pending
+// publish has that id, admit first completes the pending publishes, which frees it.
 func (c *conn) admit(message jsonrpc.Message) bool {
 	if c.register(message) {
 		return true

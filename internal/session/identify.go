@@ -94,8 +94,9 @@ func (r *Registry) ownsConversation(h *Hook, s *Record) bool {
 	}
 }
 
-// isUpToDate reports whether a hook can use a record unchanged. Once a minute it also renews the
-// session's lock file. If that file is gone, a session in another container has taken the name.
+// isUpToDate reports whether a hook can use a session's record unchanged. Once a minute, that
+// includes renewing the session's lock file. If the file is gone, a session in another container
+// has taken the name, and the result is false.
 func (r *Registry) isUpToDate(h *Hook, s *Record) bool {
 	freshness := s.FreshnessFor(h.role(), h.Input.Typed, time.Now())
 	if freshness == rules.FreshIfRenewed {

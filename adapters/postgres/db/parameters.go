@@ -13,7 +13,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// appliedParameters returns the libpq parameters that have their usual effect.
+// appliedParameters returns the names of the connection parameters that tundish honours in the same
+// way as libpq.
 func appliedParameters() []string {
 	return []string{
 		"host", "port", "user", "dbname", "passfile", "service", "servicefile", "connect_timeout", "application_name", "options",

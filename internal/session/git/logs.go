@@ -183,7 +183,9 @@ func (r Repository) lastPush(remote, branch string, since time.Time) (push Push,
 	return Push{Remote: remote, Branch: branch, Commit: log[i].commit, At: log[i].at}, true
 }
 
-// respell returns the first of some spellings that opens the same log as a branch, or else the branch.
+// respell corrects the case of a branch's name. On a file system that ignores case, git may keep a
+// branch's log under another spelling. It returns the first of spellings whose log is the same file
+// as that of branch, or else branch.
 func (r Repository) respell(remote, branch string, spellings []string) string {
 	stored, err := os.Stat(r.path(remoteLogs, remote, branch))
 	for _, spelling := range spellings {

@@ -11,7 +11,8 @@ import (
 // Creating a symbolic link requires a privilege on Windows, so there a link is a plain file that
 // holds the target.
 
-// link creates a link, unless path exists.
+// link creates a symbolic link at path that points to text. On Windows, it creates a plain file
+// that contains text instead. It fails if path exists.
 func link(text, path string) error {
 	if !win.Is {
 		return os.Symlink(text, path)

@@ -36,7 +36,8 @@ func (c hookCommands) wake(pull, flags []string) []string {
 	return slices.Concat([]string{binaryOf(pull), "wake", c.host}, namingFlags(Subscriber(pull)), flags, globalFlags(pull))
 }
 
-// isUnedited reports whether init would write a command, for any subscriber and database.
+// isUnedited reports whether words is a hook command exactly as init writes it, whichever
+// subscriber and database it names.
 func (c hookCommands) isUnedited(words []string) bool {
 	switch {
 	case len(words) == 0:

@@ -87,7 +87,8 @@ func (s Settings) receiptPath(p Place) string {
 	return filepath.Join(s.userFolder(p), "tundish-allowed.json")
 }
 
-// receipts returns the host's receipts. regrant reports a damaged file.
+// receipts returns the records of which permissions init has granted in this host. A missing or
+// damaged file counts as none here; regrant reports the damage before it changes anything.
 func (s Settings) receipts(p Place) (all receipts) {
 	if s.permissions.grants != nil {
 		f, _ := readFile(s.receiptPath(p))

@@ -47,12 +47,13 @@ SELECT name, acked, leased FROM (
 	return all, err
 }
 
-// Backlogs implements [storage.SurveyReader]. If the seq numbers of a queue have no gaps, it
-// subtracts them instead of counting rows. Gaps appear when items other than the oldest are
-// removed. Retention by age does that if an item with a higher id has an earlier time.
+// Backlogs implements [storage.SurveyReader]: for each position, it returns how many items follow
+// it in its queue, and the first of them.
 //
-// In the query, n is the next item after the position, and o and e are the queue's oldest and
-// newest items.
+// If the seq numbers of a queue have no gaps, it subtracts them instead of counting rows. Gaps
+// appear when items other than the oldest are removed. Retention by age does that if an item with a
+// higher id has an earlier time. In the query, n is the next item after the position, and o and e
+// are the queue's oldest and newest items.
 func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, error) {
 	backlogs := make([]storage.Backlog, len(positions))
 	list := make([][2]any, len(positions))
