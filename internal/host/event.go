@@ -27,8 +27,8 @@ type Event struct {
 	// Continues is true if text at this event continues a turn that would otherwise end. Mere status
 	// lines are not worth that (HOOK-5).
 	Continues bool
-	// Opens is true if a session begins here, before any prompt. Mail can wake an interactive session, so
-	// in one of those the hook pulls nothing (HOOK-1).
+	// Opens is true if a session begins here, before any prompt. In an interactive session the hook then
+	// pulls nothing, and leaves the mail to a wake-up or the first prompt (HOOK-1).
 	Opens bool
 	// AboutSubagent is true if the event is about a subagent (HOOK-3).
 	AboutSubagent bool

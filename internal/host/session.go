@@ -10,7 +10,7 @@ type Sessions struct {
 	ShortName string // ends the names of its sessions, as in app.claude
 	Resume    string // the command that resumes a conversation, without its id; empty if there is none
 
-	// Variables of the environment.
+	// The names of environment variables.
 	ConversationVariable string // has the id of the conversation
 	ProcessVariable      string // has the id of the host's process
 	FolderVariable       string // has the folder in which the session began
@@ -30,7 +30,8 @@ type Sessions struct {
 
 	// Mode reports how the host runs, if the environment tells.
 	Mode func(getenv func(string) string) Mode
-	// Trace returns the file that Activity and Loaded start from.
+	// Trace returns the path of a file that the host keeps about a session, such as its transcript. The
+	// functions below get that path as trace.
 	Trace func(home string, getenv func(string) string, process int, in Input) string
 	// Activity reports whether a turn is under way, and what the host asks its user.
 	Activity func(trace string, now time.Time) (busy bool, dialog string)

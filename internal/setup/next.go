@@ -42,7 +42,8 @@ func (o *Outcome) steps() (steps []string) {
 		return nil // no step would help
 	}
 	for _, f := range o.After.Findings {
-		if f.State == settings.Bad || f.Remedy == settings.TrustRemedy { // also for a new hook that delivers no mail
+		// An untrusted hook that delivers no mail is only a note, but the user should trust it too.
+		if f.State == settings.Bad || f.Remedy == settings.TrustRemedy {
 			steps = append(steps, f.Remedy+" ("+f.What+")")
 		}
 	}

@@ -33,8 +33,8 @@ type HostPlan struct {
 
 func (p *HostPlan) note(line string) { p.Notes = append(p.Notes, line) }
 
-// NewPlan plans a request for all of its hosts, and changes nothing. So it finds every error that it can
-// before the first change (SETUP-1, SES-1).
+// NewPlan plans a request for all of its hosts, and changes nothing. An error in any host's files
+// therefore comes before the first change (SETUP-1, SES-1).
 func NewPlan(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 	plan, err := survey(ctx, deps, request)
 	if err != nil {

@@ -98,7 +98,7 @@ func (d *diagnosis) addDeserted(subscriptions []string) {
 // addStatusFinding adds a finding that tundish status also shows.
 func (d *diagnosis) addStatusFinding(n service.Finding) {
 	switch n.About {
-	case "": // expressions says more
+	case "": // checkExpressions reports the same in more detail
 	case service.AboutDeadLetters:
 		d.addParked(n.Subscription)
 	case service.AboutBacklog:

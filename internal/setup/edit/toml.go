@@ -26,7 +26,7 @@ type tomlText struct {
 type tomlPart struct {
 	kind       unstable.Kind // Table for a header, else that of the value
 	key        []string      // from the root
-	scope      int           // so many names of key are those of the table around it
+	scope      int           // how many leading names of key come from the enclosing table
 	element    string
 	inline     bool // it is between brackets or braces
 	start, end int

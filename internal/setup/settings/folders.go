@@ -14,8 +14,7 @@ const (
 	markerText = "tundish init created this folder. tundish init --remove deletes it if nothing else is in it.\n"
 )
 
-// Folders removes the folders that the changes of one host leave empty (SETUP-5.6). It ignores errors,
-// because a folder that stays does no harm.
+// Folders is the state of a host's folders before its files are changed. [Folders.Tidy] needs it afterward.
 type Folders struct {
 	place      Place
 	hostFolder string // the host's folder for the user's settings
@@ -28,8 +27,9 @@ func (s Settings) Folders(p Place) Folders {
 	return Folders{place: p, hostFolder: s.userFolder(p), wasMissing: errors.Is(err, fs.ErrNotExist)}
 }
 
-// Tidy removes the folders that the applied changes have emptied. disconnected says that the changes were
-// those of --remove.
+// Tidy removes the folders that the applied changes have emptied, and marks a host's folder that they have
+// created (SETUP-5.6). disconnected says that the changes were those of --remove. Tidy ignores errors,
+// because a folder that stays does no harm.
 func (f Folders) Tidy(applied []*Change, disconnected bool) {
 	for _, c := range applied {
 		switch {

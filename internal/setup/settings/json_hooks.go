@@ -17,7 +17,7 @@ type jsonHooks struct {
 	wakeEvents     []string // the events that get a hook that waits for mail
 	home           string   // what $HOME stands for in a command
 	strict         bool     // the host refuses an object that has a name twice
-	groups         bool     // the array has groups, and each an array hooks of its own
+	groups         bool     // an event lists groups, each of which has its own array "hooks"
 	named          bool     // a hook has a name
 	typed          bool     // a hook has "type": "command"
 	needsEventFlag bool     // the command must say the event itself

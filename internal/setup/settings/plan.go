@@ -108,7 +108,7 @@ func (c *Change) planEditedCopy(e editor) (err error) {
 	return err
 }
 
-// PlanRemoval plans how to take out the hooks, what wakes idle sessions, and what Allow has added (SETUP-5).
+// PlanRemoval plans how to take out the hooks, what wakes idle sessions, and what --allow has added (SETUP-5).
 // The change of the file of hooks comes first.
 func (s Settings) PlanRemoval(p Place) ([]*Change, error) {
 	changes, err := s.PlanDisallow(p, nil)

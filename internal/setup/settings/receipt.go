@@ -17,7 +17,7 @@ import (
 // file.
 type grant struct {
 	edit.Addition
-	Created bool `json:"created,omitempty"` // the file did not exist
+	Created bool `json:"created,omitempty"` // init created the file when it added this grant
 }
 
 // receipt records what init --allow has added in one place. The settings themselves do not show who wrote
@@ -88,7 +88,7 @@ func (s Settings) receiptPath(p Place) string {
 }
 
 // receipts returns the records of which permissions init has granted in this host. A missing or
-// damaged file counts as none here; regrant reports the damage before it changes anything.
+// damaged file counts as none here; planGrants reports the damage before it changes anything.
 func (s Settings) receipts(p Place) (all receipts) {
 	if s.permissions.grants != nil {
 		f, _ := readFile(s.receiptPath(p))
