@@ -151,7 +151,8 @@ func codexThreads(transcript string, ofTerminals bool) map[string]time.Time {
 	for _, lock := range locks {
 		id := strings.TrimSuffix(lock.Name(), ".lock")
 		_, statErr := os.Stat(filepath.Join(home, "tui-thread-reference-capabilities", id))
-		if info, err := lock.Info(); err == nil && (statErr == nil) == ofTerminals {
+		hasTerminal := statErr == nil
+		if info, err := lock.Info(); err == nil && hasTerminal == ofTerminals {
 			loaded[id] = info.ModTime()
 		}
 	}

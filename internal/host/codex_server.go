@@ -109,7 +109,8 @@ func (c codexSocket) read() ([]byte, error) {
 	var head [2]byte
 	var length [8]byte
 	_, err := io.ReadFull(c.from, head[:])
-	switch length[7] = head[1]; head[1] {
+	length[7] = head[1] // a short frame has its length there; a longer one overwrites it below
+	switch head[1] {
 	case length16:
 		_, err = io.ReadFull(c.from, length[6:])
 	case length64:

@@ -55,16 +55,16 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "it cannot be listed"
 	}
-	beside := regexp.MustCompile(`^(|-wal|-shm|-journal|-wake|\..*\.part)$`)
+	companions := regexp.MustCompile(`^(|-wal|-shm|-journal|-wake|\..*\.part)$`)
 	copies := regexp.MustCompile(`^(\.db)?\.(before-restore|damaged|old-0)`)
 	for _, entry := range entries {
 		name := entry.Name()
-		suffix, ok := strings.CutPrefix(name, database)
-		kind, sameStem := strings.CutPrefix(name, strings.TrimSuffix(database, ".db"))
+		afterName, sameName := strings.CutPrefix(name, database)
+		afterStem, sameStem := strings.CutPrefix(name, strings.TrimSuffix(database, ".db"))
 		switch {
 		case entry.Type()&fs.ModeSymlink != 0:
 			return name + " is a symbolic link"
-		case ok && beside.MatchString(suffix), sameStem && copies.MatchString(kind):
+		case sameName && companions.MatchString(afterName), sameStem && copies.MatchString(afterStem):
 		case name == "web.key", name == "metrics.token", name == ".DS_Store":
 		case strings.HasPrefix(name, "postgres") && strings.HasSuffix(name, "-wake"):
 		case isEmptyHiddenFolder(filepath.Join(folder, name)):

@@ -118,9 +118,11 @@ func (d *diagnosis) addStoreWarnings(warnings []trouble.Warning) {
 // checkWriteLock checks whether the write lock is free. It writes nothing.
 func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 	const lockWait = 2 * time.Second
-	// In a sandbox SQLite opens the file for reading, and grants the lock all the same.
-	if probe := (&domain.Error{Code: domain.ReadOnly}); !address.Is(d.path) && !errors.Is(d.deps.Sandboxed(probe), probe) {
-		d.addStoreError(probe)
+	// In a sandbox SQLite opens the file for reading, and grants the lock all the same. So this asks
+	// whether a failed write would be blamed on a sandbox: Sandboxed then returns another error.
+	failedWrite := &domain.Error{Code: domain.ReadOnly}
+	if !address.Is(d.path) && !errors.Is(d.deps.Sandboxed(failedWrite), failedWrite) {
+		d.addStoreError(failedWrite)
 		return
 	}
 	if d.noteMaintenance(store) {

@@ -46,8 +46,10 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 		at = Member(at, a.Key[a.ExistingDepth])
 	}
 	missing := a.Key[a.ExistingDepth:]
+	needsObject := len(missing) > 0
+	needsArray := len(missing) == 0 && a.Table == nil
 	switch {
-	case len(missing) > 0 && !IsObject(at), len(missing) == 0 && a.Table == nil && !IsArray(at):
+	case needsObject && !IsObject(at), needsArray && !IsArray(at):
 		return nil, d.ErrorAt(at, "this value has the wrong type for "+strings.Join(a.Key, "."))
 	case len(missing) == 0 && (a.Table != nil || a.indexIn(at) >= 0):
 		return text, nil

@@ -29,7 +29,9 @@ type Block struct {
 func FindBlock(text []byte) (Block, error) {
 	marks := regexp.MustCompile(`<!-- tundish (?:begin(.*?)|end *)-->[ \t]*\r?\n?`).FindAllSubmatchIndex(text, 3)
 	for i, mark := range marks {
-		if begins := mark[2] >= 0; begins != (i == 0) || len(marks) == 1 || i == 2 {
+		begins := mark[2] >= 0
+		inOrder := i == 0 && begins || i == 1 && !begins
+		if !inOrder || len(marks) == 1 {
 			line := 1 + bytes.Count(text[:mark[0]], []byte("\n"))
 			return Block{}, &PositionError{Line: line, Text: `it needs one "tundish begin" and then one "tundish end", or neither`}
 		}

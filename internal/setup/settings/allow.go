@@ -81,13 +81,15 @@ func (s Settings) PlanDisallow(p Place, changes []*Change) ([]*Change, error) {
 func (s Settings) DescribeAllow(p Place, in Inbox) string {
 	var parts []string
 	for grants := s.permissions.grants(p, in); len(grants) > 0; {
-		g, all := grants[0], len(grants)
+		g, countBefore := grants[0], len(grants)
 		grants = slices.DeleteFunc(grants, func(other grant) bool { return slices.Equal(other.Key, g.Key) })
+		withSameKey := countBefore - len(grants)
+
 		part := strings.TrimSpace(strings.Join(g.Key, ".") + " " + g.Element)
 		if g.Key == nil {
 			part = "a rule for " + in.commandPrefixes()[0] + " and the like in " + s.grantFile(p, g)
-		} else if more := all - len(grants) - 1; more > 0 {
-			part += fmt.Sprintf(" and %d more", more)
+		} else if withSameKey > 1 {
+			part += fmt.Sprintf(" and %d more", withSameKey-1)
 		}
 		parts = append(parts, part)
 	}

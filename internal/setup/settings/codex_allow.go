@@ -54,7 +54,8 @@ func codexObstacles(p Place, in Inbox) (found []Finding) {
 			mode, modeIn = config.Mode, file
 		}
 		if roots := config.Sandbox.Roots; roots != nil || !p.Project {
-			if open, rootsIn = p.rootsCover(roots, in.Folder), file; p.Project {
+			open, rootsIn = p.rootsCover(roots, in.Folder), file
+			if p.Project {
 				remedy = "add the folder there"
 			}
 		}

@@ -56,7 +56,9 @@ func (s Settings) readInstructions(p Place) (all []instructionsFile, err error) 
 		if err != nil {
 			return nil, unusableFileError(path, err)
 		}
-		if heading, _, _ := strings.Cut(instructionsText, "\n"); s.instructions.own && !block.Found && bytes.Contains(f.text, []byte(heading)) {
+		heading, _, _ := strings.Cut(instructionsText, "\n")
+		markersDeleted := !block.Found && bytes.Contains(f.text, []byte(heading))
+		if s.instructions.own && markersDeleted {
 			block = edit.WholeBlock(f.text)
 		}
 		all = append(all, instructionsFile{f, block})

@@ -100,8 +100,10 @@ func (h jsonHooks) loses(before, after []byte) bool {
 		switch {
 		case seen[p]: // a second hook with the same purpose was added by hand, and is dropped
 			return true
-		case stay && command != installed.command && !h.commandIsUnedited(installed), !stay && !h.hookIsUnedited(installed):
+		case stay && command != installed.command && !h.commandIsUnedited(installed):
 			return true // a hook that stays can lose only edits of its command
+		case !stay && !h.hookIsUnedited(installed):
+			return true
 		}
 		seen[p] = true
 	}

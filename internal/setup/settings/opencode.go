@@ -75,7 +75,9 @@ func opencodeInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
 	_, ownErr := os.Stat(files[0])
 	_, borrowedErr := os.Stat(files[1])
-	if ownErr != nil && borrowedErr == nil && p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE")+p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE_PROMPT") == "" {
+	onlyBorrowedExists := ownErr != nil && borrowedErr == nil
+	mayBorrow := p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE") == "" && p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE_PROMPT") == ""
+	if onlyBorrowedExists && mayBorrow {
 		slices.Reverse(files)
 	}
 	return files

@@ -117,7 +117,10 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 		return nil, err
 	}
 	all := receipts{}
-	if err := json.Unmarshal(f.text, &all); f.exists && err != nil || all == nil {
+	if f.exists {
+		err = json.Unmarshal(f.text, &all)
+	}
+	if err != nil || all == nil { // the JSON value null makes it nil
 		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
 	}
 	d := &draft{host: s, place: p, changes: changes}
@@ -150,8 +153,10 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	if !s.Sandboxed() {
 		in.Folder = ""
 	}
-	if all[key] = (receipt{in, granted, p.Home}); wanted == nil {
+	if wanted == nil {
 		delete(all, key)
+	} else {
+		all[key] = receipt{in, granted, p.Home}
 	}
 	record := &Change{Path: f.path, IsRecord: true, Notes: notes, file: f, mode: fileMode(Place{}, f, false)}
 	if len(all) > 0 {

@@ -69,9 +69,15 @@ func (s Settings) Overridden(p Place, args []string) bool {
 	user.Project, p.Project, p.Folder = false, true, cmp.Or(p.Getenv(s.ProjectVariable), p.Folder)
 	text, _ := os.ReadFile(s.Path(p)) // the host runs no hook from a file that cannot be read
 	text, _ = decodeUTF16(text)
-	if !bytes.Contains(text, []byte("--hook")) || bytes.Contains(text, []byte(domain.JSON(shell.JoinWithHome(p.Home, args))[1:])) {
+	if !bytes.Contains(text, []byte("--hook")) {
 		return false
 	}
+	// In JSON, a line with the same arguments ends like this, up to its closing quote.
+	ownLineEnd := domain.JSON(shell.JoinWithHome(p.Home, args))[1:]
+	if bytes.Contains(text, []byte(ownLineEnd)) {
+		return false
+	}
+
 	_, projects, _ := s.read(s.hookFile, p)
 	_, users, _ := s.read(s.hookFile, user)
 	same := func(installed hook) bool {
@@ -80,8 +86,11 @@ func (s Settings) Overridden(p Place, args []string) bool {
 		}
 		return slices.Equal(withoutEvent(installed.args()), withoutEvent(args))
 	}
-	return slices.ContainsFunc(users, same) && !slices.ContainsFunc(projects, same) &&
-		slices.ContainsFunc(projects, func(installed hook) bool {
-			return s.delivers(p, installed) && slices.Equal(globalFlags(installed.words), globalFlags(args))
-		})
+	onlyTheUsers := slices.ContainsFunc(users, same) && !slices.ContainsFunc(projects, same)
+	if !onlyTheUsers {
+		return false
+	}
+	return slices.ContainsFunc(projects, func(installed hook) bool {
+		return s.delivers(p, installed) && slices.Equal(globalFlags(installed.words), globalFlags(args))
+	})
 }
