@@ -169,10 +169,11 @@ func (plan *Plan) planHooks(p *HostPlan) error {
 func (plan *Plan) planWaking(p *HostPlan) settings.Options {
 	r := plan.Request
 	replacesPlugin := p.Before.Plugin != "" // the plugin wakes sessions, so the hooks in its place must too
+	staysAsItIs := r.Wake == settings.Unchanged || r.keepsWakeFlags && p.Before.Wakes
 	switch {
 	case r.Wake == settings.Off:
 		return settings.Options{Wake: settings.Off}
-	case r.Wake == settings.Unchanged && !replacesPlugin:
+	case staysAsItIs && !replacesPlugin:
 		return settings.Options{}
 	case !p.Host.CanWakeAt(r.Place):
 		p.note(cmp.Or(p.Host.WakeUnsupportedReason(), "mail cannot wake its idle sessions, and comes with the next prompt"))

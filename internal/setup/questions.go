@@ -85,7 +85,7 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err 
 func (r *Request) TurnOn(f Feature) {
 	switch f {
 	case Waking:
-		r.Wake = settings.On
+		r.Wake, r.keepsWakeFlags = settings.On, true
 	case GitHub:
 		r.GitHub = settings.On
 	case TrustedApps:

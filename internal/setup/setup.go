@@ -43,6 +43,8 @@ type Request struct {
 
 	TrustApps bool // list the well-known review apps in watch.trust
 	Notify    bool // name the desktop's notification command in the user's configuration
+
+	keepsWakeFlags bool // an answer has set Wake, so hosts that wake already keep their --every and --only
 }
 
 // NamesSessions reports whether the request installs hooks that give each session its own name.
