@@ -30,6 +30,9 @@ func (env *Env) Confirm(yes bool, format string, args ...any) error {
 func (env *Env) Ask(prompt string) (answer string, ok bool) {
 	_, _ = fmt.Fprint(env.Stderr, domain.Escape(prompt))
 	line, err := bufio.NewReader(env.Stdin).ReadString('\n')
+	if err != nil {
+		_, _ = fmt.Fprintln(env.Stderr) // no Enter has ended the prompt's line
+	}
 	answer = strings.ToLower(strings.TrimSpace(line))
 	return answer, err == nil || answer != ""
 }

@@ -71,9 +71,7 @@ func (plan *Plan) Apply(ctx context.Context) (report Report, err error) {
 	}
 
 	if plan.Request.Notify {
-		if err := plan.turnOnNotifications(&report); err != nil {
-			return report, err
-		}
+		plan.turnOnNotifications(&report)
 	}
 	if !plan.Request.Remove {
 		report.ToDo = append(plan.stepsLeft(ctx, report.Hosts), report.ToDo...)

@@ -85,16 +85,19 @@ func (plan *Plan) trial(ctx context.Context, outcomes []*Outcome) *Trial {
 }
 
 // trialEffort ranks the hosts for a trial. The lowest is best.
-func (o *Outcome) trialEffort() int {
+func (o *Outcome) trialEffort() (effort int) {
 	switch {
 	case !o.Host.Proven:
-		return 3
+		effort = 3
 	case len(o.steps()) > 0:
-		return 2
+		effort = 2
 	case !o.wakesAtStart():
-		return 1
+		effort = 1
 	}
-	return 0
+	if _, err := exec.LookPath(o.Host.Start); err != nil {
+		effort += 4 // only its folder was found, so the command would fail and leave the message unread
+	}
+	return effort
 }
 
 // wakesAtStart reports whether waiting mail wakes a new session of the host before its first prompt.

@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
-
-	"github.com/tundish-go/tundish/domain"
 )
 
 // AllowScriptEditor is a step that users of a new Mac must take. Until then, osascript succeeds but shows
@@ -41,18 +39,19 @@ func canNotify(deps Deps) bool {
 	return !regexp.MustCompile(`(?m)^notify:`).Match(text)
 }
 
-// turnOnNotifications names the desktop's command in the user's configuration.
-func (plan *Plan) turnOnNotifications(report *Report) error {
+// turnOnNotifications names the desktop's command in the user's configuration. If that fails, as with a
+// generated file, it leaves a step for the user, because the hooks are in place by then (SES-1.10).
+func (plan *Plan) turnOnNotifications(report *Report) {
 	program, script := notificationCommand(plan.deps.Getenv)
 	path, _ := plan.deps.Database.UserFile() // an empty path fails below
 	if err := appendSetting(plan.deps.Database, path, "\nnotify:\n  command: [sh, -c, '"+script+"']\n"); err != nil {
-		return &domain.Error{Code: domain.IO, Text: "notifications were not turned on", Err: err, Remedy: `see "Get notified" in tundish docs how-to-web`}
+		report.ToDo = append(report.ToDo, `see "Get notified" in tundish docs how-to-web (notifications were not turned on: `+err.Error()+")")
+		return
 	}
 	report.NotifyFile = path
 	if program == "osascript" {
 		report.ToDo = append(report.ToDo, AllowScriptEditor)
 	}
-	return nil
 }
 
 // appendSetting adds lines to the user's configuration. It takes them back if they make it invalid.

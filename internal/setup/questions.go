@@ -55,6 +55,9 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err 
 	if err != nil {
 		return q, err
 	}
+	if _, _, err := deps.Database.Configuration(); err != nil && r.NamesSessions() && !r.Preview {
+		return q, err // Apply could not create the database
+	}
 	for _, p := range plan.Hosts {
 		q.Hosts = append(q.Hosts, p.Host)
 	}

@@ -1,6 +1,15 @@
 package setup
 
-import "testing"
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+)
 
 // Rules: SES-1.8
 func TestAYesToWakingKeepsTheFlagsOfHostsThatWakeAlready(t *testing.T) {
@@ -17,5 +26,71 @@ func TestAYesToWakingKeepsTheFlagsOfHostsThatWakeAlready(t *testing.T) {
 	const want = ".gemini/settings.json .pi/agent/extensions/tundish-wake.js"
 	if files, _ := m.describe(plan); files != want {
 		t.Errorf("it changes %q, want %q", files, want)
+	}
+}
+
+// brokenConfiguration is a database whose configuration cannot be used.
+type brokenConfiguration struct{ unopenedDatabase }
+
+var errBrokenConfiguration = errors.New("the format is missing")
+
+func (brokenConfiguration) Configuration() (config.Config, string, error) {
+	return config.Config{}, "", errBrokenConfiguration
+}
+
+// Rules: SES-1.2
+func TestABrokenConfigurationIsReportedBeforeTheQuestion(t *testing.T) {
+	m := newMachine(t)
+	m.deps.Database = brokenConfiguration{}
+	if _, err := OpenQuestions(t.Context(), m.deps, m.request(Request{})); !errors.Is(err, errBrokenConfiguration) {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+// rejectedNotify is a database whose configuration becomes invalid if the key notify is appended.
+type rejectedNotify struct{ unopenedDatabase }
+
+func (d rejectedNotify) UserFile() (string, error) { return filepath.Join(d.home, "config.yml"), nil }
+
+func (rejectedNotify) NotifySettings() (config.Notify, error) {
+	return config.Notify{}, errors.New("this is not YAML")
+}
+
+// Rules: SES-1.10
+func TestNotificationsThatCannotBeTurnedOnBecomeAStep(t *testing.T) {
+	m := newMachine(t)
+	m.env["DISPLAY"] = ":0"
+	m.deps.Database = rejectedNotify{unopenedDatabase{home: m.home}}
+	path, text := filepath.Join(m.home, "config.yml"), "{format: 1}\n"
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	var report Report
+	(&Plan{deps: m.deps}).turnOnNotifications(&report)
+	if len(report.ToDo) != 1 || !strings.Contains(report.ToDo[0], "this is not YAML") || report.NotifyFile != "" {
+		t.Errorf("the report is %+v", report)
+	}
+	if after, _ := os.ReadFile(path); string(after) != text {
+		t.Errorf("the configuration became %q", after)
+	}
+}
+
+// Rules: SES-1.11
+func TestTheTrialPrefersAHostThatCanBeStarted(t *testing.T) {
+	m := newMachine(t)
+	t.Setenv("PATH", m.home)
+	outcome := func(name, start string, wakes bool) *Outcome {
+		h, _ := settings.Find(name)
+		h.Start = start
+		return &Outcome{HostPlan: &HostPlan{Host: h}, After: settings.Report{Wakes: wakes}}
+	}
+	program, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	onlyAFolder, runnable := outcome("claude-code", "claude", true), outcome("gemini", program, false)
+	if runnable.trialEffort() >= onlyAFolder.trialEffort() {
+		t.Error("a host without a program on the PATH ranks first")
 	}
 }

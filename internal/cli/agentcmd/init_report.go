@@ -132,7 +132,7 @@ func (c *initCall) printClosing(report setup.Report) {
 		c.printLine("to do: " + step)
 	}
 	if c.suggestsLogin {
-		c.printLine("to hear of builds and reviews: run gh auth login, and then " + c.env.CommandLine("init") + " again")
+		c.printLine("to hear of builds and reviews: run gh auth login, and then " + c.env.CommandLine(c.githubInit()...))
 	}
 
 	for _, o := range report.Hosts {
@@ -150,6 +150,19 @@ func (c *initCall) printClosing(report setup.Report) {
 		}
 		c.env.Print("to see it work: %s\n", line)
 	}
+}
+
+// githubInit returns the words of the call that adds GitHub to this setup. A plain init would not do: once
+// the hosts are set up, Enter turns on nothing, and a yes also grants permissions.
+func (c *initCall) githubInit() []string {
+	words := []string{"init"}
+	if c.request.Host != "" {
+		words = append(words, c.request.Host)
+	}
+	if c.project {
+		words = append(words, "--project")
+	}
+	return append(words, "--github")
 }
 
 // printLine prints a line of the report. On a terminal it breaks the line between words, and writes ~ for the
