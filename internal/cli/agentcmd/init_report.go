@@ -132,7 +132,7 @@ func (c *initCall) printClosing(report setup.Report) {
 		c.printLine("to do: " + step)
 	}
 	if c.suggestsLogin {
-		c.printLine("to hear of builds and reviews: run gh auth login, and then " + c.env.CommandLine(c.githubInit()...))
+		c.env.Print("to hear of builds: run gh auth login, and then %s\n", c.env.CommandLine(c.githubInit()...))
 	}
 
 	for _, o := range report.Hosts {
