@@ -82,7 +82,7 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 	case rules.NoWaiter:
 		say(prompt+"; tundish init --wake lets mail wake sessions", "mail for %s waits for its next prompt, because it has no waiter", s.Name)
 	case rules.NotInOnly:
-		say(prompt+", or name it in init --wake --only", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
+		say(prompt+", or add it to --only in the hook that runs tundish wake", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
 	case rules.NoticeFailed:
 		say("check that "+s.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", s.Name, s.Detail)
 	case rules.RateLimit:
