@@ -40,9 +40,27 @@ func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, i
 }
 
 // BlockingQuestions returns the questions whose senders are waiting for an answer, the oldest
-// first.
+// first. The search reads many messages and mostly finds no open question. In that case it is not
+// repeated until the inbox changes.
 func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
-	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
+	version, err := s.Inbox.Version(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if known := s.questionFreeVersion.Load(); known != nil && *known == version {
+		return nil, nil
+	}
+
+	hasOpenQuestion := false // its sender may begin to wait without changing the inbox
+	questions, err := s.Inbox.Blocking(ctx, func(question inbox.Question) bool {
+		hasOpenQuestion = true
+		return s.Sessions.MayWaitFor(question)
+	})
+	foundNone := err == nil && len(questions) == 0 && !hasOpenQuestion
+	if foundNone && version != nil {
+		s.questionFreeVersion.Store(&version)
+	}
+	return questions, err
 }
 
 // prependMessages puts a person's agenda at the front of NeedsUser. letters is the first page of

@@ -61,6 +61,8 @@ type Service struct {
 	hasConnected atomic.Bool // a call has succeeded, so later failures are not due to a wrong address
 
 	summaries summaryCache
+	// questionFreeVersion is the last version of the inbox that was found to have no open question.
+	questionFreeVersion atomic.Pointer[any]
 
 	// mu guards the fields below.
 	mu            sync.Mutex
