@@ -113,16 +113,20 @@ func (r *rig) team() {
 	add("docs.gemini", "gemini", "me/shop", "docs/flags", session.Working, service.BranchSummary{Checks: "pending"})
 	add("api.claude", "claude-code", "me/api", "main", session.Working, service.BranchSummary{Checks: "passed"})
 	add("api.codex", "codex", "me/api", "main", session.Waiting, service.BranchSummary{Checks: "passed"})
-	r.sessions(present)
+	r.sessions(present, service.Finding{
+		About: service.AboutBuild, Agent: "cart.claude", Key: "red",
+		Text:   "checks have failed on fix/rounding of me/shop (test), and cart.claude is closed",
+		Remedy: "to resume its conversation: cd /home/ann/cart && claude --resume 0f6c1c1e-52d0-4a4b-9c55-3f1d7a8e2b61",
+	})
 }
 
 // sessions shows the inbox as if these sessions were open.
-func (r *rig) sessions(present map[string]session.Agent) {
+func (r *rig) sessions(present map[string]session.Agent, findings ...service.Finding) {
 	r.page.state.read = func(ctx context.Context) (*snapshot, error) {
 		all, err := r.inbox.Overview(ctx)
 		if err != nil {
 			return nil, err
 		}
-		return r.page.buildSnapshot(ctx, service.StatusOf(all, present))
+		return r.page.buildSnapshot(ctx, service.StatusOf(all, present, findings...))
 	}
 }
