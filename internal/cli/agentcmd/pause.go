@@ -64,6 +64,9 @@ Without arguments, list the pauses.`,
 }
 
 func beginPause(ctx context.Context, env *cli.Env, duration, name string) error {
+	if duration == "off" {
+		return cli.Usage("to end a pause, run "+env.CommandLine("pause", "--lift"), "the length of the pause: %q is not a duration", duration)
+	}
 	seconds, err := inbox.ParseDuration(duration)
 	if err != nil {
 		return fmt.Errorf("the length of the pause: %w", err)

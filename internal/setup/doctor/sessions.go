@@ -54,7 +54,7 @@ func (d *diagnosis) checkRecordsWritable() {
 // checkPoller reports that tundish watch runs, unless checkMail has found a problem with it (WATCH-1).
 func (d *diagnosis) checkPoller() {
 	if poller := d.deps.Database.Sessions().PollerPID(); poller != 0 && d.bindingsRead {
-		d.goodIfNoneSince(0, service.AboutPoller, fmt.Sprintf("tundish watch runs for the open sessions (process %d)", poller))
+		d.goodIfNoneSince(0, service.AboutPoller, fmt.Sprintf("tundish watch runs for your sessions (process %d)", poller))
 	}
 }
 
