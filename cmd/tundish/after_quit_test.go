@@ -133,7 +133,7 @@ func TestTheWatchAfterQuittingEndsWithoutAWord(t *testing.T) {
 		"pass":    func(e *evening) { e.job.Pass() },
 		"remove":  func(e *evening) { e.run("tundish init --remove --yes") },
 		"off":     func(e *evening) { e.run("tundish init --github=false --yes") },
-		"deleted": func(e *evening) { e.run("rm t.db*") },
+		"deleted": func(e *evening) { e.run("rm -r t.db*") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
