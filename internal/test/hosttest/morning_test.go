@@ -21,7 +21,7 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 	inEach(t, terminals(), func(t *testing.T, at seat) {
 		r := newRun(t, at.host)
 		repo := r.withOrigin()
-		r.repository("blog", "main")
+		r.git("app", "worktree", "add", "-b", "docs/blog", "../blog")
 		name := func(folder string) string { return folder + "." + strings.TrimSuffix(at.host.name(), "-code") }
 		givesUp := at.open(r, "app", name("app"))
 		notified := givesUp.notifying()
