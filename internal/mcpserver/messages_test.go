@@ -3,6 +3,7 @@ package mcpserver
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -27,10 +28,14 @@ func TestToolsSendAndAnswerMessages(t *testing.T) {
 	h.good("subscribe", args{"name": "s", "queue": "q"})
 	_, err = h.inbox.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "fixer"})
 	h.must(err)
+	sentAt := time.Now().Unix()
 	if got := h.good("send", args{"to": "planer", "text": "a\nb"}); got != want {
 		t.Error(got)
 	}
 	got := h.good("agents", args{})
+	for age := range time.Now().Unix() - sentAt { // the clock is real, so the message may be that much older
+		got = strings.ReplaceAll(got, fmt.Sprintf(`"oldest":%d,`, age+1), `"oldest":0,`)
+	}
 	for _, want := range []string{
 		`{"agents":[{"name":"fixer","unread":0,`, `{"name":"planer","unread":1,"oldest":0,"leased":0,"can_wake":false}`, `"name":"reviewer","unread":0`,
 	} {
