@@ -97,10 +97,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	}
 	env.Out.Parent = os.Getppid()
 	if !limit.isSet {
-		limit = timeLimit{isSet: true, length: hookTime, source: "--hook"}
-		if _, database, _ := env.Configuration(); address.Is(database) {
-			limit.length = serverHookTime
-		}
+		limit = defaultHookLimit(env)
 	}
 	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Poll: env.PollCommand}
 	defer func() { recordFailure(env, &hook, "hook", err) }()
@@ -152,6 +149,15 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Out: env.Out, Note: env.Note,
 		})
 	})
+}
+
+// defaultHookLimit returns the time limit of a hook that was given none. It is longer for a server.
+func defaultHookLimit(env *cli.Env) timeLimit {
+	limit := timeLimit{isSet: true, length: hookTime, source: "--hook"}
+	if _, database, _ := env.Configuration(); address.Is(database) {
+		limit.length = serverHookTime
+	}
+	return limit
 }
 
 // recordFailure records the error of a hook or a waiter in the history, because hosts hide such
