@@ -23,7 +23,7 @@ func withOutboxScript(t *testing.T, b build) guide {
 	if err != nil {
 		t.Fatal(err)
 	}
-	script := regexp.MustCompile("# to-agent.sh [^`]+").Find(text)
+	script := regexp.MustCompile(`# to-agent.sh .*\n( {4}.*\n)+`).Find(text)
 	if script == nil {
 		t.Fatal("the outbox guide has no to-agent.sh")
 	}

@@ -155,8 +155,9 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 // listeningText returns the cell of the column LISTENING, which says when or where new mail is
 // read. you is the user's name.
 func listeningText(a service.Agent, you string) string {
+	isStopped := len(a.Wake.Sessions) == 1 && a.Wake.Sessions[0].StoppedBy != "" // its waiter runs, but wakes nobody
 	switch {
-	case a.Wake.CanWake:
+	case a.Wake.CanWake && !isStopped:
 		return "yes"
 	case a.Wake.HasPageOpen:
 		return "web page"

@@ -35,7 +35,7 @@ func TestTheGuidesScriptWakesAnAgentWithAPromptOfTheOutbox(t *testing.T) {
 		r := newRun(t, at.host).setUp()
 		s := at.open(r, "app", "the session")
 		name := "app." + strings.TrimSuffix(at.host.name(), "-code")
-		script := regexp.MustCompile("# to-agent.sh [^`]+").FindString(r.read("../../../docs/guides/outbox.md"))
+		script := regexp.MustCompile(`# to-agent.sh .*\n( {4}.*\n)+`).FindString(r.read("../../../docs/guides/outbox.md"))
 		r.write(filepath.Join(r.work, "to-agent.sh"), script)
 		rest() // for the end of the last turn
 		r.wakes([]*session{s}, func() string {
