@@ -152,7 +152,7 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 	return result, nil
 }
 
-// applyEvent applies an event to an entry, whoever holds the lane. If the rules refuse the event,
+// applyEvent applies an event to an entry, even if a worker holds the lane. If the rules refuse the event,
 // nothing changes and there is no error.
 //
 // ByWorker matters for a delivered entry if this Service has no delivered hook. A worker then marks

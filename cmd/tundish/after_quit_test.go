@@ -117,7 +117,7 @@ func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
 			t.Errorf("status says:\n%s", status)
 		}
 
-		// The user mends the build without the agent.
+		// The user fixes the build without the agent.
 		e.github.Repo("me/app").Push("fix", githubtest.Login)
 		e.github.Repo("me/app").Run("fix", "CI", "test").Job("test").Pass()
 		if status := e.run("tundish watch --once >/dev/null; tundish status 2>&1"); strings.Contains(status, "fix of me/app") {

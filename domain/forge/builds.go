@@ -12,7 +12,7 @@ import (
 // buildState is the part of a [State] that concerns the branch's checks. Its maps are keyed by
 // Check.id.
 type buildState struct {
-	Pushed   int64             `json:"pushed,omitempty"`   // when a poll first saw the head, which stands in for the time of the push
+	Pushed   int64             `json:"pushed,omitempty"`   // when a poll first saw the head, which is used as the time of the push
 	Reported map[string]string `json:"reported,omitempty"` // for each red check, the attempt that was reported
 	Open     []openItem        `json:"open,omitempty"`     // failure mail that has not been withdrawn
 	Broken   []string          `json:"broken,omitempty"`   // the groups that have failed since everything last passed

@@ -63,7 +63,7 @@ func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Re
 	return r
 }
 
-// move returns sub and its bindings after a move to another queue. All positions start anew.
+// move returns sub and its bindings after a move to another queue. All positions are reset.
 func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Replacement {
 	r := Replacement{Subscription: NewSubscription(sub.Name, rules, newest), Moved: true}
 	for _, b := range bindings {

@@ -197,7 +197,7 @@ func (f buildFacts) redFinding(b WatchedBranch) Finding {
 	}
 	if pushed, _ := b.LastPush(); !b.Woke && pushed != b.Head { // as when a colleague has broken the default branch
 		finding.Text += ", in a commit that " + b.Agent() + " has not pushed"
-		finding.Remedy = "no agent was woken for that; tell whoever has pushed it"
+		finding.Remedy = "no agent was woken for that; tell the person who pushed it"
 		return finding
 	}
 

@@ -46,7 +46,7 @@ func (q Questions) ByDefault(f Feature) bool {
 }
 
 // OpenQuestions returns what the user may be asked before a plan is made. It returns the errors of the request
-// that no answer would mend, so that they come before any question.
+// that no answer would fix, so that they come before any question.
 func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err error) {
 	if r.Remove {
 		return q, nil

@@ -162,7 +162,7 @@ func (s *Store) beginAndInspect(ctx context.Context, conn *connection, beginSQL 
 // completeOpen runs inside each transaction that has found a usable database, and does the work
 // that remains on first use. If the database is not in WAL mode, as with a copy made by VACUUM, the
 // first writer switches it. That needs a rollback, so again is then true, and the caller must begin
-// anew.
+// again.
 func (s *Store) completeOpen(ctx context.Context, wait *lockWaiter, conn *connection, write bool) (again bool, err error) {
 	if !conn.ownersRepaired {
 		s.repairOwners()

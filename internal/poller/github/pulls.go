@@ -127,7 +127,7 @@ func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, r
 	pages := poll.cache
 	var before pull
 	if json.Unmarshal(poll.previous[path].Facts, &before) != nil || before.Activity != p.Activity {
-		pages.previous = nil // fetch anew, since a 304 would not link to a page that has just been added
+		pages.previous = nil // fetch again, since a 304 would not link to a page that has just been added
 	}
 	if err = poll.findRemarks(ctx, pages, repo, &found); err == nil {
 		err = poll.findQueueRemoval(ctx, repo, &found)

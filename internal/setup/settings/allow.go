@@ -46,7 +46,7 @@ type permissionRules struct {
 	userOnly  bool   // the host takes no such settings from a project
 	files     func(Place) (settings, servers string)
 	grants    func(Place, Inbox) []grant
-	obstacles func(Place, Inbox) []Finding // a finding without a remedy is one that --allow mends
+	obstacles func(Place, Inbox) []Finding // a finding without a remedy is one that --allow fixes
 }
 
 // CanAllow reports whether --allow can change the host's settings in a place.

@@ -17,7 +17,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// Settings describes how tundish is installed in one host. Its methods read the files anew on each call.
+// Settings describes how tundish is installed in one host. Its methods read the files again on each call.
 type Settings struct {
 	host.Host
 
