@@ -75,8 +75,8 @@ func (f buildFacts) pollerFindings() []Finding {
 		return nil
 	case f.pollerError != "":
 		return []Finding{{
-			About: AboutPoller, Weight: Wrong, Key: "poller " + f.pollerError, Topic: "poller", Command: []string{"watch", "--once"},
-			Once: true, // each new start takes it off the list for a moment
+			About: AboutPoller, Weight: Wrong, Key: "poller " + f.now.Format(time.DateOnly) + " " + f.pollerError, Topic: "poller", Command: []string{"watch", "--once"},
+			Once: true, // once a day, although each new start takes it off the list for a moment
 			Text: "tundish watch has stopped: " + f.pollerError,
 		}}
 	}
@@ -139,7 +139,7 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
 			finding.Weight = Wrong
 		}
-		if alert.isOwn && alert.Code == WatchUnreachable {
+		if alert.isOwn && alert.Code == WatchUnreachable && f.isCurrent(alert) {
 			finding.Key = "github outage" // it hides all branches, and one notification is enough
 		}
 		findings = append(findings, finding)
@@ -195,7 +195,9 @@ func (f buildFacts) redFinding(b WatchedBranch) Finding {
 		finding.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
 		return finding
 	}
-	if pushed, _ := b.LastPush(); !b.Woke && pushed != b.Head { // as when a colleague has broken the default branch
+	pushed, pushedAt := b.LastPush()
+	mayBeOwnCommit := pushed == b.Head || pushed == "" && pushedAt != 0 // an earlier release has recorded no commit
+	if !b.Woke && !mayBeOwnCommit {                                     // as when a colleague has broken the default branch
 		finding.Text += ", in a commit that " + b.Agent() + " has not pushed"
 		finding.Remedy = "no agent was woken for that; tell the person who pushed it"
 		return finding

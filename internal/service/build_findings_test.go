@@ -47,6 +47,10 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 			b.Verdict = verdict.Verdict{FailedOnBase: b.Failed, Base: "main"}
 		}, "is listed: checks have failed on fix of me/app (CI / test), as they do on main; get main fixed"},
 		"a colleague has pushed it": {func(_ *buildFacts, b *WatchedBranch) { b.Woke = false }, "is listed: checks have failed on fix of me/app (CI / test), in a commit that app.claude has not pushed"},
+		"an earlier release has recorded the push": {func(_ *buildFacts, b *WatchedBranch) {
+			b.Woke = false
+			b.Session.Pushes.Branches = []rules.Push{{Upstream: fix, At: ago(2 * time.Hour).Unix()}}
+		}, red + "has been idle"},
 		"muted": {func(f *buildFacts, _ *WatchedBranch) {
 			f.alerts = []storedAlert{{WatchAlert: NewWatchAlert(WatchMuted, fix), name: "muted", branch: fix}}
 		}, "notifies: fix of me/app has failed five times"},
@@ -153,5 +157,23 @@ func TestTheBranchesOfAnOutageShareOneNotification(t *testing.T) {
 	}
 	if got := facts.findings(); len(got) != 2 || got[0].Key == "" || got[0].Key != got[1].Key {
 		t.Errorf("the findings are %+v", got)
+	}
+}
+
+// Rules: SEE-4.4
+func TestOldTroubleDoesNotSilenceNewTrouble(t *testing.T) {
+	watched := WatchedBranch{Assignment: rules.Assignment{Upstream: session.Upstream{Repo: "me/app", Branch: "fix"}, Session: &session.Record{}}}
+	facts := buildFacts{branches: []WatchedBranch{watched}, pollerIsDown: true, pollerError: "no room"}
+	yesterday := facts.pollerFindings()[0].Key
+	facts.now = facts.now.Add(24 * time.Hour)
+	if facts.pollerFindings()[0].Key == yesterday {
+		t.Error("a poller that fails again the next day notifies nobody")
+	}
+
+	for _, branch := range []session.Upstream{{Repo: "me/app", Branch: "no-longer-polled"}, watched.Upstream} {
+		facts.alerts = append(facts.alerts, storedAlert{WatchAlert: NewWatchAlert(WatchUnreachable, branch), name: branch.Branch, branch: branch, isOwn: true})
+	}
+	if got := facts.alertFindings(); got[0].Key == got[1].Key {
+		t.Error("an outdated alert shares the key of the current outage")
 	}
 }

@@ -56,7 +56,8 @@ func (e Entry) creditedTo(later Entry) Entry {
 // wasFor reports whether the wake-up e was for the mail of a Held entry. Mail stays unread until the
 // notice arrives, and in that moment the waiter finds it blocked by its own wake-up.
 func (e Entry) wasFor(held Entry) bool {
-	return len(held.Items) > 0 && slices.Equal(held.Items, e.Items) && held.At.Sub(e.At) < noticeDelay
+	isOwnEffect := held.Reason == "batched" || held.Reason == "busy"
+	return isOwnEffect && len(held.Items) > 0 && slices.Equal(held.Items, e.Items) && held.At.Sub(e.At) < noticeDelay
 }
 
 // ledTo reports whether the wake-up e caused a delivery. A wake-up by a notice records only the

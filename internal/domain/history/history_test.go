@@ -117,11 +117,11 @@ func TestEventsAboutOneThingBecomeOneEntry(t *testing.T) {
 
 // Rules: LOG-1.4
 func TestMailThatIsWakingItsSessionIsNotShownAsHeld(t *testing.T) {
-	entry := func(kind Kind, item int64) Entry {
-		return Entry{Event: Event{At: time.Unix(1_800_000_000, 0), Kind: kind, Agent: "app.codex", Items: []int64{item}}}
+	entry := func(kind Kind, item int64, reason string) Entry {
+		return Entry{Event: Event{At: time.Unix(1_800_000_000, 0), Kind: kind, Agent: "app.codex", Items: []int64{item}, Reason: reason}}
 	}
-	got := Condense([]Entry{entry(Woken, 1), entry(Held, 1), entry(Held, 2)})
-	if len(got) != 2 || got[1].Items[0] != 2 {
+	got := Condense([]Entry{entry(Woken, 1, ""), entry(Held, 1, "batched"), entry(Held, 2, "batched"), entry(Held, 1, "closed")})
+	if len(got) != 3 || got[1].Items[0] != 2 || got[2].Reason != "closed" {
 		t.Errorf("the entries are %+v", got)
 	}
 }

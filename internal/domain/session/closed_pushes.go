@@ -111,13 +111,14 @@ type PollResult struct {
 // time.
 func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, keep bool) {
 	overdue := push.isOverdue(now)
-	waitsToSettle := push.State == Watching && !overdue
 	cannotSee := result.RateLimited || result.Failures >= lastPollAttempts
 	switch {
 	case result.Irrelevant:
 		return Concluded, false
-	case result.Settled, result.Finished && !waitsToSettle:
+	case result.Settled, result.Finished && overdue:
 		return Concluded, result.Red
+	case result.Finished && push.State != Watching: // it is kept, because another check may still start
+		return Concluded, true
 	case result.Seen && !overdue: // also after a rerun of checks that had concluded
 		return Watching, true
 	case result.Seen, overdue && cannotSee && push.State == Watching:

@@ -32,7 +32,7 @@ func TestOnlyAPollEndsTheWatchOfAClosedPush(t *testing.T) {
 		"they have failed":                  {Watching, PollResult{Seen: true, Finished: true, Settled: true, Red: true}, soon, Concluded, true},
 		"one has failed and others run":     {Watching, PollResult{Seen: true, Red: true}, soon, Watching, true},
 		"the branch is merged":              {Concluded, PollResult{Irrelevant: true}, soon, Concluded, false},
-		"the user has fixed it":             {Concluded, finished, soon, Concluded, false},
+		"the user has fixed it":             {Concluded, finished, soon, Concluded, true},
 		"a rerun has begun":                 {Concluded, running, soon, Watching, true},
 		"they still run after two hours":    {Watching, running, overdue, GivenUp, true},
 		"the machine has slept":             {Watching, PollResult{}, 9 * time.Hour, Watching, true},
