@@ -13,8 +13,13 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// outageGrace is how long polls may fail before a finding says so. Single failures are common.
-const outageGrace = time.Minute
+const (
+	// outageGrace is how long polls may fail before a finding says so. Single failures are common.
+	outageGrace = time.Minute
+	// outageAlertAge is how long after its last confirmation an alert counts as part of the present
+	// outage. While polls fail, a poller confirms their alerts about twice as often.
+	outageAlertAge = WatchAlertAge / 3
+)
 
 // BuildFindings returns the findings about CI builds: why GitHub cannot be polled, and which red
 // branches nobody is working on (SEE-4).
@@ -139,12 +144,21 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
 			finding.Weight = Wrong
 		}
-		if alert.isOwn && alert.Code == WatchUnreachable && f.isCurrent(alert) {
-			finding.Key = "github outage" // it hides all branches, and one notification is enough
+		if alert.isOwn && alert.Code == WatchUnreachable {
+			finding.Key = f.outageKey(alert)
 		}
 		findings = append(findings, finding)
 	}
 	return findings
+}
+
+// outageKey returns the key of an alert about an unreachable branch. An outage hides all branches,
+// so they share one notification. An outdated alert has no key, or it would silence the next outage.
+func (f buildFacts) outageKey(alert storedAlert) string {
+	if f.isCurrent(alert) || f.now.Sub(time.Unix(alert.Confirmed, 0)) < outageAlertAge {
+		return "github outage"
+	}
+	return ""
 }
 
 // isAboutEndedWatch reports whether an alert is about a failed poll of a branch whose session is

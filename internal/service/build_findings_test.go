@@ -169,11 +169,4 @@ func TestOldTroubleDoesNotSilenceNewTrouble(t *testing.T) {
 	if facts.pollerFindings()[0].Key == yesterday {
 		t.Error("a poller that fails again the next day notifies nobody")
 	}
-
-	for _, branch := range []session.Upstream{{Repo: "me/app", Branch: "no-longer-polled"}, watched.Upstream} {
-		facts.alerts = append(facts.alerts, storedAlert{WatchAlert: NewWatchAlert(WatchUnreachable, branch), name: branch.Branch, branch: branch, isOwn: true})
-	}
-	if got := facts.alertFindings(); got[0].Key == got[1].Key {
-		t.Error("an outdated alert shares the key of the current outage")
-	}
 }

@@ -79,9 +79,13 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 	if err != nil {
 		return 0, err
 	}
-	now := s.options.Now().Local()
-	var entries []notify.Entry
-	for _, finding := range agenda.Findings(now) {
+	entries := notifyEntries(agenda.Findings(s.options.Now().Local()))
+	return agenda.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.options.Now)
+}
+
+// notifyEntries converts the findings of an agenda for the notifier.
+func notifyEntries(findings []Finding) (entries []notify.Entry) {
+	for _, finding := range findings {
 		entry := notify.Entry{Key: finding.Key, Text: finding.NotificationText(), Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(), Once: finding.Once}
 		if finding.Message.From != "" {
 			entry.Text += fmt.Sprintf(" (tundish reply %d)", finding.Message.ID)
@@ -91,7 +95,7 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 		}
 		entries = append(entries, entry)
 	}
-	return agenda.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.options.Now)
+	return entries
 }
 
 // topic returns a few fixed words that describe an entry of the agenda in the history.

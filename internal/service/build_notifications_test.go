@@ -1,0 +1,68 @@
+package service
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/notify"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// notifiedMinutes plays some minutes from noon on, and returns those in which the user is notified.
+// describe sets the facts of each minute.
+func notifiedMinutes(minutes int, describe func(minute int, facts *buildFacts)) (notified []int) {
+	noon := time.Date(2026, 12, 16, 12, 0, 0, 0, time.UTC)
+	var memory notify.Memory
+	for minute := range minutes {
+		facts := buildFacts{now: noon.Add(time.Duration(minute) * time.Minute)}
+		describe(minute, &facts)
+		alarms, _ := SplitNotifiable(facts.findings())
+		var due []notify.Notification
+		memory, due = memory.Next(notifyEntries(alarms), facts.now.Unix())
+		for range due {
+			notified = append(notified, minute)
+		}
+	}
+	return notified
+}
+
+func sessionOn(branch string) []WatchedBranch {
+	return []WatchedBranch{{Assignment: rules.Assignment{Upstream: session.Upstream{Repo: "me/app", Branch: branch}, Session: &session.Record{}}}}
+}
+
+// Rules: SEE-4.4
+func TestAnOutageNotifiesOnceWhileSessionsChangeBranches(t *testing.T) {
+	type outage struct {
+		branch      string
+		first, last int // the minutes in which the poller confirms the alert
+	}
+	for name, c := range map[string]struct {
+		outages []outage
+		want    []int
+	}{
+		"the session leaves the branch":     {[]outage{{"fix", 0, 4}}, []int{0}},
+		"the outage goes on":                {[]outage{{"fix", 0, 4}, {"feat", 15, 90}}, []int{0}},
+		"another outage follows":            {[]outage{{"fix", 0, 4}, {"feat", 40, 90}}, []int{0, 40}},
+		"the user watches branches by hand": {[]outage{{"main", 0, 90}, {"release", 0, 90}}, []int{0}},
+	} {
+		got := notifiedMinutes(90, func(minute int, facts *buildFacts) {
+			if facts.branches = sessionOn("fix"); minute >= 5 {
+				facts.branches = sessionOn("feat")
+			}
+			for _, o := range c.outages {
+				branch := session.Upstream{Repo: "me/app", Branch: o.branch}
+				alert := storedAlert{WatchAlert: NewWatchAlert(WatchUnreachable, branch), name: o.branch, branch: branch, isOwn: true}
+				age := time.Duration(max(minute-o.last, 0)) * time.Minute
+				alert.Confirmed = facts.now.Add(-age).Unix()
+				if minute >= o.first && age < WatchAlertAge {
+					facts.alerts = append(facts.alerts, alert)
+				}
+			}
+		})
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: it notifies in the minutes %v, want %v", name, got, c.want)
+		}
+	}
+}
