@@ -80,9 +80,9 @@ func (f buildFacts) pollerFindings() []Finding {
 		return nil
 	case f.pollerError != "":
 		return []Finding{{
-			About: AboutPoller, Weight: Wrong, Key: "poller " + f.now.Format(time.DateOnly) + " " + f.pollerError, Topic: "poller", Command: []string{"watch", "--once"},
-			Once: true, // once a day, although each new start takes it off the list for a moment
-			Text: "tundish watch has stopped: " + f.pollerError,
+			About: AboutPoller, Weight: Wrong, Key: "poller", Topic: "poller", Command: []string{"watch", "--once"},
+			Flickers: true, // each new start takes it off the list for a moment
+			Text:     "tundish watch has stopped: " + f.pollerError,
 		}}
 	}
 	return []Finding{{

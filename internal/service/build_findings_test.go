@@ -159,14 +159,3 @@ func TestTheBranchesOfAnOutageShareOneNotification(t *testing.T) {
 		t.Errorf("the findings are %+v", got)
 	}
 }
-
-// Rules: SEE-4.4
-func TestOldTroubleDoesNotSilenceNewTrouble(t *testing.T) {
-	watched := WatchedBranch{Assignment: rules.Assignment{Upstream: session.Upstream{Repo: "me/app", Branch: "fix"}, Session: &session.Record{}}}
-	facts := buildFacts{branches: []WatchedBranch{watched}, pollerIsDown: true, pollerError: "no room"}
-	yesterday := facts.pollerFindings()[0].Key
-	facts.now = facts.now.Add(24 * time.Hour)
-	if facts.pollerFindings()[0].Key == yesterday {
-		t.Error("a poller that fails again the next day notifies nobody")
-	}
-}

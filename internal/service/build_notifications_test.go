@@ -2,6 +2,7 @@ package service
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -63,6 +64,30 @@ func TestAnOutageNotifiesOnceWhileSessionsChangeBranches(t *testing.T) {
 		})
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: it notifies in the minutes %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Rules: SEE-4.5
+func TestAFailingPollerNotifiesOnceUntilItHasRecovered(t *testing.T) {
+	const hour = 60
+	for name, c := range map[string]struct {
+		errorAt func(minute int) string // "" while the poller runs
+		want    []int
+	}{
+		"it stays down":                 {func(int) string { return "no room" }, []int{0}},
+		"each start fails":              {func(minute int) string { return []string{"no room", ""}[minute%2] }, []int{0}},
+		"its error has a changing port": {func(minute int) string { return "read tcp :" + strconv.Itoa(50000+minute) }, []int{0}},
+		"it fails again hours later": {func(minute int) string {
+			return map[int]string{0: "no room", 3 * hour: "no room"}[minute]
+		}, []int{0, 3 * hour}},
+	} {
+		got := notifiedMinutes(14*hour, func(minute int, facts *buildFacts) {
+			facts.branches, facts.pollerError = sessionOn("fix"), c.errorAt(minute)
+			facts.pollerIsDown = facts.pollerError != ""
+		})
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: it notifies %d times, first in the minutes %v, want %v", name, len(got), got[:min(len(got), 5)], c.want)
 		}
 	}
 }

@@ -86,7 +86,10 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 // notifyEntries converts the findings of an agenda for the notifier.
 func notifyEntries(findings []Finding) (entries []notify.Entry) {
 	for _, finding := range findings {
-		entry := notify.Entry{Key: finding.Key, Text: finding.NotificationText(), Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(), Once: finding.Once}
+		entry := notify.Entry{
+			Key: finding.Key, Text: finding.NotificationText(), Once: finding.Once, Flickers: finding.Flickers,
+			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),
+		}
 		if finding.Message.From != "" {
 			entry.Text += fmt.Sprintf(" (tundish reply %d)", finding.Message.ID)
 		}

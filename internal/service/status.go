@@ -37,10 +37,11 @@ type Finding struct {
 	Queue, Agent string
 	// Key is set if the finding belongs on the [Agenda], and so causes a notification. It stays the
 	// same for as long as the problem lasts.
-	Key     string
-	Topic   string     // a few fixed words for the history; set only with Key
-	Once    bool       // notify only once, even if the finding disappears and returns
-	Message app.Letter // zero unless the finding is an open message
+	Key      string
+	Topic    string     // a few fixed words for the history; set only with Key
+	Once     bool       // notify only once, even if the finding disappears and returns
+	Flickers bool       // the finding disappears for moments while its problem lasts
+	Message  app.Letter // zero unless the finding is an open message
 }
 
 // NotificationText returns the text with which the user is notified of the finding.

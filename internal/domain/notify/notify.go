@@ -14,8 +14,9 @@ const (
 	// Pause is the number of seconds between notifications once a burst is used up.
 	Pause = 60
 
-	newsSeconds = 3600          // seconds for which a message is news
-	onceSeconds = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
+	newsSeconds    = 3600          // seconds for which a message is news
+	onceSeconds    = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
+	flickerSeconds = 3600          // seconds for which an entry with Flickers is remembered
 
 	// These are the seconds before the first retry, and the longest wait between two retries. Each
 	// wait is four times as long as the previous one.
@@ -32,6 +33,9 @@ type Entry struct {
 	Text string
 	Sent int64 // for a message that blocks no agent, the Unix second of its sending; else 0
 	Once bool  // the entry is not notified again if it returns to the list within onceSeconds
+	// Flickers is set if the entry leaves the list for moments while its problem lasts. It is new
+	// again only after it has stayed away for up to flickerSeconds.
+	Flickers bool
 
 	Agent, Topic string // for the history, which has no text of mail
 }
@@ -54,7 +58,7 @@ type Memory struct {
 	Notified    map[string]int64 `json:"told"`                 // by key: Entry.Sent of each notified entry
 	FullBurstAt int64            `json:"rested"`               // Unix second from which a whole Burst is allowed again
 	Retries     map[string]Retry `json:"retries,omitempty"`    // by key
-	Remembered  map[string]int64 `json:"remembered,omitempty"` // by key: when each entry with Once was notified
+	Remembered  map[string]int64 `json:"remembered,omitempty"` // by key: when an entry with Once was notified, or one with Flickers was listed
 }
 
 // Equal reports whether two memories are the same.
@@ -73,10 +77,15 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	var due []Entry
 	for _, e := range entries {
 		_, wasNotified := m.Notified[e.Key]
-		_, isRemembered := next.Remembered[e.Key]
-		isKnown := wasNotified || isRemembered
+		rememberedAt, isRemembered := next.Remembered[e.Key]
+		hasStayedAway := e.Flickers && now-rememberedAt >= flickerSeconds
+		isKnown := wasNotified || isRemembered && !hasStayedAway
 		if isKnown {
 			next.Notified[e.Key] = e.Sent
+		}
+		// The time is renewed only now and then, because each change of the memory writes a file.
+		if e.Flickers && isKnown && isRemembered && now-rememberedAt >= flickerSeconds/6 {
+			next.Remembered[e.Key] = now
 		}
 		retry, failed := m.Retries[e.Key]
 		if failed {
@@ -99,7 +108,7 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 
 	for _, e := range due {
 		next.Notified[e.Key] = e.Sent
-		if e.Once {
+		if e.Once || e.Flickers {
 			next.Remembered[e.Key] = now
 		}
 		if retry, failed := next.Retries[e.Key]; failed {
