@@ -117,9 +117,7 @@ func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, ke
 		return Concluded, false
 	case result.Settled, result.Finished && overdue:
 		return Concluded, result.Red
-	case result.Finished && push.State != Watching: // it is kept, because another check may still start
-		return Concluded, true
-	case result.Seen && !overdue: // also after a rerun of checks that had concluded
+	case result.Seen && !overdue: // also after a rerun or a fix, and while another check may still start
 		return Watching, true
 	case result.Seen, overdue && cannotSee && push.State == Watching:
 		return GivenUp, true
