@@ -54,9 +54,10 @@ func (e Entry) creditedTo(later Entry) Entry {
 }
 
 // wasFor reports whether the wake-up e was for the mail of a Held entry. Mail stays unread until the
-// notice arrives, and in that moment the waiter finds it blocked by its own wake-up.
+// notice arrives, and in that moment the waiter finds it blocked by its own wake-up. A waiter that
+// prints the mail ends, so a slow sender finds none.
 func (e Entry) wasFor(held Entry) bool {
-	isOwnEffect := held.Reason == "batched" || held.Reason == "busy"
+	isOwnEffect := slices.Contains([]string{heldBatched, heldBusy, heldRateLimit, heldNoWaiter}, held.Reason)
 	return isOwnEffect && len(held.Items) > 0 && slices.Equal(held.Items, e.Items) && held.At.Sub(e.At) < noticeDelay
 }
 

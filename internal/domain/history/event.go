@@ -42,6 +42,15 @@ const (
 	WithNotice = "notice"      // a waiter sent the notice, so the delivery belongs to a wake-up
 )
 
+// The reasons of Held that a wake-up can cause by itself. They repeat values of session.Reason,
+// which this layer may not import, so a test compares the two.
+const (
+	heldBatched   = "batched"
+	heldBusy      = "busy"
+	heldRateLimit = "rate limit"
+	heldNoWaiter  = "no waiter"
+)
+
 // Indirect is the reason of a push that no git push of the session was seen to make. The user, a
 // script or a call in the background may have made it.
 const Indirect = "indirect"

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
 func at(milliseconds int64) time.Time { return time.UnixMilli(milliseconds).UTC() }
@@ -117,11 +118,24 @@ func TestEventsAboutOneThingBecomeOneEntry(t *testing.T) {
 
 // Rules: LOG-1.4
 func TestMailThatIsWakingItsSessionIsNotShownAsHeld(t *testing.T) {
-	entry := func(kind Kind, item int64, reason string) Entry {
-		return Entry{Event: Event{At: time.Unix(1_800_000_000, 0), Kind: kind, Agent: "app.codex", Items: []int64{item}, Reason: reason}}
-	}
-	got := Condense([]Entry{entry(Woken, 1, ""), entry(Held, 1, "batched"), entry(Held, 2, "batched"), entry(Held, 1, "closed")})
-	if len(got) != 3 || got[1].Items[0] != 2 || got[2].Reason != "closed" {
-		t.Errorf("the entries are %+v", got)
+	for _, c := range []struct {
+		reason   session.Reason
+		item     int64
+		isHidden bool
+	}{
+		{session.Batched, 1, true},
+		{session.Busy, 1, true},
+		{session.RateLimit, 1, true}, // the wake-up was the last of the hour
+		{session.NoWaiter, 1, true},  // the waiter had ended with the wake-up before the sender looked
+		{session.Batched, 2, false},
+		{session.Closed, 1, false},
+		{session.Dialog, 1, false},
+		{session.NoticeFailed, 1, false},
+	} {
+		woken := Entry{Event: Event{At: at(0), Kind: Woken, Agent: "app.codex", Items: []int64{1}}}
+		held := Entry{Event: Event{At: at(20), Kind: Held, Agent: "app.codex", Items: []int64{c.item}, Reason: string(c.reason)}}
+		if isHidden := len(Condense([]Entry{woken, held})) == 1; isHidden != c.isHidden {
+			t.Errorf("item %d is held as %q after a wake-up by item 1: hidden is %t, want %t", c.item, c.reason, isHidden, c.isHidden)
+		}
 	}
 }

@@ -95,12 +95,12 @@ func (e Entry) failureWords() string {
 func (e Entry) blockerWords() string {
 	why, known := map[string]string{
 		"closed":                      "its session was closed",
-		"no waiter":                   "no waiter was running for it, so only a prompt would bring the mail",
-		"busy":                        "it was in a turn",
+		heldNoWaiter:                  "no waiter was running for it, so only a prompt would bring the mail",
+		heldBusy:                      "it was in a turn",
 		"dialog":                      "it was waiting at a dialog",
 		"usage limit":                 "it had hit a usage limit",
-		"rate limit":                  "it had reached the limit of wake-ups in an hour",
-		"batched":                     "it had just been woken",
+		heldRateLimit:                 "it had reached the limit of wake-ups in an hour",
+		heldBatched:                   "it had just been woken",
 		"notice failed":               "the notice to its host had failed",
 		"screen unknown":              "it was not known which conversation its terminal shows",
 		"usage limit without a reset": "it had hit a usage limit with no known end",
