@@ -11,7 +11,7 @@ import (
 const (
 	WakeCost   = "each wake-up costs a request to the model"
 	AllowCost  = "sandboxed commands can then read and forge all mail"
-	GitHubCost = "while sessions are open, tundish reads GitHub with the login of gh"
+	GitHubCost = "while sessions are open, tundish reads GitHub with GH_TOKEN or your gh login"
 )
 
 // Feature is something that the user may turn on besides the delivery of mail.

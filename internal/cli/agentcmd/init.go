@@ -50,8 +50,8 @@ On a terminal, plain "tundish init" shows a recommended setup and asks once.
 Elsewhere, and with --yes, it turns on only what these flags name:
 
 --github tells each session about failed builds, reviews and conflicts on its
-branch. While sessions are open, "tundish watch" polls GitHub with your gh
-login.
+branch. While sessions are open, "tundish watch" polls GitHub with GH_TOKEN or
+your gh login.
 
 --wake lets mail wake idle sessions of ` + host.WakeableList() + `.
 Each wake-up costs a model request.
@@ -120,7 +120,7 @@ func (c *initCall) defineFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; by default, that of the queue or the recipe")
 	flags.BoolVar(&c.request.NoSubscribe, "no-subscribe", false, "do not change subscriptions")
 	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that is for another role or database")
-	flags.BoolVar(&c.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
+	flags.BoolVar(&c.github, "github", false, "tell each session what happens to its branch on GitHub; uses GH_TOKEN or your gh login")
 	flags.BoolVar(&c.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
 	flags.BoolVar(&c.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
 	flags.BoolVar(&c.instructions, "instructions", false, "tell agents, in your own instructions, what they may do when mail asks for it")
