@@ -179,10 +179,7 @@ func adviseInit(ctx context.Context, deps setup.Deps, h settings.Settings, place
 func initLine(ctx context.Context, deps setup.Deps, h settings.Settings, place settings.Place, role string) string {
 	flags := deps.Database.GlobalFlags()
 	db, _ := deps.ReadDatabase(ctx, flags) // init will say what is wrong with it
-	i := slices.IndexFunc(db.Bindings, func(b app.BindingStatus) bool {
-		isSession := strings.Contains(b.Subscriber, ".") || slices.Contains(host.Names(), b.Subscriber)
-		return inbox.MailboxOwner(b.Queue) == "" && !isSession
-	})
+	i := slices.IndexFunc(db.Bindings, mayBeOfRole)
 	if role == "" && i >= 0 {
 		role = db.Bindings[i].Subscriber
 	}
@@ -191,4 +188,24 @@ func initLine(ctx context.Context, deps setup.Deps, h settings.Settings, place s
 		return h.InitLine(place, role, flags, "--queue", db.ExampleQueue)
 	}
 	return h.InitLine(place, role, flags)
+}
+
+// firstInitLine returns a call of init for a user without any hook. That is a plain init, unless the database
+// has a role with a mailbox. A subscriber without one may be a worker, whose items a hook would take (SETUP-6.9).
+func firstInitLine(ctx context.Context, deps setup.Deps, h settings.Settings) string {
+	flags := deps.Database.GlobalFlags()
+	db, _ := deps.ReadDatabase(ctx, flags) // init will say what is wrong with it
+	for _, b := range db.Bindings {
+		isOwnMailbox := func(name string) bool { return inbox.MailboxOwner(name) == b.Subscriber }
+		if mayBeOfRole(b) && slices.ContainsFunc(subscriptionsOf(db, b.Subscriber), isOwnMailbox) {
+			return h.InitLine(settings.Place{}, b.Subscriber, flags)
+		}
+	}
+	return shell.Call(flags, "init")
+}
+
+// mayBeOfRole reports whether a binding is neither a session's nor a mailbox.
+func mayBeOfRole(b app.BindingStatus) bool {
+	isSession := strings.Contains(b.Subscriber, ".") || slices.Contains(host.Names(), b.Subscriber)
+	return inbox.MailboxOwner(b.Queue) == "" && !isSession
 }
