@@ -97,8 +97,8 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	return sent, nil
 }
 
-// withNotes adds a note if the recipient is closed or unknown, and records in the history why the
-// message will wake nobody (MSG-6, SES-12).
+// withNotes adds a note if the recipient is paused, closed or unknown, and records in the history
+// why the message will wake nobody (MSG-6, SES-12).
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
 	switch {
@@ -107,6 +107,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 		if isIdle && !reader.CanWake && !reader.Waits {
 			s.recordBlocker(sent, rules.NoWaiter)
 		}
+		return Sent{sent, s.pauseNotes(sent.To, reader)}
 	case len(reader.Sessions) > 0:
 		s.recordBlocker(sent, rules.Closed)
 		return Sent{sent, []string{closedNote(sent.To)}}
@@ -132,6 +133,8 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 		sent.Notes = append(sent.Notes, closedNote(sent.To))
 		s.recordBlocker(sent.Sent, rules.Closed)
 	}
+	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
+	sent.Notes = append(sent.Notes, s.pauseNotes(sent.To, reader)...)
 	return sent, nil
 }
 
@@ -149,6 +152,17 @@ func (s *Service) IsClosed(name string) bool {
 	}
 	hasOtherReader := reader.HasPageOpen || s.Sessions.IsRoleShared(name) || s.Sessions.IsAsking(name)
 	return !hasOtherReader
+}
+
+// pauseNotes returns a note if all sessions of a recipient are idle and paused (WAKE-11.5).
+func (s *Service) pauseNotes(name string, reader session.Agent) []string {
+	mayReadSoon := func(one session.Session) bool { return one.State != session.Idle || one.PausedUntil.IsZero() }
+	if len(reader.Sessions) == 0 || slices.ContainsFunc(reader.Sessions, mayReadSoon) {
+		return nil
+	}
+	first := slices.MinFunc(reader.Sessions, func(a, b session.Session) int { return a.PausedUntil.Compare(b.PausedUntil) })
+	pause := rules.Pause{Agent: name, Until: first.PausedUntil}
+	return []string{PauseText(pause, s.options.Now().Local()) + "; the message waits for the end of the pause, or for a prompt"}
 }
 
 func closedNote(name string) string {
