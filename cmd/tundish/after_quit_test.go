@@ -101,7 +101,7 @@ func (e *evening) notified() string {
 	return string(text)
 }
 
-// Rules: WATCH-14.1, WATCH-14.3, NOTIFY-3.1
+// Rules: WATCH-14.1, WATCH-14.3, NOTIFY-3.1, SES-8.12
 func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, b build) {
@@ -116,11 +116,14 @@ func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
 		if status := e.run("tundish status 2>&1"); !strings.Contains(status, "&& claude --resume one") {
 			t.Errorf("status says:\n%s", status)
 		}
+		if agents := e.run("tundish agents 2>&1"); !strings.Contains(agents, "checks have failed on fix of me/app") {
+			t.Errorf("agents says:\n%s", agents)
+		}
 
 		// The user fixes the build without the agent.
 		e.github.Repo("me/app").Push("fix", githubtest.Login)
 		e.github.Repo("me/app").Run("fix", "CI", "test").Job("test").Pass()
-		if status := e.run("tundish watch --once >/dev/null; tundish status 2>&1"); strings.Contains(status, "fix of me/app") {
+		if status := e.run("tundish watch --once >/dev/null; tundish status 2>&1; tundish agents 2>&1"); strings.Contains(status, "fix of me/app") {
 			t.Errorf("after a pass, status says:\n%s", status)
 		}
 	})

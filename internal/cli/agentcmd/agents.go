@@ -2,7 +2,9 @@ package agentcmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,17 +46,40 @@ or as long as it has unread messages.`,
 				}
 				if env.Tabular() {
 					env.Print("%s", cmp.Or(inboxcmd.AgentsText(env, found), inboxcmd.NoMailText(env)))
-					return nil
+				} else {
+					for _, a := range found {
+						printAgent(env, a)
+					}
 				}
-				for _, a := range found {
-					printAgent(env, a)
-				}
-				return nil
+				return noteBuildsOfClosed(cmd.Context(), env, s, found)
 			})
 		},
 	})
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
 	return cmd
+}
+
+// noteBuildsOfClosed prints the builds that closed agents have left red or unfinished. The news of a
+// branch goes to the next session on it, so it is no unread mail of the closed one (SES-8.12).
+func noteBuildsOfClosed(ctx context.Context, env *cli.Env, s *service.Service, agents []service.Agent) error {
+	if env.JSON || !slices.ContainsFunc(agents, service.Agent.Closed) {
+		return nil
+	}
+	findings, err := s.BuildFindings(ctx)
+	if err != nil {
+		return err
+	}
+	if err := env.Flush(); err != nil { // so that the notes follow the list
+		return err
+	}
+
+	for _, finding := range findings {
+		isOfClosedAgent := slices.ContainsFunc(agents, func(a service.Agent) bool { return a.Name == finding.Agent && a.Closed() })
+		if isOfClosedAgent {
+			env.Note("%s; %s", finding.Text, cmp.Or(finding.Remedy, "run "+env.CommandLine(finding.Command...)))
+		}
+	}
+	return nil
 }
 
 type agentJSON struct {
