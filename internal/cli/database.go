@@ -141,16 +141,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 		Mode: mode, Database: path, Sessions: env.Sessions(), Program: env.CommandLine(), Exists: env.Exists, Note: env.Note,
 		Now:   func() time.Time { return env.Clock.Now() }, // read each time, because opening a server replaces the clock
 		Inbox: func(store storage.Store) (*app.Inbox, error) { return env.Inbox(store, settings) },
-		Open: func(ctx context.Context) (service.Store, error) {
-			// A host waits for a waker to exit. The deadline makes the store leave its write-ahead
-			// log to other processes: see Driver.Open.
-			if mode == service.Waker {
-				var cancel context.CancelFunc
-				ctx, cancel = context.WithTimeout(ctx, 24*time.Hour)
-				defer cancel()
-			}
-			return env.Open(ctx, path, env.Warn)
-		},
+		Open:  func(ctx context.Context) (service.Store, error) { return env.Open(ctx, path, env.Warn) },
 	})
 	if err != nil {
 		return err
@@ -192,7 +183,9 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 // the database, because this process would create a file wherever the link points (SES-2).
 func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (Store, error) {
 	settings, _, _ := env.Configuration() // the caller has reported its error
-	store, err := env.Driver.Open(ctx, path, env.Expressions(), warn, settings.ContainerOnly)
+	store, err := env.Driver.Open(ctx, path, FileOptions{
+		Expressions: env.Expressions(), Warn: warn, KeepLog: env.KeepLog, ContainerOnly: settings.ContainerOnly,
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,11 @@ type Env struct {
 	Database string // the database's path or address, once it has been opened
 	MayWrite bool   // the command is not marked ReadOnly
 
+	// KeepLog makes each database that is opened afterward leave checkpoints of its write-ahead log to
+	// other processes. A command sets it if a host waits for it to exit, because a checkpoint can
+	// take longer than the host waits (decision 3).
+	KeepLog bool
+
 	global  struct{ database, config, now string }
 	text    *bufio.Writer // writes to Out; flushed at the end of the run
 	jq      jqFlag

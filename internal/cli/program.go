@@ -86,14 +86,23 @@ type Driver struct {
 	Name string
 	// SQLite returns the version of the SQLite library.
 	SQLite func() string
-	// Open opens the database at path. It creates no file before the first write. expressions is
-	// needed to upgrade an old database. warn receives lines for the user, without a newline,
-	// during any later call of the store. If ctx has a deadline, the store leaves truncating the
-	// write-ahead log to other processes.
-	Open func(ctx context.Context, path string, expressions ports.Expressions, warn func(line string), containerOnly bool) (Store, error)
+	// Open opens the database at path. It creates no file before the first write.
+	Open func(ctx context.Context, path string, options FileOptions) (Store, error)
 	// Server opens the store at a server's address. It is nil except in tundish-net. password may
 	// be nil, and is called for each new connection.
 	Server func(address string, password func() string) (Server, error)
+}
+
+// FileOptions are the options with which a [Driver] opens a database file.
+type FileOptions struct {
+	// Expressions is needed to upgrade an old database.
+	Expressions ports.Expressions
+	// Warn receives lines for the user, without a newline, during any later call of the store.
+	Warn func(line string)
+	// KeepLog leaves checkpoints of the write-ahead log to other processes (decision 3).
+	KeepLog bool
+	// ContainerOnly allows changes in a folder that Docker Desktop shares with its host (STO-5).
+	ContainerOnly bool
 }
 
 // Run runs one command and returns the exit code of the process (CMD-4).

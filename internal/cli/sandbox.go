@@ -14,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/setup/settings"
-	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -79,8 +78,8 @@ func (env *Env) userPlace() settings.Place {
 // write somewhere else (SES-2).
 func (env *Env) refuseLinks() {
 	open := env.Driver.Open
-	env.Driver.Open = func(ctx context.Context, path string, expressions ports.Expressions, warn func(string), containerOnly bool) (Store, error) {
-		store, err := open(ctx, path, expressions, warn, containerOnly) // this resolves the link, but touches no file yet
+	env.Driver.Open = func(ctx context.Context, path string, options FileOptions) (Store, error) {
+		store, err := open(ctx, path, options) // this resolves the link, but touches no file yet
 		if err != nil {
 			return nil, err
 		}

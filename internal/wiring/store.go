@@ -5,7 +5,6 @@ import (
 
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/sqlite"
-	"github.com/tundish-go/tundish/ports"
 )
 
 func driver() cli.Driver {
@@ -15,9 +14,10 @@ func driver() cli.Driver {
 			_, version := sqlite.Driver()
 			return version
 		},
-		Open: func(ctx context.Context, path string, expressions ports.Expressions, warn func(string), containerOnly bool) (cli.Store, error) {
-			_, hasDeadline := ctx.Deadline()
-			return sqlite.Open(ctx, path, sqlite.Options{Warn: warn, Expressions: expressions, KeepLog: hasDeadline, ContainerOnly: containerOnly})
+		Open: func(ctx context.Context, path string, options cli.FileOptions) (cli.Store, error) {
+			return sqlite.Open(ctx, path, sqlite.Options{
+				Expressions: options.Expressions, Warn: options.Warn, KeepLog: options.KeepLog, ContainerOnly: options.ContainerOnly,
+			})
 		},
 	}
 }

@@ -183,6 +183,7 @@ func withTimeLimit(env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(co
 	}
 	ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 	defer cancel()
+	env.KeepLog = limit.isSet
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
 		pulled, err := do(ctx, in)
 		for _, skip := range pulled.Skipped {

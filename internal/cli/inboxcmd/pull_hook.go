@@ -111,8 +111,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
-		// The store gets the context without a deadline, so that it truncates its log when it
-		// closes. No mail is lost if the host kills the process during that.
+		// This hook does not set env.KeepLog: no mail is lost if the host kills it during a checkpoint.
 		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
 	}
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.DialogEvent {
@@ -126,6 +125,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		if why == "" && len(f.recipes) > 0 && hook.Input.Subagent {
 			ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 			defer cancel()
+			env.KeepLog = true
 			hook.Inbox = env.WithInbox
 			return env.Sessions().RecordSubagentWork(ctx, &hook)
 		}

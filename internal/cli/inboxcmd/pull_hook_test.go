@@ -76,7 +76,7 @@ func (d *desk) run(t interface{ Fatal(...any) }, input string, args ...string) (
 		Commands: []cli.Group{{Title: "All", Commands: []cli.Command{{Name: "pull", New: Pull}}}},
 		Clock:    timer{}, Getenv: func(string) string { return "" }, Stdin: files[0], Stdout: files[1], Stderr: files[2],
 		Expressions: func() ports.Expressions { return jq.New() }, Payloads: func() ports.Payloads { return payload.New() },
-		Driver: cli.Driver{Open: func(context.Context, string, ports.Expressions, func(string), bool) (cli.Store, error) {
+		Driver: cli.Driver{Open: func(context.Context, string, cli.FileOptions) (cli.Store, error) {
 			return d.open()
 		}},
 		Args: append([]string{"--config", filepath.Join(d.dir, "c.yml"), "--db", filepath.Join(d.dir, "t.db")}, args...),

@@ -64,6 +64,7 @@ session, or when the session is not interactive, as with "claude -p".`,
 			if err != nil {
 				return err
 			}
+			env.KeepLog = true
 			waking := flags.wakeHook(env, agentHost)
 			if waking.Nameless() {
 				return nil
