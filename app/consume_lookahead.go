@@ -69,18 +69,18 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	return nil
 }
 
-// nextDue returns the due retries whose leases a turn should read: as many as their share of the
-// free workers. While other consumers take retries first, it returns more, so that this consumer
+// nextDue returns the due retries whose leases a turn should read: one for each free worker that
+// gets a retry. While other consumers take retries first, it returns more, so that this consumer
 // catches up.
-func (a *lookahead) nextDue(freeWorkers int, newFirst bool) []int64 {
+func (a *lookahead) nextDue(freeWorkers int, balance worker.Balance) []int64 {
 	due := a.run.fair.due
-	share := worker.RetrySlots(freeWorkers, len(due), a.newItems, newFirst)
-	return due[:min(share+2*a.staleRetries, len(due))]
+	slots := balance.RetrySlots(freeWorkers, len(due), a.newItems)
+	return due[:min(slots+2*a.staleRetries, len(due))]
 }
 
 // leaseItems leases cached items that are still available, at most one for each free worker of the
 // turn. It returns the batch that it has stored.
-func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming *storage.Upcoming, t *turn, newFirst bool) (inbox.Batch, error) {
+func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming *storage.Upcoming, t *turn, balance worker.Balance) (inbox.Batch, error) {
 	run := a.run
 	run.now = t.now
 	run.pull.Limit = int64(t.freeWorkers)
@@ -92,7 +92,7 @@ func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming 
 	if len(upcoming.Heads) > 0 {
 		run.claimed = claimedItems{through: upcoming.Heads[len(upcoming.Heads)-1].ID, size: 1, items: upcoming.Claimed}
 	}
-	run.fair.leases, run.fair.newFirst = t.retryable, newFirst
+	run.fair.leases, run.fair.balance = t.retryable, balance
 	plan, err := run.plan(ctx, turnReader{tx, upcoming}, false)
 	if err != nil {
 		return inbox.Batch{}, err

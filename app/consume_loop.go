@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
@@ -27,10 +28,10 @@ type consumerRun struct {
 	jobs         []*job // each job stays here from its lease until its result is stored
 	running      int    // the number of jobs that have not come back through returned
 	returned     chan *job
-	renewAt      time.Time  // when the leases of all running jobs are renewed next
-	mayHaveItems bool       // the queue may have items for this consumer
-	ahead        *lookahead // nil if no items are cached
-	newFirst     bool       // an odd free worker gets a new item rather than a retry
+	renewAt      time.Time      // when the leases of all running jobs are renewed next
+	mayHaveItems bool           // the queue may have items for this consumer
+	ahead        *lookahead     // nil if no items are cached
+	balance      worker.Balance // decides whether retries or new items go first
 }
 
 // run processes items until ctx ends, and waits for all handlers. The handlers have their own

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -52,7 +51,7 @@ func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 		t.now = t.began.Unix()
 		if c.ahead != nil && c.wantsItems(ctx) {
 			t.freeWorkers = c.Workers - c.running
-			t.due = c.ahead.nextDue(t.freeWorkers, c.newFirst)
+			t.due = c.ahead.nextDue(t.freeWorkers, c.balance)
 		}
 		return c.storeTurn(storing, tx, t)
 	})
@@ -100,7 +99,7 @@ func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn)
 				t.retryable = append(t.retryable, lease)
 			}
 		}
-		if t.batch, err = c.ahead.leaseItems(ctx, tx, &upcoming, t, c.newFirst); err != nil {
+		if t.batch, err = c.ahead.leaseItems(ctx, tx, &upcoming, t, c.balance); err != nil {
 			return err
 		}
 	}
@@ -248,7 +247,7 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 	retries := c.ahead.pruneDueRetries(t)
 	newItems := len(t.batch.Leases) - retries
 	c.ahead.newItems = max(0, c.ahead.newItems-newItems)
-	c.newFirst = worker.NewFirst(c.newFirst, retries, newItems)
+	c.balance = c.balance.After(retries, newItems)
 	if len(t.batch.Leases) < t.freeWorkers && !c.ahead.isCatchingUp() {
 		c.ahead = nil
 	}

@@ -56,8 +56,8 @@ type retryFairness struct {
 	exhausted bool    // the last leases of some items have ended
 
 	// A plan under the lock reads these.
-	leases   []inbox.Lease // the current leases on the first of the due items
-	newFirst bool          // see [worker.RetrySlots]
+	leases  []inbox.Lease // the current leases on the first of the due items
+	balance worker.Balance
 }
 
 // addLongestDueRetries adds the retries of a consumer, the longest due first. They do not count
@@ -89,13 +89,16 @@ func (w *windowBuilder) addLongestDueRetries() (err error) {
 			w.fair.due = append(w.fair.due, retry.Item)
 		}
 	}
-	w.ready, w.bytes, w.complete = 0, 0, false
+
+	// Unless the retries take all free workers, the scan starts with an empty count.
+	retriesFillTurn := !w.evaluate && w.fair.balance.RetriesFirst() && w.ready >= w.window.MostItems()
+	w.ready, w.bytes, w.complete = 0, 0, retriesFillTurn
 	return nil
 }
 
-// shareSlots cuts the retries in a consumer's window down to their fair share of the workers.
+// shareSlots cuts the retries in a consumer's window down to the workers that they get in this turn.
 func (w *windowBuilder) shareSlots() {
-	slots := worker.RetrySlots(int(w.window.MostItems()), len(w.window.Retries), int(w.ready), w.fair.newFirst)
+	slots := w.fair.balance.RetrySlots(int(w.window.MostItems()), len(w.window.Retries), int(w.ready))
 	w.window.Retries = w.window.Retries[:slots]
 }
 

@@ -13,24 +13,36 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// RetrySlots returns how many of the free workers get a retry, given the numbers of waiting retries
-// and of new (fresh) items. Each kind gets half of the workers, and also those that the other kind
-// does not need. An odd worker gets a new item if newFirst is true (LIB-2.9).
-func RetrySlots(free, retries, fresh int, newFirst bool) int {
-	half := (free + 1) / 2
-	if newFirst {
-		half = free / 2
-	}
-	return min(retries, max(half, free-fresh))
+// Balance decides whether retries or new items go first in a consumer's next turn (LIB-2.9). The
+// kind that goes first gets as many of the free workers as it needs, and the other kind gets the
+// rest. So a turn usually leases only one kind, which touches fewer pages of the database than a mix
+// does. While both kinds wait, each gets half of the workers over time.
+//
+// In the zero value, retries go first.
+type Balance struct {
+	retriesAhead int // how many more retries than new items have started by going first
 }
 
-// NewFirst returns the value of newFirst for the next turn, given its value before and the numbers
-// of retries and new items that the last turn took. The kind that got fewer goes first.
-func NewFirst(before bool, retries, fresh int) bool {
-	if retries == fresh {
-		return before
+// RetriesFirst reports whether retries go first in the next turn.
+func (b Balance) RetriesFirst() bool { return b.retriesAhead <= 0 }
+
+// RetrySlots returns how many of the free workers get a retry, given the numbers of retries and of
+// new items that are waiting.
+func (b Balance) RetrySlots(free, retries, newItems int) int {
+	if b.RetriesFirst() {
+		return min(retries, free)
 	}
-	return retries > fresh
+	return min(retries, max(0, free-newItems))
+}
+
+// After returns the balance after a turn that has started the given numbers of retries and new
+// items. Only the kind that went first is counted, because the other one took workers that would
+// have been idle.
+func (b Balance) After(retries, newItems int) Balance {
+	if b.RetriesFirst() {
+		return Balance{b.retriesAhead + retries}
+	}
+	return Balance{b.retriesAhead - newItems}
 }
 
 // SortLongestDueFirst sorts leases that have ended by now, the earliest end first. The real end of

@@ -2,6 +2,7 @@ package worker_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -11,17 +12,58 @@ import (
 
 // Rules: LIB-2.9
 func TestRetriesAndNewItemsShareFreeWorkersAndLeaveNoneIdle(t *testing.T) {
+	var retriesFirst worker.Balance
+	newItemsFirst := retriesFirst.After(1, 0)
 	for free := 1; free <= 6; free++ {
 		for retries := range 8 {
-			for fresh := range 8 {
-				for _, newFirst := range []bool{false, true} {
-					slots := worker.RetrySlots(free, retries, fresh, newFirst)
-					others := min(fresh, free-slots)
-					allBusy := slots+others == min(free, retries+fresh)
-					if !allBusy || slots < min(retries, free/2) || others < min(fresh, free/2) {
-						t.Errorf("%d workers for %d retries and %d new items: %d and %d", free, retries, fresh, slots, others)
-					}
+			for newItems := range 8 {
+				if got := retriesFirst.RetrySlots(free, retries, newItems); got != min(free, retries) {
+					t.Errorf("with retries first, %d of %d workers get one of %d retries beside %d new items", got, free, retries, newItems)
 				}
+				left := free - min(free, newItems)
+				if got := newItemsFirst.RetrySlots(free, retries, newItems); got != min(left, retries) {
+					t.Errorf("with new items first, %d of %d workers get one of %d retries beside %d new items", got, free, retries, newItems)
+				}
+			}
+		}
+	}
+}
+
+// The number of free workers varies from turn to turn. A time in which only one kind was waiting
+// earns the other kind no credit.
+// Rules: LIB-2.9
+func TestNeitherKindGetsAheadByMoreJobsThanThereAreWorkers(t *testing.T) {
+	const workers, many = 16, 1000
+	for seed := range uint64(50) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		var balance worker.Balance
+		turn := func(waitingRetries, waitingNew int) (retries, newItems int) {
+			free := 1 + random.IntN(workers)
+			retries = balance.RetrySlots(free, waitingRetries, waitingNew)
+			newItems = min(waitingNew, free-retries)
+			balance = balance.After(retries, newItems)
+			return retries, newItems
+		}
+
+		ahead := 0
+		for range 200 {
+			retries, newItems := turn(many, many)
+			ahead += retries - newItems
+			if ahead > workers || ahead < -workers {
+				t.Fatalf("seed %d: retries are ahead by %d jobs", seed, ahead)
+			}
+		}
+		for _, waiting := range [][2]int{{many, 0}, {0, many}} {
+			for range 200 {
+				turn(waiting[0], waiting[1])
+			}
+			allRetries, allNew := 0, 0
+			for allRetries == 0 || allNew == 0 {
+				if max(allRetries, allNew) >= 2*workers {
+					t.Fatalf("seed %d: after only %v were waiting, %d retries and %d new items started", seed, waiting, allRetries, allNew)
+				}
+				retries, newItems := turn(many, many)
+				allRetries, allNew = allRetries+retries, allNew+newItems
 			}
 		}
 	}
@@ -30,10 +72,10 @@ func TestRetriesAndNewItemsShareFreeWorkersAndLeaveNoneIdle(t *testing.T) {
 // Rules: LIB-2.9
 func TestASingleWorkerAlternates(t *testing.T) {
 	var got []int
-	newFirst := false
+	var balance worker.Balance
 	for _, waiting := range []int{9, 9, 9, 0, 9} {
-		retries := worker.RetrySlots(1, waiting, waiting, newFirst)
-		newFirst = worker.NewFirst(newFirst, retries, min(waiting, 1-retries))
+		retries := balance.RetrySlots(1, waiting, waiting)
+		balance = balance.After(retries, min(waiting, 1-retries))
 		got = append(got, retries)
 	}
 	if fmt.Sprint(got) != "[1 0 1 0 0]" {
