@@ -3,7 +3,6 @@ package app
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"sync"
 	"time"
 
@@ -129,9 +128,6 @@ func (c *consumerRun) waitForEvent(ctx context.Context, changed <-chan struct{})
 	select {
 	case j := <-c.returned:
 		c.markFinished(j)
-		// Go runs this goroutine next, before handlers that are about to return too. Yielding to them
-		// lets one commit store all results, instead of one for this result and one for the rest.
-		runtime.Gosched()
 	case <-changed:
 		c.mayHaveItems = true
 	case <-renew:

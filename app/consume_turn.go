@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -233,13 +234,21 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 		c.Log.WarnContext(handlerCtx, "items were not handled in time", "dropped", counts.Dropped, "parked", counts.Parked)
 	}
 
+	var started sync.WaitGroup
+	started.Add(len(t.batch.Leases))
 	for i, lease := range t.batch.Leases {
 		ctx, cancel := context.WithCancelCause(handlerCtx)
 		j := &job{lease: lease, cancel: cancel, expiry: time.AfterFunc(c.timeLeft(lease), func() { cancel(ErrLeaseLost) })}
 		c.jobs = append(c.jobs, j)
 		c.running++
-		go c.runHandler(ctx, j, c.ahead.delivery(lease, t.batch.Texts[i]))
+		delivery := c.ahead.delivery(lease, t.batch.Texts[i])
+		go func() {
+			started.Done()
+			c.runHandler(ctx, j, delivery)
+		}()
 	}
+	// Without this wait, the first quick handler would cause a commit before the others had begun.
+	started.Wait()
 
 	if t.freeWorkers == 0 {
 		return
