@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"runtime"
 	"slices"
 
 	"github.com/tundish-go/tundish/app/internal/group"
@@ -80,7 +79,6 @@ func (s *Service) newAcceptGroup(store storage.OutboxBatcher) *group.Group[*acce
 	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
 		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {
 			rolledBack = true
-			runtime.Gosched() // lets the callers of the last commit join this one, so that two groups do not alternate
 			for _, c := range take() {
 				c.refusal = s.admit(open(c.Lane), c)
 				_, duplicate := errors.AsType[*Duplicate](c.refusal)
@@ -93,7 +91,7 @@ func (s *Service) newAcceptGroup(store storage.OutboxBatcher) *group.Group[*acce
 		})
 		return rolledBack, err
 	}
-	return &group.Group[*acceptCall]{Commit: commit}
+	return &group.Group[*acceptCall]{Commit: commit, Yield: true}
 }
 
 // admit stores a prompt in its lane, if the rules allow it.

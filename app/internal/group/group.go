@@ -5,6 +5,7 @@ package group
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -27,9 +28,9 @@ var (
 	errRetryAlone = errors.New("app: the call must be repeated by itself")
 )
 
-// Group lets concurrent calls share a commit (LIB-1). It starts no goroutine and adds no delay.
-// Calls wait in a queue, and the first one is the leader. The leader opens a transaction, and once
-// it has the write lock it adds the calls that are waiting.
+// Group lets concurrent calls share a commit (LIB-1). It starts no goroutine, and never waits for
+// more calls. Calls wait in a queue, and the first one is the leader. The leader opens a
+// transaction, and once it has the write lock it adds the calls that are waiting.
 type Group[T any] struct {
 	// Commit opens a transaction, calls take under the write lock, and stores the requests that
 	// take returns. rolledBack reports that it failed before the commit, possibly because of a
@@ -38,6 +39,10 @@ type Group[T any] struct {
 	// Shortcut is optional. It is tried before Commit for a request without concurrent calls. If it
 	// returns false and no error, Commit runs as usual.
 	Shortcut func(ctx context.Context, request T) (stored bool, err error)
+	// Yield makes the leader of a shared transaction yield the processor before it takes the calls.
+	// The callers of the last commit can then join, so that they do not form two groups that
+	// alternate. A lone call never yields, because that is slow in a busy process.
+	Yield bool
 
 	mu            sync.Mutex      // guards the following fields
 	queue         []*groupCall[T] // the calls that are not yet in a transaction
@@ -146,6 +151,9 @@ func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err err
 		}
 	}()
 	rolledBack, err := g.Commit(txCtx, sync.OnceValue(func() (requests []T) {
+		if g.Yield {
+			runtime.Gosched()
+		}
 		if detach() { // false if waitCtx has already ended
 			calls = g.take()
 			detach = context.AfterFunc(leaderCtx, func() {
