@@ -21,7 +21,6 @@ func Notifier(env *cli.Env) *cobra.Command {
 		Hidden: true,
 		Args:   cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			env.KeepLog = true
 			return env.WithService(cmd.Context(), service.Waker, func(s *service.Service) error {
 				_ = os.Chdir(s.Sessions.Home) // so that it keeps no worktree in use
 				return s.Notify(cmd.Context(), starter, notifySettings(env))

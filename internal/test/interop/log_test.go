@@ -82,6 +82,25 @@ func TestAHookLeavesALongLog(t *testing.T) {
 	})
 }
 
+// The notifier is often the last process to use the database, and no host waits for it.
+// Rules: STO-11.2
+func TestTheNotifierCheckpointsALongLogWhenItEnds(t *testing.T) {
+	onEach(t, func(t *testing.T, b binary) {
+		s := newSite(t)
+		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q")
+		end := s.readOn(b)
+		s.publishMiB(b, "junk", 2)
+		end()
+		if size := s.logSize(); size < 2<<20 {
+			t.Fatalf("the log has %d bytes beside a reader", size)
+		}
+		s.ok(b, "notifier") // it ends at once, because no command is configured
+		if size := s.logSize(); size > 0 {
+			t.Errorf("the log has %d bytes after the notifier has ended", size)
+		}
+	})
+}
+
 // Beside a process that stays, the log doesn't grow without end.
 // Rules: STO-11.3
 func TestTheLogStaysShortBesideOthers(t *testing.T) {
