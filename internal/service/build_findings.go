@@ -128,7 +128,11 @@ func (f buildFacts) hostFindings() []Finding {
 // removed if its problem were over. If no session has a branch, every alert counts, because the
 // user then runs tundish watch by hand.
 func (f buildFacts) isCurrent(alert storedAlert) bool {
-	return len(f.branches) == 0 || slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Same(alert.branch) })
+	return len(f.branches) == 0 || f.isAboutSessionBranch(alert)
+}
+
+func (f buildFacts) isAboutSessionBranch(alert storedAlert) bool {
+	return slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Same(alert.branch) })
 }
 
 // alertFindings reports the alerts about single branches. Their commands name no repository,
@@ -146,6 +150,8 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		}
 		if alert.isOwn && alert.Code == WatchUnreachable {
 			finding.Key = f.outageKey(alert)
+			// An outdated alert regains its key when the user polls again, or the last session quits.
+			finding.Flickers = !f.isAboutSessionBranch(alert)
 		}
 		findings = append(findings, finding)
 	}

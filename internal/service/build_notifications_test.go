@@ -33,6 +33,18 @@ func sessionOn(branch string) []WatchedBranch {
 	return []WatchedBranch{{Assignment: rules.Assignment{Upstream: session.Upstream{Repo: "me/app", Branch: branch}, Session: &session.Record{}}}}
 }
 
+// unreachable returns the alert of a branch whose last poll failed some minutes before now, unless
+// that alert has expired.
+func unreachable(branch session.Upstream, now time.Time, minutesAgo int) []storedAlert {
+	age := time.Duration(minutesAgo) * time.Minute
+	if age >= WatchAlertAge {
+		return nil
+	}
+	alert := storedAlert{WatchAlert: NewWatchAlert(WatchUnreachable, branch), name: branch.Branch, branch: branch, isOwn: true}
+	alert.Confirmed = now.Add(-age).Unix()
+	return []storedAlert{alert}
+}
+
 // Rules: SEE-4.4
 func TestAnOutageNotifiesOnceWhileSessionsChangeBranches(t *testing.T) {
 	type outage struct {
@@ -53,17 +65,47 @@ func TestAnOutageNotifiesOnceWhileSessionsChangeBranches(t *testing.T) {
 				facts.branches = sessionOn("feat")
 			}
 			for _, o := range c.outages {
-				branch := session.Upstream{Repo: "me/app", Branch: o.branch}
-				alert := storedAlert{WatchAlert: NewWatchAlert(WatchUnreachable, branch), name: o.branch, branch: branch, isOwn: true}
-				age := time.Duration(max(minute-o.last, 0)) * time.Minute
-				alert.Confirmed = facts.now.Add(-age).Unix()
-				if minute >= o.first && age < WatchAlertAge {
-					facts.alerts = append(facts.alerts, alert)
+				if minute >= o.first {
+					branch := session.Upstream{Repo: "me/app", Branch: o.branch}
+					facts.alerts = append(facts.alerts, unreachable(branch, facts.now, max(minute-o.last, 0))...)
 				}
 			}
 		})
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: it notifies in the minutes %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Rules: SEE-4.4
+func TestAnOutageThatIsOverDoesNotNotifyAgainWhenTheLastSessionQuits(t *testing.T) {
+	left := session.Upstream{Repo: "me/app", Branch: "fix"}
+	for _, quitsAt := range []int{10, 30, 59} {
+		got := notifiedMinutes(90, func(minute int, facts *buildFacts) {
+			switch {
+			case minute < 5:
+				facts.branches = sessionOn(left.Branch)
+			case minute < quitsAt:
+				facts.branches = sessionOn("feat")
+			}
+			facts.alerts = unreachable(left, facts.now, minute)
+		})
+		if !slices.Equal(got, []int{0}) {
+			t.Errorf("after a quit in minute %d, it notifies in the minutes %v", quitsAt, got)
+		}
+	}
+}
+
+// Rules: SEE-4.4
+func TestAnOutageNotifiesOnceIfTheUserPollsRarely(t *testing.T) {
+	byHand := session.Upstream{Repo: "me/other", Branch: "main"}
+	for _, every := range []int{25, 30, 60} {
+		got := notifiedMinutes(240, func(minute int, facts *buildFacts) {
+			facts.branches = sessionOn("fix")
+			facts.alerts = unreachable(byHand, facts.now, minute%every)
+		})
+		if !slices.Equal(got, []int{0}) {
+			t.Errorf("with a poll every %d minutes, it notifies in the minutes %v", every, got)
 		}
 	}
 }

@@ -40,7 +40,7 @@ type Finding struct {
 	Key      string
 	Topic    string     // a few fixed words for the history; set only with Key
 	Once     bool       // notify only once, even if the finding disappears and returns
-	Flickers bool       // the finding disappears for moments while its problem lasts
+	Flickers bool       // the finding can disappear and return although nothing new has happened
 	Message  app.Letter // zero unless the finding is an open message
 }
 

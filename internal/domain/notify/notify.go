@@ -33,8 +33,8 @@ type Entry struct {
 	Text string
 	Sent int64 // for a message that blocks no agent, the Unix second of its sending; else 0
 	Once bool  // the entry is not notified again if it returns to the list within onceSeconds
-	// Flickers is set if the entry leaves the list for moments while its problem lasts. It is new
-	// again only after it has stayed away for up to flickerSeconds.
+	// Flickers is set if the entry can leave the list and return although nothing new has happened.
+	// It is new again only after it has stayed away for about flickerSeconds.
 	Flickers bool
 
 	Agent, Topic string // for the history, which has no text of mail
@@ -78,19 +78,20 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	for _, e := range entries {
 		_, wasNotified := m.Notified[e.Key]
 		rememberedAt, isRemembered := next.Remembered[e.Key]
-		hasStayedAway := e.Flickers && now-rememberedAt >= flickerSeconds
-		isKnown := wasNotified || isRemembered && !hasStayedAway
+		isBackSoon := e.Flickers && now-rememberedAt < flickerSeconds
+		isKnown := wasNotified || isRemembered && (e.Once || isBackSoon)
 		if isKnown {
 			next.Notified[e.Key] = e.Sent
-		}
-		// The time is renewed only now and then, because each change of the memory writes a file.
-		if e.Flickers && isKnown && isRemembered && now-rememberedAt >= flickerSeconds/6 {
-			next.Remembered[e.Key] = now
 		}
 		retry, failed := m.Retries[e.Key]
 		if failed {
 			retry.Due = min(retry.Due, now+longestRetry)
 			next.Retries[e.Key] = retry
+		}
+		// The time is renewed only now and then, because each change of the memory writes a file.
+		hasReachedUser := isKnown && retry.Due == 0
+		if e.Flickers && hasReachedUser && now-rememberedAt >= flickerSeconds/6 {
+			next.Remembered[e.Key] = now
 		}
 
 		isNew := !isKnown && (e.Sent == 0 || IsNews(e.Sent, now))

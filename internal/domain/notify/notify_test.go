@@ -156,3 +156,14 @@ func TestARedCommitIsNotifiedOnceAlthoughItsAgentWorksInBetween(t *testing.T) {
 		t.Errorf("after a failed command, it is notified %d times", len(again))
 	}
 }
+
+// Rules: SEE-4.5
+func TestAFlickeringEntryWhoseCommandHasFailedIsNotifiedWhenItReturns(t *testing.T) {
+	poller := []Entry{{Key: "poller", Text: "poller", Flickers: true}}
+	memory, first := Memory{}.Next(poller, noon)
+	memory, _ = memory.AfterFailure(first[0], noon).Next(poller, noon+1)
+	memory, _ = memory.Next(nil, noon+2)
+	if _, again := memory.Next(poller, noon+3); len(again) != 1 {
+		t.Errorf("it is notified %d times", len(again))
+	}
+}
