@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Contents has the facts about a database that messages about hooks need.
@@ -17,6 +18,7 @@ type Contents struct {
 	Label    string // the database, as messages name it
 	Missing  bool   // there is no database yet
 	Bindings []app.BindingStatus
+	Leasing  []string // the subscriptions that lease their items, as those of workers do
 	// ExampleQueue is a queue for an example of a subscription. It is one of the database, if that has any.
 	ExampleQueue string
 }
@@ -46,6 +48,9 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 		if c.Bindings, err = in.Status(ctx); err != nil {
 			return err
 		}
+		if c.Leasing, err = leasingSubscriptions(ctx, store); err != nil {
+			return err
+		}
 		queues, err := in.Queues(ctx)
 		for _, q := range queues {
 			if inbox.CheckSubscription(q.Queue) == nil {
@@ -56,6 +61,20 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 		return err
 	})
 	return c, err
+}
+
+func leasingSubscriptions(ctx context.Context, store storage.Store) (names []string, err error) {
+	var all []inbox.Subscription
+	err = store.View(ctx, func(r storage.Reader) (err error) {
+		all, err = r.Subscriptions()
+		return err
+	})
+	for _, sub := range all {
+		if sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck {
+			names = append(names, sub.Name)
+		}
+	}
+	return names, err
 }
 
 // DatabaseMismatch describes the difference if a hook uses another database than this call. It returns "" if

@@ -179,7 +179,7 @@ func adviseInit(ctx context.Context, deps setup.Deps, h settings.Settings, place
 func initLine(ctx context.Context, deps setup.Deps, h settings.Settings, place settings.Place, role string) string {
 	flags := deps.Database.GlobalFlags()
 	db, _ := deps.ReadDatabase(ctx, flags) // init will say what is wrong with it
-	i := slices.IndexFunc(db.Bindings, mayBeOfRole)
+	i := slices.IndexFunc(db.Bindings, func(b app.BindingStatus) bool { return mayBeOfRole(b) && !isWorker(db, b.Subscriber) })
 	if role == "" && i >= 0 {
 		role = db.Bindings[i].Subscriber
 	}
@@ -192,16 +192,33 @@ func initLine(ctx context.Context, deps setup.Deps, h settings.Settings, place s
 
 // firstInitLine returns a call of init for a user without any hook. That is a plain init, unless the database
 // has a role with a mailbox. A subscriber without one may be a worker, whose items a hook would take (SETUP-6.9).
-func firstInitLine(ctx context.Context, deps setup.Deps, h settings.Settings) string {
+func firstInitLine(ctx context.Context, deps setup.Deps, place settings.Place) string {
 	flags := deps.Database.GlobalFlags()
 	db, _ := deps.ReadDatabase(ctx, flags) // init will say what is wrong with it
 	for _, b := range db.Bindings {
-		isOwnMailbox := func(name string) bool { return inbox.MailboxOwner(name) == b.Subscriber }
-		if mayBeOfRole(b) && slices.ContainsFunc(subscriptionsOf(db, b.Subscriber), isOwnMailbox) {
-			return h.InitLine(settings.Place{}, b.Subscriber, flags)
+		if mayBeOfRole(b) && hasMailbox(db, b.Subscriber) {
+			return exampleHost(place).InitLine(place, b.Subscriber, flags)
 		}
 	}
 	return shell.Call(flags, "init")
+}
+
+// exampleHost returns a host to name in an example. It is an installed one, if there is any.
+func exampleHost(place settings.Place) settings.Settings {
+	if installed, err := setup.Hosts(setup.Request{Place: place}); err == nil {
+		return installed[0]
+	}
+	return settings.All()[0]
+}
+
+// isWorker reports whether a subscriber leases items, and lacks the mailbox that init gives to an agent.
+func isWorker(db setup.Contents, who string) bool {
+	leases := func(name string) bool { return slices.Contains(db.Leasing, name) }
+	return slices.ContainsFunc(subscriptionsOf(db, who), leases) && !hasMailbox(db, who)
+}
+
+func hasMailbox(db setup.Contents, who string) bool {
+	return slices.ContainsFunc(subscriptionsOf(db, who), func(name string) bool { return inbox.MailboxOwner(name) == who })
 }
 
 // mayBeOfRole reports whether a binding is neither a session's nor a mailbox.

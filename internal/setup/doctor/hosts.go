@@ -36,7 +36,7 @@ func (d *diagnosis) checkHosts(ctx context.Context, hosts []settings.Settings) e
 		d.checkRecordsWritable()
 	} else if d.options.Host == "" && !d.options.Restored { // an administrator's machine needs no hook
 		d.bad("hooks", "no host has a hook of tundish, in your configuration or in this project's",
-			"for example, run "+firstInitLine(ctx, d.deps.Deps, hosts[0]))
+			"for example, run "+firstInitLine(ctx, d.deps.Deps, place.ForUser()))
 	}
 	return nil
 }
