@@ -154,7 +154,8 @@ func (s *Service) IsClosed(name string) bool {
 	return !hasOtherReader
 }
 
-// pauseNotes returns a note if all sessions of a recipient are idle and paused (WAKE-11.5).
+// pauseNotes returns a note if all sessions of a recipient are idle and paused (WAKE-11.5). It promises
+// no wake-up after the pause, because waking may also be off.
 func (s *Service) pauseNotes(name string, reader session.Agent) []string {
 	mayReadSoon := func(one session.Session) bool { return one.State != session.Idle || one.PausedUntil.IsZero() }
 	if len(reader.Sessions) == 0 || slices.ContainsFunc(reader.Sessions, mayReadSoon) {
@@ -162,7 +163,7 @@ func (s *Service) pauseNotes(name string, reader session.Agent) []string {
 	}
 	first := slices.MinFunc(reader.Sessions, func(a, b session.Session) int { return a.PausedUntil.Compare(b.PausedUntil) })
 	pause := rules.Pause{Agent: name, Until: first.PausedUntil}
-	return []string{PauseText(pause, s.options.Now().Local()) + "; the message waits for the end of the pause, or for a prompt"}
+	return []string{PauseText(pause, s.options.Now().Local()) + "; until then, only a prompt delivers the message"}
 }
 
 func closedNote(name string) string {
