@@ -60,7 +60,7 @@ or as long as it has unread messages.`,
 }
 
 // noteBuildsOfClosed prints the builds that closed agents have left red or unfinished. The news of a
-// branch goes to the next session on it, so it is no unread mail of the closed one (SES-8.12).
+// branch goes to the next session on it, so it is not counted as unread for the closed one (SES-8.12).
 func noteBuildsOfClosed(ctx context.Context, env *cli.Env, s *service.Service, agents []service.Agent) error {
 	if env.JSON || !slices.ContainsFunc(agents, service.Agent.Closed) {
 		return nil
