@@ -52,6 +52,10 @@ func child(role string, args []string) int {
 		_, err := io.Copy(conn, os.Stdin)
 		must(err)
 		return obey(conn)
+	case "after-input": // plays another role once the entry has begun to arrive
+		_, err := os.Stdin.Read(make([]byte, 1))
+		must(err)
+		return child(args[0], args[1:])
 	case "hang":
 		return obey(dial(args[0]))
 	case "stubborn": // survives SIGTERM

@@ -25,7 +25,7 @@ func TestTimeoutEndsTheWholeProcessGroup(t *testing.T) {
 	} {
 		t.Run(strings.Join(tt.role, " "), func(t *testing.T) {
 			b := newBoard(t)
-			d := self(t, tt.role[0], append(tt.role[1:], b.address())...)
+			d := self(t, "after-input", append(tt.role, b.address())...)
 			d.timeouts.killAfter = tt.grace
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
