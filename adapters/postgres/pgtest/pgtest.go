@@ -24,8 +24,12 @@ import (
 // with the reason why there is none, after a "!".
 const shared = "TUNDISH_TEST_POSTGRES"
 
-// Main starts the server, runs the tests and returns their exit code.
+// Main starts the server, runs the tests and returns their exit code. A test binary that a test
+// has started again uses the server of its parent.
 func Main(m *testing.M) int {
+	if os.Getenv(shared) != "" {
+		return m.Run()
+	}
 	server, err := start(Settings{Pooled: true})
 	if err != nil {
 		_ = os.Setenv(shared, "!"+err.Error())
