@@ -16,14 +16,14 @@ STATIC_CC = $(shell printf 'int main(void) { return 0; }\n' | \
 
 # Every go command has the same flags, also those that tests start. So each package is
 # compiled once, with and without cgo: SQLite alone takes a minute. netgo, osusergo and
-# a static link each save start-up time. Without symbols for debuggers, linking takes a
-# third less. The repository's state is left out, so that a build is the same in every clone.
+# a static link each save start-up time. Without symbols for debuggers, compiling and linking
+# are faster. The repository's state is left out, so that a build is the same in every clone.
 # On macOS, only the system's library knows the users, and the hosts of a VPN.
 SYSTEM         := $(or $(GOOS),$(shell $(GO) env GOOS))
 TAGS_darwin    := sqlite_omit_load_extension
 TAGS_other     := netgo,osusergo,sqlite_omit_load_extension
 TAGS           := $(or $(TAGS_$(SYSTEM)),$(TAGS_other))
-export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false -ldflags=-s -tags=$(TAGS)
+export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-s -tags=$(TAGS)
 
 BUILD_CGO  = CGO_ENABLED=1 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)$(STATIC_CC)'
 BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)'
@@ -257,7 +257,7 @@ endif
 
 # make test leaves out the long tests, and does not repeat a test for each build of the program.
 # The recorded scripts run once, with both builds taking turns.
-POSTPONED = $(shell grep '^Test' .ci/long) $(if $(HAVE_CC),TestReference/cgo Test.*/wasm)
+POSTPONED = $(shell grep '^Test' .ci/long) $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
 NOT_QUICK = ^$(shell echo '$(strip $(POSTPONED))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
 
 # The packages with tests. Those that take longest start first.

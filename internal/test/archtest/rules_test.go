@@ -119,7 +119,9 @@ func dangling(rules []rule, files []source) []string {
 	cited := regexp.MustCompile(`\b` + families(rules) + `-[0-9]+(?:\.[0-9]+)?`)
 	var found []string
 	for _, s := range files {
-		for _, number := range cited.FindAllString(s.text, -1) {
+		// The expression is slow, so it gets only the words that can hold a number.
+		words := slices.DeleteFunc(strings.Fields(s.text), func(word string) bool { return !strings.Contains(word, "-") })
+		for _, number := range cited.FindAllString(strings.Join(words, " "), -1) {
 			if line := fmt.Sprintf("%s cites %s, which docs/rules.md does not have; correct the number, or add the rule", s.path, number); !known[number] && !slices.Contains(found, line) {
 				found = append(found, line)
 			}
