@@ -41,7 +41,7 @@ type Group[T any] struct {
 	Shortcut func(ctx context.Context, request T) (stored bool, err error)
 	// Yield makes the leader of a shared transaction yield the processor before it takes the calls.
 	// The callers of the last commit can then join, so that they do not form two groups that
-	// alternate. A lone call never yields, because that is slow in a busy process.
+	// alternate. Calls that come one at a time do not yield, because that is slow in a busy process.
 	Yield bool
 
 	mu            sync.Mutex      // guards the following fields
