@@ -184,8 +184,8 @@ check-format:
 
 # The tests expect programs that are not stamped with a commit.
 .PHONY: check-builds
-check-builds:
-	@$(MAKE) --no-print-directory COMMIT= build $(if $(HAVE_CC),build-wasm)
+check-builds: $(PATCHED)
+	@$(MAKE) --no-print-directory -j2 COMMIT= build $(if $(HAVE_CC),build-wasm)
 
 .PHONY: check-modules
 check-modules:
@@ -255,9 +255,10 @@ ifeq ($(shell uname),Darwin)
 export TMPDIR := /private/tmp
 endif
 
-# make test leaves out the long tests, and does not repeat a test for each build of the program.
-# The recorded scripts run once, with both builds taking turns.
-POSTPONED = $(shell grep '^Test' .ci/long) $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
+# make test leaves out the long tests, and does not repeat a test for each build of the program or
+# on a server. The recorded scripts run once, with both builds taking turns. Go uses the first pattern
+# that can match, so the deeper one comes last.
+POSTPONED = $(shell grep '^Test' .ci/long) Test.*/server $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
 NOT_QUICK = ^$(shell echo '$(strip $(POSTPONED))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
 
 # The packages with tests. Those that take longest start first.

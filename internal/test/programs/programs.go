@@ -61,7 +61,7 @@ func build(path, pkg, driver string, flags ...string) error {
 	if driver == "cgo" {
 		cgo = "CGO_ENABLED=1"
 	}
-	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s", "-o", path}, flags...)
+	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-s", "-o", path}, flags...)
 	cmd := exec.CommandContext(context.Background(), "go", append(args, pkg)...)
 	cmd.Env = append(os.Environ(), cgo)
 	if out, err := cmd.CombinedOutput(); err != nil {
