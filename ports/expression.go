@@ -23,9 +23,9 @@ type Expressions interface {
 	Template(text string) (Renderer, error)
 	KeySelector(text string) (KeySelector, error)
 	Query(text string) (Query, error)
-	// Stray returns the name of a field that a filter or template reads although items
-	// have no such field. Usually the author means a field of the payload. It returns
-	// "" if it finds none, and is only used for a hint (CMD-3).
+	// Stray returns the name of a field that a filter or template reads although items have no such
+	// field. Usually the author means a field of the payload. Stray returns "" if it finds no such
+	// name. The result is used only to show the user a hint (CMD-3).
 	Stray(text string) string
 	// Assigns reports whether a filter is only an assignment, such as .a = 1. Its author
 	// probably means a comparison. It is only used for a hint (CMD-3).

@@ -16,9 +16,9 @@ type Deliverer interface {
 	// that only a verifier of the same kind is asked about it.
 	Kind() string
 	// PeerID returns the id by which the receiver will know an attempt, if that id must be stored
-	// before the send, and otherwise "". The entry has the number of the attempt and the id of the
-	// previous one. A send that repeats an unresolved send keeps its id. After a transient failure,
-	// PeerID is called again for the same attempt number.
+	// before the send, and otherwise "". entry has the number of this attempt and the peer id of
+	// the previous attempt. If a send is repeated because its outcome is unknown, the repeat keeps
+	// the same id. After a transient failure, PeerID is called again for the same attempt number.
 	PeerID(entry outbox.Entry, now time.Time) string
 	// Deliver sends an entry, and returns when the outcome is known or ctx has ended. It returns
 	// nil if the entry was delivered. [Classify] and [outbox.OutcomeOf] interpret any error. ctx is
@@ -26,11 +26,11 @@ type Deliverer interface {
 	Deliver(ctx context.Context, send Send) error
 }
 
-// Send is one send of an entry.
+// Send is the argument of [Deliverer.Deliver]: the entry to send, and callbacks into the outbox.
 type Send struct {
 	Entry outbox.Entry
-	// Held returns nil while the send still owns its lane, or else outbox.ErrLeaseLost.
-	// A deliverer calls it right before its first byte.
+	// Held returns nil while this worker still has the lease on the entry's lane, and otherwise
+	// outbox.ErrLeaseLost. A deliverer calls Held just before it sends its first byte.
 	Held func(ctx context.Context) error
 	// Note stores a PeerID that was not known before the send, such as a process id. It
 	// fails like Held.
@@ -51,8 +51,8 @@ type Verifier interface {
 	// Kind names the kind of deliverer whose sends it can verify. Empty means any.
 	Kind() string
 	// Verify searches the receiver for the last send of an entry. If the result is inconclusive,
-	// the error says why. If the entry's status is pending, it comes from a restored backup, and
-	// any later send may have delivered it.
+	// the error says why. An entry with the status pending comes from a restored backup, so any
+	// send that was made after the backup may have delivered it.
 	Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error)
 }
 

@@ -20,14 +20,15 @@ type ArchiveReader interface {
 	Reader
 	// All calls yield for the items of all queues, by id, as Scan does.
 	All(yield func(inbox.Item) (bool, error)) error
-	// ShownOn returns the shown marks on the given items, by item, subscription, then
-	// subscriber.
+	// ShownOn returns the shown marks (see [inbox.Shown]) on the given items, sorted by item, then
+	// subscription, then subscriber.
 	ShownOn(items []int64) ([]inbox.Shown, error)
-	// Dedupes calls yield for the publishers' ids of a queue, or of all queues if it is
-	// empty, by queue, then id. If yield returns an error, Dedupes stops and returns
-	// it. Yield must not call methods of the reader.
+	// Dedupes calls yield for the dedupe records of a queue, or of all queues if queue is empty,
+	// sorted by queue, then id. If yield returns an error, Dedupes stops and returns that error.
+	// Yield must not call methods of the reader.
 	Dedupes(queue string, yield func(inbox.Dedupe) error) error
-	// Last returns the highest numbers that were ever given.
+	// Last returns the highest item id, pull number and scheduled message number that were ever
+	// assigned.
 	Last() (inbox.Last, error)
 }
 
@@ -40,7 +41,7 @@ type ArchiveWriter interface {
 	InsertWithIDs(items []inbox.Item) error
 	// Reschedule stores a scheduled message with its own number, which must be free.
 	Reschedule(s inbox.Scheduled) error
-	// AdvanceSequences makes all new numbers higher than those in last. It never lowers
-	// them.
+	// AdvanceSequences ensures that future item ids, pull numbers and scheduled message numbers are
+	// higher than the values in last. It never lowers a sequence.
 	AdvanceSequences(last inbox.Last) error
 }

@@ -9,8 +9,9 @@ type BulkReader interface {
 	Heads(items []int64) ([]inbox.Item, error)
 	// DedupesOf returns the records of the given ids in a queue, in bytewise order.
 	DedupesOf(queue string, ids []string) ([]inbox.Dedupe, error)
-	// Upcoming returns a binding, its next n items at most, and the leases on the items with the
-	// ids in leased.
+	// Upcoming makes three reads in one call. It returns the subscriber's binding to the
+	// subscription, up to n items after the subscription's position, and the leases on the items
+	// whose ids are in leased.
 	Upcoming(subscription, subscriber string, n int, leased []int64) (Upcoming, error)
 }
 
@@ -18,13 +19,14 @@ type BulkReader interface {
 type Upcoming struct {
 	Bound   inbox.BoundSubscription // zero if there is no such binding
 	Heads   []inbox.Item            // the first items after the subscription's Scan, without Key and Payload
-	Claimed map[int64]bool          // those of them with an ack or a lease in the subscription
+	Claimed map[int64]bool          // the ids in Heads that have an ack or a lease in the subscription
 	Leases  []inbox.Lease           // as from LeasesOn
 }
 
 // BulkWriter is a [Writer] that makes many writes in one call. It is optional, like [BulkReader].
-// Each method has the effect of calling PutLease, PutAck or PutDedupe for each record. No record
-// may replace another of the same call, and their subscriptions must exist.
+// Each method has the effect of calling PutLease, PutAck or PutDedupe for each record. The caller
+// must not pass two records of which one would replace the other, or a record whose subscription
+// does not exist.
 type BulkWriter interface {
 	PutLeases(leases []inbox.Lease) error
 	PutAcks(acks []inbox.Ack) error

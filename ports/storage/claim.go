@@ -2,7 +2,8 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// ClaimReader reads claims, which are acks and leases, and also shown marks.
+// ClaimReader reads acks and leases, which together are called claims. It also reads shown marks,
+// which record that an item was delivered but is not yet acked: see [inbox.Shown].
 type ClaimReader interface {
 	AckReader
 	LeaseReader
@@ -20,8 +21,8 @@ type AckReader interface {
 	Claimed(subscription string, after, through int64) ([]int64, error)
 	// CountShown returns the number of items with a shown mark for a binding.
 	CountShown(subscription, subscriber string) (int64, error)
-	// ShownTo returns the items up to through with a shown mark for a binding,
-	// ascending.
+	// ShownTo returns the ids of the items that have a shown mark for a binding, in ascending
+	// order, up to and including the id through.
 	ShownTo(subscription, subscriber string, through int64) ([]int64, error)
 }
 
@@ -32,7 +33,7 @@ type ClaimWriter interface {
 	PutAck(ack inbox.Ack) error
 	// MarkShown marks items as shown to a binding. Existing marks stay.
 	MarkShown(subscription, subscriber string, items []int64) error
-	// Unmark deletes a binding's shown marks on items above after.
+	// Unmark deletes a binding's shown marks on the items whose ids are greater than after.
 	Unmark(subscription, subscriber string, after int64) error
 }
 
@@ -56,7 +57,8 @@ const (
 	ParkedLease
 )
 
-// Selects reports whether a lease of the subscription is selected, without the limit.
+// Selects reports whether the query matches l, which must be a lease of the queried subscription.
+// It ignores Limit.
 func (q LeaseQuery) Selects(l inbox.Lease) bool {
 	switch {
 	case q.Item != 0 && q.Item != l.Item:
@@ -87,10 +89,13 @@ type LeaseReader interface {
 // depend on the number of other leases. It is optional. Without it, a consumer reads all ended
 // leases whenever it searches for work.
 type EndedLeaseReader interface {
-	// EndedLeases returns open leases that have ended, each once and in any order. A lease can end
-	// in two ways: its Until has come, or a wrong clock granted it. Of the first kind, the result
-	// has at least the first limit leases, ordered by Until and then by item. Of the second kind,
-	// it also has at least limit, if so many exist. limit is positive.
+	// EndedLeases returns leases that have ended and are not parked, each once and in any order.
+	// limit must be positive. A lease can end in two ways, and limit applies to each separately:
+	//
+	//   - Its Until has passed. The result includes at least the first limit of these leases, in
+	//     the order of Until and then of item.
+	//   - It was granted by a clock that ran ahead. The result includes at least limit of these
+	//     leases, if so many exist.
 	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error)
 }
 

@@ -5,9 +5,9 @@ import "github.com/tundish-go/tundish/ports"
 // Clocked is a store on a server that has its own clock. The machines that use the store may
 // disagree about the time, so all of them must use the server's (CLOCK-1).
 type Clocked interface {
-	// Clock returns the clock of the server. View, Update, ViewOutbox and UpdateLane set
-	// it before they run fn, also if there is no database yet. Until the first of them,
-	// Now returns the zero time.
+	// Clock returns the server's clock. View, Update, ViewOutbox and UpdateLane synchronize that
+	// clock before they run fn, even if there is no database yet. Until one of these methods has
+	// been called, the clock's Now returns the zero time.
 	Clock() ports.Clock
 }
 

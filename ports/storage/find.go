@@ -6,8 +6,8 @@ import "github.com/tundish-go/tundish/domain/inbox"
 type Finder interface {
 	// ItemIDs returns the ids of the selected items, the newest first. It reads no payload.
 	ItemIDs(query ItemQuery) ([]int64, error)
-	// ScanItems calls yield as Scan does, for those of the items whose payload contains text.
-	// The ids are distinct and descending, and the items come in that order.
+	// ScanItems calls yield, as Scan does, for each item in ids whose payload contains text. The
+	// ids must be distinct and descending, and the items are yielded in that order.
 	ScanItems(ids []int64, text string, yield func(inbox.Item) (bool, error)) error
 }
 
@@ -17,7 +17,8 @@ type ItemQuery struct {
 	// are set, or neither.
 	FirstQueue, LastQueue string
 	Through               int64 // the highest id
-	// Subscription and UnackedBy leave out the items that this subscriber has acked there.
+	// If Subscription and UnackedBy are set, the query leaves out the items that the subscriber
+	// UnackedBy has acked in that subscription.
 	Subscription, UnackedBy string
 	Limit                   int
 }

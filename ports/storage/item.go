@@ -20,14 +20,14 @@ type ItemReader interface {
 	// Scan calls yield for each item until yield returns false or an error, which Scan
 	// returns. Yield may call other methods of the same reader and may keep the item.
 	Scan(scan Scan, yield func(inbox.Item) (bool, error)) error
-	// Older returns the ids of items of a queue that were created before a time. It takes
-	// the limit oldest ones and orders them by id.
+	// Older returns the ids of a queue's items that were created before the given time. It selects
+	// the oldest of these items, at most limit, and returns their ids in ascending order.
 	Older(queue string, before int64, limit int) ([]int64, error)
 	// FirstSince returns the lowest id of a queue's items that were created at a time
 	// or later, or 0.
 	FirstSince(queue string, since int64) (int64, error)
-	// Expired returns the ids of items of a queue that expire at a time or before. It
-	// takes the limit first ones to expire and orders them by id.
+	// Expired returns the ids of a queue's items that expire at or before the given time. It
+	// selects the items that expire first, at most limit, and returns their ids in ascending order.
 	Expired(queue string, at int64, limit int) ([]int64, error)
 	// Expiries returns when the given items expire. Items that never expire are left
 	// out.
@@ -49,7 +49,7 @@ type ItemWriter interface {
 	Remove(queue string, ids []int64) error
 }
 
-// QueueCounter counts items. A long queue costs no more than a short one.
+// QueueCounter counts items. Its methods must be as fast for a long queue as for a short one.
 type QueueCounter interface {
 	// Queues returns the queues that have items, in bytewise order.
 	Queues() ([]inbox.QueueCount, error)

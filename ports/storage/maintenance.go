@@ -6,16 +6,16 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Maintenance works on the whole file of a store. A store without a file does not
-// implement it. It is safe for concurrent use, also by other processes. If a method is
-// killed, it has done everything or nothing (CARE-2, CARE-3).
+// Maintenance has the operations on a store's whole database file. A store without a file does not
+// implement it. It is safe for concurrent use, also by other processes. Each operation is atomic,
+// even if the process is killed in the middle of it (CARE-2, CARE-3).
 //
 // If there is no database yet, Backup and Vacuum return code NotFound.
 type Maintenance interface {
-	// Backup writes a consistent copy of the database to a new file at path, while
-	// others read and write. Only the owner can read the file. If path exists, the code
-	// is Invalid, unless replace is set. It is Invalid in any case if path is part of
-	// this database, not a regular file, or a database with a log.
+	// Backup writes a consistent copy of the database to a new file at path, while others read and
+	// write. Only the file's owner can read it. If path exists and replace is false, the error has
+	// code Invalid. Even with replace, Backup returns that code if path is one of this database's
+	// files, is not a regular file, or is a database with a write-ahead log.
 	Backup(ctx context.Context, path string, replace bool) (Backup, error)
 	// Restore replaces the whole content of the database by that of the copy at path, in one
 	// transaction. It refuses a copy that is damaged or not from tundish, and never changes path.
@@ -24,9 +24,9 @@ type Maintenance interface {
 	// waiting entries are parked with hold, because the entries may have been sent since the copy
 	// was made.
 	Restore(ctx context.Context, path string, hold outbox.Hold) (Restored, error)
-	// Vacuum rewrites the file without free space and empties the log, so that no
-	// deleted data can be read in either (CARE-4). If the code is Busy, the log may
-	// still have deleted data.
+	// Vacuum rewrites the file without free space and empties the write-ahead log, so that no
+	// deleted data can be read in either (CARE-4). If the error has code Busy, the log may still
+	// contain deleted data.
 	Vacuum(ctx context.Context) (Vacuumed, error)
 }
 
@@ -41,12 +41,13 @@ type Restored struct {
 	Items int64
 	Kept  string // path of the copy of the old content; empty if there was none
 	Held  int64  // number of workspaces that were parked
-	// Damaged says that the old database was damaged. Kept is then its own file,
-	// unchanged and with its log.
+	// Damaged reports that the old database was damaged. Kept is then not a copy: it is the damaged
+	// file itself, renamed but unchanged, with its write-ahead log beside it.
 	Damaged bool
 }
 
-// Vacuumed has the size of the file and its log, in bytes.
+// Vacuumed has the combined size of the database file and its write-ahead log before and after a
+// vacuum, in bytes.
 type Vacuumed struct {
 	Before int64 `json:"before_bytes"`
 	After  int64 `json:"after_bytes"`

@@ -28,48 +28,52 @@ type OutboxUnits interface {
 	// ViewOutbox runs fn on a snapshot. If there is no database yet, fn sees an empty
 	// one, and nothing is created.
 	ViewOutbox(ctx context.Context, fn func(OutboxReader) error) error
-	// UpdateLane runs fn with one lane locked: the lane does not change otherwise
-	// meanwhile, and its workspace gets no Hold or Release. It commits if fn returns
-	// nil. It rolls back if fn fails or panics, or if ctx has ended by then. After it
-	// has returned nil, the change survives a power cut. A failed commit is returned
-	// and never retried. Unless its error has code Busy or Full, it is then unknown
-	// whether the change was stored. Fn may run again only if nothing of its first run
-	// was stored.
+	// UpdateLane runs fn in a transaction that locks one lane, which is the prompts of one session.
+	// While fn runs, nobody else can change the lane, or call Hold or Release on its workspace. The
+	// transaction commits if fn returns nil. It rolls back if fn fails or panics, or if ctx has
+	// ended by then. Once UpdateLane has returned nil, the change survives a power cut.
+	//
+	// If the commit fails, UpdateLane returns the error and never retries. It is then unknown
+	// whether the change was stored, unless the error has code Busy or Full. The store may call fn
+	// again only if nothing from the first call was stored.
 	UpdateLane(ctx context.Context, lane outbox.Lane, fn func(LaneWriter) error) error
 }
 
 // OutboxWorkspaces changes whole workspaces. Each change is durable when the method
 // returns.
 type OutboxWorkspaces interface {
-	// Hold parks a workspace. It replaces an existing hold.
+	// Hold parks a workspace, so that no prompt is sent to it. If the workspace is already parked,
+	// hold replaces the stored reason and time.
 	Hold(ctx context.Context, workspace string, hold outbox.Hold) error
 	// Release unparks a workspace, if it is parked.
 	Release(ctx context.Context, workspace string) error
-	// Clean deletes everything of a workspace except leases whose Until has not come by
-	// now. It returns the number of deleted rows of all kinds (OUT-11).
+	// Clean deletes all data of a workspace, except the leases that have not expired by now. It
+	// returns the number of deleted rows of all kinds (OUT-11).
 	Clean(ctx context.Context, workspace string, now time.Time) (int, error)
 }
 
 // OutboxUpkeep has the writes that workers make outside the transaction of a lane.
 type OutboxUpkeep interface {
-	// Renew sets Until of a lease and increments Renewals, if its token is still that of
-	// its lane. Kept is false if nothing was changed.
+	// Renew extends a lease: it sets Until and increments Renewals, provided that the lane's stored
+	// lease still has the same token. kept is false if nothing was changed.
 	Renew(ctx context.Context, lease LaneLease, until time.Time) (kept bool, err error)
-	// ClaimHook assigns the delivered hook of a record to the worker owner until the given time,
-	// and increments HookRuns. It is a compare-and-swap: the hook must not be done, and HookOwner
-	// and HookUntil must still be as in seen. If owner already has the claim, it only sets
-	// HookUntil, regardless of seen. ok is false if nothing was changed.
+	// ClaimHook gives the worker owner the right to run the hook that follows an entry's delivery,
+	// until the given time, and increments HookRuns. It is a compare-and-swap: the hook must not be
+	// done, and the stored HookOwner and HookUntil must still be as in seen. If owner already has
+	// the claim, ClaimHook only sets HookUntil, regardless of seen. ok is false if nothing was
+	// changed.
 	ClaimHook(ctx context.Context, seen DeliveredRecord, owner string, until time.Time) (record DeliveredRecord, ok bool, err error)
 	// SettleHook ends owner's claim on a hook. If done is set, it deletes Text and Model of the
 	// entry. Otherwise again is the time at which the hook is next due. If the record is gone or
 	// has another owner, nothing happens.
 	SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error
-	// Forget deletes old records, the oldest first, up to limit in all, and returns
-	// their number. These are delivered records with a done hook that were delivered
-	// before a time, and dedupe records with Final set that were accepted before it.
+	// Forget deletes up to limit old records, the oldest first, and returns their number. It
+	// deletes two kinds: delivered records whose hook is done, and dedupe records with Final set. A
+	// record is old if its entry was delivered (for a dedupe record, accepted) before the given
+	// time.
 	Forget(ctx context.Context, before time.Time, limit int) (int, error)
-	// Count adds the values in add to the counters with those names. It sets the figures named in
-	// marks, such as timestamps, to the given values.
+	// Count updates the outbox's statistics. Each value in add is added to the counter of that
+	// name. Each value in marks, such as a timestamp, replaces the stored value of that name.
 	Count(ctx context.Context, add, marks map[string]int64) error
 }
 
@@ -115,12 +119,14 @@ type EntryQuery struct {
 
 // OutboxReader reads a snapshot. It can only be used inside fn, by one goroutine.
 type OutboxReader interface {
-	// DueLanes calls yield for each lane without a lease that has a due entry, until
-	// yield returns false. An entry is due if it waits and its NextAttemptAt is zero,
-	// has come by now, or is after beyond (Config.Due). It is also due if it is
-	// delivering or verifying and has a SendToken: without a lease, that send was
-	// interrupted. The lanes are ordered by Since, then by the order in which those
-	// entries were accepted (OUT-3). AcceptedAt only decides the order. It may be after
+	// DueLanes calls yield for each lane that has a due entry and no lease, until yield returns
+	// false. A waiting entry is due if its NextAttemptAt is zero or not after now. It is also due
+	// if that time is after beyond, which means that a wrong clock has set it (see
+	// [outbox.Config.Due]). An entry that is delivering or verifying is due if it has a SendToken:
+	// since the lane has no lease, that send was interrupted.
+	//
+	// The lanes are ordered by Since, then by the order in which their due entries were accepted
+	// (OUT-3). AcceptedAt affects only this order, and not whether an entry is due. It may be after
 	// now if the clock went back.
 	DueLanes(now, beyond time.Time, yield func(DueLane) bool) error
 	// Leases returns all leases, by workspace and session.
@@ -131,9 +137,9 @@ type OutboxReader interface {
 	Entries(query EntryQuery) ([]outbox.Entry, error)
 	// Holds returns all parked workspaces, sorted by name.
 	Holds() ([]WorkspaceHold, error)
-	// DueHooks returns at most limit delivered records whose hook is not done and whose
-	// HookUntil is zero, has come by now, or is after beyond. The oldest delivery comes
-	// first.
+	// DueHooks returns up to limit delivered records whose hook is due, the oldest delivery first.
+	// A hook is due if it is not done and its HookUntil is zero or not after now. As in DueLanes, a
+	// time after beyond also counts as due.
 	DueHooks(now, beyond time.Time, limit int) ([]DeliveredRecord, error)
 	// Forgettable reports whether Forget would delete something.
 	Forgettable(before time.Time) (bool, error)
@@ -153,8 +159,8 @@ type LaneWriter interface {
 	// Put stores an existing entry, except its Text and Model, which do not change. It
 	// increments the Version.
 	Put(entry outbox.Entry) error
-	// Remove deletes an entry, also one that cannot be read. It stores final in each
-	// dedupe record that has the entry's id.
+	// Remove deletes an entry, even an unreadable one. In each dedupe record that refers to the
+	// entry, it sets the field Final to final.
 	Remove(entryID, final string) error
 	// PutDedupe stores a dedupe record. It replaces an existing one with that id.
 	PutDedupe(record outbox.Dedupe) error
@@ -180,7 +186,7 @@ type LaneReader interface {
 	// Entry returns a whole entry. Ok is false if there is none. An entry that cannot
 	// be read is as in Entries.
 	Entry(id string) (entry outbox.Entry, ok bool, err error)
-	// Held returns the number of entries in the lane, with those that cannot be read.
+	// Held returns the number of entries in the lane, including unreadable ones.
 	Held() (int, error)
 	// Dedupe returns a dedupe record. Ok is false if there is none.
 	Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error)

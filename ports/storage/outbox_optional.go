@@ -8,9 +8,10 @@ import (
 )
 
 // OutboxBatcher is an [Outbox] that can change several lanes in one transaction. It is optional,
-// and helps a store that has one writer at a time: concurrent accepts then share a commit
-// (OUT-1.9). A type that embeds a store of this module inherits this port, but the outbox ignores
-// it there, so that the type's own UpdateLane sees each accept.
+// and helps a store that has one writer at a time: concurrent calls of Accept then share a commit
+// (OUT-1.9). A wrapper that embeds one of this module's stores inherits UpdateLanes. The outbox
+// does not use the inherited method, so that every Accept goes through the wrapper's own
+// UpdateLane.
 //
 // Only this module's own stores and workers need it. It stays exported because it was released.
 type OutboxBatcher interface {
@@ -24,9 +25,9 @@ type OutboxBatcher interface {
 //
 // Only this module's own stores and workers need it. It stays exported because it was released.
 type OutboxWatched interface {
-	// LastSeq returns a number that changes when an entry is inserted. It may also change
-	// at other times, and may miss an insert that a later one has overtaken. It creates
-	// nothing, and is 0 if there is no database yet.
+	// LastSeq returns a number that changes when an entry is inserted. The number may also change
+	// at other times. It may stay the same if an insert commits after another one that has a higher
+	// sequence number. LastSeq creates nothing, and returns 0 if there is no database yet.
 	LastSeq(ctx context.Context) (int64, error)
 }
 

@@ -41,8 +41,8 @@ type Server struct {
 	// use it.
 	Roles []string
 	// Readers is the number of other clients' transactions that have kept the server from removing
-	// dead rows for more than five seconds. Oldest is the age of the oldest of them. Hidden reports
-	// that this process is not allowed to see them.
+	// dead rows for more than five seconds. Oldest is the age of the oldest such transaction.
+	// Hidden reports that this process is not allowed to see other clients' transactions.
 	Readers int64
 	Oldest  time.Duration
 	Hidden  bool

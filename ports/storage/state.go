@@ -2,11 +2,12 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// StateReader is a [Reader] that has the states of publishers. It is optional. It returns
-// expired states too. Names have no control characters.
+// StateReader is a [Reader] that reads states: named, versioned values that are stored together
+// with published items. It is optional. Its methods return expired states too. The name of a state
+// never contains a control character.
 type StateReader interface {
-	// State returns a state, or the zero State if there is none. Each publish asks for one whose
-	// name begins with [inbox.LimitsPrefix], so that must be cheap.
+	// State returns a state, or the zero State if there is none. Every publish looks up a name that
+	// begins with [inbox.LimitsPrefix], so the lookup of such names must be cheap.
 	State(name string) (inbox.State, error)
 	// States returns the states whose names begin with prefix, in bytewise order.
 	States(prefix string) ([]inbox.State, error)

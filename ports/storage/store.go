@@ -44,9 +44,9 @@ type Store interface {
 	// survives a power cut. The wait for the lock ends with ctx, or after five seconds
 	// with code Busy (STO-1).
 	Update(ctx context.Context, fn func(Writer) error) error
-	// Check looks for damage and for rows that cannot be read, also stored rules that
-	// cannot be used. It describes each problem in one line that names the row. An
-	// empty result means that the database is fine (STO-5).
+	// Check looks for damage, for unreadable rows, and for subscriptions whose stored rules cannot
+	// be used. It describes each problem in one line that names the row. An empty result means that
+	// the database is fine (STO-5).
 	Check(ctx context.Context) ([]string, error)
 	// Close frees the resources of the store. No other call may run at that time. Later
 	// calls return ErrClosed.
@@ -64,7 +64,7 @@ type Reader interface {
 	SurveyReader
 }
 
-// Writer is a Reader that sees its own changes.
+// Writer reads and changes the database in a write transaction. Its reads see its own changes.
 type Writer interface {
 	Reader
 	ItemWriter

@@ -2,8 +2,8 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// SubscriptionReader reads subscriptions. If the stored rules cannot be used, Broken is
-// set.
+// SubscriptionReader reads subscriptions. A subscription whose stored rules cannot be used is still
+// returned, with the reason in its field Broken.
 type SubscriptionReader interface {
 	// Subscription returns a subscription. Ok is false if there is none.
 	Subscription(name string) (sub inbox.Subscription, ok bool, err error)
@@ -18,8 +18,8 @@ type SubscriptionWriter interface {
 	// PutSubscription stores a subscription. It replaces an existing one with that
 	// name. Sub.Broken must be empty.
 	PutSubscription(sub inbox.Subscription) error
-	// PutProgress stores Scan, Unreported and LastError of an existing subscription. It
-	// does not change the rules, and works also if they cannot be used.
+	// PutProgress stores the fields Scan, Unreported and LastError of an existing subscription. It
+	// leaves the rules unchanged, and works even if the stored rules cannot be used.
 	PutProgress(sub inbox.Subscription) error
 	// ResetClaims deletes all acks, leases and shown marks of a subscription.
 	ResetClaims(subscription string) error
@@ -41,15 +41,14 @@ type SubscriptionSize struct {
 
 // BindingReader reads bindings.
 type BindingReader interface {
-	// Bound returns the binding of a subscriber to a subscription. Ok is false if there
-	// is none.
+	// Bound returns the binding of a subscriber to a subscription. Ok is false if there is none.
 	Bound(subscription, subscriber string) (bound inbox.BoundSubscription, ok bool, err error)
 	// BoundBy returns the bindings of a subscriber, by subscription, in one query.
 	BoundBy(subscriber string) ([]inbox.BoundSubscription, error)
 	// Bindings returns the bindings of a subscription, by subscriber.
 	Bindings(subscription string) ([]inbox.Binding, error)
-	// LastDelivery returns the Unix second in which a subscriber last received an item,
-	// or 0. It stays when its bindings are removed.
+	// LastDelivery returns the Unix second in which a subscriber last received an item, or 0. The
+	// store keeps this time even after the subscriber's bindings are removed.
 	LastDelivery(subscriber string) (int64, error)
 }
 
@@ -60,13 +59,15 @@ type BindingWriter interface {
 	PutBinding(binding inbox.Binding) error
 	// RemoveBinding deletes a binding and its shown marks.
 	RemoveBinding(subscription, subscriber string) error
-	// NextPull increments the database's counter of pulls that deliver, and returns the
-	// new number, from 1 (OBJ-3). LastDelivery then returns at for the subscriber.
+	// NextPull records that a pull has delivered items to the subscriber at the given time, which
+	// LastDelivery returns from then on. It increments the database's counter of such pulls, and
+	// returns the new value. The first pull gets the number 1 (OBJ-3).
 	NextPull(subscriber string, at int64) (int64, error)
 }
 
-// BindingPairReader is a [Reader] that saves a query when a session reads for itself and its
-// role. It is optional.
+// BindingPairReader is a [Reader] that reads the bindings of two subscribers in one query. It is
+// optional. It saves a query when a session pulls both under its own name and under a role, which
+// is a name that several sessions share.
 type BindingPairReader interface {
 	// BoundByBoth returns what BoundBy does for two different subscribers, in any order.
 	BoundByBoth(first, second string) ([]inbox.BoundSubscription, error)
