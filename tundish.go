@@ -71,12 +71,12 @@ var ErrLeaseLost = app.ErrLeaseLost
 
 // Park returns an error that a [Handler] can return to park its item as a dead letter at once,
 // because no further attempt can succeed. The dead letter keeps the text of err, which may be nil.
-// The result may be wrapped.
+// The handler may wrap the returned error.
 func Park(err error) error { return app.Park(err) }
 
 // RetryAfter returns an error that a [Handler] can return to get its item again after d, or after a
 // second if d is shorter. The attempt does not count toward MaxAttempts, so an item can be deferred
-// indefinitely. The result may be wrapped.
+// indefinitely. The handler may wrap the returned error.
 func RetryAfter(d time.Duration) error { return app.RetryAfter(d) }
 
 // Options select the inbox to open. The zero value selects the one that the tundish command uses.
@@ -152,7 +152,8 @@ func (o Options) openStore(ctx context.Context, settings config.Config, expressi
 }
 
 // openServer opens a PostgreSQL store. A password in the address takes precedence. The configured
-// password is used only for the configured database, and follows changes of the file.
+// password is used only for the configured database, and is read again when the configuration file
+// changes.
 func (o Options) openServer(database string, settings config.Config) (storage.Store, error) {
 	database, password, err := address.CutPassword(database)
 	switch {
@@ -225,7 +226,8 @@ func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, s
 // to whole seconds, and is at least one second.
 func After(d time.Duration) inbox.When { return inbox.When{In: int64((max(d, 1)-1)/time.Second) + 1} }
 
-// At returns t for a Message's Release or Expires, rounded up to the second. The zero time means none.
+// At returns t for a Message's Release or Expires, rounded up to the second. The zero time leaves
+// the field unset.
 func At(t time.Time) inbox.When {
 	if t.IsZero() {
 		return inbox.When{}

@@ -14,18 +14,21 @@ type Ack struct {
 	Item       int64
 	Subscriber string
 	// Subscription is the subscription in which the item is acked. It may be empty if the
-	// subscriber has only one on the item's queue, or if it is clear which of several delivered the
-	// item (ACK-1).
+	// subscriber has only one subscription to the item's queue, or if it is clear which of several
+	// subscriptions delivered the item (ACK-1).
 	Subscription string
-	// Note is stored with the first ack. It is empty for none (ACK-3).
+	// Note is an optional text that is stored with the ack. A repeated ack does not replace it
+	// (ACK-3).
 	Note string
 }
 
-// AckMany is the request for [Inbox.AckMany], which acks all of several items or none (ACK-3).
+// AckMany is the request for [Inbox.AckMany], which acks several items atomically (ACK-3).
 type AckMany struct {
 	Items []int64 // in this order; repeated ids count once
-	// Through is an alternative to Items. It selects every item up to this id that the subscriber
-	// was shown (under share all) or has leased (under share one).
+	// Through is an alternative to Items. It selects the items up to this id that were delivered to
+	// the subscriber and still need an ack. If only one subscriber gets each item (share one),
+	// these are the items that it has leased. Otherwise (share all), they are the items that it was
+	// shown.
 	Through      int64
 	Subscriber   string
 	Subscription string // as in Ack; required if the item Through was removed
@@ -168,8 +171,9 @@ func (a AckMany) check() error {
 	return claimant{subscriber: a.Subscriber, subscription: a.Subscription}.check()
 }
 
-// unackedDeliveries returns the unacked items up to the id through that the subscriber was shown
-// (under share all) or has leased (under share one) (ACK-3).
+// unackedDeliveries returns the items up to the id through that the subscriber still has to ack.
+// Under share all, these are the items that it was shown. Under share one, they are the items that
+// it has leased (ACK-3).
 func unackedDeliveries(r storage.Reader, b inbox.BoundSubscription, through, now int64) ([]int64, error) {
 	name, who := b.Subscription.Name, b.Binding.Subscriber
 	if b.Subscription.Rules.Share == inbox.All {
@@ -188,8 +192,8 @@ func putAck(tx storage.Writer, ack inbox.Ack, lease *inbox.Lease) error {
 	return forgetFailures(tx, *lease)
 }
 
-// ackOne acks one item. If that is an undelivered message in the subscriber's own mailbox, ackOne
-// also moves the position past it where possible (MSG-8).
+// ackOne acks one item. If the item is an undelivered message in the subscriber's own mailbox,
+// ackOne also moves the subscriber's position past the message where possible (MSG-8).
 func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, error) {
 	done, bound, err := storeAck(tx, who, item, note, now)
 	if err == nil && done.NeverPulled {

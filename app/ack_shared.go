@@ -40,9 +40,10 @@ func (in *Inbox) commitAcks(ctx context.Context, take func() []*ackCall) (rolled
 	return rolledBack, err
 }
 
-// storeAcks stores the acks of a group commit. A refused ack has written nothing, so it is reported
-// to its own caller and the others proceed. If it is the only call, there is nothing to commit, and
-// the refusal rolls the transaction back. Any other error fails the transaction.
+// storeAcks stores the acks of a group commit. An ack that is refused, for example because another
+// subscriber has the item, has written nothing. So only its own caller gets the error, and the
+// other acks proceed. If the refused ack is the only call, there is nothing to commit, and the
+// transaction is rolled back. Any other error fails the transaction.
 func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	items := make([]int64, len(calls))
 	for i, call := range calls {

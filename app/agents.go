@@ -12,7 +12,7 @@ import (
 // Agent describes a subscriber, with totals over all of its subscriptions.
 type Agent struct {
 	Name         string
-	Unread       int64 // items that it has not read; only FilteredOverview applies filters
+	Unread       int64 // items that it has not read; only FilteredOverview leaves out filtered items
 	Age          int64 // seconds since the oldest of these was published; 0 when there is none
 	Leased       int64 // items that it has leased
 	LastDelivery int64 // Unix seconds at which it last received an item; 0 for never

@@ -18,7 +18,8 @@ const maxQuestions = 1000
 //
 // waits reports whether the command that asked a question may still be waiting. It is called under
 // the write lock and must not block. If it is nil, each command is assumed to wait until its
-// timeout. sole is as in [inbox.Ring], and may be nil.
+// timeout. sole maps each role (a shared subscriber name) that only one session reads to that
+// session, as in [inbox.Ring]. It may be nil.
 func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(inbox.Question) bool) (sent Sent, ring []inbox.Question, err error) {
 	sent, err = in.storeMessage(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
 		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
@@ -30,7 +31,8 @@ func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits 
 	return sent, ring, err
 }
 
-// openQuestions returns the messages to an agent whose senders wait, the newest first.
+// openQuestions returns the questions in an agent's mailbox whose senders are still waiting for an
+// answer, the newest first.
 func openQuestions(r storage.Reader, to string, now int64, waits func(inbox.Question) bool) (open []inbox.Question, err error) {
 	box, err := inbox.Mailbox(to)
 	if err != nil {

@@ -24,15 +24,17 @@ type Page struct {
 	Older int64      // the value of Before that selects the next page; 0 if this is the last page
 }
 
-// A page ends after so many examined items, after so much time, or after so many bytes of payloads.
+// A page ends when it reaches one of these limits: the number of examined items, the time spent, or
+// the total size of the payloads.
 const (
 	browseItems = 20000
 	browseTime  = 50 * time.Millisecond
 	browseBytes = 4 << 20
 )
 
-// Browse reads one page of a queue. The page ends early if reading takes too long or, without Find,
-// if the payloads are too large. At least one item is always examined.
+// Browse reads one page of a queue. The page ends early if reading takes too long or, when Find is
+// empty, if the payloads are too large. It never ends for these reasons before at least one item
+// was examined.
 func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
 	begun, matches := in.clock.Elapsed(), textMatcher(b.Find)
 	err = in.store.View(ctx, func(r storage.Reader) error {

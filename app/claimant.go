@@ -11,8 +11,8 @@ import (
 )
 
 // claimant identifies who acks an item or changes its lease, and in which subscription. If
-// subscription is empty, the subscriber must have only one on the item's queue, or
-// subscriptionByItem must choose among them (ACK-1).
+// subscription is empty, either the subscriber must have only one subscription to the item's queue,
+// or subscriptionByItem must name the subscription to use (ACK-1).
 type claimant struct {
 	subscriber, subscription string
 	subscriptionByItem       map[int64]string // set by retryIfAmbiguous

@@ -41,9 +41,9 @@ func (c *claimedItems) has(r storage.Reader, subscription string, id int64) (boo
 	return c.items[id], nil
 }
 
-// isClaimed reports whether the pull skips an item without evaluating it. Under share one, that is
-// an item with an ack or a lease. In the subscriber's own mailbox, it is a message that the
-// subscriber has already answered or acked (PULL-1, MSG-8).
+// isClaimed reports whether the pull skips an item without evaluating it. Under share one, the pull
+// skips items that have an ack or a lease. In the subscriber's own mailbox, it skips messages that
+// the subscriber has already answered or acked (PULL-1, MSG-8).
 func (w *windowBuilder) isClaimed(id int64) (bool, error) {
 	if w.rules().Share == inbox.One {
 		return w.claimed.has(w.reader, w.name(), id)
@@ -67,8 +67,9 @@ func answeredMessages(r storage.Reader, b inbox.BoundSubscription) ([]int64, err
 	return b.Answered(acks), err
 }
 
-// markAcked sets entry.Claimed if any subscriber has acked the item, so that it does not count as
-// waiting for an ack. This applies only under share all with on-ack (PULL-5).
+// markAcked sets entry.Claimed if any subscriber has acked the item, so that the item does not
+// count as waiting for an ack. It does nothing unless the subscription has the rules share all and
+// consume on-ack (PULL-5).
 func (w *windowBuilder) markAcked(entry *inbox.ScannedItem) (err error) {
 	if w.rules().Share == inbox.All && w.rules().Consume == inbox.OnAck {
 		_, entry.Claimed, err = w.reader.Ack(w.name(), entry.ID)

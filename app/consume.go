@@ -24,7 +24,8 @@ type Consumer struct {
 
 	// Queue is the queue to read. If it is set, Consume creates the subscription or replaces its
 	// rules, using Filter, Lease and MaxAttempts. If it is empty, those three fields must be zero,
-	// and the subscription must exist with share one and consume on-ack.
+	// and the subscription must already exist and lease its items: its rules must have Share set to
+	// [inbox.One] and Consume set to [inbox.OnAck].
 	//
 	// If the subscription already reads another queue, Consume creates a separate subscription for
 	// this queue and logs its name (LIB-2).
@@ -40,8 +41,8 @@ type Consumer struct {
 	// Workers is how many handlers run at once. The default is 1.
 	Workers int
 	// Backoff returns the pause after a failed attempt, which is rounded up to whole seconds. It
-	// may be called concurrently. The default doubles from a second to an hour, and adds up to a
-	// quarter at random.
+	// may be called concurrently. By default, the pause starts at a second and doubles with each
+	// attempt up to an hour, plus a random jitter of up to 25%.
 	Backoff func(attempt int) time.Duration
 	// Drain is how long handlers may go on at shutdown before their contexts are cancelled. The
 	// default is 20 seconds. A negative value cancels them at once.

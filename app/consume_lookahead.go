@@ -19,9 +19,10 @@ const (
 	aheadTime      = time.Second // the maximum age, because filters can depend on the time
 )
 
-// lookahead caches items that a consumer has read and filtered, but not yet leased. It is built on
-// a pull that is planned once on a snapshot, and then again under the write lock in each turn. In
-// that pull, the "text" of an item is its payload.
+// lookahead caches items that a consumer has read and filtered, but not yet leased. It reuses the
+// code of a pull. The pull is planned once on a snapshot, and planned again under the write lock in
+// each of the consumer's transactions (see [turn]). Where an ordinary pull has the rendered text of
+// an item, this pull has the raw payload.
 type lookahead struct {
 	run          *pullRun
 	heads        map[int64]inbox.Item // the items without their payloads, by id
@@ -69,9 +70,10 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	return nil
 }
 
-// nextDue returns the due retries whose leases a turn should read: one for each free worker that
-// gets a retry. While other consumers take retries first, it returns more, so that this consumer
-// catches up.
+// nextDue returns the ids of the due retries whose leases the next turn should read: one for each
+// free worker that will get a retry. If the last turn found that other consumers had already taken
+// some retries, nextDue returns extra ids, so that this consumer gets past the stale part of its
+// list.
 func (a *lookahead) nextDue(freeWorkers int, balance worker.Balance) []int64 {
 	due := a.run.fair.due
 	slots := balance.RetrySlots(freeWorkers, len(due), a.newItems)

@@ -61,9 +61,9 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	return err
 }
 
-// loop runs steps until ctx has ended and all results are stored. It retries after temporary errors
-// of the store. That is safe even if the outcome of a commit is unknown: leases that were stored
-// unnoticed expire, and each result is checked against the stored lease.
+// loop calls step until ctx has ended and all results are stored. It retries after temporary errors
+// of the store. A retry is safe even if the failed commit was in fact stored: any leases from that
+// commit simply expire, and each handler's result is checked against the stored lease.
 func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struct{}) error {
 	var pause time.Duration
 	for ctx.Err() == nil || len(c.jobs) > 0 {

@@ -9,10 +9,11 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// subscriptionFor chooses the subscription for a consumer with the given name and queue, which may
-// be empty. It never moves a subscription to another queue: if the name is in use for another
-// queue, this queue gets a subscription of its own. The queue keeps that subscription even after
-// the name becomes free, because its acks are stored there (LIB-2).
+// subscriptionFor returns the name of the subscription that a consumer with the given name and
+// queue uses. If queue is empty, that is name itself. An existing subscription is never moved to
+// another queue: if name is in use for another queue, this queue gets a separate subscription.
+// Consumers keep using the separate subscription even after name becomes free, because their acks
+// are stored in it (LIB-2).
 func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	if queue == "" {
 		return name, nil
@@ -31,9 +32,10 @@ func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	return name, err
 }
 
-// consumerSubscription finds the subscription in which the consumers with a name lease the items of
-// a queue. That is the subscription with this name, or the one that was created for the queue
-// (LIB-2.10). If neither reads the queue, it returns the former.
+// consumerSubscription returns the subscription through which consumers with the given name read a
+// queue. That is either the subscription called name, or the separate subscription that
+// [subscriptionFor] chose for the queue (LIB-2.10). If neither reads the queue, it returns the
+// subscription called name.
 func consumerSubscription(r storage.Reader, name, queue string) (inbox.Subscription, error) {
 	own, exists, err := r.Subscription(worker.QueueSubscription(name, queue))
 	if err != nil {

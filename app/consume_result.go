@@ -14,7 +14,7 @@ import (
 
 // Park returns an error that a [Handler] can return to park its item as a dead letter at once,
 // because no further attempt can succeed. The dead letter keeps the text of err, which may be nil.
-// The result may be wrapped (LIB-7).
+// The handler may wrap the returned error (LIB-7).
 func Park(err error) error {
 	if err == nil {
 		err = errors.New("parked by its handler")
@@ -28,8 +28,8 @@ func (e parkError) Unwrap() error { return e.error }
 
 // RetryAfter returns an error that a [Handler] can return to get its item again after d, and never
 // sooner. The delay ends at a whole second, and is at least a second long. The attempt does not
-// count toward MaxAttempts, so an item can be deferred indefinitely. The result may be wrapped
-// (LIB-7).
+// count toward MaxAttempts, so an item can be deferred indefinitely. The handler may wrap the
+// returned error (LIB-7).
 func RetryAfter(d time.Duration) error { return retryError{max(1, wholeSeconds(d))} }
 
 type retryError struct{ seconds int64 }
@@ -54,9 +54,9 @@ type handlerResult struct {
 }
 
 // resultOf interprets the error that a handler returned. cause is the cause of the handler's
-// context, or nil if it was not cancelled. An error during shutdown does not count as a failed
-// attempt. The exception is a handler whose external program has died, because the item may be the
-// reason (LIB-2, LIB-7).
+// context, or nil if that context was not cancelled. An error during shutdown does not count as a
+// failed attempt, unless the handler runs in an external program and that program has died. In that
+// case the item may have caused the crash (LIB-2, LIB-7).
 func resultOf(err, cause error) handlerResult {
 	if err == nil {
 		return handlerResult{}

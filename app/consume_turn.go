@@ -35,7 +35,7 @@ type turn struct {
 
 	freeWorkers int           // how many items the turn may lease
 	due         []int64       // retries that were due when the lookahead was made
-	retryable   []inbox.Lease // the leases on those of them that are still due
+	retryable   []inbox.Lease // the leases on the items in due that can still be retried
 	batch       inbox.Batch   // the items that the turn has leased
 }
 
@@ -157,13 +157,16 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	return tx.PutLease(t.stored[j])
 }
 
-// giveBack sets the lease to store for a job whose item was not handled, and stores the job's error.
+// giveBack handles a job whose handler did not succeed. It puts the released lease into t.stored
+// for the caller to write, and stores the handler's error unless the item was only deferred.
 func (t *turn) giveBack(tx storage.Writer, j *job, facts inbox.ClaimFacts) error {
 	released, err := j.releasedLease(facts, t.began)
 	t.stored[j] = released
 	if j.disposition != failed {
-		// The item's next lease may have the same attempt number. If this commit succeeds unnoticed
-		// and is tried again, only the later start of that lease distinguishes it from this one.
+		// The item's next lease may have the same attempt number as this one. If this commit
+		// reports an error but was in fact stored, the turn is repeated, and by then the item may
+		// have that next lease. Shortening the job's lease lets [inbox.Lease.Continues] tell the
+		// two apart, because the next lease starts no earlier than the released one ends.
 		j.lease.Until = min(j.lease.Until, released.Until)
 	}
 	if err != nil || j.disposition == deferred {
@@ -172,16 +175,16 @@ func (t *turn) giveBack(tx storage.Writer, j *job, facts inbox.ClaimFacts) error
 	return putFailure(tx, facts.Lease.Failure(j.reason, t.now))
 }
 
-// renewedLease returns the lease with a new end. The start stays, so that the lease's age reveals a
-// hung handler.
+// renewedLease returns the lease with a new end time. It keeps the start time, so that a hung
+// handler can be recognized by the age of its lease.
 func renewedLease(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 	l, err := inbox.DecideExtend(f, f.Bound.Subscription.Rules.Lease, now)
 	l.Granted = min(now, f.Lease.Granted)
 	return l, err
 }
 
-// slowLeases is the age, in lease lengths, at which a running handler is logged as slow. It is
-// logged again each time its age has doubled (LIB-2).
+// slowLeases is how many lease durations a handler may run before it is logged as slow. The handler
+// is logged again each time its running time has doubled (LIB-2).
 const slowLeases = 3
 
 // recordOutcomes updates the jobs after a committed turn, logs their outcomes, and schedules the

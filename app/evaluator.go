@@ -79,8 +79,8 @@ func (e *evaluator) requiredKey() *string {
 }
 
 // evaluate runs the filter and the template for an item, and caches the result. ok is false if ctx
-// ended first. In a final attempt, a timeout counts as an error of the expression instead
-// (PULL-15).
+// ended first. If final is true, this is the last attempt to evaluate the item, and a timeout is
+// instead recorded as an error of the expression (PULL-15).
 func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (outcome evaluation, ok bool) {
 	outcome.result = inbox.Matched
 	ignored := item.Held() || e.wakingOnly && !item.Wakes()
@@ -109,8 +109,8 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (
 	return outcome, true
 }
 
-// text returns what a pull prints for an item. ok is false if ctx ended first and the attempt is
-// not final.
+// text returns what a pull prints for an item. ok is false if ctx ended first. If final is true, a
+// timeout is instead rendered as an error of the template.
 func (e *evaluator) text(ctx context.Context, item inbox.Item, final bool) (text string, ok bool) {
 	if e.render != nil {
 		return e.render(item), true

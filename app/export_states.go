@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Version 2 of an export adds two kinds of states: remembered limits, and the reasons of dead
-// letters (CARE-7).
+// Version 2 of the export format adds two kinds of states: the remembered retention limits, and the
+// last errors of dead letters (CARE-7).
 
 // readStates loads the remembered limits and the last errors of dead letters. It must run before
 // the header is written, because the format version depends on them.
@@ -44,8 +44,9 @@ func (e *exporter) readStates(r storage.Reader, now int64) (err error) {
 	return err
 }
 
-// readFailures reads the failures of leases together. If one is damaged, it reads them one by one,
-// so that only this one is left out.
+// readFailures reads the last errors of the given leases in one batch. If a stored error is
+// damaged, it reads them again one by one, so that only the damaged error is left out of the
+// export.
 func (e *exporter) readFailures(r storage.Reader, leases []inbox.Lease) error {
 	failures, err := failuresOfLeases(r, leases)
 	if domain.CodeOf(err) == domain.Corrupt && len(leases) > 1 {

@@ -114,8 +114,8 @@ func forgetFailures(tx storage.Writer, leases ...inbox.Lease) error {
 	return nil
 }
 
-// forgetAllFailures deletes all failures of a subscription. That includes orphans, whose leases an
-// earlier release has removed.
+// forgetAllFailures deletes all failures of a subscription. That includes failures without a lease,
+// which remain when an earlier version of tundish removes a lease.
 func forgetAllFailures(tx storage.Writer, subscription string) error {
 	states := asStateWriter(tx)
 	if states == nil {

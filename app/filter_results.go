@@ -23,12 +23,14 @@ var errNotEvaluated = errors.New("app: filters must be asked first")
 // run without the write lock, and their results are used under it (RET-4).
 type filterResults struct {
 	evaluators  map[string]*evaluator // by subscription
-	unevaluated []inbox.Loss          // losses for which a filter still has to run
-	final       bool                  // the filters have had their time; a loss without a result now counts as dropped
+	unevaluated []inbox.Loss          // unread items for which a subscription's filter still has to run
+	final       bool                  // runFilters was called; an item without a result now counts as dropped
 }
 
-// requireResults collects the losses that need a filter result in f.unevaluated. It returns
-// errNotEvaluated if there are any, unless the filters have already run.
+// requireResults checks that the filter results needed to count the losses are cached. A loss is an
+// item that is removed before a subscriber has read it. The losses that lack a result are collected
+// in f.unevaluated. If there are any, it returns errNotEvaluated, unless runFilters has already
+// been called.
 func (f *filterResults) requireResults(in *Inbox, now int64, readers []inbox.QueueReader, losses []inbox.Loss) error {
 	for _, r := range readers {
 		rules := r.Subscription.Rules

@@ -21,8 +21,9 @@ type QueueLimit struct {
 	inbox.HeldLimit
 }
 
-// HeldLimits lists the retention limits that the store remembers, sorted by queue. Publishers
-// respect each other's remembered limits (RET-5).
+// HeldLimits lists the retention limits that the store remembers, sorted by queue. The store
+// remembers a publisher's limit if it keeps more items than the default, so that other publishers
+// do not remove those items (RET-5).
 func (in *Inbox) HeldLimits(ctx context.Context) (limits []QueueLimit, err error) {
 	err = in.viewStates(ctx, func(r storage.StateReader) error {
 		limits, err = rememberedLimits(r)
@@ -45,8 +46,9 @@ func rememberedLimits(r storage.StateReader) (limits []QueueLimit, _ error) {
 	return limits, err
 }
 
-// ForgetLimit removes the remembered limit of an owner who no longer publishes to a queue. If there
-// is no such limit, the error has code domain.NotFound.
+// ForgetLimit removes the retention limit that the store remembers for one owner of a queue (see
+// [Options.Owner]). Use it when that owner no longer publishes to the queue. If there is no such
+// limit, the error has code domain.NotFound.
 func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
 	if err := inbox.CheckQueue(queue); err != nil {
 		return err

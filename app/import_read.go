@@ -204,8 +204,8 @@ func (p *exportParser) parseEnd(text []byte) error {
 	return nil
 }
 
-// maxNumber is the highest number in an import, so that there are enough higher ones
-// for new items.
+// maxNumber is the highest id or counter that an import accepts. It leaves enough higher ids for
+// the items that are published afterward.
 const maxNumber = 1 << 62
 
 // inRange reports whether all numbers are between 0 and maxNumber.

@@ -25,14 +25,15 @@ type Options struct {
 	// Configured reports whether a queue's limits were set explicitly. An explicit limit is applied
 	// exactly, even if it equals the default.
 	//
-	// If Configured is nil and Retention is not, the origin of the limits is unknown. A limit that
-	// equals the default then spares dead letters and waiting jobs (RET-6), but is not applied in
-	// steps (RET-7).
+	// If Configured is nil and Retention is not, it is unknown whether a limit that equals the
+	// default was set explicitly. Like the default, such a limit does not remove recent dead
+	// letters or items that wait for a retry (RET-6). Like an explicit limit, it is enforced at
+	// every publish, rather than once in several publishes (RET-7).
 	Configured func(queue string) bool
-	// Owner returns a name for the source of Retention, such as a configuration file. The store
-	// remembers limits that keep more than the default under this name, and other publishers
-	// respect them (RET-5). The default is the host name and the name of the program. Owner is
-	// called at most once, when the name is first needed.
+	// Owner returns a name for the source of Retention, such as a configuration file. If a limit
+	// keeps more items than the default, the store remembers it under this name, and other
+	// publishers respect it (RET-5). The default is the host name and the name of the program.
+	// Owner is called at most once, when the name is first needed.
 	Owner func() string
 }
 

@@ -13,22 +13,25 @@ type insertion struct {
 	queue string
 	// put stores the items and returns their number. It may run again after a rollback.
 	put func(tx storage.Writer, now int64) (int, error)
-	// allowsSteps says that put stores single messages, so the default limit may be applied in
-	// steps (RET-7).
+	// allowsSteps says that put stores individually published messages rather than a batch.
+	// Retention may then let the queue grow slightly past the default limit, and remove the excess
+	// later in one step (RET-7).
 	allowsSteps bool
 }
 
-// insert releases the due messages of a queue, runs put and applies retention, in one transaction.
-// Every use case that publishes goes through it. releaseBytes limits the payloads of the released
-// messages.
+// insert turns the due scheduled messages of a queue into items, runs put and applies retention, in
+// one transaction. Every transaction that publishes goes through insert or one of its variants.
+// releaseBytes limits the total payload size of the scheduled messages that become items.
 //
-// If retention would remove unread items, their filters decide whether they count as dropped. insert
-// then rolls back, runs the filters on a snapshot, and starts again (RET-4.1).
+// If retention would remove unread items, the subscriptions' filters decide whether those items
+// count as dropped. Filters must not run under the write lock, so insert rolls back, runs them on a
+// snapshot, and starts again (RET-4.1).
 func (in *Inbox) insert(ctx context.Context, queue string, releaseBytes int, put func(storage.Writer, int64) (int, error)) error {
 	return in.insertAll(ctx, releaseBytes, insertion{queue: queue, put: put})
 }
 
-// insertAll is like insert for several queues. It starts again at most once for each queue.
+// insertAll is like insert, but for several queues in one transaction. It rolls back to run filters
+// at most once for each queue.
 func (in *Inbox) insertAll(ctx context.Context, releaseBytes int, parts ...insertion) error {
 	_, err := in.insertChosen(ctx, releaseBytes, func() []insertion { return parts })
 	return err

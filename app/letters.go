@@ -72,9 +72,9 @@ func (in *Inbox) Unanswered(ctx context.Context, who string) (open []Letter, err
 	return open, err
 }
 
-// ackAnswered acks a message on behalf of its recipient, who has answered or taken it. It is no
-// error if the message or the mailbox was removed meanwhile, or if another subscriber has claimed
-// the message.
+// ackAnswered acks a message on behalf of its recipient, who has replied to it or received it
+// through [Inbox.TakeAnswer]. It is not an error if the message or the mailbox was removed
+// meanwhile, or if another subscriber has acked or leased the message.
 func ackAnswered(tx storage.Writer, message inbox.Item, reader string, now int64) error {
 	_, err := ackOne(tx, claimant{subscriber: reader, subscription: message.Queue}, message.ID, "", now)
 	if code := domain.CodeOf(err); code == domain.NotFound || code == domain.Claimed {
@@ -84,8 +84,9 @@ func ackAnswered(tx storage.Writer, message inbox.Item, reader string, now int64
 }
 
 // advancePastAnswered moves an agent's position in its own mailbox past the messages that it has
-// answered or acked, as a pull would. Otherwise people who answer but never pull would hold back
-// retention (MSG-8). It does nothing for other subscriptions.
+// answered or acked, as a pull would. Retention's count limit keeps items after the position, so
+// the mailbox of a person who answers but never pulls would otherwise keep growing (MSG-8). It does
+// nothing for other subscriptions.
 func advancePastAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
 	if !b.OwnMailbox() || b.Subscription.Rules.Share == inbox.One {
 		return nil

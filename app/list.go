@@ -26,11 +26,12 @@ type List struct {
 
 // List calls yield for the selected items, the oldest first. It reads each page from its own
 // snapshot, so a slow yield blocks nobody (VIEW-12). It leaves out items that are published after
-// the start, and reads no more old items than Limit requires.
+// the call began, and reads no more old items than Limit requires.
 //
 // The error has code domain.NotFound if the subscription is unknown, or if Parked is set and the
-// subscription reads another queue (CMD-4). With Parked, Subscription may also be the name of a
-// [Consumer] for which a separate subscription to this queue was created (LIB-2).
+// subscription reads another queue (CMD-4). With Parked, Subscription may also be the name that a
+// [Consumer] was given. If Consume had to create a separate subscription for this queue, List then
+// uses that subscription (LIB-2).
 func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) error {
 	run := &listing{List: l}
 	for more, begun := true, false; more; {

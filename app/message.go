@@ -14,8 +14,8 @@ import (
 type Send struct {
 	From, To string
 	Text     string
-	// Wait is how many seconds a command of the sender waits for the answer with
-	// TakeAnswer, or 0 if none waits.
+	// Wait is how many seconds the sender will wait for the answer with [Inbox.TakeAnswer], or 0 if
+	// it will not wait.
 	Wait int64
 	// Dedupe is the sender's own id for the message, or empty. Sending the same id to the same
 	// agent again stores nothing, and returns the item id of the first message (PUB-3).
@@ -41,8 +41,8 @@ type Sent struct {
 	From, To string
 	// Unknown is set if nobody has ever read mail as To (MSG-6).
 	Unknown bool
-	// Asked is the recipient of the original message, if From has answered in that agent's place.
-	// Otherwise it is empty.
+	// Asked is set only for a reply that was written by somebody other than the recipient of the
+	// original message. It names that recipient.
 	Asked string
 }
 
@@ -197,9 +197,10 @@ func (in *Inbox) OpenMailbox(ctx context.Context, name string) error {
 }
 
 // openMailbox subscribes an agent to its mailbox, unless it is already bound. A new binding always
-// begins after the newest message, because older ones may have been read under a subscription that
-// was since removed. The rule start therefore has no effect, and records instead who created the
-// mailbox: see [inbox.BoundSubscription.ByMessage].
+// begins after the newest message, because older messages may have been read under a subscription
+// that was since removed. So start does not affect the position. It is stored only to record how
+// the mailbox was created: StartAll if it was opened explicitly, and StartNew if a message created
+// it. See [inbox.BoundSubscription.ByMessage].
 func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 	box, err := inbox.Mailbox(name)
 	if err != nil {

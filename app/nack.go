@@ -9,15 +9,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Nack is the request for [Inbox.Nack]. It gives back leased items for another attempt, all of them
-// or none (ACK-3).
+// Nack is the request for [Inbox.Nack], which gives leased items back for another attempt. Either
+// all of the items are given back, or none is (ACK-3).
 type Nack struct {
 	Items        []int64 // repeated ids count once
 	Subscriber   string
 	Subscription string // as in Ack
 	Delay        int64  // seconds until pulls can get them, up to inbox.MaxDuration
 	Reason       string // kept as the items' last error, cut to 1 KiB; empty for none (ACK-4)
-	Attempt      int64  // if not 0, a lease of another attempt counts as somebody else's (RPC-8)
+	Attempt      int64  // if not 0, the nack is refused unless the lease is for this attempt (RPC-8)
 }
 
 // Nacked is the result of a nack.
@@ -93,8 +93,9 @@ func replaceLeases[T any](
 	})
 }
 
-// replaceLease stores a new lease on an item. If this parks the item, it counts like
-// one that was parked because its lease has ended (PULL-6).
+// replaceLease stores the lease that decide returns for an item. If the new lease parks the item,
+// the subscription's count of parked items grows, just as when an item's last lease expires
+// (PULL-6).
 func replaceLease(tx storage.Writer, who claimant, item, now int64, decide func(inbox.ClaimFacts, int64) (inbox.Lease, error)) (inbox.Lease, error) {
 	facts, err := who.loadFacts(tx, item)
 	if err != nil {
@@ -120,8 +121,8 @@ func replaceLease(tx storage.Writer, who claimant, item, now int64, decide func(
 	return lease, tx.PutLease(lease)
 }
 
-// Extend is the request for [Inbox.Extend]. It changes the length of all of the given leases, or of
-// none (ACK-3).
+// Extend is the request for [Inbox.Extend], which sets a new end time for the leases on the given
+// items. Either all of the leases change, or none does (ACK-3).
 type Extend struct {
 	Items        []int64 // repeated ids count once
 	Subscriber   string

@@ -21,14 +21,16 @@ type OpenMail struct {
 // untilField is a JSON fragment that only the payload of a question contains.
 const untilField = `"until":`
 
-// OpenMail returns one page of an agent's open messages, however old, and their total number
-// (WEB-2). The order is:
+// OpenMail returns one page of the messages that an agent has neither answered nor acked, however
+// old they are, and their total number (WEB-2). The order is:
+//
 //   - questions whose senders are waiting, the oldest first;
 //   - questions whose senders no longer wait, the newest first;
 //   - other mail, the newest first.
 //
-// A question counts as other mail if 1,000 open messages are newer. An item of the mailbox that is
-// not a message has no sender, and has its payload as text.
+// Only the newest 1,000 of these messages are searched for questions, so an older question is
+// listed as other mail. If an item in the mailbox is not a message, its Letter has no sender, and
+// has the payload as its text.
 func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total int, err error) {
 	box, noMailbox := inbox.Mailbox(o.To)
 	if noMailbox != nil {

@@ -11,9 +11,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// This file has all type assertions for optional ports. The functions whose names begin with "as"
-// return nil if the store or transaction lacks the port. The comment of [storage.Store] lists the
-// ports for authors of wrappers.
+// This file has all type assertions for optional ports, which are the interfaces that a store may
+// implement in addition to [storage.Store]. The functions whose names begin with "as" return nil if
+// the store or transaction lacks the port. The comment of [storage.Store] lists the ports for
+// authors of wrappers.
 
 func asStateReader(r storage.Reader) storage.StateReader     { return as[storage.StateReader](r) }
 func asStateWriter(w storage.Writer) storage.StateWriter     { return as[storage.StateWriter](w) }
@@ -31,7 +32,7 @@ func asFinder(r storage.Reader) storage.Finder                { return as[storag
 func asEndedLeases(r storage.Reader) storage.EndedLeaseReader { return as[storage.EndedLeaseReader](r) }
 func asBulkTx(r storage.Reader) bulk.Tx                       { return private.Of[bulk.Tx](r) }
 
-// as returns nil if v lacks the port.
+// as returns v as the interface Port, or nil if v does not implement that interface.
 func as[Port any](v any) Port {
 	port, _ := v.(Port)
 	return port
@@ -150,7 +151,8 @@ func boundByEach(r storage.Reader, subscribers []string) (all []inbox.BoundSubsc
 	return all, nil
 }
 
-// minBulk is the number of records from which one large write is faster than small ones.
+// minBulk is the smallest number of records for which one bulk write is faster than separate
+// writes.
 const minBulk = 6
 
 // putAll stores records in bulk if the store can, and else one by one.

@@ -15,9 +15,9 @@ import (
 // maxWriteTime is how long a pull may write its output while it holds the write lock (PULL-12).
 const maxWriteTime = 500 * time.Millisecond
 
-// writeGrace is how long after its deadline a write is abandoned, so that the lock is
-// released. Not every writer can keep a deadline: a stalled terminal reports room for a
-// chunk, and then blocks.
+// writeGrace is how long after its deadline a blocked write is abandoned, so that the write lock is
+// released. Some writers block past their deadline: a stalled terminal, for example, reports that
+// it is ready for more data, and then blocks in the write.
 const writeGrace = time.Second
 
 // print writes the output of a plan.

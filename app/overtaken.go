@@ -8,9 +8,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// skipOvertaken changes the cached result of a failed build to NotMatched if a later item has made
-// it stale. It applies only to filters that ask for this. If the time runs out, the failure stays
-// matched and is delivered (REC-5).
+// skipOvertaken changes the cached result of an item that reports a failed build to NotMatched, if
+// a later item in the queue has made that failure stale. It does so only for filters that opt in:
+// see [forge.WithdrawsFixed]. If the time runs out during the search, the item stays matched and is
+// delivered (REC-5).
 func (e *evaluator) skipOvertaken(ctx context.Context, r storage.Reader, item inbox.Item) (err error) {
 	matched := e.evaluations[item.ID].result == inbox.Matched
 	if !matched || !forge.WithdrawsFixed(e.rules.Filter) {

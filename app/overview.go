@@ -10,7 +10,7 @@ import (
 
 // Overview describes all subscriptions and queues at one moment (VIEW-9).
 type Overview struct {
-	Subscriptions []SubscriptionStatus // by name, also those without subscribers
+	Subscriptions []SubscriptionStatus // sorted by name, including those without subscribers
 	Queues        []QueueStatus        // by name, if they have items or scheduled messages
 	Agents        []Agent              // as Inbox.Agents returns them
 	Stopped       int64                // the number of outbox prompts that have the status error and need a person's decision
@@ -24,21 +24,22 @@ type SubscriptionStatus struct {
 	Share        inbox.Share
 	Rules        inbox.Rules
 	Subscribers  []Lag // by name; if it is empty, nobody reads the items
-	Unread       int64 // unread items of that subscriber
+	Unread       int64 // unread items of the subscriber that is furthest behind
 	Age          int64 // seconds since the oldest unread item was published; 0 if there is none
 	Leases       []inbox.Lease
 	Leased       int64         // number of live leases; Leases has at most the first 1,000 of them, by item
-	Parked       int64         // items that are parked now, reported or not
+	Parked       int64         // items that are parked now, whether or not a pull has reported them
 	ParkedItems  []inbox.Lease // the first 100 of them by item, with their last leases
 	Broken       string        // why the stored rules cannot be used; empty if they can
 }
 
-// Lag says how far a subscriber is behind. Under share one it is the same for all.
+// Lag says how far a subscriber is behind its queue. If the subscribers divide the items among them
+// (share one), they all have the same backlog.
 type Lag struct {
 	Subscriber string `json:"subscriber"`
 	Unread     int64  `json:"unread"`  // items after its position, without Rejected
 	Age        int64  `json:"age"`     // seconds since the oldest of them was published; 0 if there is none
-	NextAt     int64  `json:"next_at"` // Unix seconds; due from then on
+	NextAt     int64  `json:"next_at"` // the Unix second from which a pull with Due includes the subscription
 	LastError  string `json:"-"`       // of the filter, or empty
 	Rejected   int64  `json:"-"`       // items after its position that FilteredOverview has left out
 }

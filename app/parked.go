@@ -15,7 +15,8 @@ import (
 const maxListedParked = 100
 
 // parkedLeases returns the leases of up to limit items that are parked in a subscription at now,
-// the lowest item first. It includes exhausted leases that are not yet stored as parked.
+// the lowest item first. It includes items whose last attempt has ended but that are not yet stored
+// as parked: see [exhaustedLeases].
 func parkedLeases(r storage.Reader, sub inbox.Subscription, now int64, limit int) ([]inbox.Lease, error) {
 	parked, err := r.Leases(sub.Name, storage.LeaseQuery{State: storage.ParkedLease, Limit: limit})
 	if err != nil || sub.Rules.Share != inbox.One {
@@ -39,8 +40,8 @@ func exhaustedLeases(rules inbox.Rules, now int64) storage.LeaseQuery {
 	return storage.LeaseQuery{State: storage.OpenLease, Ended: &ended, MinAttempts: attempts}
 }
 
-// countParked counts the items that are parked in a subscription at now. It includes exhausted
-// leases that are not yet stored as parked.
+// countParked counts the items that are parked in a subscription at now. It includes items whose
+// last attempt has ended but that are not yet stored as parked: see [exhaustedLeases].
 func countParked(r storage.Reader, sub inbox.Subscription, now int64) (int64, error) {
 	parked, err := r.CountLeases(sub.Name, storage.LeaseQuery{State: storage.ParkedLease})
 	if err != nil || sub.Rules.Share != inbox.One {
@@ -76,8 +77,8 @@ func checkReadsQueue(sub inbox.Subscription, queue string) error {
 	}
 }
 
-// parkExhausted stores the exhausted leases of a subscription as parked, and returns the
-// subscription with its updated count (PULL-6).
+// parkExhausted parks the items of a subscription whose last allowed lease has ended, and returns
+// the subscription with its updated count of parked items (PULL-6).
 func parkExhausted(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscription, error) {
 	if !canPark(sub) {
 		return sub, nil
@@ -109,8 +110,9 @@ func parkInQueue(tx storage.Writer, queue string, now int64) ([]inbox.QueueReade
 	return readers, err
 }
 
-// mayBeExhausted returns the names of the subscriptions that may have exhausted leases. For a local
-// store, these are all that can park items. A server narrows them down in one round trip.
+// mayBeExhausted returns the names of the subscriptions in which an item's last allowed lease may
+// have ended. For a local store, it returns every subscription that can park items. For a server,
+// it makes one query to narrow that list down.
 func mayBeExhausted(r storage.Reader, readers []inbox.QueueReader, now int64) (_ map[string]bool, err error) {
 	var ended inbox.LeaseExpiry
 	attempts := map[string]int64{}

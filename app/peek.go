@@ -7,10 +7,11 @@ import (
 	"time"
 )
 
-// Peek prints to w what a pull would print now, and marks nothing. It reads a snapshot,
-// takes no lock, and writes nothing to the store (VIEW-1). So it does not show
-// scheduled messages that are due (TIME-1). Pulled.Delivered is the number of items
-// that the pull would deliver. Errors are as in [Inbox.Pull].
+// Peek prints to w what a pull would print now, but marks nothing as delivered. It reads a
+// snapshot, takes no lock, and writes nothing to the store (VIEW-1). It therefore does not show
+// scheduled messages that are due, because only a write turns them into items (TIME-1).
+// Pulled.Delivered is the number of items that the pull would deliver. Errors are as in
+// [Inbox.Pull].
 func (in *Inbox) Peek(ctx context.Context, p Pull, w io.Writer) (Pulled, error) {
 	run, err := in.newPullRun(p)
 	if err != nil {

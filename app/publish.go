@@ -30,11 +30,11 @@ type Message struct {
 	// KeySelector is an expression that computes the key from the payload, or empty. It
 	// cannot be used with Key (PUB-3).
 	KeySelector string
-	// Release is the time at which the message becomes an item. The zero When means at
-	// once (TIME-1).
+	// Release delays the message: it is stored as a scheduled message, and becomes an item of the
+	// queue at this time. The zero When means at once (TIME-1).
 	Release inbox.When
-	// Expires is the time at which the item expires. The zero When means never. A
-	// duration counts from the publish, also with Release (TIME-6).
+	// Expires is the time at which the item expires. The zero When means never. A relative time
+	// counts from the publish, even if Release delays the message (TIME-6).
 	Expires inbox.When
 }
 
@@ -53,12 +53,13 @@ type Draft struct {
 type Published struct {
 	ID        int64 // 0 for a scheduled message
 	Scheduled int64 // number of the scheduled message, or 0
-	Duplicate bool  // an earlier publish has stored it as ID or Scheduled (PUB-3, TIME-5)
+	Duplicate bool  // nothing was stored; ID or Scheduled is that of the earlier publish (PUB-3, TIME-5)
 }
 
 // Publish stores a message durably and applies the queue's retention, in one transaction (PUB-2,
-// RET-1). It first releases the queue's scheduled messages that are due (TIME-4). An Inbox that
-// keeps publishing applies the default limit in steps of 2 % (RET-7).
+// RET-1). It first turns the queue's due scheduled messages into items (TIME-4). An Inbox that
+// keeps publishing lets a queue grow up to 2% past the default count limit, and then removes the
+// excess at once (RET-7).
 //
 // Concurrent calls share a commit. Once a call has joined such a transaction, it waits for the
 // outcome even if ctx ends. The transaction is cancelled only when the contexts of all its calls
@@ -209,8 +210,8 @@ func (d Draft) item(now int64) inbox.Item {
 	return inbox.Item{Queue: d.queue, Key: d.key, Payload: d.payload, CreatedAt: now, ExpiresAt: d.expires.From(now)}
 }
 
-// Scheduled returns the draft as a message that is scheduled at now, in Unix seconds. Without a
-// time of release, it is due at once.
+// Scheduled converts the draft to a scheduled message. now is the time of the publish, in Unix
+// seconds. If the draft has no release time, the message is due at once.
 func (d Draft) Scheduled(now int64) inbox.Scheduled {
 	s := inbox.Scheduled{
 		Queue: d.queue, Key: d.key, Payload: d.payload, Dedupe: d.dedupe, At: cmp.Or(d.release.From(now), now), ExpiresAt: d.expires.From(now),

@@ -9,10 +9,10 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/retention"
 )
 
-// publishOptimistically tries to store a single message in one round trip to a server. That
-// succeeds only if the queue is still as retention left it earlier in the same second, so that no
-// rule has anything to do. If stored is false and err is nil, the caller falls back to a full
-// transaction (PG-6.6).
+// publishOptimistically tries to store a single message in one round trip to a server. It relies on
+// what retention found in the queue earlier in the same second. The server stores the message only
+// if those facts still hold and retention has nothing to do. If stored is false and err is nil, the
+// caller falls back to a full transaction (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
 	publish := asOptimisticPublisher(in.store)
 	draft := call.drafts[0]
@@ -49,6 +49,6 @@ func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (
 	return id != 0, err
 }
 
-// maxOptimisticMisses is the number of consecutive misses after which optimistic publishes stop for
-// the rest of the second. Each miss wastes one acquisition of the write lock.
+// maxOptimisticMisses is how many optimistic publishes in a row may store nothing before no more
+// are tried for the rest of the second. Each such miss takes the write lock in vain.
 const maxOptimisticMisses = 2

@@ -15,27 +15,29 @@ import (
 // either Subscription or Due.
 type Pull struct {
 	Subscription string   // empty with Due
-	Due          bool     // all subscriptions that are due (PULL-10)
+	Due          bool     // read all subscriptions whose interval has elapsed (PULL-10)
 	Only         []string // with Due: only these subscriptions; nil means all
 	Subscriber   string
 	// Also lists further subscribers whose items the pull delivers too, such as a role that the
 	// reader shares with others.
 	Also []string
-	// Wants reports whether a pull with Due delivers a subscription. Nil means all. It may
-	// be called under the write lock, and must not wait.
+	// Wants reports whether a pull with Due should read a subscription. If it is nil, the pull
+	// reads all of them. It may be called under the write lock, and must not block.
 	Wants    func(inbox.Subscription) bool `json:"-"`
 	MaxBytes int                           // limit for the whole output; 0 means inbox.DefaultMaxBytes (PULL-9)
 	// Limit is the maximum number of items from each subscription, in addition to the limit in its
 	// rules. 0 means no further limit. It has no effect under select latest (RPC-3).
 	Limit int64
-	// ItemsOnly prints status lines only together with items. Other counts wait for the
-	// next pull (HOOK-5).
+	// ItemsOnly prints a subscription's status line only if items are printed with it. Otherwise
+	// the line's counts, such as that of dropped items, are left for a later pull to report
+	// (HOOK-5).
 	ItemsOnly bool
 	// Program is how the output spells the tundish command when it suggests one, for example to
 	// reply. It includes flags such as --db if the reader needs them to find the same items. Empty
 	// means [inbox.Program].
 	Program string
-	// MessagesOnly uses Program only in the texts of messages between agents.
+	// MessagesOnly restricts Program to the texts of messages between agents. The texts of other
+	// items then use the default.
 	MessagesOnly bool
 	// Form renders the output in a format other than text. Nil means [inbox.Plan.Output]. MaxBytes
 	// still applies to the text format. If Form fails, nothing is written or marked. It may be
@@ -68,7 +70,8 @@ var errLostRace = errors.New("app: other subscribers were faster")
 // Pull prints the next batch of items to w, and marks them as delivered. It writes the whole output
 // with one Write, and then calls w's Flush method if there is one. Only then does it commit. If the
 // output cannot be written completely, the error has code domain.Output and nothing is marked. If
-// there is nothing to print, nothing is written to w or to the store (PULL-13).
+// there is nothing to print, nothing is written to w. If there is also no progress to store, such
+// as a position that has passed filtered items, Pull does not take the write lock (PULL-13).
 //
 // The deadline of ctx limits the wait for the lock, the expressions and the writing. A pull that
 // misses it does not commit (PULL-11). If w has a SetWriteDeadline method, writing is also limited
@@ -144,8 +147,8 @@ type pullRun struct {
 	wakingOnly      bool // see WatchWaking; such a plan is never stored
 
 	// Only a consumer sets these three fields. render replaces templates and the default text.
-	// claimed has claims that are known before the scan. fair replaces the order of retries in
-	// PULL-1.4.
+	// claimed has the acks and leases that are known before the scan. fair makes retries share the
+	// workers with new items, whereas a plain pull takes retries first (PULL-1.4).
 	render  func(inbox.Item) string
 	claimed claimedItems
 	fair    *retryFairness
@@ -253,8 +256,9 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	return planner.Plan(), nil
 }
 
-// buildWindow reads the window of one binding. total is the number of the pull's bindings.
-// remaining is how many of them, including this one, still have to share the time.
+// buildWindow reads the items from which the pull chooses for one binding. total is the number of
+// the pull's bindings. remaining is how many of them, including this one, are still to be read.
+// They share the time that is left for expressions.
 func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, remaining, total int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), timer: p.timer, budget: p.pull.MaxBytes, evaluate: evaluate,

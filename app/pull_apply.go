@@ -45,7 +45,8 @@ func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, pullNumber int64)
 		}
 	}
 	for _, item := range b.ExpiredRetries {
-		// A lease without an owner counts as one that may have failed, so its failure is deleted.
+		// forgetFailures skips leases that cannot have a stored failure. This lease has no owner,
+		// like one that was given back, so it is not skipped.
 		if err := forgetFailures(tx, inbox.Lease{Subscription: name, Item: item}); err != nil {
 			return err
 		}

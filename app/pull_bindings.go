@@ -18,8 +18,8 @@ func (p *pullRun) loadBindings(r storage.Reader) ([]inbox.BoundSubscription, err
 	return p.namedBinding(r)
 }
 
-// namedBinding returns the one binding of a pull that names its subscription. If the subscriber is
-// not bound to it, the binding of the first subscriber in Pull.Also that is bound is used.
+// namedBinding returns the binding for a pull that names its subscription. If Pull.Subscriber is
+// not bound to that subscription, it tries the subscribers in Pull.Also, in order.
 func (p *pullRun) namedBinding(r storage.Reader) ([]inbox.BoundSubscription, error) {
 	b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
 	for _, other := range p.pull.Also {

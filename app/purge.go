@@ -10,7 +10,8 @@ import (
 )
 
 // Purge is the request for [Inbox.Purge], which removes the items of a queue whether they were read
-// or not. They do not count as dropped, because that count is only for retention (CARE-6).
+// or not. Pulls do not report these items as dropped, because that count covers only what retention
+// removes (CARE-6).
 type Purge struct {
 	Queue string
 	// Before restricts the purge to items that were created before this Unix second, and keeps all

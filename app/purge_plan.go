@@ -17,8 +17,9 @@ type PurgePlan struct {
 	Unread []Unread // readers that would lose items, by subscription, then subscriber
 }
 
-// Unread says how many items a reader would lose, before filtering. Under share all,
-// items that were shown count as read. Parked items do not count.
+// Unread says how many unread items a subscriber would lose in a purge, without applying its
+// filter. If every subscriber gets every item (share all), an item that was delivered but not acked
+// counts as read. Parked items are not counted.
 type Unread struct {
 	Subscription string `json:"subscription"`
 	Subscriber   string `json:"subscriber"` // empty under share one

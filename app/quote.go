@@ -15,15 +15,16 @@ const (
 	quoteBytes = 120 // how much of each end of a long message is quoted
 )
 
-// reviseMatch adjusts the cached result of a matching item where that depends on other items. It
-// skips an outdated build failure, and quotes the question in an answer.
+// reviseMatch makes the adjustments to a matching item's cached result that depend on other items.
+// If the item is an outdated build failure, it is skipped. If it is a late answer, its text gets a
+// quotation of the question.
 func (e *evaluator) reviseMatch(ctx context.Context, r storage.Reader, item inbox.Item) error {
 	return cmp.Or(e.skipOvertaken(ctx, r, item), e.quoteQuestion(r, item))
 }
 
-// quoteQuestion adds a quotation of the original message to the text of an answer that comes late.
-// The reader may have asked other things since, or may be a later session with the same name
-// (MSG-4.7).
+// quoteQuestion adds a quotation of the original message to the text of a late answer. The reader
+// may need the reminder: it may have asked other things since, or may be a later session with the
+// same name (MSG-4.7).
 func (e *evaluator) quoteQuestion(r storage.Reader, item inbox.Item) error {
 	outcome := e.evaluations[item.ID]
 	if outcome.result != inbox.Matched || e.template != nil || e.render != nil {

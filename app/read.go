@@ -80,14 +80,15 @@ func (in *Inbox) Queues(ctx context.Context) (queues []inbox.QueueCount, err err
 	return queues, err
 }
 
-// SubscribedQueues lists the queues that a subscription reads. Some may be listed twice.
+// SubscribedQueues lists the queues that have at least one subscription. A queue may be listed more
+// than once.
 func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err error) {
 	return in.SubscribedInstead(ctx, "")
 }
 
-// SubscribedInstead helps to detect a misspelled queue. If a subscription reads the given queue, it
-// returns nothing, and on this module's stores does not read the other subscriptions. Otherwise it
-// returns the same as [Inbox.SubscribedQueues].
+// SubscribedInstead helps to detect a misspelled queue name. If the given queue has no
+// subscription, it returns the queues that have one, as [Inbox.SubscribedQueues] does. Otherwise it
+// returns nothing, and this module's stores then skip reading the other subscriptions.
 func (in *Inbox) SubscribedInstead(ctx context.Context, queue string) (queues []string, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		queues = nil

@@ -9,8 +9,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// pullReleaseBytes is how many bytes of payload a pull releases in a queue, after the
-// first message. A pull often has little time.
+// pullReleaseBytes limits the total payload size of the scheduled messages that one pull turns into
+// items in a queue, because a pull often has a short deadline. The first due message is always
+// released, whatever its size.
 const pullReleaseBytes = 1 << 20
 
 // releaseScheduled turns the due messages of a queue into items, in the order of their times, and

@@ -13,11 +13,13 @@ func (in *Inbox) limitsOf(queue string) retention.Limits {
 	return retention.NewLimits(in.retention(queue), queue, in.configured)
 }
 
-// loadTrim reads the facts for the removal of up to maxRemoval items from a queue (RET-1, RET-2,
-// RET-4, TIME-8), and records this publisher's limits.
+// loadTrim reads the facts from which retention decides what to remove from a queue, up to
+// maxRemoval items (RET-1, RET-2, RET-4, TIME-8). It also stores this publisher's limits, so that
+// other publishers respect them.
 //
-// released has the items that this transaction has made from scheduled messages. They stay even if
-// they have expired: filters run on a snapshot, and no snapshot has these items yet.
+// released has the ids of the items that this transaction has made from scheduled messages. They
+// are kept even if they have expired. Removing them would require running filters on them, but
+// filters run on a snapshot, which cannot see uncommitted items.
 func (in *Inbox) loadTrim(tx storage.Writer, queue string, now int64, released []int64, maxRemoval int) (t retention.Trim, err error) {
 	t = retention.Trim{Queue: queue, Limits: in.limitsOf(queue), Now: now, MaxRemoval: maxRemoval}
 	if t.Remembered, err = in.rememberLimits(tx, queue, t.Limits.Retention); err != nil {
@@ -63,8 +65,9 @@ func expiredItems(r storage.Reader, queue string, now int64, released []int64, m
 	return inbox.Unleased(ids, leases, now), err
 }
 
-// retain removes the outdated items of a queue and those over its count limit. It continues from
-// last, the previous removal in this second, and returns the step to remember instead.
+// retain removes a queue's items that are too old, have expired, or exceed its count limit. last
+// describes the previous removal in the same second, so that retain can resume where that one
+// stopped. next is the value to pass as last the next time.
 func (in *Inbox) retain(tx storage.Writer, t retention.Trim, last retention.Step, filters *filterResults) (warning retention.Warning, next retention.Step, _ error) {
 	excess, err := countExcess(tx, t, retention.Spared{})
 	if err != nil {

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// countExcess returns how many items after the spared ones are over the limits of all owners. It
-// reads the items only if their ages matter.
+// countExcess returns how many of the oldest items the count limit may remove without violating any
+// publisher's remembered limits. Spared items, such as recent dead letters, are not counted. It
+// reads the items only if the result depends on their ages.
 func countExcess(r storage.Reader, t retention.Trim, spared retention.Spared) (n int64, err error) {
 	excess, dependsOnAge := t.Excess(spared)
 	if !dependsOnAge {
@@ -31,8 +32,8 @@ func countExcess(r storage.Reader, t retention.Trim, spared retention.Spared) (n
 	return n, err
 }
 
-// chooseRemoval reads up to excess of the oldest items after the given id, and lets t decide about
-// them and the outdated items.
+// chooseRemoval decides which items to remove. The candidates are t.Outdated, and up to excess of
+// the oldest items after the given id. [retention.Trim.Choose] makes the decision.
 func chooseRemoval(r storage.Reader, t retention.Trim, after, excess int64, readers []inbox.QueueReader) (retention.Removal, error) {
 	oldest, err := oldestItems(r, t, after, excess, readers)
 	if err != nil || len(t.Outdated)+len(oldest) == 0 {
@@ -45,8 +46,9 @@ func chooseRemoval(r storage.Reader, t retention.Trim, after, excess int64, read
 	return t.Choose(oldest, leases, readers), nil
 }
 
-// oldestItems returns the ids of up to n items between after and the retention floor, ascending. It
-// leaves out the outdated items.
+// oldestItems returns up to n ids, in ascending order, of the items that the count limit may
+// remove. They are greater than after, and at most the retention floor: see [inbox.Hold]. It leaves
+// out the items in t.Outdated.
 func oldestItems(r storage.Reader, t retention.Trim, after, n int64, readers []inbox.QueueReader) (items []int64, err error) {
 	if n == 0 {
 		return nil, nil
@@ -66,9 +68,10 @@ func oldestItems(r storage.Reader, t retention.Trim, after, n int64, readers []i
 	return items, err
 }
 
-// sparedStateName returns the name of the state with a queue's [retention.Spared] record. It uses
-// the prefix of failures, which publishers cannot use. It cannot collide with a failure, because no
-// subscription's name has a slash.
+// sparedStateName returns the name of the state that stores a queue's [retention.Spared] record.
+// The name begins with [inbox.FailurePrefix], because publishers cannot use that prefix for their
+// own states. It cannot collide with the name of a failure, because no subscription's name has a
+// slash.
 func sparedStateName(queue string) string { return inbox.FailurePrefix + "spared/" + queue }
 
 // loadSpared returns the record of a queue's spared items. If that is missing, damaged or no longer

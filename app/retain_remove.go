@@ -36,7 +36,8 @@ func (in *Inbox) applyRemoval(tx storage.Writer, t retention.Trim, removal reten
 
 // advancePositions moves the readers' positions past the removed items that directly follow them
 // (RET-2). It changes readers in place and stores nothing. removed must be ascending and not empty,
-// and its items must already be deleted. All positions before the same kept item share one query.
+// and its items must already be deleted. It queries the store for the next remaining item after a
+// position, and reuses the answer for all positions before that item.
 func advancePositions(r storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) (err error) {
 	moved := map[int64]int64{}
 	nextKept := int64(-1) // the first kept item after the position; 0 if there is none, and -1 before the first query

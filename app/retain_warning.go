@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
-// warnOfLosses logs the warnings of a committed transaction. It reports a queue without a
-// subscription only once (RET-6.2).
+// warnOfLosses logs the retention warnings of a committed transaction. The warning that a queue
+// without a subscription loses items is logged only once for each queue (RET-6.2).
 func (in *Inbox) warnOfLosses(ctx context.Context, results []retentionResult) {
 	for _, r := range results {
 		w := r.warning

@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// errOutOfTime ends an evaluation when its part of the scan time is over, while the
-// pull still has time.
+// errOutOfTime is the cancellation cause when one part of a pull, such as the expressions of one
+// subscription, has used up its share of the time, although the pull's own deadline has not passed.
 var errOutOfTime = errors.New("not finished in time")
 
 // Limits of a scan (PULL-14).

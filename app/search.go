@@ -20,7 +20,7 @@ type Search struct {
 }
 
 // A search ends after searchTime, but only once it has read searchItems items or searchBytes bytes.
-// That way it finds recent items even on a busy machine.
+// These minimums ensure that it finds recent items even on a busy machine.
 const (
 	searchItems = 500
 	searchBytes = 1 << 20

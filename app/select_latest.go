@@ -5,8 +5,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// scanLatest fills the window for select latest. It scans from the newest item down to the
-// position, and skips the range that earlier pulls have checked without a match (PULL-4, PULL-14).
+// scanLatest fills the window of a subscription that wants only its newest items (the rule select
+// latest). It scans from the newest item down to the position, and skips the range in which earlier
+// pulls have found no match (PULL-4, PULL-14).
 func (w *windowBuilder) scanLatest() error {
 	// The plan under the lock must start at the same item as the plan on the snapshot, because
 	// newer items have no cached result.
@@ -26,8 +27,8 @@ func (w *windowBuilder) scanLatest() error {
 
 	w.window.Judged = known
 	for i, span := range spans {
-		// A binding stores only one checked range. So progress in a span can be recorded only if no
-		// checked range is below it.
+		// A binding can store only one checked range. If that range lies below this span, recording
+		// the progress in this span would overwrite it, so the progress is not recorded.
 		knownIsBelow := i == 0 && known.Through > position
 		whole, err := w.scanDown(span, !knownIsBelow, top)
 		if err != nil || !whole {
@@ -38,7 +39,8 @@ func (w *windowBuilder) scanLatest() error {
 }
 
 // scanDown checks the items of a span, the newest first, and reports whether it reached the end. If
-// record is set, it stores the checked range, up to top, in the window's Judged.
+// record is true, it sets the window's Judged to the range from the last checked item up to top, so
+// that a later pull can skip that range.
 func (w *windowBuilder) scanDown(span inbox.Span, record bool, top int64) (whole bool, err error) {
 	scan := storage.Scan{Queue: w.rules().Queue, Key: w.key(), HeadsOnly: !w.evaluate, Descending: true}
 	scan.After, scan.Through = span.After, span.Through

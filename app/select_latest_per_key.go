@@ -7,12 +7,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// keyCache is an evaluator's cache for select latest per key (SEL-1).
+// keyCache is an evaluator's cache for a subscription that wants only the newest matching item of
+// each key (the rule select latest per key, SEL-1).
 type keyCache struct {
 	queueNewest int64            // the queue's newest id when the map was started
 	newest      map[string]int64 // by key: the newest unread item that matches; 0 for none
-	// undecided is an item whose key has too many newer items to check in one pull. checked is the
-	// range of those that were checked so far, none of which matches.
+	// undecided is the id of an item for which the time ran out while the newer items with its key
+	// were being checked. checked is the range of ids that were checked so far without a match.
 	undecided int64
 	checked   inbox.Span
 }
@@ -74,9 +75,9 @@ func (w *windowBuilder) newestMatch(item inbox.Item) (newest int64, ok bool, err
 	return 0, true, err
 }
 
-// saveKeyProgress is called with the item at which the window ends. If the search for newer items
-// with its key was unfinished, it records the progress in the window, so that the next pull
-// continues there.
+// saveKeyProgress is called with the id of the item at which the window ends. If the time ran out
+// while the newer items with that item's key were being checked, it records the checked range in
+// the window, so that the next pull resumes the search.
 func (w *windowBuilder) saveKeyProgress(id int64) {
 	if keys := w.evaluator.keys; id == keys.undecided {
 		w.window.Through, w.window.Judged = id-1, keys.checked

@@ -10,13 +10,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ReserveFolder reserves and returns the stem with which the names of a folder's sessions begin.
-// The stem is the folder's name, with a suffix if another folder has reserved that name. See
-// [inbox.FolderStems] for the arguments (SES-4).
+// ReserveFolder reserves and returns a stem for a working folder. A stem is the prefix of the names
+// of that folder's sessions, such as "app" in "app.claude". It is the folder's name, with a suffix
+// if another folder has reserved that name. See [inbox.FolderStems] for the arguments (SES-4).
 func (in *Inbox) ReserveFolder(ctx context.Context, name, identity string) (stem string, err error) {
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
-		// The worst candidate comes first, so that the best free one is left in stem. A stem that
-		// this folder has already reserved takes precedence.
+		// The loop visits the candidates from worst to best, so that stem ends up as the best free
+		// one. A stem that this folder has already reserved takes precedence.
 		for _, candidate := range slices.Backward(inbox.FolderStems(name, identity)) {
 			want := inbox.Reservation(candidate, identity)
 			switch have, taken, err := tx.Subscription(want.Name); {
@@ -37,10 +37,11 @@ func (in *Inbox) ReserveFolder(ctx context.Context, name, identity string) (stem
 	return stem, err
 }
 
-// OpenSession creates a session's mailbox, and resumes the subscriptions that its name had before.
-// It binds the session to routes, which are branch subscriptions from [inbox.Route], and unbinds it
-// from all other branch subscriptions. If several sessions share the name, keep lists the branch
-// subscriptions of the others, which stay (SES-4, SES-9).
+// OpenSession creates the mailbox of an agent session, and resumes the bindings that were suspended
+// when the last session with this name closed. routes are the subscriptions that bring news of the
+// session's git branches: see [inbox.Route]. OpenSession binds the session to these, and unbinds it
+// from all other branch subscriptions except those named in keep. If several sessions share the
+// name, pass the other sessions' branch subscriptions as keep (SES-4, SES-9).
 func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Subscription, keep ...string) error {
 	keep = slices.Clone(keep)
 	for _, route := range routes {
@@ -80,7 +81,7 @@ func (in *Inbox) CloseSession(ctx context.Context, name string) error {
 }
 
 // rebind unbinds a session from all branch subscriptions except those named in keep. For each
-// remaining binding except the mailbox, it replaces the due time by what due returns for it.
+// remaining binding except the mailbox, it sets the due time NextAt to due(NextAt).
 func rebind(tx storage.Writer, name string, keep []string, now int64, due func(int64) int64) error {
 	bound, err := tx.BoundBy(name)
 	if err != nil {
@@ -100,11 +101,13 @@ func rebind(tx storage.Writer, name string, keep []string, now int64, due func(i
 	return nil
 }
 
-// pollerNewsWait is how many seconds an item from the GitHub poller waits for a session. The poller
-// does not report the same event again for that long (SES-9).
+// pollerNewsWait is how many seconds an item from the GitHub poller stays deliverable while no
+// session is bound to its branch subscription. The poller does not report the same event again
+// during that time (SES-9).
 const pollerNewsWait = 30 * 24 * 60 * 60
 
-// staleThrough returns the id up to which the items of a queue have waited too long for a session.
+// staleThrough returns the id up to which the items of a queue are too old to be delivered to a
+// session that joins a branch subscription now.
 func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
 	wait := int64(inbox.RouteWait)
 	if queue == inbox.WatchQueue {
@@ -118,7 +121,8 @@ func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
 }
 
 // joinBranchSubscription binds a session to a branch subscription, which it creates or updates. If
-// no session was bound, it skips the items that have waited too long.
+// no session was bound before, it moves the subscription's position past the items that are too
+// old: see [staleThrough].
 func joinBranchSubscription(tx storage.Writer, wanted inbox.Subscription, name string, now int64) error {
 	sub, _, err := tx.Subscription(wanted.Name)
 	if err != nil {

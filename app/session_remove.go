@@ -15,8 +15,10 @@ import (
 // not. identities maps each session's name to the identity of its folder, as given to
 // [Inbox.ReserveFolder].
 //
-// A session stays until its oldest unread message has waited for grace. A name that another folder
-// has reserved since is left alone. It returns the names for which nothing is left to do (SES-8).
+// A session is kept while its oldest unread message is younger than grace. A session is also left
+// unchanged if another folder has since reserved the stem of its name. done lists the names that
+// the caller need not pass again: those that were removed, and those that now belong to another
+// folder (SES-8).
 func (in *Inbox) RemoveSessions(ctx context.Context, identities map[string]string, grace time.Duration) (done []string, err error) {
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
 		var removed []string
@@ -46,7 +48,8 @@ func (in *Inbox) RemoveSessions(ctx context.Context, identities map[string]strin
 	return done, nil
 }
 
-// stemOf returns the part of a session's name that its folder has reserved.
+// stemOf returns the part of a session's name before the last dot. That is the prefix which
+// [Inbox.ReserveFolder] has reserved for the session's folder.
 func stemOf(name string) string { return name[:max(0, strings.LastIndexByte(name, '.'))] }
 
 // reservedByOther reports whether the stem of a session's name is now reserved for a folder with

@@ -7,9 +7,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// snapshotStats has the facts about all subscriptions that status reports need. It reads them in a
-// few bulk queries, because there may be thousands of subscriptions. Its methods query the store
-// for details that only a few subscriptions need.
+// snapshotStats has the facts about all subscriptions that status reports need. They are read in a
+// few bulk queries, because there may be thousands of subscriptions. Details that matter for only a
+// few subscriptions are not loaded in advance: the methods query the store for them.
 type snapshotStats struct {
 	reader   storage.Reader
 	now      int64
@@ -92,7 +92,8 @@ func (s *snapshotStats) age(b storage.Backlog) int64 {
 }
 
 // lags returns the lag of each binding of a subscription, in the order of s.bindings. Under share
-// one, all bindings have the same lag, which is also returned as shared, even without bindings.
+// one, all bindings have the same lag. That lag is also returned in shared, which is set even if
+// the subscription has no bindings.
 func (s *snapshotStats) lags(sub inbox.Subscription) (lags []lag, shared lag, err error) {
 	if sub.Rules.Share == inbox.One {
 		shared, err = s.sharedLag(sub)

@@ -98,8 +98,9 @@ func (s *snapshotStats) countRejected(ctx context.Context, e *evaluator, sub inb
 	return found, err
 }
 
-// uncounted returns the items after a position that do not count as unread whatever the filter
-// says, ascending.
+// uncounted returns the ids, in ascending order, of the items after a position that never count as
+// unread, regardless of the filter. Under share one, these are the items with an ack or a lease. In
+// an agent's own mailbox, they are the messages that the agent has answered or acked.
 func (s *snapshotStats) uncounted(sub inbox.Subscription, after int64) ([]int64, error) {
 	if s.claims[sub.Name].Last <= after {
 		return nil, nil

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ErrStateChanged says that somebody else has committed a state since it was read. Nothing was
-// stored.
+// ErrStateChanged says that another publisher has changed the state since the caller read it.
+// Nothing was stored.
 var ErrStateChanged error = &domain.Error{Code: domain.Claimed, Text: "another publisher has changed the state", Remedy: "read it again"}
 
 const defaultKeep = 30 * 24 * time.Hour
@@ -45,7 +45,8 @@ type StateCommitted struct {
 	Withdrawn []int64 // the items that were deleted, ascending
 }
 
-// State returns a publisher's state. Its version is 0 if there is none, or if it has expired.
+// State returns the named state, which is a value that a publisher has stored with
+// [Inbox.CommitState]. The version is 0 if the state does not exist or has expired.
 func (in *Inbox) State(ctx context.Context, name string) (state inbox.State, err error) {
 	if err := inbox.CheckState(name); err != nil {
 		return state, err
@@ -80,9 +81,10 @@ func currentState(r storage.StateReader, name string, now int64) (inbox.State, e
 	return state, err
 }
 
-// CommitState stores a state, publishes messages and withdraws items, all in one transaction. If
-// the state no longer has c.Version, it returns [ErrStateChanged]. So a change is published only
-// once, however many publishers notice it (PUB-5).
+// CommitState stores a state, publishes messages and withdraws items, all in one transaction. A
+// state is a named, versioned value, such as what a publisher last saw of an external system. If
+// the stored version is no longer c.Version, CommitState returns [ErrStateChanged]. So a change is
+// published only once, however many publishers notice it (PUB-5).
 func (in *Inbox) CommitState(ctx context.Context, c StateChange) (StateCommitted, error) {
 	drafts, err := in.prepareChange(ctx, c)
 	if err != nil {

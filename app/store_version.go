@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// resetIfRestored discards the cached results of expressions if a restore has replaced the items
-// since the last plan.
+// resetIfRestored discards the cached results of expressions if the database was restored from a
+// backup since the last plan, because an id may now refer to a different item.
 func (p *pullRun) resetIfRestored(r storage.Reader) error {
 	identifier := asContentIdentifier(r)
 	if identifier == nil {

@@ -25,19 +25,19 @@ type Subscribed struct {
 	Rules     inbox.Rules
 	// SharedWith lists the other subscribers, if this call has changed the rules that they share.
 	SharedWith []string
-	// Failed is set if this call has replaced a filter that failed on items. They stay
-	// skipped (SUB-5).
+	// Failed is set if this call has replaced a filter that had returned errors for some items.
+	// Those items stay skipped under the new filter (SUB-5).
 	Failed bool
-	// Lost lists the items whose open lease was removed by a change to share all. They are not
-	// delivered again (SUB-2).
+	// Lost lists the items that lost their leases because the new rules give every subscriber every
+	// item (share all). These items are not delivered again (SUB-2).
 	Lost []int64
 	// FilterStray and TemplateStray each name a field that the expression reads although items have
 	// no such field, or are empty. See [ports.Expressions].
 	FilterStray, TemplateStray string
 	// FilterAssigns is set if the filter is only an assignment.
 	FilterAssigns bool
-	// Keyless is set if the rules select the newest item of each key, and the newest item
-	// of the queue has no key or does not exist.
+	// Keyless warns that the rules select the newest item of each key, but the queue may not use
+	// keys: it is empty, or its newest item has no key.
 	Keyless bool
 	// Twice is set if the subscriber now gets the same items from two subscriptions.
 	Twice Twice
@@ -238,8 +238,8 @@ func (in *Inbox) bind(tx storage.Writer, sub inbox.Subscription, subscriber stri
 	return tx.PutBinding(inbox.NewBinding(sub, subscriber, newest))
 }
 
-// findOverlap searches for another subscription of the subscriber that includes all items of sub,
-// or whose items sub includes. It returns the zero Twice if there is none.
+// findOverlap searches the subscriber's other subscriptions for one that overlaps with sub, so that
+// either of the two delivers every item of the other. It returns the zero Twice if there is none.
 func findOverlap(r storage.Reader, sub inbox.Subscription, subscriber string) (Twice, error) {
 	bound, err := r.BoundBy(subscriber)
 	for _, b := range bound {

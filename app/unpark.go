@@ -8,12 +8,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Unpark is the request for [Inbox.Unpark], which makes dead letters deliverable again: all of
-// them, or none (ACK-3).
+// Unpark is the request for [Inbox.Unpark], which makes dead letters deliverable again. Either all
+// of the items are unparked, or none is (ACK-3).
 type Unpark struct {
 	Items []int64 // repeated ids count once
-	// Subscription may also be the name of a [Consumer] that is used for several queues. Each item
-	// is then unparked in the subscription that was created for its queue (LIB-2).
+	// Subscription is the subscription in which the items are parked. If consumers with this name
+	// read several queues, [Inbox.Consume] has created a separate subscription for each further
+	// queue. Each item is then unparked in the subscription that reads its queue (LIB-2).
 	Subscription string
 }
 
@@ -70,8 +71,9 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	return putAll(tx, resets, tx.PutLease, storage.BulkWriter.PutLeases)
 }
 
-// prepareUnpark returns the subscription in which the items of a queue are unparked. It first
-// stores its exhausted leases as parked (PULL-6).
+// prepareUnpark returns the subscription in which the items of a queue are unparked. It first parks
+// the subscription's items whose last allowed lease has ended, so that they can be unparked too
+// (PULL-6).
 func prepareUnpark(tx storage.Writer, name, queue string, now int64) (inbox.Subscription, error) {
 	sub, err := consumerSubscription(tx, name, queue)
 	if err != nil {

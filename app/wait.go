@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Step is the result of the callback of [Inbox.Wait]. It says when to call it again.
+// Step is the result of the callback of [Inbox.Wait]. It says when Wait calls the callback again.
 type Step uint8
 
 // The values of Step.

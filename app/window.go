@@ -59,9 +59,9 @@ func (w *windowBuilder) build() (inbox.Window, error) {
 	return w.window, w.countUnacked()
 }
 
-// countReady counts a deliverable item with its text, and reports whether that completes the
-// window. A window is complete with one item more than the limit or the byte budget allows, so that
-// the plan can report that more are waiting.
+// countReady counts a deliverable item and the size of its text, and reports whether the window is
+// now complete. The window takes one item more than the item limit or the byte budget allows, so
+// that the plan can report that more items are waiting.
 func (w *windowBuilder) countReady(text string) bool {
 	w.ready++
 	w.bytes += len(text) + 1
@@ -84,7 +84,8 @@ func (w *windowBuilder) key() *string {
 	return w.evaluator.requiredKey()
 }
 
-// scan adds unread items to the window, in the order that the rule select requires.
+// scan adds unread items to the window, the newest first if the subscription's rule Select is
+// Latest, and otherwise the oldest first.
 func (w *windowBuilder) scan() (err error) {
 	if err = w.evaluator.compile(); err != nil {
 		return err

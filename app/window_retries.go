@@ -13,11 +13,12 @@ import (
 // read.
 const fewLeases = 64
 
-// addLowestRetries adds the items whose leases have ended, the lowest id first, and counts those
-// that must be parked (PULL-1, PULL-6).
+// addLowestRetries adds the items whose leases have ended, the lowest id first, and counts the
+// items that must be parked (PULL-1, PULL-6).
 //
-// It is cheaper for a store to find ended leases in any order than to find the lowest. Usually only
-// a few have ended, so that is tried first.
+// A store can find ended leases more cheaply if it need not sort them by id. Usually only a few
+// leases have ended, so the unsorted query is tried first. The sorted query runs only if there are
+// more than fewLeases.
 func (w *windowBuilder) addLowestRetries() error {
 	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a branch subscription grants no leases
 		return nil
@@ -96,15 +97,18 @@ func (w *windowBuilder) addLongestDueRetries() (err error) {
 	return nil
 }
 
-// shareSlots cuts the retries in a consumer's window down to the workers that they get in this turn.
+// shareSlots truncates the retries in a consumer's window to the number of free workers that get a
+// retry in this turn. The other workers get new items.
 func (w *windowBuilder) shareSlots() {
 	slots := w.fair.balance.RetrySlots(int(w.window.MostItems()), len(w.window.Retries), int(w.ready))
 	w.window.Retries = w.window.Retries[:slots]
 }
 
-// endedLeases returns open leases that have ended, as [storage.EndedLeaseReader] does. If the store
-// lacks that port, a pull still reads only limit leases, since it just needs to know whether there
-// are more. A consumer then reads all of them, to find those that have been due longest.
+// endedLeases returns unparked leases that have ended, as [storage.EndedLeaseReader] does. If the
+// store does not implement that interface, it falls back to a plain query. For a pull, that query
+// reads only limit leases, because the pull just needs to know whether there are more. For a
+// consumer, it reads all ended leases, because the consumer must find those that have been due
+// longest.
 func (w *windowBuilder) endedLeases(limit int) ([]inbox.Lease, error) {
 	expiry := inbox.LeaseExpiryAt(w.evaluator.now)
 	if store := asEndedLeases(w.reader); store != nil {

@@ -14,11 +14,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Limits of a shared transaction. A call that is larger gets one of its own.
+// Limits of a shared transaction. A call that reaches either size limit by itself gets a
+// transaction of its own.
 const (
 	groupItems = 256
 	groupBytes = 1 << 20
-	groupWait  = 5 * time.Second // the longest wait to join one, the same as for the write lock (STO-1)
+	groupWait  = 5 * time.Second // the longest wait to join a transaction, as for the write lock (STO-1)
 )
 
 var (
@@ -39,9 +40,10 @@ type Group[T any] struct {
 	// Shortcut is optional. It is tried before Commit for a request without concurrent calls. If it
 	// returns false and no error, Commit runs as usual.
 	Shortcut func(ctx context.Context, request T) (stored bool, err error)
-	// Yield makes the leader of a shared transaction yield the processor before it takes the calls.
-	// The callers of the last commit can then join, so that they do not form two groups that
-	// alternate. Calls that come one at a time do not yield, because that is slow in a busy process.
+	// Yield makes the leader of a shared transaction yield the processor before it takes the queued
+	// calls. That gives the callers of the previous commit time to join with their next calls.
+	// Otherwise the callers would split into two groups that commit alternately. A call without
+	// concurrent calls does not yield, because yielding is slow in a busy process.
 	Yield bool
 
 	mu            sync.Mutex      // guards the following fields
