@@ -61,7 +61,7 @@ func (e *Error) Error() string {
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// ErrInvalid matches every error with code Invalid in errors.Is.
+// ErrInvalid is a target for errors.Is. It matches every [Error] with the code Invalid.
 var ErrInvalid error = &Error{Code: Invalid, Text: "not acceptable"}
 
 // Is reports whether target is ErrInvalid and e has code Invalid.

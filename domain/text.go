@@ -82,7 +82,7 @@ func writeUnit(b *strings.Builder, unit rune) {
 	}
 }
 
-// MaxLabelBytes is the longest label that CheckLabel accepts.
+// MaxLabelBytes is the maximum length of a label, such as a queue name or a key. See [CheckLabel].
 const MaxLabelBytes = 255
 
 // CheckLabel returns an error with code Invalid unless s is 1 to 255 bytes of UTF-8 without

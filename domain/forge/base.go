@@ -13,8 +13,9 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// comparedBytes is how much of a failure's cause is compared with the base branch. It is more than
-// a mail can hold, so that a new error is noticed even if it would not be quoted.
+// comparedBytes is how many bytes of a failed check's log excerpt are compared with the base
+// branch's log. It is more than a mail can hold, so that a new error is noticed even if the mail
+// would not quote it.
 const comparedBytes = 8000
 
 // sharedFailure records the last time that a check failed both on this branch and on its base
@@ -43,7 +44,8 @@ type redCheck struct {
 	onBase    *verdict.BaseFailure // nil if baseMatch is notOnBase
 }
 
-// stillShared returns the shared failures of the checks that have not passed since.
+// stillShared returns a copy of shared without the checks that have passed in this poll. The result
+// is empty if the branch no longer exists.
 func stillShared(shared map[string]sharedFailure, look Look) map[string]sharedFailure {
 	kept := map[string]sharedFailure{}
 	if look.Head != "" {
@@ -57,9 +59,10 @@ func stillShared(shared map[string]sharedFailure, look Look) map[string]sharedFa
 	return kept
 }
 
-// compareWithBase compares each new failure with the base branch, and records in b.Shared which of
-// them the base has too. It returns the failures to report. A repeat of a shared failure is left
-// out, because it has been reported already.
+// compareWithBase compares each new failure with the same check on the base branch, and records in
+// b.Shared which failures occur on both branches. It returns the failures to report. If a check
+// fails again with the same errors as a recorded shared failure, it is left out, because those
+// errors have been reported already.
 func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport []redCheck) {
 	logsLeft := maxLogs
 	for _, check := range newFailures {
@@ -126,8 +129,9 @@ type causeLines map[uint32]bool
 const volatilePattern = `\b\d[\d.hm]*\s?(?:[nµum]?s|secs?|seconds?|m|mins?|minutes?)\b|\d{4}-\d\d-\d\dT?[\d:.]*|\d\d:\d\d[\d:.]*|:\d+|\(\d+,\d+\)|\bline \d+|` +
 	`\b0x[0-9a-f]+|\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-|\b[0-9a-f]{7,}\b|\d{6,}`
 
-// readCauseLines reads up to limit bytes of a cause, and hashes each line without its volatile
-// parts. The result is empty if read is nil, or if the cause only gives the step's exit code.
+// readCauseLines calls read for up to limit bytes of a failure's log excerpt, and hashes each line
+// without the parts that match volatilePattern. The result is empty if read is nil, or if the
+// excerpt only gives the step's exit code.
 func readCauseLines(read func(limit int) string, limit int) causeLines {
 	lines := causeLines{}
 	if read == nil {
@@ -160,9 +164,9 @@ func isSeparator(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(
 
 func (c causeLines) hashes() []uint32 { return slices.Sorted(maps.Keys(c)) }
 
-// addsNothingTo reports whether the hashes in other include every error line of c, and at least
-// nine in ten of all its lines. It is stricter than repeatsCause, because a mistake here silences a
-// real failure.
+// addsNothingTo reports whether the hashes in other include every error line of c, and at least 90%
+// of all lines of c. It is stricter than repeatsCause, because a false match here would keep a real
+// failure from being reported.
 func (c causeLines) addsNothingTo(other []uint32) bool {
 	added := 0
 	for hash, showsFailure := range c {

@@ -17,8 +17,8 @@ type buildState struct {
 	Open     []openItem        `json:"open,omitempty"`     // failure mail that has not been withdrawn
 	Broken   []string          `json:"broken,omitempty"`   // the groups that have failed since everything last passed
 	Held     openItem          `json:"held,omitzero"`      // the mail about checks that wait for approval
-	// Streaks counts each check's consecutive failures. It is nil only if an earlier release stored
-	// the state. Such a release keeps only Wakes, which is the length of the longest streak.
+	// Streaks counts each check's consecutive failures. It is nil only if an earlier release of
+	// tundish stored the state, because those releases store nothing about streaks but Wakes.
 	Streaks map[string]streak `json:"streaks,omitzero"`
 	Wakes   int               `json:"wakes,omitempty"` // the length of the longest streak, not a count of wake-ups
 
@@ -44,8 +44,9 @@ func (c *Change) updateBuilds(old State, look Look) {
 	b.Reported = stillRed(b.Reported, look.Checks)
 	c.withdrawFixed(old.Builds.Open)
 
-	// An earlier release drops from the state what it does not understand: tolerated failures
-	// and approvals. While it polls too, they would otherwise be reported again at each poll.
+	// The poller of an earlier release may be running too. Whenever it stores the state, it drops
+	// what it does not understand: tolerated failures and checks that wait for approval. These must
+	// not count as new, or they would be reported again at each poll.
 	storedByEarlierRelease := old.Builds.Streaks == nil && !pushed
 	newFailures := b.recordFailures(look, pushed, storedByEarlierRelease)
 	b.Streaks = continuingStreaks(old, look)
@@ -99,7 +100,8 @@ func (b *buildState) recordFailures(look Look, pushed, storedByEarlierRelease bo
 	return newFailures
 }
 
-// reportRecovery adds a mail if a branch that had failed is now clean according to c.Verdict.
+// reportRecovery adds a mail that says that the failures are over, if checks of the branch had
+// failed and c.Verdict now shows a clean result.
 func (c *Change) reportRecovery(look Look) {
 	b := &c.state.Builds
 	mail, isClean := look.recoveryMail(c.Verdict)
@@ -155,8 +157,9 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 	}
 }
 
-// stillRed returns the reported failures that are not known to be over. If a whole group is missing
-// from one response, its checks stay red, so that they are neither withdrawn nor reported twice.
+// stillRed returns the reported failures that are not known to be over. GitHub can omit a whole
+// group of checks from one response. The checks of such a group stay red, so that their mail is
+// neither withdrawn nor sent twice.
 func stillRed(reported map[string]string, checks []Check) map[string]string {
 	listed, red := map[string]bool{}, map[string]bool{}
 	for _, check := range checks {
@@ -173,9 +176,10 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 	return still
 }
 
-// reportFailures adds one mail for all the failures, and extends their streaks. The mail wakes a
-// session unless every streak is too long (WATCH-9). On the default branch, only failures of the
-// user's own push can wake.
+// reportFailures adds one mail for all the failures, and extends each check's streak of consecutive
+// failures. The mail wakes a session if at least one of these streaks is no longer than maxWakes
+// (WATCH-9). On the default branch, a failure extends its streak and can wake a session only if the
+// user's own push started the check.
 func (c *Change) reportFailures(look Look, failures []redCheck) {
 	b := &c.state.Builds
 	wake := false

@@ -9,7 +9,7 @@ import (
 // These are how long a change must last before it becomes mail.
 const (
 	editDebounceSeconds  = 120 // apps report their progress by editing a comment
-	queueDebounceSeconds = 25  // a merge also leaves the queue, a moment before it shows as merged
+	queueDebounceSeconds = 25  // a merged pull request also leaves the queue, just before it shows as merged
 )
 
 // debounced tracks a value whose changes are reported only once they have lasted for a while.
@@ -63,9 +63,9 @@ func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust 
 	return trackers
 }
 
-// updateQueue reports that the merge queue has removed a pull request that is still open, and
-// returns the new tracker. It ignores a removal from before the head was first seen, which
-// concerned an older commit (WATCH-12.1).
+// updateQueue adds a mail if the merge queue has removed a pull request that is still open, and
+// returns the new tracker. It ignores a removal that happened before a poll first saw the current
+// head, because that removal concerned an older commit (WATCH-12.1).
 func (c *Change) updateQueue(was debounced, look Look, p Pull) debounced {
 	if p.Closed || p.Dequeued <= c.state.Builds.Pushed {
 		return debounced{Told: was.Told}

@@ -25,8 +25,9 @@ const (
 const logLineBytes = 4096
 
 // ExcerptSince returns an excerpt of a GitHub Actions log: the most informative lines of the
-// failing step, and that step's last lines (WATCH-7). It prefers steps that began at start or
-// later, in Unix seconds, because an earlier step may have been allowed to fail.
+// failing step, and that step's last lines (WATCH-7). start is the Unix second at which the failing
+// step began, or 0 if that is unknown. Steps that began then or later are preferred, because an
+// earlier step with errors may have been allowed to fail.
 //
 // The result has at most limit bytes of UTF-8, without timestamps, color codes and hidden
 // characters. A line "[...]" marks a gap. The log is read to its end in constant memory. If reading

@@ -11,9 +11,9 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// An error line lends weight to the lines around it, and so does the end of the step. These are the
-// factors by which that weight decays with each line of distance. They, and the exponents below,
-// were tuned on public logs: see testdata/README.md.
+// Lines near an error line, or near the end of the step, get a higher score. That bonus is
+// multiplied by one of these factors for each line of distance. The factors, and the exponents in
+// rankedLines, were tuned on public logs: see testdata/README.md.
 const (
 	decayAfter   = 0.93 // an error is followed by its details
 	decayBefore  = 0.9
@@ -21,7 +21,7 @@ const (
 )
 
 const (
-	lastLinesKept = 2 // how many lines at the end of a step get the top rank, as its topError does
+	lastLinesKept = 2 // this many final lines of a step get the top rank, along with its topError
 	excerptGap    = "[...]"
 )
 
@@ -58,10 +58,11 @@ func (s *logStep) rankedLines() []logLine {
 }
 
 // excerpt returns the best lines that fit into limit bytes, in their original order. It leaves room
-// for the quotation mark that a mail puts before each line.
+// for the "> " that a mail puts before each quoted line.
 //
-// It goes through the ranking twice. A line whose text was taken already must wait for the second
-// pass, unless it is short and adjoins a line that was taken.
+// It goes through the ranking twice. The first pass skips a line whose text has been chosen
+// already, unless the line is short and next to a chosen line. The second pass fills the remaining
+// room with such duplicates.
 func (s *logStep) excerpt(limit int) string {
 	const (
 		lineCost = len("\n" + quote.Mark)

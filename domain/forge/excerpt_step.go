@@ -16,7 +16,7 @@ const (
 type logLine struct {
 	number int
 	text   string
-	kind   uint32  // an index into logStep.kinds
+	kind   uint32  // lineFeatures.kind, reduced to an index into logStep.kinds
 	weight float64 // how much the line itself looks like an error
 	score  float64 // set by logStep.rankedLines
 }
@@ -28,7 +28,7 @@ type logStep struct {
 	hasError        bool // the runner marked a line as an error, which also happens in steps that pass
 	endsInError     bool // the last message was such an error
 
-	count    int     // of all lines so far, including dropped ones
+	count    int     // the number of lines so far, including dropped ones
 	topError logLine // the first of the lines with the greatest weight
 	lines    []logLine
 	kinds    [kindBuckets]uint32 // for each kind, how many error lines there were

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	maxCauses = 3  // how many causes one mail quotes
-	maxLogs   = 30 // how many logs are read to find them; each costs a request
+	maxCauses = 3  // how many groups of similar failures get a log excerpt in one mail
+	maxLogs   = 30 // how many logs are read to find those groups; each costs a request
 )
 
 // failureMail returns the mail that reports the red checks, of which there must be at least one.
@@ -58,8 +58,8 @@ func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ st
 	return ellipsize(text, maxText), names
 }
 
-// checksToRead returns the checks whose logs are read. If there are more than maxLogs, it prefers
-// those that failed in a step in which few others did.
+// checksToRead returns the checks whose logs should be read, at most maxLogs of them. If it must
+// choose, it prefers the checks whose failed step is rarest among the red checks.
 func checksToRead(red []redCheck) []redCheck {
 	if len(red) <= maxLogs {
 		return red
@@ -89,8 +89,8 @@ func (c causeGroup) checks() (all []redCheck) {
 }
 
 // groupByCause reads the log of each check, and groups the checks that failed in the same way
-// (WATCH-7.3). It sizes each excerpt to fill room, as if the mail quoted no other. explain shortens
-// it later if necessary.
+// (WATCH-7.3). Each excerpt may use all of room, as if it were the only excerpt in the mail.
+// [causeGroup.explain] shortens it later if necessary.
 func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGroup) {
 	for _, check := range red {
 		alone := causeGroup{{redCheck: check}}
@@ -110,9 +110,10 @@ func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGrou
 	return causes
 }
 
-// repeatsCause reports whether cause adds little to other: no error line, and at most a fifth of
-// its bytes. Only letters are compared, because times and versions differ between the jobs of a
-// matrix.
+// repeatsCause reports whether the log excerpt cause is nearly a repeat of the excerpt other. That
+// is so if the lines that other lacks name no failure, and make up at most a fifth of the bytes of
+// cause. Only letters are compared, because times and versions differ between the jobs of a matrix
+// build.
 func repeatsCause(cause, other string) bool {
 	letters := func(text string) string {
 		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsLetter(r) }), "") + "\n"
@@ -131,9 +132,10 @@ func repeatsCause(cause, other string) bool {
 	return cause != "" && newBytes <= len(cause)/5
 }
 
-// chooseCauses returns up to count groups, in their original order. It chooses the largest group
-// first, and then the smallest ones. Groups without a log are chosen after all others, except for
-// those that the base branch shares, which come last.
+// chooseCauses picks up to count groups for a mail to quote, and returns them in their original
+// order. It picks the largest group first, and then goes from the smallest group upwards. Groups
+// without a log excerpt rank below all groups that have one. Groups that fail in the same way on
+// the base branch rank lowest.
 func chooseCauses(causes []causeGroup, count int) (chosen []causeGroup) {
 	interest := func(c causeGroup) int {
 		switch {

@@ -13,12 +13,13 @@ const foldMark = "[folded: "
 // line matches code, so that markup within code is left alone.
 const markupPattern = "(?ms)^[ >]*````.*?^[ >]*````|^[ >]*```.*?^[ >]*```|``[^\n]+?``|`[^`\n]+`" +
 	`|<!--.*?-->|^<!--.*|^\[[^\]\n]+\]: #[^\n]*` +
-	`|!\[(?P<image>[^\]\n]*)\]\([^)\n]*\)|\]\(http[^)\s]{120,}\)` + // a link this long carries an app's state
+	`|!\[(?P<image>[^\]\n]*)\]\([^)\n]*\)|\]\(http[^)\s]{120,}\)` + // apps encode their own state in links this long
 	`|<details[^>]*>(?:\s*<summary[^>]*>(?P<title>.*?)</summary>)?` +
 	`|</?(?:details|a|b|blockquote|br|code|div|em|h\d|hr|i|img|li|p|picture|source|span|strong|su[bp]|t[dhr]|table|tbody|thead|ul)(?:\s[^<>]*)?/?>`
 
 // visibleText returns what a person sees of a comment on GitHub's page (WATCH-8.4). It removes
-// hidden notes, and replaces each fold with its title and each image with its name.
+// hidden text such as HTML comments. It replaces each collapsed <details> element with its title,
+// and each image with its name.
 func visibleText(body string) string {
 	body = tidy(body)
 	if !strings.ContainsAny(body, "<[") {

@@ -21,8 +21,9 @@ type pullState struct {
 	Queue debounced            `json:"queue,omitzero"`  // the time of the removal from the merge queue
 }
 
-// Follows reports whether a poll must fetch the remarks of a pull request. That is so while the
-// pull request is open, and for the poll that finds it closed, unless that is the very first poll.
+// Follows reports whether a poll must fetch the reviews and comments of a pull request. They are
+// needed while the pull request is open, and once more in the poll that first finds it closed. They
+// are not needed if it was already closed at the branch's first poll.
 func (s State) Follows(p Pull) bool {
 	if !p.Closed {
 		return true
@@ -31,8 +32,8 @@ func (s State) Follows(p Pull) bool {
 	return !isFirstPoll && !s.Pulls[p.ID].Closed
 }
 
-// IsNew reports whether a remark can still become mail. A poll needs to fetch the remark's body
-// only if it can.
+// IsNew reports whether a review or comment can still become mail: it is new since the previous
+// poll, or it has an edit that is not reported yet. Otherwise a poll need not fetch its body.
 func (s State) IsNew(p Pull, r Remark) bool {
 	hasPendingEdit := s.Pulls[p.ID].Edits[r.ID].Since != 0
 	return s.isUnseen(p, r) || hasPendingEdit

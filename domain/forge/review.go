@@ -99,7 +99,8 @@ func shortenReview(body string, lineComments []Remark, room int) string {
 		text += fmt.Sprintf(omittedFormat, omitted)
 	}
 
-	// The body gets half of the rest, or its minimum, or all that the details do not need.
+	// The body gets the largest of three amounts: half of the remaining room, minLineComment bytes
+	// if they fit, and the room that the details do not need.
 	rest := room - len(text)
 	bodyRoom := max(rest/2, min(minLineComment, rest), rest-len(strings.Join(details, "")))
 	text += ellipsize(quote.Lines(body), bodyRoom)

@@ -30,8 +30,9 @@ type Change struct {
 	failedChecks []string // the ids of the checks that Mail[0] reports as failed, if any
 }
 
-// Next compares a poll's result with the old state, which it does not modify. Remarks by the logins
-// in trust are quoted like those of members (WATCH-8).
+// Next compares the result of a poll with the old state, and returns what has changed. It does not
+// modify old. trust lists the logins whose reviews and comments are quoted in mail even if they are
+// not members of the repository (WATCH-8).
 func Next(old State, look Look, trust []string) Change {
 	c := Change{state: old}
 	c.state.Head = look.Head
@@ -66,8 +67,8 @@ type Outage struct {
 const outageGraceSeconds = 10 * 60
 
 // Fail returns the outage after another failed poll, and any mail to publish. An outage is reported
-// only once: immediately if access was refused, and otherwise after ten minutes. reason should
-// include the remedy.
+// only once: immediately if refused says that the forge has denied access, and otherwise after ten
+// minutes. reason goes into the mail, and should say how to fix the problem.
 func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
 	if o.Since == 0 || o.Since > look.Time {
 		o.Since = look.Time

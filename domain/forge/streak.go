@@ -21,16 +21,17 @@ func (s streak) withFailure(head string) streak {
 	return s
 }
 
-// length is the number that maxWakes limits.
+// length returns the number of failed commits, or the number of failed runs of the last commit if
+// that is higher. Failures stop waking a session once it exceeds maxWakes.
 func (s streak) length() int { return max(s.Commits, s.Runs) }
 
 // Muted reports whether some check has failed so often in a row that its further failures wake
 // nobody (WATCH-9).
 func (s State) Muted() bool { return s.Builds.Wakes >= maxWakes }
 
-// continuingStreaks returns a copy of the old streaks, without those of checks that have now
-// passed. An earlier release kept one count for the whole branch; each check that was red in its
-// state inherits that count.
+// continuingStreaks returns a copy of the old streaks, without the streaks of checks that have now
+// passed. If an earlier release stored the old state, it has only one count for the whole branch.
+// Each check that was red in that state then starts with that count.
 func continuingStreaks(old State, look Look) map[string]streak {
 	streaks := map[string]streak{}
 	maps.Copy(streaks, old.Builds.Streaks)

@@ -12,9 +12,9 @@ import (
 // defaultStartSeconds is how long a workflow may take to appear after a push.
 const defaultStartSeconds = 5 * 60
 
-// computeVerdict collects the facts about the head of a poll, and returns [verdict.Of] them. The
-// poll's failures must already be recorded in b. pulls is the state of the pull requests before the
-// poll.
+// computeVerdict collects the facts about the head commit of a poll, and passes them to
+// [verdict.Of]. The poll's failures must already be recorded in b. pulls is the state of the pull
+// requests before the poll.
 func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdict.Verdict {
 	if look.Head == "" {
 		return verdict.Verdict{}
@@ -56,8 +56,8 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 }
 
 // absentChecks returns the names of the checks that earlier commits had, but the head does not have
-// yet. Without them, a quick check could make a commit pass before a slow or broken one has
-// appeared. listed has the head's groups.
+// yet. If the verdict ignored these checks, a quick check could make a commit pass before a slow or
+// broken check has appeared. listed is the set of groups that the head has.
 func (b *buildState) absentChecks(look Look, listed map[string]bool) (names []string) {
 	expected := slices.Collect(maps.Keys(look.Details.PreviousGroups))
 	if len(b.Reported) == 0 { // while some check stays red, Broken is never cleared and may be stale

@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// WithdrawsFixed reports whether a subscription's filter asks to skip failures that a later webhook
-// has made stale. The recipes for builds ask for that by binding a jq variable, which does not
-// change the filter's result (REC-5).
+// WithdrawsFixed reports whether a subscription's jq filter has the marker for skipping build
+// failures that a later webhook has made stale. The marker is a binding of the variable $withdraw,
+// which does not change the filter's result. The ready-made subscriptions for builds contain it
+// (REC-5).
 func WithdrawsFixed(filter string) bool {
 	return strings.Contains(filter, `"fixed builds" as $withdraw`)
 }
@@ -21,13 +22,14 @@ type Webhook struct {
 	name         string // identifies the build across its repeats
 	id, attempt  int64
 	passed       bool
-	trigger      string // the event that started the build; set only if a higher id of that event means a newer head
+	trigger      string // the event that started the build, or "" unless a new head causes it; see headTrigger
 	replaced     string // for a push, the previous head
 }
 
-// Overtakes reports whether w makes a failure that arrived before it stale: the build has passed or
-// is running again, or the branch has a new head. It compares ids and not the order of arrival,
-// because the build of an older commit can end last.
+// Overtakes reports whether the webhook w makes an earlier webhook about a failed build stale. That
+// is so if the build has passed or is running again, or if the branch has a new head. Builds are
+// compared by their ids and not by their order of arrival, because the build of an older commit can
+// end last.
 func (w Webhook) Overtakes(failure Webhook) bool {
 	if failure.sha == "" || w.repo != failure.repo {
 		return false
@@ -99,8 +101,9 @@ type webhookPayload struct {
 	} `json:"object_attributes"`
 }
 
-// ParseWebhook reads a workflow run, check run, commit status, pipeline or push. Any other
-// payload gives a Webhook that overtakes nothing and is never overtaken.
+// ParseWebhook reads a workflow run, check run, commit status, pipeline or push. For any other
+// payload, it returns a Webhook for which [Webhook.Overtakes] is always false, as the receiver and
+// as the argument.
 func ParseWebhook(payload []byte) Webhook {
 	var p webhookPayload
 	_ = json.Unmarshal(payload, &p) // a field of an unexpected type stays empty
@@ -142,7 +145,8 @@ func ParseWebhook(payload []byte) Webhook {
 	return Webhook{repo: repo, branch: strings.TrimPrefix(p.Ref, "refs/heads/"), replaced: p.Before}
 }
 
-// headTrigger returns event if it is one that a new head causes, and otherwise "".
+// headTrigger returns event if it is a push, a pull request or a merge request, and otherwise "".
+// Among the builds that one of these events starts, a higher id means a newer head.
 func headTrigger(event string) string {
 	if event == "push" || event == "pull_request" || event == "merge_request_event" {
 		return event

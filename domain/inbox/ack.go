@@ -11,7 +11,7 @@ import (
 type AckDecision struct {
 	Record      *Ack // to be stored; nil if the owner repeats the ack
 	WasParked   bool
-	NeverPulled bool // the position has not passed the item
+	NeverPulled bool // the item has no lease, and is beyond the subscriber's position
 	NoteLost    bool // the owner repeated the ack with another note, which is not stored
 }
 

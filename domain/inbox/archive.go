@@ -1,7 +1,8 @@
 package inbox
 
-// Shown is a shown mark. Under share all with on-ack, it records that an item was delivered to a
-// subscriber and that nobody has acked it yet (OBJ-3).
+// Shown is a record, called a shown mark, that an item was delivered to a subscriber and that
+// nobody has acked it yet. Only subscriptions with the rules [All] and [OnAck] store such marks
+// (OBJ-3).
 type Shown struct {
 	Subscription string `json:"subscription"`
 	Subscriber   string `json:"subscriber"`

@@ -8,8 +8,9 @@ func NewSubscription(name string, rules Rules, newest int64) Subscription {
 	return Subscription{Name: name, Rules: rules, Scan: startPosition(rules, newest)}
 }
 
-// NewBinding returns a new binding to sub. Under share all, its position follows from Rules.Start.
-// Under share one, it takes the subscription's shared position, Scan (SUB-4, SUB-5).
+// NewBinding returns a new binding to sub. If sub has the rule [All], the binding's position
+// follows from Rules.Start. If it has the rule [One], the binding takes the subscription's shared
+// position, Scan. newest is the newest id in the queue (SUB-4, SUB-5).
 func NewBinding(sub Subscription, subscriber string, newest int64) Binding {
 	b := Binding{Subscription: sub.Name, Subscriber: subscriber, Position: sub.Scan}
 	if sub.Rules.Share == All {
@@ -30,13 +31,14 @@ type Replacement struct {
 	Subscription Subscription
 	Bindings     []Binding
 	Moved        bool // to another queue: acks, leases and shown marks must be deleted too (SUB-3)
-	// Unlease reports that open leases must be deleted, and that their items must be marked as
-	// shown to those lease owners that are still bound (SUB-2, PULL-5).
+	// Unlease reports that the subscription's open leases must be deleted, because its rule Share
+	// has changed from [One] to [All]. Each leased item must then get a [Shown] mark for the
+	// lease's owner, if that owner is still bound (SUB-2, PULL-5).
 	Unlease bool
 }
 
-// Replace returns sub and its bindings after a change to new rules. The caller must first park the
-// exhausted leases according to the old rules (PULL-6).
+// Replace returns sub and its bindings after a change to new rules. Before calling it, the caller
+// must park the items that have used up their attempts under the old rules (PULL-6).
 func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Replacement {
 	if rules.Queue != sub.Rules.Queue {
 		return move(sub, bindings, rules, newest)

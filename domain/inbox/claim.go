@@ -40,8 +40,9 @@ type ClaimFacts struct {
 	Item  int64
 	Ack   *Ack   // nil if nobody has acked
 	Lease *Lease // nil if there is none
-	// Attempt is the attempt in which the caller received the item, or 0 for any. In a nack or an
-	// extension, it distinguishes workers that share a subscriber name (RPC-8).
+	// Attempt is the number of the attempt in which the caller received the item. A nack or an
+	// extension is refused if the lease belongs to another attempt, which tells apart workers that
+	// share a subscriber name. 0 accepts any attempt (RPC-8).
 	Attempt int64
 }
 
@@ -61,9 +62,9 @@ func DecideNack(f ClaimFacts, delay, now int64) (Lease, error) {
 	return l, nil
 }
 
-// DecideExtend returns the subscriber's lease with a new length in seconds, counted
-// from now. It is the same attempt (ACK-3). The lease gets a new start, so a wrong
-// clock at the old start has no effect (STO-7).
+// DecideExtend returns the subscriber's lease, changed to end length seconds after now. The number
+// of attempts stays the same (ACK-3). Granted is reset to now as well, so it no longer matters if
+// the clock was wrong when the lease was first granted (STO-7).
 func DecideExtend(f ClaimFacts, length, now int64) (Lease, error) {
 	l, err := f.ownLease("extension", now)
 	if err != nil {
@@ -100,8 +101,9 @@ func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 	return *l, nil
 }
 
-// DecideUnpark returns the new lease of a parked item. It has ended and has no attempts, so the
-// next pull can deliver the item (ACK-3). lease is the item's current lease, or nil if it has none.
+// DecideUnpark returns the lease that puts a parked item back into circulation. The new lease has
+// already ended and counts no attempts, so the next pull can deliver the item (ACK-3). lease is the
+// item's current lease, or nil if it has none.
 func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease, error) {
 	switch {
 	case sub.Rules.Share != One:

@@ -5,6 +5,9 @@
 // are arguments, and times are whole Unix seconds. docs/rules.md explains rule numbers such as
 // PULL-9.
 //
+// Comments name the settings of a subscription as the command line does. For example, "under share
+// one" means that Rules.Share is [One], and "under select latest" that Rules.Select is [Latest].
+//
 // Start with record.go for the stored types and rules.go for the settings of a subscription.
 // window.go and pull.go then show how a pull chooses its items.
 package inbox

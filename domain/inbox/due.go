@@ -5,10 +5,11 @@ import (
 	"slices"
 )
 
-// DueOrder returns the bindings that are due at now, in the order in which a pull
-// visits them: by due time, then by the number of the last pull that delivered, then by
-// name (PULL-10). If the rules of a subscription cannot be read, its interval is
-// unknown. The longest one is assumed, so it is due when its stored time has come.
+// DueOrder returns the bindings that are due at now, in the order in which a pull visits them: by
+// due time, then by the number of the last pull that delivered, then by name (PULL-10).
+//
+// If the rules of a subscription cannot be read, its interval is unknown, and [MaxDuration] is
+// assumed. Its binding is then due only once the stored due time has come.
 func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 	due := make([]BoundSubscription, 0, len(bound))
 	for _, b := range bound {

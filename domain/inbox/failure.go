@@ -6,7 +6,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Failure is the last reason for which an item was given back in a subscription (ACK-4).
+// Failure records why an item's processing last failed in a subscription, as reported with a nack
+// (ACK-4).
 type Failure struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"-"`
@@ -35,10 +36,10 @@ func (l Lease) Failure(reason string, now int64) Failure {
 // be stored for it.
 func (l Lease) MayHaveFailed() bool { return l.Parked || l.Owner == "" || l.Attempts > 1 }
 
-// Continues reports whether l is still the same lease as held, possibly renewed. held is the lease
-// as it was granted to a worker. Workers can share a name, so the attempt number distinguishes
-// their leases. After an unpark the attempts count from 1 again, but such a lease begins after the
-// end of the old one (LIB-3).
+// Continues reports whether the stored lease l is still the lease that a worker was granted,
+// possibly renewed. held is the worker's copy of that lease. Workers can share a name, so the
+// attempt numbers must be equal too. An unpark restarts those numbers, so l must also have begun
+// before held ends (LIB-3).
 func (l Lease) Continues(held Lease) bool {
 	return l.Owner == held.Owner && l.Attempts == held.Attempts && l.Granted < held.Until
 }

@@ -6,8 +6,9 @@ import "slices"
 // follows it.
 const LimitsPrefix = "retention/"
 
-// HeldLimit is a remembered limit: a retention limit that keeps more than the default. The store
-// records it with its owner, so that other publishers respect it (RET-5).
+// HeldLimit is a remembered limit: a retention limit that keeps more items than the default does.
+// It is stored in the database, so that publishers with another configuration respect it too. Owner
+// identifies the configuration that set the limit (RET-5).
 type HeldLimit struct {
 	Owner    string `json:"owner"`
 	MaxItems int64  `json:"max_items"` // 0 means no limit
@@ -52,9 +53,9 @@ func (h HeldLimits) With(owner string, own Retention) HeldLimits {
 	return append(h, limit)
 }
 
-// Over returns the remembered limits that take precedence over a publisher's own count limit. That
-// is all of them, unless own is below the default: such a limit was chosen on purpose, and applies
-// as written.
+// Over returns the remembered limits that take precedence over own, the publisher's configured
+// limits. Normally it returns all of h. It returns none if own.MaxItems is below the default,
+// because the user has chosen such a limit on purpose, and it applies as written.
 func (h HeldLimits) Over(own Retention) HeldLimits {
 	if own.MaxItems < DefaultRetention().MaxItems {
 		return nil

@@ -4,15 +4,16 @@ package inbox
 // further in the future than this allows is taken to come from a wrong clock (STO-7).
 const clockSlack = 60
 
-// LeaseExpiry says which leases have ended, as two limits that a store can use in a query. A
-// lease has ended if its Until has come, or if it was granted by a clock that ran ahead
-// (STO-7).
+// LeaseExpiry says which leases have ended, as two limits that a store can use in a query. A lease
+// has ended if its Until has come. It also counts as ended if its Granted is too far in the future,
+// which means that the clock was wrong when it was granted (STO-7).
 type LeaseExpiry struct {
 	UntilAtMost  int64 // ended if Until ≤ this
 	GrantedAfter int64 // ended if Granted > this
 }
 
-// LeaseExpiryAt returns the limits at now. A lease ends in the second Until (PULL-6).
+// LeaseExpiryAt returns the limits that select the leases that have ended by now. A lease whose
+// Until equals now has ended (PULL-6).
 func LeaseExpiryAt(now int64) LeaseExpiry {
 	return LeaseExpiry{UntilAtMost: now, GrantedAfter: now + clockSlack}
 }

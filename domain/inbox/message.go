@@ -60,8 +60,9 @@ func (b BoundSubscription) OwnMailbox() bool {
 	return MailboxOwner(b.Subscription.Name) == b.Binding.Subscriber && b.Subscription.Rules.Queue == b.Subscription.Name
 }
 
-// Answered returns the messages that the agent has answered or acked in its own mailbox.
-// They count as read, and no pull delivers them. Acks of others do not matter (MSG-8).
+// Answered returns the ids of the messages that the agent has answered or acked in its own mailbox,
+// b. These messages count as read, and no pull delivers them. Acks by other subscribers are ignored
+// (MSG-8).
 func (b BoundSubscription) Answered(acks []Ack) (messages []int64) {
 	for _, ack := range acks {
 		if ack.Subscription == b.Binding.Subscription && ack.Owner == b.Binding.Subscriber {
@@ -71,9 +72,9 @@ func (b BoundSubscription) Answered(acks []Ack) (messages []int64) {
 	return messages
 }
 
-// ByMessage reports whether b is an agent's own mailbox that was created implicitly by a message,
-// whose recipient may be a typo. Such a mailbox has the rule [StartNew], whereas one that was
-// opened explicitly, as by tundish init, has [StartAll] (MSG-6).
+// ByMessage reports whether b is an agent's own mailbox that exists only because a message was sent
+// to that name, which may be a typo. Such a mailbox has the rule [StartNew]. A mailbox that was
+// opened explicitly, for example by tundish init, has [StartAll] (MSG-6).
 func (b BoundSubscription) ByMessage() bool {
 	return b.OwnMailbox() && b.Subscription.Rules.Start == StartNew
 }
@@ -86,9 +87,9 @@ type Message struct {
 	// Until is set in a question that a command waits for: the Unix second at which it
 	// stops waiting.
 	Until int64
-	// Held is set in an answer that is withheld for a waiting command, so that no pull delivers it.
-	// It is the Unix second for which a copy without Held is scheduled, in case the command never
-	// takes the answer (MSG-5).
+	// Held is nonzero in an answer that a waiting command is meant to take, and no pull delivers
+	// such an answer. In case the command never takes it, a copy without Held is scheduled as
+	// ordinary mail. Held is the Unix second at which that copy is due (MSG-5).
 	Held int64
 }
 
@@ -118,8 +119,9 @@ func (m Message) JSON() []byte {
 	}(m)))
 }
 
-// ParseMessage reads the payload of an item as a message. ok is false if the queue is not
-// a mailbox, or if the payload has other fields than a message.
+// ParseMessage reads the payload of an item as a message. ok is false if the queue is not a
+// mailbox, if the payload has a field that [Message] lacks, or if the message fails
+// [Message.Check].
 func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 	if MailboxOwner(queue) == "" || len(payload) > maxMessagePayload {
 		return m, false
@@ -163,8 +165,8 @@ func (i Item) Held() bool {
 // conversationPrefix begins the key of each answer.
 const conversationPrefix = "re:"
 
-// ConversationKey returns the key of all answers in the conversation of a message. It
-// contains the id of the first message (MSG-4).
+// ConversationKey returns the item key for an answer to message. All answers in one conversation
+// share this key, which is "re:" followed by the id of the conversation's first message (MSG-4).
 func ConversationKey(message Item) string {
 	if message.Key != nil {
 		first, found := strings.CutPrefix(*message.Key, conversationPrefix)

@@ -3,8 +3,9 @@ package inbox
 // A parked item is a dead letter of a share-one subscription: no pull delivers it until it is
 // unparked.
 
-// IsParked reports whether the item of a lease is parked at now: it was stored as parked,
-// or the last lease that the rules allow has ended (PULL-6).
+// IsParked reports whether the lease's item is a dead letter at now, which no pull delivers. That
+// is so if the lease is stored as parked, or if it has ended and was the last attempt that the
+// rules allow (PULL-6).
 func (l Lease) IsParked(rules Rules, now int64) bool {
 	ended, attempts := ParkLimits(rules, now)
 	exhausted := rules.Share == One && ended.Ended(l) && l.Attempts >= attempts

@@ -6,11 +6,13 @@ const (
 	MinMaxBytes     = 400
 )
 
-// minItemRoom is the number of bytes that a due subscription needs in addition to its longest
-// status line. If fewer are left, it waits for the next pull (PULL-10).
+// minItemRoom is how many bytes of a pull's output must be free for a subscription's items, after
+// allowing for its longest possible status line. With less room, the subscription is left for the
+// next pull (PULL-10).
 const minItemRoom = 64
 
-// Batch is what a pull prints for one binding, and the state after the commit.
+// Batch is the part of a [Plan] for one binding: what the pull prints for it, and what the pull
+// must store.
 type Batch struct {
 	Status  Status
 	Texts   []string
@@ -105,8 +107,8 @@ func NewPlanner(budget int, now int64) *Planner {
 	return &Planner{now: now, bytesLeft: budget}
 }
 
-// ItemsOnly makes the plan print status lines only together with items. Other counts
-// stay for a later pull (HOOK-5).
+// ItemsOnly makes the plan print nothing unless it delivers at least one item. The counts that a
+// status line would have reported stay stored for a later pull (HOOK-5).
 func (p *Planner) ItemsOnly() { p.itemsOnly = true }
 
 // Room reports whether the rest of the budget has space for the binding's longest
@@ -159,7 +161,8 @@ func (p *Planner) status(w Window, s selection) Status {
 			Plus(w.skipped(s)).Plus(Counts{Parked: w.Parked}),
 	}
 	hasReport := st.Delivered > 0 || st.Counts != Counts{}
-	// Unscanned items alone are no reason for a status line. Under latest they are only older ones.
+	// Unscanned items alone are no reason for a status line. Under select latest, they are never
+	// reported, because they are older than the items that were scanned.
 	reportsUnscanned := w.More && hasReport && rules.Select != Latest
 	st.More = s.stopped || reportsUnscanned
 	if st.Delivered > 0 {
@@ -200,8 +203,9 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 	return b
 }
 
-// skipped counts the items that a selection moves past without delivering them: those on which the
-// filter failed, and expired ones. Expired retries count regardless of the selection.
+// skipped counts the items that a selection moves past without delivering them: expired items, and
+// items on which the filter failed. The window's ExpiredRetries are always counted, however far the
+// selection has got.
 func (w Window) skipped(s selection) Counts {
 	return Counts{Errors: s.errors, Dropped: s.dropped + int64(len(w.ExpiredRetries))}
 }

@@ -11,8 +11,8 @@ type Item struct {
 	ExpiresAt int64   // Unix seconds; not delivered from then on; 0 means never (TIME-6)
 }
 
-// Counts has the numbers of items that were not delivered as usual since a status line last
-// reported them (PULL-7).
+// Counts has the numbers of items that were dropped, skipped or parked instead of being delivered.
+// The next status line reports these numbers, and they then start again from zero (PULL-7).
 type Counts struct {
 	Dropped int64 `json:"dropped"` // unread matching items that retention removed (RET-2)
 	Errors  int64 `json:"errors"`  // items skipped because the filter failed (PULL-2)
@@ -56,10 +56,10 @@ type Binding struct {
 	LastPull     int64 // number of the last pull that delivered; 0 for none
 	Unreported   Counts
 	LastError    string // the filter's last error under share all; empty if there is none
-	// Judged saves the progress of a scan that ran out of time. Under select latest, it is a range
-	// of ids after Position in which no item matches, while older items are still unchecked
-	// (PULL-14). Under latest per key, it covers only the items with the same key as item
-	// Position+1 (SEL-1).
+	// Judged saves the progress of a scan that ran out of time, so that the next pull can continue
+	// it. Under select latest, it is a range of ids after Position in which no item matches the
+	// filter; older items are still unchecked (PULL-14). Under latest per key, the range says
+	// nothing about items whose key differs from the key of item Position+1 (SEL-1).
 	Judged Span
 }
 
@@ -108,13 +108,14 @@ type QueueCount struct {
 	Count int64  `json:"count"`
 }
 
-// Dedupe records the item that was published with a publisher's id (PUB-3).
+// Dedupe records which item was published with a deduplication id, so that a second publish with
+// that id can be recognized as a duplicate (PUB-3).
 type Dedupe struct {
 	Queue string `json:"queue"`
 	ID    string `json:"id"` // given by the publisher
 	Item  int64  `json:"item,omitempty"`
-	// Scheduled is the number of the message while it waits for its time, and Item is 0
-	// then (TIME-5). Otherwise it is 0.
+	// Scheduled is nonzero while the message is still scheduled and has not become an item. It is
+	// then the message's [Scheduled.Number], and Item is 0 (TIME-5).
 	Scheduled int64 `json:"scheduled,omitempty"`
 	At        int64 `json:"at"` // Unix seconds
 }

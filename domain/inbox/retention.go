@@ -14,9 +14,9 @@ func DefaultRetention() Retention { return Retention{MaxItems: 10000} }
 // MaxRemoval is the largest number of items that one publish removes (RET-4).
 const MaxRemoval = 1000
 
-// Removal returns how many items a publish may remove, given how many it has stored. The result is
-// higher than stored, so that a queue over its limit shrinks, but low enough that other writers do
-// not wait long (RET-4).
+// Removal returns how many old items a publish may remove, given how many new items it has stored.
+// Up to [MaxRemoval], the result is higher than stored, so that a queue over its limit shrinks. It
+// is low enough that other writers do not wait long (RET-4).
 func Removal(stored int) int {
 	const more = 250
 	return min(stored+more, MaxRemoval)
@@ -43,13 +43,13 @@ func (r Retention) Excess(count int64) int64 {
 	return max(0, count-r.MaxItems)
 }
 
-// Hold returns the retention floor: the highest id that the count limit may remove, and at most
-// top. All bound subscribers have passed that id, and it is below the lowest open lease of each
-// share-one subscription that has subscribers (RET-1).
+// Hold returns the retention floor, which is the highest id that the limit MaxItems may remove. The
+// result is at most top. Every bound subscriber's position has reached that id. In each share-one
+// subscription that has subscribers, the id is also below all open leases (RET-1).
 //
 // A subscription without subscribers does not lower the floor (RET-3), and neither does a closed
-// session (SES-8). A subscription whose rules cannot be read is treated as both share all and share
-// one.
+// session (SES-8). If a subscription's rules cannot be read, the conditions of both share all and
+// share one apply to it.
 func Hold(readers []QueueReader, top int64) int64 {
 	for _, r := range readers {
 		r.Bindings = slices.DeleteFunc(slices.Clone(r.Bindings), func(b Binding) bool { return b.NextAt == Suspended })
@@ -120,8 +120,9 @@ func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) 
 	return losses
 }
 
-// isUnscanned reports whether a binding has not checked an item yet, so that the filter may match
-// it. Under latest per key, Judged covers only one key and so proves nothing here.
+// isUnscanned reports whether the filter has not been run on an item for binding b yet, so that the
+// item may still match. Under latest per key, b.Judged is ignored, because that range covers the
+// items of only one key.
 func (r Rules) isUnscanned(b Binding, id int64) bool {
 	return id > b.Position && (r.Select == LatestPerKey || !b.Judged.Has(id))
 }

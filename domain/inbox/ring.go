@@ -16,8 +16,8 @@ type Question struct {
 // which reader already waits for asker, or nil if there is none. The first question is from reader,
 // and the last is to asker. openQuestions returns the open questions to an agent.
 //
-// sole maps each role that only one session reads to that session. Waiting for such a role counts
-// as waiting for the session.
+// A role is a name that several sessions can share. If only one session reads a role's mail, sole
+// maps the role to that session's name, and waiting for the role counts as waiting for the session.
 func Ring(asker, reader string, sole map[string]string, openQuestions func(to string) ([]Question, error)) ([]Question, error) {
 	reader = cmp.Or(sole[reader], reader)
 	// This is a breadth-first search from asker. chains has, for each agent that was reached, the

@@ -49,10 +49,10 @@ const (
 	StartNew Start = "new"
 )
 
-// Rules are the settings of a subscription (OBJ-2). They are stored and printed in the
-// order of the fields (CMD-2). Limit 0 means no limit, and Every 0 always due. An empty
-// Filter matches everything, and an empty Template means the default form. Every and
-// Lease are in seconds.
+// Rules are the settings of a subscription (OBJ-2). They are stored and printed in the order of the
+// fields (CMD-2). A Limit of 0 means no limit. Every is the minimum time between two deliveries,
+// and 0 means that the subscription is always due. An empty Filter matches everything, and an empty
+// Template prints items in the default form. Every and Lease are in seconds.
 type Rules struct {
 	Queue       string  `json:"queue"`
 	Filter      string  `json:"filter,omitempty"`
@@ -144,9 +144,9 @@ func ParseRules(text string) (Rules, error) {
 	return r, nil
 }
 
-// RulesFor returns the Rules and Broken fields for a stored subscription to a queue. parsed and err
-// are the results of [ParseRules]. If the rules cannot be used, broken says why and only
-// rules.Queue is set (PULL-10).
+// RulesFor returns the values of [Subscription.Rules] and [Subscription.Broken] for a stored
+// subscription to queue. parsed and err are the results of [ParseRules]. If the rules cannot be
+// used, broken says why and only rules.Queue is set (PULL-10).
 func RulesFor(queue string, parsed Rules, err error) (rules Rules, broken string) {
 	switch {
 	case err != nil:

@@ -1,8 +1,8 @@
 package inbox
 
 // Scheduled is a message that is not an item yet, because its time has not come. Once it is due,
-// the next publish or pull on its queue turns it into an item with a new id, so that no position
-// can have passed it (TIME-1).
+// the next publish or pull on its queue turns it into an item. The item gets its id only then, so
+// no subscriber's position can already be beyond it (TIME-1).
 type Scheduled struct {
 	Number    int64 // for `unschedule`
 	Queue     string
@@ -15,9 +15,9 @@ type Scheduled struct {
 	ExpiresAt int64   // Unix seconds; 0 means never
 }
 
-// DueBy says which scheduled messages are due, as two limits that a store can use in a
-// query. A message is due if its At has come, or if it was delayed by a clock that ran
-// ahead (TIME-3).
+// DueBy says which scheduled messages are due, as two limits that a store can use in a query. A
+// message is due if its At has come. A Delayed message is also due if its MadeAt is too far in the
+// future, which means that the clock was wrong when it was published (TIME-3).
 type DueBy struct {
 	AtMost    int64 // due if At ≤ this
 	MadeAfter int64 // due if Delayed and MadeAt > this

@@ -29,9 +29,9 @@ func (p Place) At(first, newest int64) int64 {
 // Seek returns a subscription and its bindings after one subscriber was moved to a position and
 // made due. Acks, leases and counts do not change.
 //
-// Under share one, it moves the position that all subscribers share. It also lowers each binding's
-// own position to at most that, because those apply again after a change to share all (SUB-2,
-// SEEK-2).
+// Under share one, it moves the position that all subscribers share. It also lowers any binding's
+// own position that is beyond the new one, because the bindings' positions apply again if the
+// subscription is changed to share all (SUB-2, SEEK-2).
 func Seek(sub Subscription, bindings []Binding, subscriber string, position, now int64) (Subscription, []Binding) {
 	moved := slices.Clone(bindings)
 	shared := sub.Rules.Share == One

@@ -12,11 +12,12 @@ import (
 // (SES-9).
 const RouteWait = 24 * 60 * 60
 
-// Suspended is the NextAt of a binding whose session is closed. Such a binding keeps its
-// position, but holds back no retention (SES-8).
+// Suspended is the NextAt of a binding whose session is closed. Such a binding keeps its position,
+// but does not stop retention from removing its unread items (SES-8).
 const Suspended = -1
 
-// maxStem leaves room in a session's name for a suffix, the host and a number.
+// maxStem is the maximum length of the folder's name within a session's name. It leaves room for a
+// hash suffix, the host and a number.
 const maxStem = 32
 
 // digest returns a hash of some texts as 12 hexadecimal digits.
@@ -25,9 +26,10 @@ func digest(parts ...string) string {
 	return hex.EncodeToString(sum[:6])
 }
 
-// FolderStems returns the possible prefixes for the names of a folder's sessions, the best first.
-// The later ones are used if another folder has reserved the folder's name. identity must be unique
-// to the folder, even across machines (SES-4).
+// FolderStems returns the possible stems for the names of a folder's sessions, the preferred one
+// first. A stem is the first part of such a name, as app is of app.claude. The first stem is made
+// from name, the folder's name. The others add a hash of identity, for use if another folder has
+// reserved the first. identity must be unique to the folder, even across machines (SES-4).
 func FolderStems(name, identity string) []string {
 	stem := cmp.Or(strings.Trim(FitName(strings.ReplaceAll(name, ":", "-"), maxStem), ".-"), "work")
 	suffix := digest(identity)
@@ -49,8 +51,9 @@ const (
 	branchPrefix      = "tundish:"
 )
 
-// Reservation returns the record that reserves a stem for a folder. It takes the form of a
-// subscription without subscribers, so that every store and every export can contain it.
+// Reservation returns the record that reserves a stem, the first part of session names, for the
+// folder with the given identity (see [FolderStems]). The record takes the form of a subscription
+// without subscribers, so that every store and every export can contain it.
 func Reservation(stem, identity string) Subscription {
 	return Subscription{Name: reservationPrefix + stem, Rules: DefaultRules(reservationPrefix + digest(identity))}
 }

@@ -43,9 +43,10 @@ func CheckState(name string) error {
 	return nil
 }
 
-// Withdrawn reports whether an item is deleted when its publisher takes it back. The item stays
-// only if it has been delivered and no reader would still get it later (PUB-5). readers are those
-// whose filter matches the item. acks and leases are those on the item.
+// Withdrawn reports whether an item should be deleted when its publisher takes it back. It is
+// deleted if some subscriber would still receive it later, or if nobody can have received it yet.
+// Otherwise it stays (PUB-5). readers are the subscriptions whose filter matches the item. acks and
+// leases are the item's acks and leases.
 func Withdrawn(item int64, readers []QueueReader, acks []Ack, leases []Lease, now int64) bool {
 	for _, loss := range Losses(readers, []int64{item}, acks, leases) {
 		held := func(l Lease) bool { return l.Subscription == loss.Subscription && l.Held(now) }

@@ -7,9 +7,9 @@ type Delivery struct {
 	Matches      bool // the filter matches the item
 }
 
-// TakenFrom returns the subscription that has delivered an item to a subscriber. That is the only
-// one with a record of the item or, if none has a record, the only one whose filter matches. ok is
-// false if there is no such single subscription (ACK-1).
+// TakenFrom works out which of a subscriber's subscriptions has delivered an item. It returns the
+// subscription whose Delivery has Recorded set or, if none has, the subscription whose filter
+// matches. ok is false unless exactly one subscription fits (ACK-1).
 func TakenFrom(all []Delivery) (subscription string, ok bool) {
 	for _, taken := range []func(Delivery) bool{
 		func(d Delivery) bool { return d.Recorded },

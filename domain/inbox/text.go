@@ -30,9 +30,9 @@ func Tag(queue string, id int64) string {
 	return "[" + strings.ReplaceAll(domain.Escape(queue), "]", `\u005d`) + "#" + strconv.FormatInt(id, 10) + "]"
 }
 
-// defaultText returns the text of an item without a template: tag, key, payload (PULL-8).
-// For a message it is the sender, how to answer, and the text (MSG-3). The answer to tundish ci is
-// shown without its quotes, on one line (WATCH-10.3).
+// defaultText returns the text of an item without a template: its tag, key and payload (PULL-8). A
+// message is shown as its sender, the command to answer it, and its text (MSG-3). An answer to
+// tundish ci is a JSON string, and is shown on one line without the quotes (WATCH-10.3).
 func defaultText(item Item, limit int, program string, now int64) string {
 	if message, ok := ParseMessage(item.Queue, item.Payload); ok {
 		return messageText(item, message, program, now)
@@ -44,8 +44,9 @@ func defaultText(item Item, limit int, program string, now int64) string {
 	return tag + " " + domain.Escape(*item.Key) + " " + payload
 }
 
-// shownPayload returns the text of an answer to tundish ci, which is a string in a mailbox that
-// begins with "OWNER/NAME: ". It returns any other payload as it is.
+// shownPayload returns the payload as a pull shows it. For an answer to tundish ci, that is the
+// decoded JSON string. Such an answer is recognized as a string that is in a mailbox and begins
+// with "OWNER/NAME: ". Any other payload is returned unchanged.
 func shownPayload(item Item) []byte {
 	var text string
 	isString := bytes.HasPrefix(item.Payload, []byte(`"`)) && len(item.Payload) <= maxMessagePayload
@@ -84,9 +85,9 @@ const maxTemplateError = 200
 // rendering is nil if the rules have no template. program is how suggested commands begin, such as
 // "tundish --db /srv/t.db"; empty means "tundish".
 //
-// limit is the size of the output in bytes. Without a template, a longer text may be cut somewhere
-// after limit bytes, so that a large payload costs no more than its printable part. [Cut] returns
-// the same for that as for the whole text (PULL-9).
+// limit is the size of the pull's output in bytes. Without a template, a longer text may be cut
+// somewhere after limit bytes, to avoid formatting the part of a large payload that cannot be
+// printed. [Cut] gives the same result for the shortened text as for the whole text (PULL-9).
 func ItemText(item Item, consume Consume, rendering *Rendering, limit int, program string) string {
 	return ItemTextAt(item, consume, rendering, limit, program, item.CreatedAt)
 }

@@ -39,8 +39,9 @@ func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 // WatchQueue is the queue to which the GitHub poller, tundish watch, publishes.
 const WatchQueue = "github-watch"
 
-// Wakes reports whether an item should wake an idle session, which costs a request to a model. Only
-// the poller's items can opt out, with "wake":false. They arrive with the next delivery (WAKE-8).
+// Wakes reports whether an item should wake an idle session, which costs a request to a model. It
+// is false only for an item in [WatchQueue] whose payload has "wake":false. The session gets such
+// an item with its next delivery (WAKE-8).
 func (i Item) Wakes() bool {
 	news := struct {
 		Wake bool `json:"wake"`

@@ -8,14 +8,14 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// When is a time that a user has given: a number of seconds from now, or a fixed time.
-// The zero When is none.
+// When is a time that a user has given: a number of seconds from now, or a fixed time. The zero
+// When means that no time was given.
 type When struct {
 	In int64 // seconds; 0 if At is set
 	At int64 // Unix seconds; 0 if In is set
 }
 
-// From returns the Unix time that is meant at now, or 0 for none.
+// From converts w to Unix seconds, counting In from now. It returns 0 for the zero When.
 func (w When) From(now int64) int64 {
 	if w.In > 0 {
 		return now + w.In

@@ -48,13 +48,14 @@ type Window struct {
 	Retries        []Retry       // items with ended leases and attempts left, the lowest first
 	ExpiredRetries []int64       // expired items with such leases: they count as dropped, and their leases are deleted (TIME-7)
 	Items          []ScannedItem // unread items in scan order: ascending, or descending for latest
-	// Through is the position after all of Items: the last of them, or the newest item
-	// of the queue if the scan reached its end. For latest, it is the newest id that
-	// was scanned.
+	// Through is the position that the binding reaches if all of Items are dealt with. It is the id
+	// of the last of them, or the newest id in the queue if the scan reached the queue's end. Under
+	// select latest, it is the newest id that was scanned.
 	Through int64
-	// Judged is the progress to save in [Binding.Judged]. Under select latest, it is the range down
-	// from Through in which this pull or earlier ones have checked every item. Under latest per
-	// key, it refers to the key of the item after Through.
+	// Judged is the progress to save in [Binding.Judged]. Under select latest, it is the range of
+	// ids that ends at Through and in which this pull or earlier pulls have checked every item.
+	// Under latest per key, the range applies only to items with the same key as the first item
+	// after Through.
 	Judged Span
 	// More says that the window does not have all unread items or retries.
 	More    bool
@@ -89,7 +90,8 @@ func (w Window) isClaimed(it ScannedItem) bool {
 	return it.Claimed && w.Bound.Subscription.Rules.Share == One
 }
 
-// selection is what a window delivers within its limit and the space.
+// selection is what a pull takes from one window, within the limit on items and the bytes that are
+// left in the output.
 type selection struct {
 	retries  []Retry
 	items    []ScannedItem
@@ -159,8 +161,9 @@ func (w Window) showCommand(id int64, text string) string {
 	return command
 }
 
-// MostItems returns how many items the window may deliver; 0 means no limit. Under select latest,
-// it ignores w.Limit, because the items that a lower limit left out would never be delivered.
+// MostItems returns how many items the window may deliver; 0 means no limit. Normally that is the
+// stricter of w.Limit and the rules' Limit. Under select latest, w.Limit is ignored, because the
+// position would move past the items that it left out, and they would never be delivered.
 func (w Window) MostItems() int64 {
 	rules := w.Bound.Subscription.Rules
 	rulesAreStricter := rules.Limit > 0 && rules.Limit < w.Limit
@@ -184,9 +187,9 @@ func (w Window) take(left int, first bool) selection {
 	return s
 }
 
-// checkedSpanAfter returns the value of Binding.Judged under latest per key, for a binding that
-// moves to position. A checked range is valid only for the item directly after the position
-// (SEL-1).
+// checkedSpanAfter returns the new value of Binding.Judged under latest per key, for a binding that
+// moves to position. A checked range applies to the key of the item directly after a position, so
+// it is kept only if it was computed for this position (SEL-1).
 func (w Window) checkedSpanAfter(position int64) Span {
 	switch position {
 	case w.Through:

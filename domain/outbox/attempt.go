@@ -1,10 +1,11 @@
 package outbox
 
-// withNextAttemptNo returns a pending entry with AttemptNo set for its next send. Only a send that
-// has certainly failed uses up its number; a send during an outage does not (OUT-13.1).
+// withNextAttemptNo returns a pending entry with AttemptNo set for its next send. The number
+// advances only after a definitive failure. After a transient failure, when the receiver was
+// unavailable, the same number is used again (OUT-13.1).
 //
-// Earlier releases also stored a transient failure in FailedNo. If Attempts counts no failure, the
-// last number belongs to such a transient failure, and is used again.
+// Earlier releases also stored a transient failure in FailedNo. If Attempts is 0, FailedNo must
+// stem from such a transient failure, so that number is used again too.
 func (e Entry) withNextAttemptNo() Entry {
 	switch {
 	case e.AttemptNo > e.FailedNo: // the last number is not used up
@@ -16,13 +17,15 @@ func (e Entry) withNextAttemptNo() Entry {
 	return e
 }
 
-// Earlier queries the ledger, through ask, about the attempt numbers that an earlier release may
-// have used up during an outage. The receiver may have admitted any of them (OUT-14.5). It makes no
-// query if the entry's counts account for all of its numbers.
+// Earlier checks whether the receiver has accepted an earlier attempt to send the entry. Older
+// releases of tundish advanced the attempt number even while the receiver was unavailable, and the
+// receiver may have admitted any of those attempts (OUT-14.5). Earlier calls ask to query the
+// ledger about each such number. It makes no query if the counted failures explain all the numbers
+// used.
 //
-// It returns the first answer that speaks against another send, with its meaning: Delivered,
-// PriorPending, or TransientOutcome if the query failed. If there is no such answer, the outcome is
-// Definitive.
+// It stops at the first answer that makes another send unsafe, and returns it with an outcome:
+// Delivered if the attempt was admitted, PriorPending if the receiver is still deciding, or
+// TransientOutcome if the query failed. If there is no such answer, the outcome is Definitive.
 //
 // Only the worker of package app/outbox needs this method. It stays exported because it was
 // released.

@@ -46,8 +46,9 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 }
 
 // mustVerifyFirst reports whether the entry's last send must be verified before the entry is sent
-// again. An entry from a restored backup is sent anyway if there is neither a verifier nor a
-// ledger, because a person has chosen to unpark it.
+// again. An entry from a restored backup may have been sent since the backup was made. If its route
+// has neither a verifier nor a ledger to check that, it is sent without verification, because a
+// person has chosen to unpark it.
 func (p Policy) mustVerifyFirst(e Entry) bool {
 	if !e.inDoubt() || p.canResendUnverified(e) {
 		return false

@@ -53,7 +53,7 @@ type Entry struct {
 	Status         string    `json:"status"`
 	Reason         string    `json:"reason,omitempty"`    // why it is parked or in error
 	LastError      string    `json:"lastError,omitempty"` // at most MaxErrorBytes, in one line
-	Unknown        bool      `json:"unknown,omitempty"`   // the last send may or may not have arrived; on a pending entry, it marks a restored backup
+	Unknown        bool      `json:"unknown,omitempty"`   // the last send may or may not have arrived; a pending entry has it only after a backup was restored
 	Attempts       int       `json:"attempts"`            // failed sends since the last retry
 	AttemptNo      int       `json:"attemptNo"`           // the number of the last send; never decreases
 	FailedNo       int       `json:"failedNo,omitempty"`  // number of the last send that has certainly failed
@@ -144,8 +144,8 @@ func (e Entry) Readable() Entry {
 	return e
 }
 
-// Stage returns the entry's status, looking through parking: for a parked entry, it returns
-// ParkedFrom.
+// Stage returns the entry's status as if its workspace were not parked. For a parked entry that is
+// ParkedFrom, and for any other it is Status.
 func (e Entry) Stage() string {
 	if e.Status == StatusParked {
 		return e.ParkedFrom
@@ -153,12 +153,13 @@ func (e Entry) Stage() string {
 	return e.Status
 }
 
-// Sending reports whether the entry is marked as being sent. An unreadable entry never is, because
-// its token would block the lane forever.
+// Sending reports whether the entry is marked as being sent, which means that it has a SendToken.
+// It is always false for an unreadable entry, whose token would otherwise block the lane forever.
 func (e Entry) Sending() bool { return e.SendToken != "" && e.Status != StatusUnreadable }
 
-// Interrupted reports whether the entry has a send that must be recovered, provided that its lane
-// has no lease. It is false for a parked entry, which is recovered after it is unparked.
+// Interrupted reports whether the entry has a send whose outcome was never stored. Call it only if
+// the entry's lane has no lease: the send's worker is then gone, and the event [Recovered] must be
+// applied. It is false for a parked entry, which is recovered after it is unparked.
 func (e Entry) Interrupted() bool {
 	return e.SendToken != "" && (e.Status == StatusDelivering || e.Status == StatusVerifying)
 }

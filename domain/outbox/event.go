@@ -7,9 +7,9 @@ type Event interface{ event() }
 
 // The events.
 type (
-	// StageOut is the start of a send. The entry must be due. It is pending, or repeats an attempt
-	// that the receiver was still deciding about. For an idempotent receiver, it may also repeat an
-	// attempt with an unknown outcome.
+	// StageOut is the start of a send. The entry must be due. Usually it is pending. The send may
+	// also repeat an attempt that the receiver was still deciding about or, if the receiver ignores
+	// duplicates, an attempt with an unknown outcome.
 	StageOut struct {
 		Token     string // of the lane's lease
 		Deliverer string // kind of the deliverer
@@ -31,8 +31,9 @@ type (
 		Verdict    Verdict
 		Err        string
 		NoVerifier bool // there is no verifier, and Verdict has no meaning
-		// Moved says that the last send went to another receiver, so VerdictAbsent proves nothing.
-		// Only the worker of package app/outbox needs it. It stays exported because it was released.
+		// Moved says that the route's receiver has changed since the last send, so VerdictAbsent
+		// from the new receiver proves nothing. Only the worker of package app/outbox needs this
+		// field. It stays exported because it was released.
 		Moved  bool
 		Ledger *Ledger // as in Settled
 	}
@@ -41,7 +42,8 @@ type (
 		Resend bool // send it even if its outcome is unknown
 		Ask    bool // refuse with NeedsConfirmation if the outcome is unknown and nothing can verify it
 	}
-	// Swept carries the ledger's answers about an entry in error, from a sweep.
+	// Swept carries the ledger's answers about an entry in error. It comes from a sweep, the
+	// worker's periodic recheck of such entries.
 	Swept struct{ Ledger Ledger }
 	// Reached reports that the receiver is reachable again.
 	Reached struct{}

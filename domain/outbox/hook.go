@@ -2,7 +2,9 @@ package outbox
 
 import "time"
 
-// HookLength is how long a worker's claim on a delivered hook lasts unless it is renewed.
+// HookLength is how long a worker's claim on a delivered hook lasts unless it is renewed. The
+// delivered hook is the callback that runs after an entry was delivered, and the claim keeps other
+// workers from running it at the same time.
 func (c Config) HookLength() time.Duration { return max(c.LeaseTTL, 2*c.BookkeepingTimeout) }
 
 // HookTakeoverDelay is how long another worker's claim on a hook must stay unchanged before this
@@ -13,11 +15,13 @@ func (c Config) HookTakeoverDelay() time.Duration { return c.HookLength() / 3 }
 // failed hook, or extend a claim on one.
 func (c Config) LongestHookDelay() time.Duration { return max(c.MaxBackoff, c.HookLength()) }
 
-// HookDue reports whether the time has come to run a delivered hook. Until is the end of owner's
-// claim, or the time of the next run if owner is empty.
+// HookDue reports whether the time has come to run an entry's delivered hook. owner is the worker
+// that has claimed the hook, and until is the end of that claim. If owner is empty, until is the
+// time of the next run.
 //
-// An until that is impossibly far away means that the clock has gone back, so the hook is due then
-// too. The owner of a claim may have another Config, so a claim may be as far away as LongestDelay.
+// If until is further away than a worker could have set it, the clock has gone back, and the hook
+// is due too. For an unclaimed hook, that bound is LongestHookDelay. For a claim it is at least
+// LongestDelay, because the owner may have another Config.
 func (c Config) HookDue(owner string, until, now time.Time) bool {
 	longest := c.LongestHookDelay()
 	if owner != "" {

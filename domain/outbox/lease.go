@@ -14,9 +14,10 @@ type Lease struct {
 	EntryID  string // of the entry that is being sent or verified
 }
 
-// Expired reports whether the lease has ended by the wall clock. A lease that ends later than a new
-// one would also counts as expired: the clock has gone back, and a dead worker must not keep its
-// lane until it catches up. Expiry alone does not free a lane; see [Config.Observe].
+// Expired reports whether the lease has ended by the wall clock. A lease also counts as expired if
+// its Until is more than its Length away. The clock has then gone back, and a dead worker must not
+// keep its lane until the clock catches up. Expiry alone does not free a lane; see
+// [Config.Observe].
 func (l Lease) Expired(now time.Time) bool {
 	return !now.Before(l.Until) || l.Until.Sub(now) > l.Length
 }

@@ -18,8 +18,8 @@ type Answer struct {
 	Failed bool   // the query itself failed
 }
 
-// Ledger holds the answers about two attempts of an entry: Last is about FailedNo, and Next is
-// about FailedNo + 1.
+// Ledger holds the ledger's answers about two attempts of an entry. Last is about the attempt with
+// the number Entry.FailedNo, and Next is about the attempt after that.
 type Ledger struct{ Last, Next Answer }
 
 // state returns State with the prefix LEDGER_STATE_, which a ledger may leave out.
@@ -63,8 +63,8 @@ func (l Ledger) notDelivered() bool { return l.Last.notDelivered() && l.Next.not
 // undecided reports whether the receiver is still deciding about one of the two attempts.
 func (l Ledger) undecided() bool { return l.Last.undecided() || l.Next.undecided() }
 
-// Indeterminate reports whether a query failed whose answer was needed. The answer about Next is
-// not needed if Last was admitted.
+// Indeterminate reports whether a failed query leaves it open whether the receiver has the entry. A
+// failed query about Next does not matter if Last was admitted.
 func (l Ledger) Indeterminate() bool {
 	return l.Last.Failed || !l.Last.admitted() && l.Next.Failed
 }

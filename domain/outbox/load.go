@@ -9,10 +9,11 @@ type Load struct {
 	workspaces, routes map[string]int
 }
 
-// Admits reports whether the worker may take another lane of a workspace and route (OUT-3). Of the
-// MaxInFlight slots, one workspace or route may use up to three times as many as remain free. So a
-// receiver that hangs gets 192 of the 256 slots, and the rest stay free for others. An empty route
-// has no limit.
+// Admits reports whether the worker may take another lane of a workspace and route (OUT-3). Each
+// lane uses one of MaxInFlight slots. A workspace or route gets another slot only while it has
+// fewer than three times the number of free slots. So a receiver that hangs gets at most 192 of the
+// 256 slots, and the rest stay free for others. The limit by route does not apply if route is
+// empty.
 func (l *Load) Admits(workspace, route string) bool {
 	limit := 3 * (MaxInFlight - l.total)
 	return l.workspaces[workspace] < limit && (route == "" || l.routes[route] < limit)

@@ -41,8 +41,8 @@ func (p Policy) onReached(e Entry) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
-// asNeverSent makes an entry from a backup an ordinary pending one, once it is certain that the
-// receiver does not have it. This counts as no failure.
+// asNeverSent turns an entry from a restored backup into an ordinary pending entry. Call it once it
+// is certain that the receiver does not have the entry. No failed attempt is counted.
 func (e Entry) asNeverSent() Entry {
 	e.Unknown, e.VerifyAttempts = false, 0
 	setStage(&e, StatusPending, time.Time{})

@@ -113,8 +113,9 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 }
 
 // countTransientFailure records a send that did not reach the receiver, and schedules the next one.
-// If the receiver was still deciding about this attempt, it may have admitted it since, so the
-// attempt stays open. For before and e, see giveUp.
+// If the receiver was still deciding about this attempt earlier, it may have admitted the entry
+// since. The entry then stays in StatusDelivering, so that the same attempt is repeated. For before
+// and e, see giveUp.
 func (p Policy) countTransientFailure(before, e Entry, minPause time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	attemptOpen := !e.PriorSince.IsZero()
 	e.TransientFails++
@@ -177,11 +178,12 @@ func (p Policy) countInconclusive(before, e Entry, minPause time.Duration, ledge
 	return e, Store, nil
 }
 
-// giveUp moves an entry to error. If the route has a ledger, that is queried first: an admitted
-// entry is finished instead, and an undecided one keeps waiting.
+// giveUp moves an entry to error. If the route has a ledger, the ledger is queried first. If it
+// shows that the receiver has admitted the entry, the entry is finished instead. If the receiver is
+// still deciding, the entry keeps waiting.
 //
-// The entry e has the latest failure counted, and before is the same entry without it. If the
-// ledger shows that the send has not failed after all, giveUp continues from before.
+// e is the entry with the latest failure counted, and before is the entry without that failure. If
+// the ledger shows that the send has not failed after all, giveUp continues from before.
 func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	if p.Ledgered {
 		switch {
@@ -217,8 +219,8 @@ func (p Policy) onRecovered(e Entry) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
-// receiverChangedText is the LastError of an entry whose route got another receiver while a send
-// was open.
+// receiverChangedText is the LastError of an entry whose route was changed to another receiver
+// while the outcome of its last send was still unknown.
 const receiverChangedText = "the last send went to another receiver, which may have the prompt; restore that route, or dismiss or resend the prompt"
 
 // onVerified records the verdict on an entry whose outcome is unknown.
