@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// requestStays ends a notice, after which the request remains open.
+// requestStays is the last sentence of a notice, which is an interim answer that leaves the request
+// open.
 const requestStays = " You will get mail when there is a result, so do not ask again."
 
 func (r Request) place() string {

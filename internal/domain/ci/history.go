@@ -47,7 +47,7 @@ func (h History) AfterPoll(look forge.Look) History {
 }
 
 // IsFromEarlierRelease reports whether the history was last stored by the poller of an earlier
-// release.
+// release of tundish, which stores no Names.
 func (h History) IsFromEarlierRelease() bool { return len(h.Groups) > 0 && len(h.Names) == 0 }
 
 // PreviousGroups maps each group in EarlierGroups to its name.
@@ -68,8 +68,9 @@ func (h History) AfterMail(look forge.Look, mail []forge.Mail) History {
 	return h
 }
 
-// fingerprint returns a hash that changes when a check starts or ends. It must stay as earlier
-// releases compute it, so that their pollers and ours can serve the same request.
+// fingerprint returns a hash that changes when a check starts or ends. The algorithm must not
+// change: the poller of an earlier release may work on the same stored request, and must compute
+// the same hash.
 func fingerprint(checks []forge.Check) string {
 	var sum uint64
 	for _, c := range checks {

@@ -14,8 +14,9 @@ import (
 const overdueSeconds = 3600
 
 // A forge never announces that no further check will start. So a result counts as final only once
-// the checks have been unchanged for one quiet period, Facts.QuietSeconds. These are the numbers of
-// periods to wait instead while the commit has not arrived, and while an expected check is missing.
+// the checks have been unchanged for one quiet period, Facts.QuietSeconds. Two cases wait for more
+// periods: periodsAwaitingPush applies while the requested commit is not the branch's head on the
+// forge, and PeriodsAwaitingChecks while an expected check has not appeared.
 const (
 	periodsAwaitingPush   = 2
 	PeriodsAwaitingChecks = 5
@@ -54,8 +55,9 @@ type Answer struct {
 }
 
 // hasNewPush reports whether the session has pushed another commit since it made the request. Times
-// are rounded to seconds. So if the requested commit was not pushed yet, a margin keeps the push
-// just before the request from counting as a newer one.
+// have whole seconds, so a push just before the request can look simultaneous with it. If the
+// requested commit has not been pushed yet, such a push is of an older commit, so only a push more
+// than a second after the request counts.
 func (r Request) hasNewPush(f Facts) bool {
 	isLater := f.PushedAt >= r.AskedAt
 	if r.Unpushed && r.LastState == verdict.None {
@@ -102,7 +104,8 @@ func (r Request) Renew(f Facts, wasRead bool) (next Request, keep bool) {
 }
 
 // Next returns the request after one round of the poller, and the answer that is now due, or nil.
-// The caller must withdraw the previous notice if there is an answer, or if Sent has been cleared.
+// The caller must withdraw the mail that r.Sent refers to if Next returns an answer, or if the
+// returned request has an empty Sent.
 func (r Request) Next(f Facts) (Request, *Answer) {
 	switch {
 	case r.AnswerKey != "":
@@ -150,7 +153,7 @@ func (r Request) observe(f Facts) Request {
 	return r
 }
 
-// nextWithoutHead is the part of Next for a commit that is not the branch's head.
+// nextWithoutHead continues [Request.Next] if the requested commit is not the branch's head.
 func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if r.Merge.Pull != 0 {
 		r.AnswerKey, r.Done = answeredMerged, true
@@ -163,7 +166,7 @@ func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer)
 	return r, r.notHeadAnswer(f.Look.Head)
 }
 
-// nextAtHead is the part of Next for a commit that is the branch's head.
+// nextAtHead continues [Request.Next] if the requested commit is the branch's head.
 func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if !f.Verdict.IsFinished() {
 		if r.OverdueReported || f.Look.Time-r.FirstPolledAt < overdueSeconds {
@@ -208,8 +211,9 @@ func mergeOf(commit string, pulls []forge.Pull) (merge Merge) {
 	return merge
 }
 
-// answerKey returns a short text that changes when an answer with the verdict v is no longer true.
-// It stays the same if one more check succeeds beside a failure.
+// answerKey returns a short summary of v for Request.AnswerKey. If a later verdict has another key,
+// the answer that was sent is out of date. The key covers the state and the failed, waiting and
+// cancelled checks, so it stays the same if one more check succeeds after a failure.
 func answerKey(v verdict.Verdict) string {
 	sum := fnv.New64a()
 	for _, names := range [][]string{v.AllFailed(), v.Waiting, v.Cancelled} {

@@ -18,8 +18,8 @@ const Lifetime = 7 * 24 * time.Hour
 type Branch struct{ Host, Repo, Branch string }
 
 // Request is a session's request for the verdict of a commit. It is stored in the database, which a
-// sandboxed command can write to. Its Branch is therefore untrusted, and only selects among the
-// branches that are polled anyway.
+// sandboxed command can write to. Its Branch is therefore untrusted: it can refer to a branch that
+// is polled already, but never causes another branch to be polled.
 //
 // A request is open until it gets its final answer. It is kept after that, so that an outdated
 // answer can be withdrawn, and the request reopened for a rerun or for the session's next push.
@@ -82,9 +82,9 @@ func Decode(data []byte) (r Request, ok bool) {
 	return r, err == nil
 }
 
-// Restore undoes the loss of fields that occurs when the poller of an earlier release stores a
-// request. last is the request as this process last stored it. Restore returns last if r is a
-// stripped copy of it, and otherwise r.
+// Restore recovers the fields that the poller of an earlier release drops when it stores a request.
+// r is the request as it is stored now, and last is the request as this process last stored it.
+// Restore returns last if r is the same open request without those fields, and otherwise r.
 func (r Request) Restore(last Request) Request {
 	isFromEarlierRelease := r.Fingerprint != "" && r.FirstPolledAt == 0 && r.Sent.Item == 0
 	isSameRequest := last.AskedAt == r.AskedAt && last.Commit == r.Commit

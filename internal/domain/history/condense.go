@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// noticeDelay is how long after a wake-up its notice may reach the session.
+// noticeDelay is the longest expected time between a wake-up and the arrival of its notice, the
+// waiter's request that the host start a turn.
 const noticeDelay = time.Minute
 
 // Condense merges the entries that describe the same thing (LOG-1.4). The event file is
@@ -44,8 +45,8 @@ func Condense(entries []Entry) []Entry {
 	return condensed
 }
 
-// creditedTo returns the push e with the agent and the reason of a later entry for the same commit.
-// If e's own session was seen to make the push, it returns e unchanged.
+// creditedTo merges two entries for a push of the same commit. If no session was seen to make the
+// push e, the result has the agent and the reason of the later entry. Otherwise it is e unchanged.
 func (e Entry) creditedTo(later Entry) Entry {
 	if e.Reason == Indirect {
 		e.Agent, e.Reason = later.Agent, later.Reason
@@ -53,16 +54,18 @@ func (e Entry) creditedTo(later Entry) Entry {
 	return e
 }
 
-// wasFor reports whether the wake-up e was for the mail of a Held entry. Mail stays unread until the
-// notice arrives, and in that moment the waiter finds it blocked by its own wake-up. A waiter that
-// prints the mail ends, so a slow sender finds none.
+// wasFor reports whether the entry held is only a side effect of the wake-up e, and so should not
+// be shown. This happens in two ways. Mail stays unread until the wake-up's notice reaches the
+// host, and meanwhile the waiter records it as blocked. And a waiter that prints the mail then
+// exits, so a slow sender records that no waiter is running.
 func (e Entry) wasFor(held Entry) bool {
 	isOwnEffect := slices.Contains([]string{heldBatched, heldBusy, heldRateLimit, heldNoWaiter}, held.Reason)
 	return isOwnEffect && len(held.Items) > 0 && slices.Equal(held.Items, e.Items) && held.At.Sub(e.At) < noticeDelay
 }
 
-// ledTo reports whether the wake-up e caused a delivery. A wake-up by a notice records only the
-// first item, and a session that is in a turn gets the notice late.
+// ledTo reports whether the wake-up e caused a delivery. Only e's first item is compared, because a
+// wake-up by a notice records no others. The delivery may come up to noticeDelay later, because a
+// session that is in a turn gets the notice late.
 func (e Entry) ledTo(delivery Entry) bool {
 	return len(e.Items) > 0 && slices.Contains(delivery.Items, e.Items[0]) && delivery.At.Sub(e.At) < noticeDelay
 }

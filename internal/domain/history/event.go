@@ -21,8 +21,8 @@ const (
 	News       Kind = "news"        // the poller has published Items, whose kind is Reason, such as "conflict"
 	Woken      Kind = "woken"       // the mail in Items has woken a session
 	Delivered  Kind = "delivered"   // a hook has given Items to a session, at the occasion in Reason
-	Held       Kind = "held"        // mail waits for Reason, perhaps with Detail and Until
-	TurnFailed Kind = "turn_failed" // the error in Reason has ended a turn, perhaps with Detail and Until
+	Held       Kind = "held"        // mail could not wake a session because of Reason; Detail and Until may be set
+	TurnFailed Kind = "turn_failed" // the error in Reason has ended a turn; Detail and Until may be set
 	Paused     Kind = "paused"      // the user has stopped wake-ups, of all sessions if Agent is empty
 	Unpaused   Kind = "unpaused"    // the user has lifted the pause
 	Notified   Kind = "notified"    // the user was notified of Reason
@@ -42,8 +42,9 @@ const (
 	WithNotice = "notice"      // a waiter sent the notice, so the delivery belongs to a wake-up
 )
 
-// The reasons of Held that a wake-up can cause by itself. They repeat values of session.Reason,
-// which this layer may not import, so a test compares the two.
+// These are the reasons of Held that can be a side effect of a wake-up; see Entry.wasFor. They are
+// copies of values of session.Reason, because this package may not import that one. A test checks
+// that they are equal.
 const (
 	heldBatched   = "batched"
 	heldBusy      = "busy"
@@ -51,8 +52,8 @@ const (
 	heldNoWaiter  = "no waiter"
 )
 
-// Indirect is the reason of a push that no git push of the session was seen to make. The user, a
-// script or a call in the background may have made it.
+// Indirect is the Reason of a Pushed event if the session was not seen running git push at that
+// time. The user, a script or a background command may have made the push.
 const Indirect = "indirect"
 
 // ByInit is the reason of Paused and Unpaused if init has turned waking off or on.
@@ -61,8 +62,8 @@ const ByInit = "init"
 // Answer is the reason of News that answers a request of tundish ci.
 const Answer = "answer"
 
-// FoundClosed is the reason of Closed if the host ended without a hook, at some time before the
-// event.
+// FoundClosed is the Reason of a Closed event if the host exited without running a hook. The event
+// has the time at which that was noticed, and the session ended some time before.
 const FoundClosed = "found closed"
 
 // Event is one line of the history. Fields that do not apply to its kind are empty. A stored event

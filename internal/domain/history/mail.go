@@ -32,7 +32,8 @@ const (
 	checksPassed = "passed"
 )
 
-// OfNews returns the event for one item of the poller. The caller fills in the branch.
+// OfNews returns the event for an item that the poller has published. newsKind is the field "kind"
+// of the item's payload. The caller fills in the branch.
 func OfNews(id int64, newsKind string) Event {
 	event := Event{Kind: News, Items: []int64{id}, Reason: newsKind}
 	switch newsKind {

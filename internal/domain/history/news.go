@@ -53,7 +53,8 @@ func (e Entry) newsFacts() string {
 	return "the checks " + place + " ended without a failure, but also without a complete pass" + e.caveat()
 }
 
-// caveat returns the Detail of a verdict other than a failure, which is in tundish's own words.
+// caveat returns Detail in parentheses, or "" if it is empty. It is for verdicts other than a
+// failure, whose Detail needs no quoting because tundish wrote it.
 func (e Entry) caveat() string {
 	if e.Detail == "" {
 		return ""

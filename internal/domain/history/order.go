@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// Merge combines the entries of the event file with those of the inbox, the oldest first. The inbox
-// stores only whole seconds. Within its second, an item is placed as late as possible: just before
-// the first stored event that mentions it or a later item, or that closes its sender (LOG-5).
+// Merge combines the entries of the event file, stored, with the entries of the inbox, items. The
+// result has the oldest first. The inbox stores only whole seconds, so an item is placed as late as
+// possible within its second. It goes before the first stored event that mentions this item or a
+// later one, or that records the closing of the sender's session (LOG-5).
 func Merge(stored, items []Entry) []Entry {
 	stored = slices.SortedStableFunc(slices.Values(stored), func(a, b Entry) int { return a.At.Compare(b.At) })
 	items = slices.SortedFunc(slices.Values(items), func(a, b Entry) int {
@@ -33,8 +34,9 @@ func (e Entry) precedes(stored Entry) bool {
 	return senderCloses || slices.ContainsFunc(stored.Items, func(id int64) bool { return id >= e.Items[0] })
 }
 
-// Newest returns the last limit entries of an ordered list, or all if limit is 0. It adds the other
-// entries of the oldest second, so that the previous page can be requested by time.
+// Newest returns the last limit entries of an ordered list, or all if limit is 0. It returns more
+// if the cut would separate entries of the same second, so that a caller can request the previous
+// page by time without missing any.
 func Newest(entries []Entry, limit int) []Entry {
 	if limit <= 0 || len(entries) <= limit {
 		return entries

@@ -17,7 +17,8 @@ const (
 
 	maxGistBytes = 160
 
-	// failedTurnWords names the mail of a wake-up or a delivery without items, which is a repeat.
+	// failedTurnWords describes the mail of a Woken or Delivered event that lists no items. Such an
+	// event means that the mail of a failed turn was delivered again.
 	failedTurnWords = "the mail of its failed turn"
 )
 
@@ -198,8 +199,8 @@ func (e Entry) until(words string) string {
 	return words + end.Format("Jan 2 15:04")
 }
 
-// gist quotes a text on one line. Of a long one it keeps both ends, since a message often closes
-// with its question, and a log with its error.
+// gist quotes a text on one line. A long text is shortened in the middle, because a message often
+// ends with its question, and a log with its error.
 func gist(text string) string {
 	text = strings.Join(strings.Fields(domain.StripANSI(text)), " ")
 	if len(text) > maxGistBytes {

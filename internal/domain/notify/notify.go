@@ -14,7 +14,7 @@ const (
 	// Pause is the number of seconds between notifications once a burst is used up.
 	Pause = 60
 
-	newsSeconds    = 3600          // seconds for which a message is news
+	newsSeconds    = 3600          // a message older than this causes no notification; see IsNews
 	onceSeconds    = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
 	flickerSeconds = 3600          // seconds for which an entry with Flickers is remembered
 
@@ -22,25 +22,26 @@ const (
 	// wait is four times as long as the previous one.
 	firstRetry   = 15
 	longestRetry = 1800
-	// quickRetries is the number of retries for which the notifier keeps running after the last
-	// session has closed. Together they take five minutes.
+	// quickRetries is how many retries the notifier process stays alive for after the last session
+	// has closed. Together they take five minutes.
 	quickRetries = 3
 )
 
-// Entry is something that needs the user's attention.
+// Entry is something that needs the user's attention. The caller passes the current list of entries
+// to each call of [Memory.Next].
 type Entry struct {
 	Key  string // identifies the entry for as long as it is listed
 	Text string
-	Sent int64 // for a message that blocks no agent, the Unix second of its sending; else 0
+	Sent int64 // when a message was sent, in Unix seconds, if no agent is waiting on it; otherwise 0
 	Once bool  // the entry is not notified again if it returns to the list within onceSeconds
 	// Flickers is set if the entry can leave the list and return although nothing new has happened.
 	// It is new again only after it has stayed away for about flickerSeconds.
 	Flickers bool
 
-	Agent, Topic string // for the history, which has no text of mail
+	Agent, Topic string // recorded in the history in place of Text, because the history stores no mail
 }
 
-// Notification is one run of the command.
+// Notification is one run of the user's notification command.
 type Notification struct {
 	Text    string
 	Entries []Entry // the entry that Text describes, followed by those that it only counts
@@ -68,9 +69,9 @@ func (m Memory) Equal(other Memory) bool {
 }
 
 // Next returns the updated memory, and the notifications for the entries that are new or due for a
-// retry. If the rate limit allows too few notifications, the last one counts the remaining entries.
-// If it allows none, the entries stay due. No text begins with a character that a program could
-// mistake for an option or a file.
+// retry. If the rate limit allows fewer notifications than there are such entries, the last
+// notification ends with "(and N more)". If it allows none, the entries stay due. Each text begins
+// with "tundish: ", so that no program mistakes it for an option or a file name.
 func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Notification) {
 	next := m.withoutExpired(now)
 
@@ -120,8 +121,9 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	return next, condense(due, allowed)
 }
 
-// withoutExpired returns a copy with only what must be remembered even of entries that are no longer
-// listed. That includes recent messages, because the user may open one again.
+// withoutExpired returns a copy of m with only the records that must be kept whether or not their
+// entries are still listed. That includes the records of recent messages, because a message returns
+// to the list if the user opens it again.
 func (m Memory) withoutExpired(now int64) Memory {
 	kept := Memory{
 		Notified:    maps.Collect(maps.All(m.Notified)),
@@ -172,6 +174,7 @@ func (m Memory) RetriesSoon() bool {
 	return false
 }
 
-// IsNews reports whether a message that blocks nobody is recent enough for a notification. Both times
-// are Unix seconds, and may come from different clocks.
+// IsNews reports whether a message is recent enough for a notification. This age limit applies only
+// to messages that no agent is waiting on. Both times are Unix seconds, and may come from different
+// clocks.
 func IsNews(sent, now int64) bool { return max(now-sent, sent-now) < newsSeconds }

@@ -1,6 +1,7 @@
-// Package optimistic describes a publish that a server can store in one round trip. The request,
-// [Publish], lists the conditions under which no rule has anything to do except insert the item,
-// and the server checks them in the same statement (PG-6.6).
+// Package optimistic describes a publish that a database server can store in one round trip. Most
+// publishes only insert an item, with no retention or other work to do. [Publish] lists the
+// conditions for that, and the server checks them in the same statement that inserts the item
+// (PG-6.6).
 package optimistic
 
 import "github.com/tundish-go/tundish/domain/inbox"

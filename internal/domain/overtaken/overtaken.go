@@ -37,13 +37,15 @@ func (w Window) From(failure inbox.Item) Window {
 // Overtaken reports whether one of the items in the window makes its failure stale.
 func (w Window) Overtaken() bool { return slices.ContainsFunc(w.events[1:], w.overtakes) }
 
-// Missing returns which items the window lacks: up to count items after the id after.
+// Missing returns which items the caller must still load and pass to [Window.With]: up to count
+// items of the queue, with ids greater than after.
 func (w Window) Missing() (after int64, count int) {
 	return w.events[len(w.events)-1].id, Reach + 1 - len(w.events)
 }
 
 // With returns the window extended by the next item of the queue, and whether that item makes the
-// failure stale. As with append, w must not be extended again.
+// failure stale. As with append, the result may share memory with w, so call With again only on the
+// result.
 func (w Window) With(next inbox.Item) (extended Window, overtaken bool) {
 	w = w.add(next)
 	return w, w.overtakes(w.events[len(w.events)-1])

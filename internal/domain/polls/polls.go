@@ -12,9 +12,9 @@ import (
 // checks may start late.
 const activeAfterPushSeconds = 3600
 
-// maxActive returns how many branches can be polled in every round, which is 20 at the default
-// interval. At about five requests each, they use a third of the ten requests a second that the
-// poller allows itself.
+// maxActive returns the most branches that are polled in every round, which is 20 at the default
+// interval. A poll takes about five requests, so these branches use a third of the poller's own
+// limit of ten requests a second.
 func maxActive(interval time.Duration) int { return max(2, int(interval/(1500*time.Millisecond))) }
 
 // Branch holds the facts about a branch that determine its place in the order.
@@ -30,9 +30,10 @@ func (b Branch) isActive(now int64) bool {
 	return b.CheckedOut || b.Building || now-b.PushedAt < activeAfterPushSeconds
 }
 
-// Order splits the branches into two lists for one round. All active branches are polled, the most
-// recently pushed first. The quiet branches take turns in the remaining time, beginning with the
-// one that has waited longest.
+// Order splits the branches into two lists for one round. active has the branches that are checked
+// out, building or recently pushed, the most recently pushed first, up to a limit that depends on
+// interval. All of these are polled. quiet has the other branches, which take turns in the
+// remaining time, beginning with the one that has waited longest.
 func Order(branches []Branch, now int64, interval time.Duration) (active, quiet []Branch) {
 	byPush := slices.SortedStableFunc(slices.Values(branches), func(a, b Branch) int {
 		return cmp.Compare(b.PushedAt, a.PushedAt)

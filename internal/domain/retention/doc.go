@@ -1,7 +1,8 @@
-// Package retention decides which items a publish removes from its queue. It builds on the released
-// rules in domain/inbox, and adds those that our programs apply on top: the limits of other owners
-// (RET-5), sparing dead letters and waiting jobs (RET-6), and applying the default limit in steps
-// (RET-7).
+// Package retention decides which items a publish removes from its queue. It builds on the public
+// rules in domain/inbox, and adds three more. It respects the higher limits that other
+// configurations, called owners, have left in the database (RET-5). It spares, that is, keeps, dead
+// letters and waiting jobs that are over the count limit (RET-6). And it applies the default limit
+// in steps, instead of at every publish (RET-7).
 //
 // All functions are pure, and times are Unix seconds. Start with [Trim] in trim.go. Package app
 // reads the facts for a Trim, calls its methods in order, and stores the result.

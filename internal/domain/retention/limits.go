@@ -5,14 +5,16 @@ import "github.com/tundish-go/tundish/domain/inbox"
 // Limits are a publisher's limits for a queue, and the way in which they are applied.
 type Limits struct {
 	inbox.Retention
-	// ByDefault reports that the limits equal the default, and that the user has not set them or it
-	// is unknown whether the user has.
+	// ByDefault reports that the limits equal the default, and that the user is not known to have
+	// configured them.
 	ByDefault bool
-	// InSteps is like ByDefault, but requires certainty that the user has not set them. Only then
-	// may the count limit be applied in steps (RET-7).
+	// InSteps reports that the limits equal the default, and that the user has certainly not
+	// configured them. Only then may excess items be removed in occasional steps, instead of at
+	// every publish (RET-7).
 	InSteps bool
-	// Sparing reports that they are the default or keep more. The count limit then spares dead
-	// letters and waiting jobs, and removes the items around them (RET-6).
+	// Sparing reports that ByDefault is set, or that the limits keep more than the default. The
+	// count limit then keeps dead letters and waiting jobs, and removes the items around them
+	// (RET-6).
 	Sparing bool
 }
 

@@ -12,20 +12,22 @@ const (
 	week = 7 * day
 )
 
-// Spares reports whether a lease makes its item a dead letter that a sparing limit keeps. A dead
-// letter is kept for a week after its last attempt (RET-6).
+// Spares reports whether the lease's item is a dead letter whose last attempt ended at most a week
+// ago. The count limit keeps such an item if [Limits.Sparing] is set (RET-6).
 func Spares(l inbox.Lease, now int64) bool { return l.Parked && now-l.Until <= week }
 
-// isLongLived reports whether an open lease may stay for long: its item waits for a retry, or its
-// handler has run for an hour. Other leases end soon, so the count limit waits for them.
+// isLongLived reports whether an open lease may remain for a long time: its item waits for a retry,
+// or its handler has been running for an hour. Other leases end soon, so removal simply stops at
+// their items.
 func isLongLived(l inbox.Lease, now int64) bool { return !l.Held(now) || now-l.Granted >= hour }
 
-// SplitOldest divides the oldest items of a queue into those that the count limit removes and those
-// that it spares. items must be ascending, and all readers must have passed them. leases are the
-// leases on them.
+// SplitOldest divides the oldest items of a queue into the items that the count limit removes and
+// the items that it spares. items must be ascending, and every reader's position must be past them.
+// leases are the leases on these items.
 //
-// If sparing is set, recent dead letters and items with long-lived leases are spared. Both results
-// end before the first other item whose open lease holds back retention (RET-1.4, RET-6).
+// If sparing is set, recent dead letters and items with long-lived leases are spared. Any other
+// open lease that lowers the retention floor stops the split: its item and all later items are in
+// neither result (RET-1.4, RET-6).
 func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReader, sparing bool, now int64) (removed, spared []int64) {
 	isSpared, blocksRemoval := map[int64]bool{}, map[int64]bool{}
 	for _, l := range leases {
@@ -63,21 +65,23 @@ func holdsBack(l inbox.Lease, readers []inbox.QueueReader) bool {
 	return inbox.Hold([]inbox.QueueReader{reader}, l.Item) < l.Item
 }
 
-// Spared is a stored summary of the start of a queue: all items up to the id Through are spared, so
-// a publish need not read them again (RET-4).
+// Spared is a stored record of the oldest items of a queue that were kept although they are over
+// the count limit. All Count items up to the id Through are such spared items, so a publish need
+// not read them again (RET-4).
 //
-// Spared items age, get unparked or are finished, so the record is discarded after a day, once its
-// count has doubled, or when its last dead letter is a week old. Until then Count may be too high,
-// which only keeps more items (RET-6.4).
+// The record gets out of date as these items age, get unparked or are finished. So it is discarded
+// after a day, once its count has doubled, or when its last dead letter is a week old. Until then
+// Count may be too high, which only keeps more items (RET-6.4).
 type Spared struct {
 	Through int64 `json:"through"`
 	Count   int64 `json:"count"`
 	Since   int64 `json:"since"` // Unix seconds
-	// Renewal is nil if an earlier release has written the record. It then lasts the whole day.
+	// Renewal is nil if an earlier release has written the record. Such a record is discarded only
+	// after its full day.
 	Renewal *Renewal `json:"renewal,omitempty"`
 }
 
-// Renewal has the facts that can end a [Spared] record before its day is over.
+// Renewal has the facts that decide whether a [Spared] record is discarded in less than a day.
 type Renewal struct {
 	Through    int64 `json:"through"`     // the end of the previous record
 	Kept       int64 `json:"kept"`        // how many items up to there are still spared
@@ -91,8 +95,8 @@ func NewSpared(now int64) Spared { return Spared{Since: now, Renewal: &Renewal{}
 func (s Spared) Until() int64 { return s.Since + day }
 
 // ValidAt returns s if it is still valid at now, and otherwise an empty record that begins now.
-// Since a record must double before its size ends it, an item is read again only a few times on
-// average.
+// Publishes must then read the spared items again. Growth discards a record only once its count has
+// doubled, so on average each item is read again only a few times.
 func (s Spared) ValidAt(now int64) Spared {
 	const slack = 1000 // items; a small record is not worth renewing
 	outdated := now < s.Since || now >= s.Until()

@@ -9,10 +9,11 @@ import (
 // Step is what a publisher remembers about its last removal from a queue, until the end of that
 // second (RET-7). The zero value means that nothing is known.
 type Step struct {
-	// Left is the number of items that remained, or 0 if the removal was capped.
+	// Left is the number of items that remained in the queue, or 0 if the removal stopped at the
+	// most items that one publish may remove.
 	Left int64
-	// Through is an id up to which only spared items remained. The next removal starts after it, and
-	// so need not scan a server's dead rows.
+	// Through is an id up to which only spared items remained. The next removal starts after this
+	// id, so that PostgreSQL need not scan the deleted rows that it has not vacuumed yet.
 	Through int64
 	// SparedThrough was the end of the stored [Spared] record. Through is valid only while the record
 	// still ends there.
@@ -31,9 +32,10 @@ type Previous struct {
 // once keeps to the limit exactly (RET-7).
 func RecentlyCommitted(last, now int64) bool { return last <= now && now-last <= 60 }
 
-// Schedule decides whether a publish can postpone its removal until a later step (RET-7). single
-// says that the publish stores single messages rather than a batch. If the removal is not postponed,
-// it continues from the returned step, which is zero if the limit must be applied exactly.
+// Schedule decides whether a publish can skip its removal, and leave the excess items to a later
+// publish (RET-7). single says that the publish stores single messages rather than a batch. If
+// postponed is false, the removal runs now and continues where the step from has ended. from is the
+// zero Step if the limit must be applied exactly.
 func (t Trim) Schedule(single bool, previous Previous) (from Step, postponed bool) {
 	onlyDefault := t.Limits.InSteps && len(t.Remembered) == 0 && len(previous.Remembered) == 0
 	if !single || !previous.Recent || !onlyDefault {
@@ -42,15 +44,16 @@ func (t Trim) Schedule(single bool, previous Previous) (from Step, postponed boo
 	return previous.Step, len(t.Outdated) == 0 && t.Count <= Ceiling(previous.Step.Left)
 }
 
-// Ceiling returns how many items a queue may have before the default limit takes its next step. A
-// step is 2 % of the limit (RET-7). left is the last step's [Step.Left].
+// Ceiling returns how many items a queue may have before the next removal, when the default limit
+// is applied in steps. The queue may grow by 2% of the limit between two removals (RET-7). left is
+// the [Step.Left] of the last removal.
 func Ceiling(left int64) int64 {
 	limit := inbox.DefaultRetention().MaxItems
 	return max(limit, left) + limit/50
 }
 
-// Room returns the number of items up to which single publishes can fill a queue before the count
-// limit has anything to do. last is the last removal from the queue in this second.
+// Room returns how many items a queue may have before a publish of a single item must check for
+// items to remove. last is the last removal from the queue in this second.
 func Room(limits Limits, remembered inbox.HeldLimits, last Step) int64 {
 	switch {
 	case limits.InSteps && len(remembered) == 0:
@@ -69,8 +72,8 @@ func (s Step) ResumeAfter(spared Spared) int64 {
 	return spared.Through
 }
 
-// NextStep returns what to remember about a removal that began after the given id. spared is the
-// record that includes the items which the removal has spared.
+// NextStep returns the [Step] to remember about the removal r, which began after the id after.
+// spared is the updated record, which must already include r.Spared.
 func (t Trim) NextStep(after int64, r Removal, spared Spared) Step {
 	next := Step{Through: max(after, r.Through), SparedThrough: spared.Through}
 	if !r.Capped {

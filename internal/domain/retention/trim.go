@@ -47,9 +47,10 @@ func (t Trim) Sparing() bool { return t.Limits.Sparing || len(t.overriding()) > 
 // overriding returns the remembered limits that take precedence over the publisher's count limit.
 func (t Trim) overriding() inbox.HeldLimits { return t.Remembered.Over(t.Limits.Retention) }
 
-// Excess returns how many of the oldest items after the spared ones the count limit may remove
-// (RET-1, RET-4.6, RET-5.2). If dependsOnAge is true, an owner keeps some of them unless they are too
-// old for its limits. The caller must then stop at the first item for which [Trim.OwnerKeeps] is true.
+// Excess returns how many items the count limit may remove, beginning with the oldest item after
+// spared.Through (RET-1, RET-4.6, RET-5.2). If dependsOnAge is true, a remembered limit keeps some
+// of these items unless they exceed its maximum age. The caller must then stop at the first item
+// for which [Trim.OwnerKeeps] is true.
 func (t Trim) Excess(spared Spared) (excess int64, dependsOnAge bool) {
 	count := t.Count - spared.Count
 	excess = min(t.Limits.Excess(count), int64(t.MaxRemoval-len(t.Outdated)))
@@ -64,7 +65,8 @@ func (t Trim) Excess(spared Spared) (excess int64, dependsOnAge bool) {
 }
 
 // OwnerKeeps reports whether a remembered limit keeps an item that was created at createdAt. older
-// is the number of items between the spared ones and this one, which are all removed (RET-5.2).
+// is the number of items after spared.Through that come before this item. They are assumed to be
+// removed (RET-5.2).
 func (t Trim) OwnerKeeps(spared Spared, older, createdAt int64) bool {
 	return t.overriding().Keep(t.Count-spared.Count-older, t.Now-createdAt)
 }
@@ -79,8 +81,9 @@ type Removal struct {
 	Capped       bool          // it covers as many items as one publish may remove, so more may be due
 }
 
-// Choose decides what to remove. oldest has the excess items, ascending, which all readers have
-// passed and which are not outdated. leases are the leases on those and on the outdated items.
+// Choose decides what to remove. oldest lists the items over the count limit, in ascending order.
+// Every reader's position must be past them, and none may be in t.Outdated. leases are the leases
+// on the items in oldest and in t.Outdated.
 func (t Trim) Choose(oldest []int64, leases []inbox.Lease, readers []inbox.QueueReader) Removal {
 	removed, spared := SplitOldest(oldest, leases, readers, t.Sparing(), t.Now)
 	decided := len(removed) + len(spared)
@@ -115,8 +118,9 @@ type Warning struct {
 	DeadLetters  []int64 // dead letters that the count limit removes, ascending
 }
 
-// Warning returns what the publisher must report about a removal. It is empty if only outdated items
-// are removed, or if the count limit does not spare items, since such a limit was chosen on purpose.
+// Warning returns what the publisher must report about a removal. The result is empty if only
+// outdated items are removed. It is also empty unless [Trim.Sparing] is true, because the user has
+// then chosen the limit on purpose.
 func (t Trim) Warning(r Removal, readers []inbox.QueueReader) (w Warning) {
 	onlyOutdated := len(r.Items) == len(t.Outdated)
 	if onlyOutdated || !t.Sparing() {

@@ -8,15 +8,16 @@ type FolderFacts struct {
 	Foreign bool // the session ran in another container or on another machine
 
 	// MountThen is the mount point that the folder was on, or empty if an earlier release recorded
-	// the session. MountNow, InHome and HasEntries describe the nearest ancestor folder that still
-	// exists.
+	// the session. The other three fields describe the nearest ancestor folder that still exists:
+	// its mount point, whether it is within the user's home folder, and whether it contains
+	// anything.
 	MountThen, MountNow string
 	InHome, HasEntries  bool
 }
 
-// Deleted reports whether the folder is known to be deleted, rather than merely unreachable. If the
-// folder's disk is not mounted, the nearest ancestor is on another file system, and is usually
-// empty (SES-8).
+// Deleted reports whether the folder is known to be deleted, rather than on a disk that is not
+// mounted. In the latter case, the nearest existing ancestor is on another file system than the
+// folder was, and is usually empty (SES-8).
 func (f FolderFacts) Deleted() bool {
 	switch {
 	case !f.Missing || f.Foreign:
@@ -33,8 +34,9 @@ type Absence struct {
 	FolderExists bool          // also true if it is unknown whether the folder exists
 }
 
-// ShouldForget reports whether a closed name should lose its subscriptions. A name keeps them while
-// its folder exists. The caller also spares names with unread messages (SES-8).
+// ShouldForget reports whether the name of a closed session should lose its subscriptions. That is
+// so if no open session uses the name, its folder no longer exists, and it was closed over a week
+// ago. The caller must also keep any name that has unread messages (SES-8).
 func (set *KnownSessions) ShouldForget(name string, a Absence) bool {
 	return !set.isNameTaken(name) && !a.FolderExists && a.For > Week
 }
@@ -42,16 +44,16 @@ func (set *KnownSessions) ShouldForget(name string, a Absence) bool {
 // InUse reports whether an open session has a name, here or in another container.
 func (set *KnownSessions) InUse(name string) bool { return set.isNameTaken(name) }
 
-// Supersedes reports whether s belongs to a later session than another closed record of the same
-// name.
+// Supersedes reports whether the closed record s replaces earlier, another closed record of the
+// same name. It does if s has worked more recently, or belongs to another folder.
 func (s *Session) Supersedes(earlier *Session) bool {
 	return s.WorkedAt > earlier.WorkedAt || s.Folder != earlier.Folder
 }
 
-// RemovalTime returns when a closed session is removed together with its mail. goneSince is when
-// its folder was first found missing, and oldestUnread is zero if there are no unread messages.
-// Unread messages are reported to the user for a week before the removal, even if they arrived late
-// (SES-8).
+// RemovalTime returns when a closed session is removed together with its mail. That is
+// [RetentionPeriod] after goneSince, when its folder was first found missing. If necessary, the
+// removal is postponed until the oldest unread message is a week old, so that the user has a week
+// to hear of that message. oldestUnread is zero if there are no unread messages (SES-8).
 func RemovalTime(goneSince, oldestUnread time.Time) time.Time {
 	removal := goneSince.Add(RetentionPeriod)
 	if announced := oldestUnread.Add(Week); announced.After(removal) {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// RedPatience is how long an open session may leave a failing branch alone before its user is
-// notified (SEE-4).
+// RedPatience is how long an open session may stay idle while its branch has failing checks, before
+// the user is notified (SEE-4).
 const RedPatience = 10 * time.Minute
 
 // Assignment names the session that is responsible for a watched branch.
@@ -16,8 +16,9 @@ type Assignment struct {
 	Closed  ClosedPush // set if Session is nil
 }
 
-// Assignments returns each branch that an attended session has checked out, or has pushed within a
-// week. The branches of closed sessions come last, unless an open session has taken them over.
+// Assignments returns the watched branches, each with the session that is responsible for it. It
+// first lists the branches that an open session has checked out or has pushed within a week,
+// leaving out headless sessions. Then come the remaining branches that closed sessions have pushed.
 // now is a Unix second.
 func (set *KnownSessions) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
 	isAssigned := func(branch Upstream) bool {
@@ -41,8 +42,9 @@ func (set *KnownSessions) Assignments(closed ClosedPushes, now int64) (all []Ass
 	return all
 }
 
-// currentBranches returns the branch that is checked out, and then the unfinished pushes of the last
-// week, the latest first.
+// currentBranches returns the branch that is checked out, and then the branches that the session
+// pushed in the last week, the latest first. It leaves out pushed branches that are finished, as
+// after a merge.
 func (s *Session) currentBranches(now int64) (branches []Upstream) {
 	if s.Upstream.Repo != "" {
 		branches = append(branches, s.Upstream)
@@ -75,8 +77,9 @@ func (a Assignment) LastPush() (commit string, at int64) {
 	return "", 0
 }
 
-// IsLeftAlone reports whether a branch that has been red since some time needs its user: its session
-// is closed, or has done nothing for [RedPatience]. busy says that the session is in a turn.
+// IsLeftAlone reports whether the user should be told about a branch whose checks have been failing
+// since redSince. That is so if its session is closed, or if the session has been idle and the
+// checks red for [RedPatience]. busy says that the session is in a turn.
 func (a Assignment) IsLeftAlone(redSince time.Time, busy bool, now time.Time) bool {
 	if a.Session == nil {
 		return true

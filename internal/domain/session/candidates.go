@@ -11,9 +11,9 @@ import (
 // Candidate is a push that counts only after the server has confirmed it (WATCH-3.6).
 //
 // The poller reads a pushed branch with the user's token, and mails the results to the agent. A
-// sandboxed agent can forge any command and any repository, so neither may decide which branch is
-// read. But only somebody with access to a branch can know the commit at its head, so a push counts
-// once the server reports the same commit.
+// sandboxed agent could fake a git push command or a local repository to learn about a branch that
+// it has no access to, so neither is trusted. Only somebody with access to a branch can know the
+// commit at its head. So a push counts once the server reports that the pushed commit is the head.
 type Candidate struct {
 	Push
 	Worktree string // the worktree from which the push was made
@@ -35,8 +35,9 @@ type FoundPush struct {
 	Logged bool // git has logged the push; it logs no push that the server refused
 }
 
-// AttributePush assigns a push to a session, or keeps it as a candidate if the server must confirm
-// it first. A push without evidence was made by somebody else.
+// AttributePush assigns a push to the session s, or keeps it as a candidate if the server must
+// confirm it first. If the push has no Evidence, somebody else has made it, and s may lose the
+// branch instead.
 func (set *KnownSessions) AttributePush(s *Session, c FoundPush) {
 	switch {
 	case c.Evidence == Evidence{}:
@@ -62,8 +63,10 @@ func (s *Session) KnowsPush(branch, commit string, pushed Moment, e Evidence) bo
 		slices.ContainsFunc(s.Pushes.Candidates, func(c Candidate) bool { return recorded(c.Push) })
 }
 
-// needsConfirmation reports whether a push must wait as a candidate. It is false for a session
-// without the poller, because no token is used for it, and no process could query the server.
+// needsConfirmation reports whether a push must wait as a candidate, because git has not logged it
+// or it goes to a repository that is new to the session. It is always false for a session that does
+// not use the poller: the user's token is never used for such a session, and no process would ask
+// the server for the confirmation.
 func (s *Session) needsConfirmation(c FoundPush) bool {
 	if !slices.Contains(s.Recipes, inbox.WatchQueue) {
 		return false
@@ -96,8 +99,9 @@ type Confirmation struct {
 	KnownLocally bool   // Head appears in the references or logs of the candidate's worktree
 }
 
-// Resolve returns the confirmed push of a candidate. If it returns nil, pending reports whether the
-// server should be queried again later. now is a Unix second by the inbox's clock.
+// Resolve decides about a candidate, given the server's response. It returns the push if that is
+// confirmed. Otherwise it returns nil, and pending reports whether the server should be queried
+// again later. now is a Unix second by the inbox's clock.
 func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool) {
 	switch age := time.Duration(now-c.At) * time.Second; {
 	case a.Unwatched, a.Head != "" && a.Head == c.Commit:

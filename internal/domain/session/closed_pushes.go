@@ -10,8 +10,9 @@ const (
 	// MaxWatchAfterPush is how long the checks of a closed session's push are watched (WATCH-14).
 	MaxWatchAfterPush = 2 * time.Hour
 
-	// lastPollAttempts is how many polls may fail before an overdue watch is given up. After a
-	// machine has slept, its network needs a moment to return.
+	// lastPollAttempts is how many polls in a row must fail before a push that is older than
+	// MaxWatchAfterPush is given up. Several are allowed because the network needs a moment to
+	// return after a machine has slept.
 	lastPollAttempts = 4
 	maxClosedPushes  = 50
 )
@@ -107,8 +108,9 @@ type PollResult struct {
 }
 
 // AfterPoll returns the state of a push after a round of the poller, and whether the push is still
-// kept. Only a poll ends a watch, never the clock alone, so a machine that has slept polls one last
-// time.
+// kept. Once MaxWatchAfterPush has passed, the watch ends with the next successful poll, or when
+// polls keep failing or are rate limited. So a machine that slept through that time still polls
+// once more.
 func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, keep bool) {
 	overdue := push.isOverdue(now)
 	cannotSee := result.RateLimited || result.Failures >= lastPollAttempts

@@ -7,10 +7,12 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Arrival is a conversation for which a hook has found no up-to-date record.
+// Arrival is the input of [KnownSessions.Enter]: a conversation whose hook has found no up-to-date
+// session record.
 type Arrival struct {
-	// Session is as the hook observed it. Name is the role that it was given, or empty. Role is the
-	// shared name that it reads if it gets an automatic name.
+	// Session holds what the hook has observed. Its Name is the role that the session was started
+	// with, or empty if it needs an automatic name. Its Role is the shared name whose mail it also
+	// reads if it gets an automatic name.
 	Session
 
 	Stem, Short string   // the two parts of an automatic name, such as app and claude
@@ -36,10 +38,11 @@ func (set *KnownSessions) NeedsName(a *Arrival) bool {
 }
 
 // ClassifyScript sets Script and Headless for a session that a program drives. known is the
-// session's open record and last is the conversation's previous one; either may be nil.
+// session's open record and last is the conversation's previous record; either may be nil.
 //
-// A host takes 30 seconds to exit while a waiter runs, and a hook cannot know whether a second
-// prompt will come. So a script counts as attended only from its second prompt on. Until then, it
+// Such a session often ends after one prompt, and its host would then take 30 seconds to exit if a
+// waiter were running. A hook cannot know whether a second prompt will come. So the session gets a
+// waiter, and is treated as if a person attended it, only from its second prompt on. Until then, it
 // gets mail only if it resumes a conversation that has a name (SES-6).
 func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 	wasScript := known == nil || known.Script

@@ -16,8 +16,8 @@ type Sighting struct {
 	IsHead bool   // the commit is checked out there now
 }
 
-// These bits are the clues that a session has made a push. Each one outweighs all lower bits
-// together.
+// These bits are the clues that a session has made a push, from the weakest to the strongest. Sets
+// of clues are compared as integers, so each clue outweighs all weaker clues together.
 const (
 	pushedInItsTurn     = 1 << iota // the commit was checked out where the session was working
 	pushedAfterItsCall              // soon after the session's git push, and from the same worktree
@@ -36,8 +36,9 @@ type Evidence struct {
 // somebody else may have made the push, although the session gets the branch's news.
 func (e Evidence) IsDirect() bool { return e.Clues&pushedDuringItsCall != 0 }
 
-// outweighs reports whether e is stronger than other. With equal clues the later turn wins, because
-// the earlier one may have been interrupted without a hook noticing.
+// outweighs reports whether e is stronger evidence than other. With equal clues, the turn that
+// began later wins. The earlier turn may only seem to have been running, because no hook runs when
+// the user interrupts a turn.
 func (e Evidence) outweighs(other Evidence) bool {
 	return e.Clues > other.Clues || e.Clues == other.Clues && e.Turn > other.Turn
 }

@@ -18,7 +18,7 @@ type TurnMail struct {
 	Delivered time.Time `json:"-"`       // the time of the last delivery
 	Items     int64     `json:"items"`   // the number of items
 	Repeats   int       `json:"repeats"` // how often the mail has been delivered again
-	Carried   bool      `json:"carried"` // it went into a failed turn of the session's previous conversation
+	Carried   bool      `json:"carried"` // the mail was moved here from a failed turn of the previous conversation
 }
 
 // FailedWith reports whether the mail went into a turn that failed, and so must be delivered again
@@ -27,7 +27,8 @@ func (m TurnMail) FailedWith(failure Failure) bool {
 	return m.Carried || !m.Delivered.IsZero() && !failure.At.Before(m.Delivered)
 }
 
-// MaxRepeats is how often the mail of failed turns wakes a session again.
+// MaxRepeats is the most times that a session is woken again with the same mail, after the turns
+// that received it have failed.
 const MaxRepeats = 3
 
 const (
@@ -61,8 +62,9 @@ func (f Failure) repeatTime(repeats int) time.Time {
 	return f.At.Add(pauses[min(max(repeats, 0), MaxRepeats-1)])
 }
 
-// unattendedFailure reports whether a turn has failed, and the user has neither typed a prompt nor
-// resumed the conversation since. A user who did either may have fixed the cause.
+// unattendedFailure reports whether the last turn has failed, and the user has neither typed a
+// prompt nor resumed the conversation since. After either action the failure is ignored, because
+// the user may have fixed its cause.
 func (f Facts) unattendedFailure() bool {
 	at := f.Failure.At.UnixMicro()
 	endedWellSince := f.Session.EndedByHook() && f.Session.WorkedAt > at // the transcript may not have the answer yet
@@ -88,9 +90,9 @@ func (f Facts) failureBlocker() WakeBlocker {
 	return WakeBlocker{}
 }
 
-// Stoppage returns the blocker for which a session needs its user: a dialog, a limit or an error.
-// It returns the zero value if there is none (SEE-3). It reads neither f.Waiter nor the other
-// sessions.
+// Stoppage returns the blocker that keeps a session stopped, so that the user should be told: an
+// open dialog, a usage limit or an error. It returns the zero value if there is none (SEE-3). It
+// does not read f.Waiter or f.Sessions, so they may be left unset.
 func Stoppage(f Facts) WakeBlocker {
 	blocker := f.failureBlocker()
 	switch {

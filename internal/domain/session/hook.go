@@ -25,17 +25,19 @@ func (s *Session) NeedsGreeting(event HookEvent, hostHasStartEvent bool) bool {
 	return event.SessionStart || isPrompt && !s.Greeted
 }
 
-// MayRunOffScreen reports whether the session's conversation can keep running after the user has left
-// it, so that its mail may have to be repeated in another one. hostDetaches says that the host runs
-// conversations in a server instead of their terminals (SES-7).
+// MayRunOffScreen reports whether the session's conversation can keep running after the user has
+// switched to another conversation. Mail that it receives unseen may then have to be delivered
+// again in the new conversation. hostDetaches says that the host runs conversations in a server
+// process instead of in their terminals (SES-7).
 func (s *Session) MayRunOffScreen(hostDetaches bool) bool {
 	isInTerminal := !s.Headless && !s.App
 	return hostDetaches && isInTerminal && s.Key != ""
 }
 
-// CanWait reports whether the mail of a plan should be left for a later hook. anyWakes says that one
-// of its items would wake an idle session. Mail is held back only at the end of a turn, because
-// continuing a turn costs a request to the model, as a wake-up does.
+// CanWait reports whether a hook should leave the mail of a plan for a later hook. That is so only
+// at the end of a turn, and only if none of the mail would wake an idle session. Printing mail then
+// makes the turn continue, which costs a request to the model just as a wake-up does. anyWakes says
+// that one of the plan's items would wake an idle session.
 func CanWait(event HookEvent, plan inbox.Plan, anyWakes bool) bool {
 	if !event.TurnEnd || anyWakes {
 		return false

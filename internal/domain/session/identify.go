@@ -2,8 +2,9 @@ package session
 
 import "time"
 
-// The functions in this file decide whether a hook can use the record that it has found. Every hook
-// calls them, so they name the system calls that are still needed, and usually need none (SES-17).
+// The functions in this file decide whether a hook can use the session record that it has found.
+// Every hook calls them, so they avoid system calls. Where the decision depends on one, the result
+// tells the caller what to check, as OwnedIfAlive does. Usually no check is needed (SES-17).
 
 // HookOrigin is what a hook knows about its origin without inspecting any process.
 type HookOrigin struct {
@@ -12,18 +13,19 @@ type HookOrigin struct {
 	OnScreen bool // the event is a typed prompt or the start of a session
 }
 
-// Ownership says whether a conversation still runs in the session that showed it last.
+// Ownership says whether a conversation still runs in the session whose record last named it.
 type Ownership int
 
 // The values of Ownership.
 const (
 	NotOwned         Ownership = iota // the conversation was resumed in another process
 	Owned                             // it is still in the session
-	OwnedIfAlive                      // it is, provided that the session's host still runs
-	OwnedIfAliveHere                  // it is, provided that the host still runs in this PID namespace
+	OwnedIfAlive                      // like Owned, if the session's host process still runs
+	OwnedIfAliveHere                  // like Owned, if that process still runs in this PID namespace
 )
 
-// OwnershipFor decides whether the conversation of a hook still runs in s, which showed it last.
+// OwnershipFor decides whether a hook's conversation still runs in s, the session whose record last
+// named that conversation.
 func (s *Session) OwnershipFor(origin HookOrigin) Ownership {
 	switch {
 	case origin.HostPID == 0 && origin.OnScreen:
@@ -32,7 +34,7 @@ func (s *Session) OwnershipFor(origin HookOrigin) Ownership {
 		return Owned
 	case origin.HostPID != s.Process:
 		return NotOwned
-	case origin.HasEvent && !origin.OnScreen: // no process changes in the middle of a turn
+	case origin.HasEvent && !origin.OnScreen: // a conversation cannot move to another process during a turn
 		return Owned
 	}
 	return OwnedIfAliveHere // a restarted container may have reused the id
@@ -45,7 +47,7 @@ type Freshness int
 const (
 	Stale          Freshness = iota // the session must be registered again
 	Fresh                           // the record can be used
-	FreshIfRenewed                  // it can, provided that the session's lock file can be renewed
+	FreshIfRenewed                  // like Fresh, if the session's lock file can be renewed
 )
 
 // FreshnessFor decides whether a hook with the given role can use s unchanged. A session with an
@@ -63,8 +65,9 @@ func (s *Session) FreshnessFor(role string, userTyped bool, now time.Time) Fresh
 	return FreshIfRenewed
 }
 
-// AdoptProcess copies the key and the process from the record of the session that owns the
-// conversation. That record is more reliable than a new guess at which terminal shows it.
+// AdoptProcess copies the key and the identity of the host process from owner, the stored record of
+// the session that runs the conversation. That record is more reliable than guessing again which
+// terminal shows the conversation.
 func (s *Session) AdoptProcess(owner *Session) {
 	s.Key, s.App = owner.Key, owner.App
 	s.Process, s.StartTime, s.PIDNamespace = owner.Process, owner.StartTime, owner.PIDNamespace

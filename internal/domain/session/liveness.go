@@ -36,8 +36,9 @@ type Neighbor struct {
 	Liveness
 }
 
-// isGone reports whether a neighbor may be closed. The lack of a waiter is not enough, because the
-// session may just be idle.
+// isGone reports whether a neighbor's session can be treated as ended: its waiter was killed, or it
+// has no waiter and has run no hook for a week. The lack of a waiter alone is not enough, because
+// the session may just be idle.
 func (n Neighbor) isGone() bool { return !n.HasWaiter && (n.WaiterKilled || n.SinceLastHook > Week) }
 
 // StemOf returns the first part of an automatic name, such as app of app.claude-2. It returns "" if

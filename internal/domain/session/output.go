@@ -27,7 +27,7 @@ func HookOutput(plan inbox.Plan) string {
 func needsStatusLine(batch inbox.Batch) bool {
 	bound := inbox.BoundSubscription{Subscription: batch.Subscription, Binding: batch.Binding}
 	if !bound.OwnMailbox() && !batch.Subscription.IsRoute() {
-		return true // the user has subscribed, and may have a program that reads the line
+		return true // the user made this subscription, and may have a program that reads the line
 	}
 	status := batch.Status
 	needsAck := status.Unacked > 0 || status.Lease > 0

@@ -11,7 +11,8 @@ type Pause struct {
 	Until time.Time `json:"until"`
 }
 
-// Pauses has at most one Pause for each agent, and one for all.
+// Pauses is a list with at most one Pause for each agent, and at most one that applies to all
+// agents.
 type Pauses []Pause
 
 // At returns the pauses that are still in effect at a time.
@@ -19,7 +20,8 @@ func (all Pauses) At(now time.Time) Pauses {
 	return slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return !now.Before(p.Until) })
 }
 
-// With adds a pause. If its Agent is paused already, the longer pause wins. kept is the winner.
+// With returns the list with pause added. If its Agent is paused already, only the pause that ends
+// later remains, and kept is that pause.
 func (all Pauses) With(pause Pause) (_ Pauses, kept Pause) {
 	hasSameAgent := func(p Pause) bool { return p.Agent == pause.Agent }
 	if i := slices.IndexFunc(all, hasSameAgent); i >= 0 && all[i].Until.After(pause.Until) {

@@ -14,10 +14,10 @@ type Program struct {
 	Committed int64  // Unix second of the commit that it was built from; 0 if that is unknown
 }
 
-// Replaces reports whether p is known to be newer than the program that runs as the poller or the
-// notifier. Of two programs, at most one replaces the other, so they never alternate (SES-20). The
-// executable's modification time would not work, because installing an old release creates a new
-// file.
+// Replaces reports whether p is known to be newer than running, the build that currently runs as
+// the poller or the notifier. It is never true in both directions, so two builds cannot keep
+// replacing each other (SES-20). It does not use the executable's modification time, because
+// installing an old release also creates a new file.
 func (p Program) Replaces(running Program) bool {
 	order := slices.Compare(releaseNumbers(p.Release), releaseNumbers(running.Release))
 	if p.Committed != 0 && running.Committed != 0 {

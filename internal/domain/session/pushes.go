@@ -35,8 +35,9 @@ type Push struct {
 	Closed   bool  // the branch is finished, as after a merge
 }
 
-// lookBack is how many seconds before the present a scan starts. An item's timestamp can be that
-// much older than its transaction's commit.
+// lookBack is how many seconds before the present a scan for new items starts. An item gets its
+// timestamp before its transaction commits, so it can be up to that old when it first becomes
+// visible.
 const lookBack = 60
 
 const maxFinished = 16
@@ -102,9 +103,9 @@ func (p *Pushes) Reset(now int64) {
 	}
 }
 
-// AssignPush gives the branch of a push to a session. Git logs the pushes of all worktrees in one
-// place, so several sessions can find the same push. It stays with the first one unless a later one
-// has stronger evidence.
+// AssignPush makes s the session that gets the news of a pushed branch. Git logs the pushes of all
+// worktrees in one place, so several sessions can find the same push. The session that found it
+// first keeps the branch, unless another session has stronger evidence for the push.
 func (set *KnownSessions) AssignPush(s *Session, push Push) {
 	if pusher, known := set.lastPusher(push.Upstream); pusher != nil {
 		sameCommit := push.Commit == known.Commit
@@ -209,16 +210,17 @@ func newsOf(item inbox.Item) (n news) {
 	return n
 }
 
-// No branch is polled while it has no session, so an unread failure may have been fixed since. When
-// a session comes to such a branch, the news waits for the next poll, which may withdraw it
-// (WATCH-6).
+// A branch is not polled while no session works on it, so an unread failure may have been fixed
+// since. When a session takes up such a branch, the branch's news is held back until the next poll,
+// which may withdraw the failure (WATCH-6).
 const (
 	staleFailureAge = 30 // the age in seconds from which a failure may be stale
 	pollWait        = 90 // the most seconds to wait for the poller
 )
 
-// NoteUnreadNews must be called with each unread item when a session comes to a branch. An old
-// failure makes the session wait for the next poll.
+// NoteUnreadNews must be called with each unread item of a branch that the session has just taken
+// up. If the item reports a failure that may be stale, it sets AwaitPollUntil, which holds back the
+// poller's news until the next poll.
 func (s *Session) NoteUnreadNews(item inbox.Item, now int64) {
 	if newsOf(item).Kind == "failed" && now-item.CreatedAt > staleFailureAge {
 		s.AwaitPollUntil = now + pollWait

@@ -29,8 +29,9 @@ type SubscriptionPlan struct {
 	Keep []string             // the names of the subscriptions that are bound already
 }
 
-// BranchSubscription brings a session one recipe's news about one branch. The released API calls it
-// a route.
+// BranchSubscription identifies the subscription that brings a session the news about one branch.
+// Recipe names the ready-made subscription whose rules it uses, such as the poller's. The public
+// API calls a branch subscription a route; see [inbox.Route].
 type BranchSubscription struct {
 	Recipe string
 	Upstream
@@ -41,8 +42,8 @@ func (r BranchSubscription) Name(user string) string {
 	return inbox.Route(user, r.Recipe, r.Repo, r.Branch, inbox.Rules{}).Name
 }
 
-// CheckOut sets the recipes and the branch of a session. It also updates the outdated branch of
-// other sessions in the same worktree.
+// CheckOut sets the recipes and the checked-out branch of a session. If other sessions in the same
+// worktree are marked as Moved, it gives them the same branch.
 func (set *KnownSessions) CheckOut(s *Session, recipes []string, c Checkout) {
 	s.Recipes, s.Checkout, s.Moved = recipes, c, false
 	for _, other := range set.Open {
@@ -134,12 +135,14 @@ func (set *KnownSessions) wantedSubscriptions(s *Session) (subscriptions []Branc
 	return subscriptions
 }
 
-// maxBoundPushes limits the work of one hook. Branches with older news are bound once these are
-// read.
+// maxBoundPushes is the most pushed branches that a session is bound to at once, which limits the
+// work of one hook. The branches with the latest news are bound first, and the others follow once
+// that news is read.
 const maxBoundPushes = 8
 
-// PolledBranch finds a branch among those of the polled sessions, and returns it as the session's
-// record spells it. The boolean is false if no polled session has the branch.
+// PolledBranch looks for branch among the branches of the sessions that get news from the poller.
+// It returns the branch as the session's record has it, which may differ in case. The boolean is
+// false if no such session has the branch.
 func (set *KnownSessions) PolledBranch(branch Upstream) (Upstream, bool) {
 	for _, s := range set.Open {
 		for _, b := range s.Branches() {

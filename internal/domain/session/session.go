@@ -21,7 +21,7 @@ type Session struct {
 	Name       string // its subscriber name; empty if it gets no mail
 	Key        string // its id while it is open; empty if the host gives too little information to record it
 	Host       string
-	Role       string // the shared name that it reads besides an automatic Name; empty if Name itself is a role
+	Role       string // a shared name whose mail it also reads; empty if Name itself is a role
 	Folder     string // the root of its worktree
 	NamedAfter string // the folder from which Name was made; empty if that is Folder
 	Mount      string // the mount point that Folder was on; empty if that is unknown
@@ -40,7 +40,7 @@ type Session struct {
 	PIDNamespace string // the namespace in which that id is valid
 
 	Conversation string // the host's id of the current conversation
-	Notified     string // another conversation, which the waiter found on the screen and notified
+	Notified     string // another conversation that the waiter found on the screen and sent a notice to
 	Trace        string // the file in which the host reports whether it is busy
 	Transcript   string // the file in which the host logs the conversation
 	Greeted      bool   // the conversation has been told its name
@@ -77,9 +77,9 @@ type Checkout struct {
 	RetryAt     int64    // Unix second at which to run git again after a failure, or 0
 }
 
-// Roles records the role with which a session was started, for hosts whose hooks cannot see it.
-// Codex runs hooks in a shared server, which has the environment of whichever session started it
-// (SES-7).
+// Roles records the role with which a session was started, for hosts whose hooks cannot read it
+// from their environment. Codex runs the hooks of all sessions in one server process, so a hook
+// sees the TUNDISH_AS of whichever session started that server (SES-7).
 type Roles struct {
 	Terminal string // TUNDISH_AS of the session's terminal
 	Server   string // TUNDISH_AS of the server; a hook that sees this value uses Terminal instead
@@ -101,9 +101,9 @@ func (u Upstream) Same(other Upstream) bool {
 // role as its name. Only such a session has a Role besides its Name (SES-4).
 func (s *Session) HasOwnName() bool { return s.Role != "" }
 
-// EndedByHook reports whether a hook has ended the session's last turn, which proves that the turn
-// did not fail. It is false in a new conversation, which may begin with a turn that no hook has
-// seen.
+// EndedByHook reports whether a hook ran at the end of the session's last turn, which proves that
+// the turn did not fail. It is false until such a hook has run in the current conversation, because
+// a new conversation may begin with a turn for which no hook runs.
 func (s *Session) EndedByHook() bool { return !s.Working && s.Key != "" && s.WorkedAt >= s.ShownAt }
 
 // SharedRoles returns the other subscribers whose mail the session reads.
@@ -136,9 +136,9 @@ func (s *Session) Polled() bool {
 	return slices.Contains(s.Recipes, inbox.WatchQueue) && (s.Upstream.Repo != "" || s.HasPushes)
 }
 
-// BranchRecipes returns those of a hook's recipes for which the session gets branch subscriptions.
-// A session that is named by a role gets at most the poller's recipe, because a role has its own
-// subscriptions for webhooks.
+// BranchRecipes returns the recipes, out of those that a hook was given, for which the session gets
+// branch subscriptions. A session with an automatic name gets all of them. A session whose name is
+// a role gets at most the poller's recipe, because a role has its own subscriptions for webhooks.
 func (s *Session) BranchRecipes(recipes []string) []string {
 	switch {
 	case s.HasOwnName():
@@ -149,9 +149,11 @@ func (s *Session) BranchRecipes(recipes []string) []string {
 	return nil
 }
 
-// LikeliestCaller picks the session of a command from those that have its host's process id. Ids
-// repeat across containers, so the PID namespace decides. A sandbox has a namespace of its own, and
-// there the conversation decides. It returns nil if no session fits (SES-5).
+// LikeliestCaller picks the session in which a command runs. sessions are the records that have the
+// process id of the command's host. There can be several, because ids repeat across containers, so
+// it prefers the session in the same PID namespace. A sandboxed command has a namespace of its own,
+// so next it looks for the same conversation. Failing that, it returns the only session if there is
+// just one, and otherwise nil (SES-5).
 func LikeliestCaller(sessions []*Session, namespace, conversation string) *Session {
 	for _, fits := range []func(*Session) bool{
 		func(s *Session) bool { return s.PIDNamespace == namespace },

@@ -15,8 +15,8 @@ const (
 	Closed        Reason = "closed"
 	FolderGone    Reason = "folder gone" // the session is closed, and is removed at WakeBlocker.Until
 	GitFailed     Reason = "git failed"
-	OtherLeads    Reason = "another session leads"
-	AwaitsPoll    Reason = "poller"
+	OtherLeads    Reason = "another session leads" // the news wakes another session; see KnownSessions.Leader
+	AwaitsPoll    Reason = "poller"                // the news may be stale, and is held back until the next poll
 	UsageLimit    Reason = "usage limit"
 	NoCredit      Reason = "usage limit without a reset"
 	LoginRefused  Reason = "login refused"
@@ -28,15 +28,16 @@ const (
 	Busy          Reason = "busy"
 	WaiterKilled  Reason = "waiter killed"
 	NoWaiter      Reason = "no waiter"
-	NotInOnly     Reason = "not in --only"
+	NotInOnly     Reason = "not in --only" // the waiter's flag --only leaves out the subscription
 	NoticeFailed  Reason = "notice failed"
 	RateLimit     Reason = "rate limit"
-	Batched       Reason = "batched"
+	Batched       Reason = "batched" // too little time has passed since the last wake-up
 	ScreenUnknown Reason = "screen unknown"
 )
 
-// IsLasting reports whether the user should hear of a reason even while there is no unread mail.
-// The same is true of all reasons that [Stoppage] returns.
+// IsLasting reports whether the user should be told about a blocker with this reason even while the
+// session has no unread mail. The user is also told about every blocker that [Stoppage] returns,
+// whatever IsLasting says.
 func (r Reason) IsLasting() bool {
 	return slices.Contains([]Reason{GitFailed, AwaitsRepeat, WaiterKilled, RateLimit}, r)
 }
@@ -140,5 +141,6 @@ type ExistingWaiter struct {
 	TimesOut         bool // its host ends each waiter after some time, the oldest first
 }
 
-// Stays reports whether the existing waiter goes on. If not, the new waiter ends it (WAKE-4).
+// Stays reports whether the existing waiter should keep running. If not, the new waiter ends it and
+// takes its place (WAKE-4).
 func (r ExistingWaiter) Stays() bool { return r.SameConversation && !r.Outdated && !r.TimesOut }

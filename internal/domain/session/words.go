@@ -6,11 +6,12 @@ import (
 )
 
 // The functions in this file split a shell command into words without parsing any shell's grammar.
-// Their results are only hints for the search. Git's logs or the server decide what has really
-// happened.
+// Their results are only hints about where to look for a push. Whether a push has really happened
+// is decided from git's logs or by the server.
 
-// maxWords limits the paths that a hook checks for one command. It leaves room for the text of a
-// commit message or a pull request.
+// maxWords is the most words that Words returns. A hook checks each word as a possible path, so
+// this limits its work. It is high because a command can contain the whole text of a commit message
+// or a pull request.
 const maxWords = 2000
 
 // Words returns the distinct words of a command line. A text in quotes counts both as one word, for
@@ -48,7 +49,8 @@ func PushOperands(line string) (pushes [][]string) {
 	return pushes
 }
 
-// isGit also accepts a path of the program, and a variable such as $GIT.
+// isGit reports whether a word may name the program git. It also accepts a path to the program, and
+// a variable such as $GIT.
 func isGit(word string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(word), ".exe"), "git")
 }

@@ -7,7 +7,8 @@ import (
 )
 
 // Work records where and when a conversation has worked. Git's logs show which commits were made
-// and pushed, but not by which session. Comparing them with Work supplies that (SES-9.8).
+// and pushed, but not by which session. Comparing the times in those logs with Work identifies the
+// session (SES-9.8).
 //
 // All times in this file are Unix microseconds by this machine's clock, which git's logs use too.
 type Work struct {
@@ -106,8 +107,8 @@ func (w *Work) Worktrees() (worktrees []string) {
 }
 
 // SearchFrom returns the time from which git's logs must be searched for pushes. That can be before
-// SearchedUntil: a hook reports a span only at its end, so a search during the span could not use
-// it.
+// SearchedUntil. A hook reports a span only when the span ends, so a search that ran during the
+// span did not know of it, and must be repeated from the span's start.
 func (w *Work) SearchFrom() int64 {
 	from := w.SearchedUntil
 	for _, span := range w.Spans {

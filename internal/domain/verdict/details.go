@@ -14,10 +14,11 @@ type Details struct {
 	// StartSeconds is how long after a push a check may take to appear. 0 means five minutes.
 	StartSeconds int64
 
-	// Overtaken has the groups whose result comes from an older run, because the newest run skipped
-	// its jobs. The poller of an earlier release sees only the newest run, so it drops these
-	// failures whenever it stores the state. StoredByEarlierRelease says that this has just
-	// happened. The failures are then not treated as new, or they would be reported at every poll.
+	// Overtaken has the groups of checks whose result comes from an older run, because the newest
+	// run skipped its jobs. The poller of an earlier release sees only the newest run, so it drops
+	// the failures of these groups whenever it stores the state. StoredByEarlierRelease says that
+	// such a poller stored the state last. These failures are then not treated as new, or they
+	// would be reported at every poll.
 	Overtaken              map[string]bool
 	StoredByEarlierRelease bool
 

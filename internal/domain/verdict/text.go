@@ -10,8 +10,8 @@ import (
 const maxNames = 5 // how many names a sentence lists
 
 // Text describes the verdict on one line. place says which commit it is about, as in "on fix at
-// 1f50751". Agents act on these words, so only the text of a pass contains "passed", and it says
-// "all checks" only if there are no [Verdict.Doubts].
+// 1f50751". Agents act on the wording, so it follows two rules: the word "passed" is used only if
+// the state is Passed, and "all checks" only if there are also no [Verdict.Doubts].
 func (v Verdict) Text(place string) string {
 	switch {
 	case v.State == Passed && v.Doubts() == "":
@@ -42,7 +42,7 @@ func (v Verdict) headlineFormat() string {
 	return "nothing has failed %s, but the result is incomplete."
 }
 
-// Reasons returns a sentence for each outcome that lists its checks, followed by the
+// Reasons lists the checks by outcome, in one sentence for each outcome, and then adds the
 // [Verdict.Doubts]. Each sentence begins with a space.
 func (v Verdict) Reasons() string {
 	return sentence("Failed", v.Failed) +
@@ -54,8 +54,9 @@ func (v Verdict) Reasons() string {
 		v.Doubts()
 }
 
-// Doubts returns a sentence for each reason why the checks that ran may not be all that matter, or
-// "" if there is none. Each sentence begins with a space.
+// Doubts explains why the checks that ran may not tell the whole story, for example because others
+// were skipped or cannot be read. It returns one sentence for each reason, or "" if there is none.
+// Each sentence begins with a space.
 func (v Verdict) Doubts() string {
 	var text string
 	if v.Conflict {

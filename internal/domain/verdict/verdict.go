@@ -174,8 +174,10 @@ func (v Verdict) AllFailed() []string { return slices.Concat(v.Failed, v.FailedO
 // to start.
 func (v Verdict) IsFinished() bool { return v.State != Pending && len(v.Running) == 0 }
 
-// LooksClean reports whether the push's checks have passed as far as they are visible. The branch's
-// author can do nothing to improve such a verdict.
+// LooksClean reports whether the checks that the push started have passed, as far as they can be
+// seen. That includes a verdict that is Incomplete only because the token cannot read some checks,
+// or because checks that the push did not start are still running. The branch's author can do
+// nothing to improve such a verdict.
 func (v Verdict) LooksClean() bool {
 	if v.State != Incomplete {
 		return v.State == Passed

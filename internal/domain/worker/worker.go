@@ -1,6 +1,6 @@
-// Package worker has the pure rules that only a consumer follows (LIB-2, LIB-7): how it divides its
-// workers between retries and new items, and how it names its subscriptions. The rules for all
-// leases are in domain/inbox.
+// Package worker has the pure rules that apply only to a consumer, which is a running call of the
+// library's Consume (LIB-2, LIB-7). They say how it divides its workers between retries and new
+// items, and how it names its subscriptions. The rules for all leases are in domain/inbox.
 package worker
 
 import (
@@ -20,7 +20,7 @@ import (
 //
 // In the zero value, retries go first.
 type Balance struct {
-	retriesAhead int // how many more retries than new items have started by going first
+	retriesAhead int // retries started while retries went first, minus the same count for new items
 }
 
 // RetriesFirst reports whether retries go first in the next turn.
@@ -45,8 +45,9 @@ func (b Balance) After(retries, newItems int) Balance {
 	return Balance{b.retriesAhead - newItems}
 }
 
-// SortLongestDueFirst sorts leases that have ended by now, the earliest end first. The real end of
-// a lease that a wrong clock granted is unknown (STO-7), so it counts as the earliest.
+// SortLongestDueFirst sorts ended leases so that the lease that ended earliest comes first. If a
+// lease's Until is still after now, it counts as ended only because the clock was wrong when it was
+// granted (STO-7). Its real end is unknown, so it is sorted first.
 func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 	endedAt := func(l inbox.Lease) int64 {
 		if l.Until > now {
@@ -68,10 +69,10 @@ func RoundUpDelay(delay int64, now time.Time) int64 {
 	return delay
 }
 
-// QueueSubscription returns the name of the separate subscription that consumers get for a queue if
-// their own name is in use for another queue. An example is billing.refunds-1a2b3c4d (LIB-2.7). The
-// hash avoids collisions with names that people choose, and between queue names that are equal
-// after truncation.
+// QueueSubscription returns the name of the subscription for consumers with the given name on
+// queue. It is used if a subscription with their plain name already reads another queue. An example
+// is billing.refunds-1a2b3c4d (LIB-2.7). The hash avoids collisions with names that people choose,
+// and between queue names that are equal after truncation.
 func QueueSubscription(name, queue string) string {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(name + " " + queue)) // it never fails
