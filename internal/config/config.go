@@ -39,8 +39,9 @@ type Config struct {
 	Database string
 	// Password is the password of the server's address. It has been removed from Database.
 	Password string
-	// ContainerOnly says that only a container opens the database, and never the machine that
-	// runs the container (STO-5).
+	// ContainerOnly is the user's promise that the database is opened only from inside a container,
+	// and never from the machine that runs the container. It allows changes to a database in a
+	// folder that Docker Desktop shares with that machine (STO-5).
 	ContainerOnly bool
 	// Queues holds the retention limits of the queues that the file lists.
 	Queues map[string]inbox.Retention
@@ -59,7 +60,8 @@ func (c *Config) Retention(queue string) inbox.Retention {
 	return inbox.DefaultRetention()
 }
 
-// File returns the file that Load reads for a path.
+// File returns the path of the file that [Load] reads when it is given path. That is the default
+// file if path is empty. A leading ~/ is expanded.
 func File(path string, home func() (string, error)) (string, error) {
 	return UnderHome(cmp.Or(path, defaultFile), home)
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// addInvisibleCharacterHint gives an error that has no remedy yet one that names the file's first
-// invisible mistake, such as a tab or a no-break space. Such a character often causes an error that
-// points at another line (IN-1).
+// addInvisibleCharacterHint sets the Remedy of a configuration error that has none. The remedy
+// names the first line of text with a wrong character that is hard to see, such as a leading tab or
+// a no-break space. Such a character often causes an error that points at another line (IN-1).
 func addInvisibleCharacterHint(err error, text []byte) error {
 	configErr, ok := errors.AsType[*domain.Error](err)
 	if !ok || configErr.Remedy != "" {

@@ -18,18 +18,18 @@ type Outbox struct {
 	outbox.Config
 	Drain  time.Duration // how long a worker waits for its sends at shutdown
 	Routes []Route
-	value  // its place in the file, for Wrong
+	value  // the section's file and line, which the method Wrong puts into errors
 }
 
 // Route says how the prompts of some workspaces are delivered.
 type Route struct {
 	Workspace  string // a pattern; empty matches everything
-	Deliver    string // an unparsed SPEC such as exec:PROGRAM, like Verify and Ledger
+	Deliver    string // an unparsed SPEC such as exec:PROGRAM; Verify and Ledger are SPECs too
 	Verify     string
 	Ledger     string
 	Idempotent bool
 	Order      outbox.Order
-	value      // its place in the file, for Wrong
+	value      // the route's file and line, which the method Wrong puts into errors
 }
 
 // keys lists the keys that a mapping may have.

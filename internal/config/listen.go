@@ -20,12 +20,12 @@ type Listen struct {
 	Webhooks []Webhook // in the order of the file
 }
 
-// Webhook is a sender whose events are accepted.
+// Webhook holds the settings for one service whose webhook events are accepted.
 type Webhook struct {
 	Sender     string // github, gitlab, slack or json
 	Queue      string
 	SecretFile string // a path, or empty if the key is missing
-	value             // its place in the file, for Wrong
+	value             // the webhook's file and line, which the method Wrong puts into errors
 }
 
 func (l *Listen) keys(home func() (string, error)) keys {

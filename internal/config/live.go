@@ -33,16 +33,17 @@ func Follow(settings Config, path string, home func() (string, error)) *Live {
 	})}
 }
 
-// Owner returns HOST:PATH, which identifies this configuration among all that use the same database
-// (RET-5).
+// Owner returns HOST:PATH, the machine's host name and the configuration file's path. The database
+// remembers retention limits under this name, to tell apart the configurations that use it (RET-5).
 func (l *Live) Owner() string {
 	host, _ := os.Hostname() // without a host name, the path must do
 	absolute, _ := filepath.Abs(l.path())
 	return host + ":" + cmp.Or(absolute, l.path())
 }
 
-// Retention returns the current limits of a queue. A process that kept using the limits from its
-// start would override those that were set since, and delete items that they keep (RET-5).
+// Retention returns the limits that the configuration file now gives a queue. If a process kept the
+// limits that it had read at its start, it would override limits that the user has raised since,
+// and delete items that should be kept (RET-5).
 func (l *Live) Retention(queue string) inbox.Retention {
 	settings := l.current()
 	return settings.Retention(queue)

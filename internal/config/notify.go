@@ -39,7 +39,7 @@ func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
 		}
 		n.Command = append(n.Command, node.Value)
 	}
-	if strings.Contains(n.Command[0], "://") { // a whole command in one word; each failed run would log its secret address
+	if strings.Contains(n.Command[0], "://") { // the whole command was written as one word; each failed run would log its secret URL
 		return v.errorf("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
 	}
 	n.Command[0], err = UnderHome(n.Command[0], home)

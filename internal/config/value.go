@@ -197,9 +197,9 @@ func (v value) isNull() bool {
 	return v.node == nil || v.node.Kind == yaml.ScalarNode && v.node.ShortTag() == "!!null"
 }
 
-// describeDiscreetly is describe for a value that stands where a list or a mapping is expected.
-// Such a text may be a whole command or a token. So it is shown only if it is short, and never
-// under keys where a secret is likely (CFG-2.10).
+// describeDiscreetly is like describe, but for a value that was found where a list or a mapping is
+// expected. A string in such a place may be a whole command or a token. So it is shown only if it
+// is short, and never under keys where a secret is likely (CFG-2.10).
 func (v value) describeDiscreetly() string {
 	const short = 8 // bytes
 	isText := !v.isNull() && v.node.Kind == yaml.ScalarNode
@@ -210,8 +210,9 @@ func (v value) describeDiscreetly() string {
 	return v.describe()
 }
 
-// hideSecrets shortens a text that contains a URL. It cuts the text after the host, because the
-// path of a chat's webhook is a secret, or after the scheme if the URL has a user.
+// hideSecrets removes from text the parts of a URL that may be secret. It cuts the text after the
+// URL's host, because the path of a chat service's webhook is a secret. If the URL has a user name,
+// and so perhaps a password, it cuts the text after the scheme.
 func hideSecrets(text string) string {
 	if before, rest, isAddress := strings.Cut(text, "://"); isAddress {
 		if strings.Contains(rest, "@") {
