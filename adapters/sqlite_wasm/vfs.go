@@ -76,9 +76,10 @@ type logFile struct{ vfs.File }
 // logHeaderBytes is the size of a log without frames.
 const logHeaderBytes = 32
 
-// Sync implements [vfs.File]. SQLite syncs the header of a new log separately, so that the header
-// never precedes frames of an older log. If the file contains only the header, there are no such
-// frames, and the sync of the first commit is enough (decision 3).
+// Sync implements [vfs.File]. It skips the sync if the log contains only its header. SQLite syncs
+// the header of a new log separately, so that a crash cannot leave the new header in front of an
+// older log's frames. A file with only a header has no such frames, so the sync of the first commit
+// is enough (decision 3).
 func (l logFile) Sync(flags vfs.SyncFlag) error {
 	if size, err := l.Size(); err == nil && size == logHeaderBytes {
 		return nil

@@ -128,8 +128,8 @@ func (s *Store) isDatabaseFile(info fs.FileInfo) bool {
 	return false
 }
 
-// createTempCopy creates an empty temporary file next to the database, to receive a copy of it.
-// Only the owner can read it. The caller must call Discard on it.
+// createTempCopy creates an empty temporary file next to the database, into which the database can
+// be copied. Only the file's owner can read it. The caller must call Discard on the file.
 func (s *Store) createTempCopy() (*atomicfile.File, error) {
 	s.removeAbandoned()
 	like, err := os.Stat(s.path)
@@ -141,7 +141,8 @@ func (s *Store) createTempCopy() (*atomicfile.File, error) {
 
 // removeAbandoned deletes the temporary copies that killed processes have left behind.
 func (s *Store) removeAbandoned() {
-	if s.locklessFS.Load() != nil { // copies in use outside the container would look abandoned, as no locks are shared
+	// Without shared locks, a copy that is in use outside this container would look abandoned.
+	if s.locklessFS.Load() != nil {
 		return
 	}
 	for _, path := range atomicfile.Abandoned(s.path) {
@@ -171,8 +172,9 @@ func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target stri
 	})
 }
 
-// copyError attributes a failed copy to the target if its code suggests a failed write. Any other
-// error is about the database, and is returned unchanged.
+// copyError returns the error for a failed copy of the database. If err suggests a failed write,
+// such as a full disk, the result names target as the cause. Any other error is about the database
+// itself, and is returned unchanged.
 func (s *Store) copyError(target string, err error) error {
 	code := s.classify(err)
 	if code == domain.IO && platform.DiskFull(filepath.Dir(target)) {

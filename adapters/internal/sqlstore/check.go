@@ -18,8 +18,10 @@ import (
 )
 
 // Check implements [storage.Store]. Unsafe permissions of the files or their folder are not damage,
-// so they go to Warn instead of the findings (STO-2). A check that fails because of damage that was
-// already found is skipped, so that the damage is still reported (STO-5).
+// so they are reported through [Options.Warn] and not as findings (STO-2).
+//
+// Check runs several checks in turn. Damage that one check has found can make a later check fail.
+// That failure is ignored, so that the findings are still returned (STO-5).
 func (s *Store) Check(ctx context.Context) ([]string, error) {
 	findings, err := s.findDamage(ctx)
 	if err != nil {

@@ -6,12 +6,13 @@ import (
 )
 
 // By default, SQLite checkpoints a long write-ahead log inside COMMIT, and also when the last
-// connection closes. If a host kills its hook during that time, text counts as delivered although
-// nobody will see it. So our connections never checkpoint inside COMMIT, and the store chooses the
-// moment itself (STO-11, decision 3).
+// connection closes. A hook has already recorded its output as delivered by then. If the host, such
+// as Claude Code, killed the hook during the checkpoint, it would drop that output, and nobody
+// would see it. So our connections never checkpoint inside COMMIT, and the store chooses the moment
+// itself (STO-11, decision 3).
 
-// While others use the database, the log is checkpointed once it has longLogBytes, of which at
-// least longLogPages pages are not yet in the database file.
+// While other processes use the database, the log is checkpointed only when it is at least
+// longLogBytes long, and at least longLogPages of its pages are not yet in the database file.
 const (
 	longLogBytes = 4 << 20
 	longLogPages = 1000
@@ -21,12 +22,12 @@ const (
 const shortLogBytes = 1 << 20
 
 // Leave replaces Close in a process that has written its output and is about to exit. If no other
-// process uses the database, Leave checkpoints the log, so that the database file is complete by
-// itself. No other method may be called concurrently or afterward.
+// process uses the database, Leave checkpoints the write-ahead log, so that the database file is
+// complete by itself. No other method may be called concurrently or afterward.
 //
-// A process with Options.KeepLog may be killed during the checkpoint, and its host would then drop
-// output that counts as delivered. So it checkpoints only if it has committed nothing and the log
-// is short.
+// With Options.KeepLog, Leave checkpoints only if this store has committed nothing and the log is
+// short. Such a process is usually a hook. If it were killed during the checkpoint, the program
+// that runs it would drop output that is already recorded as delivered.
 func (s *Store) Leave() error {
 	logBytes := s.logSize()
 	if !s.sawDatabase.Load() || logBytes == 0 {
@@ -49,8 +50,9 @@ func (s *Store) logSize() int64 {
 	return info.Size()
 }
 
-// afterCommit keeps the log short in a long-running process. It skips the first commit: a
-// short-lived process makes only one, and checkpoints in Leave, after its output.
+// afterCommit runs after each committed write, and keeps the write-ahead log short in a
+// long-running process. It does not checkpoint after the first commit, because a short-lived
+// process commits only once, and checkpoints in Leave after it has written its output.
 func (s *Store) afterCommit() {
 	commits := s.commits.Add(1)
 	if commits > 1 && !s.opts.KeepLog {
@@ -61,8 +63,9 @@ func (s *Store) afterCommit() {
 // TrimLog checkpoints and truncates the log if it is long, as far as current readers allow.
 func (s *Store) TrimLog() { s.trimLog(0) }
 
-// trimLog is TrimLog, but copies no pages unless at least minNewPages are new. It blocks writers
-// only for the final truncation. Errors are ignored, since the next call tries again.
+// trimLog is like TrimLog, but copies pages from the log only if at least minNewPages of them are
+// not yet in the database file. It blocks writers only for the final truncation. Errors are
+// ignored, since the next call tries again.
 func (s *Store) trimLog(minNewPages int64) {
 	if s.logSize() < longLogBytes {
 		return

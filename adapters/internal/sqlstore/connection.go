@@ -19,7 +19,7 @@ PRAGMA fullfsync = ON;
 PRAGMA foreign_keys = ON;
 PRAGMA secure_delete = ON`
 
-// SQLite itself waits for a lock only in enableWAL.
+// These statements switch SQLite's own waiting for locks off and on. Only enableWAL switches it on.
 const (
 	busyTimeoutOff = "PRAGMA busy_timeout = 0"
 	busyTimeoutOn  = "PRAGMA busy_timeout = 500"
@@ -47,7 +47,7 @@ type connection struct {
 //	name = +?
 type statement struct {
 	*sqlx.Stmt
-	open bool // its rows are being read, and running it again would close them
+	open bool // its rows are being read; running it again would close that result
 }
 
 func (c *connection) prepare(ctx context.Context, query string) (*statement, error) {
@@ -93,8 +93,9 @@ func (c *connection) exec(ctx context.Context, query string, args ...any) error 
 	return err
 }
 
-// readPragma reads a number with a cached statement. Like execControl, it ignores the end of ctx:
-// both finish at once, and one driver would start a goroutine to watch the context.
+// readPragma runs query as a cached statement, and stores the resulting number in dest. Like
+// execControl, it ignores the cancellation of ctx. These statements finish at once, and one of the
+// two drivers would start a goroutine just to watch the context.
 func (c *connection) readPragma(ctx context.Context, query string, dest *int64) error {
 	ctx = context.WithoutCancel(ctx)
 	stmt, err := c.prepare(ctx, query)

@@ -17,8 +17,8 @@ type Driver struct {
 	// WithMode is like Connector, but uses mode instead of "rw" as the URI's mode parameter.
 	// Further URI parameters may be appended to mode.
 	WithMode func(path, mode string) (driver.Connector, error)
-	// Classify maps an error of the driver to a code, by its primary result code. It returns
-	// Internal for any other error.
+	// Classify maps an error of the driver to a [domain.Code], based on SQLite's primary result
+	// code. It returns Internal for an error that does not come from the driver.
 	Classify func(err error) domain.Code
 }
 

@@ -48,9 +48,9 @@ func (s *Store) currentFile() *dbFile {
 	return s.file
 }
 
-// awaitFile waits up to maxWait for the database to reappear, because somebody may be replacing it.
-// It does not create a new database. That would hide the loss, and its content would be lost when
-// the old file returns.
+// awaitFile waits up to maxWait for a database file that has disappeared to come back, because
+// somebody may be replacing it. It never creates a new database. A new one would hide the loss, and
+// whatever was stored in it would be lost when the old file is put back.
 func (s *Store) awaitFile(ctx context.Context) (exists bool, err error) {
 	timeout := time.NewTimer(maxWait)
 	defer timeout.Stop()
@@ -81,10 +81,10 @@ func (s *Store) replacedError(op string) error {
 	}
 }
 
-// closeStale closes connections to a file that is no longer at the path. That file's log may still
-// be there, and SQLite would apply it to the new file, so it is first checkpointed into the old
-// file. But a log that has changed since the new file arrived is already in use with the new file,
-// and is left alone.
+// closeStale closes connections to a database file that has been replaced or removed. The old
+// file's write-ahead log may still be at the path, where SQLite would apply it to the new file. So
+// closeStale first checkpoints the log into the old file. It skips that step if the log has changed
+// since the new file arrived, because the log is then already in use with the new file.
 func (s *Store) closeStale(ctx context.Context, conns []*connection) {
 	if len(conns) == 0 {
 		return

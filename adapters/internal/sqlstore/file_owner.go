@@ -11,11 +11,12 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// CreateSideFiles creates those of the database's side files with the given suffixes that do not
-// exist yet. They have the database's owner, group and mode from the start (STO-2). Errors are
-// ignored, because SQLite then creates the files itself.
+// CreateSideFiles creates a file named database + suffix for each suffix, such as "-wal", unless
+// that file exists. Each new file has the database's owner, group and mode from the start (STO-2).
+// Errors are ignored, because SQLite then creates the files itself.
 //
-// It is meant for a driver that would create them for the current user, with a mode from the umask.
+// It is meant for a driver that would otherwise create these files as the current user, with a mode
+// from the umask.
 func CreateSideFiles(database string, suffixes ...string) {
 	if win.Is { // files inherit their permissions from the folder
 		return
@@ -55,9 +56,10 @@ func createWithOwner(database, path string, like fs.FileInfo, mode fs.FileMode) 
 	return os.Link(temp.Name(), path)
 }
 
-// repairOwners fixes side files that another user's process has created. They get the database's
-// owner and group, and lose any permission that the database lacks (STO-2). Permissions are never
-// added, because root could then be tricked into opening up the target of a link.
+// repairOwners fixes the -wal and -shm files if another user's process has created them. They get
+// the database's owner and group, and lose any permission that the database lacks (STO-2).
+// Permissions are never added, because an attacker could swap in a link, and so make root grant
+// access to another file.
 func (s *Store) repairOwners() {
 	database, err := os.Stat(s.path)
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 const lockQueueTime = time.Second
 
 // joinLockQueue waits in the queue of processes that found the write lock taken. atHead is true if
-// this process has reached the head; it must then call leave to let the next one advance. It gives
-// up after lockQueueTime, or after half of the time that ctx has left. The kernel manages the
-// queue, and wakes only one process (STO-8).
+// this process has reached the head of the queue; the caller must then call leave to let the next
+// process advance. The wait ends after lockQueueTime, or after half of the time that ctx has left.
+// The kernel manages the queue, and wakes only one process (STO-8).
 //
-// The queue is an advisory lock on the log file. SQLite does not use that lock, and the file exists
-// whenever somebody writes. The queue only saves processor time. If it does not work, or another
-// program holds the lock, every process polls as it would without it.
+// The queue is an advisory lock on the -wal file. SQLite does not use that lock, and the file
+// exists whenever somebody writes. The queue's only purpose is to save processor time. If locking
+// fails, or another program holds the advisory lock, each process just polls for the write lock.
 func (s *Store) joinLockQueue(ctx context.Context) (leave func(), atHead bool) {
 	if !s.inLockQueue.CompareAndSwap(false, true) {
 		return nil, false // an earlier call gave up, but its goroutine is still in the queue

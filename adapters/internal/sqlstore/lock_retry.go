@@ -13,10 +13,10 @@ const maxWait = 5 * time.Second
 
 // These constants determine how long a process sleeps between attempts to take the lock. The first
 // delay is about as long as a transaction, because usually just one other process holds the lock.
-// The delay then doubles, because there must be many. Waking up is expensive, so frequent attempts
-// would take processor time from the lock's holder. The cap on the delay falls as a process waits,
-// so that the longest waiters try most often (STO-8). The head of the lock queue always uses
-// firstDelay.
+// If the lock is still taken, many processes probably compete for it, so the delay then doubles
+// with each attempt. Waking up is expensive, and frequent attempts would take processor time from
+// the lock's holder. The cap on the delay falls as a process waits, so that those that have waited
+// longest try most often (STO-8). The process at the head of the lock queue always uses firstDelay.
 const (
 	firstDelay     = 3 * time.Millisecond
 	longDelay      = 100 * time.Millisecond // the cap when the wait begins
@@ -24,9 +24,10 @@ const (
 	delayDecayTime = 300 * time.Millisecond
 )
 
-// retryDelay returns the mean delay after the given number of failed attempts, which is at least 1,
-// and the given total wait. The delay doubles with each attempt, up to a cap. The cap falls
-// linearly from longDelay over delayDecayTime, but not below shortDelay.
+// retryDelay returns the mean time to sleep before the next attempt to take the lock. attempts is
+// the number of failed attempts, at least 1, and waited is the total wait so far. The delay doubles
+// with each attempt, up to a cap. The cap falls linearly from longDelay over delayDecayTime, but
+// not below shortDelay.
 func retryDelay(attempts int, waited time.Duration) time.Duration {
 	bound := max(shortDelay, longDelay-min(waited, delayDecayTime)/(delayDecayTime/longDelay))
 	return min(bound, firstDelay<<min(attempts-1, 10))
@@ -38,7 +39,7 @@ type lockWaiter struct {
 	store      *Store
 	begun      time.Time
 	joinsQueue bool // wait in the lock queue after the first failure
-	reported   bool // the user has been told that the wait is for long work
+	reported   bool // the user has been told about the wait for a vacuum or the like
 }
 
 func (s *Store) newLockWaiter() *lockWaiter { return &lockWaiter{store: s, begun: time.Now()} }
@@ -59,7 +60,7 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 
 		waited := time.Since(w.begun)
 		behindLongWork := waited > longWorkCheckDelay && w.blockedByLongWork(ctx)
-		if behindLongWork { // stop the clock
+		if behindLongWork { // this time does not count toward maxWait
 			waited = longWorkCheckDelay
 			w.begun = time.Now().Add(-waited)
 		}

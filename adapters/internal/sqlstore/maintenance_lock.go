@@ -28,8 +28,9 @@ func (s *Store) beginMaintenance() (end func()) {
 	}
 }
 
-// beginLongRead announces to maintenance in other processes that this one is reading the whole
-// database. The database must be open.
+// beginLongRead announces that this process is reading the whole database, as a check or backup
+// does. Maintenance in another process then keeps waiting for the read instead of timing out. The
+// database must be open.
 func (s *Store) beginLongRead() (end func()) {
 	file := platform.LockWork(s.path+"-wal", platform.LongRead)
 	return func() {
@@ -44,8 +45,9 @@ func (s *Store) Maintained() bool {
 	return !s.inMaintenance.Load() && platform.WorkLocked(s.path+"-wal", platform.Maintenance)
 }
 
-// blockedByLongWork reports whether another process's long work explains the wait. Normally that
-// work is maintenance. If this process is itself running maintenance, it is a long read.
+// blockedByLongWork reports whether another process has announced a long operation that this one
+// has to wait for. An ordinary transaction waits for maintenance, such as a vacuum. A store that is
+// itself running maintenance waits for a long read, such as a backup.
 func (w *lockWaiter) blockedByLongWork(ctx context.Context) bool {
 	if w.store.inMaintenance.Load() {
 		return w.blockedBy(ctx, platform.LongRead, "a check or backup")
@@ -58,8 +60,9 @@ func (w *lockWaiter) blockedByMaintenance(ctx context.Context) bool {
 	return w.blockedBy(ctx, platform.Maintenance, "a vacuum, purge, delete or restore")
 }
 
-// blockedBy reports whether the given kind of work is announced. If so, and ctx has no deadline, it
-// tells the user once, describing the work as name.
+// blockedBy reports whether any process has announced the given kind of work. If so, and ctx has no
+// deadline, it warns the user once that this process is waiting. name describes the work in that
+// warning.
 func (w *lockWaiter) blockedBy(ctx context.Context, work platform.Work, name string) bool {
 	if !platform.WorkLocked(w.store.path+"-wal", work) {
 		return false

@@ -30,8 +30,8 @@ func migrations() []migration {
 	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}}
 }
 
-// create creates the tables of version to in an empty database. If several processes try at once,
-// one succeeds, and the others find the work done (STO-3).
+// create sets up an empty database, with the tables up to the schema version to. If several
+// processes try at once, one succeeds, and the others find the work done (STO-3).
 func (s *Store) create(ctx context.Context, wait *lockWaiter, conn *connection, to int64) error {
 	if err := s.enableWAL(ctx, wait, conn); err != nil {
 		return err
@@ -41,9 +41,10 @@ func (s *Store) create(ctx context.Context, wait *lockWaiter, conn *connection, 
 
 // enableWAL switches the database to WAL mode. The database must belong to tundish or be empty.
 //
-// The switch needs exclusive access. While SQLite waits for that, it blocks new readers, but it
-// admits them again when it gives up. So this is the one place with a busy timeout. Without it,
-// many processes that find the file empty at once could block each other for a long time.
+// The switch needs exclusive access. While SQLite waits for that access, it keeps new readers out,
+// so the existing ones can finish. Retrying from Go would let new readers in between attempts, and
+// many processes that find the file empty at once could block each other for a long time. So this
+// is the only place that sets a busy timeout.
 func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connection) error {
 	return wait.retry(ctx, "open", func() error {
 		if err := conn.exec(ctx, busyTimeoutOn); err != nil {
@@ -64,8 +65,8 @@ func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connectio
 	})
 }
 
-// migrate upgrades the schema in one transaction. from is 0 for an empty database. If the version
-// is no longer from, because another process was faster, migrate does nothing.
+// migrate upgrades the schema between the versions from and to, in one transaction. from is 0 for
+// an empty database. If another process has changed the version meanwhile, migrate does nothing.
 func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection, from, to int64) error {
 	const op = "prepare"
 	var version int64

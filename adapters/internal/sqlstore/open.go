@@ -39,7 +39,9 @@ type Store struct {
 	warnedOfFileSystem atomic.Bool
 	closed             atomic.Bool
 
-	locklessFS atomic.Pointer[string] // the file system's name if it shares no locks, so that we only read
+	// locklessFS holds the file system's name if a container and its host share the folder but not
+	// their locks. The store is then read-only. Otherwise it holds nil.
+	locklessFS atomic.Pointer[string]
 
 	mu   sync.Mutex // guards the fields below
 	pool *sqlx.DB   // nil until the first connection is needed
@@ -210,7 +212,7 @@ func (s *Store) acquire(ctx context.Context) (*connection, error) {
 // transaction.
 func (s *Store) putBack(conn *connection) {
 	s.mu.Lock()
-	readOnly := s.locklessFS.Load() != nil // such a connection would miss later commits
+	readOnly := s.locklessFS.Load() != nil // a read-only connection would not see later commits
 	reusable := !conn.broken && !readOnly
 	keep := reusable && !s.closed.Load() && len(s.idle) < maxIdle
 	if keep {

@@ -11,8 +11,9 @@ import (
 // outboxStore is embedded in Store to provide the methods of [storage.Outbox].
 type outboxStore = outbox.Store
 
-// identity lets app/outbox detect a user's type that embeds the store, so that batched accepts do
-// not bypass that type's methods (OUT-1.9).
+// identity is embedded in Store so that app/outbox can tell the store itself from a user's type
+// that embeds it. app/outbox does not batch accepted prompts for such a type, because that would
+// bypass the type's methods (OUT-1.9).
 type identity = private.Self
 
 // outboxDB runs the outbox's transactions on a Store.
@@ -28,9 +29,10 @@ func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) er
 	p := writing(outboxSchema)
 	p.create = create
 	return db.s.change(ctx, p, func(t *tx) error { //nolint:contextcheck // the transaction gets its own context back
-		// The transactions with create, such as an accept, change single rows. To honor a
-		// cancelable context, a driver starts a goroutine, which costs more than such a statement.
-		// The commit still checks the context.
+		// Transactions that set create, such as accepting a prompt, change only single rows. Their
+		// statements run without cancellation, because a driver starts a goroutine to watch a
+		// cancelable context, which costs more than such a statement. The commit still checks the
+		// context.
 		if create {
 			original := t.ctx
 			t.ctx = context.WithoutCancel(ctx)

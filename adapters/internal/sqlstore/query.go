@@ -120,9 +120,9 @@ func (t *tx) CreateV4() error {
 	return nil
 }
 
-// dataVersion identifies the database's content as one connection sees it. others is SQLite's
-// data_version, which changes only when other connections commit, so own counts this connection's
-// commits.
+// dataVersion is the result of Version. It changes with every commit that one connection can see.
+// others is SQLite's data_version, which changes only when other connections commit. own counts the
+// commits of the connection itself.
 type dataVersion struct {
 	conn        *connection
 	own, others int64
@@ -138,8 +138,8 @@ func (t *tx) Version() (any, error) {
 	return v, t.fail(err)
 }
 
-// contentID stays the same as long as each id refers to the same row. It changes when the file is
-// replaced or restored.
+// contentID is the result of Content. It changes when the database file is replaced or restored.
+// While it stays the same, each id still refers to the same row.
 type contentID struct {
 	file   *dbFile
 	schema int64 // SQLite's schema_version, which a restore increments

@@ -9,9 +9,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// checkWritable returns an error if the database is in a folder where the container's host does not
-// see our locks. Each side would overwrite the other's commits (STO-5). checkFileSystem must have
-// run before.
+// checkWritable returns an error if the database is in a folder that this container shares with its
+// host, but without sharing file locks. If both sides wrote, they would overwrite each other's
+// commits (STO-5). checkFileSystem must have run before.
 func (s *Store) checkWritable() error {
 	kind := s.locklessFS.Load()
 	if kind == nil {
@@ -24,9 +24,10 @@ func (s *Store) checkWritable() error {
 	}
 }
 
-// readOnlyConnector opens connections that change no file, for a file system without shared locks.
-// A normal connection would believe that it is the only one. It would reset the index of the host's
-// log, and delete the log when it closes.
+// readOnlyConnector opens connections that change no file. It is for a folder that a container
+// shares with its host, but without sharing file locks. A normal connection would not detect the
+// host's connections there. It would reset the index of the write-ahead log that the host is using,
+// and delete that log on closing.
 type readOnlyConnector struct {
 	driver.Connector
 	s *Store

@@ -18,10 +18,11 @@ import (
 
 // Restore implements [storage.Maintenance].
 //
-// It first stages the backup: it copies it to a temporary file next to the database, where it can
-// be migrated and checked without anybody changing it. Then one transaction empties all tables of
-// the database and refills them from the staged copy, so other processes can keep the file open. If
-// the database is damaged, it is renamed instead, and the staged copy takes its place.
+// It first copies the backup to a temporary file next to the database. This staged copy can be
+// migrated and checked without anybody changing it. Then one transaction empties all tables of the
+// database and refills them from the staged copy, so other processes can keep the file open. If the
+// database is damaged, Restore instead renames the damaged file, and moves the staged copy into its
+// place.
 func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (done storage.Restored, err error) {
 	if err := cmp.Or(s.checkFileSystem(), s.checkWritable()); err != nil {
 		return done, err
@@ -170,8 +171,9 @@ func (s *Store) inspectBackup(ctx context.Context) error {
 	return nil
 }
 
-// verifyStaged converts a staged copy if necessary, and checks it for damage. name is the backup's
-// path, for messages. Individual rows with unusable content are accepted.
+// verifyStaged checks a staged copy for damage, after converting it if it comes from tundish 0.1.2.
+// name is the backup's path, for messages. A single row with unusable content, such as an invalid
+// payload, does not count as damage.
 func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	s.opts.Warn = nil // the messages would be about a temporary file
 	if _, err := s.change(ctx, writing(inboxSchema), func(*tx) error { return nil }); err != nil {

@@ -93,7 +93,8 @@ func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) 
 const idGap = 1_000_000
 
 // skipIDs advances the sequences of the staged copy beyond every id that the damaged database has
-// issued. If that database cannot tell its last ids, skipIDs adds idGap to those of the copy.
+// issued. If the damaged database's last ids cannot be read, skipIDs advances the copy's sequences
+// by idGap instead.
 func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	var last inbox.Last
 	readErr := s.ViewArchive(ctx, func(r storage.ArchiveReader) (err error) {
@@ -115,7 +116,8 @@ func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	})
 }
 
-// parkRestored runs parkAndCount on a staged copy.
+// parkRestored parks the outbox's workspaces in s, which is a staged copy, and counts its items.
+// See parkAndCount.
 func (s *Store) parkRestored(ctx context.Context, hold outbox.Hold) (done storage.Restored, err error) {
 	conn, err := s.dedicatedConnection(ctx, "restore")
 	if err != nil {
@@ -150,8 +152,9 @@ func copyOwnerAndMode(path, other string) error {
 
 // swapInFile renames the damaged database and its side files, and then moves the file at path into
 // its place. It returns the damaged file's new name. No process can open the database meanwhile.
-// The new file is moved last, because SQLite would apply an old log to it. If the process is killed
-// before that, the damaged database is still in place, perhaps without its log.
+// The new file is moved last, because SQLite would otherwise apply the damaged database's log to
+// it. If the process is killed before that move, the damaged database is still in place, perhaps
+// without its log.
 func (s *Store) swapInFile(path string) (kept string, err error) {
 	allow, err := platform.RefuseOpening(s.path, s.closeIdle)
 	if err != nil {
@@ -214,7 +217,8 @@ func (s *Store) moveError(op string, err error) error {
 	return systemError(op, s.path, err)
 }
 
-// freeName returns an unused name next to the database, whose side files do not exist either.
+// freeName returns a path for a copy of the database, such as tundish.damaged.db for the label
+// ".damaged". No file has that path yet, and no side files for it exist.
 func (s *Store) freeName(label string) string {
 	for name := range s.copyNames(label) {
 		if len(pathsWithPrefix(name)) == 0 {

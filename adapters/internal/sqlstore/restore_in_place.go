@@ -17,9 +17,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// replaceAll replaces all rows with those of the staged copy, in one transaction on conn. A backup
-// of the old content gets its final name before the commit, and is deleted if the transaction is
-// rolled back. It may remain if the process is killed.
+// replaceAll replaces all rows with those of the staged copy, in one transaction on conn. It first
+// backs up the old content, unless the database is empty. That backup gets its final name before
+// the commit, and is deleted if the transaction is rolled back. It may remain if the process is
+// killed.
 func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string, hold outbox.Hold) (done storage.Restored, err error) {
 	const op = "restore"
 	defer s.beginMaintenance()()
@@ -217,8 +218,9 @@ func changeContentID(t *tx) error {
 	return err
 }
 
-// parkAndCount parks the outbox's workspaces that have waiting entries. It stores their number and
-// the number of items in done.
+// parkAndCount parks the outbox's workspaces that have entries still to be sent or verified. It
+// sets done.Held to the number of newly parked workspaces, and done.Items to the number of items in
+// the inbox.
 func parkAndCount(t *tx, tables []string, hold outbox.Hold, done *storage.Restored) (err error) {
 	if slices.Contains(tables, "outbox_hold") {
 		if done.Held, err = outboxtables.ParkWorkspaces(t, hold); err != nil {

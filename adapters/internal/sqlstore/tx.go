@@ -87,8 +87,8 @@ type tx struct {
 }
 
 // fail records err if it is the transaction's first error, and returns the first error. No
-// statement may run after an error, because SQLite may have rolled back on its own, and a later
-// statement would then be committed by itself.
+// statement may run after an error. SQLite may have rolled back the transaction on its own, and a
+// later statement would then run in autocommit mode.
 func (t *tx) fail(err error) error {
 	if err != nil && t.err == nil {
 		t.err = t.store.describeError(t.ctx, t.op, err)

@@ -25,9 +25,10 @@ type txPurpose struct {
 	schema int64  // the lowest schema version with the tables that it uses
 }
 
-// reading and writing return the usual purposes. Callers name the lowest schema version that they
-// need. SQLite reads the whole schema whenever a process starts, so the outbox's tables are created
-// only on their first write.
+// reading and writing return the txPurpose of an ordinary read or write. schema is the lowest
+// schema version that the caller needs, and a write migrates only that far. So the outbox's tables
+// are created only on their first write. This keeps the start of a process fast, when SQLite reads
+// the whole schema.
 func reading(schema int64) txPurpose { return txPurpose{op: "read", schema: schema} }
 
 func writing(schema int64) txPurpose {
@@ -144,8 +145,8 @@ func (s *Store) beginOn(ctx context.Context, wait *lockWaiter, conn *connection,
 	}
 }
 
-// beginAndInspect runs mode, which is a BEGIN statement, and returns the result of inspect. After
-// an error, no transaction is open.
+// beginAndInspect runs beginSQL, which is a BEGIN statement, and returns the result of inspect.
+// After an error, no transaction is open.
 func (s *Store) beginAndInspect(ctx context.Context, conn *connection, beginSQL string, minSchema int64) (dbState, int64, error) {
 	if err := conn.execControl(ctx, beginSQL); err != nil {
 		// Only a Busy error guarantees that no transaction has begun.
@@ -159,10 +160,10 @@ func (s *Store) beginAndInspect(ctx context.Context, conn *connection, beginSQL 
 	return found, version, err
 }
 
-// completeOpen runs inside each transaction that has found a usable database, and does the work
-// that remains on first use. If the database is not in WAL mode, as with a copy made by VACUUM, the
-// first writer switches it. That needs a rollback, so again is then true, and the caller must begin
-// again.
+// completeOpen finishes the setup of a connection and its file on their first use. It runs at the
+// start of each transaction that has found a usable database. If the database is not in WAL mode,
+// as with a copy made by VACUUM, the first write transaction switches the mode. completeOpen has to
+// roll back for that. It then returns again = true, and the caller must begin a new transaction.
 func (s *Store) completeOpen(ctx context.Context, wait *lockWaiter, conn *connection, write bool) (again bool, err error) {
 	if !conn.ownersRepaired {
 		s.repairOwners()

@@ -66,8 +66,8 @@ INSERT INTO counter (name, value) VALUES ('pull', ?) ON CONFLICT (name) DO UPDAT
 	return err
 }
 
-// advanceSequence makes a table's future ids higher than last. sqlite_sequence has no row for a
-// table that has never had rows.
+// advanceSequence makes a table's future ids higher than last. It inserts the table's row into
+// sqlite_sequence if necessary, because SQLite adds that row only on the table's first insert.
 func (w Writer) advanceSequence(table string, last int64) error {
 	n, err := w.tx.Exec("UPDATE sqlite_sequence SET seq = MAX(seq, ?) WHERE name = ?", last, table)
 	if err != nil || n > 0 || last == 0 {

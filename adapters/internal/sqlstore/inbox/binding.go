@@ -22,8 +22,8 @@ func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 	return r.queryBound("WHERE b.subscriber = +? ORDER BY s.name", subscriber)
 }
 
-// queryBound returns the bindings that where selects, with their subscriptions. Most pulls run no
-// other query.
+// queryBound returns the bindings that the SQL clause where selects, each with its subscription.
+// For most pulls, this is the only query.
 func (r Reader) queryBound(where string, args ...any) (found []inbox.BoundSubscription, err error) {
 	var bound inbox.BoundSubscription
 	var sub subscriptionRow
@@ -76,8 +76,8 @@ func (w Writer) RemoveBinding(subscription, subscriber string) error {
 	return nil
 }
 
-// deliveryCounter is the prefix of the rows of counter that hold each subscriber's last delivery
-// time. The subscriber's name follows it.
+// deliveryCounter is a prefix of names in the table counter. The row named deliveryCounter +
+// subscriber holds the time of the last delivery to that subscriber.
 const deliveryCounter = "delivery:"
 
 // LastDelivery implements [storage.BindingReader].

@@ -7,8 +7,8 @@ func Checks() []func(Tx) ([]string, error) {
 	return []func(Tx) ([]string, error){findOrphans, FindMiscounts, findInvalidJSON, findBrokenRules}
 }
 
-// findOrphans reports rows in the tables of version 4 that refer to missing rows. Those tables have
-// no foreign keys for this, which would slow down every ack and removal.
+// findOrphans reports notes whose ack is missing, and expiry times whose item is missing. Foreign
+// keys would prevent both, but they would slow down every ack and every removal of an item.
 func findOrphans(t Tx) (findings []string, err error) {
 	if !t.HasV4() {
 		return nil, nil

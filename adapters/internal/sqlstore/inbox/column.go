@@ -32,7 +32,8 @@ func (p *payloadColumn) Scan(value any) error {
 // use.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// sqlLimit converts a limit of the ports, where 0 means none, to a value for LIMIT, where -1 does.
+// sqlLimit converts a limit of the storage ports to a value for LIMIT. "No limit" is 0 in the
+// ports, and -1 in SQLite.
 func sqlLimit(limit int) int {
 	if limit == 0 {
 		return -1

@@ -1,6 +1,10 @@
 // Package inbox contains the SQLite tables of the inbox, and implements the storage ports on them.
 // Package sqlstore opens the database, waits for its lock and provides the transactions. Start
-// reading at schema.go; sqlstore's type statement explains the "+?" in the SQL.
+// reading at schema.go.
+//
+// The SQL often writes a parameter as "+?" or "? + 0". This hides its value from the query planner,
+// so that SQLite does not prepare the statement again for each run. See the type statement in
+// package sqlstore.
 package inbox
 
 import (
@@ -45,6 +49,6 @@ func NewWriter(t Tx) Writer { return Writer{Reader{t}} }
 // change. Call it before the transaction's first write.
 func (r Reader) Version() (any, error) { return r.tx.Version() }
 
-// Content returns a value that stays the same as long as each id refers to the same row. It changes
-// when the database is replaced or restored.
+// Content returns a comparable value that changes when the database is replaced or restored. While
+// the value stays the same, each id still refers to the same row.
 func (r Reader) Content() (any, error) { return r.tx.Content() }

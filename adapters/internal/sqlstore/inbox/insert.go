@@ -46,7 +46,8 @@ func (w Writer) InsertWithIDs(items []inbox.Item) error {
 }
 
 // insertNew stores an item under a new id, and creates its queue's row if necessary. uncounted is
-// the number of items that were inserted before it, but are not yet in the queue's counts.
+// the number of earlier items in the same batch, which updateCounts has not yet added to the
+// queue's row.
 func (w Writer) insertNew(item inbox.Item, uncounted int) (int64, error) {
 	n, id, err := w.insertRow(nil, item, uncounted)
 	if err == nil && n == 0 {

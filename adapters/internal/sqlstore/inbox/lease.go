@@ -29,9 +29,10 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 // firstLeases is how many leases endedAmongFirst examines at most.
 const firstLeases = 2000
 
-// endedAmongFirst looks for the ended leases of query only among the subscription's first leases.
-// No index has ended leases in the order of their items, so the complete query has to sort them
-// all. But if many have ended, the first ones are usually near the start.
+// endedAmongFirst is a shortcut for a query for ended leases. It searches only the subscription's
+// firstLeases leases with the lowest item ids, so its result may be incomplete. The full query has
+// to sort all ended leases, because no index lists them by item. That is slow if many have ended,
+// but then the shortcut usually finds enough of them.
 func (r Reader) endedAmongFirst(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
 	return r.queryLeases(`WHERE s.name = +?1 AND l.item_id IN (
   SELECT item_id FROM (
@@ -82,8 +83,8 @@ FROM lease AS l JOIN subscription AS s ON s.id = l.subscription_id `+where, args
 	return leases, err
 }
 
-// openEnded selects the open leases that have ended. Each half of the UNION uses its own index.
-// With an OR, SQLite would read all leases of the subscription.
+// openEnded is the SQL condition for leases that have ended and are not parked. Each half of the
+// UNION uses its own index. With an OR, SQLite would read all leases of the subscription.
 const openEnded = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND until_ms <= ?
@@ -91,18 +92,20 @@ const openEnded = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND granted_ms > ?)`
 
-// openAttempted selects the open leases with at least a given number of attempts. That is the more
-// selective condition: very many leases may have ended, but few are at their last attempt.
+// openAttempted is the SQL condition for leases that are not parked and have at least a given
+// number of attempts. A query that also asks for ended leases uses it instead of openEnded, because
+// it is more selective: very many leases may have ended, but few are at their last attempt.
 const openAttempted = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND attempts <> 0 AND attempts >= ?)`
 
 // createAttemptsIndex creates the index for openAttempted. The index is not part of any schema
-// version. SQLite maintains it for earlier releases too, and the query also works without it
-// (decision 20).
+// version. SQLite keeps it up to date even when an earlier release of tundish writes, and the query
+// also works without it (decision 20).
 //
-// The query has to repeat the index's condition, so that condition must not be a range. With
-// attempts > 0, SQLite would start its search there, and read all postponed jobs.
+// SQLite uses a partial index only if the query repeats the index's condition. That condition is
+// attempts <> 0, because SQLite would take attempts > 0 as the start of its search, and read the
+// leases of all postponed jobs.
 func (w Writer) createAttemptsIndex() error {
 	_, err := w.tx.Exec("CREATE INDEX IF NOT EXISTS lease_attempted ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts <> 0")
 	return err

@@ -28,9 +28,9 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 		args, dest, func() (bool, error) { return yield(s) })
 }
 
-// scheduleClauses returns the conditions, order and limit for query, with their arguments. Due
-// messages are found through one index for each field of DueBy. Other messages of a queue are read
-// in the order of its index.
+// scheduleClauses returns the SQL conditions, order and limit for query, with their arguments. If
+// query.DueBy is set, dueScheduled finds the messages, using one index for each field of DueBy.
+// Otherwise a queue's messages are read in the order of the index scheduled_at.
 func scheduleClauses(query storage.ScheduleQuery) (string, []any) {
 	var b strings.Builder
 	var args []any
@@ -50,8 +50,8 @@ func scheduleClauses(query storage.ScheduleQuery) (string, []any) {
 	return b.String(), append(args, sqlLimit(query.Limit))
 }
 
-// dueScheduled selects the first due messages of a queue, and also the few delayed messages that
-// were made while the clock was ahead.
+// dueScheduled selects the ids of a queue's earliest messages whose time has come. It also selects
+// the few delayed messages that were published while the clock was ahead, which count as due too.
 const dueScheduled = `
   SELECT id FROM (
     SELECT id FROM scheduled WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND at_ms <= ?

@@ -14,17 +14,18 @@ import (
 
 var _ storage.StateWriter = Writer{}
 
-// A state is stored as a row of counter, because released programs cannot restore a database with a
-// table that they don't know (decision 33). The row's name is stateCounter followed by three
-// tab-separated fields: the state's name, its version, and its data in base64. The row's value is
-// the expiry time.
+// stateCounter is the name prefix of the rows that store states in the table counter. States have
+// no table of their own, because earlier releases cannot restore a database with a table that they
+// don't know (decision 33). The row's name is stateCounter followed by three tab-separated fields:
+// the state's name, its version, and its data in base64. The row's value is the expiry time.
 const stateCounter = "state:"
 
-// withPrefix selects the names that start with ?1. No UTF-8 text contains the byte ff.
+// withPrefix is the SQL condition for names that start with ?1. The upper bound works because no
+// UTF-8 text contains the byte 0xff.
 const withPrefix = "name >= +?1 AND name < ?1 || x'ff'"
 
-// State implements [storage.StateReader]. The range selects the row whose name continues with a
-// tab, because a newline is the character after the tab.
+// State implements [storage.StateReader]. It looks for the row whose name starts with the state's
+// key and a tab. Such names sort from key+"\t" to just before key+"\n".
 func (r Reader) State(name string) (inbox.State, error) {
 	var row string
 	var expiresAt int64

@@ -89,8 +89,8 @@ DROP TABLE subscribers;
 DROP TABLE subscriptions;
 DROP TABLE items`
 
-// upgradeRules stores what tundish 0.1.2 derived from a subscription's rules: when each lease was
-// granted, and which items were shown to each binding.
+// upgradeRules fills in two facts about a subscription that tundish 0.1.2 did not store, but
+// computed from the rules: when each lease was granted, and which items were shown to each binding.
 func (w Writer) upgradeRules(ctx context.Context, sub inbox.Subscription, expressions ports.Expressions) error {
 	length := int64(inbox.DefaultLease)
 	if sub.Broken == "" {
@@ -124,7 +124,7 @@ func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match 
 	}
 	for _, b := range bindings {
 		if b.Cursor <= 0 {
-			continue // nothing was read, and a scan takes 0 to mean no limit
+			continue // nothing was read, and Through: 0 would scan the whole queue
 		}
 		var shown []int64
 		scan := storage.Scan{Queue: sub.Rules.Queue, After: b.Origin, Through: b.Cursor}

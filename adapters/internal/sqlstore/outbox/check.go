@@ -11,8 +11,9 @@ func Checks() []func(sqltx.Tx) ([]string, error) {
 	return []func(sqltx.Tx) ([]string, error){findUnreadable, findOrphans}
 }
 
-// findUnreadable reports invalid entries and delivered records (OUT-12). It also reports entries
-// whose column waits contradicts their status; workers would read those in vain, or never.
+// findUnreadable reports invalid entries and invalid delivered records (OUT-12). It also reports
+// entries whose column waits contradicts their status. Workers find due entries by that column, so
+// they would either read such an entry needlessly or never find it.
 func findUnreadable(t sqltx.Tx) (findings []string, err error) {
 	var rows []entryRow
 	if err := t.Select(&rows, "SELECT "+headColumns+", model, waits <> 0 AS waits FROM outbox_entry ORDER BY seq"); err != nil {
@@ -35,8 +36,8 @@ func findUnreadable(t sqltx.Tx) (findings []string, err error) {
 	return findings, err
 }
 
-// findOrphans reports rows that refer to a missing entry, and rows that say that an existing entry
-// is gone.
+// findOrphans reports dedupe records that refer to a missing entry, and dedupe or delivered records
+// that mark an entry as finished although it is still in the outbox.
 func findOrphans(t sqltx.Tx) (findings []string, err error) {
 	for _, check := range []struct{ query, format string }{
 		{`SELECT client_message_id, entry_id AS id FROM outbox_dedupe AS d WHERE final = ''

@@ -11,9 +11,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// These queries each read one page of candidates from the lanes that have no lease: entries that
-// wait without a time, entries that wait until a time, and interrupted sends. Their parameters are
-// the time and seq after which the page starts, the latest time, and the page size.
+// Each of these queries reads one page of entries that may be due, from the lanes that have no
+// lease. selectReady reads waiting entries that have no time for their next attempt, selectDue
+// reads those that have one, and selectInterrupted reads entries whose send was interrupted. The
+// parameters are the time and seq after which the page starts, the latest time, and the page size.
 const (
 	selectReady = `
 SELECT accepted_ms AS since, seq, workspace, session FROM outbox_entry AS e
@@ -32,8 +33,8 @@ ORDER BY +accepted_ms, seq LIMIT ? + 0`
 )
 
 // minDuePage is the size of the first page of due entries, which is usually enough. Each further
-// page is twice as large, because starting a page is costly: the index finds its time, but not its
-// position among many entries of the same millisecond.
+// page is twice as large, because finding the start of a page is costly. SQLite can seek to its
+// time in the index, but must then step through all entries of the same millisecond.
 const minDuePage = 64
 
 // DueLanes implements [storage.OutboxReader].
@@ -42,12 +43,12 @@ func (r *reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) boo
 }
 
 // DueLanesOf implements [storage.DueFilter]. It merges four ordered streams of entries: interrupted
-// sends, entries without a time, entries whose time has come, and entries whose time is after
-// beyond, and so must have been stored with a wrong clock.
+// sends, entries with no time for their next attempt, entries whose time has come, and entries
+// whose time is later than beyond. The last kind must have been stored with a wrong clock.
 //
 // It reads little more than it yields, because many entries may be due while the worker has few
-// free slots. Only after it has met an unwanted workspace does it restrict the last three streams
-// to the wanted ones.
+// free slots. At first it reads the entries of all workspaces. Once it meets a workspace that
+// wanted rejects, it restricts the last three streams to the wanted workspaces.
 func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
 	streams := []*dueStream{
 		{query: selectInterrupted, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},

@@ -10,9 +10,11 @@ import (
 
 // laneWriter reads and changes one lane in one transaction.
 type laneWriter struct {
-	tx    sqltx.Tx
-	lane  outbox.Lane
-	holds map[string]*outbox.Hold // a cache by workspace, shared within the transaction; nil if not parked
+	tx   sqltx.Tx
+	lane outbox.Lane
+	// holds caches the hold of each workspace, and is shared by all lanes of the transaction. A nil
+	// value means that the workspace is not parked.
+	holds map[string]*outbox.Hold
 }
 
 var _ storage.LaneWriter = (*laneWriter)(nil)

@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// renewalBatch collects the concurrent calls of Renew. The call that gets the write lock writes the
-// renewals of all. With one transaction per lane, a worker with many lanes would saturate a slow
-// disk with renewals alone.
+// renewalBatch collects concurrent calls of Renew, so that they share one transaction. The call
+// that gets the write lock writes all pending renewals. With one transaction per lane, a worker
+// with many lanes would saturate a slow disk with renewals alone.
 type renewalBatch struct {
 	writerSlot chan struct{} // a semaphore that admits one writing call
 	mu         sync.Mutex    // guards pending

@@ -5,9 +5,9 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// ParkWorkspaces parks the workspaces that have waiting entries after a restore, and returns their
-// number. A pending entry may have been sent since the backup was made, so its outcome is marked as
-// unknown.
+// ParkWorkspaces is called after a restore. It parks each workspace that has entries still to be
+// sent or verified, and returns the number of newly parked workspaces. It also marks the outcome of
+// each pending entry as unknown, because the entry may have been sent since the backup was made.
 func ParkWorkspaces(t sqltx.Tx, hold outbox.Hold) (workspaces int64, err error) {
 	_, err = t.Exec("UPDATE outbox_entry SET unknown = 1, verify_attempts = 0 WHERE ? IN (status, parked_from) AND status IN (?, ?)",
 		outbox.StatusPending, outbox.StatusPending, outbox.StatusParked)

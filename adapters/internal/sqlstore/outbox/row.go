@@ -55,8 +55,8 @@ const (
 // namedParameters turns a list of columns such as "a, b" into ":a, :b".
 func namedParameters(columns string) string { return ":" + strings.ReplaceAll(columns, ", ", ", :") }
 
-// insertRow runs into, the start of an INSERT statement, with the given columns and their values
-// from row.
+// insertRow inserts one row. into is the start of the statement, such as "INSERT INTO t". columns
+// is a comma-separated list, and the values come from the matching fields of the struct row.
 func insertRow(t sqltx.Tx, into, columns string, row any) error {
 	_, err := sqltx.NamedExec(t, into+" ("+columns+") VALUES ("+namedParameters(columns)+")", row)
 	return err
@@ -131,7 +131,7 @@ func (r leaseRow) lease() outbox.Lease {
 	}
 }
 
-// holdRow is the hold of a workspace as it is stored.
+// holdRow is the stored record that a workspace is parked.
 type holdRow struct {
 	Workspace, Reason string
 	Since             int64 `db:"since_ms"`

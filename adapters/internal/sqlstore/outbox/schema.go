@@ -6,9 +6,10 @@ package outbox
 // others. A delivered record has all columns of its entry. A lane has a row in outbox_lane only
 // while it is leased.
 //
-// Two indexes list the waiting entries in the order in which lanes are served: outbox_entry_ready
-// for those without a time, and outbox_entry_due for the rest. Whether an entry is waiting does not
-// depend on the clock, so it is stored in the column waits.
+// The column waits is 1 if the entry is waiting to be sent or verified. It can be stored because it
+// does not depend on the clock. Two indexes list the waiting entries in the order in which lanes
+// are served: outbox_entry_ready has those with no time for their next attempt, and
+// outbox_entry_due has the rest.
 const Schema = `
 CREATE TABLE outbox_entry (
   seq INTEGER PRIMARY KEY AUTOINCREMENT,` + sharedColumns + `

@@ -16,7 +16,8 @@ type DB interface {
 	// View runs fn on a snapshot. If the tables do not exist, queries find no rows.
 	View(ctx context.Context, fn func(sqltx.Tx) error) error
 	// Change runs fn under the write lock, and commits if fn returns nil. If the tables do not
-	// exist, it creates them, unless create is false; then it does not call fn, and ran is false.
+	// exist and create is true, Change creates them first. If they do not exist and create is
+	// false, fn is not called, and ran is false.
 	Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (ran bool, err error)
 }
 

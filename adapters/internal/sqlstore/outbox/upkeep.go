@@ -136,8 +136,8 @@ func oldestExpired(t sqltx.Tx, before int64, limit int) ([]expiredRow, error) {
 	return rows[:min(limit, len(rows))], nil
 }
 
-// Count implements [storage.OutboxUpkeep]. Only workers pass marks, so a call with marks also
-// creates the indexes that workers need.
+// Count implements [storage.OutboxUpkeep]. If marks is not empty, Count also creates the indexes
+// that workers need, because only workers pass marks.
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
 	change := s.changeIfExists
 	if len(add)+len(marks) > 0 {

@@ -34,7 +34,8 @@ func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 	return time.Unix(stat.Ctim.Unix()), true
 }
 
-// fuseMagic is the statfs type of all FUSE file systems. Only mountinfo tells them apart.
+// fuseMagic is the statfs type of all FUSE file systems. To tell them apart, it is necessary to
+// read /proc/self/mountinfo.
 const fuseMagic = 0x65735546
 
 // fakeownerMagic is the statfs type of Docker Desktop's shared folders. A plain virtiofs mount may

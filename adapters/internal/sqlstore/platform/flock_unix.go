@@ -18,7 +18,8 @@ func AwaitLock(path string) *os.File {
 	return openAndLock(path, os.O_RDONLY, func(fd uintptr) error { return syscall.Flock(int(fd), syscall.LOCK_EX) })
 }
 
-// queueByte is the byte that awaitByteLock locks. It precedes the bytes of [Work].
+// queueByte is the offset of the byte that awaitByteLock locks. It lies just before the bytes that
+// [LockWork] locks.
 const queueByte = Maintenance - 1
 
 // awaitByteLock is AwaitLock for macOS. There, flock would lock all bytes, including those of
@@ -37,8 +38,8 @@ func ofdCommands() (set, setAndWait int) {
 	return 37, 38
 }
 
-// openAndLock opens a file and calls lock on it, again if a signal interrupts the call. It returns
-// nil on failure.
+// openAndLock opens a file and calls lock on its descriptor. It repeats the call if a signal
+// interrupts it. It returns nil on failure.
 func openAndLock(path string, flag int, lock func(fd uintptr) error) *os.File {
 	file, err := os.OpenFile(path, flag, 0)
 	if err != nil {

@@ -7,8 +7,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
-// processIDs is the size of the byte range for each kind of work. Each process locks the byte for
-// its id, so that several can do the same kind of work at once.
+// processIDs is the number of possible process ids. Each kind of work has a range of that many
+// bytes, in which a process locks the byte at the offset of its id. Several processes can thus
+// announce the same kind of work at once.
 const processIDs = 1 << 32
 
 func firstByte(work Work) uint64 { return uint64(Maintenance + (work-Maintenance)*processIDs) }
@@ -40,9 +41,10 @@ func WorkLocked(log string, work Work) bool {
 	return filelock.BytesLocked(file, firstByte(work), processIDs)
 }
 
-// RefuseOpening only closes this process's connections, by calling closeOwn. Nothing more is
-// needed, because Windows cannot rename a file that any process has open. The lock keeps the last
-// connection from checkpointing the log into the database as it closes.
+// RefuseOpening prepares for renaming the database file. On Windows it only has to close this
+// process's connections, by calling closeOwn, because a rename fails anyway while any process has
+// the file open. It holds a lock on pendingByte during closeOwn, so that the last connection does
+// not checkpoint the log into the database as it closes.
 func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -13,9 +13,10 @@ import (
 )
 
 // RefuseOpening keeps other processes from opening the database until allow is called or this
-// process exits. Processes that already have it open can continue. If the lock is taken, the error
-// has code Busy. On the BSDs, this process's own connections may be what holds it. There, a failed
-// attempt calls closeOwn to close them, so that the next attempt can succeed.
+// process exits. Processes that already have it open can continue. RefuseOpening uses a file lock,
+// and returns an error with code Busy if that lock is taken. On the BSDs, this process's own
+// connections may hold the lock, so a failed attempt there calls closeOwn to close them. The next
+// attempt can then succeed.
 func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {

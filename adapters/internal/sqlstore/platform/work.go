@@ -1,8 +1,9 @@
 package platform
 
-// Work is a kind of operation on the whole database, which can take minutes. Its value is the
-// offset of the byte in the log file that is locked meanwhile. That offset is far beyond the end of
-// any log, and SQLite itself locks no bytes of that file.
+// Work is a kind of operation on the whole database, which can take minutes. A process announces
+// such an operation by locking one byte of the -wal file, and the value of Work is that byte's
+// offset. The offset is far beyond the end of any log, and SQLite itself locks no bytes of that
+// file.
 type Work int64
 
 // The kinds of work.
