@@ -24,8 +24,8 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := t.CheckIndexes(); err != nil {
 			return err
 		}
-		// Every change of a lane reads this table first. Locking it waits for the running changes,
-		// and later changes see the parked workspaces.
+		// Every transaction that changes a lane reads outbox_hold first. Locking that table
+		// therefore waits for the running ones, and later ones will see the parked workspaces.
 		if err := t.Later("LOCK TABLE outbox_hold"); err != nil {
 			return err
 		}

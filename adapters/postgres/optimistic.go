@@ -15,10 +15,11 @@ import (
 // optimisticOffer gives package app access to publishOptimistically without an exported name.
 type optimisticOffer = private.Offer[func(context.Context, optimistic.Publish) (id int64, tried bool, err error)]
 
-// optimisticInsert does the work of the SQL functions insert_items and finish, provided that the
-// conditions of [optimistic.Publish] are met. It runs after the statement that takes the lock, so
-// it sees all earlier commits. The remembered limits are a state, and so a row of ack whose
-// subscription begins with a space.
+// optimisticInsert is the statement that publishes one item, provided that the conditions of
+// [optimistic.Publish] are met. It does the work of the SQL functions insert_items and finish. It
+// runs after the statement that takes the lock, so it sees all earlier commits. It reads the
+// queue's retention limits from the table ack, where states are stored as rows whose subscription
+// begins with a space.
 //
 // The format's arguments are the schema, dedupeCondition and dedupeInsert. The last two are empty
 // if there is no dedupe id. $1 and $2 come from [oneshot.Statement], and the other parameters from

@@ -29,8 +29,8 @@ SELECT count(*) > 0 FROM s`
 )
 
 // ScheduleIn stores a scheduled message inside the caller's transaction, and returns the message's
-// number. The transaction must be in the store's database. It holds no lock of the inbox afterward
-// (LIB-4).
+// number. The transaction must be in the store's database. The call does not make that transaction
+// hold any lock of the inbox (LIB-4).
 //
 // Pass the QueryRow method of a [pgx.Tx] as queryRow, and the Scheduled method of an app.Draft as
 // message. message is called with the server's time in Unix seconds. A message with a dedupe id is

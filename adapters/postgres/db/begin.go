@@ -27,8 +27,9 @@ const (
 var errOutdated = errors.New("the schema is outdated")
 
 // begin starts a transaction, normally in one round trip (PG-2). It returns a nil Tx and no error
-// if the inbox does not exist. It migrates an outdated schema first. If the server ends the
-// transaction right after a long wait for the locks, begin starts over.
+// if the inbox does not exist. It migrates an outdated schema first. After a long wait for the
+// locks, the server shortens the idle timeout (see tryBegin). If that timeout ends the transaction,
+// begin starts over.
 func (db *DB) begin(ctx context.Context, p Purpose) (*Tx, error) {
 	started := time.Now()
 	tablesAppeared := false // another process created the tables after the first attempt
@@ -70,9 +71,9 @@ func (db *DB) begin(ctx context.Context, p Purpose) (*Tx, error) {
 	}
 }
 
-// tryBegin makes one attempt to start a transaction. waitedLong is true if the wait for the locks
-// was so long that the server has shortened the idle timeout, in case this process froze meanwhile.
-// The caller must then call restoreIdleTimeout at once.
+// tryBegin makes one attempt to start a transaction. If the wait for the locks was long, this
+// process may have frozen meanwhile, so the server shortens the transaction's idle timeout. In that
+// case waitedLong is true, and the caller must call restoreIdleTimeout at once.
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, err error) {
 	var plain bool
 	conn, results, err := db.startWith(ctx, func(conn *connection) (string, []Question) {
@@ -109,9 +110,10 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 // query.
 const openingStatements = 3
 
-// openingSQL returns the statements that begin a transaction. The Facts query is a separate
-// statement, because inside the statement that waits for the locks it would see the data from
-// before the wait.
+// openingSQL returns the statements for a transaction's first round trip: BEGIN, a call of the SQL
+// function opening, which takes the locks, and the query p.Facts. That query must be a separate
+// statement. As part of the statement that waits for the locks, it would see the data from before
+// the wait.
 func (db *DB) openingSQL(ctx context.Context, p Purpose) string {
 	begin, idle, wait := "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", readerIdleTimeout, time.Duration(0)
 	if p.Writes {
@@ -121,9 +123,9 @@ func (db *DB) openingSQL(ctx context.Context, p Purpose) string {
 		Quote(db.Quoted()+", pg_temp"), idle.Milliseconds(), wait.Milliseconds(), db.lockName(p.Shared), db.lockName(p.Lock), p.Facts)
 }
 
-// plainOpeningSQL is openingSQL for a reader, without calls of SQL functions. On a new connection
-// the server takes longer to load the functions than to run their statements once, and most hooks
-// run only this one transaction.
+// plainOpeningSQL is like openingSQL for a read-only transaction, but calls none of our SQL
+// functions. On a new connection the server takes longer to load the functions than to run their
+// statements once, and most hooks run only this one transaction.
 func (db *DB) plainOpeningSQL(p Purpose) string {
 	return fmt.Sprintf("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path TO %s, pg_temp; %s; SELECT %s, 0, version FROM %[1]s.tundish; %[4]s",
 		db.Quoted(), idleTimeoutSQL(readerIdleTimeout), serverTime, p.Plain)
@@ -164,9 +166,10 @@ func Storable(text string) string {
 	return strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), "")
 }
 
-// verifyOpening takes the server's time and the facts from the results of the opening, and starts
-// the heartbeat. If the schema has another version than this program, it releases the connection
-// and returns an error. For waitedLong, see tryBegin.
+// verifyOpening processes the results of the transaction's first round trip. It records the
+// server's time and the rows of p.Facts, and starts the heartbeat. If the schema's version is not
+// the one that this program uses, it releases the connection and returns an error. For waitedLong,
+// see tryBegin.
 func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, _ error) {
 	last := len(results) - 1
 	if p.Facts != "" {

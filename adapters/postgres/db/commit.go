@@ -20,8 +20,10 @@ import (
 const (
 	tokenRandomBits   = 22
 	tokenLifetime     = time.Hour
-	commitsPerCleanup = 1024             // on average, one commit in this many deletes old tokens
-	tokenMargin       = 10 * time.Minute // this close to its deletion, a missing token proves nothing
+	commitsPerCleanup = 1024 // on average, one commit in this many deletes old tokens
+	// tokenMargin is a safety margin before the end of tokenLifetime. From then on, a missing token
+	// may have been deleted, so it does not prove that the commit failed.
+	tokenMargin = 10 * time.Minute
 )
 
 // newToken returns a token for a transaction that began at the given Unix microsecond.
@@ -86,13 +88,13 @@ func capToDeadline(ctx context.Context, limit time.Duration) time.Duration {
 	return limit
 }
 
-// resolveCommit finds out whether a transaction was committed after the response to its commit was
-// lost. It returns nil if so, an error that wraps [storage.ErrUnknown] if it cannot tell before ctx
-// ends, and another error if nothing was stored.
+// resolveCommit is called when the response to a COMMIT was lost, and finds out what happened. It
+// returns nil if the transaction was committed, an error that wraps [storage.ErrUnknown] if it
+// cannot tell before ctx ends, and another error if nothing was stored.
 //
-// It tries to insert the same token, marked as lost. If that succeeds, the transaction has not been
-// committed and never will be, because a commit that is still in flight now fails on the duplicate
-// token.
+// It tries to insert the transaction's token, marked as lost. If that succeeds, the transaction has
+// not been committed and never will be, because a commit that is still in flight now fails on the
+// duplicate token.
 func (db *DB) resolveCommit(ctx context.Context, token, begun int64) error {
 	sql := fmt.Sprintf(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL synchronous_commit = on; SET LOCAL lock_timeout = %d;
 INSERT INTO %[2]s.token (id, lost) VALUES (%[3]d, true) ON CONFLICT (id) DO NOTHING;

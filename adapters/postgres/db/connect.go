@@ -21,11 +21,11 @@ const (
 	// maxIdle is the number of idle connections that a store keeps open. It is small because a
 	// server allows only a few hundred.
 	maxIdle = 4
-	// responseTimeout is how long the server may stay silent after a query. A wait for a lock is
-	// added to it.
+	// responseTimeout is how long the server may stay silent after a query. For a query that may
+	// wait for a lock, lockWait is added.
 	responseTimeout = 10 * time.Second
-	// cancelGrace is how long a response may still arrive after the context has ended. Most do, and
-	// then the connection remains usable.
+	// cancelGrace is how long a round trip keeps waiting for its response after the context has
+	// ended. Most responses arrive within that time, and then the connection remains usable.
 	cancelGrace = 20 * time.Millisecond
 	// minServerVersion is the oldest supported major version of PostgreSQL.
 	minServerVersion = 15
@@ -92,8 +92,8 @@ func (db *DB) connect(ctx context.Context) (*connection, error) {
 }
 
 // connectError describes a failed attempt to connect. If the server has accepted this process
-// before, a denial is reported as the temporary code IO: passwords and certificates get renewed,
-// for example during a restart.
+// before, the code Denied is changed to IO, which counts as temporary. The server may only be in
+// the middle of renewing a password or a certificate, for example during a restart.
 func (db *DB) connectError(ctx context.Context, err error) error {
 	err = db.describeError(ctx, "open", err)
 	var known *domain.Error
@@ -162,9 +162,10 @@ func countHosts(config *pgx.ConnConfig) int {
 	return len(all)
 }
 
-// checkServer rejects PostgreSQL versions that are too old, and CockroachDB and YugabyteDB, which
-// only speak its protocol. Those lack advisory locks or need whole transactions to be retried, and
-// ours cannot be, because they print output.
+// checkServer rejects PostgreSQL versions that are too old. It also rejects CockroachDB and
+// YugabyteDB, which only share PostgreSQL's protocol. They lack advisory locks, or require the
+// client to retry whole transactions. Our transactions cannot be retried, because they print
+// output.
 func (db *DB) checkServer(conn *connection) error {
 	pgConn := conn.PgConn()
 	version := pgConn.ParameterStatus("server_version")
@@ -211,8 +212,8 @@ func (conn *connection) reusable() bool {
 // inTransaction reports whether a transaction was open at the server's last response.
 func (conn *connection) inTransaction() bool { return conn.PgConn().TxStatus() != 'I' }
 
-// close closes the connection. If a response is missing, it closes the socket without the
-// protocol's goodbye.
+// close closes the connection. If the connection is broken or a pending ROLLBACK fails, it closes
+// the socket without sending the protocol's Terminate message.
 func (conn *connection) close() {
 	conn.sendRollback()
 	conn.socket.setTimeout(responseTimeout)

@@ -58,7 +58,8 @@ func (db *DB) Clock() *ports.ServerClock { return db.clock }
 // Trips returns the number of round trips so far. Opening a connection counts as one.
 func (db *DB) Trips() int64 { return db.trips.Load() }
 
-// Close closes the idle connections. Later calls return [storage.ErrClosed].
+// Close closes the idle connections. Afterward, Close and any method that needs a connection return
+// [storage.ErrClosed].
 func (db *DB) Close() error {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -73,8 +74,8 @@ func (db *DB) Close() error {
 	return nil
 }
 
-// Purpose describes a transaction: whether it writes, which locks it takes, and what it reads with
-// its opening.
+// Purpose describes a transaction: whether it writes, which locks it takes, and what it reads in
+// its first round trip, which is called its opening.
 type Purpose struct {
 	Op     string // the verb for error messages, such as "read"
 	Writes bool   // if false, the transaction reads a snapshot

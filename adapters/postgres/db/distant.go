@@ -17,10 +17,11 @@ func (conn *connection) distant() bool {
 	return conn.socket.LocalAddr().Network() == "tcp" && conn.socket.roundTripTime() >= distantRoundTrip
 }
 
-// deferRollback sends the ROLLBACK of an idle connection after a quarter of a round trip, or 50 ms
-// if that is less. If another transaction begins first, as in a hook, the ROLLBACK is sent with its
-// opening and needs no round trip of its own. Sending the ROLLBACK now and the opening before its
-// response would confuse connection poolers. The caller holds db.mu.
+// deferRollback starts a timer that sends the ROLLBACK that an idle connection still needs. The
+// delay is a quarter of a round trip, and at most 50 ms. If another transaction begins before then,
+// as in a hook, the ROLLBACK is sent together with its BEGIN, and needs no round trip of its own.
+// Sending the ROLLBACK at once, and the next BEGIN before the response has arrived, would confuse
+// connection poolers. The caller holds db.mu.
 func (db *DB) deferRollback(conn *connection) {
 	conn.rollbackTimer = time.AfterFunc(min(conn.socket.roundTripTime()/4, 50*time.Millisecond), func() {
 		db.mu.Lock()
@@ -31,7 +32,8 @@ func (db *DB) deferRollback(conn *connection) {
 	})
 }
 
-// takeRollback reports whether a ROLLBACK is owed. If so, the caller must send it.
+// takeRollback reports whether the connection still needs a ROLLBACK, and clears that mark and its
+// timer. If it returns true, the caller must send the ROLLBACK.
 func (conn *connection) takeRollback() (owed bool) {
 	if conn.rollbackTimer != nil {
 		conn.rollbackTimer.Stop()
@@ -40,7 +42,8 @@ func (conn *connection) takeRollback() (owed bool) {
 	return owed
 }
 
-// sendRollback sends the owed ROLLBACK, if there is one, without waiting for the response.
+// sendRollback sends a ROLLBACK if the connection still needs one. It does not wait for the
+// response.
 func (conn *connection) sendRollback() {
 	if conn.takeRollback() {
 		conn.socket.setTimeout(responseTimeout)

@@ -94,8 +94,9 @@ func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	return &domain.Error{Code: p.code, Text: fmt.Sprintf("cannot %s the inbox at %s: %s", op, db.location.label, p.cause), Remedy: p.remedy}
 }
 
-// awaitImminentDeadline waits until ctx has ended if its deadline is so close that it must be what
-// cut a lock wait short.
+// awaitImminentDeadline is called after a lock timeout. If the deadline of ctx is very close, it
+// waits until ctx has ended. The lock timeout was then derived from that deadline, so the failure
+// should be reported as a missed deadline.
 func awaitImminentDeadline(ctx context.Context) {
 	_, hasDeadline := ctx.Deadline()
 	if hasDeadline && lockTimeoutFor(ctx) <= lockWaitMargin {

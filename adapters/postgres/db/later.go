@@ -50,8 +50,9 @@ func (t *Tx) queue(args []any, add func()) error {
 	return nil
 }
 
-// An import makes many writes. The queue is sent when it has maxQueuedStatements statements, and
-// each statement adds bytesPerStatement to its estimated size.
+// These constants limit the queue of statements, which can grow large during an import. The queue
+// is sent when it has maxQueuedStatements statements. Each statement adds bytesPerStatement to the
+// queue's estimated size.
 const (
 	maxQueuedStatements = 1000
 	bytesPerStatement   = 4 << 10
@@ -68,15 +69,17 @@ func (t *Tx) flush() error {
 	return t.err
 }
 
-// Finally sets an SQL function to call just before the commit. The function gets the commit token,
-// followed by args, and must insert the token. Finally marks the transaction as changed.
+// Finally sets an SQL function to call just before the commit. The function's arguments are the
+// commit token, followed by args. It must insert the token into the table token, which shows
+// whether the transaction was committed if the response is lost. Finally marks the transaction as
+// changed.
 func (t *Tx) Finally(function string, args ...any) {
 	t.storeToken = func(token int64) { t.queueCall(function, append([]any{token}, args...)) }
 	t.changed = true
 }
 
-// maxCallArgs is the number of arguments beyond which the next function call starts a new
-// statement.
+// maxCallArgs limits how many function calls queueCall combines. Once a statement has more than
+// this number of arguments, the next call starts a new statement.
 const maxCallArgs = 100
 
 // queueCall queues a call of an SQL function. Consecutive calls share one SELECT, which runs them

@@ -16,9 +16,10 @@ import (
 // oneShotOffer gives package postgres access to execOneShot without an exported name.
 type oneShotOffer = private.Offer[oneshot.Func]
 
-// execOneShot implements [oneshot.Func]. It declines unless an idle connection is known to bypass
-// any pooler. Only there can the statement be prepared, and planning it each time takes longer than
-// a second round trip.
+// execOneShot implements [oneshot.Func]. It needs an idle connection that is known not to go
+// through a connection pooler, and otherwise returns tried = false. Only such a connection can
+// prepare the statement. Without that, planning the statement each time would take longer than the
+// round trip that is saved.
 func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int64, tried bool, err error) {
 	if err := db.acquireWriterSlot(ctx, s.Op); err != nil {
 		return 0, false, err
@@ -79,7 +80,8 @@ func (db *DB) acquireDirect() *connection {
 }
 
 // resolveOneShot finds the result of a one-shot statement whose response was lost. It returns 0 if
-// nothing was stored. The rows that the statement wrote are those with the same xmin as its token.
+// nothing was stored. It recognizes the rows that the statement wrote by their xmin, the id of the
+// inserting transaction, which equals that of the commit token's row.
 func (db *DB) resolveOneShot(ctx context.Context, s oneshot.Statement, token, begun int64) (int64, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), capToDeadline(ctx, connectTimeout))
 	defer cancel()

@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A connection prepares a statement once it has sent it usesBeforePrepare times within planLifetime
-// (PG-6.5). After planLifetime it drops all prepared statements, because their plans were made for
-// the table sizes of that time.
+// A statement is prepared once a connection has sent it usesBeforePrepare times within planLifetime
+// (PG-6.5). After each planLifetime, the connection drops all prepared statements, because their
+// plans may no longer suit the sizes of the tables.
 const (
 	usesBeforePrepare = 16
 	planLifetime      = 10 * time.Second
@@ -60,8 +60,9 @@ func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.
 	return nil
 }
 
-// detectPooler sets conn.direct or db.behindPooler. It compares the backend's process id with the
-// id that was announced during the handshake. A pooler makes up that id, because it has to route
+// detectPooler finds out whether conn goes through a connection pooler, and sets either
+// db.behindPooler or conn.direct. It compares the backend's process id with the id that was
+// announced during the handshake. A pooler announces an id of its own, because it has to route
 // cancel requests (PG-9).
 func (db *DB) detectPooler(ctx context.Context, conn *connection) error {
 	if conn.direct {

@@ -26,9 +26,12 @@ func (r Row) Int(column int) int64 {
 	return n
 }
 
-// run sends the statements in sql in one round trip, after any owed ROLLBACK, and returns the rows
-// of each. The server may be silent for at most limit. If sql is an opening that ends with the
-// queries in ahead, their rows go to those queries and are not returned.
+// run sends the statements in sql in one round trip, preceded by a ROLLBACK if the connection still
+// needs one. It returns the rows of each statement in sql. The server may be silent for at most
+// limit.
+//
+// ahead is set only if sql is the result of openingSQL followed by the SQL of those queries. Their
+// rows are scanned into their own destinations, and are not returned.
 func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
 	db.trips.Add(1)
 	owed := conn.takeRollback()

@@ -30,7 +30,8 @@ CREATE TABLE token (id bigint PRIMARY KEY, lost boolean NOT NULL DEFAULT false);
 // switched off.
 //
 // A client that has waited for the locks for more than half of writerIdleTimeout may have frozen
-// meanwhile. The function shortens that client's idle timeout to 250 ms and returns suspect = 1.
+// meanwhile, and would then keep the locks. So the function shortens that client's idle timeout to
+// 250 ms, and returns suspect = 1. A client that is still running restores the timeout.
 //
 // Later versions must keep the arguments and the result columns, because older programs call the
 // function to find out that the schema is newer.
@@ -97,8 +98,9 @@ func (db *DB) checkNotForeign(contents schemaContents) error {
 	}
 }
 
-// CheckIndexes returns an error if the schema lacks some of its indexes. That is how a truncated
-// backup is detected: it loads without an error, and the indexes come at its end.
+// CheckIndexes returns an error if the schema lacks some of its indexes. This detects a restore
+// from a truncated backup. Such a backup loads without an error, but a backup creates the indexes
+// last, so some are missing.
 func (t *Tx) CheckIndexes() error {
 	want, found := 0, 0
 	for _, script := range slices.Concat([]string{ownTables}, t.db.migrations) {
@@ -142,8 +144,9 @@ func (db *DB) beginLockedSQL(ctx context.Context) string {
 SELECT FROM pg_advisory_xact_lock(%s, hashtext(%s))`, idleTimeoutSQL(writerIdleTimeout), lockTimeoutFor(ctx).Milliseconds(), lockClass, db.lockName(InboxLock))
 }
 
-// awaitTables waits until the process that created the tables has released its lock. The tables
-// appear in the catalogs a moment earlier, but until then a statement may still fail to find them.
+// awaitTables waits until the process that is creating the tables has released its lock. The tables
+// appear in the catalogs a moment before the lock is released, and during that moment a statement
+// may still fail to find them.
 func (db *DB) awaitTables(ctx context.Context) error {
 	_, err := db.runAlone(ctx, db.beginLockedSQL(ctx)+"; COMMIT", 0)
 	return db.describeError(ctx, "read", err)
@@ -196,8 +199,8 @@ func (db *DB) migrate(ctx context.Context) error {
 	return db.describeError(ctx, "create", err)
 }
 
-// notOwnerError returns the error for a role that may not create the tables. A member role never
-// may, even after the SQL that `tundish doctor` prints has been run.
+// notOwnerError returns the error for a role that may not create the tables. The member role, which
+// `tundish doctor` tells the user to create, never has that right. Only the owner role does.
 func (db *DB) notOwnerError(schemaExists bool) error {
 	remedy := "its owner must publish once: " + address.FirstPublish(db.location.label)
 	if !schemaExists {

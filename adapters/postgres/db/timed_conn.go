@@ -21,7 +21,8 @@ type timedConn struct {
 	interrupted bool          // the deadline no longer moves
 }
 
-// writeChunkBytes is how many bytes must be written within each timeout.
+// writeChunkBytes is the most that Write sends under one deadline. It extends the deadline before
+// each chunk.
 const writeChunkBytes = 1 << 16
 
 // setTimeout sets how long the peer may be silent during the next round trip.
@@ -52,9 +53,9 @@ func (c *timedConn) extendDeadline() {
 // record.
 const firstBytes = "SNREv\x15\x16"
 
-// isOtherProtocol reports whether a server's first response cannot come from PostgreSQL. A greeting
-// such as "SSH-2.0" starts with a valid letter. But PostgreSQL sends that letter either alone or
-// before a small length, whose first byte is zero.
+// isOtherProtocol reports whether a server's first response cannot come from PostgreSQL. The first
+// byte is not enough to tell, because a greeting such as "SSH-2.0" also starts with a valid letter.
+// But PostgreSQL sends that letter either alone or before a small length, whose first byte is zero.
 func isOtherProtocol(response []byte) bool {
 	if len(response) > 1 && strings.IndexByte("SNRv", response[0]) >= 0 {
 		return response[1] != 0

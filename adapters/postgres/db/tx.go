@@ -43,11 +43,13 @@ type Tx struct {
 	err            error // the first failure
 }
 
-// Facts returns the rows of the [Purpose]'s Facts query, or nil if the inbox does not exist.
+// Facts returns the rows of the query [Purpose.Facts], which ran when the transaction began. It
+// returns nil if the inbox does not exist.
 func (t *Tx) Facts() []Row { return t.facts }
 
-// Plain reports whether the transaction began with the [Purpose]'s Plain query. If so, further
-// queries are also faster without SQL functions.
+// Plain reports whether the transaction began with the query [Purpose.Plain], which calls no SQL
+// functions. If so, the connection is new, and further queries are also faster if they avoid those
+// functions.
 func (t *Tx) Plain() bool { return t.plain }
 
 // Changed reports whether there is something to commit.

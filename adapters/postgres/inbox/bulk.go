@@ -25,8 +25,8 @@ func (r Reader) DedupesOf(queue string, ids []string) ([]inbox.Dedupe, error) {
 SELECT DISTINCT d.* FROM unnest($2::text[]) AS wanted, LATERAL (`+dedupeQuery+`WHERE queue = $1 AND id = wanted LIMIT 1) AS d ORDER BY d.id`, queue, ids)
 }
 
-// Upcoming implements [storage.BulkReader]. It also checks whether the functions of package
-// unversioned exist, so that later statements can use them.
+// Upcoming implements [storage.BulkReader]. In the same round trip, it checks whether the optional
+// SQL functions of package unversioned exist, so that later statements can use them.
 func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64) (storage.Upcoming, error) {
 	u := storage.Upcoming{Claimed: map[int64]bool{}}
 	var bound boundRow
@@ -72,8 +72,8 @@ func (w Writer) PutAcks(acks []inbox.Ack) error {
 	return w.queueCallOrStatement("put_acks", unversioned.PutAcks, transpose(acks, ackDest))
 }
 
-// queueCallOrStatement queues a call of a function of package unversioned. If the function may be
-// missing, it queues the equivalent statement instead.
+// queueCallOrStatement queues a call of one of the optional SQL functions of package unversioned.
+// Unless those functions are known to exist, it queues the equivalent statement instead.
 func (w Writer) queueCallOrStatement(function, statement string, args []any) error {
 	if w.facts.hasFunctions {
 		return w.tx.Call(function, args...)

@@ -24,9 +24,10 @@ func (r Reader) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
 // acksPerRefill is how many acks prefetchAcks reads at once.
 const acksPerRefill = 500
 
-// prefetchAcks reads the next batch of acks if item lies beyond the prefetched ones, and replaces
-// those. A pull checks the ack of each item that it delivers, possibly under the write lock, so a
-// round trip for each would be too slow.
+// prefetchAcks refills the cache of a subscription's acks if item lies beyond the cached range. It
+// replaces the cached acks with the next acksPerRefill, starting at item. A pull checks the ack of
+// each item that it delivers, possibly under the write lock, so a round trip for each would be too
+// slow.
 func (r Reader) prefetchAcks(subscription string, item int64) error {
 	known := r.prefetchedFor(subscription).acks
 	if earlier, ok := known[subscription]; !ok || item <= earlier.through {

@@ -7,9 +7,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// facts caches what a transaction has read with its opening or has prefetched since. The
-// transaction's own writes keep it up to date. It serves most reads of a publish or pull without a
-// round trip.
+// facts caches what a transaction has read in its first round trip or has prefetched since. The
+// transaction's own writes keep the cache up to date. Most reads of a publish or pull are served
+// from it, without a round trip.
 type facts struct {
 	commits         int64
 	last            inbox.Last // the highest item id, pull number and scheduled number ever issued
@@ -22,22 +22,24 @@ type facts struct {
 	queues         map[string]queueCounts
 	allQueuesKnown bool // a queue that is not in queues is empty
 
-	limits map[string]inbox.State // the remembered limits of queues, by state name; nil if unknown
+	// limits holds the retention limits that the database remembers for each queue, by the name of
+	// the state that stores them. It is nil if they are unknown.
+	limits map[string]inbox.State
 
 	servesWorkers bool // the transaction has stored a lease, or a subscription that grants them
 	hasFunctions  bool // the functions of package unversioned are known to exist
 
 	lastLookup     *Lookup             // the most recent request for bindings
 	prefetched     *prefetchedBindings // the bindings that were read last
-	loadedItem     int64               // the item that Writer.Item has read, as for an ack; 0 in a pull
+	loadedItem     int64               // the id that Writer.Item has read, as an ack does; 0 in a pull
 	loadedItemAcks []inbox.Ack         // all acks of loadedItem
 }
 
 // queueCounts holds the number of items in a queue, and the id of the newest.
 type queueCounts struct{ kept, newest int64 }
 
-// maxQueues is the number of queues whose counts are read with the opening. factsQuery reads one
-// more, to show whether there are others.
+// maxQueues is the number of queues whose counts are read in a transaction's first round trip.
+// factsQuery reads one more, to show whether there are others.
 const maxQueues = 50
 
 // These are the columns of factsQuery.

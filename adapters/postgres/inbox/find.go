@@ -18,8 +18,8 @@ func (r Reader) ItemIDs(q storage.ItemQuery) ([]int64, error) {
 	if q.LastQueue == "" {
 		return r.queryIDs(selected+" ORDER BY id DESC LIMIT $4", args...)
 	}
-	// The query uses BETWEEN because with queue = name, the server may scan backward through the
-	// items of all queues.
+	// The query compares the queue's name with BETWEEN instead of "=". With "=", the server may
+	// scan backward through the items of all queues.
 	return r.queryIDs(`
 SELECT id FROM queue AS q CROSS JOIN LATERAL (`+selected+` AND queue BETWEEN q.name AND q.name ORDER BY queue DESC, id DESC LIMIT $4) AS i
 WHERE q.name BETWEEN $5 AND $6 ORDER BY id DESC LIMIT $4`, append(args, q.FirstQueue, q.LastQueue)...)

@@ -31,14 +31,14 @@ var (
 	_ storage.ArchiveWriter     = Writer{}
 )
 
-// Reading returns the purpose of a transaction that only reads the inbox.
+// Reading returns the [db.Purpose] for a transaction that only reads the inbox.
 func Reading() db.Purpose {
 	return db.Purpose{Op: "read", Facts: "SELECT * FROM facts(false)", Plain: factsQuery}
 }
 
-// View runs fn on a snapshot, and returns the last lookup of bindings that fn made, or nil. A
-// long-running process often repeats its lookup, so pass the result as previous to the next call,
-// which prefetches those bindings with its opening.
+// View runs fn on a snapshot. The returned Lookup says which bindings fn asked for last, and is nil
+// if fn asked for none. Pass it as previous to the next call, which then prefetches the same
+// bindings in its first round trip. A long-running process often asks for them again.
 func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error) (lookup *Lookup, err error) {
 	p := Reading()
 	var prefetch openingPrefetch
@@ -52,9 +52,9 @@ func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error
 	return lookup, err
 }
 
-// Update runs fn in a write transaction. previous is the result of the last [View]. If the server
-// is distant, those bindings are prefetched with the opening, because a pull reads them again under
-// the lock.
+// Update runs fn in a write transaction. previous is the result of the last [View]. If round trips
+// to the server are slow, the bindings that previous names are prefetched when the transaction
+// begins, because a pull reads them again under the lock.
 func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache, fn func(Writer) error) error {
 	cached := cache.last.Load()
 	var prefetch openingPrefetch
@@ -74,8 +74,9 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 		if err == nil && w.facts.servesWorkers && cache.creationDue() {
 			err = t.Later(unversioned.CreateIfPossible)
 		}
-		// next is for the commit count after this transaction. Without a change, the count stays,
-		// and next would be mistaken for the state after another process's commit.
+		// next is valid for the commit count that this transaction will produce. If the transaction
+		// changes nothing, another process's commit will produce that count instead, and may change
+		// the limits. So they are cached only after a change.
 		if t.Changed() {
 			next.limits = w.facts.limits
 		}
@@ -90,9 +91,9 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 	return err
 }
 
-// Writing returns the purpose of a transaction that writes to the inbox. Writers exclude each other
-// by locking the row of the table counter. They take the advisory lock first, because the server
-// grants it in the order of the requests (PG-2).
+// Writing returns the [db.Purpose] for a transaction that writes to the inbox. Writers exclude each
+// other by locking the single row of the table counter. They take an advisory lock before that,
+// because the server grants advisory locks in the order of the requests (PG-2).
 func Writing() db.Purpose {
 	return db.Purpose{Op: "write to", Writes: true, Lock: db.InboxLock, Facts: "SELECT * FROM facts(true)"}
 }
@@ -110,8 +111,8 @@ func NewReader(t *db.Tx) Reader {
 // NewWriter returns a writer for a transaction. Call Finish before the commit.
 func NewWriter(t *db.Tx) Writer { return Writer{NewReader(t)} }
 
-// Finish arranges for the counters to be stored with the commit, if the transaction has changed
-// anything.
+// Finish makes the commit store the commit count and the last item id, pull number and scheduled
+// number. It does nothing if the transaction has changed nothing.
 func (w Writer) Finish() {
 	if w.tx.Changed() || w.facts.countersChanged {
 		w.tx.Finally("finish", w.facts.last.Item, w.facts.last.Pull, w.facts.last.Scheduled)

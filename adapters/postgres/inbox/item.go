@@ -28,8 +28,9 @@ const (
 	pageBytes     = 1 << 20
 )
 
-// limitPageBytes wraps the query rows, which has its own ORDER BY and LIMIT. The result ends with
-// the row at which the payloads reach pageBytes. It has one extra column at the end.
+// limitPageBytes returns a query that cuts off the result of the query rows after the row at which
+// the payloads reach pageBytes in total. rows has its own ORDER BY and LIMIT, and order is the sort
+// order of the result. The result has one extra column at the end, which callers discard.
 func limitPageBytes(rows, order string) string {
 	return fmt.Sprintf(`
 SELECT * FROM (SELECT *, sum(octet_length(payload)) OVER (ORDER BY %s) - octet_length(payload) AS before FROM (%s) AS r) AS p
@@ -118,9 +119,10 @@ func (r Reader) readPage(scan storage.Scan, size int) (items []inbox.Item, lastP
 // sorts all rows instead.
 func hiddenLimit(parameter string) string { return " LIMIT (SELECT " + parameter + "::bigint)" }
 
-// Between these two statements the planner avoids sorting, so ORDER BY determines which index it
-// uses. A vacuum that runs during heavy publishing can record that a table has no rows. All plans
-// then seem free, and the server may read and sort a whole index.
+// sortsOff and sortsOn enclose a statement for which the planner must avoid sorting, so that its
+// ORDER BY determines which index is used. This guards against wrong statistics. A vacuum that runs
+// during heavy publishing can record that a table has no rows. All plans then have an estimated
+// cost near zero, and the server may read and sort a whole index.
 const sortsOff, sortsOn = "SET LOCAL enable_sort = off", "SET LOCAL enable_sort TO DEFAULT"
 
 // pagedItemDest is itemDest for a query from limitPageBytes. It discards the extra column.

@@ -32,10 +32,10 @@ func (c *conditions) add(condition string, values ...any) {
 	fmt.Fprintf(&c.Builder, condition, numbers...)
 }
 
-// exhaustedLeasesSQL selects the open leases of a subscription that have ended and have at least a
-// given number of attempts. Very many leases may have ended, but few are at their last attempt. IS
-// TRUE and the ORDER BY therefore steer the planner to the index on attempts, whatever its
-// statistics say.
+// exhaustedLeasesSQL selects a subscription's leases that have ended, are not parked, and have at
+// least a given number of attempts. Very many leases may have ended, but few are at their last
+// attempt. The query therefore uses IS TRUE and ORDER BY to steer the planner to the index on
+// attempts, whatever the statistics say.
 const exhaustedLeasesSQL = `SELECT ctid FROM lease WHERE subscription = %s AND NOT parked AND attempts > 0 AND attempts >= %s
   AND (until <= %s OR granted > %s) IS TRUE ORDER BY attempts`
 
@@ -107,9 +107,10 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 // firstLeases is how many leases endedAmongFirst examines at most.
 const firstLeases = 2000
 
-// endedAmongFirst looks for the ended leases of query only among the subscription's first leases.
-// No index has ended leases in the order of their items, so for the complete query the server may
-// sort them all. But if many have ended, the first ones are usually near the start.
+// endedAmongFirst is a shortcut for a query for ended leases. It searches only the subscription's
+// firstLeases leases with the lowest item ids, so its result may be incomplete. For the full query
+// the server may sort all ended leases, because no index lists them by item. That is slow if many
+// have ended, but then the shortcut usually finds enough of them.
 func (r Reader) endedAmongFirst(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
 	return db.Collect(r.tx, leaseDest, `
 SELECT * FROM (SELECT * FROM lease WHERE subscription = $1 ORDER BY item`+hiddenLimit("$6")+`) AS first

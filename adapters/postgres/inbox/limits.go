@@ -7,19 +7,20 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// LimitsCache caches the remembered limits of queues between transactions. While a process is the
-// only writer, that saves a query in each transaction. The zero value is ready for use.
+// LimitsCache caches the retention limits that the database remembers for each queue, from one
+// transaction to the next. While a process is the only writer, the cache saves a query in each
+// transaction. The zero value is ready for use.
 type LimitsCache struct {
 	last atomic.Pointer[cachedLimits]
 
-	// These fields describe the objects of package unversioned. They are here because the cache is
-	// the only argument of [Update] that outlives a call.
+	// The next fields are about the optional indexes and SQL functions of package unversioned. They
+	// are here because the cache is the only argument of [Update] that outlives a call.
 	creationTried atomic.Int64 // the Unix minute of the last attempt to create them
 	hasFunctions  atomic.Bool  // the last transaction found that the functions exist
 }
 
-// creationDue reports whether to try again to create the objects of package unversioned. It returns
-// true once per minute.
+// creationDue reports whether it is time for another attempt to create the optional indexes and SQL
+// functions of package unversioned. It returns true once per minute.
 func (c *LimitsCache) creationDue() bool {
 	minute := time.Now().Unix() / 60
 	return c.creationTried.Swap(minute) != minute
@@ -33,8 +34,9 @@ type cachedLimits struct {
 	soleWriter bool                   // no other process committed between this process's last two transactions
 }
 
-// likelyValid reports whether the limits will probably still be valid in the next transaction. They
-// are read again every second, because after a restore the same number of commits can occur again.
+// likelyValid reports whether the cached limits will probably still be valid in the next
+// transaction. They expire after a second even if the commit count matches, because a restore can
+// make the same count occur again with other limits.
 func (c *cachedLimits) likelyValid() bool {
 	if c == nil || c.limits == nil {
 		return false
@@ -42,8 +44,9 @@ func (c *cachedLimits) likelyValid() bool {
 	return c.soleWriter && time.Since(c.readAt) < time.Second
 }
 
-// applyTo gives the cached limits to a new transaction if they are still valid. It returns the
-// cache entry for after that transaction's commit, whose limits the caller fills in. c may be nil.
+// applyTo copies the cached limits into f, the facts of a new transaction, if they are still valid.
+// It returns the entry to cache once that transaction has committed. The caller fills in the limits
+// of that entry. c may be nil.
 func (c *cachedLimits) applyTo(f *facts) *cachedLimits {
 	next := &cachedLimits{readAt: time.Now(), commits: f.commits + 1, soleWriter: c != nil && c.commits == f.commits}
 	if f.limits == nil && next.soleWriter && c.likelyValid() {

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// rowRange holds all rows with after < id ≤ through. While through is MaxInt64, the range is
-// open-ended.
+// rowRange is a cached range of a table: it holds all rows with after < id ≤ through. If through is
+// MaxInt64, the range has no upper end.
 type rowRange[T any] struct {
 	after, through int64
 	rows           []T
@@ -24,8 +24,8 @@ const (
 	maxPrefetchedClaims = 32
 )
 
-// add appends a row if it fits, and otherwise ends the range before the row. Rows must be added in
-// the order of their ids.
+// add appends row to the range if fits is true. Otherwise it ends the range just before id, and
+// ignores all later rows. Rows must be added in the order of their ids.
 func (s *rowRange[T]) add(id int64, row T, fits bool) {
 	switch {
 	case s.through < math.MaxInt64: // the range has already ended
@@ -36,7 +36,8 @@ func (s *rowRange[T]) add(id int64, row T, fits bool) {
 	}
 }
 
-// Lookup identifies the bindings that a transaction has requested.
+// Lookup describes a request for bindings: either all bindings of a subscriber, or its binding to
+// one subscription. [View] returns it so that a later transaction can prefetch the same bindings.
 type Lookup struct {
 	all                      bool // all bindings of the subscriber, whatever their subscription
 	subscription, subscriber string
@@ -56,8 +57,8 @@ type prefetchedBindings struct {
 	earlier *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
 }
 
-// leaseOwnerQueries returns the queries that fill b with the binding whose subscriber has leased
-// item.
+// leaseOwnerQueries returns the queries that fill b with the binding of the subscriber that holds a
+// lease on item.
 func (b *prefetchedBindings) leaseOwnerQueries(item int64) []db.Question {
 	return b.buildQueries(fmt.Sprintf("NULL, NULL, %d", item), false)
 }
@@ -180,8 +181,8 @@ func (r Reader) prefetchedFor(subscription string) *prefetchedBindings {
 	return r.findPrefetched(func(b *prefetchedBindings) bool { _, ok := b.leases[subscription]; return ok })
 }
 
-// Item implements [storage.ItemReader]. A writer that reads an item usually reads its acks next,
-// and the binding of its lease, so Item prefetches those.
+// Item implements [storage.ItemReader]. After reading an item, a write transaction usually reads
+// the item's acks and the binding of the subscriber that has leased it. So Item prefetches both.
 func (w Writer) Item(id int64) (item inbox.Item, found bool, err error) {
 	if w.tx.Changed() {
 		return w.Reader.Item(id)

@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// openingPrefetch receives the rows that are read with the opening of a transaction because they
+// openingPrefetch receives the rows that are read in a transaction's first round trip because they
 // will probably be needed. Each field is nil if its rows were not requested.
 type openingPrefetch struct {
 	bindings *prefetchedBindings
@@ -15,9 +15,10 @@ type openingPrefetch struct {
 	limits   map[string]inbox.State
 }
 
-// writerQueries resets p, and returns the queries for the opening of a write transaction. A nearby
-// server sends only the remembered limits, and not even those if the cached ones are likely to be
-// valid. A distant server sends everything that may save a round trip.
+// writerQueries resets p, and returns the extra queries for the first round trip of a write
+// transaction. If the server is nearby, they read only the queues' retention limits, and there are
+// none if the cached limits are likely to be valid. If the server is distant, they read everything
+// that may save a later round trip.
 func (p *openingPrefetch) writerQueries(distant bool, cached *cachedLimits, previous *Lookup) []db.Question {
 	*p = openingPrefetch{}
 	if !distant && cached.likelyValid() {
@@ -49,7 +50,9 @@ func (p *openingPrefetch) repeatLookup(previous *Lookup) (queries []db.Question)
 // reader returns a Reader for t that uses the prefetched rows.
 func (p *openingPrefetch) reader(t *db.Tx) Reader {
 	r := NewReader(t)
-	if t.Facts() != nil && !t.Plain() { // a plain opening prefetches nothing; any rows are from a failed attempt
+	// A transaction that began with Purpose.Plain has prefetched nothing. Any rows in p are then
+	// left over from a failed attempt to begin.
+	if t.Facts() != nil && !t.Plain() {
 		r.facts.prefetched, r.names, r.facts.limits = p.bindings, p.names, p.limits
 	}
 	return r

@@ -14,21 +14,23 @@ import (
 
 var _ storage.StateWriter = Writer{}
 
-// stateQuery starts a query for states. A state is stored as a row of ack, because the member roles
-// of a team cannot create a table (decision 33). Such a row has item 0 and a subscription name that
-// begins with a space, so it cannot collide with a real ack. Queries filter by the name alone: with
-// a condition on item, the planner may choose that index and read all states.
+// stateQuery is the start of a query for states. A state is stored as a row of the table ack. A new
+// table was not an option, because a team's members connect with a role that cannot create one
+// (decision 33). Such a row has item 0 and a subscription name that begins with a space, so it
+// cannot collide with a real ack. Queries filter by that name alone. With a condition on item, the
+// planner may choose the index on item, and read all states.
 const stateQuery = "SELECT substr(subscription, 2), owner::bigint, decode(note, 'base64'), at FROM ack WHERE "
 
 func stateKey(name string) string { return " " + name }
 
 func stateDest(s *inbox.State) []any { return []any{&s.Name, &s.Version, &s.Data, &s.ExpiresAt} }
 
-// maxLimits is the number of queues whose remembered limits are read with the opening.
+// maxLimits is the largest number of queues whose retention limits limitsQuery reads.
 const maxLimits = 100
 
-// limitsQuery returns the query that reads the remembered limits into the map limits. It is sent
-// with the opening, so that a publish needs no extra round trip.
+// limitsQuery returns the query that fills the map limits with the states that hold each queue's
+// retention limits. It is sent in a transaction's first round trip, so that a publish needs no
+// extra one.
 func limitsQuery(limits map[string]inbox.State) db.Question {
 	var s inbox.State
 	query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)

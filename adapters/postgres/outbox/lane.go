@@ -9,8 +9,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// laneWriter reads and changes one lane. The lease, the workspace's hold and the number of entries
-// are read with the transaction's opening, and its own writes keep them up to date.
+// laneWriter reads and changes one lane. The lane's lease, its number of entries and whether its
+// workspace is parked are read when the transaction begins. The methods that write keep those
+// fields up to date.
 type laneWriter struct {
 	tx         *db.Tx
 	lane       outbox.Lane

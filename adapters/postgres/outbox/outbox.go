@@ -45,7 +45,7 @@ const (
 )
 
 // withLane runs fn in a write transaction that has locked the lane. If the schema does not exist,
-// it is created, unless skipIfNoSchema is true; then fn is not called.
+// withLane normally creates it. With skipIfNoSchema, it returns nil instead, without calling fn.
 func (s Store) withLane(ctx context.Context, lane outbox.Lane, skipIfNoSchema bool, fn func(*laneWriter) error) error {
 	p := db.Purpose{
 		Op: "write to", Writes: true, Keeps: skipIfNoSchema, Facts: laneFactsSQL(lane),

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// reader reads a snapshot of the outbox. All leases are read with the transaction's opening.
+// reader reads a snapshot of the outbox. All leases were already read when the transaction began.
 type reader struct{ tx *db.Tx }
 
 var _ storage.OutboxReader = reader{}

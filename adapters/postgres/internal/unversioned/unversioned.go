@@ -1,7 +1,7 @@
-// Package unversioned contains the indexes and SQL functions that make workers fast, and that are
-// not part of any schema version. Earlier releases work when they exist. This release also works
-// when they are missing, because only the owner of the tables can create them (decision 20). To
-// change one, give it a new name.
+// Package unversioned contains optional indexes and SQL functions that make workers fast. They are
+// not part of any schema version. Earlier releases of tundish still work on a schema that has them.
+// This release must also work without them, because only the owner of the tables can create them
+// (decision 20). To change an index or a function, give it a new name.
 package unversioned
 
 import (
@@ -23,7 +23,8 @@ CREATE INDEX IF NOT EXISTS open_lease_attempts ON lease (subscription, attempts)
 ALTER FUNCTION prefetch_leases SET enable_bitmapscan = off;
 `
 
-// A consumer runs these statements in each turn. Each is also the body of an SQL function below.
+// A running Consume uses these statements in each of its transactions. Each statement is also the
+// body of an SQL function below.
 const (
 	// NextHeads reads the first $2 items after the scan position of subscription $1, and whether
 	// the subscription has acked or leased each. It looks up the claims by item, because a range
@@ -87,9 +88,10 @@ func MentionsFunction(message string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(message, name) })
 }
 
-// CreateIfPossible runs Create on a schema from an earlier release. It does nothing if the role
-// does not own the tables. It also does nothing if it would have to wait for a vacuum, because its
-// caller holds the write lock.
+// CreateIfPossible is the SQL that adds the indexes and functions to a schema from an earlier
+// release. It does nothing if the role does not own the tables. It also does nothing if it would
+// have to wait for a vacuum, because it runs under the inbox's write lock, and would delay all
+// writers.
 const CreateIfPossible = `
 DO $create$ BEGIN
   IF to_regclass('open_lease_attempts') IS NULL OR to_regproc('put_acks') IS NULL THEN
