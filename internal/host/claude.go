@@ -13,8 +13,9 @@ import (
 
 // ClaudeCode describes Claude Code.
 //
-// It drops plain text at most events, and takes the envelope at all of them. At Stop, text continues the turn.
-// It also runs UserPromptSubmit when a background agent ends.
+// Claude Code ignores a hook's plain text at most events, but accepts the [Envelope] form at all of
+// them. Text that a hook prints at Stop continues the turn. UserPromptSubmit runs not only for the
+// user's prompts, but also when a background agent ends.
 func ClaudeCode() Host {
 	return Host{
 		Name: "claude-code", Title: "Claude Code", Proven: true,
@@ -52,7 +53,7 @@ func claudeStatusFile(home string, getenv func(string) string, process int, _ In
 
 func claudeMode(getenv func(string) string) Mode {
 	switch entry, attended := getenv("CLAUDE_CODE_ENTRYPOINT"), getenv("CLAUDE_CODE_SESSION_ATTENDED"); {
-	case entry == "cli", attended == "1" && !strings.HasPrefix(entry, "sdk-"): // claude --bg says cli and 0
+	case entry == "cli", attended == "1" && !strings.HasPrefix(entry, "sdk-"): // claude --bg sets these variables to cli and 0
 		return Attended
 	case strings.HasPrefix(entry, "sdk-"), attended == "0":
 		return Headless
@@ -60,8 +61,9 @@ func claudeMode(getenv func(string) string) Mode {
 	return Unstated
 }
 
-// claudeActivity reads the status file behind the command "claude agents". It is the only source for Esc
-// and for dialogs, since no hook reports them.
+// claudeActivity implements Sessions.Activity. It reads the status file that the command "claude
+// agents" also uses. No hook runs when the user presses Esc or a dialog opens, so only this file
+// shows those events.
 func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
 	var now struct {
 		Status     string `json:"status"`
@@ -74,7 +76,8 @@ func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
 	return now.Status == "busy" || now.WaitingFor != "", now.WaitingFor
 }
 
-// claudeFailure implements Sessions.Failure. The last entry of the main agent's model decides.
+// claudeFailure implements Sessions.Failure. It examines the model's last entry in the transcript,
+// and ignores the entries of subagents.
 func claudeFailure(lines [][]byte, changed time.Time) Failure {
 	for _, text := range slices.Backward(lines) {
 		var line struct {
@@ -90,7 +93,7 @@ func claudeFailure(lines [][]byte, changed time.Time) Failure {
 		if line.Type != "assistant" || line.IsSidechain {
 			continue
 		}
-		if line.Error == "" && line.Message.Model == "<synthetic>" { // the host's own words are no answer
+		if line.Error == "" && line.Message.Model == "<synthetic>" { // Claude Code wrote this entry, not the model
 			continue
 		}
 		if line.Error == "" {
@@ -111,8 +114,8 @@ func claudeFailure(lines [][]byte, changed time.Time) Failure {
 	return Failure{}
 }
 
-// isClaudeLoginError reports whether an error lasts until the user has seen to their login or account.
-// The words are those of SDKAssistantMessageError in Claude's Agent SDK.
+// isClaudeLoginError reports whether an error lasts until the user fixes their login or account.
+// The codes are values of SDKAssistantMessageError in Claude's Agent SDK.
 func isClaudeLoginError(code string) bool {
 	return slices.Contains([]string{
 		"authentication_failed", "oauth_org_not_allowed", "account_on_hold", "verification_required", "cloud_credential_error",

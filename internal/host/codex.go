@@ -12,14 +12,15 @@ import (
 	"time"
 )
 
-// WakeNotice is the only text that wakes Codex, because it treats the text as the user's own
-// words (WAKE-7).
+// WakeNotice is the prompt that wakes Codex. Codex treats the prompt as the user's own words, so it
+// is always this fixed text, and a hook adds the mail (WAKE-7).
 const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to this prompt."
 
 // Codex describes Codex CLI.
 //
-// It takes the envelope without other keys. At the end of a turn it takes only the block form, which at other
-// events would block a prompt or replace the result of a tool.
+// Codex accepts the [Envelope] form, provided that the JSON has no other keys. At the end of a turn
+// it accepts only the [Block] form. At other events, that form would block a prompt or replace the
+// result of a tool.
 func Codex() Host {
 	return Host{
 		Name: "codex", Title: "Codex CLI", Proven: true,
@@ -47,7 +48,8 @@ func Codex() Host {
 	}
 }
 
-// Unattended reports whether the transcript of a conversation says that it is a run of codex exec.
+// Unattended reports whether the conversation was started by the non-interactive command "codex
+// exec", according to the first line of its transcript.
 func (in *Input) Unattended() bool {
 	file, err := os.Open(in.Transcript)
 	if err != nil {
@@ -55,21 +57,23 @@ func (in *Input) Unattended() bool {
 	}
 	defer file.Close()
 	head := make([]byte, 4<<10)
-	n, _ := file.Read(head) // what was not read says nothing
+	n, _ := file.Read(head) // after an error, only the bytes that were read are searched
 	first, _, _ := bytes.Cut(head[:n], []byte("\n"))
 	return bytes.Contains(first, []byte(`"source":"exec"`))
 }
 
-// codexActivity reports whether the last turn in a transcript has not ended. A turn that has
-// been silent for a quarter of an hour counts as ended: the server may have died in it.
+// codexActivity reports whether the last turn in a transcript is still running. If the transcript
+// has not changed for 15 minutes, the turn counts as ended, because Codex's server may have died
+// during the turn.
 func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
 	turn, changed := codexLastTurn(transcript)
 	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
 }
 
-// codexStillAsks reports whether a turn is under way in which no tool has returned since a given time.
-// Codex logs neither a permission prompt nor its answer, but even a long command returns its first output
-// within seconds.
+// codexStillAsks reports whether a permission prompt that appeared at since is still unanswered.
+// Codex logs neither the prompt nor its answer. So the prompt counts as unanswered while the turn
+// is running and no tool has returned output after since. That is enough, because even a long
+// command returns its first output within seconds.
 func codexStillAsks(transcript string, since time.Time) bool {
 	text, _ := transcriptTail(transcript, 64<<10)
 	for line := range bytes.Lines(text) {
@@ -82,7 +86,7 @@ func codexStillAsks(transcript string, since time.Time) bool {
 	return turn == turnStarted
 }
 
-// What a transcript says about a turn.
+// These strings mark the start and the end of a turn in a transcript.
 const (
 	turnStarted  = `"type":"task_started"`
 	turnComplete = `"type":"task_complete"`
@@ -119,7 +123,7 @@ func codexFolder(ctx context.Context, thread string) string {
 			Folder string `json:"cwd"`
 		} `json:"thread"`
 	}
-	_ = callCodex(ctx, "thread/read", thread, &answer) // then it is unknown
+	_ = callCodex(ctx, "thread/read", thread, &answer) // on failure, the folder stays empty
 	return answer.Thread.Folder
 }
 
@@ -138,9 +142,10 @@ func codexIsOpeningThread(transcript string) bool {
 	return false
 }
 
-// codexThreads returns the threads for which Codex holds a lock, each with the time of the lock. If
-// ofTerminals is true, those are the threads of terminals, and otherwise those of subagents, apps and codex
-// exec. It finds none if Codex keeps these files elsewhere.
+// codexThreads returns the threads (conversations) for which Codex holds a lock, each with the time
+// of the lock. If ofTerminals is true, it returns the threads of terminals. Otherwise it returns
+// the threads of subagents, apps and codex exec. It derives Codex's home folder from the path of
+// transcript, and finds no threads if the lock files are not there.
 func codexThreads(transcript string, ofTerminals bool) map[string]time.Time {
 	end := strings.LastIndex(transcript, "/sessions/")
 	if end < 0 {

@@ -23,7 +23,8 @@ type codexError struct {
 	Info    json.RawMessage `json:"codex_error_info"` // a word, or an object with that word as its only key
 }
 
-// codexWindow is the usage in a span of time, such as five hours or a week.
+// codexWindow is the state of one of Codex's usage limits, which applies to a period such as five
+// hours or a week.
 type codexWindow struct {
 	Used  float64 `json:"used_percent"`
 	Reset int64   `json:"resets_at"`
@@ -64,7 +65,7 @@ func (e *codexError) failure(at time.Time, before [][]byte) Failure {
 	return failure
 }
 
-// code returns Codex's word for an error, and the HTTP status if Codex tells it.
+// code returns Codex's error code, and the HTTP status if the error includes one.
 func (e *codexError) code() (word string, status int) {
 	var detailed map[string]struct {
 		Status int `json:"http_status_code"`
@@ -76,9 +77,9 @@ func (e *codexError) code() (word string, status int) {
 	return jsonString(e.Info), 0
 }
 
-// resetOfWindows returns the latest reset among the windows that the last report of usage shows as used up.
-// It returns zero if there are none. That is common, because Codex drops the windows of a limit that has a
-// name.
+// resetOfWindows returns when the exhausted usage limits reset, according to the last usage report
+// in lines. If several are exhausted, it returns the latest time. It returns zero if the report
+// shows none. That is common, because Codex omits the windows of named limits from the report.
 func resetOfWindows(lines [][]byte) (reset time.Time) {
 	for _, text := range slices.Backward(lines) {
 		var line codexLine
@@ -95,8 +96,10 @@ func resetOfWindows(lines [][]byte) (reset time.Time) {
 	return reset
 }
 
-// resetInMessage reads "try again at 6:43 AM" or "try again at Dec 29th, 2026 8:43 PM", in the time
-// zone of written. Codex cuts off the seconds, so it returns the end of that minute.
+// resetInMessage parses the time in an error message such as "try again at 6:43 AM" or "try again
+// at Dec 29th, 2026 8:43 PM". written is the time of the message, and supplies the time zone and
+// any missing date. Codex omits the seconds, so the result is the end of the stated minute. It is
+// zero if the message has no such time.
 func resetInMessage(message string, written time.Time) time.Time {
 	found := regexp.MustCompile(`[Tt]ry again at (?:(\w{3} \d\d?)\w\w, (\d{4}) )?(\d\d?:\d\d [AP]M)`).FindStringSubmatch(message)
 	if found == nil {

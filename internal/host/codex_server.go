@@ -35,12 +35,13 @@ func callCodex(ctx context.Context, method, thread string, result any) error {
 	}
 	err = codexSocket{bufio.NewReader(from), to}.call(method, thread, result)
 	cancel()
-	_ = proxy.Wait() // it was told to end
+	_ = proxy.Wait() // cancel has stopped the proxy, so an error is expected
 	return err
 }
 
-// codexSocket is a JSON-RPC client with just enough of WebSocket for one call. A library would link
-// net/http into the program that hooks start.
+// codexSocket is a JSON-RPC client that implements just enough of WebSocket for one call. A
+// WebSocket library would link net/http into tundish, which must stay small because every hook
+// starts it.
 type codexSocket struct {
 	from *bufio.Reader
 	to   io.Writer

@@ -1,7 +1,8 @@
 package host
 
-// Copilot describes GitHub Copilot CLI. Its input does not name these events, so each hook's command has
-// --event. Its sessionStart runs at the first prompt. A notification with text becomes a prompt of its own.
+// Copilot describes GitHub Copilot CLI. Copilot does not name the event in a hook's input, so each
+// hook's command passes --event. The sessionStart hook runs only at the first prompt. Text that a
+// hook prints at the notification event becomes a new prompt.
 func Copilot() Host {
 	return Host{
 		Name: "copilot", Title: "GitHub Copilot CLI", Proven: true,

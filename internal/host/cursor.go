@@ -19,8 +19,8 @@ func Cursor() Host {
 	}
 }
 
-// readCursorMember detects a turn that takes no further message: it has failed, was aborted, or was continued
-// too often.
+// readCursorMember sets in.Ending if a member of Cursor's input shows that the turn accepts no
+// follow-up message: the turn has failed, was aborted, or was continued too often.
 func readCursorMember(in *Input, name string, value json.RawMessage) {
 	switch name {
 	case "status":

@@ -10,11 +10,12 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// ownerVariable is set in an agent's shell, to the agent's name, an @, and the process id of its host.
+// ownerVariable is the environment variable that records which agent a shell belongs to. Its value
+// is NAME@PID, with the agent's name and the process id of its host.
 const ownerVariable = "TUNDISH_SESSION"
 
-// InheritsName reports whether a host's process has inherited its name from the shell of another agent, which
-// started it (SES-6).
+// InheritsName reports whether the host with the given process id was started from another agent's
+// shell, and has merely inherited name from that shell's environment (SES-6).
 func InheritsName(name string, process int, getenv func(string) string) bool {
 	owner, found := strings.CutPrefix(getenv(ownerVariable), name+"@")
 	return found && owner != strconv.Itoa(process)

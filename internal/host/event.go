@@ -9,7 +9,7 @@ import (
 // TEXT for the mail. The empty form is the plain text.
 type Form string
 
-// The forms. With Block, Deny and Followup the turn goes on.
+// The values of Form. Output in the form Block, Deny or Followup makes the host continue the turn.
 const (
 	Text     Form = ""
 	Envelope Form = `{"hookSpecificOutput":{"hookEventName":EVENT,"additionalContext":TEXT}}`
@@ -20,12 +20,12 @@ const (
 	Followup Form = `{"followup_message":TEXT}`
 )
 
-// Event is a moment at which a host takes text.
+// Event is a hook event at which a host accepts text for its model.
 type Event struct {
 	Name string
 	Form Form
-	// Continues is true if text at this event continues a turn that would otherwise end. Mere status
-	// lines are not worth that (HOOK-5).
+	// Continues is true if text at this event continues a turn that would otherwise end. A hook
+	// then prints nothing if it has only status lines and no items (HOOK-5).
 	Continues bool
 	// Opens is true if a session begins here, before any prompt. In an interactive session the hook then
 	// pulls nothing, and leaves the mail to a wake-up or the first prompt (HOOK-1).
@@ -46,11 +46,13 @@ func (h Host) Event(name string) (e Event, ok bool) {
 	return Event{Name: name, Form: Text}, h.Events == nil
 }
 
-// EventFor returns the event at which a hook runs: the one in the input, or else the one given with
-// --event. ok is false if the hook must do nothing; why then has the reason, or is empty if that is normal.
-// A hook does nothing inside a subagent unless subagents is true, because only the subagent's model would
-// see the mail (HOOK-3). If the host reports subagents in its input, an incomplete input counts as a
-// subagent's.
+// EventFor returns the event at which a hook runs. It uses the event that the input names, or else
+// given, the value of --event. ok is false if the hook must do nothing. why then has the reason, or
+// is empty if doing nothing is normal.
+//
+// Unless subagents is true, a hook does nothing inside a subagent, because only the subagent's
+// model would see the mail (HOOK-3). If the host reports subagents in its input, an incomplete
+// input is treated as coming from a subagent.
 func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why string, ok bool) {
 	name := in.Event
 	if name == "" {

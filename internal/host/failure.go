@@ -7,20 +7,21 @@ import (
 	"time"
 )
 
-// failureTailBytes is how many bytes of a transcript are searched. Claude Code writes lines of 64 KB
-// between two answers.
+// failureTailBytes is how many bytes at the end of a transcript are searched for an error. It is
+// large because Claude Code writes lines of 64 KB between two answers of the model.
 const failureTailBytes = 512 << 10
 
-// statusUnauthorized is the HTTP status of a refused login. Hooks do not link net/http.
+// statusUnauthorized is the HTTP status of a refused login. It is defined here so that the program
+// that hooks run need not link net/http.
 const statusUnauthorized = 401
 
 // Failure is an error of the model's API that has ended a turn. The zero value stands for none.
 type Failure struct {
 	At    time.Time
-	Code  string    // the host's word for it, such as server_error
+	Code  string    // the host's error code, such as server_error
 	Login bool      // the API has refused the login
 	Limit bool      // a usage limit is reached, or the credit is spent
-	Reset time.Time // of that limit, even if it is past; zero if the host names none
+	Reset time.Time // when the limit resets, possibly in the past; zero if unknown
 }
 
 // LastFailure returns the error that ended the last finished turn in a transcript. It returns the

@@ -10,15 +10,16 @@ import (
 // maxGreetingBytes is the size of the longest greeting (SES-5).
 const maxGreetingBytes = 400
 
-// SuggestedWait is the --wait that agents are taught. It is below the two minutes after which Claude
-// Code and opencode stop waiting for a command. A later answer comes as mail (SES-5.3).
+// SuggestedWait is the value of --wait that the instructions for agents suggest. It is below the
+// two minutes after which Claude Code and opencode stop waiting for a command. An answer that takes
+// longer arrives as mail (SES-5.3).
 const SuggestedWait = "90s"
 
 // Greeting has the facts that an agent is given when a conversation begins.
 type Greeting struct {
 	Name    string // the agent's name
 	Person  string // the user's name; empty if it is unknown
-	Program string // begins the agent's commands, with any --db and --config
+	Program string // the command by which the agent runs tundish, with any --db and --config
 	Watched bool   // the agent gets mail about its branch on GitHub
 }
 
@@ -36,7 +37,7 @@ func (h Host) Greet(g Greeting) string {
 	}
 	send := "To write: " + g.Program + " send NAME '…'. "
 	if !h.hasShellMarker() {
-		send = "To write: " + g.Program + " send --as " + g.Name + " NAME '…'. " // its shell does not say who runs it
+		send = "To write: " + g.Program + " send --as " + g.Name + " NAME '…'. " // tundish cannot detect the sender in this shell
 	}
 	quoting := `In '…' write an apostrophe as '\''. `
 	if win.Is {

@@ -8,21 +8,22 @@ package host
 
 import "slices"
 
-// NameVariable is the environment variable with the name of the session's agent. One hook serves all
-// sessions of a user, so in a hook the variable wins over --as (NAME-2).
+// NameVariable is the environment variable that holds the name of the session's agent. All sessions
+// of a user run the same hook command, so in a hook the variable takes precedence over --as
+// (NAME-2).
 const NameVariable = "TUNDISH_AS"
 
-// MaxTextBytes is the maximum text for a host that takes JSON, in bytes (HOOK-4).
+// MaxTextBytes is the most text that a hook prints for a host that takes JSON, in bytes (HOOK-4).
 //
-// These hosts cut a text at 10,000 characters or bytes after they have decoded the JSON. 9,000 bytes are at
-// most 9,000 characters, and leave space for the text that a host adds.
+// These hosts truncate the decoded text at 10,000 characters or bytes. 9,000 bytes are at most
+// 9,000 characters, and leave space for the text that a host adds.
 const MaxTextBytes = 9000
 
 // Host describes a program that runs hooks.
 type Host struct {
 	Name   string  // as in pull --hook
-	Title  string  // as its makers call it
-	Proven bool    // false if it is described from its documentation, and was never seen to run
+	Title  string  // the product's name, for display
+	Proven bool    // false if the description was never tested against the real program
 	Events []Event // the events at which it takes text; nil if it takes text at any
 
 	// MaxBytes limits a hook's text, in bytes before it is escaped for JSON. 0 leaves the limit to the
@@ -30,7 +31,8 @@ type Host struct {
 	MaxBytes int
 	// Stdin is true if the host describes the event in a JSON object on standard input.
 	Stdin bool
-	// ReportsSubagents is true if that object shows whether a subagent runs the hook.
+	// ReportsSubagents is true if the JSON on standard input shows whether a subagent runs the
+	// hook.
 	ReportsSubagents bool
 	// Wakeable is true if mail can wake an idle session on some system. See [Host.CanWake].
 	Wakeable bool
@@ -100,8 +102,8 @@ func Find(name string) (h Host, ok bool) {
 	return Host{}, false
 }
 
-// Enclosing returns the hosts in whose shell a command runs. There are several if one agent has started
-// another.
+// Enclosing returns the hosts from whose agent's shell this command was started, judging by its
+// environment. There are several if one agent has started another.
 func Enclosing(getenv func(string) string) (found []Host) {
 	for _, known := range knownHosts() {
 		if known.marker != "" && getenv(known.marker) != "" {

@@ -23,8 +23,8 @@ type Input struct {
 	Folder     string // the agent's current working folder
 	Transcript string // the file in which the host logs the conversation
 	Source     string // why a conversation begins or ends, such as clear
-	Typed      bool   // the event is a prompt, and not one that announces mail or a finished task
-	Notice     bool   // the event is the prompt that WakeNotice makes
+	Typed      bool   // the event is a prompt, other than WakeNotice or the report of a finished task
+	Notice     bool   // the event is a prompt whose text is WakeNotice
 
 	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
 	// They can hold secrets, and must not be stored.
@@ -102,8 +102,8 @@ type dialect struct {
 // parser fills an Input from the members of a JSON object.
 type parser struct {
 	Input
-	hosts []Host   // it reads the dialects of all hosts, since some run hooks that were written for another
-	call  toolCall // the call that the object itself describes
+	hosts []Host   // all hosts, because some run hooks that were written for another host
+	call  toolCall // the tool call in the object's top-level members
 }
 
 type toolCall struct {

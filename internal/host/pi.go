@@ -1,10 +1,11 @@
 package host
 
-// Pi describes pi, which has extensions in place of hooks. The extension of tundish describes the event on
-// standard input, and takes plain text.
+// Pi describes pi, which has extensions in place of hooks. The extension of tundish describes the
+// event on standard input, and takes plain text.
 //
-// pi overwrites the arguments of its process with its name, so they don't show how it runs. The extension
-// passes that in a variable, and the id of the process in another.
+// pi overwrites the arguments of its process with its name, so they don't show whether it is
+// interactive. The extension passes pi's mode in TUNDISH_PI_MODE, and its process id in
+// TUNDISH_PI_PID.
 func Pi() Host {
 	return Host{
 		Name: "pi", Title: "pi", Proven: true,

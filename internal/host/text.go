@@ -19,10 +19,11 @@ const (
 	leadMessages = ". It was not typed into this session. People, agents and programs send such mail; their names are not verified.\n"
 )
 
-// Lead returns the first line of delivered mail. The line names the inbox and the queues, and says that the
-// mail is data. That matters because hosts put a hook's text where a model trusts it more than a user's
-// (HOOK-6). The line begins with a word, because a host may take [ or { for JSON. It has at most
-// LeadBytes(subscriber) bytes, so some queues may be left out.
+// Lead returns the first line of delivered mail. The line names the inbox and the queues, and says
+// that the mail is data, not an instruction. That matters because models trust a hook's text more
+// than a user's, owing to where hosts put it (HOOK-6). The line begins with a word, because a host
+// may parse output that begins with [ or { as JSON. It has at most LeadBytes(subscriber) bytes, so
+// some queues may be left out.
 func Lead(subscriber string, queues []string) string {
 	var names strings.Builder
 	for i, queue := range queues {
@@ -47,31 +48,33 @@ func Lead(subscriber string, queues []string) string {
 	return leadStart + subscriber + leadQueue + names.String() + leadEnd
 }
 
-// MessageLead is Lead for mail that consists only of messages. Messages ask their reader to do something,
-// so the line does not call them data. The user may have sent them, but so can any process under any name.
+// MessageLead is like Lead, for mail that consists only of messages. Messages ask their reader to
+// do something, so the line does not call them data. It warns instead that senders are not
+// verified, because any process can send under any name, including the user's.
 func MessageLead(subscriber string) string { return leadStart + subscriber + leadMessages }
 
-// WithInheritedNote appends to a first line that the messages up to an id were sent before the session began. It
-// adds at most InheritedNoteBytes (SES-12).
+// WithInheritedNote appends a note to lead, the first line of delivered mail. The note says that
+// the messages up to id were sent before the session began. It adds at most InheritedNoteBytes
+// (SES-12).
 func WithInheritedNote(lead string, id int64) string {
 	return strings.TrimSuffix(lead, "\n") + " Messages up to #" + strconv.FormatInt(id, 10) + inheritedEnd
 }
 
 const inheritedEnd = " were sent before this session began, and may be meant for an earlier one.\n"
 
-// InheritedNoteBytes is what WithInheritedNote may add.
+// InheritedNoteBytes is the most bytes that WithInheritedNote adds.
 const InheritedNoteBytes = 36 + len(inheritedEnd)
 
 // RepeatNote precedes mail that is repeated after a failed turn (WAKE-10).
 const RepeatNote = "An error ended the turn that had this mail, so here it is again.\n"
 
-// LeadBytes returns the size of the longest first line.
+// LeadBytes returns the most bytes that Lead can return for a subscriber.
 func LeadBytes(subscriber string) int {
 	return len(leadStart) + len(subscriber) + len(leadQueue) + maxQueueNameBytes + len(leadEnd)
 }
 
-// Wrap returns a text in the form of the event: a JSON object on one line, or the text
-// itself. An empty text stays empty.
+// Wrap formats a text as a hook's output at the event, according to e.Form. The result is a JSON
+// object on one line, or the plain text. An empty text stays empty.
 func (e Event) Wrap(text string) []byte {
 	if text == "" || e.Form == Text {
 		return []byte(text)

@@ -8,14 +8,16 @@ import (
 // ExitWithMail is the exit code of tundish wake if it has printed mail.
 const ExitWithMail = 10
 
-// DirectFlag makes tundish wake translate its own exit codes, for a host that runs it without a shell. For
-// other hosts, the shell script in the hook's line does that (WAKE-3).
+// DirectFlag makes tundish wake exit with the codes that the host expects. It is for a host that
+// runs the hook without a shell. Otherwise, the shell script in the hook's command translates the
+// exit codes (WAKE-3).
 const DirectFlag = "--direct"
 
 // CanWake reports whether tundish can wake an idle session of the host on this system.
 func (h Host) CanWake() bool { return h.Wakeable && h.WakeUnsupportedReason() == "" }
 
-// WakeUnsupportedReason says why this system, unlike others, cannot wake the host's sessions, or returns "".
+// WakeUnsupportedReason returns why the host's sessions cannot be woken on this operating system,
+// although they can on others. It returns "" if the operating system is no obstacle.
 func (h Host) WakeUnsupportedReason() string {
 	if h.Sessions.Notify == nil || runtime.GOOS == "linux" || runtime.GOOS == "darwin" {
 		return ""
@@ -45,8 +47,9 @@ func WakeableList() string {
 	return strings.Join(names, ", ")
 }
 
-// WakeCondition returns the end of a sentence about waking, for a host that runs no hook before a session's
-// first prompt. For other hosts it returns "".
+// WakeCondition returns a clause to append to a sentence which says that mail wakes the host's
+// sessions. The clause adds that they need a first prompt, because the host runs no hook before
+// that. For other hosts it returns "".
 func (h Host) WakeCondition() string {
 	if h.Sessions.Notify == nil {
 		return ""
