@@ -11,7 +11,7 @@ import (
 // Agenda is the list of everything that waits for a person and causes a notification. status, the
 // web page, its title and the notifier all use it (SEE-3).
 type Agenda struct {
-	Messages     []app.Letter // a page of OpenMail
+	Messages     []app.Letter // one page of the messages that wait for the person
 	OpenMessages int          // the total, including other pages
 	Alarms       []Finding    // dialogs, usage limits, errors, red branches, and trouble with GitHub
 }

@@ -29,8 +29,8 @@ func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 	return s.withSessions(all.Agents)
 }
 
-// Roster is a faster Agents for hooks. It evaluates no filters, so its unread counts can be too
-// high.
+// Roster is like Agents, but fast enough for hooks. It evaluates no filters, so its unread counts
+// can be too high.
 func (s *Service) Roster(ctx context.Context) ([]Agent, error) {
 	subscribers, err := s.Inbox.Agents(ctx)
 	if err != nil {
@@ -100,7 +100,7 @@ type SessionInfo struct {
 
 // Presence holds the JSON fields that describe an agent's sessions. All front ends embed it.
 type Presence struct {
-	SessionInfo               // of the session that worked last
+	SessionInfo               // the most recently active session
 	Sessions    []SessionInfo `json:"sessions,omitempty" jsonschema:"all sessions, if several share the name"`
 }
 

@@ -22,7 +22,7 @@ const (
 
 // The values of WatchAlert.Code.
 const (
-	WatchMuted       = "muted" // a check has failed so often that it wakes nobody
+	WatchMuted       = "muted" // a check has failed so often that its failures no longer wake an agent
 	WatchRefused     = "refused"
 	WatchUnreachable = "silent"
 )
@@ -40,9 +40,9 @@ type WatchAlert struct {
 	Code      string `json:"code,omitempty"`      // empty if an earlier release has stored it
 	Cause     string `json:"cause,omitempty"`     // one of the causes above, or empty
 	Confirmed int64  `json:"confirmed,omitempty"` // Unix seconds
-	// Text and Do are stored for earlier releases, which print them. This release words alerts from
-	// their Code instead, because any sandbox can write the state (WATCH-11). Text is empty until
-	// the problem has lasted long enough to be reported.
+	// Text and Do, a command that helps, are stored for earlier releases, which print them. This
+	// release builds the text from Code instead, because a sandboxed command could forge the stored
+	// text (WATCH-11). Text is empty until the problem has lasted long enough to be reported.
 	Text string   `json:"text,omitempty"`
 	Do   []string `json:"do,omitempty"`
 }

@@ -83,7 +83,8 @@ func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summar
 	_ = json.Unmarshal(state.Data, &summary) // the poller replaces what it cannot read
 	summary.Polled = state.Version != 0
 
-	// Any sandbox can write the state, so the link must not lead to another host (WATCH-11).
+	// A sandboxed command could forge the stored summary, so replace a link that leads to another
+	// host (WATCH-11).
 	host := "https://" + strings.ToLower(u.Host) + "/"
 	if summary.Pull != 0 && !strings.HasPrefix(summary.PullURL, host) {
 		summary.PullURL = host + u.Repo + "/pull/" + strconv.Itoa(summary.Pull)
@@ -98,7 +99,8 @@ type WatchedBranch struct {
 }
 
 // predatesPush reports whether the summary is about an earlier commit, because the branch has not
-// been polled since the session's last push. A newer commit by somebody else does not count.
+// been polled since the session's last push. It is false if the summary is about a newer commit
+// that somebody else has pushed.
 func (b WatchedBranch) predatesPush() bool {
 	commit, pushedAt := b.LastPush()
 	return commit != "" && commit != b.Head && b.Since < pushedAt
@@ -119,7 +121,7 @@ func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
 // notifier or page need not read them again. It is safe for concurrent use.
 type summaryCache struct {
 	mu       sync.Mutex
-	version  any // of the inbox, from before the first summary was read
+	version  any // the inbox's version before the first cached summary was read
 	byBranch map[session.Upstream]BranchSummary
 }
 

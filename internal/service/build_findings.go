@@ -16,8 +16,8 @@ import (
 const (
 	// outageGrace is how long polls may fail before a finding says so. Single failures are common.
 	outageGrace = time.Minute
-	// outageAlertAge is how long after its last confirmation an alert counts as part of the present
-	// outage. While polls fail, a poller confirms their alerts about twice as often.
+	// outageAlertAge is how long an alert still counts as part of the current outage after a poller
+	// last confirmed it. During an outage, the poller confirms each alert about twice in that time.
 	outageAlertAge = WatchAlertAge / 3
 )
 
@@ -81,7 +81,7 @@ func (f buildFacts) pollerFindings() []Finding {
 	case f.pollerError != "":
 		return []Finding{{
 			About: AboutPoller, Weight: Wrong, Key: "poller", Topic: "poller", Command: []string{"watch", "--once"},
-			Flickers: true, // each new start takes it off the list for a moment
+			Flickers: true, // the finding disappears briefly whenever the poller restarts
 			Text:     "tundish watch has stopped: " + f.pollerError,
 		}}
 	}
@@ -124,9 +124,9 @@ func (f buildFacts) hostFindings() []Finding {
 	return []Finding{finding}
 }
 
-// isCurrent reports whether an alert's branch is still polled, so that the alert would have been
-// removed if its problem were over. If no session has a branch, every alert counts, because the
-// user then runs tundish watch by hand.
+// isCurrent reports whether an alert is up to date. That is so if its branch is still polled,
+// because the poller removes the alert once the problem is over. If no session has a branch, every
+// alert counts as up to date, because the user then runs tundish watch by hand.
 func (f buildFacts) isCurrent(alert storedAlert) bool {
 	return len(f.branches) == 0 || f.isAboutSessionBranch(alert)
 }
@@ -150,7 +150,8 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		}
 		if alert.isOwn && alert.Code == WatchUnreachable {
 			finding.Key = f.outageKey(alert)
-			// An outdated alert regains its key when the user polls again, or the last session quits.
+			// An outdated alert has no key, but gets it back when the user polls again or the last
+			// session quits. That must not cause another notification.
 			finding.Flickers = !f.isAboutSessionBranch(alert)
 		}
 		findings = append(findings, finding)
@@ -158,8 +159,9 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 	return findings
 }
 
-// outageKey returns the key of an alert about an unreachable branch. An outage hides all branches,
-// so they share one notification. An outdated alert has no key, or it would silence the next outage.
+// outageKey returns the Finding.Key for an alert about an unreachable branch. An outage affects all
+// branches, so their alerts share one key and cause one notification. An outdated alert gets no
+// key, because it would suppress the notification of the next outage.
 func (f buildFacts) outageKey(alert storedAlert) string {
 	if f.isCurrent(alert) || f.now.Sub(time.Unix(alert.Confirmed, 0)) < outageAlertAge {
 		return "github outage"
@@ -180,7 +182,8 @@ func (f buildFacts) isAboutEndedWatch(alert storedAlert) bool {
 	})
 }
 
-// branchFindings reports a branch that is red and left alone, or whose result nobody has seen.
+// branchFindings reports a branch whose checks have failed while no agent works on it, or whose
+// session was closed and whose checks the poller has not seen finish.
 func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	isClosed := b.Session == nil
 	if isClosed && !f.folderExists(b.Closed.Folder) { // the user has cleared the work away
@@ -192,7 +195,7 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	isUnseen := b.Closed.State == rules.GivenUp || isAbandoned
 
 	switch {
-	case isRed && isMuted: // its alert is listed
+	case isRed && isMuted: // alertFindings reports it
 	case isRed && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
 		return []Finding{f.redFinding(b)}
 	case isUnseen && !b.IsOver():

@@ -23,9 +23,9 @@ import (
 // RequestPrefix is the prefix of the names of the states that hold a ci.Request.
 const RequestPrefix = "watch/request/"
 
-// RequestName returns the name of the state that holds a session's request for a branch. For a
-// session with its own name, it stays the same after a resume. Sessions that share a role are told
-// apart by their keys.
+// RequestName returns the name of the state that holds a session's request for the CI result of a
+// branch. If the session has an automatic name, the result stays the same when the session is
+// resumed. Sessions that share a role are told apart by their keys.
 func RequestName(s *session.Record, u session.Upstream) string {
 	who := s.Name
 	if !s.HasOwnName() {
@@ -62,8 +62,9 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	return text + nextStep(s.Sessions.WakeBlocker(requester, s.options.Now()), logged, s.options.Now().Local()), nil
 }
 
-// nextStep returns the advice that follows a request. If blocker prevents wake-ups, the advice does
-// not promise one. now is in the user's time zone (WATCH-10.9).
+// nextStep returns the advice that AskCI gives the agent after storing its request. If blocker
+// prevents wake-ups, the advice does not promise a wake-up. now is in the user's time zone
+// (WATCH-10.9).
 func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) string {
 	const instead = " If you need the result sooner, run gh pr checks --watch. Otherwise tell your user that it is still open."
 	const unlogged = "Git has logged no push of that commit: push it if you have not"
@@ -85,8 +86,9 @@ func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) strin
 	return unlogged + ". " + warning + instead
 }
 
-// storeRequest replaces a session's request for a branch. It withdraws an unread answer to the
-// earlier one, which the hook after this command would otherwise deliver (WATCH-10.4).
+// storeRequest stores a session's request for a branch, replacing any earlier request. If the
+// answer to the earlier request is still unread, it withdraws that answer, which the next hook
+// would otherwise deliver (WATCH-10.4).
 func (s *Service) storeRequest(ctx context.Context, requester *session.Record, request ci.Request) error {
 	for {
 		old, err := s.Inbox.State(ctx, RequestName(requester, session.Upstream(request.Branch)))
@@ -119,10 +121,10 @@ func SentAnswer(requester *session.Record, sent ci.Sent) (queue string, items []
 	return inbox.WatchQueue, []int64{sent.Item}
 }
 
-// knownOutage returns a warning for the agent if the poller cannot reach a branch, or "" if its
-// last poll succeeded. For a branch that was never polled, the other branches of the repository
-// decide. The warning uses no text of the alert, because any sandbox can write that (WATCH-10.7,
-// WATCH-11).
+// knownOutage returns a warning for the agent if the poller cannot reach a branch, or "" if the
+// last poll succeeded. For a branch that was never polled, it uses the alerts about the
+// repository's other branches. The warning quotes nothing from an alert, because a sandboxed
+// command could have forged it (WATCH-10.7, WATCH-11).
 func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, error) {
 	alerts, err := readAlerts(ctx, s.Inbox, s.options.Now(), WatchAlertAge/2)
 	if len(alerts) == 0 {

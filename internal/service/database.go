@@ -85,8 +85,9 @@ func (d *database) newWatch() storage.Watch {
 	})
 }
 
-// sharedWatch is a watch that Close only marks as free. On macOS the watch has the database's files
-// open, and closing those would release the store's locks.
+// sharedWatch wraps the database's reusable watch. Its Close marks the watch as free for the next
+// wait, and leaves it open. On macOS the watch holds the database's files open, and closing them
+// would release the store's locks.
 type sharedWatch struct {
 	storage.Watch
 	inUse *atomic.Bool

@@ -12,7 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
-// DeadLetter is a parked item, with its last error if one was stored.
+// DeadLetter is an item that is parked because all of its attempts have failed, with its last error
+// if one was stored.
 type DeadLetter struct {
 	inbox.Item
 	Error string

@@ -18,7 +18,9 @@ import (
 type HistoryQuery struct {
 	Agent         string    // empty for all
 	Since, Before time.Time // zero for no bound
-	Limit         int       // keep the newest Limit entries, and the rest of their oldest second; 0 for all
+	// Limit is how many of the newest entries to return, or 0 for all. A page never ends in the
+	// middle of a second, so it can have more.
+	Limit int
 }
 
 // History is one page of the events that tundish log shows.
@@ -100,10 +102,10 @@ func (r *historyReader) isInRange(at time.Time) bool {
 	return !at.Before(r.query.Since) && (r.query.Before.IsZero() || at.Before(r.query.Before))
 }
 
-// hasEnough reports whether reading a source can stop. entries are ordered from newest to oldest.
-// There must be more of them than the limit, and the second in which the limit falls must be
-// complete. spare is the number of extra entries to read from a source that is only roughly in
-// order.
+// hasEnough reports whether entries, ordered from newest to oldest, are enough to fill the page. A
+// page never ends in the middle of a second, so they must exceed the limit and reach a second other
+// than that of the last entry within the limit. spare is the number of extra entries to require
+// from a source that is only roughly in order.
 func (r *historyReader) hasEnough(entries []history.Entry, spare int) bool {
 	limit, count := r.query.Limit, len(entries)
 	return limit > 0 && count > limit+spare && entries[count-1-spare].At.Unix() != entries[limit-1].At.Unix()

@@ -51,7 +51,7 @@ func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
 		return nil, nil
 	}
 
-	hasOpenQuestion := false // its sender may begin to wait without changing the inbox
+	hasOpenQuestion := false // if set, the result is not cached: a sender can start waiting without changing the inbox
 	questions, err := s.Inbox.Blocking(ctx, func(question inbox.Question) bool {
 		hasOpenQuestion = true
 		return s.Sessions.MayWaitFor(question)
@@ -64,8 +64,8 @@ func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
 }
 
 // prependMessages puts a person's agenda at the front of NeedsUser. letters is the first page of
-// their open messages, and total counts all pages. It drops the finding about their unread mail,
-// which would say the same. now is in the user's time zone (SEE-1).
+// the person's open messages, and total counts all pages. It removes the finding about the person's
+// unread mail, which the messages make redundant. now is in the user's time zone (SEE-1).
 func (status *Status) prependMessages(letters []app.Letter, total int, now time.Time) {
 	if len(letters) == 0 {
 		return

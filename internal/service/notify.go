@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	// notifyRefresh is the longest time between two readings of the agenda. Some entries, and the
-	// end of the rate limit, depend only on the clock.
+	// notifyRefresh is the longest time between two readings of the agenda. It is read even if
+	// nothing was written, because the mere passing of time adds some entries and ends the rate
+	// limit.
 	notifyRefresh  = 5 * time.Second
 	notifyPageSize = 50
 )
@@ -24,8 +25,8 @@ const (
 // open, the poller runs, a question blocks its sender, or a notification is unfinished.
 //
 // starter is the key of the session whose environment this process has inherited, if any. settings
-// is called again and again, so edits take effect. If it returns no person, the one whom agents are
-// told to ask is notified (NOTIFY-3).
+// is called before each reading of the agenda, so that changes to the configuration take effect. If
+// it returns no person, Notify uses the name by which agents know their user (NOTIFY-3).
 func (s *Service) Notify(ctx context.Context, starter string, settings func() (person string, command []string, err error)) error {
 	n, err := notifier.Take(ctx, s.Sessions.Records, s.Sessions.Release)
 	if n == nil {

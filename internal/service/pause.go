@@ -14,8 +14,9 @@ import (
 )
 
 // Pause stops the wake-ups of an agent, or of all sessions if agent is empty. It returns the pause
-// that is now in effect; keptLonger reports that this is an earlier pause that ends later. Pause
-// needs no database, so it also works during an outage of the server (WAKE-11).
+// that is now in effect. keptLonger is true if an existing pause was kept, because it ends later
+// than the requested one. Pause needs no database, so it also works during an outage of the server
+// (WAKE-11).
 func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (_ rules.Pause, keptLonger bool, err error) {
 	if err := checkPausable(sessions, agent); err != nil {
 		return rules.Pause{}, false, err
@@ -41,7 +42,7 @@ func checkPausable(sessions *session.Registry, agent string) error {
 	if slices.ContainsFunc(sessions.Records.Closed(), func(s *session.Record) bool { return s.Role == agent }) {
 		return nil
 	}
-	waiters, err := sessions.Records.Waiters() // some have no record of a session
+	waiters, err := sessions.Records.Waiters() // some waiters have no session record
 	for _, waiter := range waiters {
 		if waiter.Subscriber == agent {
 			return nil

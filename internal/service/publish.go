@@ -16,8 +16,9 @@ type Published struct {
 	Notes []string
 }
 
-// Publish stores an item. Notes say if its time has passed already (TIME-1), or if its queue
-// is probably mistyped.
+// Publish stores an item. The result has a note for the user if the item is scheduled for a time
+// that has passed (TIME-1), if a duration looks like a Unix time, or if the queue's name is
+// probably mistyped.
 func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, err error) {
 	s.sweep(ctx)
 	if done.Published, err = s.Inbox.Publish(ctx, m); err != nil {

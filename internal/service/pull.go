@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Pull is app.Inbox.Pull for callers that take an empty result to mean an empty queue. It repeats
-// the pull for as long as a filter skips all items and more remain. It writes to w at most once
-// (RPC-5).
+// Pull is like app.Inbox.Pull, for callers that treat an empty result as an empty queue. If a
+// filter skips all items of a pull and more items remain, it pulls again. It writes to w at most
+// once (RPC-5).
 func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled, error) {
 	if own, err := inbox.Mailbox(p.Subscriber); err == nil && own == p.Subscription { // RPC-5.2
 		if s.IsDatabaseAbsent(ctx) {

@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Everybody is the address of all other open sessions (SES-14).
+// Everybody is the recipient that stands for all open sessions except the sender's (SES-14).
 const Everybody = "@all"
 
 // Sent is a stored message, with notes for its sender.
@@ -111,7 +111,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	case len(reader.Sessions) > 0:
 		s.recordBlocker(sent, rules.Closed)
 		return Sent{sent, []string{closedNote(sent.To)}}
-	case sent.Unknown && sent.To != s.Sessions.Person(): // agents are told to ask that name
+	case sent.Unknown && sent.To != s.Sessions.Person(): // the user's name is valid even if unused
 		agents, _ := s.Inbox.Agents(ctx) // after an error, the note suggests no name
 		return Sent{sent, unknownRecipientNote(sent, agents)}
 	}
@@ -138,8 +138,8 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	return sent, nil
 }
 
-// recordBlocker records in the history why a message wakes nobody. The sender does this only if the
-// recipient has no waiter, which would otherwise record it (LOG-1).
+// recordBlocker records in the history why a message wakes nobody. Normally the recipient's waiter
+// records that, so call it only if the recipient has no waiter (LOG-1).
 func (s *Service) recordBlocker(sent app.Sent, reason rules.Reason) {
 	s.Sessions.Records.RecordEvent(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
 }

@@ -27,12 +27,13 @@ const (
 	// Command is a process that makes one call at a time. While it waits, the database may be
 	// missing, or be deleted and created again (WAIT-2).
 	Command Mode = iota
-	// Waker is a Command that waits for the mail of one session. Many may run at once, so each
-	// sleeps while the database is quiet, and polls while it is busy instead of waking for every
-	// write. It survives every temporary error, because nothing would restart it while the session
-	// is idle.
+	// Waker is like Command, for a process that waits for the mail of one session. Many of these
+	// may run at once. So each sleeps while the database is quiet, and polls while the database is
+	// busy instead of waking for every write. A Waker keeps waiting after every temporary error,
+	// because nothing would restart it while the session is idle.
 	Waker
-	// Server is a process that serves concurrent calls. Its notes name arguments instead of flags.
+	// Server is a process that serves concurrent calls. Its notes for the user refer to an option
+	// as an argument of the call, such as "wait", and not as the flag "--wait".
 	Server
 )
 
@@ -41,7 +42,7 @@ type Options struct {
 	Mode     Mode
 	Database string // a path, or the address of a server
 	Sessions *session.Registry
-	Program  string // begins the commands in notes, such as "tundish --db /srv/t.db"
+	Program  string // how notes spell the tundish command, such as "tundish --db /srv/t.db"
 
 	Open   func(context.Context) (Store, error)
 	Exists func(context.Context) (bool, error) // reports whether the database was created

@@ -26,7 +26,8 @@ type Finding struct {
 	Text         string
 	Command      []string // the arguments of a tundish command that helps
 	OtherCommand []string // an alternative to Command, or nil
-	// Remedy is advice in words. If it is set, Command only shows details.
+	// Remedy is advice as prose. If it is set, Command does not fix the problem, but only shows
+	// details.
 	Remedy string
 	About  string // one of the constants below, or empty
 	Weight Weight

@@ -18,8 +18,9 @@ type Subscribed struct {
 	Notes []string
 }
 
-// Subscribe creates, changes or joins a subscription. Notes say who else is affected, what is
-// lost, and what is probably a mistake (CMD-3, CMD-5, MCP-3).
+// Subscribe creates, changes or joins a subscription. The result has notes for the user about other
+// subscribers that the change affects, items that will not be delivered, and likely mistakes
+// (CMD-3, CMD-5, MCP-3).
 func (s *Service) Subscribe(ctx context.Context, request app.Subscribe) (Subscribed, error) {
 	done, err := s.Inbox.Subscribe(ctx, request)
 	if err != nil {

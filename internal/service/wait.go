@@ -12,12 +12,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Check is one reading of the database during a Wait. It returns when to check again. fresh is set
-// for the first check of a database, and again after its file was replaced.
+// Check is the function that Wait calls to read the database. Its result says when to check again.
+// fresh is true for the first call, and again after the database's file was replaced. An error that
+// is returned together with app.Done ends the wait, even if the error is temporary.
 //
-// ctx is for the reading. It ends with the wait only if the database is on a server, since reading
-// a file does not block. An error together with app.Done ends the wait, even if the error is
-// temporary.
+// If the database is on a server, ctx is canceled together with the context of Wait. Otherwise it
+// is never canceled, since reading a file does not block.
 type Check func(ctx context.Context, fresh bool) (app.Step, error)
 
 // maxFailures is how many checks in a row may fail with temporary errors.

@@ -125,10 +125,10 @@ func explainStoppage(finding *Finding, s session.BlockedSession, until string) {
 	finding.Remedy = remedy + ", then type a prompt in " + terminalOf(s) + "; its mail comes with that"
 }
 
-// explainRemoval returns the finding for a session whose folder is gone, so that its mail will be
-// removed. It needs attention during the last week before that.
+// explainRemoval returns the finding for a session whose folder is deleted, and whose mail will
+// therefore be removed. During the last week before the removal, its weight is Attention.
 func explainRemoval(s session.BlockedSession, now time.Time) Finding {
-	mailbox, _ := inbox.Mailbox(s.Name) // a session's name has one
+	mailbox, _ := inbox.Mailbox(s.Name) // a session's name always has a mailbox
 	day := s.Until.In(now.Location()).Format(time.DateOnly)
 	finding := Finding{
 		About: AboutWaking, Agent: s.Name, Command: []string{"list", mailbox}, Weight: Transient,
