@@ -16,16 +16,18 @@ import (
 // Agent describes the sessions of one subscriber name, and whether mail can wake them.
 type Agent struct {
 	CanWake      bool // a process waits for mail and would wake a session
-	Waits        bool // a process waits for mail, even if a pause or init keeps it from waking
+	Waits        bool // a process waits for mail, even if waking is paused or turned off
 	WakeUpsToday int  // the number of wake-ups since local midnight
-	// FailedItems counts the items that went into failed turns. The inbox considers them read.
+	// FailedItems counts the items that were delivered in turns that then failed. The inbox
+	// considers them read.
 	FailedItems int64
 	HasPageOpen bool // the name belongs to a person who has the web page open
-	// Elsewhere is set if a session in another container has the name. It is not among Sessions.
+	// Elsewhere is set if a session in another container has this name. Sessions does not list that
+	// session.
 	Elsewhere bool
 
-	// Sessions lists the open sessions, the one that worked last first. If none is open, it holds
-	// the one that was closed last.
+	// Sessions lists the open sessions, the most recently active first. If none is open, it holds
+	// the session that was closed last.
 	Sessions []Session
 	// Gone is set for an automatic name that has had no open session for a week. Listings omit it
 	// unless it has unread mail (SES-8).
@@ -60,7 +62,7 @@ type Session struct {
 	Pushed               []Upstream   // the branches that it has pushed, the latest first
 	LimitedUntil         time.Time    // when its usage limit resets; zero if it has none
 	PausedUntil          time.Time    // zero if it is not paused
-	StoppedBy            rules.Reason // the error after which it needs its user; else empty
+	StoppedBy            rules.Reason // the error that has stopped it until its user acts; else empty
 }
 
 // Agents returns the agents that have sessions, by name. It also includes the people who have the
@@ -102,8 +104,8 @@ func (r *Registry) SoleReaders() map[string]string {
 }
 
 // Version returns a text that changes when a session opens, closes, or changes its state or
-// branches, and when a pause or the history changes. The web page needs it because none of these
-// has to change the database.
+// branches, and when a pause or the history changes. The web page uses it to detect these changes,
+// because they can happen without a write to the database.
 func (r *Registry) Version(now time.Time) string {
 	return fmt.Sprint(r.agentsWithSessions(now, nil), r.Pauses(now), r.Records.EventsVersion())
 }

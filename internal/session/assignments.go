@@ -8,8 +8,9 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Assignments returns the branches that tundish watch polls for this user, each with the session that
-// is responsible for it. A session whose host has ended counts as closed, also before it is swept.
+// Assignments returns the branches that tundish watch polls for this user, each with the session
+// that is responsible for it. A session whose host has ended counts as closed, even if Sweep has
+// not closed it yet.
 func (r *Registry) Assignments(now time.Time) []rules.Assignment {
 	var living rules.KnownSessions
 	closed := r.Records.ClosedPushes()

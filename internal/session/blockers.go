@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// observeFacts gathers the facts that may keep mail from waking a session, except for its screen
-// and its pauses.
+// observeFacts gathers the facts that may keep mail from waking a session. It sets neither
+// ScreenUnknown, which observeScreen adds, nor PausedUntil.
 func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.KnownSessions, w rules.Waiter, now time.Time) rules.Facts {
 	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
@@ -32,8 +32,9 @@ func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.Known
 	return f
 }
 
-// observeScreen sets f.ScreenUnknown, and returns the conversation that a notice should go to. It
-// may have to list all processes, so call it only for a session that has mail.
+// observeScreen returns the conversation that the session's terminal shows, which is where a
+// wake-up notice must go. If that is unknown, it sets f.ScreenUnknown. It may have to list all
+// processes, so call it only for a session that has mail.
 func (r *Registry) observeScreen(ctx context.Context, agentHost host.Host, f *rules.Facts) (shown string) {
 	if !agentHost.Sessions.Detached || !f.Waiter.Runs || f.Busy {
 		return f.Session.Conversation
@@ -54,8 +55,9 @@ type BlockedSession struct {
 	Record
 }
 
-// BlockedSessions returns the reasons why unread mail does not wake its sessions. A lasting reason
-// is listed even for a session without unread mail (WAKE-9).
+// BlockedSessions returns the sessions that unread mail does not wake, once for each reason.
+// Reasons that the user should know of in any case, such as a killed waiter, are listed even for a
+// session without unread mail (WAKE-9).
 func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, now time.Time) (all []BlockedSession) {
 	set, unread := r.Observe(), unreadBy(overview)
 	sessions := slices.DeleteFunc(slices.Clone(set.Open), func(s *Record) bool { return s.Ended || s.Headless })
@@ -138,7 +140,8 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 			add(r.blockerFor(f, sub))
 		}
 	}
-	// Lasting blockers are reported even without mail, so try a message and the news of any branch.
+	// Some blockers are reported even without mail. To find them, ask what would block a message,
+	// and what would block the news of a branch.
 	anyBranch := inbox.Route("", "", "", "", inbox.Rules{})
 	for _, sub := range []inbox.Subscription{mailboxOf(s), anyBranch} {
 		if blocker := r.blockerFor(f, sub); blocker.Reason.IsLasting() {

@@ -23,7 +23,7 @@ type Delivery struct {
 	Hook
 	Event  host.Event
 	Pull   app.Pull // Deliver fills in the subscriber; MaxBytes limits the whole text, greeting included
-	Plugin bool     // the host's plugin runs the hook, so init has not shown the user how to try it
+	Plugin bool     // the host's plugin runs the hook, so the user has not seen init's hint on testing it
 	Out    io.Writer
 	Note   func(format string, args ...any) // prints a warning for the user
 }
@@ -106,8 +106,9 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// isOffScreen reports whether the user has left the hook's conversation, for example while a notice
-// was on its way. Only a turn that no typed prompt has started can begin off the screen (SES-7).
+// isOffScreen reports whether the user's terminal has switched from the hook's conversation to
+// another one, for example while a wake-up notice was on its way. It checks only at the start of a
+// turn, and not if the user has typed the turn's prompt (SES-7).
 func (r *Registry) isOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
 	if !d.mayNeedReplay(s) || s.Working || d.provesOnScreen() {
 		return false

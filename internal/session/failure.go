@@ -11,8 +11,9 @@ import (
 )
 
 // saveTurnMail saves the text of a delivery until a turn succeeds, so that it can be repeated if
-// the turn fails. It does nothing for a host that does not report failed turns. Earlier deliveries
-// are kept only if one hook can print them all; the conversation still has their text in any case.
+// the turn fails. It does nothing for a host that does not report failed turns. The text is
+// appended to the deliveries that are already saved, if one hook can print them all. Otherwise it
+// replaces them, and their text remains only in the conversation.
 func (r *Registry) saveTurnMail(agentHost host.Host, s *Record, text string, items int64) {
 	if agentHost.Sessions.Activity == nil || s.Key == "" || s.Headless {
 		return
@@ -43,7 +44,7 @@ func (r *Registry) hasFailedMail(s *Record) bool {
 	return failed
 }
 
-// failedItems counts the items that went into a failed turn.
+// failedItems counts the items that were delivered in a turn that then failed.
 func (r *Registry) failedItems(s *Record) int64 {
 	if mail, failed := r.failedMail(s); failed {
 		return max(mail.Items, 1) // an earlier release has stored no count
@@ -67,8 +68,8 @@ func (r *Registry) countRepeat(s *Record) {
 	r.Records.SetTurnMail(s, rules.TurnMail{Items: mail.Items, Repeats: mail.Repeats + 1}, r.Records.TurnText(s))
 }
 
-// pullAfterFailure adds the mail of a failed turn to a prompt. New mail follows if there is room,
-// and otherwise waits for the next hook.
+// pullAfterFailure prints the mail of a failed turn again, in the hook of a prompt. New mail
+// follows if there is room, and otherwise waits for the next hook.
 func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
 	if d.Input.Typed { // for a notice, the history has the wake-up already
 		r.recordDelivery(d, s, nil)

@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
-// WakeUpsToday counts by name the wake-ups since midnight in now's time zone. Every count that is
-// displayed comes from here (LOG-4).
+// WakeUpsToday returns how often each agent has been woken since midnight in now's time zone. All
+// commands and pages that show this count get it from here (LOG-4).
 func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
 	midnight := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location())
 	counts := map[string]int{}
@@ -112,7 +112,8 @@ func (w *Waiter) recordError(err error) {
 	}
 }
 
-// recordState records a lasting condition, unless this waiter has just recorded the same one. So
+// recordState adds an event about a lasting condition, such as a blocker or an error, to the
+// history. It skips the event if it repeats the last one that this waiter recorded, so that
 // repeated checks with the same result touch no file.
 func (w *Waiter) recordState(event history.Event) {
 	if !event.Repeats(w.lastRecorded) {

@@ -24,12 +24,13 @@ type Hook struct {
 	Input   host.Input
 	Getenv  func(name string) string
 	As      string   // the role given on the hook's command line
-	Auto    bool     // a session without a role gets a name of its own
+	Auto    bool     // a session without a role gets an automatic name
 	Recipes []string // the recipes, such as "watch", whose news about its branches the session gets
 	Process int      // the id of the host's process; 0 if the caller does not know it
 	// Poll returns the command that runs the poller. If it is nil, the hook starts none.
 	Poll func() []string
-	// Inbox calls do with the inbox. Identify needs it only for a new session.
+	// Inbox opens the inbox if necessary, and calls do with it. Identify uses it only to register a
+	// session.
 	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
 
 	roles rules.Roles // the roles of the hook's session; set by Identify
@@ -72,8 +73,8 @@ func rolesOf(terminal, server process.Process) rules.Roles {
 }
 
 // role returns the role of the hook's session, or "" if the session should get an automatic name.
-// All sessions of a user share one hook command, so the environment takes precedence over it
-// (NAME-2).
+// All sessions of a user run the same hook command, so a role in the environment takes precedence
+// over the role on the command line (NAME-2).
 func (h *Hook) role() string {
 	name := h.Getenv(host.NameVariable)
 	if name == h.roles.Server {

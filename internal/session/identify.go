@@ -18,7 +18,8 @@ import (
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	conversation := h.Input.Session
 	if role := h.role(); role != "" && conversation == "" && h.hostPID() == 0 {
-		// The host provides nothing by which a record could be found again.
+		// With neither a conversation id nor a process id, a stored record could not be found
+		// again.
 		return &Record{Name: role, Host: h.Host.Name, Headless: h.Host.ModeOf(h.Getenv) == host.Headless}, nil
 	}
 
@@ -94,9 +95,9 @@ func (r *Registry) ownsConversation(h *Hook, s *Record) bool {
 	}
 }
 
-// isUpToDate reports whether a hook can use a session's record unchanged. Once a minute, that
-// includes renewing the session's lock file. If the file is gone, a session in another container
-// has taken the name, and the result is false.
+// isUpToDate reports whether a hook can use a session's record unchanged. As a side effect, it
+// renews the session's lock file once a minute. If that file is gone, a session in another
+// container has taken the name, and the result is false.
 func (r *Registry) isUpToDate(h *Hook, s *Record) bool {
 	freshness := s.FreshnessFor(h.role(), h.Input.Typed, time.Now())
 	if freshness == rules.FreshIfRenewed {
@@ -178,8 +179,8 @@ func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 	return key
 }
 
-// hasInheritedRole reports whether a run has its role only because an agent with that role started
-// it.
+// hasInheritedRole reports whether the hook's host was started by another agent, and has its role
+// only because it inherited that agent's environment.
 func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 	if host.InheritsName(h.role(), s.Process, h.Getenv) {
 		return true
@@ -194,8 +195,9 @@ func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 	})
 }
 
-// lastRecord returns the record with which the hook's conversation was last closed or left, or nil.
-// The record has no name if that name has been forgotten since, or is in use.
+// lastRecord returns the record that was saved when the hook's conversation was last closed or
+// switched away from, or nil. It clears the record's name and role if that name has since been
+// forgotten, or an open session has it.
 func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 	last := r.Records.Past(s.Host, h.Input.Session)
 	isNewConversation := h.Input.Source == "startup" || h.Input.Source == "clear"

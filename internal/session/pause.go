@@ -21,7 +21,8 @@ func (r *Registry) pausedUntil(s *Record, now time.Time) time.Time {
 	return r.Records.Pauses().EndFor(s, now)
 }
 
-// isSwitchedOff reports whether a pause or init keeps a waiter from waking its session.
+// isSwitchedOff reports whether a waiter may not wake its session, because wake-ups are paused or
+// tundish init has turned them off.
 func (r *Registry) isSwitchedOff(waiter records.WaiterInfo, now time.Time) bool {
 	s := &Record{Name: waiter.Subscriber}
 	if waiter.Key != "" {
@@ -33,8 +34,8 @@ func (r *Registry) isSwitchedOff(waiter records.WaiterInfo, now time.Time) bool 
 }
 
 // WakeBlocker returns what will keep mail from waking a session after its current turn: a pause, or
-// waking being turned off. A session that should have a waiter and has no waiter's file counts as
-// turned off. It returns the zero value if it knows of no blocker.
+// waking being turned off. Waking also counts as off if the host normally starts a waiter with the
+// session, but no waiter has registered. It returns the zero value if it knows of no blocker.
 func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.WakeBlocker {
 	// The hosts that report their activity start a waiter with the session. Plugins start none before
 	// the first turn has ended.

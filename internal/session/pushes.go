@@ -65,9 +65,9 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnConti
 	return &call, err
 }
 
-// followPushes records the work of a hook, finds its pushes, and binds the pushed branches that
-// have news. It uses at most half of the hook's time. A running poller does the same in each round,
-// so the hook then does only what cannot wait.
+// followPushes records where the session has worked since the previous hook, finds its pushes, and
+// subscribes it to the pushed branches that have news. It uses at most half of the hook's remaining
+// time. If the poller runs, followPushes leaves to it whatever can wait for its next round.
 func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) error {
 	if len(s.Recipes) == 0 {
 		return nil
@@ -90,8 +90,8 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 		}
 	}
 
-	// The hook also unbinds the branches whose news was read, unless that takes round trips to a
-	// server.
+	// The hook itself unsubscribes from the branches whose news was read. If the database is on a
+	// server, that takes round trips, so it is left to the poller.
 	hookUnbinds := s.HasPushNews && !r.Server
 	pollerBinds := polled && len(s.Recipes) == 1 && !hookUnbinds
 	if !s.HasPushes || pollerBinds {
@@ -101,9 +101,9 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 	return errors.Join(err, r.Follow(ctx, in, s))
 }
 
-// PushFinder returns the function with which each round of the poller begins. That function assigns
-// new pushes to the open sessions, and confirms their candidates. Whatever fails is tried again in
-// the next round.
+// PushFinder returns the function that the poller calls at the start of each round. That function
+// assigns new pushes to the open sessions, and asks the server about their unconfirmed pushes.
+// Whatever fails is tried again in the next round.
 func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryHead) {
 	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.QueryHead) {

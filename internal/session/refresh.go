@@ -9,9 +9,10 @@ import (
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
-// refreshSession updates all that depends on the session before a pull: its saved mail, its shell's
-// role, its record, its branch subscriptions, its waiter and the poller. It only warns of errors,
-// so that messages are delivered regardless.
+// refreshSession brings a session up to date before a pull. It updates the saved mail, the role in
+// the shell's environment, the record and the branch subscriptions, and starts the waiter and the
+// poller if necessary. It reports errors only as warnings, so that messages are delivered
+// regardless.
 func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
 	r.dropSavedMail(d, s)
 
@@ -60,8 +61,9 @@ func (r *Registry) updateRecord(ctx context.Context, d *Delivery, s *Record) (er
 	return err
 }
 
-// reviveWaiter restarts a detached waiter that is gone, because the host starts one only with the
-// session. To keep idle hooks cheap, it checks only at a prompt or after a git command.
+// reviveWaiter restarts a session's background waiter if that process is gone. The host would not
+// do so, because it starts a waiter only when the session starts. To keep other hooks fast,
+// reviveWaiter checks only at a typed prompt or after a git command.
 func (r *Registry) reviveWaiter(ctx context.Context, d *Delivery, s *Record) error {
 	hasDetachedWaiter := d.Host.Sessions.Notify != nil && s.Key != ""
 	isTimeToCheck := d.Input.Typed || len(d.Input.GitCommands) > 0

@@ -43,15 +43,17 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 			return entered, err
 		})
 	})
-	if err != nil && a.Name != "" { // a role gets its mail all the same
+	if err != nil && a.Name != "" { // a session with a role gets its mail even without a record
 		s.Name, s.Key = a.Name, ""
 		return s, nil
 	}
 	return entered, err
 }
 
-// enter gathers the facts that the rules need to admit a conversation, and saves what a session
-// leaves behind when it switches conversations. It runs under the store's lock.
+// enter adds an arriving conversation to set, after gathering the facts that
+// [rules.KnownSessions.Enter] needs, and returns its session. If an open session has switched to
+// this conversation, enter also saves the record of the previous conversation, and carries its work
+// journal over. It runs under the store's lock.
 func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.KnownSessions, a rules.Arrival) (_ *Record, err error) {
 	var left Record
 	known := set.InProcessOf(&a)
@@ -76,10 +78,11 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 		if h.Host.Sessions.Detached {
 			s.Replay = r.Records.ScheduleReplay(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
 		}
-		left.Pushes = rules.Pushes{} // they stay with the session
+		left.Pushes = rules.Pushes{} // the pushes stay with the session, not with its old conversation
 		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s))
 	}
-	// A waiter can start long before the first hook, and does not know the recipes.
+	// A waiter can register the session long before the first hook, and does not know the recipes.
+	// So start with those of the last session of this name.
 	if s != known && s.HasOwnName() && s.Recipes == nil {
 		if last := r.Records.ClosedAs(s.Name); last != nil {
 			s.Recipes = last.Recipes

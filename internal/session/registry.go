@@ -30,8 +30,9 @@ type Registry struct {
 	traces     screen.Traces
 }
 
-// Open returns the registry of a database, and creates no file. local is the database's path. For a
-// database on a server, it is the local path that stands for that database.
+// Open returns the registry of a database, and creates no file. local is the database's path. If
+// server is true, the database is on a server, and local is a path on this machine that identifies
+// it and determines where its lock files go.
 func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))

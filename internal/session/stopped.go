@@ -11,8 +11,8 @@ import (
 )
 
 // Stopped returns the sessions that need their user because of a dialog, a limit or an error
-// (SEE-3). The notifier calls it every few seconds, so for other sessions it opens only files that
-// have changed.
+// (SEE-3). The notifier calls it every few seconds. To keep that cheap, it reads the files of a
+// session that is not stopped only if they have changed.
 func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 	for _, s := range r.Records.Sessions() {
 		agentHost, _ := host.Find(s.Host)
@@ -26,8 +26,8 @@ func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 
 // TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a
 // turn, or shows a dialog. working reports whether any session is in a turn, and so may stop at any
-// moment. That includes a turn that waits at a dialog, because two dialogs in a row differ only in
-// the moment between them.
+// moment. A turn that waits at a dialog also counts as working. The caller must keep checking it,
+// because two consecutive dialogs can be told apart only by seeing the gap between them.
 func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 	var text []byte
 	for _, s := range r.Records.Sessions() {

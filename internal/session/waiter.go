@@ -132,7 +132,7 @@ func (w *Waiter) reload() bool {
 type unreadMail struct {
 	app.Pending
 	key            string // identifies the mail in reservations; empty if there is no mail
-	fromFailedTurn bool   // the mail went into a failed turn, and must be repeated
+	fromFailedTurn bool   // the mail was delivered in a turn that failed, and must be repeated
 }
 
 // findUnread returns the mail that waits for the session. The mail of a failed turn comes first.
@@ -157,11 +157,11 @@ func (w *Waiter) newPull(wants func(inbox.Subscription) bool) app.Pull {
 	return app.Pull{Due: true, Subscriber: w.session.Name, Also: w.session.SharedRoles(), ItemsOnly: true, Wants: wants}
 }
 
-// wants reports whether a wake-up brings the items of a subscription.
+// wants reports whether the mail that is printed at a wake-up includes the items of a subscription.
 func (w *Waiter) wants(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, nil) }
 
 // wakesWhenReady reports whether the items of a subscription would wake the session if it were idle
-// and within its limits. only is as in WakeHook.
+// and had reached no limit. only lists the subscriptions that may wake it, or is nil for all.
 func (w *Waiter) wakesWhenReady(sub inbox.Subscription, only []string) bool {
 	ready := rules.Facts{Session: w.session, Sessions: w.sharers, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
 	return readsSubscription(w.session, sub, w.hook.worktrees) && w.registry.blockerFor(ready, sub).Reason == ""

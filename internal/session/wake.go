@@ -25,7 +25,8 @@ type WakeHook struct {
 	Args        []string      // the arguments of this process, for starting it again
 	Now         func() time.Time
 	Out         Output // receives the mail, unless the host is woken by a notice
-	// StartNotifier starts the notifier for the session with a key. If it is nil, the waiter starts none.
+	// StartNotifier starts the notifier on behalf of the session whose key the function key
+	// returns. If it is nil, the waiter starts no notifier.
 	StartNotifier func(ctx context.Context, key func() string)
 }
 
@@ -82,9 +83,10 @@ func detach(ctx context.Context, w *WakeHook, s *Record) error {
 	return process.Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.Process), "--session", s.Conversation, "--transcript", s.Trace}))
 }
 
-// wake wakes the session for the mail with the given key. It sends a notice to the conversation on
-// the screen, or prints the mail if the host accepts no notices. cause is recorded with a notice:
-// it holds the first item that is due, or nothing for the mail of a failed turn.
+// wake wakes the session for the mail that mailKey identifies. It sends a notice to the
+// conversation on the screen, or prints the mail if the host accepts no notices. cause is what the
+// history records as the cause of a notice: the id of the first item that is due, or nothing for
+// the mail of a failed turn.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause []int64) (app.Step, error) {
 	byNotice := w.hook.Host.Sessions.Notify != nil
 	if byNotice && w.lastNotice == w.shown+mailKey {
@@ -108,8 +110,9 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause 
 	return app.Done, nil
 }
 
-// wakeByNotice sends a notice for reserved mail. It releases the reservation unless the notice was
-// sent, because the session's hook has yet to pull the mail.
+// wakeByNotice asks the host to start a turn, for mail that this waiter has reserved. If the notice
+// was sent, the reservation stays, because the session's hook has yet to pull the mail. Otherwise
+// wakeByNotice calls release.
 func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64, release func()) (app.Step, error) {
 	unread, err := w.findUnread(ctx)
 	if err != nil || unread.key != mailKey { // a hook took the mail before the reservation

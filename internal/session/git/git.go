@@ -153,7 +153,7 @@ func upstreamOnRemote(ctx context.Context, folder, remote, branch string) (_ ses
 	repository := repositoryName(address)
 	if repository == "" {
 		if err == nil || exited(err, 2) { // 2: there is no such remote
-			err = fmt.Errorf("%w as the remote %s", ErrNoServer, remote[strings.LastIndexByte(remote, '@')+1:]) // an address may begin with a token
+			err = fmt.Errorf("%w as the remote %s", ErrNoServer, remote[strings.LastIndexByte(remote, '@')+1:]) // cut off any token at the start of an address
 		}
 		return session.Upstream{}, &domain.Error{Text: "--here finds no repository on a server", Err: err, Remedy: "add a remote named origin"}
 	}
@@ -165,8 +165,9 @@ var ErrNoServer = errors.New("no server is set")
 
 const heads = "refs/heads/"
 
-// pushTarget returns where git push would send a local branch, given git's settings. A branch that
-// tracks one with another name also counts as going there if wasPushed confirms an earlier push.
+// pushTarget returns the remote and the branch to which git push would send a local branch, given
+// git's settings. If the local branch tracks a remote branch with another name, that branch is the
+// target if push.default says so, or if wasPushed reports an earlier push to it.
 func pushTarget(local string, settings map[string][]string, wasPushed func(remote, branch string) bool) (remote, branch string) {
 	last := func(key string) string {
 		if values := settings[key]; len(values) > 0 {
@@ -199,8 +200,8 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 	return "origin", local
 }
 
-// HalfTime returns a context with half of the time that ctx has left, so that git leaves a hook
-// enough time for its pull.
+// HalfTime returns a context with half of the time that ctx has left. A hook runs git with it, so
+// that enough time remains to pull the mail.
 func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	if deadline, ok := ctx.Deadline(); ok {
 		return context.WithTimeout(ctx, time.Until(deadline)/2)

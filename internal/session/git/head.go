@@ -35,8 +35,8 @@ func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogge
 	return push, false, err
 }
 
-// PushedFrom returns the branches that have been pushed since some time, with a commit that the
-// folder's worktree has had checked out.
+// PushedFrom returns the branches that were pushed after since from the worktree of a folder. A
+// push counts if that worktree has had the pushed commit checked out.
 func PushedFrom(ctx context.Context, folder string, since time.Time) (branches []session.Upstream) {
 	folder, _ = filepath.Abs(folder) // without a working folder there are none
 	history, remotes := HistoryOf(Worktree(folder)), Remotes{}

@@ -63,8 +63,9 @@ func readLog(path string) (entries []reflogEntry) {
 	return entries
 }
 
-// readTail returns the end of a regular file, and when it was written. It returns "" for anything
-// else. A sandbox may have put a named pipe there, so it does not wait for the file to open.
+// readTail returns the last limit bytes of a regular file, and its modification time. It returns ""
+// for any other kind of file. It never blocks on opening the path, where a sandboxed command may
+// have put a named pipe.
 func readTail(path string, limit int64) (text string, written time.Time) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return "", written
@@ -114,7 +115,8 @@ func (r Repository) RemotesChanged() (last time.Time) {
 	return last
 }
 
-// maxWalk bounds the files of one walk, since a sandbox can create any number of them.
+// maxWalk limits the files that one walk visits, since a sandboxed command can create any number of
+// them.
 const maxWalk = 200_000
 
 // walk visits what is in a folder and below it. It follows no links within the folder.
@@ -131,7 +133,7 @@ func walk(root string, visit func(name string, file fs.DirEntry)) {
 	})
 }
 
-// Push is the last push of a branch, as git's log has it.
+// Push is the last push of a branch, according to git's reflog.
 type Push struct {
 	Remote string // its name, or an address
 	Branch string
@@ -139,8 +141,9 @@ type Push struct {
 	At     session.Moment
 }
 
-// Pushes returns the last push of each branch since some time. A file system that ignores case may
-// store the log of fix/login as Fix/login, so such a name is replaced by its match in spellings.
+// Pushes returns the last push of each branch that was pushed after since. A file system that
+// ignores case may store the log of fix/login as Fix/login. spellings returns the names of branches
+// in their correct case, which replace such names in the result.
 func (r Repository) Pushes(since time.Time, spellings func() []string) (pushes []Push) {
 	walk(r.path(remoteLogs), func(name string, file fs.DirEntry) {
 		if info, err := file.Info(); err != nil || file.IsDir() || info.ModTime().Before(since.Truncate(time.Second).Add(-time.Second)) {
@@ -199,18 +202,20 @@ func (r Repository) respell(remote, branch string, spellings []string) string {
 	return branch
 }
 
-// History is the log of a worktree's HEAD.
+// History is the reflog of a worktree's HEAD.
 type History struct {
 	worktree string
 	entries  []reflogEntry
 }
 
-// HistoryOf reads the log of a worktree. It is empty where the references are in a reftable.
+// HistoryOf reads the reflog of a worktree's HEAD. The result is empty if the repository stores its
+// references in git's reftable format.
 func HistoryOf(worktree string) History {
 	return History{worktree, readLog(filepath.Join(gitFolder(worktree), "logs/HEAD"))}
 }
 
-// Sighting returns what the log says about a commit.
+// Sighting reports whether a commit is or was checked out in the worktree, and when it was created
+// there, if it was.
 func (h History) Sighting(commit string) (seen session.Sighting) {
 	for i, e := range h.entries {
 		if e.commit != commit {

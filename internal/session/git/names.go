@@ -58,8 +58,9 @@ func splitRefspec(word string) (source, branch string) {
 // relative paths are resolved.
 const maxNamed = 8
 
-// WorktreesIn returns the worktrees in which the words of a command name a folder. A relative path
-// may begin at one of starts, or at a folder that an earlier word has named.
+// WorktreesIn returns the worktrees that contain the folders named by the words of a command. A
+// relative path is resolved against each of starts, and against the folders that earlier words have
+// named.
 func WorktreesIn(words []string, home string, starts ...string) (worktrees []string) {
 	starts = slices.Compact(slices.DeleteFunc(slices.Clone(starts), func(start string) bool { return !filepath.IsAbs(start) }))
 	for _, word := range words {

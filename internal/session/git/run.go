@@ -21,9 +21,9 @@ func run(ctx context.Context, folder string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "git", append([]string{"--no-pager", "-C", folder}, args...)...)
 	cmd.Env = append(os.Environ(),
 		"GIT_NO_LAZY_FETCH=1", // a partial clone fetches the objects that it lacks
-		"GIT_ALLOW_PROTOCOL=", // older versions ignore that variable, but then find no transport allowed
+		"GIT_ALLOW_PROTOCOL=", // older versions of git ignore the variable above, so allow no transport
 	)
-	cmd.WaitDelay = 200 * time.Millisecond // the child of a wrapper may keep the pipes
+	cmd.WaitDelay = 200 * time.Millisecond // if git is a wrapper, its child may keep the pipes open
 	out, err := cmd.Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
 		first, _, _ := strings.Cut(string(failed.Stderr), "\n")

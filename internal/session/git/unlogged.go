@@ -10,9 +10,10 @@ import (
 // maxOperands bounds how often git runs for one push.
 const maxOperands = 8
 
-// Unlogged returns the pushes that git push with the given operands would make without logging
-// them. That happens in a shallow clone, with a reftable, and in a push to an address. It cannot
-// know whether the push has succeeded, or has run at all. The results have no time.
+// Unlogged returns the pushes that git push with the given operands would make without writing a
+// reflog entry. That happens in a shallow clone, with the reftable format, and in a push to a URL
+// instead of a named remote. Unlogged cannot know whether the push has succeeded, or has run at
+// all. The field At of the results is zero.
 func Unlogged(ctx context.Context, worktree string, operands []string) (pushes []Push, err error) {
 	settings, err := readSettings(ctx, worktree)
 	if err != nil {
@@ -80,12 +81,13 @@ func currentBranch(ctx context.Context, worktree string) string {
 	if branch := CheckedOut(worktree); branch != "" {
 		return branch
 	}
-	head, _ := run(ctx, worktree, "symbolic-ref", "HEAD") // a reftable has no file for it
+	head, _ := run(ctx, worktree, "symbolic-ref", "HEAD") // with a reftable, the HEAD file names no branch
 	return strings.TrimPrefix(head, heads)
 }
 
-// commitOf returns the commit of HEAD or of a local branch, or "" if there is none. Git gets only a
-// plain name of a reference, because it would read objects for one such as main~1.
+// commitOf returns the commit of HEAD or of a local branch, or "" if there is none. It passes git
+// only the plain name of a reference. An expression such as main~1 would make git read objects,
+// which the callers of run must avoid.
 func commitOf(ctx context.Context, worktree, source string) (string, error) {
 	reference := heads + source
 	if isHead(source) {

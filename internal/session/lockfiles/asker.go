@@ -25,15 +25,16 @@ type LockFiles struct {
 	server bool // other machines use the database too
 }
 
-// Beside returns the lock files next to a database. For a database on a server, local is the local
-// path that stands for it.
+// Beside returns the lock files of the database at the path local, which are in a folder next to
+// it. If server is true, the database is on a server, and local is a path on this machine that
+// identifies it.
 func Beside(local string, server bool) LockFiles { return LockFiles{local + "-wake", server} }
 
 const askerSuffix = ".asks"
 
-// LockAsAsker shows that a command of an agent waits for a reply, until release is called or the
-// process ends. If the lock fails, the only effect is that the reply to a killed command is
-// delivered later.
+// LockAsAsker takes the lock which shows that a command of the agent from is waiting for a reply.
+// It holds the lock until release is called or the process ends. If locking fails, the only effect
+// is that the reply to a killed command is delivered later.
 func (m LockFiles) LockAsAsker(from string) (release func()) { return lock(m.folder, from+askerSuffix) }
 
 // MayAsk reports whether a command of an agent may be waiting for a reply. With a database on a
@@ -49,9 +50,9 @@ func (m LockFiles) IsAsking(agent string) bool {
 	return locked
 }
 
-// LockQuestion shows that a command waits for the reply to one question. If it is released without
-// a reply, the unlocked file stays, to show that no command waits any more. RemoveQuestion or a
-// week's time removes it.
+// LockQuestion takes the lock which shows that a command is waiting for the reply to one question.
+// release(true) removes the lock file. release(false) leaves it unlocked, to show that no command
+// waits any more. Such a file is removed by RemoveQuestion, or once it is a week old.
 func (m LockFiles) LockQuestion(question int64) (release func(answered bool)) {
 	m.removeOldQuestions()
 	unlock := lock(m.folder, questionFile(question))
@@ -96,8 +97,9 @@ func (m LockFiles) MayWaitFor(q inbox.Question) bool {
 	return locked || !known && m.MayAsk(q.From)
 }
 
-// lock takes a shared lock on a file until release is called or the process ends. An agent's file
-// is never removed, because another command may just have opened it.
+// lock takes a shared lock on a file, creating it if necessary, until release is called or the
+// process ends. release does not remove the file, because another command of the same agent may
+// just have opened it.
 func lock(folder, name string) (release func()) {
 	_ = os.MkdirAll(folder, 0o700) // this follows no dangling link; on failure, the open fails too
 	file, err := openLockFile(folder, name, os.O_CREATE)

@@ -11,15 +11,16 @@ import (
 
 const pageSuffix = ".page"
 
-// LockAsReader shows that a person has the web page open, until release is called or the process
-// ends. If the lock fails, agents know the person only by name.
+// LockAsReader takes the lock which shows that a person has the web page open. It holds the lock
+// until release is called or the process ends. If locking fails, agents cannot see that the page is
+// open, and know the person only by name.
 func (m LockFiles) LockAsReader(person string) (release func()) {
 	return lock(m.folder, person+pageSuffix)
 }
 
 // People returns the names of the people who have the web page open.
 func (m LockFiles) People() (people []string) {
-	entries, _ := os.ReadDir(m.folder) // without it nobody does
+	entries, _ := os.ReadDir(m.folder) // without the folder, nobody has the page open
 	for _, entry := range entries {
 		person, ok := strings.CutSuffix(entry.Name(), pageSuffix)
 		if !ok || inbox.CheckSubscriber(person) != nil {

@@ -32,8 +32,9 @@ func (m LockFiles) AddSession(name, id string) {
 	}
 }
 
-// LockNames keeps other containers from choosing a name until release is called. A sandbox could
-// hold this lock forever, so after a second LockNames returns without it.
+// LockNames keeps sessions in other containers from choosing a name until release is called. A
+// sandboxed command could hold this lock forever, so LockNames waits at most one second, and then
+// returns without the lock.
 func (m LockFiles) LockNames(ctx context.Context) (release func()) {
 	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
 	file, err := openLockFile(m.folder, "names", os.O_CREATE)
@@ -69,9 +70,10 @@ func (m LockFiles) change(name string, do func(root *os.Root, path string) error
 	return do(root, filepath.Join(filepath.Base(m.folder), win.FileName(name)))
 }
 
-// LockAsWaiter shows that this process waits for the mail of a session, until release is called. If
-// detectKill is true, the waiter counts as killed unless it calls release(true). That state is kept
-// in the file's execute bit, because a write could reach another file through a link.
+// LockAsWaiter locks a session's lock file until release is called, to show that this process waits
+// for the session's mail. If detectKill is true, Liveness reports the waiter as killed if it ends
+// without calling release(true). That is recorded in the file's execute bit and not in its
+// contents, because the file may be a link, and a write would then change another file.
 func (m LockFiles) LockAsWaiter(name, id string, detectKill bool) (release func(done bool)) {
 	m.AddSession(name, id)
 	file, err := openLockFile(m.folder, sessionFile(name, id), 0)

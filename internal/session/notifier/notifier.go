@@ -41,8 +41,8 @@ func singletonFor(store *records.Store, release string) singleton.Singleton {
 // Runs reports whether a notifier is running. The notifier itself must not call it.
 func Runs(store *records.Store) bool { return singletonFor(store, "").Holder() != 0 }
 
-// NeedsStart reports whether no notifier runs, or the running one has retired or is an older
-// program.
+// NeedsStart reports whether a notifier should be started: none runs, or the running one has asked
+// to be replaced or is an older build of tundish.
 func NeedsStart(store *records.Store, release string) bool {
 	return singletonFor(store, release).NeedsStart()
 }
@@ -53,12 +53,12 @@ func Retired(store *records.Store) bool { return singletonFor(store, "").Retired
 
 // LastError returns why the last command failed, or "".
 func LastError(store *records.Store) string {
-	text, _ := os.ReadFile(store.Path(errorFile)) // without the file it did not
+	text, _ := os.ReadFile(store.Path(errorFile)) // without the file, no command has failed
 	return string(text)
 }
 
-// Take makes this process the notifier until Close. It returns nil if another notifier runs that
-// has not retired and is not older.
+// Take makes this process the notifier until Close. It returns nil if another notifier runs, unless
+// that one has asked to be replaced or is an older build of tundish.
 func Take(ctx context.Context, store *records.Store, release string) (*Notifier, error) {
 	lock, err := singletonFor(store, release).Take(ctx, "")
 	if lock == nil {

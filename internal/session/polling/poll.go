@@ -16,8 +16,8 @@ type Job struct {
 	Inbox *app.Inbox
 	// IsInboxDeleted reports whether it is certain that the database is gone.
 	IsInboxDeleted func(context.Context) bool
-	// Run polls until its context ends. It is called again when the last session has ended, and when
-	// a session opens after that.
+	// Run polls until its context ends. Poll cancels it when the last session has ended, and calls
+	// it again if checks are still awaited. It also restarts Run when a session opens after that.
 	Run func(context.Context) error
 }
 
@@ -38,7 +38,8 @@ func (p Supervisor) Poll(ctx context.Context, job Job) error {
 			isNeeded = func() bool { return !p.hasOpenSession() && p.awaitsChecks(ctx, job) }
 		}
 		if !isNeeded() && !p.hasOpenSession() {
-			// Without the log, the next session starts a poller at once.
+			// StartPoller waits while the log is recent, so removing it lets the next session start
+			// a poller at once.
 			return p.sessions.Records.WrapError(os.RemoveAll(p.sessions.Records.Path(pollerLog)))
 		}
 		if returned, err := runWhile(ctx, job.Run, func() bool { return lock.IsHeld() && isNeeded() }); returned {
@@ -74,7 +75,8 @@ func runWhile(ctx context.Context, run func(context.Context) error, condition fu
 
 func (p Supervisor) hasOpenSession() bool { return p.sessions.AnyLiving((*rules.Session).Polled) }
 
-// awaitsChecks reports whether the push of a closed session is still to be watched.
+// awaitsChecks reports whether the poller must keep running for the checks of a push whose session
+// is closed.
 func (p Supervisor) awaitsChecks(ctx context.Context, job Job) bool {
 	return p.sessions.Records.ClosedPushes().AnyWatching() && !job.IsInboxDeleted(ctx)
 }

@@ -1,5 +1,5 @@
-// Package polling keeps one tundish watch, the poller, running for all sessions that get its news.
-// Hooks and waiters call [Supervisor.StartPoller], and the poller's process calls
+// Package polling keeps one tundish watch process, the poller, running for all sessions that get
+// mail from GitHub. Hooks and waiters call [Supervisor.StartPoller], and the poller's process calls
 // [Supervisor.Poll].
 package polling
 
@@ -34,11 +34,12 @@ const (
 // Supervisor starts the poller, and lists the branches that it must poll.
 type Supervisor struct{ sessions *reconcile.Reconciler }
 
-// For returns the Supervisor of some sessions.
+// For returns a Supervisor for the sessions that a Reconciler manages.
 func For(sessions *reconcile.Reconciler) Supervisor { return Supervisor{sessions} }
 
-// Upstreams returns the branches that tundish watch polls for sessions, each once: those of the open
-// sessions, and those that closed ones have left unfinished or red.
+// Upstreams returns the branches that tundish watch must poll for sessions, without duplicates.
+// These are the branches of open sessions, and the branches pushed by closed sessions whose checks
+// are unfinished or have failed.
 func (p Supervisor) Upstreams() (all []rules.Upstream) {
 	add := func(branch rules.Upstream) {
 		if !slices.Contains(all, branch) {
@@ -59,8 +60,9 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 }
 
 // AfterRound must be called after each round of the poller, with the polled branches. It closes the
-// sessions whose hosts have ended, and binds sessions to their pushed branches that have news. It
-// also releases the news that was waiting for this poll.
+// sessions whose hosts have ended, and subscribes sessions to their pushed branches that have news.
+// If a session's news was held back until its branches had been polled again, AfterRound lets it be
+// delivered.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
 	p.sessions.Sweep(ctx, in)
 	wasSkipped := func(branch rules.Upstream) bool { return !slices.Contains(branches, branch) }

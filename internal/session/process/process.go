@@ -55,8 +55,9 @@ func (p Process) isIntermediary() bool {
 	return isShell || p.runs("gaff")
 }
 
-// runs reports whether a process is a program of that name, or node with such a script. The name may
-// have a suffix, as in codex-x86_64 or gemini.js, but must not begin a longer word, as pi does in pipenv.
+// runs reports whether a process runs the named program, directly or as a script of node. The
+// file's name may have a suffix, as in codex-x86_64 or gemini.js. The suffix must not begin with a
+// letter, so pipenv does not match pi.
 func (p Process) runs(program string) bool {
 	for _, arg := range p.Args {
 		if name := filepath.Base(arg); name != "node" && name != "node.exe" && !strings.HasPrefix(arg, "-") {
@@ -68,7 +69,7 @@ func (p Process) runs(program string) bool {
 	return false
 }
 
-// Is reports whether a process is a program of the host.
+// Is reports whether the process runs the program of agentHost, judging by its command line.
 func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions.ShortName) }
 
 // HasArg reports whether any of the given flags or subcommands is among the arguments. The value of

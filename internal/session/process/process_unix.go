@@ -42,8 +42,8 @@ func Detach(ctx context.Context, args []string) error {
 	return cmd.Start()
 }
 
-// Spawn starts a command that outlives this process, its group and its terminal. A shell starts
-// it and ends at once, so that this process need not reap it.
+// Spawn starts a command that outlives this process, its group and its terminal. The command is
+// started by a shell that exits at once, so this process need not reap the command.
 func Spawn(ctx context.Context, command []string, folder string, log *os.File) error {
 	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command...)...)
 	cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{Setsid: true}

@@ -15,7 +15,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// endEvent names the event that stands for SIGTERM.
+// endEvent returns the name of the Windows event that asks a process to end, as SIGTERM does on
+// Unix.
 func endEvent(process int) *uint16 {
 	return windows.StringToUTF16Ptr(`Local\tundish-end-` + strconv.Itoa(process))
 }
@@ -59,8 +60,9 @@ func Detach(ctx context.Context, args []string) error {
 	return Spawn(ctx, append([]string{self}, args...), "", nil)
 }
 
-// Spawn starts a command that outlives this process and its console, and its job if that allows
-// it. The command gets a hidden console: without any, each git that it runs would open a window.
+// Spawn starts a command that outlives this process and its console. The command also leaves this
+// process's job object, if the job allows that. It gets a hidden console, because without a console
+// each git process that it starts would open a window.
 func Spawn(ctx context.Context, command []string, folder string, log *os.File) (err error) {
 	for _, leave := range []uint32{windows.CREATE_BREAKAWAY_FROM_JOB, 0} {
 		cmd := exec.CommandContext(context.WithoutCancel(ctx), command[0], command[1:]...)

@@ -38,7 +38,8 @@ func Of(id int) (p Process, ok bool) {
 	return p, true
 }
 
-// StartTime returns the start time of a process, or "" if it is unknown. It detects a reused id.
+// StartTime returns the start time of a process, or "" if it is unknown. Callers compare it with a
+// stored value to detect that a process id was reused.
 func StartTime(id int) string {
 	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 
 // All lists the processes of this user.
 func All() (all []Process) {
-	own := fmt.Appendf(nil, "\nUid:\t%d\t", os.Getuid()) // the owner of the folder can be root
+	own := fmt.Appendf(nil, "\nUid:\t%d\t", os.Getuid()) // the owner of /proc/ID can be root instead
 	entries, _ := os.ReadDir("/proc")
 	for _, entry := range entries {
 		id, err := strconv.Atoi(entry.Name())
@@ -70,7 +70,8 @@ func Of(id int) (p Process, ok bool) {
 	return p, true
 }
 
-// StartTime returns the start time of a process, or "" if it is unknown. It detects a reused id.
+// StartTime returns the start time of a process, or "" if it is unknown. Callers compare it with a
+// stored value to detect that a process id was reused.
 func StartTime(id int) string {
 	if fields := stat(id); fields != nil {
 		return fields[statStart]

@@ -78,7 +78,8 @@ func listProcesses() []byte {
 	return nil
 }
 
-// StartTime returns the start time of a process, or "" if it is unknown. It detects a reused id.
+// StartTime returns the start time of a process, or "" if it is unknown. Callers compare it with a
+// stored value to detect that a process id was reused.
 func StartTime(id int) string {
 	if at := started(id); at != 0 {
 		return strconv.FormatInt(at, 10)
@@ -104,7 +105,8 @@ func Of(id int) (p Process, ok bool) {
 	return p, true
 }
 
-// arguments returns the command line of a process, or else only its program, as under Wine.
+// arguments returns the command line of a process. If that cannot be read, as under Wine, it
+// returns only the path of the program.
 func arguments(process windows.Handle) []string {
 	answer := new(struct {
 		line windows.NTUnicodeString

@@ -9,11 +9,13 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// QueryHead requests the head of a branch from its server, and nothing else.
+// QueryHead asks a branch's server which commit is at the head of the branch. It fetches nothing
+// else.
 type QueryHead func(context.Context, rules.Upstream) rules.Confirmation
 
-// Confirm queries the servers about the candidates of some sessions, and assigns those that were
-// really pushed (WATCH-3.6). The older a candidate is, the less often it is queried.
+// Confirm asks the servers about the candidates of the given sessions. A candidate is a push that
+// counts only once its server has confirmed it, and Confirm then assigns it to the session
+// (WATCH-3.6). The older a candidate is, the less often it is queried.
 func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, sessions ...*rules.Session) error {
 	if !slices.ContainsFunc(sessions, func(s *rules.Session) bool { return len(s.Pushes.Candidates) > 0 }) {
 		return nil

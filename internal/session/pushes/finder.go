@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// overlap is how far each search reaches back into the previous one, because some file systems
-	// round their times.
+	// overlap is how far the period of each search overlaps that of the previous search, because
+	// some file systems round their timestamps.
 	overlap = 2 * time.Second
 	// searchTimeout limits the search for one session, because a repository can make git hang.
 	searchTimeout = 5 * time.Second
@@ -31,7 +31,7 @@ type Finder struct {
 	nextQuery map[rules.Candidate]int64 // the Unix second at which Confirm queries the server again
 }
 
-// NewFinder returns a Finder for some sessions.
+// NewFinder returns a Finder for the sessions that a Reconciler manages.
 func NewFinder(sessions *reconcile.Reconciler) *Finder { return &Finder{sessions: sessions} }
 
 // FindPushes assigns to each session the pushes that git has logged for it since the last search.
@@ -95,7 +95,7 @@ func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, 
 	return foundPushes, err
 }
 
-// Call describes the git pushes that a session has just run.
+// Call describes the git push commands in the tool calls that a session has just finished.
 type Call struct {
 	Spans  []rules.Span // one for each worktree in which they may have run
 	Words  []string     // the distinct words of the commands

@@ -17,8 +17,8 @@ type repository struct {
 	remotes   git.Remotes
 }
 
-// repositoriesOf groups the worktrees of some work by repository. It omits worktrees that no longer
-// exist.
+// repositoriesOf groups the worktrees in a session's work journal by repository. It omits worktrees
+// that no longer exist.
 func repositoriesOf(work rules.Work) (all []*repository) {
 	for _, worktree := range work.Worktrees() {
 		folder, ok := git.RepositoryOf(worktree)
@@ -85,9 +85,10 @@ func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rule
 	return foundPushes, nil
 }
 
-// belongsElsewhere reports whether a push is of a branch that is checked out only in another
-// worktree, and of a commit that the session's worktrees have never had. Timing alone must not
-// assign such a push to the session.
+// belongsElsewhere reports whether a push seems to come from a worktree in which the session has
+// not worked. That is so if its branch is checked out only in such a worktree, and the session's
+// worktrees have never had its commit checked out. Timing alone must not assign such a push to the
+// session.
 func (r *repository) belongsElsewhere(push git.Push) bool {
 	isOwn := slices.ContainsFunc(r.worktrees, func(worktree string) bool {
 		return r.history(worktree).Sighting(push.Commit).Had || git.CheckedOut(worktree) == push.Branch
@@ -95,7 +96,8 @@ func (r *repository) belongsElsewhere(push git.Push) bool {
 	return !isOwn && slices.Contains(r.CheckedOut(), push.Branch)
 }
 
-// weigh returns the evidence for a push, and the worktree from which it has most likely come.
+// weigh returns the evidence that the session whose journal is work has made a push, and the
+// worktree from which the push most likely came.
 func (r *repository) weigh(work rules.Work, push git.Push) (_ rules.Evidence, from string) {
 	sightings := map[string]rules.Sighting{}
 	from = r.worktrees[0]
@@ -117,7 +119,8 @@ func (r *repository) locate(ctx context.Context, worktree string, push git.Push,
 	return foundPush, err
 }
 
-// maxUnlogged limits the pushes of one call for which git is run.
+// maxUnlogged limits how many push commands of one call findUnlogged examines, because it runs git
+// for each.
 const maxUnlogged = 4
 
 // findUnlogged returns the pushes of a call that git would not have logged. It assumes that the

@@ -27,8 +27,8 @@ func MayHaveMoved(s *rules.Session) bool {
 	return s.RetryAt != 0 && time.Now().Unix() >= s.RetryAt
 }
 
-// Checkout runs git to find the branch on a server that a worktree is on. A failure is reported in
-// the result.
+// Checkout runs git to find the remote branch to which the worktree in folder would push. If git
+// fails, the result's GitError says why.
 func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Checkout) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
@@ -58,9 +58,10 @@ func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *ru
 	})
 }
 
-// Resubscribe is the waiter's cheaper form of SubscribeToBranch. A change of git's settings makes
-// [MayHaveMoved] true for all sessions of a repository at once, although most stay on their branch.
-// For those, it changes only the record.
+// Resubscribe is a cheaper form of SubscribeToBranch for waiters. A change of git's settings makes
+// [MayHaveMoved] true for all sessions of a repository at once, although most are still on the same
+// branch. For such a session, Resubscribe updates only the record and not the inbox, unless another
+// session shares its folder.
 func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	c := r.Checkout(ctx, s.Folder)
 	sharesFolder := func(other *rules.Session) bool { return other.Key != s.Key && other.Folder == s.Folder }
@@ -78,7 +79,8 @@ func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Se
 	})
 }
 
-// Rebind binds a session again, after the database was deleted or replaced.
+// Rebind recreates a session's subscriptions in the inbox, after the database was deleted or
+// replaced.
 func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.KnownSessions, s *rules.Session) error {
 		now, err := in.Now(ctx)
@@ -90,8 +92,9 @@ func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session
 
 var errMail = errors.New("there is mail")
 
-// awaitPoll makes a session that has come to a new branch wait for the next poll, if the branch's
-// unread news may be stale. watched lists the branches that the session had before.
+// awaitPoll holds back a session's news until the next poll, if the session has a new branch whose
+// unread news includes an old failure. The build may have passed since. watched lists the branches
+// that the session had before.
 func awaitPoll(ctx context.Context, in *app.Inbox, s *rules.Session, watched []rules.Upstream) {
 	isNew := func(branch rules.Upstream) bool { return !slices.ContainsFunc(watched, branch.Same) }
 	if !s.Polled() || !slices.ContainsFunc(s.Branches(), isNew) {

@@ -18,8 +18,8 @@ func Locate(s *rules.Session) {
 	s.Mount = mountPoint(s.Folder)
 }
 
-// FolderDeleted reports whether both the folder of a closed session and the folder that gave it its
-// name are known to be deleted (SES-8).
+// FolderDeleted reports whether a closed session's folder is known to be deleted. If the session is
+// named after another folder, that folder must be deleted too (SES-8).
 func (r *Reconciler) FolderDeleted(s *rules.Session) bool {
 	return r.observeFolder(s, s.Folder).Deleted() && (s.NameFolder() == s.Folder || r.observeFolder(s, s.NameFolder()).Deleted())
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/recipes"
 )
 
-// Follow binds a session to those of its pushed branches that have news, and unbinds it from the
-// others.
+// Follow subscribes a session to each branch that it has pushed and that has unread news, and
+// unsubscribes it from its other pushed branches.
 func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	next, err := r.follow(ctx, in, s, s.Pushes)
 	if err != nil {
@@ -26,15 +26,17 @@ func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session
 // process scans the items of that period again.
 const maxUnsaved = 5 * time.Minute
 
-// Follower follows the pushes of one session in a long-running process. All waiters see each new
-// item at the same moment, and most items are about other branches. So a Follower keeps its
-// progress in memory, and takes no lock for such items (WAKE-2.8). Its zero value is ready to use.
+// Follower does the work of [Reconciler.Follow] for one session in a long-running process. All
+// waiters see each new item at the same moment, and most items are about other branches. So a
+// Follower remembers in memory how far it has scanned, and takes no lock for such items (WAKE-2.8).
+// Its zero value is ready to use.
 type Follower struct {
 	stored, ahead rules.Pushes // the pushes as stored, and with the progress since then
 	saved         time.Time    // when the two were last equal
 }
 
-// Follow is like [Reconciler.Follow], but saves mere progress only every maxUnsaved.
+// Follow is like [Reconciler.Follow]. But if the new items change none of the session's branches,
+// it saves how far it has scanned only once every maxUnsaved.
 func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *rules.Session) error {
 	if !s.Pushes.Equal(f.stored) {
 		f.ahead = s.Pushes
@@ -53,9 +55,9 @@ func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *
 	return err
 }
 
-// follow scans the items that from has not seen yet. If they change one of the session's branches,
-// it stores the change and updates the bindings. It returns the session's pushes with the new
-// progress, which may be unsaved.
+// follow scans the items after the positions in from. If they change one of the session's pushed
+// branches, it stores the change and updates the bindings. It returns the session's pushes with the
+// new positions, which it may not have saved.
 func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session, from rules.Pushes) (rules.Pushes, error) {
 	if len(s.Pushes.Branches) == 0 || len(s.Recipes) == 0 {
 		return s.Pushes, nil
@@ -93,8 +95,8 @@ func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next ru
 	})
 }
 
-// readNews returns the pushes of a session, updated with the news that has been read or has
-// arrived. bound is false if a branch with unread news lacks one of its subscriptions.
+// readNews returns a copy of a session's pushes, updated with which branches have unread news now.
+// bound is false if the session lacks one of the subscriptions of a branch with unread news.
 func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Session) (next rules.Pushes, bound bool, err error) {
 	now, err := in.Now(ctx)
 	next, bound = s.Pushes.Clone(), true

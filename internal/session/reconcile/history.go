@@ -23,9 +23,10 @@ func snapshotOf(set *rules.KnownSessions) snapshot {
 	return before
 }
 
-// recordChanges adds a session's start to the history if the session is new, and otherwise its new
-// pushes. The pushes that a resumed conversation brings along are not recorded again. isSaved
-// matters only for the start, because pushes are stored even if the record could not be saved.
+// recordChanges adds to the history what has changed since the snapshot before: the start of a new
+// session, or the new pushes of a session that was already open. So the earlier pushes of a resumed
+// conversation are not recorded again. isSaved says whether the session's record was saved. A start
+// is recorded only then, but pushes always are, because they are stored separately.
 func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bool) {
 	known, wasOpen := before[s]
 	if !wasOpen {
@@ -35,7 +36,8 @@ func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bo
 		return
 	}
 	for _, push := range s.Pushes.Branches {
-		// The poller can find a push before the hook has reported the call that made it.
+		// The poller can find a push before the hook reports the command that made it. The push is
+		// then recorded a second time, with that direct evidence.
 		isRecorded := slices.ContainsFunc(known, func(old rules.Push) bool {
 			return old.Same(push.Upstream) && old.Commit == push.Commit && old.Evidence.IsDirect() == push.Evidence.IsDirect()
 		})

@@ -56,8 +56,8 @@ func (r *Reconciler) Living() []*rules.Session {
 }
 
 // Alive reports whether the host of a session still runs. For a session in another PID namespace,
-// it goes by the session's lock file. A sandbox, which can neither see the process nor write the
-// store, trusts the record.
+// it judges by the waiter's lock and the time of the last hook. A sandboxed caller can neither see
+// the process nor write the store, so for it every such session counts as alive.
 func (r *Reconciler) Alive(s *rules.Session) bool {
 	if s.PIDNamespace == process.PIDNamespace() {
 		born := process.StartTime(s.Process)
@@ -68,9 +68,9 @@ func (r *Reconciler) Alive(s *rules.Session) bool {
 	return liveness.Alive() || r.Records.Writable() != nil
 }
 
-// Neighbors returns the sessions that have a lock file, but are not among the given records. A
-// session that is named by a role is included only while its waiter runs, because it reserves no
-// name and nothing else renews its lock file.
+// Neighbors returns the sessions that have a lock file but are not among the given records, such as
+// those in other containers. A session that is named by a role is included only while its waiter
+// runs. Such a session reserves no name, so only its waiter keeps its lock file up to date.
 func (r *Reconciler) Neighbors(open []*rules.Session) []rules.Neighbor {
 	own := map[string]bool{}
 	for _, s := range open {
@@ -117,8 +117,9 @@ func (r *Reconciler) RecordDialog(ctx context.Context, host, conversation string
 	return r.Edit(ctx, s, func(s *rules.Session) error { s.DialogAt = time.Now().UnixMicro(); return nil })
 }
 
-// Siblings returns this user's open sessions in other stores whose database is on a server. They
-// may be using this database under another address, so their names count as taken.
+// Siblings returns this user's open sessions of other databases on servers, except the session with
+// the given key. Such a database may be this one under another address, so the names of these
+// sessions count as taken. It returns nil if this database is a file.
 func (r *Reconciler) Siblings(key string) (all []rules.Neighbor) {
 	if !r.Server {
 		return nil

@@ -17,8 +17,9 @@ import (
 )
 
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
-// lock, it observes the sessions, lets change modify them, and applies the plan that the rules
-// derive. change must return the session of a conversation that it has admitted, and otherwise nil.
+// lock, it observes the sessions, lets change modify them, and applies the plan that
+// [rules.KnownSessions.Reconcile] derives from them. If change has added a conversation with
+// [rules.KnownSessions.Enter], it must return that conversation's session, and otherwise nil.
 func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
 		set := r.Observe()

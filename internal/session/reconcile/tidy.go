@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// tidyStep limits each pass over old sessions, because a hook waits for it. The rest is left
-	// for another day.
+	// tidyStep limits the time of each pass over old sessions, because a hook waits for the pass.
+	// The remaining sessions are left to a later day's pass.
 	tidyStep = 250 * time.Millisecond
 	// removalBatch is how many sessions are removed in one transaction.
 	removalBatch = 25
@@ -120,8 +120,8 @@ func (r *Reconciler) stillGone(gone *rules.Session) bool {
 	return (last == nil || !last.Supersedes(gone)) && r.FolderDeleted(gone)
 }
 
-// Gone returns the last session of a name if its folder is deleted, and the time at which that was
-// noticed. Otherwise it returns nil.
+// Gone returns the last session that had a name, if that session's folder is deleted, and the time
+// at which the deletion was noticed. Otherwise it returns nil.
 func (r *Reconciler) Gone(name string) (s *rules.Session, since time.Time) {
 	s, since = r.Records.Gone(name)
 	if s != nil && r.stillGone(s) {

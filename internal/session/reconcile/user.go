@@ -16,9 +16,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
-// Automatic names and branch subscriptions belong to a random id of the user, because login names
-// repeat across machines. A database in a file is on a single machine, so it keeps a backup of the
-// id for each login. A rebuilt container or a new laptop gets its id back from there (SES-18).
+// Automatic names and branch subscriptions belong to a random id of the user, because different
+// people can have the same login name on different machines. A database in a file is used on a
+// single machine, so it can keep a backup of the id under each login name. A rebuilt container or a
+// new laptop restores the id from that backup (SES-18).
 
 func userStateName() string { return "sessions/user/" + domain.Escape(home.Login()) }
 
@@ -55,9 +56,9 @@ func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Inbox) error {
 	return err
 }
 
-// AfterRestore must be called after a restore or an import. It closes the sessions in the restored
-// data, so that they do not hold back retention. Folders get their names back, and open sessions
-// are bound again (SES-18).
+// AfterRestore must be called after the database was restored or imported. It closes the sessions
+// in the restored data, so that they do not hold back retention. New sessions in a folder then get
+// the same names as before the backup, and the open sessions are subscribed again (SES-18).
 func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	agents, err := in.Agents(ctx)
 	var hosts []string
@@ -70,7 +71,8 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 		if stem == "" {
 			return true // it is a role
 		}
-		// A role may look like an automatic name, but no folder has reserved its stem.
+		// A role may look like an automatic name. But the stem of a real one, such as app in
+		// app.claude, is reserved for a folder.
 		lookupErr := in.List(ctx, app.List{Subscription: inbox.Reservation(stem, "").Name}, nil)
 		return lookupErr != nil
 	})
@@ -91,8 +93,8 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 				continue
 			}
 			err = errors.Join(err, in.CloseSession(ctx, a.Name))
-			// Without the user's id, the owner of the name is unknown. So the name is freed for the
-			// first folder that is called the same.
+			// The restored data has no id of the user, so the owner of the name is unknown. Free
+			// the name for the first folder with the same base name.
 			if stem := rules.StemOf(a.Name, hosts); kept.Version == 0 && !r.Server && !known[stem] {
 				_, _ = in.Delete(ctx, inbox.Reservation(stem, "").Name) // there may be none
 				known[stem] = true

@@ -55,12 +55,13 @@ func (r *Store) Past(host, id string) *session.Session {
 	return s
 }
 
-// MarkScriptTurn records that a script has ended a turn.
+// MarkScriptTurn records that a script, which is a session that a program drives, has finished a
+// turn. Its next prompt then counts as its second.
 func (r *Store) MarkScriptTurn(s *session.Session) error {
 	return r.replace(r.path(scriptsFolder, ID(s)), nil)
 }
 
-// HadScriptTurn reports whether a script has ended a turn.
+// HadScriptTurn reports whether MarkScriptTurn has been called for a session.
 func (r *Store) HadScriptTurn(s *session.Session) bool { return exists(r.path(scriptsFolder, ID(s))) }
 
 // EndScript removes the marker that MarkScriptTurn has written.

@@ -12,7 +12,8 @@ import (
 
 const closedPushesFile = "closed-pushes"
 
-// ClosedPushes returns the pushes that closed sessions have left behind. Some may be too old to count.
+// ClosedPushes returns the stored pushes of closed sessions. The result may include expired pushes,
+// which [session.ClosedPushes.Recent] leaves out.
 func (r *Store) ClosedPushes() (pushes session.ClosedPushes) {
 	_ = json.Unmarshal([]byte(r.Get(closedPushesFile)), &pushes) // without the file there are none
 	return pushes

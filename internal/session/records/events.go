@@ -33,10 +33,10 @@ const (
 	MaxDisorder = 50
 )
 
-// RecordEvent adds an event to the history, with the current time if it has none. It skips a
-// lasting condition that is already recorded, and stores nothing for a database that no session has
-// used. It never waits and returns no error, because an unwritable history must not stop mail
-// (LOG-3). It may be called with or without the store's lock.
+// RecordEvent adds an event to the history, with the current time if it has none. It skips an event
+// that repeats an already recorded condition, such as the same blocker or error. It stores nothing
+// for a database that no session has used. It never waits and returns no error, because an
+// unwritable history must not stop mail (LOG-3). It may be called with or without the store's lock.
 func (r *Store) RecordEvent(event history.Event) {
 	if event.At.IsZero() {
 		event.At = time.Now()
@@ -60,8 +60,8 @@ func (r *Store) RecordEvent(event history.Event) {
 	}
 }
 
-// isRecorded reports whether the history already has a lasting condition, and nothing else has
-// happened to its agent since.
+// isRecorded reports whether the history already has the condition that state describes, such as a
+// blocker or an error, and nothing else has happened to the agent since.
 func (r *Store) isRecorded(state history.Event) bool {
 	compared := 0
 	for earlier := range r.Events(EventQuery{}) {
@@ -171,7 +171,7 @@ func (q EventQuery) lineFilter() func(object []byte) bool {
 	}
 }
 
-// EventsVersion changes when an event is stored.
+// EventsVersion returns a number that changes whenever an event is stored.
 func (r *Store) EventsVersion() int64 {
 	info, err := os.Stat(r.Path(eventsFile))
 	if err != nil {

@@ -10,10 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// fields maps the name of each line in a record's file to the field that it stores. Releases read
-// these files, so the names must not change, even where the Go field has another one. The format is
-// not JSON because every hook reads a record, and reflection would take more time than SES-17
-// allows.
+// fields maps the name of each line in a record's file to the field that it stores. Other releases
+// read these files, so the names must not change, even where they differ from the Go field's name.
+// The format is not JSON because every hook reads a record, and reflection would make hooks too
+// slow (SES-17).
 func fields(s *session.Session) map[string]any {
 	return map[string]any{
 		"name": &s.Name, "key": &s.Key, "host": &s.Host, "role": &s.Role, "began": &s.Began,

@@ -25,8 +25,9 @@ func Key(host string, process int) string { return host + "-" + strconv.Itoa(pro
 // conversation that identifies one of them.
 func KeyFor(key, what string) string { return key + "-" + hash(what) }
 
-// KeyIn extends a key with a scope, which is a PID namespace or a conversation of an app. The
-// default namespace adds nothing.
+// KeyIn extends a key with a scope, which is a PID namespace or the id of a conversation in an
+// app's server process. It returns the key unchanged if scope is empty or Linux's default
+// namespace.
 func KeyIn(key, scope string) string {
 	const outermost = "pid:[4026531836]" // the namespace of Linux outside of any container
 	if scope == "" || scope == outermost {
@@ -115,15 +116,16 @@ func (r *Store) LinkedAt(host, id string) time.Time {
 // TouchedAt returns the time of an open session's last hook, or the zero time.
 func (r *Store) TouchedAt(s *session.Session) time.Time { return modTime(r.path(openFolder, s.Key)) }
 
-// Renew updates the modification time of a record whose key has a scope. Earlier releases cannot
-// find the waiter's file of such a session, and would otherwise close the session.
+// Renew updates the modification time of a record whose key has a scope (see KeyIn), at most once a
+// minute. Earlier releases cannot find the waiter's file of such a session, and would close the
+// session if its record looked old.
 func (r *Store) Renew(s *session.Session) {
 	if strings.Contains(s.Key, keySeparator) && time.Since(r.TouchedAt(s)) > time.Minute {
 		_ = os.Chtimes(r.path(openFolder, s.Key), time.Time{}, time.Now())
 	}
 }
 
-// Sessions returns the open sessions, the one that worked last first.
+// Sessions returns the open sessions, the most recently active first.
 func (r *Store) Sessions() []*session.Session { return r.list(openFolder, r.readOpen) }
 
 func (r *Store) list(folder string, read func(path string) *session.Session) (all []*session.Session) {
@@ -166,8 +168,8 @@ func (r *Store) Save(s *session.Session) error {
 	return r.replace(path, append(first, rest...))
 }
 
-// Touch stores the fields that every hook changes. It needs no lock. If it fails, the next hook
-// stores them.
+// Touch stores the fields that every hook changes: WorkedAt, Working, ShownAt and Greeted. It needs
+// no lock. If it fails, the next hook stores them.
 func (r *Store) Touch(s *session.Session) {
 	if s.Key == "" {
 		return

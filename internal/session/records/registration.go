@@ -28,8 +28,8 @@ type WaiterInfo struct {
 	ID         string  `json:"session"` // the host's id of the conversation; may be empty
 	Woken      []int64 `json:"woken"`   // the wake-ups of the last day, in Unix milliseconds
 
-	Key         string        `json:"key"`   // the session's key; empty if it has none, or an earlier release waits
-	Every       time.Duration `json:"every"` // see session.Waiter
+	Key         string        `json:"key"`   // the session's key; empty if it has none, or the waiter is of an earlier release
+	Every       time.Duration `json:"every"` // see WakeHook in internal/session
 	EagerRoutes bool          `json:"eager"`
 	Only        []string      `json:"only"`
 	Args        []string      `json:"args"` // the waiter's arguments, for starting it again
@@ -65,8 +65,8 @@ func (r *Store) WaiterOf(s *session.Session) WaiterInfo {
 	return found
 }
 
-// RestartWaiter starts a session's detached waiter again, if it was killed or an earlier release
-// runs it.
+// RestartWaiter starts a session's background waiter again. It does so if killed is true and no
+// waiter runs, or if the running waiter is of an earlier release.
 func (r *Store) RestartWaiter(ctx context.Context, s *session.Session, killed bool) error {
 	found := r.WaiterOf(s)
 	if old, runs := process.Of(found.waiterPID); runs && found.Key == "" && slices.Contains(old.Args, "wake") {
@@ -128,7 +128,8 @@ const (
 )
 
 // Register makes this process the waiter of a session, and ends the previous waiter. ok is false if
-// the previous waiter stays instead. For timesOut, see [session.ExistingWaiter].
+// the previous waiter keeps running instead. timesOut says that the host ends each waiter after
+// some time; see [session.ExistingWaiter].
 func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool, err error) {
 	folder := r.path(waitersFolder, "")
 	if err := os.MkdirAll(folder, 0o700); err != nil {

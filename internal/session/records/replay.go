@@ -46,9 +46,10 @@ func (r *Store) SaveForReplay(ctx context.Context, s *session.Session, text stri
 // DropReplay removes the saved deliveries, once the user has seen them.
 func (r *Store) DropReplay(s *session.Session) { _ = os.Remove(r.path(replayFolder, s.Key)) }
 
-// ScheduleReplay marks for repetition the deliveries since the session's new conversation was
-// opened, and drops the others. If opened is zero, it marks all. It reports whether there is
-// anything to repeat.
+// ScheduleReplay must be called when a session has switched to a conversation that the user opened
+// at the time opened. The saved deliveries since then went to a conversation off the screen, so it
+// marks them for Replay. It drops earlier ones that are not marked yet. If opened is zero, it marks
+// all. It reports whether there is anything to repeat.
 func (r *Store) ScheduleReplay(s *session.Session, opened time.Time) bool {
 	all := slices.DeleteFunc(r.savedDeliveries(s), func(p savedDelivery) bool { return !p.Again && p.At.Before(opened) })
 	for i := range all {

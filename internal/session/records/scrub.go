@@ -16,8 +16,9 @@ const commandLineField = "pending "
 // scrubbedFile is an empty file whose modification time is that of the last Scrub.
 const scrubbedFile = "scrubbed"
 
-// Scrub removes command lines from the records of closed sessions and past conversations. It reads
-// only the records that were written since its last run. The caller must hold the store's lock.
+// Scrub removes the command lines that an earlier release has stored, which may hold tokens, from
+// the records of closed sessions and past conversations. It reads only the records that were
+// written since its last run. The caller must hold the store's lock.
 func (r *Store) Scrub() {
 	since, began := modTime(r.Path(scrubbedFile)), time.Now()
 	for _, folder := range []string{closedFolder, pastFolder} {

@@ -73,8 +73,8 @@ func (r *Store) path(folder, name string) string { return filepath.Join(r.folder
 // Path returns the path of a file that belongs to no single session.
 func (r *Store) Path(name string) string { return r.path("", name) }
 
-// Used reports whether any session has used the database. If so, a sandbox may be able to write to
-// the database's folder.
+// Used reports whether any session has used the database. If so, an agent's sandboxed commands may
+// be able to write to the database's folder.
 func (r *Store) Used() bool { return exists(r.folder) }
 
 func exists(path string) bool {
@@ -95,8 +95,8 @@ func (r *Store) Writable() error {
 }
 
 // WithLock calls do while it holds the store's lock, which excludes other processes. It creates the
-// store's folders first. The wait and the call share a limit of ten seconds. Calls must not be
-// nested.
+// store's folders first. One timeout of ten seconds covers both the wait for the lock and the
+// context that do receives. Calls must not be nested.
 func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

@@ -16,9 +16,10 @@ import (
 // removes it.
 const sweptFile = "swept"
 
-// IsSweepCurrent reports whether a sweep ran within the last minute, and all hosts that it found
-// alive still exist. Every publish calls it, so it reads no records. For that minute it overlooks
-// zombies, reused ids and hosts in other containers.
+// IsSweepCurrent reports whether a search for ended sessions (a sweep) ran within the last minute,
+// and all hosts that it found alive still exist. It must be cheap, because every publish calls it,
+// so it reads no records. As a result, it can take a minute to notice that a host is a zombie, that
+// its process id was reused, or that a host in another container has ended.
 func (r *Store) IsSweepCurrent() bool {
 	file, err := home.Open(r.Path(sweptFile))
 	if err != nil {

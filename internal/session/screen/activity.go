@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
 
-// busyLifetime is how long the result "busy" is cached for an unchanged file. After a long silence,
-// a host may count a turn as ended.
+// busyLifetime is how long the result "busy" is cached for an unchanged file. The result must
+// expire, because a turn may count as ended once its file has not changed for a long time.
 const busyLifetime = time.Minute
 
 // Traces reads the files in which hosts report what their sessions are doing. It reads a file again

@@ -31,7 +31,7 @@ type terminal struct {
 }
 
 const (
-	typedSlack = 9 * time.Second  // Linux notes a terminal's input once in 8 seconds
+	typedSlack = 9 * time.Second  // Linux updates a terminal's access time only once in 8 seconds
 	unloadTime = 70 * time.Second // Codex unloads a conversation a minute after its user has left it
 )
 
@@ -66,9 +66,9 @@ func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ proce
 	return t.Process, ok
 }
 
-// likeliestTerminal picks the terminal in which a conversation was opened. It applies its criteria
-// in order, and skips any that would leave no terminal. It reports false if no terminal can show
-// the folder.
+// likeliestTerminal picks the terminal in which the conversation id was most likely opened. It
+// narrows the terminals down by several criteria in order, and skips any criterion that no terminal
+// meets. It reports false if no terminal can be showing a conversation in folder.
 func likeliestTerminal(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
 	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayShowFolder(folder) || t.HasArg([]string{"--no-daemon"}) })
 	for _, likely := range []func(terminal) bool{
@@ -93,8 +93,8 @@ func likeliestTerminal(all []terminal, id, folder string, cleared bool, opened t
 	}), true
 }
 
-// mayShowFolder reports whether a terminal may show a conversation in a folder. An unknown folder
-// is "".
+// mayShowFolder reports whether a terminal may be showing a conversation that runs in folder.
+// folder is "" if it is unknown, and the result is then true.
 func (t terminal) mayShowFolder(folder string) bool {
 	if folder == "" || t.Folder == git.Resolve(folder) || t.worktree == git.Worktree(folder) {
 		return true

@@ -1,10 +1,10 @@
 // Package singleton ensures that only one poller, or one notifier, runs for all sessions of an
-// inbox. After an upgrade, a newer program replaces that process (SES-20). Start with
-// [Singleton.Take].
+// inbox. After an upgrade, a process of the newer program replaces the running one (SES-20). Start
+// with [Singleton.Take].
 //
-// The process holds the lock of a file, and exits when that file is removed. All releases do so. It
-// also holds the lock of a second file, which identifies its build. Earlier releases do not know
-// the second file, so its text is valid only while it is locked.
+// In every release, the running process holds the lock of a file, and exits when that file is
+// removed. It also holds the lock of a second file, which identifies its build. Earlier releases do
+// not update the second file, so its text is valid only while it is locked.
 package singleton
 
 import (
@@ -44,7 +44,7 @@ func (s Singleton) Holder() int {
 }
 
 // NeedsStart reports whether a new process should be started: none runs, or the running one has
-// retired or is an older program.
+// called [Lock.Retire] or is an older build of tundish.
 func (s Singleton) NeedsStart() bool {
 	return s.Holder() == 0 || s.Retired() || thisProgram(s.Release).Replaces(s.runningProgram())
 }
@@ -75,8 +75,9 @@ type Lock struct {
 	kind          Singleton
 }
 
-// Take acquires the lock, and writes text into the lock file. It replaces a retired process or an
-// older program, and returns nil if any other process holds the lock.
+// Take acquires the lock, and writes text into the lock file. It replaces a running process that
+// has called [Lock.Retire] or is an older build of tundish. It returns nil if any other process
+// holds the lock.
 func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error) {
 	// The store's lock keeps other callers from seeing a process that has not written its build
 	// yet.
