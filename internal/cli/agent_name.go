@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// setDefaultSubscriber fills in a missing --as from the environment, or from the agent's session
-// (NAME-1, SES-5). It leaves hooks alone, because they find their name themselves: see
+// setDefaultSubscriber fills in a missing --as from TUNDISH_AS, or from the agent's session
+// (NAME-1, SES-5). It does nothing for a hook, whose subscriber is determined later by
 // session.Hook.
 func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	flags := cmd.Flags()
@@ -35,9 +35,9 @@ func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	return flags.Set("as", name)
 }
 
-// Role returns the subscriber that TUNDISH_AS names, or "". If the shell has merely inherited the
-// variable from a server that several sessions share, it returns the name of the shell's own
-// session instead (SES-7).
+// Role returns the subscriber that TUNDISH_AS names, or "" if it is not set. Some hosts run the
+// shells of several sessions from one server process, so all of those shells inherit the server's
+// TUNDISH_AS. In such a shell, Role returns the name of the shell's own session instead (SES-7).
 func (env *Env) Role() string {
 	name := env.Getenv(host.NameVariable)
 	if name == "" {
@@ -49,8 +49,8 @@ func (env *Env) Role() string {
 	return name
 }
 
-// sessionName returns the name of the session in which an agent runs a command, or "" if the
-// command should not default to it.
+// sessionName returns the default for --as when an agent runs cmd: the name of the agent's session.
+// It returns "" outside a session, and for commands that do not use this default.
 func (env *Env) sessionName(cmd *cobra.Command) string {
 	switch cmd.Name() {
 	case "init", "doctor", "web": // these act for the person

@@ -94,8 +94,8 @@ func protectHyphenOperands(args []string, root *cobra.Command) []string {
 	return append(append(flags, "--"), operands...)
 }
 
-// commandIndex returns the index of the first word that is neither a global flag nor the
-// value of one, or -1.
+// commandIndex returns the index of the command's name in args, or -1 if there is none. The name is
+// the first word that is neither a flag nor the value of a global flag.
 func commandIndex(args []string, root *cobra.Command) int {
 	for i := 0; i < len(args); i++ {
 		switch {
@@ -110,8 +110,9 @@ func commandIndex(args []string, root *cobra.Command) int {
 	return -1
 }
 
-// asksOnlyForVersion reports whether a command line without a command needs nothing but the
-// version. It is false if --help, or a word after "--", might need the list of commands.
+// asksOnlyForVersion reports whether a command line that names no command only asks for the
+// version, so that no commands need to be built. It returns false if the line may also have --help,
+// or has "--", because those cases can need the list of commands.
 func asksOnlyForVersion(args []string) bool {
 	return slices.Contains(args, "--version") && !slices.ContainsFunc(args, func(word string) bool {
 		mayAskForHelp := strings.HasPrefix(word, "-") && strings.Contains(word, "h") // --help, -h or -Vh
@@ -129,8 +130,8 @@ func takesNextWord(word string, cmd *cobra.Command) bool {
 	return flag != nil && flag.NoOptDefVal == ""
 }
 
-// isHyphenOperand reports whether a word starts with a hyphen but cannot be a flag, because it is a
-// negative number or has a space where a flag has its name.
+// isHyphenOperand reports whether a word starts with a hyphen but cannot be a flag: either it looks
+// like a negative number, or it has white space before any "=".
 func isHyphenOperand(word string) bool {
 	if len(word) < 2 || word[0] != '-' {
 		return false

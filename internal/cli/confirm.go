@@ -13,8 +13,8 @@ import (
 var errDeclined = errors.New("nothing was changed")
 
 // Confirm asks the person at the terminal, and returns an error unless they answer yes. It returns
-// nil without asking if yes is set or there is no terminal, so on its own it suits only changes
-// that can be undone.
+// nil without asking if yes is set or there is no terminal. Before a change that cannot be undone,
+// the caller must therefore also check CanAsk.
 func (env *Env) Confirm(yes bool, format string, args ...any) error {
 	if yes || !env.CanAsk() {
 		return nil

@@ -75,7 +75,8 @@ func (env *Env) NoDatabase() error {
 	}
 }
 
-// ReadInbox is WithInbox for commands that only read. It first calls NoteAbsent.
+// ReadInbox is WithInbox for commands that only read. Before it calls do, it prints a note if --db
+// names a database that does not exist.
 func (env *Env) ReadInbox(ctx context.Context, do func(*app.Inbox) error) error {
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
 		if err := env.NoteAbsent(ctx); err != nil {
@@ -121,8 +122,8 @@ func (env *Env) WithStore(ctx context.Context, path string, warn func(string), d
 	return do(store)
 }
 
-// closeStore closes the store of a command whose result is err. A failure to close is only noted,
-// and only if the command itself succeeded.
+// closeStore flushes the output and closes the store at the end of a command. err is the command's
+// result. If closing fails and err is nil, it prints a note; the command does not fail.
 func (env *Env) closeStore(store service.Store, err error) {
 	_ = env.text.Flush() // first, because closing may truncate the log, which is slow; Run reports the error
 	if closeErr := store.Leave(); closeErr != nil && err == nil {
@@ -157,9 +158,11 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 	if !address.Is(database) {
 		return env.openFile(ctx, database, warn)
 	}
-	if env.Driver.Server == nil { // needsNet saw another database, as when an installed hook names a server
+	// This process has not handed over to tundish-net, because needsNet checked a different
+	// database. That happens, for example, when the flags of an installed hook name a server.
+	if env.Driver.Server == nil {
 		if env.Completing() {
-			_ = env.execNet() // it replaces this process
+			_ = env.execNet() // on success, tundish-net has run the command
 		}
 		return nil, &domain.Error{
 			Code:   domain.Unsupported,
@@ -178,9 +181,10 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 	return server, nil
 }
 
-// openFile opens an SQLite database. An agent's sandbox may be able to write to the database's
-// folder. So openFile refuses a symbolic link to a missing or empty file once sessions have used
-// the database, because this process would create a file wherever the link points (SES-2).
+// openFile opens an SQLite database. Once sessions have used the database, it refuses a path that
+// is a symbolic link to a missing or empty file. A sandboxed agent that can write to the database's
+// folder could have made that link, and this process would then create a file wherever the link
+// points (SES-2).
 func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (Store, error) {
 	settings, _, _ := env.Configuration() // the caller has reported its error
 	store, err := env.Driver.Open(ctx, path, FileOptions{
@@ -213,8 +217,9 @@ func (env *Env) Absent(ctx context.Context) bool {
 	return err == nil && !exists
 }
 
-// Exists reports whether the database that was last opened may exist. It is false only if that is
-// certain; an empty file counts as no database. Only the query to a server can fail.
+// Exists reports whether the database that was last opened exists. When in doubt, it returns true.
+// An empty file counts as no database. It returns an error only if the database is on a server and
+// the query fails.
 func (env *Env) Exists(ctx context.Context) (bool, error) {
 	switch {
 	case env.server != nil:

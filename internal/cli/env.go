@@ -19,9 +19,10 @@ type Env struct {
 	Database string // the database's path or address, once it has been opened
 	MayWrite bool   // the command is not marked ReadOnly
 
-	// KeepLog makes each database that is opened afterward leave checkpoints of its write-ahead log to
-	// other processes. A command sets it if a host waits for it to exit, because a checkpoint can
-	// take longer than the host waits (decision 3).
+	// KeepLog stops this process from checkpointing SQLite's write-ahead log, which is left to
+	// other processes. It affects only databases that are opened after it is set. A command sets it
+	// if a host waits for the command to exit, because a checkpoint can outlast the host's timeout
+	// (decision 3).
 	KeepLog bool
 
 	global  struct{ database, config, now string }

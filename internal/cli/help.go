@@ -32,7 +32,7 @@ func (env *Env) helpCommand() *cobra.Command {
 }
 
 // rejectHelpForUnknownCommand makes an unknown command an error even with --help. cobra's help
-// function cannot return an error, so it is left in env.helpErr.
+// function cannot return an error, so the error is stored in env.helpErr.
 func (env *Env) rejectHelpForUnknownCommand(root *cobra.Command) {
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {

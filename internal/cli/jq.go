@@ -53,8 +53,9 @@ func (env *Env) compileJQ(ctx context.Context, flags *pflag.FlagSet) error {
 	return nil
 }
 
-// PrintRaw prints a JSON value on one line, or what --jq makes of it. After --jq has failed once,
-// PrintRaw prints nothing more, and Flush returns the same error.
+// PrintRaw prints an encoded JSON value on one line. With --jq, it prints the outputs of that
+// expression instead. Once the expression has failed, PrintRaw prints nothing more, and both it and
+// Flush return that error.
 func (env *Env) PrintRaw(value []byte) error {
 	if env.jq.failed != nil {
 		return env.jq.failed

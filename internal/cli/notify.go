@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// NotifySettings reads how the user wants to be notified. It reads only the user's own
-// configuration file, because the one in --config may be in a project, where a sandbox can write to
-// it (NOTIFY-1).
+// NotifySettings reads how the user wants to be notified. It ignores --config and reads only the
+// user's own configuration file, because the file in --config may be in a project, where a
+// sandboxed agent could change the notification command (NOTIFY-1).
 func (env *Env) NotifySettings() (config.Notify, error) {
 	settings, err := config.Load("", env.userHome)
 	return settings.Notify, err
@@ -22,7 +22,7 @@ func (env *Env) NotifySettings() (config.Notify, error) {
 func (env *Env) UserFile() (string, error) { return config.UserFile(env.userHome) }
 
 // userHome returns the home folder that holds the user's own configuration. If --config is given,
-// it follows the variable HOME, as the records of sessions do.
+// it prefers the variable HOME, which also determines where sessions are recorded.
 func (env *Env) userHome() (string, error) {
 	if env.global.config != "" {
 		return env.hostsHome()

@@ -7,8 +7,9 @@ import (
 )
 
 // onceValue wraps the value of a flag that may be given only once. If a command line names two
-// subscribers or two queues, one of them is a mistake. Global flags are not wrapped, because a
-// wrapper script may put them before the command while its caller puts them after it.
+// subscribers or two queues, one of them is a mistake. Global flags such as --db may be repeated,
+// because a wrapper script may put one before the command while its caller adds it again after the
+// command.
 type onceValue struct {
 	pflag.Value
 	given bool

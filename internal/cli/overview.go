@@ -1,6 +1,6 @@
 package cli
 
-// overview is what plain tundish shows a person.
+// overview is printed when tundish is run on a terminal without a command.
 const overview = `tundish: local mail for coding agents
 
   tundish init              connect Claude Code, Codex and your other hosts

@@ -28,8 +28,8 @@ func (env *Env) Place(project bool) (settings.Place, error) {
 	return settings.Place{Home: home, Folder: git.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
 }
 
-// hostsHome returns the home folder as hosts see it. Unlike the database's location, it follows the
-// variable HOME.
+// hostsHome returns the home folder in which hosts look for their settings. It prefers the variable
+// HOME, whereas the database's location is based on the home folder of the user's account.
 func (env *Env) hostsHome() (string, error) {
 	if folder := env.Getenv("HOME"); filepath.IsAbs(folder) {
 		return folder, nil
@@ -50,8 +50,9 @@ func (env *Env) Sessions() *session.Registry {
 	return sessions
 }
 
-// ServedSubscriber returns the subscriber whose mail a hook installed by init reads in this folder, or "" if
-// there is no such hook. If there is one, the plugin's hooks have nothing to do (SETUP-10).
+// ServedSubscriber returns the subscriber for whom h delivers mail in the current project, through
+// a hook that init has installed. It returns "" if there is no such hook. If there is one, the
+// hooks of the host's plugin do nothing (SETUP-10).
 func (env *Env) ServedSubscriber(h host.Host) (who string) {
 	place, err := env.Place(false)
 	if err != nil {
@@ -60,8 +61,10 @@ func (env *Env) ServedSubscriber(h host.Host) (who string) {
 	return settings.For(h).ServedSubscriber(place)
 }
 
-// YieldsToOtherHook reports whether this hook should leave the mail to another hook. A plugin's hook yields to
-// one that init has installed, and a user's hook yields to a project's (SETUP-10, SES-6).
+// YieldsToOtherHook reports whether the running hook should do nothing, because another hook
+// delivers the mail. plugin says that the running hook belongs to the host's plugin. A hook that
+// init has installed takes precedence over the plugin's, and a hook in the project's settings takes
+// precedence over one in the user's (SETUP-10, SES-6).
 func (env *Env) YieldsToOtherHook(h host.Host, plugin bool) bool {
 	if plugin {
 		return env.ServedSubscriber(h) != ""

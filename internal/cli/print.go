@@ -120,8 +120,9 @@ func (env *Env) Flush() error {
 	return env.jq.failed
 }
 
-// FlushStored is Flush for a command that has stored something. If the output fails, the error says
-// what was stored, and tells the user not to verb it again (CMD-5).
+// FlushStored is Flush for a command that has already stored something. If the output fails, the
+// error says so and warns against repeating the command (CMD-5). stored says what was stored, as in
+// "the item is stored under id 17". verb completes the warning, as in "do not publish it again".
 func (env *Env) FlushStored(stored, verb string) error {
 	err := env.Flush()
 	if err == nil {

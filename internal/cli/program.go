@@ -39,17 +39,19 @@ type Server interface {
 	storage.Operated
 }
 
-// Program has everything that a run of tundish needs from outside.
+// Program holds the dependencies of one run of tundish: its adapters, its commands, and the
+// process's arguments, environment and streams.
 type Program struct {
 	Version string
 	Driver  Driver
 	Clock   ports.Clock
-	// Expressions and Payloads are constructors, so that only commands that need them pay for them.
+	// Expressions and Payloads are constructors, so that commands that do not use these adapters
+	// spend no time on creating them.
 	Expressions func() ports.Expressions
 	Payloads    func() ports.Payloads
-	// Net holds the parts that only tundish-net links, and is nil in tundish. There, BecomeNet
-	// replaces the process with tundish-net. It returns only on failure, or with the child's exit
-	// code on systems that cannot replace a process.
+	// Net holds the parts that only tundish-net links. In tundish it is nil, and a command that
+	// needs those parts calls BecomeNet to replace the process with tundish-net. BecomeNet returns
+	// only on failure, or with the child's exit code on systems that cannot replace a process.
 	Net       *netprogram.Parts
 	BecomeNet func(version string, args []string) (code int, err error)
 
@@ -97,7 +99,8 @@ type Driver struct {
 type FileOptions struct {
 	// Expressions is needed to upgrade an old database.
 	Expressions ports.Expressions
-	// Warn receives lines for the user, without a newline, during any later call of the store.
+	// Warn is called with each warning for the user, as a line without a newline. Any method of the
+	// opened store may call it.
 	Warn func(line string)
 	// KeepLog leaves checkpoints of the write-ahead log to other processes (decision 3).
 	KeepLog bool
@@ -158,8 +161,8 @@ func exitCode(err error) int {
 	return 1
 }
 
-// exitedError is an error that only carries an exit code, such as that of a program that ran in
-// place of this one.
+// exitedError is an error that only carries an exit code, for example the code with which
+// tundish-net exited as a child process.
 type exitedError int
 
 func (e exitedError) Error() string { return fmt.Sprintf("the program exited with %d", int(e)) }
@@ -205,9 +208,9 @@ func isHookCall(args []string) bool {
 	return false
 }
 
-// limitHookExitCode limits a hook's exit code to 0 or 1, and recovers from a panic. Hosts take 2 as
-// an order to reject the user's prompt, or to replace a tool's result (HOOK-2). It must be
-// deferred.
+// limitHookExitCode limits a hook's exit code to 0 or 1, and recovers from a panic. If a hook exits
+// with 2, hosts reject the user's prompt or replace a tool's result (HOOK-2). The caller must defer
+// limitHookExitCode.
 func (env *Env) limitHookExitCode(code *int) {
 	if fault := recover(); fault != nil {
 		env.Note("an error in tundish: %v", fault)

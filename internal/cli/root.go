@@ -87,8 +87,8 @@ func (env *Env) needsNet(c Command, cmd *cobra.Command) bool {
 // execNet runs the same command line with tundish-net.
 func (env *Env) execNet() error {
 	if env.Output == stdio.Closed {
-		// Go has opened /dev/null in its place, where every write of tundish-net would succeed
-		// (PULL-12).
+		// The Go runtime has opened /dev/null in place of the closed standard output. Close it
+		// again, or tundish-net would inherit it, and every write would seem to succeed (PULL-12).
 		_ = env.Stdout.Close()
 	}
 	switch code, err := env.BecomeNet(env.Version, env.Args); {
@@ -100,9 +100,10 @@ func (env *Env) execNet() error {
 	return nil
 }
 
-// addCommands adds to root only the command that is being called, because building all of them is a
-// noticeable part of a short run. It adds all commands if none has the given name, and none for
-// --version alone.
+// addCommands adds the commands to root. Usually it adds only the command that the command line
+// names, because building all of them takes a noticeable part of a short run. If the name is
+// missing, unknown or that of a hidden command, it adds all commands. For --version alone it adds
+// none.
 func (env *Env) addCommands(root *cobra.Command) {
 	commandName, subcommandName := "", ""
 	if at := commandIndex(env.Args, root); at >= 0 {
@@ -113,8 +114,8 @@ func (env *Env) addCommands(root *cobra.Command) {
 	}
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
-			// Hidden commands take the slow way, because gen-man and its siblings describe all
-			// commands.
+			// A hidden command, whose group has no title, needs all commands to be built, because
+			// gen-man and the other generators describe them.
 			if c.Name == commandName && group.Title != "" {
 				env.addCommand(root, c, subcommandName)
 				return
@@ -134,8 +135,8 @@ func (env *Env) addCommands(root *cobra.Command) {
 	}
 }
 
-// addCommand builds a command and adds it to parent. If called names one of its subcommands, only
-// that subcommand is built; otherwise all are.
+// addCommand builds a command and adds it to parent. If subcommandName names one of its
+// subcommands, only that subcommand is built; otherwise all are.
 func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName string) *cobra.Command {
 	cmd := c.New(env)
 	parent.AddCommand(cmd)
@@ -256,8 +257,9 @@ func nearFlags(cmd *cobra.Command, name string) []string {
 	return near
 }
 
-// NearWords returns the words that begin with word, or else those that are spelled similarly. It
-// wraps each in a command, because cobra offers its suggestions only for commands.
+// NearWords returns suggestions for a mistyped word: the elements of words that begin with it, or
+// else those that are spelled similarly. It wraps each element in a command, because cobra computes
+// suggestions only for commands.
 func NearWords(words []string, word string) (near []string) {
 	all := &cobra.Command{SuggestionsMinimumDistance: min(2, len(word)/2)}
 	for _, w := range words {

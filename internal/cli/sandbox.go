@@ -17,9 +17,11 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// confineToAllowedInbox rejects a command that the host runs without asking, thanks to init
-// --allow, if it names another inbox (SES-2). A host's rule matches only the beginning of a command
-// line, so it cannot see a --db or --config after the command's name.
+// confineToAllowedInbox keeps an agent from using the permission of init --allow on another inbox
+// (SES-2). That permission lets the host run certain tundish commands without asking the user. The
+// host matches only the beginning of a command line, so it does not see a --db or --config after
+// the command's name. confineToAllowedInbox returns an error if such a flag names an inbox that was
+// not allowed.
 func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	namesInbox := env.global.database != "" || env.global.config != ""
 	if !namesInbox || cmd.Parent() != cmd.Root() || !slices.Contains(settings.AllowedCommands(), cmd.Name()) {
@@ -55,8 +57,9 @@ func (env *Env) wordsBeforeCommand(root *cobra.Command) []string {
 	return before
 }
 
-// usesSameInbox reports whether this run's --db and --config give access to no more than flags
-// would.
+// usesSameInbox reports whether this run's --db and --config select the same inbox as flags, which
+// are the --db and --config of an allowed inbox. It returns false if this run names a different
+// configuration file.
 func (env *Env) usesSameInbox(flags []string) bool {
 	allowed := env.WithFlags(flags)
 	if slices.Equal(env.GlobalFlags(), allowed.GlobalFlags()) {
@@ -73,9 +76,9 @@ func (env *Env) userPlace() settings.Place {
 	return settings.Place{Home: home, Getenv: env.Getenv}
 }
 
-// refuseLinks makes the driver refuse a database that is a symbolic link in a folder that init
-// --allow has opened to sandboxes. A sandboxed command could have made the link, to make a hook
-// write somewhere else (SES-2).
+// refuseLinks wraps env.Driver.Open so that it refuses a database that is a symbolic link, if init
+// --allow has made the link's folder writable for sandboxes. A sandboxed command could have created
+// the link, so that a hook would write to another file (SES-2).
 func (env *Env) refuseLinks() {
 	open := env.Driver.Open
 	env.Driver.Open = func(ctx context.Context, path string, options FileOptions) (Store, error) {

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/term"
 )
 
-// Table is a list for a person at a terminal, whose columns are fitted to its width (VIEW-5).
-// Commands print plain lines instead when a program reads the output.
+// Table is a list for a person at a terminal. Its columns are fitted to the terminal's width
+// (VIEW-5). Commands print plain lines instead when a program reads the output.
 type Table struct {
 	Head         []string // the column headings; may be empty
 	Brief        []string // shorter headings, used if the table is too wide; may be empty
@@ -67,8 +67,8 @@ func (env *Env) Colours() bool {
 	return env.Getenv("NO_COLOR") == "" && kind != "" && kind != "dumb"
 }
 
-// fitTo returns the table to print and the widths of its columns. If it is wider than maxWidth, it
-// first gets its brief headings, and then its widest columns are narrowed.
+// fitTo returns the table to print and the widths of its columns. If the table is wider than
+// maxWidth, fitTo first switches to the headings in Brief, and then narrows the widest columns.
 func (t Table) fitTo(maxWidth int) (Table, []int) {
 	widths := t.widths()
 	if len(t.Brief) > 0 && lineWidth(widths) > maxWidth {

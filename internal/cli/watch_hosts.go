@@ -10,13 +10,14 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// approvedHostsFile holds the value of watch.hosts that init last saw. It is stored among the
-// records of sessions, which no sandbox can write to.
+// approvedHostsFile is the name of the file that holds the value of watch.hosts from the last run
+// of init. The file is in the folder of the sessions' records, which no sandbox can write to.
 const approvedHostsFile = "hosts"
 
-// CheckHostsApproved returns an error if a sandbox may have chosen the servers that would get the
-// user's token. That is so if watch.hosts comes from a file in a project, and differs from what
-// init saw (WATCH-3.7).
+// CheckHostsApproved returns an error if a sandboxed agent may have changed watch.hosts, the list
+// of servers to which the poller sends the user's GitHub token. It assumes so if the list comes
+// from a configuration file in a project, and differs from the list that init has approved
+// (WATCH-3.7).
 func (env *Env) CheckHostsApproved() error {
 	hosts := env.HostsOfProject()
 	if hosts == nil {

@@ -24,7 +24,7 @@ owner.
 FILE appears only once the copy is complete and on disk, so an interrupted
 backup leaves nothing behind. Replacing an existing file requires --force.`,
 		Example: "  tundish backup tundish-backup.db\n  tundish backup tundish-backup.db --force --json",
-		Args:    cli.Operands("[FILE]"), // backupOperand requires it, but first rejects a server
+		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := backupOperand(env, cmd, args)
 			if err != nil {

@@ -83,8 +83,8 @@ func isReservedBySQLite(env *cli.Env, path string) bool {
 	return err == nil && ownErr == nil && os.SameFile(folder, own)
 }
 
-// fileError returns the error "the file PATH cannot be PARTICIPLE", with the innermost cause of
-// err.
+// fileError returns an error such as "the file PATH cannot be written", which wraps the innermost
+// cause of err. participle is the last word of that text, such as "read" or "written".
 func fileError(participle, path string, err error) error {
 	code := domain.IO
 	if errors.Is(err, fs.ErrPermission) {

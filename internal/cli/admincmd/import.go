@@ -103,14 +103,14 @@ func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	return file, nil
 }
 
-// replayableStream copies a stream to a temporary file as it is read, so that it can seek within
-// what was read. An import first validates each line as it arrives, and so rejects a bad one at
-// once (IN-2). It then stores the lines from the copy, so that a slow stream does not block the
-// database.
+// replayableStream copies a stream to a temporary file as it is read, so that a caller can seek
+// back and read the data again. An import needs two passes. The first validates each line as it
+// arrives, and so rejects a bad line at once (IN-2). The second stores the lines from the copy, so
+// that a slow stream does not block the database.
 type replayableStream struct {
 	stream io.ReadCloser
 	spool  *os.File
-	named  bool // the spool still has its name, because Windows removes no open file
+	named  bool // Close must remove spool, because Windows cannot remove an open file
 	ended  bool
 }
 

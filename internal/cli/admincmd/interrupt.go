@@ -6,8 +6,8 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// confirmLoss is Confirm for changes that cannot be undone. Without a terminal, it
-// requires --yes (CARE-1).
+// confirmLoss asks the user to confirm a change that cannot be undone. Unlike Env.Confirm, it
+// returns an error if there is no terminal and --yes was not given (CARE-1).
 func confirmLoss(env *cli.Env, yes bool, format string, args ...any) error {
 	if !yes && !env.CanAsk() {
 		return cli.Usage("nothing was changed", "--yes is missing, and there is no terminal to ask on")
@@ -25,9 +25,9 @@ func cancelOnSignal(ctx context.Context, env *cli.Env, do func(context.Context) 
 	return cli.ExitBySignal(do(ctx))
 }
 
-// deleteAndCompact is cancelOnSignal for a do that deletes data and then compacts the database. do
-// reports whether it deleted anything. If it is interrupted after that, a note warns that the data
-// is still in the file.
+// deleteAndCompact runs do, which deletes data and then compacts the database, under
+// cancelOnSignal. do reports whether it deleted anything. If a signal interrupts do after the
+// deletion, a note warns that the data is still readable in the file.
 func deleteAndCompact(ctx context.Context, env *cli.Env, do func(context.Context) (deleted bool, err error)) error {
 	return cancelOnSignal(ctx, env, func(ctx context.Context) error {
 		deleted, err := do(ctx)

@@ -142,7 +142,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 			return err
 		}
 		noted := inboxcmd.NoteIfQueueMissing(ctx, env, in, request.Queue)
-		if noted && env.Tabular() { // a person needs no count after that note
+		if noted && env.Tabular() { // on a terminal, the note replaces the count of 0
 			return nil
 		}
 	}

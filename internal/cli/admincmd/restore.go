@@ -31,7 +31,7 @@ have been sent since the backup. Review them with "tundish outbox list", then
 run "tundish outbox unpark WORKSPACE". A route with a verifier first checks
 whether they arrived.`,
 		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
-		Args:    cli.Operands("[FILE]"), // backupOperand requires it, but first rejects a server
+		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path, err := backupOperand(env, cmd, args)
 			if err != nil {
@@ -69,8 +69,8 @@ whether they arrived.`,
 	return cmd
 }
 
-// resyncSessions updates the records of sessions after the inbox's content has been replaced. A
-// failure is only noted.
+// resyncSessions updates the records of sessions after a restore or an import has replaced the
+// inbox's content. If that fails, it prints a note, and the command still succeeds.
 func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
 	if err := env.Sessions().AfterRestore(ctx, in); err != nil {
 		env.Note("sessions may not get their old names back: %v", err)
@@ -80,6 +80,6 @@ func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
 type restoredJSON struct {
 	File   string `json:"file"`
 	Items  int64  `json:"items"`
-	Kept   string `json:"kept"` // empty when there was nothing before
+	Kept   string `json:"kept"` // the file with the old content; empty if there was none
 	Parked int64  `json:"parked_workspaces"`
 }

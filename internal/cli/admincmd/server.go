@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// backupOperand returns the path of the backup that backup and restore take as their argument. It
-// first rejects a database on a server.
+// backupOperand returns the path in the FILE argument of backup or restore. If the database is on a
+// server, it returns an error that says so, even if FILE is missing.
 func backupOperand(env *cli.Env, cmd *cobra.Command, args []string) (string, error) {
 	if err := requireFileDatabase(env); err != nil {
 		return "", err

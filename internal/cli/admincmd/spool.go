@@ -43,8 +43,8 @@ func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) 
 	return err
 }
 
-// copyVisible copies lines of JSON. On a terminal, it escapes the characters that could control it
-// (CMD-5).
+// copyVisible copies lines of JSON to out. If standard output is a terminal, it escapes the
+// characters that could control the terminal (CMD-5).
 func copyVisible(env *cli.Env, out io.Writer, from io.Reader) error {
 	if !cli.IsTerminal(env.Stdout) {
 		_, err := io.Copy(out, from)

@@ -45,7 +45,8 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				options.Host = args[0]
-				if _, err := setup.FindHost(options.Host); err != nil { // the name may be empty
+				// Reject an empty name here, because Run would take it for all hosts.
+				if _, err := setup.FindHost(options.Host); err != nil {
 					return err
 				}
 			}
@@ -96,8 +97,8 @@ func printDiagnosis(env *cli.Env, result doctor.Result) error {
 	return cli.Silent(&domain.Error{Code: domain.IO, Text: "something is wrong"})
 }
 
-// summaryOf counts the findings. It is the last line, which stays on a terminal when the first ones have
-// scrolled away.
+// summaryOf returns a line that counts the findings. It is printed after them, so it stays visible
+// on a terminal when the first findings have scrolled away.
 func summaryOf(findings []doctor.Finding) string {
 	count := map[settings.State]int64{}
 	for _, f := range findings {

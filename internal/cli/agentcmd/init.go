@@ -16,8 +16,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// initCall is one call of init. It has the flags, and holds the conversation with the user; package setup
-// makes the decisions.
+// initCall holds the flags and the state of one run of tundish init. Its methods ask the user
+// questions and print the results; package setup decides what to change.
 type initCall struct {
 	env     *cli.Env
 	deps    setup.Deps
@@ -28,12 +28,12 @@ type initCall struct {
 	wake, allow, github, instructions bool
 	every                             string
 
-	suggestsLogin bool // the recommended setup lacked GitHub because there is no login
+	suggestsLogin bool // the recommendation left out GitHub, because the user is not logged in
 
 	given func(name string) bool // reports whether a flag is on the command line
 }
 
-// Init is tundish init.
+// Init returns the command tundish init.
 func Init(env *cli.Env) *cobra.Command {
 	c := &initCall{env: env}
 	cmd := &cobra.Command{

@@ -16,11 +16,12 @@ import (
 // mayAsk reports whether a person is at the terminal, and has not given --yes.
 func (c *initCall) mayAsk() bool { return c.env.CanAsk() && !c.yes }
 
-// offer is the wording of a feature. Each text fits a line of the recommendation on an 80-column terminal.
+// offer holds the texts with which init describes an optional feature to the user. Each text is
+// short enough for one line of the recommendation on an 80-column terminal.
 type offer struct {
 	title   string
 	benefit string
-	price   string // what it costs or opens
+	price   string // what the feature costs, or what risk it adds
 }
 
 func offerOf(f setup.Feature) offer {
@@ -44,8 +45,9 @@ func offerOf(f setup.Feature) offer {
 	}[f]
 }
 
-// ask settles the features that neither a flag nor an earlier run has settled, and adds the answers to the
-// request. A plain init gets one question about all of them. After flags, each has its own (SES-1).
+// ask asks the user about the features that no flag and no earlier run has decided, and adds the
+// answers to the request. If no flag chooses a role, a feature or a subscription, it asks one
+// question about all features. Otherwise it asks about each feature separately (SES-1).
 func (c *initCall) ask(ctx context.Context) error {
 	q, err := setup.OpenQuestions(ctx, c.deps, c.request)
 	switch {
@@ -64,7 +66,9 @@ func (c *initCall) ask(ctx context.Context) error {
 	return nil
 }
 
-// previewTrust shows what a yes to the review apps would change, which no flag can preview (WATCH-1.4).
+// previewTrust shows, for --print, how the configuration would change if the user agreed to trust
+// the review apps. No flag turns that feature on, so the normal preview never includes it
+// (WATCH-1.4).
 func (c *initCall) previewTrust(q setup.Questions) {
 	if c.request.GitHub != settings.On || !slices.Contains(q.Open, setup.TrustedApps) {
 		return
@@ -74,7 +78,8 @@ func (c *initCall) previewTrust(q setup.Questions) {
 	}
 }
 
-// recommend shows the recommended setup, and asks once whether to take it.
+// recommend shows the recommended setup, and asks whether to accept it, choose each feature, or
+// cancel. It adds the accepted features to the request.
 func (c *initCall) recommend(q setup.Questions) error {
 	if len(q.Open) == 0 {
 		return nil
@@ -103,7 +108,8 @@ func (c *initCall) recommend(q setup.Questions) error {
 	}
 }
 
-// recommendation returns the screen that precedes the one question. With the question, it fits 80 by 24.
+// recommendation returns the text that lists the recommended features. Together with the question
+// that follows it, the text fits a terminal of 80 columns and 24 lines.
 func recommendation(q setup.Questions) string {
 	var titles []string
 	for _, h := range q.Hosts {
@@ -164,7 +170,7 @@ func (c *initCall) askAbout(f setup.Feature, byDefault bool) error {
 	return nil
 }
 
-// say writes a text that belongs to a question, and therefore goes to standard error.
+// say writes the explanation of a question to standard error, where the question is printed too.
 func (c *initCall) say(text string) {
 	_, _ = io.WriteString(c.env.Stderr, cli.EscapeForTerminal(c.env.Stderr, text))
 }

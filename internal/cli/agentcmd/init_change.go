@@ -59,8 +59,8 @@ func previewChange(env *cli.Env, change *settings.Change) error {
 	return nil
 }
 
-// sideEffects describes what a change does that its diff does not show: new permissions, and the loss of
-// edits by hand.
+// sideEffects describes what a change does that its diff does not show: changing the file's
+// permissions, and overwriting the user's manual edits.
 func sideEffects(change *settings.Change) (lines []string) {
 	if mode, changes := change.Mode(); changes {
 		line := fmt.Sprintf("the permissions of %s become %o", change.Path, mode)
@@ -75,7 +75,8 @@ func sideEffects(change *settings.Change) (lines []string) {
 	return lines
 }
 
-// noteShared prints a note if a file in a repository gets paths of this machine.
+// noteShared warns if a change writes paths of this machine into a file in a git repository,
+// because a commit would share them.
 func (c *initCall) noteShared(change *settings.Change) {
 	if !c.project || c.request.Remove || change.IsEmpty() || change.IsRecord || change.Removes {
 		return
@@ -145,8 +146,9 @@ func printRemoved(env *cli.Env, change *settings.Change) {
 	}
 }
 
-// confirm shows each change, and asks about it on a terminal. A removal for which no host was named gets one
-// question instead, and hooks that name sessions get none.
+// confirm shows each change to a file, and asks for confirmation on a terminal. There are two
+// exceptions. With --remove and no HOST, it asks once for all hosts. When init installs hooks
+// without a role (--as), it shows and asks nothing.
 func (c *initCall) confirm(plan *setup.Plan) error {
 	if c.request.NamesSessions() {
 		return nil

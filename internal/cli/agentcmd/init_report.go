@@ -44,7 +44,9 @@ func (c *initCall) printReport(report setup.Report) {
 	}
 }
 
-// printChanges prints each change of a host. For hooks that name sessions, printFileSummary does that in one line.
+// printChanges prints each change that init has made for a host. If the hooks were installed
+// without a role (--as), it prints only the warnings of noteShared, and printFileSummary lists the
+// files.
 func (c *initCall) printChanges(o *setup.Outcome) {
 	detailed := !c.request.NamesSessions()
 	if done := o.Subscribed; done != nil && detailed {
@@ -87,7 +89,8 @@ func (c *initCall) printFileSummary(o *setup.Outcome) {
 	}
 }
 
-// printHostNotes prints how hooks that name sessions work, and what still keeps them from running.
+// printHostNotes prints how mail will reach the sessions of a host, and anything that still keeps
+// its hooks from running. It is for hooks that were installed without a role (--as).
 func (c *initCall) printHostNotes(o *setup.Outcome) {
 	if o.After.Wakes {
 		o.Notes = slices.Insert(o.Notes, 0, "mail wakes idle sessions"+o.Host.WakeCondition()+"; "+setup.WakeCost)
@@ -110,7 +113,8 @@ func (c *initCall) printHostNotes(o *setup.Outcome) {
 
 const hearsOfBuilds = "each session hears of builds and reviews on its branch; " + setup.GitHubCost
 
-// printClosing prints what holds for all hosts, the steps that are left, and last a command to try (SES-1).
+// printClosing prints the end of init's report: the facts that apply to all hosts, the steps that
+// the user must still take, and a command with which to try the setup (SES-1).
 func (c *initCall) printClosing(report setup.Report) {
 	r := c.request
 	if r.NamesSessions() {
@@ -152,8 +156,9 @@ func (c *initCall) printClosing(report setup.Report) {
 	}
 }
 
-// githubInit returns the words of the call that adds GitHub to this setup. A plain init would not do: once
-// the hosts are set up, Enter turns on nothing, and a yes also grants permissions.
+// githubInit returns the arguments of the init command that adds GitHub to this setup. They include
+// --github, because the question of a plain init is unsuitable once the hosts are set up: pressing
+// Enter would turn on nothing, and answering yes would also grant permissions.
 func (c *initCall) githubInit() []string {
 	words := []string{"init"}
 	if c.request.Host != "" {
@@ -217,7 +222,8 @@ func (c *initCall) printNextSteps(o *setup.Outcome) {
 // printRoleTrial prints a command with which the user can see a role get its first mail.
 func (c *initCall) printRoleTrial(o *setup.Outcome) {
 	more := c.env.GlobalFlags()
-	words, sample := []string{"send", c.request.Role, "hello"}, "" // a filter may refuse what is published
+	// Prefer a message to a published item, which the subscription's filter might reject.
+	words, sample := []string{"send", c.request.Role, "hello"}, ""
 	switch {
 	case c.request.NoSubscribe:
 		c.env.Print("to see whether mail would arrive: %s\n", o.Host.InitLine(c.request.Place, c.request.Role, more, "--check"))

@@ -64,14 +64,15 @@ func (c *initCall) completeRequest(args []string) (err error) {
 	}
 	if len(args) > 0 {
 		r.Host = args[0]
-		if _, err := setup.FindHost(r.Host); err != nil { // the name may be empty
+		// Reject an empty name here, because it would later be taken for all hosts.
+		if _, err := setup.FindHost(r.Host); err != nil {
 			return err
 		}
 	}
 
 	typed := slices.ContainsFunc(c.env.Args, func(word string) bool { return word == "--as" || strings.HasPrefix(word, "--as=") })
 	if !typed && (r.Host == "" || r.Role != c.env.Getenv(host.NameVariable)) {
-		r.Role = "" // the name of the session that runs init is no role for all the others
+		r.Role = "" // a name that only comes from the environment must not become everyone's role
 	}
 
 	r.Wake = c.switchOf("wake", c.wake)

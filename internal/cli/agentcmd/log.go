@@ -81,7 +81,7 @@ separated by tabs.`,
 type eventJSON struct {
 	Time time.Time `json:"time"`
 	history.Event
-	To   string `json:"to,omitempty"` // of a message
+	To   string `json:"to,omitempty"` // the recipient, if the event is a message
 	Text string `json:"text"`
 }
 
@@ -111,8 +111,9 @@ func printHistory(env *cli.Env, query service.HistoryQuery, page service.History
 	}
 }
 
-// noteAgenda prints what still needs the user, because the events do not show whether a problem has
-// been solved. An empty name selects all agents (LOG-1.5).
+// noteAgenda prints the open messages and problems that still need the user's attention, because
+// the events do not show whether a problem has been solved. name selects one agent, or all agents
+// if it is empty (LOG-1.5).
 func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
 	person := cmp.Or(env.Notifications().As, s.Sessions.Person())
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: maxAgendaMessages})

@@ -31,8 +31,8 @@ func Notifier(env *cli.Env) *cobra.Command {
 	return cmd
 }
 
-// notifySettings returns a function that gives the current notification settings. It rereads their
-// file only after that has changed.
+// notifySettings returns a function that gives the current notification settings. That function
+// caches them, and rereads the user's configuration file only when the file has changed.
 func notifySettings(env *cli.Env) func() (person string, command []string, err error) {
 	var cache filecache.Cache[config.Notify]
 	path, _ := env.UserFile() // if this fails, nothing is cached, and NotifySettings reports the error

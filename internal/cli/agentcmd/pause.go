@@ -86,8 +86,8 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 	return nil
 }
 
-// liftPause ends the pause of name, or all pauses. It prints those that remain, because one of them
-// may still apply to name.
+// liftPause ends the pause of the agent name, or all pauses if name is empty. It then prints the
+// remaining pauses, because one of them may still apply to that agent.
 func liftPause(ctx context.Context, env *cli.Env, name string) error {
 	lifted, err := env.Sessions().LiftPause(ctx, name, time.Now())
 	if err != nil {

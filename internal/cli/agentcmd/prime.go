@@ -117,8 +117,9 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	return err
 }
 
-// introduction returns the text that tells the agent who how to write to others. asFlag is the flag
-// --as for its commands, or empty. person may be empty.
+// introduction returns the text that tells an agent how to write to others. who is the agent's
+// name, and program is the start of each command, such as "tundish". asFlag is the --as flag to
+// append to the commands, and person is the user's name; both may be empty.
 func introduction(program, asFlag, who, person string) string {
 	quoting := `In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
 lines as a here-document: <<'EOF' in place of '<text>'.`
@@ -140,9 +141,10 @@ You are the agent %s. Other agents can send you messages, and you can write to t
 	return text
 }
 
-// buildsIntroduction returns the text that tells an agent how it learns of failed builds. It
-// returns "" if the agent already gets them from webhooks, or if it has no poller's subscription
-// and no webhook has arrived.
+// buildsIntroduction returns the text that tells an agent how it learns of failed builds. If the
+// agent subscribes to the poller's items, the text explains tundish ci. Otherwise, if GitHub
+// webhooks have arrived but the agent does not subscribe to them, the text explains how to
+// subscribe. In all other cases it is "".
 func buildsIntroduction(all app.Overview, who, program, asFlag string) string {
 	reads := func(is func(inbox.Subscription) bool) bool {
 		return slices.ContainsFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool {

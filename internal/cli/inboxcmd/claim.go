@@ -23,7 +23,8 @@ func (f *claimFlags) define(env *cli.Env, cmd *cobra.Command, verb string) {
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 }
 
-// parseIDs returns the ids in args. It also checks the flags as far as that needs no database.
+// parseIDs returns the item ids in args. It also makes those checks of --as and --subscription that
+// need no database.
 func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, err error) {
 	if ids, err = f.tags.IDs(args); err != nil {
 		return nil, err
@@ -37,8 +38,8 @@ func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, e
 	return ids, err
 }
 
-// WithCheckedTags opens an existing database, checks that each tag's item is in the queue that the
-// tag names, and then calls do.
+// WithCheckedTags opens an existing database and calls do with its inbox. It first checks that each
+// item that was given as a tag, such as [ci#17], is in the queue that the tag names.
 func WithCheckedTags(ctx context.Context, env *cli.Env, tags Tags, do func(*app.Inbox) error) error {
 	return env.WithExisting(ctx, func(in *app.Inbox) error {
 		if err := tags.Check(ctx, in); err != nil {
@@ -66,9 +67,11 @@ type claimJSON struct {
 	Until        int64  `json:"until,omitempty"` // when the other subscriber's lease ends
 }
 
-// reportClaimed prints which subscriber has the item if err is an *inbox.ClaimedError, and returns
-// the command's error. result identifies the refused command, and items is the number of ids in the
-// call. If there are several, the error is printed too, because it names the item (ACK-1, ACK-3).
+// reportClaimed handles the error of an ack, nack or extend, and returns the error with which the
+// command ends. If err is an *inbox.ClaimedError, it completes result with the item and the
+// subscriber who has it, and prints that. items is the number of ids on the command line. With one
+// id, the returned error is silent. With several, it will be printed too, because it names the
+// refused item (ACK-1, ACK-3).
 func reportClaimed(env *cli.Env, err error, items int, result claimJSON) error {
 	claimed, ok := errors.AsType[*inbox.ClaimedError](err)
 	if !ok {

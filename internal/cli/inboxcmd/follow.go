@@ -78,7 +78,9 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			if err != nil || pulled.Delivered == 0 {
 				return app.Rest, err
 			}
-			if !wasHealthy && ctx.Err() == nil { // Wait survives an outage only after it has seen a check succeed (SRV-3)
+			// Return after the first successful pull, because Wait outlasts an outage of the server
+			// only if this function has succeeded before (SRV-3).
+			if !wasHealthy && ctx.Err() == nil {
 				return app.Soon, nil
 			}
 		}

@@ -9,17 +9,19 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
-// slowOutput is the standard output of follow, whose reader may be slow. A pull holds the write
-// lock while it writes, so Write never waits for the reader. If the text does not fit into the
-// pipe, the pull fails, and waitUntilReady writes the rest. The next pull then produces the same
-// text, which Write accepts without writing it again, and so marks the items as delivered (WAIT-3).
+// slowOutput is the standard output of follow, whose reader may be slow. A pull holds the
+// database's write lock while it writes, so Write never waits for the reader. If only part of the
+// text fits into the pipe, the pull fails, and waitUntilReady writes the rest without the lock. The
+// next pull then produces the same text. Write reports success without writing it again, and so
+// that pull marks the items as delivered (WAIT-3).
 type slowOutput struct {
 	file            *os.File
 	unmarked        []byte // a text that is at least partly written, but whose items are not marked as delivered
 	unwritten       []byte // the end of unmarked that is still to be written
 	hasLargeBatches bool   // a text has exceeded stdio.Chunk, so the pipe must be empty before each pull
 
-	// written receives the text of the last Write if that succeeds, and is then closed in any case.
+	// written tells resume how the last Write ended. Write sends its text if it has succeeded, and
+	// always closes the channel.
 	written chan []byte
 }
 
@@ -29,8 +31,9 @@ var errSlowReader = errors.New("the reader is slow")
 // readerWait is how long one call of waitUntilReady waits for a slow reader.
 const readerWait = 250 * time.Millisecond
 
-// SetWriteDeadline lets the pull abandon a Write that blocks anyway, as on a stalled terminal. The
-// caller must then call resume.
+// SetWriteDeadline ignores the deadline, and prepares for the next Write. Because the method
+// exists, Inbox.Pull abandons a Write that blocks unexpectedly, as on a stalled terminal. After
+// such a pull, the caller must call resume.
 func (o *slowOutput) SetWriteDeadline(time.Time) error {
 	o.written = make(chan []byte, 1)
 	return nil
@@ -43,8 +46,9 @@ func (o *slowOutput) resume() {
 	}
 }
 
-// Write writes as much of text as fits without blocking, and returns errSlowReader if that is not
-// all. If text is the same as the unmarked text, Write succeeds without writing.
+// Write writes as much of text as fits without blocking, and returns errSlowReader if some is left
+// over. If an earlier pull has already written the same text (see unmarked), Write succeeds without
+// writing.
 func (o *slowOutput) Write(text []byte) (n int, err error) {
 	defer func() {
 		if err == nil {

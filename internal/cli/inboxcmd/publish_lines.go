@@ -36,7 +36,7 @@ type lineBatch struct {
 	first, last int64 // line numbers
 
 	stored, refused, duplicates int64
-	preamble                    []refusedLine // refused lines that are not reported yet, because they may be a preamble
+	preamble                    []refusedLine // refused lines that are not reported yet; see maxPreamble
 }
 
 // refusedLine is a line that is not stored, and the reason.

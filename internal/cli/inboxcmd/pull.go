@@ -147,8 +147,8 @@ func setReplyProgram(env *cli.Env, request *app.Pull) {
 // defaultMaxBytes is inbox.DefaultMaxBytes as the text of a flag.
 const defaultMaxBytes = "1024"
 
-// checkOutputOpen returns an error if standard output is closed, because items would then be marked
-// as delivered and be lost.
+// checkOutputOpen returns an error if standard output was, or may have been, closed when the
+// process started. A pull would then mark items as delivered although nobody has received them.
 func checkOutputOpen(env *cli.Env) error {
 	if env.Output == stdio.Open {
 		return nil

@@ -85,12 +85,13 @@ func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err er
 	return h, true, nil
 }
 
-// pullInHook handles one event of a host (HOOK-1). It records the end of a session or a dialog, or
-// else delivers mail.
+// pullInHook runs a pull as a host's hook, for one event (HOOK-1). If the event is the end of a
+// session or a dialog for the user, it records that. For other events it delivers mail.
 //
-// If the host accepts no text at the event, or the event is a subagent's, it delivers nothing, and
-// opens the database only to record a push. If the host has killed the hook's shell, the write
-// fails, so that nothing is marked as delivered (HOOK-2).
+// It delivers nothing if the host accepts no text at this event, or if the event comes from a
+// subagent and --subagents was not given. It then opens the database only if a subagent's git push
+// must be recorded. If the host has killed the hook's shell, writing the output fails, so that
+// nothing is marked as delivered (HOOK-2).
 func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull, limit timeLimit, f hookFlags) (err error) {
 	if env.YieldsToOtherHook(h, f.plugin) {
 		return nil
@@ -168,10 +169,10 @@ func recordFailure(env *cli.Env, hook *session.Hook, part string, err error) {
 	}
 }
 
-// shownProgram returns the start of the commands in a hook's text, such as "tundish --db
-// /srv/t.db". The agent's shell lacks the hook's flags, and without them a reply would go to
-// another database (HOOK-7). If the flags would take more than a quarter of maxBytes, an ellipsis
-// replaces them, and the command does nothing until the agent completes it.
+// shownProgram returns how the commands that a hook suggests to the agent begin, such as "tundish
+// --db /srv/t.db". It includes the hook's --db and --config, because the agent's reply would
+// otherwise go to another database (HOOK-7). If the result would take more than a quarter of
+// maxBytes, it returns "tundish --db …", which does nothing until the agent fills in the database.
 func shownProgram(env *cli.Env, maxBytes int) string {
 	if program := env.CommandLine(); len(program) <= maxBytes/4 {
 		return program
@@ -180,8 +181,8 @@ func shownProgram(env *cli.Env, maxBytes int) string {
 }
 
 // hookBudget returns the most bytes that a hook may print. given is the value of --max-bytes, and
-// set says whether the user chose it. If the host has a limit, that replaces the default and caps a
-// chosen value (HOOK-4).
+// set says whether that flag was on the command line. If the host limits a hook's output, the
+// host's limit is both the default and the maximum (HOOK-4).
 func hookBudget(h host.Host, given int, set bool) int {
 	if h.MaxBytes > 0 && (!set || given > h.MaxBytes) {
 		return h.MaxBytes

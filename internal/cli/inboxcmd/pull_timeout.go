@@ -61,8 +61,8 @@ func (l timeLimit) usable() time.Duration {
 	return l.length - min(l.length/4, 100*time.Millisecond)
 }
 
-// withDeadline returns a context that ends when the usable time since begun is over. Its cause
-// names the source of the limit.
+// withDeadline returns a context that ends at begun plus l.usable(), or ctx itself if no limit is
+// set. The context's cause names the flag or variable that set the limit.
 func (l timeLimit) withDeadline(ctx context.Context, begun time.Time) (context.Context, context.CancelFunc) {
 	if !l.isSet {
 		return ctx, func() {}
@@ -70,7 +70,7 @@ func (l timeLimit) withDeadline(ctx context.Context, begun time.Time) (context.C
 	return context.WithDeadlineCause(ctx, begun.Add(l.usable()), l.cause())
 }
 
-// checkExpired returns an error if the usable time since begun is over.
+// checkExpired returns an error if a limit is set and l.usable() has passed since begun.
 func (l timeLimit) checkExpired(begun time.Time) error {
 	if !l.isSet || time.Since(begun) < l.usable() {
 		return nil

@@ -88,8 +88,9 @@ func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.renew, "renew", false, "update the subscription to this release's version of its recipe, keeping its branch and other rules")
 }
 
-// subscriptionName is the name that subscribe wants to use. With --here, it also holds the
-// repository and the branch, from which freeName can derive another name.
+// subscriptionName is the proposed name of a subscription. With --here, it also holds the
+// repository and the branch, from which freeName derives another name if the proposed name is
+// taken.
 type subscriptionName struct {
 	name               string
 	repository, branch string
@@ -98,8 +99,9 @@ type subscriptionName struct {
 	isExplicit         bool // the user gave the name, so it must not change
 }
 
-// useRecipe fills the flags that were not given from the recipe, if there is one, and marks them as
-// changed. It returns the subscription's name.
+// useRecipe applies --recipe, if it was given. It takes the values of --queue, --filter and
+// --template from the recipe unless the user gave them, and marks all three flags as changed. It
+// returns the proposed name of the subscription.
 func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscriptionName, error) {
 	flags, name := cmd.Flags(), subscriptionName{isExplicit: len(args) > 0}
 	if name.isExplicit {
@@ -165,8 +167,9 @@ func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) 
 	return r.ForWorktree(n.worktree, n.repository, n.branch), nil
 }
 
-// freeName returns a name that no other repository or clone uses. If the default name is taken,
-// freeName adds the repository to it, and then a number.
+// freeName returns the name under which to subscribe. A default name from --here may already belong
+// to a subscription for another repository or clone. In that case freeName adds the repository to
+// the name, and then a number if necessary.
 func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 	if n.repository == "" || n.isExplicit {
 		return n.name, nil

@@ -63,8 +63,8 @@ to 100 per subscription) and queues (with their scheduled items).`,
 	return cmd
 }
 
-// printBindings prints the status for programs: one line for each binding. Findings go to standard
-// error.
+// printBindings prints the status in the format for scripts: one line for each subscriber of each
+// subscription. Problems that need attention go to standard error.
 func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error {
 	bindings, err := s.Bindings(ctx)
 	for _, b := range bindings {
@@ -89,7 +89,8 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	return err
 }
 
-// noteRemedies prints a note for each finding that has a remedy in words (WAKE-9).
+// noteRemedies prints a note for each finding whose Remedy is set. It skips findings that only
+// suggest a command (WAKE-9).
 func noteRemedies(env *cli.Env, findings []service.Finding) {
 	for _, finding := range findings {
 		if finding.Remedy != "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// printOverview prints status --all for programs (VIEW-9).
+// printOverview prints the output of status --all in the format for scripts (VIEW-9).
 func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error {
 	status, err := s.Status(ctx, personName(env))
 	if err != nil {
@@ -78,8 +78,8 @@ type subscriptionOverview struct {
 	Leased       int64         `json:"leased"`
 	Parked       int64         `json:"parked"`
 	Subscribers  []app.Lag     `json:"subscribers"`
-	Leases       []leaseHolder `json:"leases"`                 // at most 1,000 of leased
-	ParkedItems  []parkedItem  `json:"parked_items,omitempty"` // the first 100 of parked
+	Leases       []leaseHolder `json:"leases"`                 // at most 1,000; Leased is the total
+	ParkedItems  []parkedItem  `json:"parked_items,omitempty"` // the first 100; Parked is the total
 	Broken       string        `json:"broken,omitempty"`
 }
 

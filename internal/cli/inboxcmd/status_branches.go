@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// maxBranchesOfAgent is how many branches of one agent status shows without --all. Red branches are
-// shown even beyond that.
+// maxBranchesOfAgent is how many branches tundish status lists for each agent without --all. An
+// active branch whose checks have failed is listed even beyond this limit.
 const maxBranchesOfAgent = 5
 
 // branchTable lists the watched branches with their verdicts and pull requests (SEE-1.7).

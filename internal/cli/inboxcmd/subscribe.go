@@ -49,7 +49,7 @@ them.`,
   tundish subscribe builds --as fixer
   tundish subscribe --as fixer --recipe github-ci --here`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.printOnly { // both need --recipe
+			if cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.printOnly { // useRecipe reports a missing --recipe
 				return cli.Operands("[NAME]")(cmd, args)
 			}
 			return cli.Operands("NAME")(cmd, args)
@@ -191,8 +191,8 @@ func (f *subscribeFlags) parseChoices(rules *inbox.Rules) (err error) {
 	return err
 }
 
-// parseChoice returns the one of values that a flag's text names. Flags have a hyphen where the
-// stored value has an underscore.
+// parseChoice returns the element of values that matches text, the value of the named flag. On the
+// command line, a value is spelled with hyphens in place of its underscores.
 func parseChoice[T ~string](flag, text string, values ...T) (T, error) {
 	names := make([]string, len(values))
 	for i, value := range values {

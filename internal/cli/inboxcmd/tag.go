@@ -36,8 +36,8 @@ func parseTag(text string) (tag, error) {
 	return tag{queue, id}, nil
 }
 
-// Tags collects the arguments of a command that name a queue as well as an id, so that Check can
-// verify the queues.
+// Tags collects the arguments that name an item together with its queue, such as [ci#17], so that
+// Check can verify each queue once the database is open.
 type Tags []tag
 
 // ID parses an argument that names an item, and keeps its tag for Check.
@@ -49,7 +49,7 @@ func (t *Tags) ID(text string) (int64, error) {
 	return parsed.item, err
 }
 
-// IDs parses several arguments.
+// IDs calls ID for each argument, and returns the item ids.
 func (t *Tags) IDs(args []string) ([]int64, error) {
 	ids := make([]int64, 0, len(args))
 	for _, arg := range args {

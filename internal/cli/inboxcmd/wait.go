@@ -83,7 +83,8 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 	return err
 }
 
-// skipNotes is the set of skipped subscriptions that have had a note, so that each gets only one.
+// skipNotes is the set of subscriptions that have already been reported as skipped, so that a
+// command that pulls repeatedly reports each of them only once.
 type skipNotes map[string]bool
 
 func (noted skipNotes) note(env *cli.Env, skipped []app.Skip) {

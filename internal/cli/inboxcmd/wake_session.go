@@ -58,7 +58,10 @@ func muteNotes(env *cli.Env) (restore func(), err error) {
 // waitToWake waits until the waiter has woken the session, or the session has ended.
 func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *session.Waiter) error {
 	waitCtx := ctx
-	if agentHost.Sessions.TimesOut { // the host's next hook ends this process, which must not happen between the commit and the exit
+	// If the host limits how long a hook may wait, each new waiter tells the previous one to end.
+	// Catch that request, so that this process is not killed after it has marked mail as delivered
+	// but before it exits to wake the session.
+	if agentHost.Sessions.TimesOut {
 		var stop func()
 		waitCtx, stop = cli.UntilSignal(ctx)
 		defer stop()

@@ -69,7 +69,8 @@ Access is read-only, using GH_TOKEN or your gh login. After
 // branchList returns the branches to watch now.
 type branchList = func(context.Context) []session.Upstream
 
-// runForSessions runs as the poller that hooks start.
+// runForSessions runs watch --sessions, the background poller that hooks start for the open
+// sessions.
 func (f *watchFlags) runForSessions(ctx context.Context, env *cli.Env, branches branchList) error {
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		return s.Sessions.Poll(ctx, polling.Job{
@@ -99,10 +100,10 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 	return env.Net.Watch(ctx, deps)
 }
 
-// watchSettings returns a function that rereads the poller's settings, because nobody restarts a
-// poller in the background. While the file is invalid, the last settings stay in effect; other
-// commands report the error. The hosts never change, so that losing the file cannot send a token to
-// another server.
+// watchSettings returns a function that rereads the poller's settings on each call, because nobody
+// restarts a background poller after editing the configuration. While the file is invalid, the last
+// valid settings stay in effect; other commands report the error. watch.hosts keeps its first
+// value, so that deleting the file cannot cause a token to be sent to another server.
 func watchSettings(env *cli.Env) func() netprogram.PollerSettings {
 	last, _, _ := env.Configuration()
 	return func() netprogram.PollerSettings {
@@ -113,8 +114,9 @@ func watchSettings(env *cli.Env) func() netprogram.PollerSettings {
 	}
 }
 
-// branches returns the function that lists the branches to poll: the one that the flags name, or
-// else those of the sessions and, for a user's own call, of the working directory.
+// branches returns the function that lists the branches to poll. With --repo and --branch, it lists
+// only that branch. Otherwise it lists the branches of the open sessions. Without --sessions, it
+// adds the current branch of the working directory and the branches recently pushed from there.
 func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, error) {
 	if cmd.Flags().Changed("repo") || cmd.Flags().Changed("branch") {
 		only, err := f.namedBranch()

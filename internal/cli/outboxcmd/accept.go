@@ -53,8 +53,9 @@ still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 	return cmd
 }
 
-// printAccepted prints the result of Accept, or returns its error as the command reports it.
-// Request has only the workspace and the session, for the message about a full lane.
+// printAccepted prints the outcome of Service.Accept, whose results are entry and err. A duplicate
+// counts as success; other errors are returned as the command's error. request holds only the
+// workspace and the session, which the error names if the session's outbox is full.
 func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err error) error {
 	var duplicate *outbox.Duplicate
 	switch {
@@ -100,7 +101,8 @@ type acceptedJSON struct {
 	BodyDiffers bool   `json:"body_differs,omitempty"`
 }
 
-// newFullLaneError returns the error for a session that has reached outbox.cap, with that limit.
+// newFullLaneError returns the error for a session that already has as many prompts as outbox.cap
+// allows. The error's text states that limit.
 func newFullLaneError(env *cli.Env, request outbox.Entry) error {
 	settings, _, err := env.Configuration()
 	if err != nil {

@@ -10,16 +10,17 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// completeEntries returns a completion for the operands WORKSPACE, SESSION and ID, with the values
-// in the outbox. Operands is how many of these three the command takes.
+// completeEntries returns a shell completion function for the operands WORKSPACE, SESSION and ID,
+// which offers the values that occur in the outbox. operands is how many of these three the command
+// takes.
 func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) >= operands {
 			return cobra.NoFileCompletions(cmd, args, begun)
 		}
 		lane := append(slices.Clone(args), "", "")
-		// An id may also stand alone. Ids would bury the workspaces, so they are offered
-		// only once the user has begun the word.
+		// The first operand may also be an id. The many ids would crowd out the workspaces, so they
+		// are offered only once the user has typed part of the word.
 		offersIDs := operands == 3 && len(args) == 0 && begun != ""
 		var names []string
 		err := withOutbox(cmd.Context(), env, func(service *outbox.Service) error {

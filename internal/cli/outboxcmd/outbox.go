@@ -56,14 +56,14 @@ type workerOptions struct {
 	needsRoute bool // the command delivers, so it fails without a usable route
 }
 
-// withOutbox calls do with an outbox that has no receivers, for the commands that only use the
-// database.
+// withOutbox calls do with an outbox that cannot deliver or verify prompts. It is for the commands
+// that only use the database.
 func withOutbox(ctx context.Context, env *cli.Env, do func(*outbox.Service) error) error {
 	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(service *outbox.Service, _ []outbox.Route) error { return do(service) })
 }
 
-// withReceivers calls do with an outbox that has receivers, and with its routes. It is for the
-// commands that deliver or verify, which run in tundish-net.
+// withReceivers calls do with an outbox that can contact the receivers of prompts, and with that
+// outbox's routes. It is for the commands that deliver or verify, which run in tundish-net.
 func withReceivers(ctx context.Context, env *cli.Env, o workerOptions, do func(*outbox.Service, []outbox.Route) error) error {
 	return openOutbox(ctx, env, o, routesWithReceivers, do)
 }
@@ -116,7 +116,8 @@ func newService(env *cli.Env, store cli.Store, settings config.Config, o workerO
 }
 
 // routesWithoutReceivers is the routeBuilder for commands that contact no receiver. Its routes have
-// only the settings that the rules need: the order, and whether the receiver ignores duplicates.
+// only the settings that affect the state of prompts: the order of delivery, and whether the
+// receiver ignores duplicates.
 func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
 	all := make([]outbox.Route, len(settings.Outbox.Routes))
 	for i, r := range settings.Outbox.Routes {
@@ -125,8 +126,9 @@ func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ w
 	return all, nil
 }
 
-// routesWithReceivers is the routeBuilder that builds the adapters too. For a command that
-// delivers, it also checks that there is a route, and that its receivers are ready.
+// routesWithReceivers is the routeBuilder whose routes include the adapters that contact the
+// receivers. If o.needsRoute is set, it also checks that there is a route, and that the receivers
+// are ready.
 func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, o workerOptions) ([]outbox.Route, error) {
 	publish := func(ctx context.Context, queue, key, dedupe string, payload []byte) error {
 		in, err := env.Inbox(store, settings)

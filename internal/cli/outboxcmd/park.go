@@ -54,7 +54,7 @@ sent when it was parked, the worker first checks whether it arrived.`,
 
 type countedJSON struct {
 	Workspace string `json:"workspace"`
-	Count     int    `json:"count"` // of entries, and rows for cleanup
+	Count     int    `json:"count"` // prompts; for cleanup, deleted rows
 }
 
 // changeWorkspace checks the name of a workspace, runs change, and prints the count that it

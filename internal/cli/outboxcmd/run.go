@@ -109,7 +109,8 @@ func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions,
 	return o, err
 }
 
-// runOutbox delivers until a signal arrives. With once, it runs one tick and prints its counts.
+// runOutbox delivers prompts until a signal arrives. If once is set, it only handles the prompts
+// that are due now, and prints the counts.
 func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once bool) error {
 	if _, err := service.Status(ctx); err != nil {
 		return err // a worker that cannot read the database must not start
@@ -132,8 +133,9 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 // Wrappers such as timeout send each signal twice: to their child, and then to its whole group.
 const duplicateSignalWindow = 250 * time.Millisecond
 
-// stopOnSignals handles the signals that end the worker. The first calls cancel, which starts the
-// drain, and the second cancels the running sends. Stop ends the handling.
+// stopOnSignals handles the signals that end the worker, until stop is called. At the first signal
+// it calls cancel, so that the worker starts no new sends and waits for the running ones. At the
+// second signal it cancels the running sends.
 func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelFunc) (stop func()) {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, cli.EndSignals()...)

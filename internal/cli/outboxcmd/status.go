@@ -61,8 +61,8 @@ active worker.`,
 	return cmd
 }
 
-// statusJSON is the output of status --json. Unlike outbox.Status, it has times in the format of
-// entries, durations in whole seconds, and zeros for missing counts.
+// statusJSON is the output of outbox status --json. Unlike outbox.Status, it formats times as
+// outbox list --json does, gives durations in whole seconds, and includes counts that are zero.
 type statusJSON struct {
 	Entries    map[string]int64 `json:"entries"`
 	OldestID   string           `json:"oldestID,omitempty"`
@@ -103,12 +103,14 @@ func newStatusJSON(status outbox.Status) statusJSON {
 	return out
 }
 
-// entryStates returns the states that are always printed, in their order.
+// entryStates returns the states of prompts for which status always prints a count, even of zero,
+// in the order of printing.
 func entryStates() []string {
 	return []string{outbox.StatusPending, outbox.StatusDelivering, outbox.StatusVerifying, outbox.StatusError, outbox.StatusParked}
 }
 
-// sweepOutcomes returns the results of sweeps that are always printed, in their order.
+// sweepOutcomes returns the outcomes of sweeps for which status always prints a count, even of
+// zero, in the order of printing.
 func sweepOutcomes() []string {
 	return []string{"completed", "rearmed", "unchanged", "indeterminate"}
 }
