@@ -18,8 +18,9 @@ const callerVersionVariable = "TUNDISH_CALLER_VERSION"
 // howToInstall is the remedy where tundish-net is missing or has another version.
 const howToInstall = "install both programs of one version: from a package, or with go install github.com/tundish-go/tundish/cmd/...@latest"
 
-// Become replaces this process with tundish-net. version is this program's own. Become returns only
-// on failure, or with the child's exit code on systems that cannot replace a process.
+// Become replaces this process with tundish-net. version is the version of this program, which
+// tundish-net compares with its own. Become returns only on failure, or with the child's exit code
+// on systems that cannot replace a process.
 func Become(version string, args []string) (code int, err error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -52,8 +53,9 @@ func CheckCaller(version string) error {
 	}
 }
 
-// findNetProgram looks for tundish-net. self is the path of this program. It tries that path plus
-// "-net", and then PATH. It skips a file that is the same as self, which would run itself forever.
+// findNetProgram returns the path of tundish-net. self is the path of this program. It first tries
+// self with "-net" appended, and then searches PATH. It skips a candidate that is the same file as
+// self, because this program would then restart itself forever.
 func findNetProgram(self string) (string, error) {
 	extension := ""
 	if runtime.GOOS == "windows" {

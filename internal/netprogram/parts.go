@@ -22,15 +22,16 @@ type Parts struct {
 	Receivers func(routes.Publish) routes.Receivers
 	// Serve runs the MCP server until the input or ctx ends.
 	Serve func(ctx context.Context, deps ServerDeps) error
-	// ServeMethods is like Serve, but offers plain JSON-RPC methods for programs instead of tools.
-	// A call that names no subscriber acts for the one in deps.
+	// ServeMethods is like Serve, but offers plain JSON-RPC methods for programs instead of MCP
+	// tools. deps determines the subscriber of a call that names none.
 	ServeMethods func(ctx context.Context, deps ServerDeps) error
 	// Listen receives webhooks until ctx ends.
 	Listen func(ctx context.Context, deps ListenDeps) error
 	// Watch runs the poller, which publishes changes to branches, until ctx ends.
 	Watch func(ctx context.Context, deps PollerDeps) error
-	// Web serves the web page until ctx ends. deps.Ready receives the page's URL, with a one-time
-	// login code. If this user's page is already running on the port, it receives that page's URL.
+	// Web serves the web page until ctx ends. It calls deps.Ready with the page's URL, which
+	// includes a one-time login code. If another process of this user already serves the page on
+	// that port, deps.Ready gets the URL of that page instead.
 	Web func(ctx context.Context, deps WebDeps) error
 	// Metrics serves the outbox's metrics while work runs. It uses only Listen, Private, Outbox,
 	// Now and Ready of deps. Ready receives the URL of the metrics.

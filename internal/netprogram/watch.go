@@ -14,7 +14,7 @@ import (
 // PollerSettings is the part of the configuration that the poller uses.
 type PollerSettings struct {
 	Every time.Duration     // from the start of one round to the start of the next
-	Trust []string          // logins whose remarks are quoted like those of members
+	Trust []string          // logins whose comments are quoted in mail, like a collaborator's
 	Hosts map[string]string // hosts besides github.com, each with its API's URL or "" for the usual one
 }
 
@@ -30,13 +30,14 @@ type PollerDeps struct {
 	User     string // separates the rate limits and outages of users who share an inbox
 	Getenv   func(string) string
 	Now      func() time.Time
-	// Sessions returns this user's open sessions. The poller answers only their requests.
+	// Sessions returns this user's open sessions. The poller answers a request from tundish ci only
+	// if it comes from one of these sessions.
 	Sessions func() []*session.Record
 	// FindPushes assigns new pushes to the open sessions. It is called before each call of
 	// Branches, and may be nil.
 	FindPushes func(context.Context, pushes.QueryHead)
-	// ClosedPushes stores the pushes that closed sessions have left behind. The poller stops
-	// watching each once its checks have ended. It may be nil.
+	// ClosedPushes stores the branches that were pushed by sessions that have since closed. The
+	// poller stops watching such a branch once its checks have ended. ClosedPushes may be nil.
 	ClosedPushes *records.Store
 	// RoundEnded is called at the end of each round, with that round's result of Branches.
 	RoundEnded func(context.Context, []session.Upstream)

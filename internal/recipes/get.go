@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Get returns the recipe with a name, or an error that names all of them.
+// Get returns the named recipe. If there is none, the error lists the names of all recipes.
 func Get(name string) (Recipe, error) {
 	r, ok := Find(name)
 	if ok {

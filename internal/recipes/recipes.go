@@ -69,7 +69,7 @@ func All() []Recipe {
 	return list
 }
 
-// Find returns the recipe with a name.
+// Find returns the named recipe, and reports whether it exists.
 func Find(name string) (Recipe, bool) {
 	for _, r := range All() {
 		if r.Name == name {
@@ -107,9 +107,9 @@ func (r Recipe) ForBranch(repository, branch string) Recipe {
 	return r
 }
 
-// TemplateFor returns the template to store in a subscription. Its text begins with the item's tag,
-// with which an agent can ack or show the item. If onAck is set, the tag is omitted, because a pull
-// then prints it anyway.
+// TemplateFor returns the template to store in a subscription. The template's output begins with
+// the item's tag, such as [ci#17], with which an agent can ack or show the item. onAck says that
+// the subscription uses --consume on-ack. The template then omits the tag, because a pull adds it.
 func (r Recipe) TemplateFor(onAck bool) string {
 	if onAck {
 		return r.Template

@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// earlierJSON holds the recipes as earlier releases had them. At each release, append those that
-// have changed.
+// earlierJSON holds the recipes of earlier releases, so that Renew can recognize subscriptions that
+// were made from them. At each release, append the recipes that have changed.
 //
 //go:embed earlier.json
 var earlierJSON string
@@ -55,7 +55,8 @@ func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
 	return rules, ""
 }
 
-// narrowedLike narrows r to the same branch and worktree as filter, if that names any.
+// narrowedLike returns r narrowed to the branch and the worktree that filter is narrowed to. If
+// filter is not narrowed to a branch, it returns r unchanged.
 func (r Recipe) narrowedLike(filter string) Recipe {
 	var place [2]string
 	at := strings.LastIndex(filter, branchMarker)

@@ -1,4 +1,5 @@
-// Package shell quotes and splits command lines: those of hooks, and those that messages offer for pasting.
+// Package shell quotes and splits shell command lines, such as the commands of hooks and the
+// commands that tundish suggests in its messages.
 package shell
 
 import (
@@ -9,12 +10,13 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// Split splits a command line into words. It understands quotes, but expands no variables. compound is true
-// if a shell would run more than one command. Such a line was written by a person, and init leaves it
-// alone.
+// Split splits a command line into words. It understands quotes, but expands no variables. compound
+// is true if a shell would run more than one command. init never writes such a line, so it treats
+// one as the user's own and does not change it.
 func Split(line string) (words []string, compound bool) { return SplitWithHome("", line) }
 
-// SplitWithHome is Split, but replaces $HOME and ~/ with home, unless that is empty.
+// SplitWithHome is like Split, but expands $HOME and a leading ~/ to the folder home. If home is
+// empty, it expands nothing.
 func SplitWithHome(home, line string) (words []string, compound bool) {
 	if win.Is {
 		line = strings.TrimPrefix(line, callOperator)
@@ -93,8 +95,9 @@ func JoinWithHome(home string, words []string) string {
 	return strings.Join(quoted, " ")
 }
 
-// Call returns a command line of tundish for use in a message. flags such as --db come before the words. It
-// hides the user in a server's address.
+// Call returns a tundish command line for use in a message. flags are global flags such as --db,
+// and come first; words are the command and its arguments. If a flag holds the address of a
+// database server, the user name in it is hidden.
 func Call(flags []string, words ...string) string {
 	line := []string{"tundish"}
 	for _, flag := range flags {
@@ -103,8 +106,9 @@ func Call(flags []string, words ...string) string {
 	return Join(append(line, moveDashedOperands(words)...)...)
 }
 
-// moveDashedOperands moves the operands of a command behind -- if the first is a name that begins with a
-// dash, such as the id of a chat. Callers must put that name before all flags (IN-4).
+// moveDashedOperands keeps a name that begins with a dash, such as the id of a chat, from being
+// read as a flag. If a command's first operand is such a name, it moves the operands to the end,
+// after "--". In words, the operands must come before all flags (IN-4).
 func moveDashedOperands(words []string) []string {
 	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
 		at := strings.Count(command, " ") + 1
