@@ -72,8 +72,8 @@ func splitParameter(parameter string) (name, value string) {
 	return decode(name), value
 }
 
-// decode removes the percent-encoding from a text, or returns the text unchanged if that is
-// invalid.
+// decode removes the percent-encoding from text. If the encoding is invalid, it returns text
+// unchanged.
 func decode(text string) string {
 	plain, _ := url.QueryUnescape(text)
 	return cmp.Or(plain, text)
@@ -105,8 +105,8 @@ func Label(text string) string {
 	return kind + "://" + rest[strings.LastIndexByte(place, '@')+1:]
 }
 
-// FileName returns a name for a local file that belongs to an address. It leaves room for a short
-// suffix.
+// FileName returns a file name derived from an address, for a local file about that database. The
+// name is short enough that the caller can add a suffix of a few characters.
 func FileName(text string) string {
 	name := url.PathEscape(Label(text))
 	if len(name) <= 250 {
@@ -134,9 +134,9 @@ func FirstPublish(text string) string {
 
 func withUser(user, label string) string { return strings.Replace(label, "://", "://"+user+"@", 1) }
 
-// Schema returns the schema that an address names, or "tundish" by default. Rest is the address as
-// PostgreSQL's own programs accept it, without the schema and without the parameters of other
-// clients.
+// Schema returns the schema that an address names, or "tundish" by default. It also returns the
+// address in the form that PostgreSQL's own programs accept: without the schema parameter, and
+// without the parameters that only other clients know.
 func Schema(text string) (schema, rest string) {
 	rest, schema = cutParameter(text, "schema")
 	for _, name := range []string{
@@ -152,7 +152,7 @@ func Schema(text string) (schema, rest string) {
 	return cmp.Or(decode(schema), "tundish"), rest
 }
 
-// FullLabel is Label with an absolute path for a file.
+// FullLabel is like Label, but if database is the path of a file, it makes that path absolute.
 func FullLabel(database string) string {
 	if absolute, err := filepath.Abs(database); err == nil && !Is(database) {
 		return absolute

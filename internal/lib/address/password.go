@@ -40,9 +40,9 @@ func CutPassword(text string) (rest, password string, err error) {
 	return rest, cmp.Or(decoded, password), nil
 }
 
-// queryContainsHost reports whether a query contains @HOST/DATABASE, which suggests that its ? is
-// really part of a password. Parameters that name files are skipped, because a path can look the
-// same.
+// queryContainsHost reports whether a URL's query contains @HOST/DATABASE. That suggests that the ?
+// before the query is really part of a password. Parameters that name files are skipped, because a
+// path can look like @HOST/DATABASE too.
 func queryContainsHost(query string) bool {
 	for parameter := range strings.SplitSeq(query, "&") {
 		name, value := splitParameter(parameter)
@@ -65,9 +65,9 @@ func ambiguousPasswordError() error {
 		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
 }
 
-// CheckPath returns an error for a path that is really a mistyped address, or a provider's line for
-// another program, such as psql 'postgres://…'. Its password would otherwise become the name of a
-// file.
+// CheckPath returns an error if a database path is really a mistyped address, a connection string,
+// or a command pasted from a hosting provider, such as psql 'postgres://…'. A password in such a
+// text would otherwise end up in the name of a file.
 func CheckPath(path string) error {
 	path = strings.ToLower(path)
 	has := func(mark string) bool { return strings.Contains(path, mark) }
@@ -97,7 +97,8 @@ func connectionKeyword(text string) string {
 	return ""
 }
 
-// Hide replaces whatever may be the password of an address somewhere in a message.
+// Hide returns a message with an ellipsis in place of anything that may be the password of a
+// database address.
 func Hide(text string) string {
 	if before, rest, ok := strings.Cut(text, "://"); ok {
 		if at := strings.LastIndexByte(rest, '@'); at >= 0 && strings.Contains(rest[:at], ":") {

@@ -11,10 +11,10 @@ import (
 // tempExtension ends the name of a temporary file, which is TARGET.NUMBER.part.
 const tempExtension = ".part"
 
-// Abandoned lists the temporary files that killed processes have left behind for path. That
-// includes those in other folders that were created with Options.LinkBeside set to path, their links,
-// and the files that SQLite keeps beside them. All of them can be removed, in the order of the
-// list.
+// Abandoned lists the temporary files that killed processes have left behind while writing path. It
+// also lists abandoned files in other folders that were created with Options.LinkBeside set to
+// path, and the links to them. SQLite's -wal, -shm and -journal files of each temporary file are
+// included. The caller can remove everything in the order of the list.
 func Abandoned(path string) (left []string) {
 	path, err := Resolve(path)
 	if err != nil {

@@ -22,7 +22,7 @@ type Options struct {
 	Replace    bool        // replace an existing file; if the path is a link, replace its target
 	Mode       fs.FileMode // 0 stands for 0600
 	Like       fs.FileInfo // if set, the new file gets this file's owner and group, as far as possible
-	LinkBeside string      // if set, Abandoned finds the temporary file for this path too
+	LinkBeside string      // if set, a link to the temporary file is put beside this path, for Abandoned
 }
 
 // File is a file that is being written.

@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// lock does nothing: isLocked sees that the file is open.
+// lock does nothing on Windows, where isLocked only needs to detect that the file is open.
 func lock(*os.File) {}
 
 // isLocked reports whether a process is writing the file at path, or may be.

@@ -8,9 +8,9 @@ import (
 	"syscall"
 )
 
-// CopyOwner gives file the owner and the group of like, as far as this process may: root may set
-// both, and a member of the group may set the group. Chown must change the owner of file. CopyOwner
-// reports whether file has the group afterwards.
+// CopyOwner gives file the same owner and group as the file like, as far as this process may: root
+// may set both, and a member of the group may set the group. It makes the change by calling chown,
+// which must act on file. It reports whether file has the wanted group afterwards.
 func CopyOwner(file, like fs.FileInfo, chown func(uid, gid int) error) (group bool) {
 	has, ok := file.Sys().(*syscall.Stat_t)
 	want, known := like.Sys().(*syscall.Stat_t)

@@ -35,7 +35,8 @@ func Overwrite(path string, text []byte, mode fs.FileMode) error {
 	return nil
 }
 
-// setContent truncates last, so that the file keeps its room on the disk until the text is written.
+// setContent replaces the content of file with text. It truncates only after writing, so that the
+// file does not give up its disk space before the new text is stored.
 func setContent(file *os.File, text []byte) error {
 	if _, err := file.WriteAt(text, 0); err != nil {
 		return err

@@ -8,9 +8,10 @@ import (
 	"syscall"
 )
 
-// Refused returns the system's error if this process may not create files beside path, or the
-// missing folders above it. It finds out by creating one, because file modes do not show what a
-// sandbox forbids. For other failures, such as a full disk, it returns nil.
+// Refused returns the system's error if this process may not create a file in the folder of path.
+// If that folder is missing, it tests the nearest existing parent instead. It tests by creating a
+// file, because file modes do not show what a sandbox forbids. For other failures, such as a full
+// disk, it returns nil.
 func Refused(path string) error {
 	folder := filepath.Dir(path)
 	probe, err := os.CreateTemp(folder, filepath.Base(path)+".*.part")

@@ -1,6 +1,6 @@
 // Package bulk declares operations that our PostgreSQL transactions do in one round trip, where the
 // public ports would need one for each record. The transactions expose them through package
-// private, so they stay out of the frozen API and a wrapper hides them.
+// private. That keeps them out of the frozen API, and hides them if a user wraps the transaction.
 package bulk
 
 import "github.com/tundish-go/tundish/domain/inbox"
@@ -16,7 +16,8 @@ type Tx interface {
 	// Readers returns the subscriptions of a queue, ordered by name, each with its bindings,
 	// ordered by subscriber.
 	Readers(queue string) ([]inbox.QueueReader, error)
-	// Exhausted returns the names of the subscriptions that have an open lease that has expired on
-	// its last attempt. Attempts maps each subscription to be checked to its limit of attempts.
+	// Exhausted returns the names of the subscriptions in which an open lease has expired on its
+	// last attempt. It checks only the subscriptions in attempts, which maps each name to the
+	// maximum number of attempts.
 	Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([]string, error)
 }

@@ -79,7 +79,8 @@ func unchanged(before, now fs.FileInfo) bool {
 }
 
 // timestampResolution returns for how long after a write another write could give the file the same
-// modification time. A value from a younger file is not cached.
+// modification time. Get does not cache a value from a file that was written more recently than
+// that.
 func timestampResolution(written time.Time) time.Duration {
 	if written.Nanosecond() == 0 { // FAT counts in steps of two seconds
 		return 2 * time.Second

@@ -1,8 +1,8 @@
 // Package filelock locks files between processes, even across containers.
 //
-// It has two kinds of lock. [Lock] takes one whose owner other processes can find with [Holder].
-// The other kind has no visible owner: [Try] and [Await] take it exclusively, and [Share] takes it
-// together with other processes.
+// It has two kinds of lock. The first kind is taken with [Lock], and other processes can find its
+// owner with [Holder]. The second kind has no visible owner: [Try] and [Await] take it exclusively,
+// and [Share] takes it together with other processes.
 package filelock
 
 import (

@@ -8,8 +8,8 @@ import (
 )
 
 // These are the offsets of the locked bytes. Lock uses ownByte, and Share and Await use shareByte.
-// Windows does not reveal who has a lock, so Lock also locks the byte at holders plus its process
-// id.
+// Windows does not reveal who has a lock, so Lock also locks the byte at the offset holders+pid,
+// where Holder can find it.
 const (
 	ownByte   = 1 << 40
 	shareByte = ownByte + 1

@@ -13,9 +13,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// chooseHome returns the home folder from the user database, or that from the environment if the
-// former is unknown or does not exist. The environment does not win if this user cannot write to
-// its folder, as when a process has inherited HOME from another user.
+// chooseHome returns fromDatabase, the home folder in the system's user database. If fromDatabase
+// is unknown, it returns the home folder from the environment. It does the same if fromDatabase
+// does not exist, unless the user cannot write to the environment's folder, as when a process has
+// inherited HOME from another user.
 func chooseHome(fromDatabase string) (string, error) {
 	fromEnv, err := os.UserHomeDir()
 	envSet := err == nil && filepath.IsAbs(fromEnv)
@@ -45,7 +46,8 @@ func folderMissing(folder string) bool {
 	return errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir()
 }
 
-// chooseLogin returns the name from the user database, or that from the environment if it is empty.
+// chooseLogin returns name, which comes from the user database. If name is empty, it falls back to
+// LOGNAME and then USER.
 func chooseLogin(name string) string {
 	return cmp.Or(name, os.Getenv("LOGNAME"), os.Getenv("USER"))
 }

@@ -5,11 +5,12 @@ import (
 	"path/filepath"
 )
 
-// chooseProfile returns the home folder on Windows, or "" if there is none (WIN-5).
+// chooseProfile returns the home folder on Windows, or "" if there is none (WIN-5). fromEnv is the
+// value of USERPROFILE, and ofAccount returns the profile folder of the process's account.
 //
-// USERPROFILE comes first, because Codex's sandbox runs commands under another account, and leaves that
-// variable as it is. But releases before 0.3.0 used the account's folder, so an inbox that is only there
-// stays in use.
+// USERPROFILE is preferred, because Codex's sandbox runs commands under another account but leaves
+// that variable unchanged. However, releases before 0.3.0 used the account's folder, so that folder
+// is chosen if it has an inbox and USERPROFILE has none.
 func chooseProfile(fromEnv string, ofAccount func() string) string {
 	envUsable := filepath.IsAbs(fromEnv) && !folderMissing(fromEnv)
 	if envUsable && hasInbox(fromEnv) {
@@ -22,7 +23,8 @@ func chooseProfile(fromEnv string, ofAccount func() string) string {
 	return fromEnv
 }
 
-// hasInbox reports whether a home folder has the default database, or a configuration, which may name another.
+// hasInbox reports whether a home folder contains the default database, or a configuration file,
+// which may name another database.
 func hasInbox(home string) bool {
 	for _, file := range []string{".local/state/tundish/tundish.db", ".config/tundish/config.yml"} {
 		if _, err := os.Stat(filepath.Join(home, file)); err == nil {

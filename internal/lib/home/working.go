@@ -7,7 +7,8 @@ import (
 	"syscall"
 )
 
-// CorrectWorkingFolder changes PWD to the upper and lower case that the folder has on disk.
+// CorrectWorkingFolder sets PWD to the working folder's name on disk, if the two differ only in
+// letter case.
 //
 // After "cd App" for the folder app on a Mac, the shell keeps what was typed, and os.Getwd and
 // filepath.Abs return that. Hosts give their hooks the name on disk, so the two would count as
@@ -23,8 +24,8 @@ func CorrectWorkingFolder() {
 	}
 }
 
-// SameFolder reports whether two paths without links are equal, or differ only in a case that
-// their disk ignores.
+// SameFolder reports whether two paths are equal, or differ only in letter case on a file system
+// that ignores case. The paths must not contain symbolic links.
 func SameFolder(a, b string) bool {
 	if a == b || !strings.EqualFold(a, b) {
 		return a == b

@@ -5,8 +5,9 @@ import (
 	"unicode"
 )
 
-// Lookalike names a character that comes with pasted text and is hard to see in an editor,
-// and says what to do about it. For other characters both results are empty (IN-1).
+// Lookalike returns a name for r and advice on fixing it, if r is a character that often gets into
+// pasted text and is hard to see in an editor, such as a no-break space. For other characters both
+// results are empty (IN-1).
 func Lookalike(r rune) (name, remedy string) {
 	switch {
 	case r == '\u00A0', r == '\u202F':

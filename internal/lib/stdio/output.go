@@ -25,7 +25,7 @@ type Output struct {
 	File     *os.File
 	State    State
 	deadline time.Time // zero: none
-	Parent   int       // the id of the parent process, whose end makes writes fail; 0 for no such check
+	Parent   int       // if not 0, writes fail once the parent process with this id has ended
 }
 
 var (

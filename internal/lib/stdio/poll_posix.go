@@ -8,8 +8,8 @@ import "os"
 // writable.
 const Chunk = 512
 
-// bytesInPipe returns how many bytes a pipe holds, or 0 if that is unknown. macOS reports it as the
-// size, at both ends.
+// bytesInPipe returns how many bytes a pipe holds, or 0 if that is unknown. On macOS, Stat reports
+// that number as the file size, for either end of the pipe.
 func bytesInPipe(pipe *os.File) int {
 	info, err := pipe.Stat()
 	if err != nil {

@@ -9,8 +9,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// ReadSecret returns the text of a file of up to most bytes, without what editors add: a byte
-// order mark and white space around it (IN-1). No error shows any of the text.
+// ReadSecret returns the text of a file, without what editors add: a byte order mark and
+// surrounding white space (IN-1). It fails if the file is longer than maxBytes. Its errors never
+// show any of the text.
 func ReadSecret(path string, maxBytes int) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 // statInterval is the length of a tick, the time between two stats of the files.
 const statInterval = 100 * time.Millisecond
 
-// maxTicksBetweenChecks is the number of ticks to which Next backs off while the database is
-// written to all the time.
+// maxTicksBetweenChecks limits the backoff of Next. While the database is written to continuously,
+// Next returns once in this many ticks.
 const maxTicksBetweenChecks = 4
 
 // Poll is an alternative to Watch for when many processes wait for one database. It polls the sizes
@@ -118,8 +118,9 @@ func (p *Poll) sleep(ctx context.Context, file string, limit time.Duration) (wri
 		return false, context.Cause(ctx)
 	}
 
-	// The alarm is late if the write has just happened. Otherwise this folder reports no writes,
-	// as when another system shares it.
+	// The files have changed, but the alarm has not rung. If the write has only just happened, the
+	// alarm will ring in a moment. Otherwise this folder does not report writes, as when it is
+	// shared with another system.
 	if writtenInPlace(before, p.seen) && !p.alarm.wait(ctx, statInterval) {
 		p.alarm = disabledAlarm{p.alarm}
 	}

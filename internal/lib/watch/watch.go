@@ -35,8 +35,8 @@ type Watch struct {
 	pause      time.Duration // how long Next waits if no notification comes
 }
 
-// New begins to watch the database at path. If the system has no notifications, or stops
-// sending them, New or Next calls lost once and polls more often.
+// New begins to watch the database at path. If the system has no file notifications, or stops
+// sending them, the Watch calls lost once, from New or Next, and then polls more often.
 func New(path string, lost func(error)) *Watch {
 	// The caller's first check may miss the changes of a writer that had begun before, and no
 	// notification would follow. So the next checks come soon too.

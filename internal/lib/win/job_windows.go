@@ -10,8 +10,9 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// RunTied runs a program that ends with this process, even if this process is killed. The program's
-// own children live on. Ctrl-C reaches both processes, and this one leaves it to the program.
+// RunTied runs a program and makes sure that it ends when this process does, even if this process
+// is killed. The program's own children live on. Ctrl-C reaches both processes; this process
+// ignores it, so that the program can handle it.
 func RunTied(cmd *exec.Cmd) error {
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM)
 	job := newJob(windows.CurrentProcess()) // the program inherits it from its start; the handle is never closed

@@ -14,8 +14,8 @@ const (
 	userAt       = 64
 )
 
-// SocketUsers returns the user ids that own the TCP sockets with the local port from and the remote
-// port to. On systems other than macOS, it returns none.
+// SocketUsers returns the ids of the users who own the TCP sockets with the given local and remote
+// port. On systems other than macOS, it returns none.
 func SocketUsers(localPort, remotePort int) []int {
 	return socketUsers(sockets(), localPort, remotePort)
 }
