@@ -29,7 +29,7 @@ type Report struct {
 type Outcome struct {
 	*HostPlan
 	Subscribed *service.Subscribed // nil if no subscription was created or joined
-	Inherits   bool                // the role also reads the mail to the host's name
+	Inherits   bool                // the role also receives mail that is addressed to the host's name
 	Applied    []*settings.Change  // those of Changes that were made
 
 	mu       sync.Mutex // guards Warnings while Apply runs
@@ -128,8 +128,9 @@ func createDatabase(ctx context.Context, db Database, warn func(string)) error {
 	})
 }
 
-// switchWaking applies --wake, --wake=false and --remove to the open sessions of a host. Their waiters would
-// otherwise run on, whatever the host's settings say now (WAKE-11).
+// switchWaking applies --wake, --wake=false and --remove to the sessions of a host that are already
+// open. Their waiters would otherwise keep running, regardless of the host's new settings
+// (WAKE-11).
 func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
 	r := plan.Request
 	turnsOff := o.Before.Wakes && (r.Remove || r.Wake == settings.Off)
@@ -150,7 +151,8 @@ func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
 	}
 }
 
-// review completes the outcome of a host whose changes were all made.
+// review fills in the rest of an Outcome after all changes for its host have succeeded. It checks
+// the hooks again, and adds notes about features that were turned off.
 func (plan *Plan) review(ctx context.Context, o *Outcome) {
 	r := plan.Request
 	o.Complete = true
@@ -174,7 +176,8 @@ func (plan *Plan) review(ctx context.Context, o *Outcome) {
 	}
 }
 
-// remains returns what is left after the change that has removed a host's hooks.
+// remains returns the subscriptions and the plugin that are left after a host's hooks were removed.
+// removal is the change that removed them.
 func (plan *Plan) remains(ctx context.Context, h settings.Settings, removal *settings.Change) (left Remains) {
 	place := plan.Request.Place
 	if plugin, ok := h.Plugin(place); ok && h.ServedSubscriber(place) == "" {

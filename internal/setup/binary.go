@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// hookBinary returns the path of the program that hooks will run. If this program is on the PATH, it
-// returns the path there, which survives most upgrades.
+// hookBinary returns the path of the program that hooks will run. It prefers the path under which
+// that program is found on the PATH, because such a path survives most upgrades.
 func (d Deps) hookBinary() (string, error) {
 	self, err := d.Executable()
 	if err != nil {
@@ -22,7 +22,7 @@ func (d Deps) hookBinary() (string, error) {
 	}
 	name, suffix := "tundish", ""
 	if _, database, err := d.Database.Configuration(); err == nil && address.Is(database) {
-		name = "tundish-net" // tundish would have to start it at each pull
+		name = "tundish-net" // otherwise tundish would have to start tundish-net for each pull
 	}
 	if strings.HasSuffix(self, ".exe") {
 		suffix = ".exe"

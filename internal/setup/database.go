@@ -19,11 +19,13 @@ type Contents struct {
 	Missing  bool   // there is no database yet
 	Bindings []app.BindingStatus
 	Leasing  []string // the subscriptions that lease their items, as those of workers do
-	// ExampleQueue is a queue for an example of a subscription. It is one of the database, if that has any.
+	// ExampleQueue is the queue name to use in suggested commands. It is one of the database's
+	// queues if there is a suitable one, and "ci" otherwise.
 	ExampleQueue string
 }
 
-// ReadDatabase reads the database that flags such as --db select. It creates none.
+// ReadDatabase reads the database that flags such as --db select. It does not create a missing
+// database.
 func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err error) {
 	c.ExampleQueue = "ci"
 	db := d.DatabaseAt(flags)
@@ -77,8 +79,9 @@ func leasingSubscriptions(ctx context.Context, store storage.Store) (names []str
 	return names, err
 }
 
-// DatabaseMismatch describes the difference if a hook uses another database than this call. It returns "" if
-// they use the same, if there is no hook, or if either configuration cannot be read.
+// DatabaseMismatch returns a message that names both databases if a hook uses a different database
+// than the running command. It returns "" if they use the same one, if there is no hook, or if
+// either configuration cannot be read.
 func (d Deps) DatabaseMismatch(hook settings.Report) string {
 	if hook.Subscriber == "" && !hook.Auto {
 		return ""

@@ -17,8 +17,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// HasGitHubLogin reports whether tundish watch would find a token. It does not keep the token of gh, and
-// contacts no server.
+// HasGitHubLogin reports whether tundish watch would find a GitHub token, in the environment or
+// through gh. It discards the token that gh prints, and contacts no server.
 func HasGitHubLogin(ctx context.Context, getenv func(string) string) bool {
 	for _, name := range []string{"GH_TOKEN", "GITHUB_TOKEN", "GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"} {
 		if getenv(name) != "" {
@@ -33,8 +33,9 @@ func HasGitHubLogin(ctx context.Context, getenv func(string) string) bool {
 // watchesGitHub reports whether a hook was installed with --github.
 func watchesGitHub(hook settings.Report) bool { return slices.Contains(hook.Recipes, recipes.Watch) }
 
-// approveServers accepts the watch.hosts of a configuration in a project as they are now, with a warning that
-// names them (WATCH-3.7).
+// approveServers approves the GitHub servers that watch.hosts currently lists, if the configuration
+// file is inside a project, where a sandbox could change it. The poller may then send the user's
+// token to those servers, so it adds a warning that names them (WATCH-3.7).
 func (plan *Plan) approveServers(ctx context.Context, report *Report) error {
 	db := plan.deps.Database
 	hosts := db.HostsOfProject()
@@ -45,14 +46,15 @@ func (plan *Plan) approveServers(ctx context.Context, report *Report) error {
 	for _, name := range slices.Sorted(maps.Keys(hosts)) {
 		servers = append(servers, domain.Escape(cmp.Or(hosts[name], name)))
 	}
-	file, _ := db.ConfigurationFile() // it was read
+	file, _ := db.ConfigurationFile() // cannot fail, because HostsOfProject has read the file
 	report.Warnings = append(report.Warnings, fmt.Sprintf(
 		"a sandbox can write %s, so sessions use its watch.hosts only as they are now; your GitHub token may go to %s",
 		address.FullLabel(file), strings.Join(servers, ", ")))
 	return db.ApproveHosts(ctx, hosts)
 }
 
-// stopPolling stops the polling for a host's open sessions if its hook has lost --github. They may never run a
+// stopPolling stops the polling of GitHub for a host's open sessions, if init has just removed
+// --github from the host's hook. This cannot be left to the sessions, because they may never run a
 // hook again.
 func (plan *Plan) stopPolling(ctx context.Context, o *Outcome) {
 	if !watchesGitHub(o.Before) || watchesGitHub(o.Host.Check(plan.Request.Place, settings.Expected{})) {
@@ -71,15 +73,17 @@ func ReviewApps() []string {
 	}
 }
 
-// anyHostWatchesGitHub reports whether a hook of the user, or one in the place, has --github already.
+// anyHostWatchesGitHub reports whether any host already has a hook with --github, in the user's
+// files or in those that p selects.
 func anyHostWatchesGitHub(p settings.Place) bool {
 	return slices.ContainsFunc(settings.All(), func(h settings.Settings) bool {
 		return watchesGitHub(h.Check(p.ForUser(), settings.Expected{})) || watchesGitHub(h.Check(p, settings.Expected{}))
 	})
 }
 
-// trustIsUndecided reports whether the user has neither a list watch.trust nor a hook with --github. So init
-// offers the review apps only when --github is turned on for the first time (WATCH-1.4).
+// trustIsUndecided reports whether the configuration has no watch.trust and no hook has --github
+// yet. Only then does init offer to trust the review apps, so it asks just when --github is first
+// turned on (WATCH-1.4).
 func trustIsUndecided(db Database, p settings.Place) bool {
 	configuration, _, err := db.Configuration()
 	return err == nil && configuration.Watch.Trust == nil && !anyHostWatchesGitHub(p)

@@ -13,7 +13,9 @@ func (d Deps) InstructionsText(flags []string) string {
 	return settings.Instructions(cmp.Or(d.Person, "user"), shell.Call(flags))
 }
 
-// planInstructions plans --instructions, or their removal (SES-19). Without the flag, they stay as they are.
+// planInstructions plans how to add the instructions for agents, or to remove them (SES-19). If the
+// request has neither --instructions nor --remove, it changes nothing, but may add a note that
+// recommends the flag.
 func (plan *Plan) planInstructions(p *HostPlan) (err error) {
 	r := plan.Request
 	text := plan.deps.InstructionsText(plan.deps.Database.GlobalFlags())

@@ -50,8 +50,9 @@ func (o *Outcome) steps() (steps []string) {
 	return steps
 }
 
-// Trial is a first message with which the user can see the setup work (SES-1). It goes to the name that a
-// session in this folder has or will get, so that it creates no further agent.
+// Trial describes a test message that the user can send to see the setup work (SES-1). The message
+// goes to the name that a session in this folder has or will get, so that sending it does not
+// create an extra agent.
 type Trial struct {
 	Agent string
 	// Start is the command that starts the session. It is empty if the session is open already.
@@ -60,7 +61,8 @@ type Trial struct {
 	NeedsPrompt bool
 }
 
-// trial returns the trial for the host with which it takes the least effort.
+// trial returns a Trial for the host in which it is easiest for the user to try. It returns nil if
+// no host can run its hooks.
 func (plan *Plan) trial(ctx context.Context, outcomes []*Outcome) *Trial {
 	usable := slices.DeleteFunc(slices.Clone(outcomes), func(o *Outcome) bool { return len(o.VersionProblems) > 0 })
 	if len(usable) == 0 {
@@ -72,7 +74,7 @@ func (plan *Plan) trial(ctx context.Context, outcomes []*Outcome) *Trial {
 	sessions, folder := db.Sessions(), git.Worktree(plan.Request.Place.Folder)
 	open := sessions.Living()
 	i := slices.IndexFunc(open, func(s *session.Record) bool { return s.Host == best.Host.Name && s.Folder == folder && !s.Headless })
-	if i >= 0 && best.Before.InPlace && best.Before.Wakes == best.After.Wakes { // it has loaded hooks like the new ones
+	if i >= 0 && best.Before.InPlace && best.Before.Wakes == best.After.Wakes { // the open session's hooks are equivalent to the new ones
 		return &Trial{Agent: open[i].Name, NeedsPrompt: !best.After.Wakes}
 	}
 
@@ -106,8 +108,10 @@ func (o *Outcome) wakesAtStart() bool {
 	return o.After.Wakes && start.Opens
 }
 
-// folderStem returns the stem that [app.Inbox.ReserveFolder] would give a folder, without reserving it. user
-// is the user's id in the records of sessions. If the database cannot be read, it returns the usual stem.
+// folderStem returns the prefix of session names, such as app in app.claude, that
+// [app.Inbox.ReserveFolder] would give a folder. It reserves nothing. user is the user's id in the
+// session records. If the database cannot be read, it returns the first choice, which is based on
+// the folder's name alone.
 func (d Deps) folderStem(ctx context.Context, folder, user string) string {
 	identity := user + folder
 	candidates := inbox.FolderStems(filepath.Base(folder), identity)

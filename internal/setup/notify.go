@@ -39,8 +39,9 @@ func canNotify(deps Deps) bool {
 	return !regexp.MustCompile(`(?m)^notify:`).Match(text)
 }
 
-// turnOnNotifications names the desktop's command in the user's configuration. If that fails, as with a
-// generated file, it leaves a step for the user, because the hooks are in place by then (SES-1.10).
+// turnOnNotifications writes the desktop's notification command into the user's configuration. If
+// that fails, as it does for a generated file, it adds a manual step to the report. It returns no
+// error, because the hooks are already installed by then (SES-1.10).
 func (plan *Plan) turnOnNotifications(report *Report) {
 	program, script := notificationCommand(plan.deps.Getenv)
 	path, _ := plan.deps.Database.UserFile() // an empty path fails below
@@ -54,7 +55,8 @@ func (plan *Plan) turnOnNotifications(report *Report) {
 	}
 }
 
-// appendSetting adds lines to the user's configuration. It takes them back if they make it invalid.
+// appendSetting appends lines to the user's configuration file. If the file is invalid afterwards,
+// it restores the previous text.
 func appendSetting(db Database, path, lines string) error {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

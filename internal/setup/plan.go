@@ -22,13 +22,13 @@ type Plan struct {
 type HostPlan struct {
 	Host         settings.Settings
 	Before       settings.Report // the state of its hooks before the change
-	Role         string          // the role in the hook's command; empty if the hook names sessions
+	Role         string          // the --as of the hook's command; empty if each session gets its own name
 	Wakes        bool            // this call installs what wakes sessions
 	Subscription Subscription
 	Changes      []*settings.Change // for a removal, the first is that of the file of hooks
 	Notes        []string           // what the user should know afterward
 
-	KeptInstructions []SharedInstructions // those that a removal leaves to other hosts
+	KeptInstructions []SharedInstructions // files that a removal keeps, because other hosts read them
 }
 
 func (p *HostPlan) note(line string) { p.Notes = append(p.Notes, line) }
@@ -81,8 +81,9 @@ func (plan *Plan) Changes() (changes []*settings.Change) {
 	return changes
 }
 
-// survey begins a plan with the parts that no answer to a question can change: the hosts, their present
-// state, and the role and the subscription of each. For a removal, it also plans the hooks.
+// survey makes the part of a plan that does not depend on the user's answers to init's questions:
+// the hosts, their present state, and the role and the subscription of each. For --remove, it also
+// plans the removal of the hooks.
 func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 	hosts, err := Hosts(request)
 	if err != nil {
@@ -108,7 +109,8 @@ func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
 	return plan, nil
 }
 
-// planRemoval plans --remove (SETUP-5). If the request has a role, a hook for somebody else is an error.
+// planRemoval plans --remove for one host (SETUP-5). If the request names a role, it fails if an
+// installed hook is for another subscriber.
 func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
 	r := plan.Request
 	changes, err := h.PlanRemoval(r.Place)
@@ -122,8 +124,9 @@ func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
 	return changes, err
 }
 
-// hookRole returns the role in the hook's command, or "" if the hook names sessions. One hook serves all
-// agents of a user, so an existing one stays as it is (NAME-3).
+// hookRole returns the role to write into the hook's command, or "" if each session is to get its
+// own name. One hook serves all agents of a user, so an existing hook keeps its role unless the
+// request has --replace (NAME-3).
 func (plan *Plan) hookRole(before settings.Report) (string, error) {
 	wanted, existing := plan.Request.Role, before.Role()
 	noOtherHook := !before.Auto && (existing == "" || existing == wanted)
@@ -165,7 +168,8 @@ func (plan *Plan) planHooks(p *HostPlan) error {
 	return plan.planAllow(p, binary)
 }
 
-// planWaking decides whether the host gets what wakes its sessions, and returns the options for that.
+// planWaking decides whether to install, remove or keep the hooks and files that wake the host's
+// idle sessions. It returns that decision as options for PlanInstall.
 func (plan *Plan) planWaking(p *HostPlan) settings.Options {
 	r := plan.Request
 	replacesPlugin := p.Before.Plugin != "" // the plugin wakes sessions, so the hooks in its place must too
@@ -188,7 +192,8 @@ func (plan *Plan) planWaking(p *HostPlan) settings.Options {
 	return options
 }
 
-// recipeFlags returns the flags --recipe of the hook: those that it has, and those of this call.
+// recipeFlags returns the --recipe flags for the new hook. It combines the recipes of the installed
+// hook with those of the request.
 func (plan *Plan) recipeFlags(p *HostPlan) (flags []string) {
 	r := plan.Request
 	names := slices.DeleteFunc(slices.Clone(p.Before.Recipes), func(word string) bool {
@@ -208,8 +213,8 @@ func (plan *Plan) recipeFlags(p *HostPlan) (flags []string) {
 	return flags
 }
 
-// planAllow plans the settings of --allow or their removal. Without the flag, it notes what they would be
-// (SES-2).
+// planAllow plans how to add or remove the permissions of --allow. Without the flag, it only adds a
+// note about what --allow would set, if agents need that (SES-2).
 func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 	h, place, allow := p.Host, plan.Request.Place, plan.Request.Allow
 	in, whyClosed := AgentInbox(plan.deps.Database, place, binary)

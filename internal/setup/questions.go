@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// What each feature costs or opens.
+// These texts tell the user what a feature costs, or what access it grants.
 const (
 	WakeCost   = "each wake-up costs a request to the model"
 	AllowCost  = "sandboxed commands can then read and forge all mail"
@@ -27,10 +27,11 @@ const (
 	Instructions
 )
 
-// Questions is what a request leaves open.
+// Questions holds the choices that a request has not made, and that init may ask the user about.
 type Questions struct {
 	Hosts []settings.Settings // those that the request concerns
-	// Open has the features that the request does not mention, and that some host could have but lacks.
+	// Open lists the features that init can offer. The request does not mention them, and at least
+	// one host supports them but does not have them yet.
 	Open []Feature
 	// LacksLogin is true if GitHub is missing from Open only because no login was found.
 	LacksLogin bool
@@ -38,15 +39,17 @@ type Questions struct {
 	alreadySetUp bool // every host has hooks of tundish
 }
 
-// ByDefault reports whether a feature is turned on if the user just presses Enter (SES-1). A feature that
-// widens what agents may do, or whom they listen to, needs an explicit yes. So does every feature once the
-// hosts are set up, because the user has gone without it on purpose.
+// ByDefault reports whether a feature is turned on if the user just presses Enter (SES-1). A
+// feature that widens what agents may do, or whom they listen to, needs an explicit yes. If the
+// hosts are already set up, every feature needs an explicit yes, because the user chose to leave it
+// off before.
 func (q Questions) ByDefault(f Feature) bool {
 	return !q.alreadySetUp && (f == Waking || f == GitHub || f == Notifications)
 }
 
-// OpenQuestions returns what the user may be asked before a plan is made. It returns the errors of the request
-// that no answer would fix, so that they come before any question.
+// OpenQuestions returns what the user may be asked before a plan is made. If the request has an
+// error that no answer could fix, it returns that error, so that the user sees it before any
+// question.
 func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err error) {
 	if r.Remove {
 		return q, nil

@@ -15,8 +15,9 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// AgentInbox describes how agents reach a database. If its folder may not be opened in a sandbox, in.Folder
-// is empty and closed says why (SES-2).
+// AgentInbox describes how agents reach a database, including the folder that their sandbox must
+// make writable. If no folder can safely be made writable, in.Folder is empty and closed gives the
+// reason (SES-2).
 func AgentInbox(db Database, place settings.Place, binary string) (in settings.Inbox, closed string) {
 	in = settings.Inbox{Binary: binary, Flags: db.GlobalFlags()}
 	_, database, err := db.Configuration()
@@ -80,8 +81,8 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 	return ""
 }
 
-// isEmptyHiddenFolder reports whether a path is a hidden folder with nothing in it, such as the .git
-// that the sandbox of Codex puts into each folder that it opens.
+// isEmptyHiddenFolder reports whether a path is a hidden folder with nothing in it. Codex's sandbox
+// creates such a .git folder in each folder that it makes writable.
 func isEmptyHiddenFolder(path string) bool {
 	entries, err := os.ReadDir(path)
 	return strings.HasPrefix(filepath.Base(path), ".") && err == nil && len(entries) == 0

@@ -25,14 +25,15 @@ import (
 // Request is one call of init.
 type Request struct {
 	Place settings.Place
-	Host  string // the name of the host; empty for all that the call concerns
+	Host  string // the name of the host; if empty, the function Hosts chooses the hosts
 
 	Role    string // the subscriber that sessions share; empty if each gets a name of its own
 	Replace bool   // a hook for another role or database may be replaced
 	Remove  bool   // take tundish out instead of installing it
 	Preview bool   // the plan will only be shown, so its files need not be writable
 
-	// Queue or Recipe asks for a subscription. It is called SubscriptionName, or else like them.
+	// Queue or Recipe, if set, asks for a subscription. Its name is SubscriptionName, which
+	// defaults to the name of the recipe or queue.
 	Queue, Recipe, SubscriptionName string
 	NoSubscribe                     bool // change no subscription, and create no mailbox
 
@@ -44,13 +45,14 @@ type Request struct {
 	TrustApps bool // list the well-known review apps in watch.trust
 	Notify    bool // name the desktop's notification command in the user's configuration
 
-	keepsWakeFlags bool // an answer has set Wake, so hosts that wake already keep their --every and --only
+	keepsWakeFlags bool // Wake was set by an answer, so existing wake hooks keep --every and --only
 }
 
 // NamesSessions reports whether the request installs hooks that give each session its own name.
 func (r *Request) NamesSessions() bool { return r.Role == "" && !r.Remove }
 
-// ByBranch reports whether each session subscribes to the recipe itself, for its branch (SES-9).
+// ByBranch reports whether the requested recipe needs a subscription for each branch. Sessions then
+// subscribe by themselves, and init creates no subscription (SES-9).
 func (r *Request) ByBranch() bool {
 	recipe, _ := recipes.Find(r.Recipe)
 	return r.Role == "" && recipe.HasBranch()
@@ -58,9 +60,10 @@ func (r *Request) ByBranch() bool {
 
 // Deps is what setup needs from the program around it.
 type Deps struct {
-	// Database is the one that this call names with --db and --config, or else the default one.
+	// Database is the database that the running command selects with --db and --config, or else the
+	// default one.
 	Database Database
-	// DatabaseAt returns the one that a hook names with those flags.
+	// DatabaseAt returns the database that the given --db and --config flags of a hook select.
 	DatabaseAt func(flags []string) Database
 	// Executable returns the path of the running program.
 	Executable func() (string, error)
@@ -73,16 +76,18 @@ type Deps struct {
 
 // Database gives access to one database, its configuration and its sessions.
 type Database interface {
-	// GlobalFlags returns the --db and --config that select it, with absolute paths.
+	// GlobalFlags returns the --db and --config flags that select the database, with absolute
+	// paths.
 	GlobalFlags() []string
-	// Configuration also returns the database's path or address.
+	// Configuration returns the configuration, and the database's path or address.
 	Configuration() (config.Config, string, error)
 	ConfigurationFile() (string, error)
 	// UserFile returns the path of the user's own configuration, and NotifySettings reads it.
 	UserFile() (string, error)
 	NotifySettings() (config.Notify, error)
-	// HostsOfProject returns watch.hosts if a sandbox can write the configuration, and ApproveHosts lets
-	// the poller use them.
+	// HostsOfProject returns the GitHub servers in watch.hosts if the configuration file is inside
+	// a project, where a sandbox can write it, and nil otherwise. ApproveHosts lets the poller use
+	// those servers.
 	HostsOfProject() map[string]string
 	ApproveHosts(ctx context.Context, hosts map[string]string) error
 
@@ -95,8 +100,8 @@ type Database interface {
 	Sessions() *session.Registry
 }
 
-// Hosts returns the host that a request names, or else all that are installed. For a removal it returns
-// those that have something from tundish (SES-1).
+// Hosts returns the host that a request names. If it names none, Hosts returns all installed hosts,
+// or for a removal all hosts that have hooks, permissions or instructions of tundish (SES-1).
 func Hosts(r Request) ([]settings.Settings, error) {
 	switch {
 	case r.Host != "":

@@ -13,9 +13,10 @@ type SharedInstructions struct {
 	Readers string // the titles of the other hosts, joined for a sentence
 }
 
-// planInstructionsRemoval plans how to take a host's instructions out. Other hosts may read the same file.
-// Then --remove leaves it to them. But --instructions=false withdraws a permission, which would go on
-// applying to this host if the text stayed (SES-19.6).
+// planInstructionsRemoval plans how to remove a host's instructions. If hosts outside the plan read
+// the same file, --remove keeps the instructions for them. --instructions=false removes the text
+// even then, because the user is withdrawing a permission, and this host would still read it in the
+// shared file (SES-19.6).
 func (plan *Plan) planInstructionsRemoval(p *HostPlan) (changes []*settings.Change, err error) {
 	removals, err := p.Host.PlanInstructionsRemoval(plan.Request.Place)
 	if err != nil {
@@ -41,7 +42,8 @@ func (plan *Plan) planInstructionsRemoval(p *HostPlan) (changes []*settings.Chan
 	return changes, nil
 }
 
-// hasOwnInstructions reports whether a host has instructions that no connected host reads.
+// hasOwnInstructions reports whether a host has instructions in a file that is not read by any host
+// with tundish's hooks or plugin.
 func hasOwnInstructions(h settings.Settings, place settings.Place) bool {
 	removals, _ := h.PlanInstructionsRemoval(place) // doctor reports a broken file
 	return slices.ContainsFunc(removals, func(removal *settings.Change) bool {
@@ -49,8 +51,8 @@ func hasOwnInstructions(h settings.Settings, place settings.Place) bool {
 	})
 }
 
-// connectedReaders returns the titles of those hosts that are connected, and read their instructions from
-// the file of a change.
+// connectedReaders returns the titles of the hosts that have tundish's hooks or plugin, and that
+// read their instructions from the file that change edits.
 func connectedReaders(hosts []settings.Settings, place settings.Place, change *settings.Change) (titles []string) {
 	for _, h := range hosts {
 		if h.ReadsInstructionsIn(place, change) && isConnected(h, place) {

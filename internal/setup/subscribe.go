@@ -99,8 +99,8 @@ func nameTaken(wanted Subscription, queue string) error {
 	return invalid("give another name with --name", "the subscription %s reads the queue %s, not %s", wanted.Name, queue, wanted.Queue)
 }
 
-// subscribe gives a role its mailbox and subscription, or else the host's sessions the subscription that
-// they share.
+// subscribe creates or joins the subscription that the request asks for, either for the role or for
+// all sessions of the host. For a role, it also creates the mailbox.
 func (plan *Plan) subscribe(ctx context.Context, o *Outcome) error {
 	r, db := plan.Request, plan.deps.Database
 	if r.Remove || r.NoSubscribe {
@@ -130,7 +130,7 @@ func joinOrCreate(ctx context.Context, s *service.Service, sub Subscription) (*s
 	done, err := s.Subscribe(ctx, request)
 	switch {
 	case err == nil && done.Rules.Queue != sub.Queue:
-		if done.Bound { // it had no subscriber, so the plan could not see it
+		if done.Bound { // the subscription had no subscriber, so planning could not see it
 			err = s.Inbox.Unsubscribe(ctx, sub.Name, sub.Subscriber)
 		}
 		return nil, cmp.Or(err, nameTaken(sub, done.Rules.Queue))
@@ -144,9 +144,10 @@ func joinOrCreate(ctx context.Context, s *service.Service, sub Subscription) (*s
 	return &done, nil
 }
 
-// inheritHostMail lets the hook's role also read the mail to the host's name. Sessions had that name with the
-// plugin, and nobody would read such mail now (SETUP-10). Both share one position, because the plugin may
-// deliver again later. inherits is false if there is neither the plugin nor such a mailbox.
+// inheritHostMail subscribes the hook's role to the mailbox of the host's name, such as codex. With
+// the plugin, sessions received mail under that name, and nobody would read it once the hook
+// replaces the plugin (SETUP-10). The role and the host's name share one position, because the
+// plugin may deliver again later. inherits is false if neither the plugin nor that mailbox exists.
 func inheritHostMail(ctx context.Context, in *app.Inbox, p *HostPlan) (inherits bool, err error) {
 	mailbox, err := inbox.Mailbox(p.Host.Name)
 	if err != nil || p.Role == p.Host.Name || p.Role == "" {

@@ -25,14 +25,14 @@ import (
 // Deps is what Run needs from the program around it.
 type Deps struct {
 	setup.Deps
-	// Now returns the database's time. It is zero if that is a server that cannot be reached.
+	// Now returns the database's time, or the zero time if its server cannot be reached.
 	Now func() time.Time
 	// Place returns where hosts look for their files.
 	Place func() (settings.Place, error)
-	// Sandboxed returns an error that names the sandbox, if that is why the database failed. Otherwise it
-	// returns its argument.
+	// Sandboxed explains a database error. If a sandbox has caused the error, it returns a new
+	// error that says so. Otherwise it returns its argument.
 	Sandboxed func(error) error
-	// RemedyForDamage returns what helps against a line of [app.Inbox.Check].
+	// RemedyForDamage returns the remedy for one problem that [app.Inbox.Check] has reported.
 	RemedyForDamage func(line string) string
 }
 
@@ -61,8 +61,8 @@ type Finding struct {
 	settings.Finding
 }
 
-// Run makes all checks. What is wrong with the setup becomes a finding; an error means that the call is wrong,
-// or that the checks could not be made.
+// Run makes all checks. Problems with the setup are returned as findings. An error means that the
+// options are invalid, or that the checks could not be made.
 func Run(ctx context.Context, deps Deps, options Options) (Result, error) {
 	hosts := settings.All()
 	if options.Host != "" {

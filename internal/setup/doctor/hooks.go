@@ -15,9 +15,9 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// CheckHooks checks the hooks of the hosts that a request concerns, for init --check (SETUP-6). Without a
-// named host, those are the hosts that are set up, or else all that are installed. The request's switches say
-// what must be on or off.
+// CheckHooks checks the hooks of hosts, for init --check (SETUP-6). If the request names no host,
+// it checks the hosts that are set up, or all installed hosts if none is. The request's Wake and
+// Instructions say whether those features must be on or off.
 func CheckHooks(ctx context.Context, deps setup.Deps, r setup.Request) (reports []settings.Report, err error) {
 	var hosts []settings.Settings
 	if r.Host == "" {
@@ -53,7 +53,7 @@ func checkHooksOf(ctx context.Context, deps setup.Deps, r setup.Request, h setti
 		report.Add(h.StillWakes(r.Place)...)
 	}
 
-	switch { // only the flag makes it a fault to have instructions, or to lack them
+	switch { // having or lacking instructions is a fault only if --instructions says otherwise
 	case r.Instructions == settings.On:
 		report.Add(checkInstructions(deps, h, r.Place, report, settings.Bad)...)
 	case r.Instructions == settings.Off && h.HasInstructions(r.Place):
@@ -122,8 +122,8 @@ func subscriptionsOf(db setup.Contents, who string) (names []string) {
 	return names
 }
 
-// subscribeLine returns a command that gives a subscriber a subscription: an existing one with its rules, or
-// a new one.
+// subscribeLine returns a command line that subscribes who to an existing subscription, without
+// changing its rules. If there are only mailboxes, the command creates a new subscription.
 func subscribeLine(db setup.Contents, who string, flags []string) string {
 	for _, b := range db.Bindings {
 		if inbox.MailboxOwner(b.Queue) == "" { // a mailbox has the messages of another agent
@@ -133,8 +133,9 @@ func subscribeLine(db setup.Contents, who string, flags []string) string {
 	return shell.Call(flags, "subscribe", db.ExampleQueue, "--as", who, "--queue", db.ExampleQueue)
 }
 
-// strandedMail reports unread mail to the host's name, which sessions have with the plugin, if the hook pulls
-// for another name (SETUP-10).
+// strandedMail reports unread mail that is addressed to the host's name, if the hook pulls for
+// another name and so never reads it. Such mail exists because sessions use the host's name while
+// the plugin delivers their mail (SETUP-10).
 func strandedMail(db setup.Contents, hook settings.Report) []settings.Finding {
 	mailbox, _ := inbox.Mailbox(hook.Host) // the name of a host is valid
 	i := slices.IndexFunc(db.Bindings, func(b app.BindingStatus) bool { return b.Subscription == mailbox && b.Unread > 0 })
@@ -149,7 +150,9 @@ func strandedMail(db setup.Contents, hook settings.Report) []settings.Finding {
 	}}
 }
 
-// otherRoles names up to five other agents, for which the hook of who pulls in sessions with their names.
+// otherRoles returns a finding that lists up to five agents with a mailbox, other than who and
+// person. The hook pulls for one of them instead of who if a session starts with that agent's name
+// in [host.NameVariable].
 func otherRoles(db setup.Contents, who, person string) []settings.Finding {
 	var others []string
 	for _, b := range db.Bindings {
@@ -167,7 +170,8 @@ func otherRoles(db setup.Contents, who, person string) []settings.Finding {
 	return []settings.Finding{{State: settings.Good, What: what}}
 }
 
-// adviseInit gives the report about a host without a hook its remedy: a call of init that works as it is.
+// adviseInit sets the remedy in a report that has found no hook. The remedy is an init command that
+// the user can run unchanged.
 func adviseInit(ctx context.Context, deps setup.Deps, h settings.Settings, place settings.Place, role string, report *settings.Report) {
 	if report.Absent() {
 		report.Findings[0].Remedy = "run " + initLine(ctx, deps, h, place, role)
@@ -190,8 +194,10 @@ func initLine(ctx context.Context, deps setup.Deps, h settings.Settings, place s
 	return h.InitLine(place, role, flags)
 }
 
-// firstInitLine returns a call of init for a user without any hook. That is a plain init, unless the database
-// has a role with a mailbox. A subscriber without one may be a worker, whose items a hook would take (SETUP-6.9).
+// firstInitLine returns the init command to suggest to a user who has no hook at all. If the
+// database has a role with a mailbox, the command names that role; otherwise it is a plain init. A
+// subscriber without a mailbox is never suggested, because it may be a worker, whose items a hook
+// would take (SETUP-6.9).
 func firstInitLine(ctx context.Context, deps setup.Deps, place settings.Place) string {
 	flags := deps.Database.GlobalFlags()
 	db, _ := deps.ReadDatabase(ctx, flags) // init will say what is wrong with it
@@ -221,7 +227,8 @@ func hasMailbox(db setup.Contents, who string) bool {
 	return slices.ContainsFunc(subscriptionsOf(db, who), func(name string) bool { return inbox.MailboxOwner(name) == who })
 }
 
-// mayBeOfRole reports whether a binding is neither a session's nor a mailbox.
+// mayBeOfRole reports whether a binding may belong to a role: its subscriber is not named like a
+// session or a host, and its queue is not a mailbox.
 func mayBeOfRole(b app.BindingStatus) bool {
 	isSession := strings.Contains(b.Subscriber, ".") || slices.Contains(host.Names(), b.Subscriber)
 	return inbox.MailboxOwner(b.Queue) == "" && !isSession

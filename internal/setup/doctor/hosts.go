@@ -82,7 +82,8 @@ func (d *diagnosis) checkHost(ctx context.Context, h settings.Settings, place se
 	return true
 }
 
-// checkPermissions reports what would stop the answer of a host's agent (SES-3).
+// checkPermissions reports the settings that would keep a host's agents from answering their mail
+// (SES-3).
 func (d *diagnosis) checkPermissions(h settings.Settings, place settings.Place, hook settings.Report) {
 	in, _ := setup.AgentInbox(d.deps.DatabaseAt(hook.Flags), place, hook.Binary)
 	obstacles := h.Obstacles(place, in, hook.Role())

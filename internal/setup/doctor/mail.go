@@ -27,9 +27,9 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 	if err != nil {
 		return err
 	}
-	var deserted []string // such as those of branches that were merged
+	var deserted []string // subscriptions without subscribers, as for merged branches
 	for _, sub := range all.Subscriptions {
-		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions look after it
+		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions manage these
 			continue
 		}
 		if len(sub.Subscribers) == 0 {
@@ -37,7 +37,7 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 		}
 		for _, lag := range sub.Subscribers {
 			d.checkBacklog(sub, lag, limits(sub.Queue).MaxItems)
-			if sub.Share == inbox.One { // the same for all of them
+			if sub.Share == inbox.One { // the subscribers share one backlog
 				break
 			}
 		}
@@ -115,7 +115,7 @@ func (d *diagnosis) addStatusFinding(n service.Finding) {
 
 // backlogRemedy returns the remedy for a subscriber that leaves its items unread.
 func (d *diagnosis) backlogRemedy(sub app.SubscriptionStatus, subscriber string) string {
-	if inbox.MailboxOwner(sub.Queue) == subscriber { // without it, messages would be lost
+	if inbox.MailboxOwner(sub.Queue) == subscriber { // unsubscribing would lose messages
 		return "let it pull; to look at them, run " + d.commandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
 	}
 	return "let it pull, or run " + d.commandLine("unsubscribe", sub.Subscription, "--as", subscriber)
@@ -129,7 +129,8 @@ func (d *diagnosis) checkBacklog(sub app.SubscriptionStatus, lag app.Lag, most i
 	}
 }
 
-// checkRecipeVersion reports a subscription that has the unchanged recipe of an earlier release (REC-6).
+// checkRecipeVersion reports a subscription whose rules are still those of a recipe from an earlier
+// release, and were not edited by the user (REC-6).
 func (d *diagnosis) checkRecipeVersion(sub app.SubscriptionStatus) {
 	if renewed, name := recipes.Renew(sub.Rules); renewed != sub.Rules && len(sub.Subscribers) > 0 {
 		d.add("recipes", settings.Note, sub.Subscription+" has the recipe "+name+" of an earlier release",

@@ -17,8 +17,9 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// checkSessions reports which sessions wait for mail, and how often each was woken today
-// (WAKE-6). It leaves out those that have ended, and those whose fault was reported.
+// checkSessions reports which sessions wait for mail, and how often each was woken today (WAKE-6).
+// A session that is not waiting is left out if it was not woken today, has ended, or was already
+// reported as one that mail cannot wake.
 func (d *diagnosis) checkSessions() {
 	found, err := d.deps.Database.Sessions().Records.Waiters()
 	if err != nil {
@@ -58,14 +59,15 @@ func (d *diagnosis) checkPoller() {
 	}
 }
 
-// checkNotifications tries the notification command (NOTIFY-5).
+// checkNotifications checks the notify settings, and runs the notification command with a test
+// message (NOTIFY-5).
 func (d *diagnosis) checkNotifications(ctx context.Context) {
 	const about, guide = "notify", `see "Get notified" in tundish docs how-to-web`
 	given, _, configErr := d.deps.Database.Configuration()
 	wanted, err := d.deps.Database.NotifySettings()
 	sessions := d.deps.Database.Sessions()
 	switch {
-	case configErr != nil: // which was reported
+	case configErr != nil: // checkInbox has reported it
 	case err != nil:
 		d.bad(about, err.Error(), "")
 	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, wanted.Command):

@@ -26,7 +26,7 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 	path := d.path
 	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
 		remedy := "the first message makes it: " + d.commandLine("publish", "ci", `"hello"`)
-		if address.Is(path) { // tables of another role would lock the owner out
+		if address.Is(path) { // if another role created the tables, the owner could not use them
 			remedy = "look at the name of the schema; if it is right, its owner must publish once: " + address.FirstPublish(path)
 		}
 		d.bad("database", "there is no database at "+address.Label(path)+" yet", remedy)
@@ -51,7 +51,7 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 		return true // it has no files here
 	}
 	const much = 64 << 20
-	store.TrimLog() // only a reader keeps it long, or maintenance that has just begun
+	store.TrimLog() // the log stays large only if it has a reader, or maintenance has just begun
 	if log, err := os.Stat(path + "-wal"); err == nil && log.Size() > much && !d.noteMaintenance(store) {
 		d.bad("database", fmt.Sprintf("the log of the database has %d MiB, because a program keeps reading from it", log.Size()>>20), "end that process, then run "+d.commandLine("vacuum"))
 	}
@@ -118,8 +118,9 @@ func (d *diagnosis) addStoreWarnings(warnings []trouble.Warning) {
 // checkWriteLock checks whether the write lock is free. It writes nothing.
 func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 	const lockWait = 2 * time.Second
-	// In a sandbox SQLite opens the file for reading, and grants the lock all the same. So this asks
-	// whether a failed write would be blamed on a sandbox: Sandboxed then returns another error.
+	// In a sandbox, SQLite opens the file read-only but still grants the write lock, so taking the
+	// lock would prove nothing. Instead, pass Sandboxed a made-up write error. If it returns a
+	// different error, it has detected a sandbox.
 	failedWrite := &domain.Error{Code: domain.ReadOnly}
 	if !address.Is(d.path) && !errors.Is(d.deps.Sandboxed(failedWrite), failedWrite) {
 		d.addStoreError(failedWrite)

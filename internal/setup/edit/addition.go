@@ -8,8 +8,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Addition is an element of a list, or a whole table, that is added at a key in JSON or TOML. Adding it
-// records what was there before. With that, it can be removed after other edits, and leaves no trace.
+// Addition is a list element or a whole table to be added at a key of a JSON or TOML text. Adding
+// it records in the Addition what was at the key before. It can therefore be removed without a
+// trace, even after other edits of the text.
 type Addition struct {
 	Key     []string       `json:"key,omitempty"`
 	Element string         `json:"element,omitempty"`

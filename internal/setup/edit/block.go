@@ -44,8 +44,8 @@ func FindBlock(text []byte) (Block, error) {
 	return Block{Found: true, Edited: !bytes.HasPrefix(text[marks[0][2]:], []byte(sum)), Body: body, start: marks[0][0], end: marks[1][1]}, nil
 }
 
-// WholeBlock returns a block that covers the whole text. It is for a file of tundish from which the user
-// has deleted the markers.
+// WholeBlock returns a Block that covers all of text. Use it for a file that belongs to tundish
+// alone, if the user has deleted its markers.
 func WholeBlock(text []byte) Block { return Block{Found: true, Edited: true, end: len(text)} }
 
 // Set returns text with a new body in the block. If the block was not found, it appends one. text is nil if

@@ -43,8 +43,8 @@ func (d *JSON) indentUnit(text []byte) string {
 	return "  "
 }
 
-// isOneLine reports whether a container is written without line breaks. For an empty container, the root
-// decides.
+// isOneLine reports whether a container is written without line breaks. An empty container is taken
+// to have the same style as the root.
 func (d *JSON) isOneLine(c *Value) bool {
 	if items := Items(c); len(items) > 0 {
 		return !bytes.Contains(items[0].first.BeforeExtra, []byte{'\n'})
@@ -69,10 +69,10 @@ func (d *JSON) Insert(c *Value, name, value string) {
 	}
 	fresh, err := hujson.Parse([]byte(value))
 	if err != nil {
-		panic(err) // it is ours
+		panic(err) // callers pass only valid JSON
 	}
 	if len(items) > 0 && items[len(items)-1].Value.AfterExtra != nil {
-		fresh.AfterExtra = hujson.Extra{} // a comma after it too
+		fresh.AfterExtra = hujson.Extra{} // the last item has a trailing comma, so add one here too
 	}
 	switch is := c.Value.(type) {
 	case *hujson.Object:
@@ -109,7 +109,7 @@ func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (befor
 	}
 	var out bytes.Buffer
 	if err := json.Indent(&out, []byte(value), inner, step); err != nil {
-		panic(err) // it is ours
+		panic(err) // callers pass only valid JSON
 	}
 	return append(before, nl+inner...), strings.ReplaceAll(out.String(), "\n", nl)
 }
@@ -157,7 +157,8 @@ func (d *JSON) EnsureRoot() {
 	d.Root.UpdateOffsets()
 }
 
-// WithoutAddedRoot returns the text without the empty object that EnsureRoot added to base.
+// WithoutAddedRoot undoes EnsureRoot: it returns the text without the empty root object. base is
+// the text from before EnsureRoot added that object.
 func (d *JSON) WithoutAddedRoot(base []byte) []byte {
 	base = bytes.TrimPrefix(base, []byte(byteOrderMark))
 	between, is := bytes.CutPrefix(d.Root.BeforeExtra, base)
@@ -170,9 +171,9 @@ func (d *JSON) WithoutAddedRoot(base []byte) []byte {
 	return append(text, bytes.TrimPrefix(bytes.TrimSuffix(d.Root.AfterExtra, []byte{'\n'}), nl)...)
 }
 
-// Emptied reports whether the container c can be removed: it is empty, has no comment, and did not exist
-// before. was is the same container in the original text, or nil. If that was empty too, Emptied restores
-// the space inside c.
+// Emptied reports whether the container c can be removed: it is empty, has no comment, and did not
+// exist in the original text. was is the same container in the original text, or nil. If both are
+// empty, Emptied also restores the original white space between the brackets of c.
 func (d *JSON) Emptied(c, was *Value) bool {
 	inner, before := TrailingSpace(c), TrailingSpace(was)
 	if inner == nil || len(Items(c))+len(Items(was)) > 0 {

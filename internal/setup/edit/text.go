@@ -19,7 +19,7 @@ type PositionError struct {
 	Text   string
 }
 
-// Error begins with the place, as compilers do.
+// Error returns the message in the form that compilers use: path:line:column: text.
 func (e *PositionError) Error() string {
 	if e.Column == 0 {
 		return fmt.Sprintf("%s:%d: %s", e.Path, e.Line, e.Text)

@@ -19,7 +19,7 @@ func AllowedCommands() []string {
 type Inbox struct {
 	Binary string   `json:"-"`
 	Flags  []string `json:"flags,omitempty"`  // --db and --config of the hook
-	Folder string   `json:"folder,omitempty"` // to open in a sandbox; empty if there is none that may be opened
+	Folder string   `json:"folder,omitempty"` // the folder to make writable in a sandbox; empty if none is safe
 }
 
 // commandPrefixes returns the beginning of each command that --allow permits, as it appears in mail.
@@ -40,10 +40,10 @@ func (in Inbox) mcpServer(hostName string) map[string]any {
 type permissionRules struct {
 	shellVariables   []string // at least one of these is set in the agent's shell
 	sandboxVariables []string // at least one of these is set in a sandbox
-	sandboxSetting   string   // opens a folder in the sandbox; empty if init opens none
+	sandboxSetting   string   // the setting that makes a folder writable in the sandbox; may be empty
 
 	byHand    string // advice for a place in which init cannot add grants
-	userOnly  bool   // the host takes no such settings from a project
+	userOnly  bool   // the host ignores permissions in a project's files
 	files     func(Place) (settings, servers string)
 	grants    func(Place, Inbox) []grant
 	obstacles func(Place, Inbox) []Finding // a finding without a remedy is one that --allow fixes
@@ -59,7 +59,7 @@ func (s Settings) ManualAllowAdvice() string {
 	return cmp.Or(s.permissions.byHand, "the host's own permissions decide")
 }
 
-// Sandboxed reports whether --allow opens the database's folder in the host's sandbox.
+// Sandboxed reports whether --allow makes the database's folder writable in the host's sandbox.
 func (s Settings) Sandboxed() bool { return s.permissions.sandboxSetting != "" }
 
 // PlanAllow extends the changes of PlanInstall with the settings that let agents answer unattended (SES-2).
@@ -68,7 +68,8 @@ func (s Settings) PlanAllow(p Place, in Inbox, changes []*Change) ([]*Change, er
 	if err != nil {
 		return nil, err
 	}
-	last := len(changes) - 1 // the receipt is written first, so that no setting is ever without it
+	// Move the receipt to the front, so that it is written before the settings that it records.
+	last := len(changes) - 1
 	return slices.Concat(changes[last:], changes[:last]), nil
 }
 
@@ -96,8 +97,9 @@ func (s Settings) DescribeAllow(p Place, in Inbox) string {
 	return strings.Join(parts, ", ")
 }
 
-// Obstacles returns the settings that would stop an agent's answer in the project's folder (SES-3). They
-// are faults if the user has run --allow, and notes otherwise. who is the hook's role, or "".
+// Obstacles returns a finding for each setting that would keep an agent in the project's folder
+// from answering its mail (SES-3). Unless the user has run --allow, all of them are only notes. who
+// is the hook's role, or "".
 func (s Settings) Obstacles(p Place, in Inbox, who string) []Finding {
 	if s.permissions.obstacles == nil {
 		return nil

@@ -29,7 +29,7 @@ type Change struct {
 	KeptBackup  string   // the copy of the original file, which stays because the file was edited since
 
 	Notes    []string // what the user has to know or to do afterwards
-	IsRecord bool     // the file is tundish's own record, and not worth showing
+	IsRecord bool     // the file holds tundish's receipts, and need not be shown to the user
 
 	file           file
 	after          []byte
@@ -80,8 +80,8 @@ func Edit(path string, edit func(text []byte) ([]byte, error)) (*Change, error) 
 	return &Change{Path: path, file: f, after: after, mode: cmp.Or(f.mode, 0o600)}, err
 }
 
-// setText plans the new text of the file, or with nil its removal. A file that is mounted or has other
-// names is emptied instead (SETUP-4.5).
+// setText sets the planned text of the file. A nil text plans to remove the file, except that a
+// file that is mounted or has other hard links is emptied instead (SETUP-4.5).
 func (c *Change) setText(text []byte) {
 	if text == nil && c.file.isPinned() {
 		text = c.file.emptyText()
@@ -114,9 +114,10 @@ func (c *Change) Writable() error {
 	return nil
 }
 
-// Apply changes the file. It writes the copies first and replaces each file atomically, so that the file is
-// always either the old or the new one (SETUP-4). Only a file that is mounted or has other names is written
-// in place. Apply fails if somebody has changed the file since it was planned.
+// Apply changes the file. It writes any backup copies first, and then replaces the file atomically,
+// so that it always has either the old or the new text (SETUP-4). Only a file that is mounted or
+// has other hard links is written in place. Apply fails if somebody has changed the file since the
+// change was planned.
 func (c *Change) Apply() error {
 	if c.IsEmpty() {
 		return nil

@@ -173,8 +173,8 @@ func whyUnusable(binary string) string {
 	return ""
 }
 
-// lossWithout says what the user loses without the hook at an event that delivers no mail. It returns "" for
-// the other events.
+// lossWithout describes what the user loses if the hook for the host's dialog event or end event is
+// missing. Those two hooks deliver no mail. For any other event it returns "".
 func lossWithout(h host.Host, event string) string {
 	switch event {
 	case h.Sessions.DialogEvent:
@@ -193,7 +193,8 @@ type timeLimit struct {
 	optional          bool // mail also arrives if the limit is missing or longer
 }
 
-// state judges a limit as the file has it.
+// state reports whether a time limit is acceptable. written is the limit's text in the host's file,
+// or "" if the hook has no limit.
 func (l timeLimit) state(written string) State {
 	n, err := strconv.Atoi(written)
 	tooLong := err == nil && n > l.longest

@@ -68,8 +68,9 @@ func (r *Report) checkWakeFiles(s Settings, p Place, required bool, repair strin
 	r.Add(good("mail wakes idle sessions, by " + strings.Join(there, " and ")))
 }
 
-// StillWakes returns a finding if anything wakes sessions in the project's folder: the plugin, the user's
-// hooks or the project's. It is the check for a user who wants no wake-ups (WAKE-1).
+// StillWakes returns a finding if the plugin, the user's hooks or the project's hooks wake sessions
+// in the project's folder. Callers use it to verify that waking is really off when the user has
+// asked for that (WAKE-1).
 func (s Settings) StillWakes(p Place) []Finding {
 	if plugin, ok := s.Plugin(p); ok && s.ServedSubscriber(p) == "" {
 		return []Finding{bad("the plugin "+plugin.ID+" wakes idle sessions until a hook of init runs in its place", "to remove it, run "+plugin.Remove)}

@@ -19,7 +19,8 @@ func claudePermissions() permissionRules {
 }
 
 // claudeAllowFiles returns the files for permissions and for MCP servers. In a project, the
-// permissions go into the local settings, so that a commit widens nobody else's.
+// permissions go into settings.local.json, which is not committed, so that they do not reach the
+// user's colleagues.
 func claudeAllowFiles(p Place) (settings, servers string) {
 	if p.Project {
 		return claudeFiles(p)[2], filepath.Join(p.Folder, ".mcp.json")
@@ -27,8 +28,9 @@ func claudeAllowFiles(p Place) (settings, servers string) {
 	return claudeFiles(p)[0], filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ""), ".claude.json")
 }
 
-// claudeGrants permits the commands, and opens the database's folder in the sandbox. If no folder may be
-// opened, the commands fail there. So it then adds the MCP server, which runs outside the sandbox.
+// claudeGrants returns the settings that permit tundish's commands and make the database's folder
+// writable in the sandbox. If no folder can be made writable, the commands fail in the sandbox. In
+// that case it adds the MCP server instead, which runs outside the sandbox.
 func claudeGrants(p Place, in Inbox) (grants []grant) {
 	allow := func(before string, names []string, after string) {
 		for _, name := range names {

@@ -46,7 +46,8 @@ func codexManualSteps(p Place) []string {
 	return steps
 }
 
-// codexEndLimit is the most seconds that Codex gives a hook at EndEvent. It warns of a longer limit.
+// codexEndLimit is the longest time limit, in seconds, that Codex allows for a hook at EndEvent.
+// Codex prints a warning if the file has a longer one.
 const codexEndLimit = 3
 
 func codexHome(p Place) string { return p.folder("CODEX_HOME", ".codex") }
@@ -96,7 +97,8 @@ func readCodexConfig(path string) (config codexConfig, err error) {
 	}
 	text := domain.TrimBOM(f.text)
 	if err = toml.Unmarshal(text, &config); err != nil {
-		// A value of another type may be right for a newer Codex.
+		// Only invalid syntax counts as broken. A value of an unexpected type may be valid for a
+		// newer Codex.
 		if syntax := toml.Unmarshal(text, new(map[string]any)); syntax != nil {
 			return config, &brokenConfigError{path, syntax}
 		}
@@ -114,7 +116,8 @@ func codexPluginID(p Place) string {
 	return ""
 }
 
-// codexInstructionPaths puts AGENTS.md first, unless an AGENTS.override.md with some text hides it.
+// codexInstructionPaths returns the paths of AGENTS.md and AGENTS.override.md, with the file that
+// Codex reads first. That is AGENTS.override.md only if it contains some text.
 func codexInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(codexHome(p), "AGENTS.md"), filepath.Join(codexHome(p), "AGENTS.override.md")}
 	if f, _ := readFile(files[1]); len(bytes.TrimSpace(f.text)) > 0 {

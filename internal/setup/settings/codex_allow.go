@@ -21,13 +21,15 @@ func codexSettings(p Place) string {
 	return filepath.Join(filepath.Dir(codex().Path(p)), "config.toml")
 }
 
-// codexGrants opens the database's folder, and adds the MCP server for use in a read-only sandbox. It adds
-// no rule for the commands: a rule would run them outside the sandbox, and would not match in a pipeline.
+// codexGrants returns the settings that make the database's folder writable in the sandbox, and
+// that add the MCP server for use in a read-only sandbox. It adds no rule for the commands: a rule
+// would run them outside the sandbox, and would not match in a pipeline.
 func codexGrants(p Place, in Inbox) (grants []grant) {
 	var roots []string
 	if in.Folder != "" {
 		roots = []string{in.Folder}
-		// A project's list hides the user's, so a new one begins as a copy.
+		// A project's writable_roots replaces the user's, so a new list for a project starts with
+		// the user's entries.
 		user, _ := readCodexConfig(filepath.Join(codexHome(p), "config.toml"))
 		project, _ := readCodexConfig(codexSettings(p))
 		for _, root := range user.Sandbox.Roots {

@@ -16,8 +16,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// checkCodexTrust checks whether Codex would run the hooks. It skips hooks that the user does
-// not trust in their current form (SETUP-6).
+// checkCodexTrust checks whether Codex would run the hooks. Codex skips any hook that the user has
+// not trusted in its current form (SETUP-6).
 func checkCodexTrust(p Place, path string, found []hook) []Finding {
 	file := filepath.Join(codexHome(p), "config.toml")
 	config, err := readCodexConfig(file)
@@ -33,7 +33,7 @@ func checkCodexTrust(p Place, path string, found []hook) []Finding {
 	wrong := codexSkippedHooks(path, config, found)
 	if len(wrong) == 0 {
 		wrong = []Finding{good("Codex trusts the hooks as they are, says " + file)}
-	} else if len(wrong) > 1 { // the remedy for the others covers the note
+	} else if len(wrong) > 1 { // drop the notes, since the other findings have the same remedy
 		wrong = slices.DeleteFunc(wrong, func(f Finding) bool { return f.State == Note })
 	}
 	return append(checkCodexProjectTrust(p, config, file), wrong...)
@@ -107,7 +107,7 @@ func codexHash(h hook) string {
 	if message := edit.Member(h.handler, "statusMessage"); message != nil {
 		handler["statusMessage"] = edit.Scalar(message)
 	}
-	silent := strings.HasSuffix(h.event, "Stop") || h.event == host.EndEvent // takes no context, so no limit of it
+	silent := strings.HasSuffix(h.event, "Stop") || h.event == host.EndEvent // these events take no additional context
 	if n, err := strconv.ParseInt(edit.Raw(edit.Member(h.handler, "additionalContextLimit")), 10, 64); err == nil && !silent {
 		handler["additionalContextLimit"] = n
 	}
@@ -135,7 +135,7 @@ func codexTimeout(h hook) int64 {
 // the plugin's files, which this does not compute.
 func checkCodexPluginTrust(p Place, id string) []Finding {
 	file := filepath.Join(codexHome(p), "config.toml")
-	config, _ := readCodexConfig(file) // it was read
+	config, _ := readCodexConfig(file) // codexPluginID has read it without a syntax error
 	if on := config.Features.Hooks; on != nil && !*on {
 		return []Finding{codexHooksOff(file)}
 	}

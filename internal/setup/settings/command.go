@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Command returns the command of the hook that pulls: tundish at an absolute path, for a subscriber. Without
-// a subscriber, each session gets a name of its own (SES-4). Flags such as --db may follow.
+// Command returns the command line of the hook that pulls mail for subscriber. binary is the
+// absolute path of tundish. If subscriber is empty, each session gets a name of its own (SES-4).
+// flags, such as --db, are appended.
 func (s Settings) Command(binary, subscriber string, flags ...string) []string {
 	return hookCommands{host: s.Name, pullArgs: s.pullArgs}.pull(binary, subscriber, flags)
 }
@@ -72,8 +73,9 @@ func recipeFlags(words []string) (flags []string) {
 // Subscriber returns the subscriber in a hook's command, or "".
 func Subscriber(words []string) string { return flagValue(words, "as") }
 
-// InitLine returns a call of init for the host that can be pasted. role may be empty. flags such as --db
-// come before the word init, and more comes last.
+// InitLine returns an init command for the host that the user can paste into a shell. role may be
+// empty. The global flags in flags, such as --db, go before the word init, and the arguments in
+// more go at the end.
 func (s Settings) InitLine(p Place, role string, flags []string, more ...string) string {
 	return initLine(s.Name, p, role, flags, more...)
 }
@@ -89,8 +91,9 @@ func initLine(hostName string, p Place, role string, flags []string, more ...str
 	return shell.Call(flags, append(words, more...)...)
 }
 
-// repairRemedy returns the remedy that rewrites a hook for the subscriber who, or for the hook's own
-// subscriber if who is empty. It keeps the database and the subscriptions.
+// repairRemedy returns a remedy that tells the user which init command rewrites the hook whose
+// command is words. The new hook is for the subscriber who, or for the hook's own subscriber if who
+// is empty; a hook with --auto stays one. The command keeps the database and the subscriptions.
 func repairRemedy(hostName string, p Place, words []string, who string) string {
 	if namesSessions(words) {
 		return "run " + initLine(hostName, p, "", globalFlags(words))

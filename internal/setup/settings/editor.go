@@ -30,15 +30,15 @@ type editor interface {
 	// unset returns the text without the hooks of tundish, or nil if nothing else was in the file. base is
 	// the text before init first changed it, or nil if that is unknown.
 	unset(text, base []byte) ([]byte, error)
-	// loses reports whether a change by set or unset drops something that somebody has written by hand into
-	// the entries of tundish.
+	// loses reports whether changing the text from before to after would discard edits that
+	// somebody has made by hand in tundish's entries.
 	loses(before, after []byte) bool
 }
 
 // hook is one hook of tundish, as an editor has found it in a file.
 type hook struct {
 	event   string
-	words   []string // the command, without its guard; nil for a mere setting
+	words   []string // the command without its guard (see pullGuard); nil if the entry is only a setting
 	line    int
 	timeout string // as the file has it; empty if it has none
 
@@ -56,7 +56,8 @@ type hook struct {
 	commandValue *edit.Value // the member of handler that has the command
 }
 
-// editorAt returns the file's editor, which then spells paths in the home folder of a place with $HOME.
+// editorAt returns the file's editor for a place. An editor of JSON hooks is told the place's home
+// folder, so that it can write paths below it with $HOME.
 func (m managedFile) editorAt(p Place) editor {
 	if e, ok := m.editor.(jsonHooks); ok {
 		e.home = strings.TrimRight(p.Home, "/")
@@ -119,8 +120,9 @@ func (installed hook) args() []string {
 	return installed.words[slices.IndexFunc(installed.words, isProgram)+1:]
 }
 
-// program returns the program that the hook would run now. That is the one on the PATH if the hook's own is
-// gone and its line has the fallback.
+// program returns the path of the program that the hook would run now. That is normally the program
+// in its command. If that one cannot be run and the command includes pathFallback, it is the
+// tundish on the PATH.
 func (installed hook) program() string {
 	binary := binaryOf(installed.words)
 	if strings.Contains(installed.command, pathFallback) && whyUnusable(binary) != "" {

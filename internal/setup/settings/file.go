@@ -61,8 +61,9 @@ func resolve(path string) (string, error) {
 	if err != nil || target == path {
 		return target, err
 	}
-	// If the link is in a linked folder, as with dotfile managers, the system applies its ".." to the
-	// real folder, and arrives elsewhere.
+	// A relative link may contain "..", and may itself lie in a linked folder, as with dotfile
+	// managers. The system then resolves ".." from the real folder, and reaches another file than
+	// Resolve has computed. In that case, use the system's result.
 	reached, err := filepath.EvalSymlinks(path)
 	if assumed, _ := filepath.EvalSymlinks(target); err == nil && assumed != reached {
 		return reached, nil
@@ -82,7 +83,7 @@ func (f file) checkUnchanged() error {
 	return nil
 }
 
-// isSame reports whether two paths lead to one file, through links or mounts.
+// isSame reports whether f and other are the same file, possibly reached through links or mounts.
 func (f file) isSame(other file) bool {
 	return f.target == other.target || f.exists && other.exists && os.SameFile(f.info, other.info)
 }

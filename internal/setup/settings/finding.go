@@ -5,8 +5,8 @@ import "slices"
 // State is the state of something that was checked.
 type State string
 
-// The states. Unknown is for what cannot be found out from here. A Note is good to know, but holds no mail
-// back.
+// The values of State. Unknown means that the check cannot be decided from here. Note marks
+// something that is good to know, but does not keep mail from arriving.
 const (
 	Good    State = "ok"
 	Note    State = "note"
@@ -32,7 +32,7 @@ func unknown(what, remedy string) Finding { return Finding{Unknown, what, remedy
 type Report struct {
 	Host       string    `json:"host"`
 	File       string    `json:"file"`
-	Proven     bool      `json:"proven"` // the host was seen to take the hook
+	Proven     bool      `json:"proven"` // hooks have been seen to run in this kind of host
 	InPlace    bool      `json:"in_place"`
 	Delivers   bool      `json:"delivers"` // in place, and nothing is wrong
 	Subscriber string    `json:"subscriber,omitempty"`
@@ -61,5 +61,6 @@ func (r *Report) Add(findings ...Finding) {
 // Role returns the name in the hook's command. It is empty for --auto and for the plugin.
 func (r *Report) Role() string { return r.role }
 
-// Absent reports whether the host's file could be read and has no hook of tundish.
+// Absent reports whether the host's file could be read and has no hook of tundish. It is false if
+// the report describes the plugin instead.
 func (r *Report) Absent() bool { return r.absent }

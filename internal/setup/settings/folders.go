@@ -7,8 +7,9 @@ import (
 	"path/filepath"
 )
 
-// A host's folder that init has created gets a marker. An empty folder does not show who made it, and one of
-// the user's must stay, since a variable or a mount may name it.
+// When init creates a host's folder, it puts a marker file into it, so that --remove knows that it
+// may delete the folder. A folder that the user made must stay even if it is empty, because an
+// environment variable or a mount may refer to it.
 const (
 	markerName = ".made-by-tundish"
 	markerText = "tundish init created this folder. tundish init --remove deletes it if nothing else is in it.\n"
@@ -27,9 +28,10 @@ func (s Settings) Folders(p Place) Folders {
 	return Folders{place: p, hostFolder: s.userFolder(p), wasMissing: errors.Is(err, fs.ErrNotExist)}
 }
 
-// Tidy removes the folders that the applied changes have emptied, and marks a host's folder that they have
-// created (SETUP-5.6). disconnected says that the changes were those of --remove. Tidy ignores errors,
-// because a folder that stays does no harm.
+// Tidy removes the folders that the applied changes have emptied. If the changes have created the
+// host's folder, it puts the marker file there (SETUP-5.6). disconnected is true for --remove,
+// which also deletes a marked folder that holds nothing else. Tidy ignores errors, because a folder
+// that stays does no harm.
 func (f Folders) Tidy(applied []*Change, disconnected bool) {
 	for _, c := range applied {
 		switch {

@@ -31,7 +31,8 @@ func gaff() Settings {
 	}
 }
 
-// gaffCommands limits a pull to less than the handler's max_bytes, in which gaff's own heading must fit too.
+// gaffCommands returns the builder of gaff's hook commands. It limits a pull to less than the
+// handler's max_bytes, because the heading that gaff adds counts toward max_bytes too.
 func gaffCommands() hookCommands {
 	return hookCommands{host: "gaff", pullArgs: []string{"--max-bytes", "2900"}}
 }
@@ -67,8 +68,9 @@ func checkGaffConsent(p Place, path string, found []hook) []Finding {
 	return append(findings, checkGaffRegistered(p))
 }
 
-// checkGaffStopHandler reports a handler that has stop among other events. gaff counts tool calls and
-// prompts for each handler, and the other events use that count up before stop.
+// checkGaffStopHandler reports a handler that is registered both for stop and for other events.
+// gaff runs a handler only if it has counted new tool calls or prompts since that handler last ran.
+// The other events use up that count, so gaff would skip the handler at stop.
 func checkGaffStopHandler(p Place, path string, found []hook) []Finding {
 	for _, stop := range found {
 		for _, installed := range found {

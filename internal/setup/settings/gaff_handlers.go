@@ -31,8 +31,9 @@ func (gaffHandlers) set(text []byte, options Options) ([]byte, error) {
 	return after, nil
 }
 
-// handlersComplete reports whether the handlers are as init leaves them: all run words, each event has
-// exactly one, and the one for stop has no other event.
+// handlersComplete reports whether the handlers are as init leaves them. All of them must run the
+// command words and receive the agent's name, each event must have exactly one handler, and the
+// handler for stop must have no other event.
 func handlersComplete(found []handler, words []string) bool {
 	var events []string
 	for _, h := range found {

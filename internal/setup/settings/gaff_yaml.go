@@ -44,7 +44,7 @@ type handler struct {
 	getsName      bool     // gaff gives it the variable NameVariable
 }
 
-// mixesStop reports whether the handler is at stop and at other events too.
+// mixesStop reports whether the handler is registered both for stop and for other events.
 func (h handler) mixesStop() bool { return len(h.events) > 1 && slices.Contains(h.events, gaffStop) }
 
 func (d handlersText) ourHandlers() []handler {
@@ -94,8 +94,8 @@ func (gaffHandlers) find(text []byte) ([]hook, error) {
 	return found, nil
 }
 
-// gaffPassName makes gaff pass the agent's name to a handler. gaff passes on no variable of the user unless
-// it is listed there.
+// gaffPassName is the line of a handler that makes gaff pass on the variable with the agent's name.
+// gaff passes on only those of the user's variables that env_passthrough lists.
 const gaffPassName = "env_passthrough: [" + host.NameVariable + "]"
 
 // gaffHandlerLines returns the members of a new handler, one for each line.
@@ -111,7 +111,8 @@ func gaffHandlerLines(name string, events, words []string) []string {
 	}
 }
 
-// nameSuffix tells the names of the two handlers apart.
+// nameSuffix returns "-stop" for the handler of the stop event and "" for the other handler, so
+// that their names differ.
 func nameSuffix(events []string) string {
 	if slices.Equal(events, []string{gaffStop}) {
 		return "-" + gaffStop
@@ -150,7 +151,8 @@ func (d handlersText) format(entry []string) string {
 	return indent + "- " + strings.Join(entry, nl+indent+"  ") + nl
 }
 
-// inBrackets reports whether the list of handlers is written in brackets. Without a list, the root decides.
+// inBrackets reports whether the list of handlers is written in YAML's flow style, with brackets.
+// If there is no list yet, it reports the style of the root mapping.
 func (d handlersText) inBrackets() bool {
 	if d.list != nil {
 		return edit.IsFlow(d.list)

@@ -6,19 +6,21 @@ import (
 	"strings"
 )
 
-// pullGuard returns how the command line of a hook that pulls begins (SETUP-1.7). Hosts
-// refuse the user's prompt if a hook exits with 2. A Go program does that before main if
-// the system has no memory or no threads left, and dash if it cannot start a process. The
-// trap turns every failure into 1.
+// pullGuard returns the guard of a hook that pulls: a short shell script that goes before the
+// hook's command and controls its exit code (SETUP-1.7). Hosts refuse the user's prompt if a hook
+// exits with 2. A Go program exits with 2 before main if the system has no memory or threads left,
+// and so does dash if it cannot start a process. The script's trap turns every failure into exit
+// code 1.
 //
-// A host may use any shell, such as fish. So the line starts sh, and exec leaves nothing
-// to do for the other shell. On Windows there is no guard.
+// A host may run the line in any shell, such as fish. So the line uses exec to replace that shell
+// with sh. On Windows there is no guard.
 func pullGuard() []string {
 	return shellScript(needsProgram + `trap "exit 1" EXIT; "$0" "$@" && trap - EXIT`)
 }
 
-// These begin a guard. They end a hook silently where tundish is not installed, as in a container that
-// shares the user's settings (SES-16). Where it is installed, they start no process and open no file.
+// Each guard's script begins with one of these tests. The test ends the hook silently if tundish is
+// not installed, as in a container that shares the user's settings (SES-16). If tundish is
+// installed, the test starts no process and opens no file.
 const (
 	needsProgram  = `[ -x "$0" ] || command -v "$0" >/dev/null || exit 0; `
 	needsFallback = `[ -x "$0" ] || command -v tundish >/dev/null || exit 0; `
@@ -62,10 +64,10 @@ func cutGuard(words []string) (rest []string, ok bool) {
 	return words, false
 }
 
-// wakeGuard returns how the command line of a hook begins that wakes an agent by its exit
-// code (WAKE-3). For the host, 2 means that there is mail. But a Go program also exits
-// with 2 if the system has no threads left. So tundish exits with 10, which the line
-// turns into 2, and it turns every failure into 1.
+// wakeGuard is like pullGuard, but for a hook that wakes an agent through its exit code (WAKE-3).
+// The host takes exit code 2 to mean that there is mail. But a Go program also exits with 2 if the
+// system has no threads left. So tundish signals mail with 10. The guard turns 10 into 2, and every
+// failure into 1.
 func wakeGuard() []string {
 	return shellScript(needsProgram + `trap "exit 1" EXIT; "$0" "$@"; case $? in 0) trap - EXIT;; 10) trap - EXIT; exit 2; esac`)
 }

@@ -13,8 +13,9 @@ import (
 //go:embed instructions.md
 var instructionsText string
 
-// Instructions returns the text in which a user tells agents how to treat mail (SES-19). A hook's output
-// cannot say this, because it does not come from the user. program begins the agent's commands.
+// Instructions returns the text in which a user tells agents how to treat mail (SES-19). A hook's
+// output cannot say this, because it does not come from the user. person is the user's name in
+// mail, and program is how agents must call tundish, including flags such as --db.
 func Instructions(person, program string) string {
 	return strings.NewReplacer("PERSON", person, "PROGRAM", program).Replace(instructionsText)
 }

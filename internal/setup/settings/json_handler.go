@@ -97,8 +97,8 @@ func (h jsonHooks) lineOf(handler, command *edit.Value) string {
 	return shell.Join(words...)
 }
 
-// misread reports whether a shell on Windows cannot run a hook as earlier releases wrote it. Git Bash drops
-// backslashes, and PowerShell treats a quoted path as a string.
+// misread reports whether a hook has a spelling from an earlier release that the host's shell on
+// Windows cannot run. Git Bash drops backslashes, and PowerShell treats a quoted path as a string.
 func (h jsonHooks) misread(installed hook) bool {
 	if h.direct {
 		return edit.Member(installed.handler, "args") == nil && strings.Contains(binaryOf(installed.words), `\`)

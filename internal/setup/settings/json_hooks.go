@@ -20,17 +20,18 @@ type jsonHooks struct {
 	groups         bool     // an event lists groups, each of which has its own array "hooks"
 	named          bool     // a hook has a name
 	typed          bool     // a hook has "type": "command"
-	needsEventFlag bool     // the command must say the event itself
+	needsEventFlag bool     // the command must name its event with --event
 	version        bool     // the file has "version": 1
-	milliseconds   bool     // the time limit is in these, not in seconds
+	milliseconds   bool     // time limits are in milliseconds, not seconds
 	rewake         bool     // a hook that wakes runs in the background, until wakeLimit
 	direct         bool     // a hook has command and args, which the host runs without a shell
 	commandKeys    []string // members that may hold the command, by default command; the first is written
 	timeoutKey     string   // member with the time limit, by default timeout
-	endLimit       int      // the time limit at the host's end event, if it allows less there
+	endLimit       int      // a shorter time limit for the host's end event; 0 for none
 }
 
-// withJSONHooks gives a host's file of hooks its editor, and the hooks a time limit of five seconds.
+// withJSONHooks returns s with e as the editor of its hook file, and with a recommended time limit
+// of five seconds for its hooks.
 func (s Settings) withJSONHooks(e jsonHooks) Settings {
 	e.host, e.wakeEvents = s.Host, s.wakeEvents
 	e.timeoutKey = cmp.Or(e.timeoutKey, "timeout")
@@ -134,8 +135,8 @@ func (h jsonHooks) pullEvents(auto bool) []string {
 	return events
 }
 
-// samePurpose reports whether the hook is at an event, and does the same as words: both pull, or both wake.
-// One such hook is enough.
+// samePurpose reports whether the hook is at the given event and has the same job as the command
+// words: both pull, or both wake. An event needs only one hook for each job.
 func (installed hook) samePurpose(event string, words []string) bool {
 	return installed.event == event && isWakeCommand(installed.words) == isWakeCommand(words)
 }

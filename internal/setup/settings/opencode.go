@@ -69,8 +69,9 @@ var opencodePluginText string
 //go:embed opencode_wake.js
 var opencodeWakeText string
 
-// opencodeInstructionPaths puts AGENTS.md first. If that does not exist, opencode reads Claude Code's file
-// instead. That file then comes first, because a new AGENTS.md would hide it.
+// opencodeInstructionPaths returns the paths of opencode's AGENTS.md and Claude Code's CLAUDE.md,
+// normally in that order. If only CLAUDE.md exists and opencode is allowed to fall back to it,
+// CLAUDE.md comes first, because creating AGENTS.md would stop opencode from reading it.
 func opencodeInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
 	_, ownErr := os.Stat(files[0])

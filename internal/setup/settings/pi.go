@@ -58,7 +58,7 @@ func piLimits(p Place) []string {
 // any, it returns AGENTS.md.
 func piInstructionPaths(p Place) (paths []string) {
 	folder := p.folder(piFolderVariable, piFolder)
-	var seen []fs.FileInfo // where names ignore case, two of them are one file
+	var seen []fs.FileInfo // if the file system ignores case, two names may be the same file
 	for _, name := range []string{"AGENTS.override.md", "AGENTS.md", "AGENTS.MD", "CLAUDE.md", "CLAUDE.MD"} {
 		path := filepath.Join(folder, name)
 		info, err := os.Stat(path)

@@ -26,7 +26,8 @@ func (p Place) ForProject() Place {
 	return p
 }
 
-// folder returns the folder that a variable names, or else the one at belowHome.
+// folder returns the value of an environment variable if that is an absolute path. Otherwise it
+// returns the path belowHome, joined to the home folder.
 func (p Place) folder(variable, belowHome string) string {
 	if folder := p.Getenv(variable); filepath.IsAbs(folder) {
 		return folder
@@ -38,8 +39,9 @@ func (p Place) folder(variable, belowHome string) string {
 type location struct {
 	project string // the project's file, below the project's folder; empty if there is none
 
-	// The user's file is at name, in the folder that variable names. If the variable is not set, that is
-	// folder, below the home folder.
+	// The user's file is at the path name, below the folder that the environment variable in
+	// variable names. If that variable is not set, the file is at folder/name below the home
+	// folder.
 	variable, folder, name string
 	inSubfolder            bool // the file is one level below the host's own folder
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Switch is the value of an option that stays as it is until the user changes it.
+// Switch is a request to turn a feature on, to turn it off, or to leave it unchanged.
 type Switch uint8
 
 // The values of a Switch.
@@ -27,8 +27,8 @@ type Options struct {
 	WakeFlags []string
 }
 
-// wakeFlags returns the flags for the hooks that wake sessions, in a file that has the hooks found. ok is
-// false if the file is to have no such hooks.
+// wakeFlags returns the flags for the hooks that wake sessions. found lists the hooks that the file
+// has now. ok is false if the file should have no hooks that wake.
 func (o Options) wakeFlags(found []hook) (flags []string, ok bool) {
 	if o.Wake != Unchanged {
 		return o.WakeFlags, o.Wake == On
@@ -49,7 +49,8 @@ func (s Settings) PlanInstall(p Place, options Options) ([]*Change, error) {
 	}
 	changes := []*Change{first}
 
-	// Without tundish's own script, which is the first file, a setting in the others is the user's.
+	// The first of wakeFiles is tundish's own script. If it is not installed, any setting in the
+	// other files was made by the user, and must stay.
 	if options.Wake == Off && len(s.wakeFiles) > 0 && s.hasEntries(s.wakeFiles[0], p) {
 		return s.planWakeFilesRemoval(p, changes)
 	}
@@ -142,8 +143,8 @@ func (s Settings) planWakeFilesRemoval(p Place, changes []*Change) ([]*Change, e
 	return changes, nil
 }
 
-// planFileRemoval plans the removal from one file. It extends earlier, a planned change of the same file,
-// unless that is nil.
+// planFileRemoval plans how to remove tundish's entries from one file. If a change of that file is
+// already planned, pass it as earlier, and it is extended. Otherwise pass nil.
 func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Change, error) {
 	f, found, err := s.read(m, p)
 	if err != nil {
@@ -189,8 +190,9 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 	return c, c.planEditedCopy(editor)
 }
 
-// withoutHooks returns a text without the hooks found in it. That is the original, byte for byte, if
-// installing the same hooks in the original gives the text.
+// withoutHooks returns text without the hooks in found. original is the backup from before init. If
+// installing the same hooks into the backup reproduces text, nothing else has changed, and it
+// returns the backup byte for byte.
 func withoutHooks(e editor, text []byte, found []hook, original file) ([]byte, error) {
 	installed := Options{Command: withoutEvent(pullHooks(found)[0].words)}
 	if flags, ok := installed.wakeFlags(found); ok {

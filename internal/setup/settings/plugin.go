@@ -12,8 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// pluginSupport describes how a host loads the plugin of tundish. The plugin brings the hooks that init
-// --wake writes, and leaves the mail to any hook that init has installed (SETUP-10).
+// pluginSupport describes how a host loads the plugin of tundish. The plugin contains the same
+// hooks that init --wake writes. If a hook that init has installed also runs, that hook delivers
+// the mail and the plugin does not (SETUP-10).
 type pluginSupport struct {
 	enabledID         func(Place) string                 // returns an ID such as tundish@tundish, or "" without the plugin
 	checkHooksEnabled func(p Place, id string) []Finding // checks whether the host runs the plugin's hooks
@@ -36,7 +37,8 @@ func (s Settings) Plugin(p Place) (plugin Plugin, ok bool) {
 	return Plugin{id, s.plugin.removeCommand + " " + id}, id != ""
 }
 
-// checkPlugin checks a plugin that delivers the mail, because no hook of init does.
+// checkPlugin checks the plugin of a host in which no hook from init runs, so that the plugin
+// delivers the mail.
 func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
 	r.Plugin, r.Subscriber = plugin.ID, cmp.Or(who, s.Name)
 	r.Events = s.HookEvents()

@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// OpenedInSandbox reports whether init --allow has opened a folder in the sandbox of a host.
+// OpenedInSandbox reports whether init --allow has made a folder writable in the sandbox of any
+// host.
 func OpenedInSandbox(p Place, folder string) bool {
 	for _, s := range All() {
 		for _, r := range s.receipts(p) {
@@ -39,9 +40,10 @@ func Shells(getenv func(string) string) (shells []Shell) {
 	return shells
 }
 
-// AllowedInboxes returns the flags of each inbox to which the host's agents are confined. It returns nil if
-// the user has never allowed their commands. It reads only the user's own files, because an agent can
-// choose its working folder.
+// AllowedInboxes returns the --db and --config flags of each inbox that the host's agents are
+// permitted to use without asking. It returns nil if the user has never allowed their commands. It
+// reads only the user's own files and not a project's, because an agent can choose its working
+// folder.
 func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 	for _, r := range s.receipts(p) {
 		inboxes = append(inboxes, r.Flags)

@@ -13,23 +13,25 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// grant is one setting that lets agents answer. If it has no Key, its Element is text for the end of a
-// file.
+// grant is one setting that --allow adds so that agents can answer. If it has no Key, its Element
+// is plain text to append to the file.
 type grant struct {
 	edit.Addition
 	Created bool `json:"created,omitempty"` // init created the file when it added this grant
 }
 
-// receipt records what init --allow has added in one place. The settings themselves do not show who wrote
-// them, and --remove must leave the user's own (SES-1).
+// receipt records what init --allow has added in one place, so that --remove can remove exactly
+// that. The settings themselves do not show who wrote them, and those that the user wrote must stay
+// (SES-1).
 type receipt struct {
 	Inbox
 	Grants []grant `json:"grants"`
 	Home   string  `json:"home,omitempty"` // tells apart machines that share the settings; empty before 0.3.0
 }
 
-// madeOnThisMachine reports whether init wrote the receipt on this machine, rather than on another that
-// shares the settings, such as a container. For a receipt without Home, the database's folder decides.
+// madeOnThisMachine reports whether init wrote the receipt on this machine, rather than on another
+// that shares the settings, such as a container. For an old receipt without Home, it guesses from
+// whether the database's folder exists here or lies in this home folder.
 func (r receipt) madeOnThisMachine(p Place) bool {
 	if r.Home != "" {
 		return Within(r.Home, p.Home) && Within(p.Home, r.Home)
@@ -41,8 +43,9 @@ func (r receipt) madeOnThisMachine(p Place) bool {
 	return err == nil || Within(r.Folder, p.Home)
 }
 
-// receipts is the content of a host's file of receipts. The key of a place's first receipt is the place's
-// scope. Receipts of further machines add " at " and their home folder.
+// receipts is the content of a host's file of receipts. The first receipt for a place has the key
+// that receiptScope returns. If other machines share the file, their keys are that key followed by
+// " at " and their home folder.
 type receipts map[string]receipt
 
 // partition returns the key of this machine's receipt for a place, which need not exist yet, and the grants
@@ -105,9 +108,9 @@ func (s Settings) grantFile(p Place, g grant) string {
 	return settings
 }
 
-// planGrants extends changes so that this machine's grants in a place become wanted. A grant that another
-// machine also has stays until both have taken it back. The last change that it returns is that of the
-// receipts.
+// planGrants extends changes so that this machine's grants in a place are exactly those in wanted.
+// A grant that another machine also has stays until both machines have removed it. The last change
+// that it returns updates the file of receipts.
 func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
 	if !s.CanAllow(p) {
 		return changes, nil
@@ -203,8 +206,9 @@ func (g *grant) same(other grant) bool {
 	return slices.Equal(g.Key, other.Key) && g.Value() == other.Value()
 }
 
-// adoptEarlierState records what was at the grant's key before other machines added to it. So the last
-// machine to take its grants back leaves no trace.
+// adoptEarlierState copies from other machines' grants their record of what was at the same key
+// before any of them added to it. Whichever machine removes its grants last can then restore that
+// state.
 func (g *grant) adoptEarlierState(others []grant) {
 	for _, other := range others {
 		if slices.Equal(g.Key, other.Key) {

@@ -20,7 +20,7 @@ func (s Settings) ServedSubscriber(p Place) (who string) {
 		}
 		_, found, err := s.read(s.hookFile, p)
 		if err != nil {
-			continue // nor does the host understand it
+			continue // the host cannot read such a file either
 		}
 		for _, installed := range found {
 			if s.delivers(p, installed) {
@@ -57,10 +57,11 @@ func (s Settings) delivers(p Place, installed hook) bool {
 	return whyUnusable(installed.program()) == "" && s.hostRuns(p, installed)
 }
 
-// Overridden reports whether the running hook is the user's, and must leave the mail to a hook of the
-// project (SES-6). That hook must work, and have another command for the same inbox. args are the running
-// hook's arguments, without the program. Hooks call this on every run, so it parses nothing unless the
-// project has a hook that is spelled differently.
+// Overridden reports whether the running hook comes from the user's settings and must leave the
+// mail to a hook of the project (SES-6). That is the case if the project has a working hook for the
+// same inbox with a different command. args are the running hook's arguments, without the program.
+// Hooks call Overridden on every run, so it parses no file unless a quick text search finds a hook
+// with other arguments in the project.
 func (s Settings) Overridden(p Place, args []string) bool {
 	if s.hookFile.project == "" {
 		return false

@@ -1,9 +1,9 @@
-// Package settings reads, changes and checks the files in which hosts keep their hooks, permissions and
-// instructions.
+// Package settings reads, changes and checks the files in which hosts keep their hooks, permissions
+// and instructions.
 //
-// Start with [Settings]. Each host has its own file, and an entry in known. The Plan methods change nothing:
-// they return a [Change] for each file, which the caller shows or applies. [Settings.Check] looks for anything
-// that would keep mail from arriving.
+// Start with [Settings]. Each host is described in a source file of its own, and listed in the
+// function known. The Plan methods change nothing: they return a [Change] for each file, which the
+// caller shows or applies. [Settings.Check] looks for anything that would keep mail from arriving.
 package settings
 
 import (
@@ -35,7 +35,8 @@ type Settings struct {
 	wakeEvents []string
 	// rearmEvents are those of wakeEvents that matter only after a turn that failed or was interrupted.
 	rearmEvents []string
-	// optionalEvent is an event that an earlier release did not hook. A role gets its mail without it.
+	// optionalEvent is an event for which an earlier release installed no hook. If the hooks are
+	// for a role, its absence is only a note, because mail still arrives at the next event.
 	optionalEvent string
 	pullArgs      []string // further arguments of the command that pulls
 	timeLimit     timeLimit
@@ -50,7 +51,8 @@ type Settings struct {
 	checkVersion func(context.Context) []Finding
 	// manualSteps returns what the user must still do after init. It may be nil.
 	manualSteps func(Place) []string
-	// limits returns what tundish cannot do in the host, where a user would expect it. It may be nil.
+	// limits describes features that a user would expect, but that tundish lacks in this host. It
+	// may be nil.
 	limits func(Place) []string
 	// wakeScreenNote describes what the user sees when mail wakes a session, if that is surprising.
 	wakeScreenNote string
@@ -128,8 +130,9 @@ func (s Settings) userFolder(p Place) string {
 	return folder
 }
 
-// Installed reports whether the host is on the PATH, or has a folder with the user's settings. A host that
-// runs inside another one never counts, because that one gets a hook of its own.
+// Installed reports whether the host is on the PATH, or has a folder with the user's settings. It
+// is always false for a host that runs inside another host, such as gaff, because init gives the
+// outer host its own hook.
 func (s Settings) Installed(p Place) bool {
 	if s.runsInsideAnother {
 		return false
@@ -141,8 +144,9 @@ func (s Settings) Installed(p Place) bool {
 	return err == nil
 }
 
-// CanWakeAt reports whether init can make mail wake the host's sessions from the files of one place. Some
-// hosts read the files for that only in the user's folder.
+// CanWakeAt reports whether init can set up waking in the files that p selects. Some hosts need
+// extra files for waking, and read those only from the user's folder, so waking cannot be set up
+// for a single project.
 func (s Settings) CanWakeAt(p Place) bool {
 	return s.CanWake() && (!p.Project || len(s.wakeFiles) == 0)
 }
