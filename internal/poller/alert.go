@@ -12,15 +12,16 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// alert is stored for a user while that user's polls of a branch fail, or while the branch is
-// muted. tundish status shows it.
+// alert is a warning about a branch that tundish status shows. It is stored for each user while
+// that user's polls of the branch fail, or while the branch is muted. A branch is muted when a
+// check has failed so often in a row that further failures wake nobody.
 type alert struct {
 	service.WatchAlert
 	Outage forge.Outage `json:"outage,omitzero"`
 }
 
-// alertConfirmInterval is how often a lasting alert is stored again, so that it does not count as
-// stale.
+// alertConfirmInterval is how often an alert whose cause persists is stored again with a new
+// Confirmed time, so that tundish status does not ignore it as stale.
 const alertConfirmInterval = service.WatchAlertAge / 6
 
 // recordFailedPoll backs off from a branch whose poll has failed, and updates its alert. That may
@@ -28,8 +29,8 @@ const alertConfirmInterval = service.WatchAlertAge / 6
 func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
 	p.backoffs[u] = p.backoffs[u].afterFailure(cause)
 
-	// While polls fail, they keep confirming the alert. A longer gap means that nobody polled,
-	// as when the machine was asleep.
+	// As long as polls keep failing, they renew the alert's Confirmed time. If that time is older
+	// than longestGap, nobody has polled meanwhile, as when the machine was asleep.
 	longestGap := 2*alertConfirmInterval + (maxSkippedRounds+1)*p.Every
 	wasAsleep := !p.Once && p.Now().Sub(time.Unix(storedAlert.value.Confirmed, 0)) > longestGap
 
@@ -82,7 +83,8 @@ func (p *poller) loadAlert(ctx context.Context, u session.Upstream) (record[aler
 	return load[alert](ctx, p, service.AlertPrefix+service.BranchKey(u)+" "+p.User)
 }
 
-// loginTrouble returns the cause of an alert if a poll has failed because of the login, or else "".
+// loginTrouble returns service.LoginRefused or service.LoginMissing if a poll has failed for that
+// reason, and otherwise "".
 func loginTrouble(err error) string {
 	switch {
 	case github.IsLoginRefused(err):

@@ -24,9 +24,9 @@ type branchState struct {
 
 var errHeadMoved = errors.New("the branch has a new head")
 
-// pollBranch polls a branch and stores the result. It polls again, up to three times in all, if a
-// push or another poller has overtaken it. It returns only errors of the database or of ctx; an
-// error of the forge becomes a backoff.
+// pollBranch polls a branch and stores the result. If a push or another poller makes the result
+// outdated before it is stored, pollBranch polls again, up to three times in all. It returns only
+// errors of the database or of ctx. An error from GitHub is recorded in p.backoffs instead.
 func (p *poller) pollBranch(ctx context.Context, src source, u session.Upstream) error {
 	for range 3 {
 		if err := p.poll(ctx, src, u); !errors.Is(err, app.ErrStateChanged) && !errors.Is(err, errHeadMoved) {

@@ -9,9 +9,10 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// reviewClosedPushes stores what this round has found out about the pushes of closed sessions, and
-// so ends the watch of those whose checks have ended (WATCH-14). roundErr is the error of the
-// database that has ended the round, if any. It counts as a failed poll of the remaining branches.
+// reviewClosedPushes updates the list of branches that sessions pushed before they closed, with the
+// results of this round. A branch is no longer watched once its checks have ended (WATCH-14).
+// roundErr is the database error that cut the round short, if any. It counts as a failed poll of
+// each branch that has no result from this round.
 func (p *poller) reviewClosedPushes(ctx context.Context, roundErr error) {
 	p.failedRounds++
 	if roundErr == nil {
@@ -57,7 +58,7 @@ func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.Po
 	}
 }
 
-// closedPushes returns the pushes that closed sessions have left behind.
+// closedPushes returns the recorded pushes of sessions that have since closed.
 func (p *poller) closedPushes() rules.ClosedPushes {
 	if p.ClosedPushes == nil {
 		return nil

@@ -31,9 +31,10 @@ func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
 	p.Record(session.Upstream{Repo: mail.Repo, Branch: mail.Branch}, event)
 }
 
-// recordVerdict adds a new verdict to the history if no mail reports it, as when a commit passes at
-// the first attempt. It compares with this process's previous poll, because another user's poller
-// may have stored the new verdict already. stored is used only for the first poll.
+// recordVerdict adds a commit's new verdict to the history if no mail reports it, as when the
+// commit passes at the first attempt. A verdict is new if it differs from that of this process's
+// previous poll. The verdict in the database, stored, is used only for the first poll, because
+// another user's poller may have updated it already.
 func (p *poller) recordVerdict(u session.Upstream, stored commitVerdict, head string, change forge.Change) {
 	last, wasPolled := p.verdicts[u]
 	if !wasPolled {
@@ -57,7 +58,8 @@ func (p *poller) recordVerdict(u session.Upstream, stored commitVerdict, head st
 	}
 }
 
-// detailOf names the red checks of a verdict, and its caveat.
+// detailOf returns the detail text of a verdict's history event: the names of the failed checks,
+// and any caveat such as "approval needed".
 func detailOf(v verdict.Verdict) string {
 	parts := v.AllFailed()
 	if caveat := v.Caveat(); caveat != "" {
@@ -66,7 +68,7 @@ func detailOf(v verdict.Verdict) string {
 	return strings.Join(parts, ", ")
 }
 
-// recordAnswer adds an answer to the history of the session that requested it.
+// recordAnswer adds the answer to a tundish ci request to the history of the requesting session.
 func (p *poller) recordAnswer(at time.Time, id int64, r request) {
 	if p.Record != nil {
 		event := history.OfNews(id, history.Answer)

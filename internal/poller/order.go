@@ -25,10 +25,11 @@ type polledBranch struct {
 	head string // at its last poll
 }
 
-// inPollOrder yields the branches of one host that this round should poll. It always yields all
-// active branches and one quiet branch. It stops yielding the other quiet ones after half of the
-// interval, or when the rate limit has little to spare. The next round can therefore start on time,
-// and has requests left for a fresh push (WATCH-2).
+// inPollOrder yields the branches of one host that this round should poll. It always yields the
+// active branches, which [polls.Order] picks from those that are checked out, building or recently
+// pushed. It also always yields one of the other, quiet branches. It yields further quiet branches
+// only until half of the polling interval has passed or the rate limit runs low. The next round can
+// therefore start on time, and has requests left for a fresh push (WATCH-2).
 func (p *poller) inPollOrder(ctx context.Context, src source, branches []session.Upstream) iter.Seq[session.Upstream] {
 	if p.Once {
 		return slices.Values(branches)
@@ -74,7 +75,9 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 		branch := before[name]
 		used, bySession := usage[name]
 		branch.Name, branch.PushedAt = name, max(branch.PushedAt, used.PushedAt)
-		branch.CheckedOut = used.CheckedOut || !bySession // without a session, the user has named it or works on it
+		// A branch that no session uses was named by the user or found in the user's working
+		// directory, so treat it as checked out.
+		branch.CheckedOut = used.CheckedOut || !bySession
 		schedule.branches[name] = branch
 	}
 	return schedule

@@ -32,9 +32,10 @@ const (
 	maxSkippedRounds = 4
 )
 
-// source is a forge's host as one user sees it. Anything that it must remember, such as ETags and
-// rate limits, it returns as JSON for the poller to store: one memory for the host, and one for
-// each branch.
+// source reads branches from one host, such as github.com, with one user's credentials. It stores
+// nothing itself. Whatever must outlive the process, such as ETags and rate limits, it returns as
+// JSON for the poller to store. That JSON is called a memory. There is one for the host, and one
+// for each branch.
 type source interface {
 	// BeginRound starts a round with an earlier result of Memory, possibly from another process.
 	BeginRound(memory []byte)
@@ -62,8 +63,8 @@ type poller struct {
 	sshAliases    map[string]string            // caches the results of resolveHost
 	roundFacts    map[string]ci.Facts          // this round's results for tundish ci, by service.BranchKey
 	lastRequests  map[string]ci.Request        // as the previous round stored them, by state name
-	lastProblems  []string                     // those of the previous round, which have been printed
-	failedRounds  int                          // rounds in a row that an error of the database has ended
+	lastProblems  []string                     // the problems of the previous round, already printed
+	failedRounds  int                          // consecutive rounds that ended with a database error
 
 	summaries map[string]service.BranchSummary   // of this round's successful polls, by service.BranchKey
 	schedules map[string]*hostSchedule           // by host
@@ -157,8 +158,8 @@ func (p *poller) noteNewProblems(problems []string) {
 	p.lastProblems = problems
 }
 
-// round polls the branches that are due, and then answers requests. problems says why some branches
-// could not be polled. err is an error of the database.
+// round polls the branches that are due, and then answers the requests of tundish ci. problems says
+// why some branches could not be polled. err is a database error.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	if p.FindPushes != nil {
 		p.FindPushes(ctx, p.confirmPush)
@@ -211,8 +212,9 @@ func (p *poller) pollHost(ctx context.Context, branches []session.Upstream) erro
 	})
 }
 
-// withSource calls use with the source for a host, and then stores the source's memory. If another
-// poller has stored one in the meantime, the two are merged.
+// withSource calls use with the source for a host. It loads the source's memory (rate limits and
+// cached responses) before the call, and stores it afterwards. If another poller has stored the
+// memory in the meantime, the source merges that version with its own, and withSource tries again.
 func (p *poller) withSource(ctx context.Context, host string, use func(source) error) error {
 	if p.sources[host] == nil {
 		client, err := github.New(host, p.Hosts[host], p.githubOptions)

@@ -15,7 +15,8 @@ import (
 // again once a day, to extend that.
 const stateLifetime = 31 * 24 * time.Hour
 
-// record is a state in the inbox, together with the T that it holds as JSON.
+// record is a named, versioned value in the database (an [inbox.State]), together with its JSON
+// decoded as a T.
 type record[T any] struct {
 	value  T
 	stored inbox.State

@@ -27,7 +27,8 @@ type request struct {
 
 func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
 
-// loadRequests returns the requests of this user's open sessions. Any others are left to expire.
+// loadRequests returns the tundish ci requests that this user's open sessions have made. It ignores
+// all other stored requests, which expire by themselves.
 func (p *poller) loadRequests(ctx context.Context) (requests []request, err error) {
 	states, err := p.Inbox.States(ctx, service.RequestPrefix)
 	if len(states) == 0 {
@@ -46,8 +47,9 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	return requests, nil
 }
 
-// answerRequests advances each request with what the round has found. It sends nothing to the
-// forge, so a forged request cannot make the poller read another repository (WATCH-10).
+// answerRequests updates each tundish ci request with the results of this round, and publishes the
+// answers that are due. It sends nothing to GitHub, so a forged request cannot make the poller read
+// another repository (WATCH-10).
 func (p *poller) answerRequests(ctx context.Context) error {
 	requests, err := p.loadRequests(ctx)
 	if err != nil {
@@ -126,10 +128,10 @@ func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bo
 	return !hasSameVerdict || !hasSameHistory, err
 }
 
-// renewRequest withdraws the last answer to an outdated request, and replaces the request with its
-// renewal. Only the withdrawal reveals whether the session had read the answer. It stores the
-// request as open, so a crash right after it loses no answer. goesOn is false if the request was
-// deleted.
+// renewRequest handles a request whose last answer is outdated: it withdraws that answer, and
+// reopens or deletes the request. Which is right depends on whether the session had read the
+// answer, and only the withdrawal reveals that. So the withdrawal stores the request as reopened,
+// and a crash right after it loses no answer. goesOn is false if the request was then deleted.
 func (p *poller) renewRequest(ctx context.Context, r *request, facts ci.Facts) (goesOn bool, err error) {
 	outdated := r.Request
 	open, _ := outdated.Renew(facts, false)
@@ -172,8 +174,9 @@ func (p *poller) saveRequest(ctx context.Context, r *request, change app.StateCh
 // quietSeconds is how long a commit's checks must stay unchanged before they count as complete.
 func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every) / time.Second) }
 
-// branchKeyOf returns the name under which a request's branch is polled, and its resolved host.
-// watched is false if no open session has the branch.
+// branchKeyOf returns the service.BranchKey under which a request's branch is polled, and the
+// branch's host with any ssh alias resolved. watched is false if the branch is not polled for any
+// open session.
 func (p *poller) branchKeyOf(ctx context.Context, r request) (name, host string, watched bool) {
 	u, watched := r.sessions.PolledBranch(r.upstream())
 	if !watched {
@@ -204,10 +207,13 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	return facts
 }
 
-// changeForAnswer returns the change that publishes an answer. Normally that goes to the session's
-// mailbox, which wakes only that session. It goes to the queue of branch mail instead if it should
-// wake nobody, or if several sessions with one role share the mailbox and the branch's mail reaches
-// the right one.
+// changeForAnswer returns the state change that publishes the answer to a request. The answer
+// normally goes to the session's mailbox, which wakes only that session. It goes to mailQueue, like
+// other news of the branch, in three cases:
+//
+//   - The answer should wake nobody.
+//   - The session's name is not valid for a mailbox.
+//   - Several sessions share the mailbox, and this session receives the branch's news.
 func (p *poller) changeForAnswer(ctx context.Context, r request, answer ci.Answer) app.StateChange {
 	u := r.upstream()
 	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
@@ -230,9 +236,9 @@ func (p *poller) changeForAnswer(ctx context.Context, r request, answer ci.Answe
 	return app.StateChange{Queue: mailQueue, Publish: []app.Message{messageOf(mail)}}
 }
 
-// withoutRepeatedPass drops the mail about a recovery if its only reader has requested the verdict
-// of that commit, since the answer will say the same (WATCH-10.6). The mail is kept if the queue
-// has a subscriber that is not a session.
+// withoutRepeatedPass drops the mail that says a branch has recovered, if the session that would
+// get it has asked for that commit's verdict with tundish ci. The answer to the request will say
+// the same (WATCH-10.6). The mail is kept if the queue has a subscriber that is not a session.
 func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, mail []forge.Mail) ([]forge.Mail, error) {
 	i := slices.IndexFunc(mail, func(m forge.Mail) bool { return m.Kind == "passed" || m.Kind == "unconfirmed" })
 	if i < 0 {

@@ -76,8 +76,9 @@ func (poll *branchPoll) isOnPull(repo string, r run) bool {
 	})
 }
 
-// currentRuns returns the run that counts for each workflow and event, sorted by id. That is the
-// newest run, unless it skipped something that an older run did (WATCH-5.2).
+// currentRuns returns, for each workflow and event, the one run whose result is reported. That is
+// the newest run, unless it skipped work and would so hide an older run's result (WATCH-5.2). The
+// runs are sorted by id.
 func currentRuns(runs []run, checks []checkReport) []run {
 	current := map[string]run{}
 	for _, r := range slices.SortedFunc(slices.Values(runs), compareRuns) {
@@ -154,8 +155,9 @@ func (poll *branchPoll) addRuns(ctx context.Context, repo string, runs []run, ch
 	return nil
 }
 
-// recheckRun fetches a run again that is red although none of its jobs is. A rerun may have begun
-// between the two requests, and then the result is Undecided.
+// recheckRun fetches a run again after it was listed as failed although none of its jobs has
+// failed. A rerun may have begun between the request for the runs and the request for the jobs. If
+// the run has changed, the result is Undecided, and otherwise Red.
 func (poll *branchPoll) recheckRun(ctx context.Context, repo string, r run) (forge.Result, error) {
 	now, err := get(ctx, poll.cache, repoPath(repo, "/actions/runs/%d", r.ID), runOf)
 	if err == nil && (now.Attempt != r.Attempt || now.Conclusion != r.Conclusion) {

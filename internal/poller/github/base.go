@@ -39,8 +39,8 @@ func (poll *branchPoll) base() (targetBranch, bool) {
 	return targetBranch{poll.repo.Name, poll.repo.Default}, !poll.look.Default && poll.repo.Default != ""
 }
 
-// baseReader looks up failures on the base branch. It is used only when a failure is new, and
-// fetches the checks of each commit at most once (WATCH-9.2).
+// baseReader finds out whether a failed check also fails on the base branch. It is used only when a
+// failure is new, and fetches the checks of each commit at most once (WATCH-9.2).
 type baseReader struct {
 	poll    *branchPoll
 	base    targetBranch
@@ -48,8 +48,9 @@ type baseReader struct {
 	checks  map[string][]forge.Check // by commit; nil if they could not be fetched
 }
 
-// findFailure returns the failure of the same check on the base branch, or nil. On a busy base, the
-// head may have no result for that check yet, and then its parent's result is used.
+// findFailure returns the failure of the same check on the base branch, or nil. If the base's head
+// has no result for that check yet, as is common on a busy branch, the result of the head's parent
+// commit is used.
 func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdict.BaseFailure {
 	if r.commits == nil {
 		facts, _ := r.poll.fetchTarget(ctx, r.base) // after an error there are no commits, and so no failure
@@ -108,8 +109,9 @@ func (r *baseReader) checksOf(ctx context.Context, commit string) []forge.Check 
 // each red run.
 const maxBasePages = 200
 
-// definitionOf returns the part of a group that is the same on all branches. For a workflow, it
-// drops the event. For an app's check, it drops the index of the repository.
+// definitionOf returns the part of a forge.Check.Group that is the same on all branches, so that a
+// check can be matched with its counterpart on the base branch. For a workflow, it drops the event.
+// For an app's check, it drops the index of the repository.
 func definitionOf(group string) string {
 	if strings.HasPrefix(group, workflowGroup) {
 		return group[:strings.LastIndexByte(group, ' ')]

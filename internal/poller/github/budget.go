@@ -9,17 +9,19 @@ import (
 )
 
 const (
-	// ownShare is the percentage of the hourly rate limit that tundish allows itself. Even with the
-	// credit and one more round, it uses less than half of the limit.
+	// ownShare is the percentage of the hourly rate limit that tundish allows itself. A burst on
+	// credit and the round in progress can add to that, but the total stays below half of the
+	// limit.
 	ownShare = 38
-	// credit is how far into the future the budget may be spent, so that a burst of requests causes
-	// no delay.
+	// credit is how far the budget may run ahead of the clock before polling pauses. It lets a
+	// burst of requests through without delay.
 	credit = 10 * time.Minute
 )
 
-// budget paces requests so that the user's gh, which shares the rate limit, keeps enough of it
-// (WATCH-4). Each request that counts against the limit has a price in time. The value is the Unix
-// millisecond at which all requests so far will be paid off.
+// budget paces requests so that enough of the rate limit is left for the user's gh command, which
+// shares it (WATCH-4). It works like a debt: each request that counts against the limit costs a
+// span of time, and the debt shrinks as time passes. The value is the Unix millisecond at which the
+// debt will be zero.
 type budget int64
 
 // isOverdrawn reports whether the debt exceeds the credit, so that the next round must wait. A debt
@@ -29,8 +31,9 @@ func (b *budget) isOverdrawn(now time.Time) bool {
 	return debt > credit && debt <= credit+time.Hour
 }
 
-// HasSpareRequests reports whether at least half of the credit is left. Polls that are not urgent
-// stop when it is false, so that they never cause a whole round to be skipped.
+// HasSpareRequests reports whether the rate limit leaves room for polls that are not urgent, which
+// is while at least half of the budget's credit is left. Stopping those polls early ensures that
+// they never cause a whole round to be skipped.
 func (c *Client) HasSpareRequests() bool {
 	return !c.memory.Budget.isOverdrawn(c.Now().Add(-credit / 2))
 }

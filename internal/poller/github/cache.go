@@ -17,7 +17,7 @@ import (
 const (
 	pageSize  = 100
 	maxPages  = 50 // of one list
-	maxTokens = 8  // for how many tokens a page keeps an ETag
+	maxTokens = 8  // limits the ETags of one page, which has one for each access token
 	// maxMemory limits the size in bytes of one branch's cached pages, which are stored with its
 	// state.
 	maxMemory = 700 << 10
@@ -26,9 +26,10 @@ const (
 // page is a cached response, reduced to the facts that tundish needs. It is used again when GitHub
 // responds with 304 Not Modified.
 type page struct {
-	// ETags holds one ETag for each token, since GitHub's ETags differ between tokens. The key is
-	// that token's signature of the path and the facts. Somebody who can write to the database
-	// therefore cannot forge a page that makes us query another repository (WATCH-3).
+	// ETags holds one ETag for each access token, since GitHub's ETags differ between tokens. The
+	// map key is an HMAC of the path and the facts, keyed with the token. So somebody who can write
+	// to the database, but lacks the token, cannot forge a page that makes us query another
+	// repository (WATCH-3).
 	ETags     map[string]string `json:"etags,omitempty"`
 	HasNext   bool              `json:"more,omitempty"`  // the response linked to a next page
 	Noisy     bool              `json:"noisy,omitempty"` // the response has changed at least once although its facts did not
@@ -130,8 +131,8 @@ func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A
 		}
 		all = append(all, facts...)
 
-		// A full page keeps its ETag when a further page begins, so a 304 would not reveal that
-		// page. The page after a full one is therefore always requested.
+		// When a list grows beyond a full page, that page keeps its ETag, so its 304 response would
+		// not reveal the new page. The page after a full page is therefore always requested.
 		if !c.current[pagePath].HasNext && len(facts) != pageSize {
 			return all, nil
 		}

@@ -63,9 +63,10 @@ type checkReport struct {
 	URL, Summary          string `json:",omitempty"`
 }
 
-// checkRunOf extracts the facts of a check run. A job of Actions gets a Suite and no App, which
-// also makes earlier releases ignore it. A check that a step has posted, such as a test report, is
-// treated like the check of an app.
+// checkRunOf extracts the facts of a check run. If it is a job of GitHub Actions, the result has a
+// Suite and an empty App. Earlier releases of tundish ignore such an entry in the cache. A check
+// run that a workflow step has created, such as a test report, is treated like the check of any
+// other app.
 func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 	isPosted := c.GetDetailsURL() != "" && !isPageOfJob(c.GetDetailsURL())
 	if c.GetApp().GetSlug() == "github-actions" && !isPosted {
@@ -90,8 +91,9 @@ func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 	return r, c.ID != nil
 }
 
-// isPageOfJob reports whether a URL has the form …/actions/runs/RUN/job/JOB. A check that a step
-// has posted always has the form …/runs/CHECK, whichever URL the step asked for.
+// isPageOfJob reports whether the details URL of a check run has the form
+// …/actions/runs/RUN/job/JOB, which identifies a job. For a check run that a workflow step has
+// created, the URL always has the form …/runs/CHECK, whichever URL the step asked for.
 func isPageOfJob(address string) bool {
 	_, inRun, _ := strings.Cut(address, "/actions/runs/")
 	return strings.Contains(inRun, "/job")
@@ -118,7 +120,8 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 	poll.look.Details.Overtaken = map[string]bool{}
 
 	for i, repo := range poll.checkRepos {
-		runs, err := poll.fetchRuns(ctx, repo) // before the check runs, so that those of a finished run are final
+		// Fetch the runs before the check runs, so that a finished run's check runs are final.
+		runs, err := poll.fetchRuns(ctx, repo)
 		if err != nil {
 			return err
 		}
@@ -146,8 +149,9 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 	return nil
 }
 
-// addReports adds the newest report of each app and name to poll.look. repoIndex is the place of
-// repo in poll.checkRepos, which keeps apart the checks of a fork and of its parent.
+// addReports adds check runs and commit statuses to poll.look, keeping only the newest for each app
+// and name. repoIndex is the index of repo in poll.checkRepos. It becomes part of each check's
+// group, to keep the checks of a fork apart from those of its parent.
 func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo string, reports []checkReport) {
 	group := func(r checkReport) string { return fmt.Sprintf("%d %s %q", repoIndex, r.App, r.Name) }
 	for _, r := range newestOfEach(reports, group, func(r checkReport) int64 { return r.ID }) {
@@ -206,8 +210,8 @@ func (poll *branchPoll) reportCause(ctx context.Context, repo string, r checkRep
 	return joinLines(domain.Truncate(r.Summary, max(limit/2, limit-len(notes)-1)), notes)
 }
 
-// fetchAnnotations returns the text of a check run's first annotations. A time-out comes first, and
-// then the failures.
+// fetchAnnotations returns the first annotations of a check run as text. An annotation about a
+// time-out comes first, then those about failures, and then the rest.
 func (poll *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
 	if poll.checksRefused(repo) {
 		return "", nil

@@ -47,8 +47,9 @@ type Options struct {
 
 // Client sends requests to one GitHub host. It is not safe for concurrent use.
 //
-// It uses the types and errors of go-github, but not its client. The program uses templates, which
-// make the linker keep all exported methods, so that client would add code for every endpoint.
+// It uses the types and errors of go-github, but not that library's client. Because the program
+// uses Go templates, the linker keeps all exported methods, so the library's client would add code
+// for every endpoint to the binary.
 type Client struct {
 	Options
 	host       string
@@ -114,8 +115,8 @@ func isGitHubCloud(host string) bool {
 }
 
 // BeginRound starts a round of polls. stored is an earlier result of Memory, possibly from another
-// process, or nil. If both stored and the client have a wait for a rate limit, the longer one
-// applies.
+// process, or nil. It replaces the client's own memory, except that the later rate limit deadline
+// and the more depleted budget of the two are kept.
 func (c *Client) BeginRound(stored []byte) {
 	var kept hostMemory
 	_ = json.Unmarshal(stored, &kept) // whatever is missing is fetched again
@@ -148,8 +149,7 @@ func (c *Client) BeginRound(stored []byte) {
 // Memory returns the state that the next round needs, as JSON. It contains no token.
 func (c *Client) Memory() []byte { return []byte(domain.JSON(c.memory)) }
 
-// isRecent reports whether the Unix second then is less than age away from now, in either
-// direction.
+// isRecent reports whether then, a time in Unix seconds, is less than age before or after now.
 func (c *Client) isRecent(then int64, age time.Duration) bool {
 	return c.Now().Sub(time.Unix(then, 0)).Abs() < age
 }

@@ -51,9 +51,9 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 	return facts, j.ID != nil
 }
 
-// fetchJobs returns the jobs of a run. GitHub's list of jobs changes with every step, so it would
-// cost a request at each poll. As long as nothing has gone wrong, the jobs are therefore derived
-// from the check runs (WATCH-4).
+// fetchJobs returns the jobs of a run. GitHub's list of jobs changes with every step, so fetching
+// it would count against the rate limit at each poll. As long as all jobs are running, green or
+// skipped, they are therefore derived from checks, the commit's check runs (WATCH-4).
 func (poll *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
 	isUneventful := func(conclusion string) bool {
 		isRunning := conclusion == "" && r.Conclusion == ""
@@ -133,7 +133,9 @@ func (poll *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCh
 // hasTimedOut reports whether a cancelled job was cancelled because it took too long.
 func (poll *branchPoll) hasTimedOut(ctx context.Context, repo string, j job) (bool, error) {
 	pages := poll.cache
-	if !poll.isRecent(j.Ended, 5*time.Minute) { // its annotations are final, and a matrix can have hundreds of jobs
+	// The annotations of a job that ended a while ago are final. Reuse them without a request,
+	// because a matrix can have hundreds of cancelled jobs.
+	if !poll.isRecent(j.Ended, 5*time.Minute) {
 		pages = poll.withMaxAge(rareCheckInterval)
 	}
 	annotations, err := poll.fetchAnnotations(ctx, pages, repo, j.CheckRun)
@@ -150,6 +152,7 @@ func (poll *branchPoll) logCommand(repo string, r run, j job) string {
 	if poll.host != "github.com" {
 		command += " --hostname " + poll.host
 	}
-	// A new gh prints a colored log only with this flag, and an old gh rejects the flag.
+	// Newer versions of gh print a colored log only with this flag, and older versions reject the
+	// flag. So the command tries both.
 	return command + " --allow-escape-sequences || " + command
 }

@@ -19,7 +19,7 @@ const (
 	maxRequestsPerMinute = 800
 )
 
-// rateLimit is a wait that GitHub has demanded.
+// rateLimit records until when GitHub has told the client to send no requests.
 type rateLimit struct {
 	Until   int64 `json:"until"`             // Unix seconds
 	Strikes int   `json:"strikes,omitempty"` // consecutive refusals that did not say how long to wait

@@ -62,7 +62,7 @@ type branchPoll struct {
 	pushRights  map[string]bool  // caches the results of mayPush
 	logDeadline time.Time        // for reading all logs; set when the first is read
 	excerpts    map[int64]string // the last excerpt that was read, by job id
-	isBase      bool             // it reads the base branch for another poll, which must not wait for logs to appear
+	isBase      bool             // this polls the base branch for comparison, and must not wait for logs to appear
 
 	pullNumbers   map[string][]int      // of the branch's pull requests, by repository
 	targets       []targetBranch        // of the open pull requests
@@ -70,10 +70,10 @@ type branchPoll struct {
 	checkRunNames map[string]bool       // of all check runs of the head, even those of replaced runs
 }
 
-// Look polls a branch, and returns its current facts. memory holds the cached responses that the
-// previous call returned. The caller must store the new memory in the same transaction as the state
-// that follows from this poll. An error has the code Denied if access is refused, and Busy if a
-// rate limit is reached.
+// Look polls a branch, and returns its current facts and a new memory. A memory is the JSON of the
+// branch's cached responses; pass the one that the previous call returned. The caller must store
+// the new memory in the same transaction as the forge.State that it derives from this poll. An
+// error has the code Denied if access is refused, and Busy if a rate limit is reached.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
 	poll := branchPoll{cache: c.cacheFrom(memory), state: old, pushRights: map[string]bool{}, pullNumbers: map[string][]int{}}
 	poll.look = forge.Look{

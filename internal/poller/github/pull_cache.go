@@ -23,9 +23,10 @@ type quietPeriod struct {
 
 // pullCache returns the cache to use for the branch's pull requests in a repository.
 //
-// A response about a pull request embeds the repository, so any push or star changes its ETag, and
-// the next poll costs a request. Once that has happened, the cached pages are reused without a
-// request for as long as a fingerprint of cheaper responses stays the same (WATCH-4).
+// GitHub's response about a pull request embeds the repository, so any push to the repository or
+// new star changes its ETag. The next request then counts against the rate limit. Once such a
+// needless change has been seen, the cached pages are reused without a request for as long as
+// pullsFingerprint, whose requests are cheaper, returns the same text (WATCH-4).
 func (poll *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) {
 	last, pulls := cachedPage[[]pull](poll.cache, firstPage(poll.pullListPath(repo, "all")))
 	isWorthwhile := last.Noisy && !last.HasNext && len(pulls) > 0
@@ -45,7 +46,8 @@ func (poll *branchPoll) pullCache(ctx context.Context, repo string) (cache, erro
 	}
 	poll.current[key] = page{Facts: json.RawMessage(domain.JSON(quiet))}
 
-	// The fingerprint does not change when GitHub finishes its trial merge.
+	// GitHub finds out in the background whether a pull request can be merged, and the fingerprint
+	// does not reflect the result. So keep asking until the result is known.
 	isTestingMerge := slices.ContainsFunc(pulls, func(listed pull) bool {
 		_, detailed := cachedPage[pull](poll.cache, repoPath(repo, "/pulls/%d", listed.Number))
 		return !listed.Closed && detailed.Mergeable == forge.Undecided
@@ -68,7 +70,9 @@ func (poll *branchPoll) pullsFingerprint(ctx context.Context, repo string, pulls
 		if err != nil {
 			return "", err
 		}
-		base, err := branchHead(ctx, poll.sharedCache(), repo, pulls[0].Base) // one may be opened and merged between two polls
+		// Include the base's head, because a pull request may be opened and merged between two
+		// polls.
+		base, err := branchHead(ctx, poll.sharedCache(), repo, pulls[0].Base)
 		return fmt.Sprint(fingerprint, " ", len(opened), " ", base), err
 	}
 	for _, p := range open {

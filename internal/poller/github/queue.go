@@ -45,8 +45,8 @@ func (poll *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *fo
 		poll.current[path] = page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
 		return ignoreUnavailable(err)
 	}
-	// The queue's last event decides. Unless that is a removal by the queue, it leaves Dequeued at
-	// 0.
+	// Only the last merge queue event counts. Dequeued ends up as 0 unless that event is a removal
+	// by the queue itself.
 	var queued int64
 	for _, e := range events {
 		if e != (queueEvent{}) {

@@ -13,9 +13,10 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// remark is a review or a comment. Only its exported fields are cached, so the cache holds nobody's
-// words, and content is empty after a 304. That is enough, because the remarks on an unchanged page
-// were reported when the page was new. findRemarks and fetchComments handle the exceptions.
+// remark is a review or a comment on a pull request. Only its exported fields are cached, so the
+// cache never holds what people wrote, and content is empty after a 304. Usually the content is not
+// needed then, because the remarks on an unchanged page were reported when the page was new. Where
+// it is needed, findRemarks and fetchComments bypass the cache.
 type remark struct {
 	ID      string
 	Review  string `json:",omitempty"`
@@ -81,7 +82,8 @@ func (poll *branchPoll) findRemarks(ctx context.Context, pages cache, repo strin
 	return poll.findPrivateMembers(ctx, repo, p)
 }
 
-// findPrivateMembers sets Member in new remarks whose authors look like outsiders, but may push.
+// findPrivateMembers sets Member in each new remark whose author has write access to the
+// repository, although GitHub shows the author as an outsider because the membership is private.
 func (poll *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) (err error) {
 	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
 		for i, r := range all {
@@ -97,8 +99,9 @@ func (poll *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *
 	return nil
 }
 
-// fetchComments returns the plain comments of a pull request. It bypasses the cache while an edit
-// is being debounced, because that needs the comment's text at each poll.
+// fetchComments returns the comments of a pull request that belong to no review. If a cached
+// comment can still become mail, as while an edit of it is being debounced, it fetches the list
+// again without the cache, which lacks the comments' text.
 func (poll *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
 	path := repoPath(repo, "/issues/%d/comments", p.Number)
 	all, err := listRemarks(ctx, poll, pages, path, commentOf)

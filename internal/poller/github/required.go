@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// rule is one rule of a ruleset. The type that go-github has for a list of rules cannot be decoded
-// page by page.
+// rule is one rule of a GitHub ruleset, reduced to the checks that it requires. It replaces
+// go-github's type for a list of rules, which cannot be decoded page by page.
 type rule struct {
 	Parameters struct {
 		Checks []struct{ Context string } `json:"required_status_checks"`
@@ -73,8 +73,9 @@ func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) ([]s
 	return required, err
 }
 
-// unlessRefused calls ask, unless GitHub has refused the request named key within the last hour.
-// Each refusal counts against the rate limit. A refusal is not returned as an error.
+// unlessRefused calls ask, unless GitHub has refused the request named key with a 403 or 404 within
+// the last hour. It remembers such a refusal, because repeating the request would count against the
+// rate limit, and does not return it as an error.
 func (poll *branchPoll) unlessRefused(key string, ask func() error) error {
 	if poll.isRecent(poll.memory.Pages[key].FetchedAt, rareCheckInterval) {
 		return nil
@@ -86,8 +87,8 @@ func (poll *branchPoll) unlessRefused(key string, ask func() error) error {
 	return ignoreUnavailable(err)
 }
 
-// hasReported reports whether the head has a check with the given name. Rules name a job without
-// its workflow.
+// hasReported reports whether the head has a check with the name that a protection rule requires.
+// Such a rule names a job without its workflow's name.
 func (poll *branchPoll) hasReported(name string) bool {
 	return poll.checkRunNames[name] || slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool {
 		if _, job, isJob := strings.Cut(c.Key, " "); isJob {

@@ -20,8 +20,10 @@ func (poll *branchPoll) repoFlag(repo string) string {
 	return "--repo " + strings.TrimPrefix(poll.host+"/"+repo, "github.com/")
 }
 
-// rerunCommand implements verdict.Details.Rerun. The command reruns only the given jobs and those
-// that depend on them, because another red job of the run may be a deployment.
+// rerunCommand returns a gh command that reruns failed checks of one workflow run, or "" if GitHub
+// cannot rerun them. It implements verdict.Details.Rerun. If ids names only some of the run's
+// failed jobs, the command reruns just the first and the jobs that depend on it, because another
+// failed job may be a deployment.
 func (poll *branchPoll) rerunCommand(ids []verdict.CheckID) string {
 	r, isRun := poll.runOfGroup[ids[0].Group]
 	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamicEvent { // GitHub cannot rerun either of these
