@@ -61,9 +61,10 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 	return nil
 }
 
-// checkArguments checks each argument against the schema. It rewrites in texts any integers that
-// encoding/json would reject, and reports whether it did. It removes arguments that are null,
-// because hosts send null for missing ones. null is kept only where any value is allowed.
+// checkArguments checks each argument in texts against the schema. It rewrites integers that
+// encoding/json would reject, such as 17.0, and reports whether it rewrote any argument. It removes
+// arguments that are null, because hosts send null for an argument that was left out. A null is
+// kept only where the schema allows any value.
 func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema) (rewritten bool, err error) {
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		property := schema.Properties[name]
@@ -92,9 +93,9 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 	return rewritten, nil
 }
 
-// checkValue checks that a JSON value has the given type. problem describes a mismatch, in words
-// that follow the argument's name. normalized is the value in a form that encoding/json accepts, or
-// "" if it needs no change.
+// checkValue checks that a JSON value has the given type. On a mismatch, problem is a phrase for
+// the error message, such as "is a string". normalized is the value in a form that encoding/json
+// accepts, or "" if the value can be used as it is.
 func checkValue(kind string, text json.RawMessage) (normalized, problem string) {
 	actual := kindOf(text)
 	mayBeInteger := actual == "number" && kind == typeInteger

@@ -10,8 +10,8 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// call is a request that has not been answered yet. Calls run in order: each begins when the
-// previous one yields, which it does once it is answered or starts a long wait.
+// call is a request that has not been answered yet. Calls run in order: each begins only when the
+// previous call has yielded. A call yields when it is answered or starts a long wait.
 type call struct {
 	id              jsonrpc.ID
 	previousYielded <-chan struct{} // closed when the previous tool call has yielded

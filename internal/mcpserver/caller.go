@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// identifyCaller returns the subscriber on whose behalf a call runs. as is the call's argument of
-// that name, which may be empty. The session is looked up for each call, because a server can start
-// before its session has a name, and can serve several sessions (MCP-2, SES-5).
+// identifyCaller returns the subscriber on whose behalf a call runs. as is the value of the call's
+// "as" argument, and may be empty. The caller's session is looked up for each call, because a
+// server can start before its session has a name, and can serve several sessions (MCP-2, SES-5).
 func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller, error) {
 	isUnbound := s.deps.Subscriber == "" && s.deps.Host == ""
 	if as != "" && (s.allowsAnySubscriber || isUnbound) {
@@ -31,13 +31,15 @@ func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller,
 	return own, nil
 }
 
-// ownCaller returns the subscriber that the server serves in a conversation. In order of
-// precedence, that is the configured subscriber, the session, the role, or the person.
+// ownCaller returns the subscriber for calls that have no "as" argument. conversation is the host's
+// id for the conversation, or "". In order of precedence, the result is the configured subscriber,
+// the conversation's session, the configured role, or the user.
 func (s *server) ownCaller(conversation string) session.Caller {
 	own := callerNamed(s.deps.Subscriber)
 	if own.Sender == "" || s.deps.Host != "" {
 		found := s.deps.Caller(conversation)
-		// The session stands in for a configured subscriber that is its own name or role.
+		// If the configured subscriber is just the session's name or role, use the session, which
+		// carries more than the name.
 		namesSession := own.Sender == found.Name || own.Sender == found.ServerRole
 		if own.Sender == "" || namesSession {
 			own = found

@@ -71,7 +71,8 @@ func (s *server) nack(ctx context.Context, input nackInput) (nackOutput, error) 
 	return s.nackAttempt(ctx, input, 0)
 }
 
-// nackAttempt gives items back. If attempt is not 0, it affects only leases of that attempt.
+// nackAttempt releases the caller's leases on items, so that they can be delivered again. If
+// attempt is not 0, it releases only leases with that attempt number.
 func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (out nackOutput, err error) {
 	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {

@@ -46,8 +46,8 @@ type conn struct {
 	// isPlainRPC is set for JSON-RPC without MCP. Requests may then be nested deeper than the SDK's
 	// limit of 1000 levels, and a cancelled call gets a response.
 	isPlainRPC bool
-	// flushPending answers the pending publishes. Read calls it before it waits for input or
-	// rejects a message.
+	// flushPending stores and answers the publish calls that wait to share a commit. Read calls it
+	// before it waits for input or rejects a message.
 	flushPending func()
 
 	writeLock chan struct{} // a semaphore of size one, held while writing
@@ -160,8 +160,9 @@ func (c *conn) writeError(id json.RawMessage, code int64, text string) error {
 	return c.writeFrame([]byte(answer))
 }
 
-// admit registers an incoming call, and reports false if its id is still in use. If a pending
-// publish has that id, admit first completes the pending publishes, which frees it.
+// admit registers an incoming call, and reports false if an unanswered call has the same id. That
+// call may be a publish that waits to share a commit, so admit answers all such publishes and tries
+// again before it gives up.
 func (c *conn) admit(message jsonrpc.Message) bool {
 	if c.register(message) {
 		return true

@@ -61,9 +61,10 @@ func (c *conn) markAnswered(answered *call) {
 	}
 }
 
-// deliver writes the response of a pull, which is waiting for the outcome with its transaction open
-// (MCP-4). If the pull's deadline passes before any byte is written, the call gets an error
-// instead. If it passes later, the pull rolls back but the frame is still completed.
+// deliver writes frame, the response that carries a pull's items. Meanwhile the pull keeps its
+// transaction open, and waits to learn whether the write succeeded (MCP-4). If the pull's deadline
+// passes before any byte is written, the call gets an error response instead. If it passes in the
+// middle of the frame, the pull rolls back, but the rest of the frame is still written.
 func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	select {
 	case c.writeLock <- struct{}{}:

@@ -22,7 +22,7 @@ type delivery struct {
 	err       error         // the pull's result; valid once ended is closed
 
 	callDone <-chan struct{} // closed when the call's context ends
-	callErr  func() error    // returns the cause of that, or nil
+	callErr  func() error    // returns why the call's context ended, or nil if it has not
 
 	mu            sync.Mutex // guards the fields below
 	writeDeadline time.Time

@@ -55,7 +55,8 @@ func (s *server) publish(ctx context.Context, input publishInput) (out publishOu
 	return out, err
 }
 
-// message converts the input, and parses its times as tundish publish does (TIME-1, TIME-6).
+// message converts the input into the message to publish. It parses delay, at and expires as
+// tundish publish does (TIME-1, TIME-6).
 func (p publishInput) message() (message app.Message, err error) {
 	message = app.Message{Queue: p.Queue, Payload: p.Payload, Dedupe: p.Dedupe}
 	if p.Key != "" {

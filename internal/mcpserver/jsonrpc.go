@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// verbatimIDPrefix marks a request id that the SDK would corrupt, as it does large numbers by
-// parsing them as floats. The SDK gets such an id as a string: this prefix, followed by the id's
-// original JSON text (MCP-10).
+// verbatimIDPrefix marks a request id that the SDK would corrupt, such as a large number, which it
+// would parse as a float. Such an id is passed to the SDK as a string: this prefix, followed by the
+// id's original JSON text (MCP-10).
 const verbatimIDPrefix = "\x00"
 
 // sdkID converts the JSON text of a request id into an id that survives a round trip through the
@@ -102,8 +102,8 @@ func whyUnreadable(line []byte) string {
 	return "the line is not one JSON-RPC message; arrays and objects in it may be nested 1000 deep"
 }
 
-// decodeDeep decodes a message whose parameters are too deeply nested for the SDK, by keeping them
-// from it.
+// decodeDeep decodes a message whose parameters are too deeply nested for the SDK. It has the SDK
+// decode the message without the parameters, and then puts them back.
 func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(line, &members); err != nil {
@@ -118,8 +118,8 @@ func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	return message, err
 }
 
-// maxKeptDepth is deeper than any request with a valid payload, but within what encoding/json can
-// parse.
+// maxKeptDepth is the nesting depth at which truncateNesting cuts a request. It is deeper than any
+// request with a valid payload, but within what encoding/json can parse.
 const maxKeptDepth = 1100
 
 // truncateNesting empties all arrays and objects that are nested more deeply than maxKeptDepth. The

@@ -85,9 +85,10 @@ func (s *methodServer) exitError(ctx context.Context) error {
 	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.writeErr}
 }
 
-// dispatch handles one request, and returns when the next may be read. Most calls are answered by
-// then, but a publish may be left pending. A call that may wait runs in another goroutine, and
-// dispatch returns as soon as it begins to wait (RPC-4).
+// dispatch handles one request, and returns when the next request may be read. Most calls are
+// answered by then, but a publish may be left pending, to share a commit with later publishes. A
+// call that may block for long runs in another goroutine, and dispatch returns as soon as that call
+// begins to wait or is answered (RPC-4).
 func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
 		s.cancel(request)

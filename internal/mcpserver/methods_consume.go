@@ -80,8 +80,8 @@ func (s *methodServer) consume(ctx context.Context, input consumeInput) (none st
 	if err != nil {
 		return none, err
 	}
-	// The subscriber does not default to the session's name here, because the session's hooks would
-	// then take the items.
+	// Unlike in other methods, the subscriber does not default to the name of the caller's session.
+	// Under that name, the session's hooks would pull the items that are meant for the consumer.
 	consumer.Subscriber = cmp.Or(input.As, s.deps.Subscriber)
 	consumer.Log = noteLogger(s.deps.Note)
 	if !s.consumers.TryRLock() { // the server is shutting down
@@ -168,8 +168,8 @@ type finishInput struct {
 	RetryAfter string `json:"retry_after,omitempty" jsonschema:"try again after this time, such as 30s; the attempt does not count"`
 }
 
-// result converts the input into the error that a Go handler would have returned. err says that the
-// input itself is invalid.
+// result converts the input into the error that a Go handler would have returned for the job. err
+// is not nil if the input itself is invalid.
 func (i finishInput) result() (result, err error) {
 	if i.Error != "" {
 		result = errors.New(i.Error)
@@ -203,7 +203,7 @@ func (s *methodServer) finish(_ context.Context, input finishInput) (none struct
 	return none, nil
 }
 
-// noteLogger returns a logger that writes each record as a note.
+// noteLogger returns a logger that passes each record to note as one line, without time and level.
 func noteLogger(note noteWriter) *slog.Logger {
 	return slog.New(slog.NewTextHandler(note, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey || a.Key == slog.LevelKey {

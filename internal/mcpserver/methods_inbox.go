@@ -106,14 +106,14 @@ type pullRowsInput struct {
 	MaxBytes     int64  `json:"max_bytes,omitempty" jsonschema:"the most bytes of text, 400 or more; it does not cut payloads"`
 }
 
-// These limit the method pull.
+// These are the limits of the JSON-RPC method "pull".
 const (
 	maxRows          = 100
 	defaultRowsBytes = 64 << 10 // of text, unless the call gives max_bytes
 )
 
-// prepareRowsPull validates the parameters of the method pull, and converts them into a use case's
-// request.
+// prepareRowsPull validates the parameters of the JSON-RPC method "pull", and converts them into an
+// [app.Pull].
 func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
@@ -133,8 +133,8 @@ func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput)
 	return request, err
 }
 
-// pullRows is the method pull. As with the tool, the items count as delivered once the response has
-// been written (RPC-2).
+// pullRows implements the JSON-RPC method "pull". As with the MCP tool of that name, the items
+// count as delivered once the response has been written (RPC-2).
 func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
 	request, err := s.prepareRowsPull(ctx, input)
 	if err != nil {

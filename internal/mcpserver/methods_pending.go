@@ -12,9 +12,9 @@ import (
 )
 
 // pendingPublishes holds publish calls for one queue that arrived together, so that they can share
-// a commit. They are stored before any other call is answered and before the server waits for more
-// input, which preserves their order and limits their size (RPC-7). The three slices run in
-// parallel.
+// a commit. They are stored before any other call is answered, which keeps the calls in order. They
+// are also stored before the server waits for more input, which limits the size of a batch (RPC-7).
+// The three slices have one element for each call, at the same index.
 type pendingPublishes struct {
 	requests []*jsonrpc.Request
 	messages []app.Message

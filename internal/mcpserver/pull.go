@@ -17,9 +17,9 @@ type pullInput struct {
 	MaxBytes     int64  `json:"max_bytes,omitempty" jsonschema:"at most this many bytes of text, 400 or more; the next pull returns the rest"`
 }
 
-// addPull registers the tool pull, whose result is text only. If there were a structured result
-// too, hosts would show that as JSON in place of the text, and the items' tags would no longer
-// begin their lines (PULL-16).
+// addPull registers the tool "pull", whose result is text only. If it also had a structured result,
+// hosts would show the model that JSON instead of the text. Each item's tag, such as [ci#17], would
+// then no longer be at the start of a line (PULL-16).
 func (s *server) addPull(to *sdk.Server) {
 	t := tool{
 		name: "pull", title: "Pull new mail",
@@ -42,9 +42,9 @@ If you mean to act on an item that others may get too, call ack with its id firs
 	})
 }
 
-// preparePull validates the arguments of the tool pull, and converts them into a use case's
-// request. It caps the output so that the response stays within maxResponseBytes even if every byte
-// needs escaping.
+// preparePull validates the arguments of the tool "pull", and converts them into an [app.Pull]. It
+// caps the output so that the response stays within maxResponseBytes even if every byte needs
+// escaping.
 func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, error) {
 	who, err := s.identifyReader(ctx, input.As)
 	request := app.Pull{

@@ -140,9 +140,11 @@ func errorResult(err error) *sdk.CallToolResult {
 	}
 	e, ok := errors.AsType[*domain.Error](err)
 	isUnwrapped := ok && e.Error() == text
-	if isUnwrapped && !strings.Contains(e.Remedy, "tundish ") { // a command line must keep its flags
+	// A remedy names command-line flags. A tool's arguments have the same names without the dashes,
+	// so the dashes are removed, unless the remedy quotes a tundish command.
+	if isUnwrapped && !strings.Contains(e.Remedy, "tundish ") {
 		named := *e
-		named.Remedy = strings.ReplaceAll(e.Remedy, "--", "") // a remedy names flags, and the arguments have the same names
+		named.Remedy = strings.ReplaceAll(e.Remedy, "--", "")
 		text = named.Error()
 	}
 	var claimed *inbox.ClaimedError

@@ -26,7 +26,7 @@ type listOutput struct {
 	LeftOut int                `json:"left_out,omitempty" jsonschema:"how many older items were left out because the answer would be too long"`
 }
 
-// These limit the tool list. A model cannot make use of more.
+// These are the limits of the tool "list". A longer result would be of no use to a model.
 const (
 	defaultListItems = 20
 	maxListItems     = 200
@@ -71,8 +71,8 @@ func (l listInput) check() error {
 	return nil
 }
 
-// items returns the newest items that fit into the limits, and how many older ones it dropped for
-// their size.
+// items returns the newest items that match the input, oldest first. leftOut is how many older
+// items it dropped to keep the payloads within maxListBytes. It never drops the newest item.
 func (l listInput) items(ctx context.Context, in *app.Inbox) (out []itemOutput, leftOut int, err error) {
 	request := app.List{Queue: l.Queue, Unacked: l.Unacked, Subscription: l.Subscription, Text: l.Text, Limit: l.Limit}
 	if l.Key != "" {

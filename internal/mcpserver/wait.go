@@ -19,8 +19,9 @@ const progressEvery = 10 * time.Second
 // errWaitOver is the cause with which waitFor cancels a wait.
 var errWaitOver = errors.New("the time to wait is over")
 
-// waitFor yields to the next call, and then runs wait with a context that ends after the given
-// seconds, or when the input ends. Neither of these counts as an error (MCP-7, RPC-4).
+// waitFor lets the connection's next call begin, and then runs wait. The context of wait ends after
+// the given seconds, or when the server's input ends. In both cases waitFor returns nil (MCP-7,
+// RPC-4).
 func waitFor(ctx context.Context, seconds int64, wait func(context.Context) error) error {
 	current := callFrom(ctx)
 	current.yield()
