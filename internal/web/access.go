@@ -65,8 +65,9 @@ func loadOrCreateSecret(path string) ([]byte, error) {
 	return key, nil
 }
 
-// readRegular reads a regular file, and refuses a symbolic link. Sandboxed commands may be able to
-// write to the folder, and must not substitute a file that they know for a secret (SES-2).
+// readRegular reads a regular file, and refuses a symbolic link. A sandboxed command may be able to
+// write to the folder, and must not be able to replace a secret with a link to a file whose content
+// it knows (SES-2).
 func readRegular(path string) ([]byte, fs.FileInfo, error) {
 	named, err := os.Lstat(path)
 	if err != nil {
@@ -160,9 +161,10 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 	})
 }
 
-// joinRunningServer asks the server that already has the port for a sign-in link, and passes the
-// link to Ready. It returns portErr if that server is not this user's tundish web, and another
-// error if it shows a different page.
+// joinRunningServer is called when the port is in use. It asks the server on that port for a
+// sign-in link, and passes the link to s.Ready. It returns portErr if that server is not this
+// user's tundish web, and another error if the server has a different person, database or read-only
+// mode.
 func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

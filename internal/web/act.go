@@ -19,8 +19,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// maxForm is the largest form in bytes. The worst case is a message of line breaks, each of which
-// is encoded in six bytes.
+// maxForm is the size limit of a submitted form, in bytes. It allows for the worst case: a message
+// that consists of line breaks, each of which is encoded in six bytes.
 const maxForm = 6*inbox.MaxMessageBytes + 10_000
 
 // form holds the fields of a submitted form.
@@ -49,8 +49,8 @@ func (f form) dedupeID(action string) string {
 	return fmt.Sprintf("%s:%x", action, sha256.Sum256([]byte(fields.Encode())))
 }
 
-// confirmation is the error of an action that could lose something, and that the user must confirm
-// first.
+// confirmation is returned as an error by an action that the user must confirm first, such as
+// deleting a prompt. serveAction then shows the question instead of an error page.
 type confirmation struct {
 	Text, Yes string // the question, and the label of the button that confirms
 	Field     string // the form field that the button sets
@@ -85,7 +85,8 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	s.actionMu.Lock()
 	defer s.actionMu.Unlock()
 	if s.usedForms.take(once) {
-		if err := perform(context.WithoutCancel(r.Context()), f); err != nil { // a second click cancels the first request
+		// Ignore cancellation, because a second click makes the browser cancel the first request.
+		if err := perform(context.WithoutCancel(r.Context()), f); err != nil {
 			s.usedForms.forget(once)
 			if q, asks := errors.AsType[confirmation](err); asks {
 				s.renderConfirmation(w, q, action, back, f)
@@ -161,7 +162,8 @@ func (s *server) reply(ctx context.Context, f form) error {
 // normalizeNewlines undoes the conversion to CRLF that browsers apply to forms.
 func normalizeNewlines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 
-// declinedAnswer is the reply to a question that the user marks as done while it blocks its sender.
+// declinedAnswer is sent to an agent that is waiting for an answer, if the user marks its question
+// as done without answering.
 const declinedAnswer = "[No answer: your question was closed on the web page. This is not an approval.]"
 
 func (s *server) ack(ctx context.Context, f form) error {

@@ -114,8 +114,9 @@ func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 	return s.addNews(r.Context(), d)
 }
 
-// addNews merges the poller's items about the agent's branches into the thread, as messages without
-// a sender or a recipient. The branches of a closed session are taken from its history (WEB-9).
+// addNews adds the poller's items about the agent's branches, such as failed builds, to the
+// conversation. They appear as messages without a sender or a recipient. The branches of a closed
+// session are taken from the agent's history (WEB-9).
 func (s *server) addNews(ctx context.Context, d *agentData) error {
 	for _, key := range d.newsKeys(d.History.branches()) {
 		page, err := s.Inbox.Browse(ctx, app.Browse{Queue: inbox.WatchQueue, Find: key, Before: d.Before, Limit: maxBranches})
@@ -135,9 +136,10 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 	return nil
 }
 
-// openQuestion returns the message that the page's text field should answer: the question with
-// which the agent waits for the person, or else its newest open message. Messages from before the
-// person's last one do not count, so that a follow-up is not sent as an answer.
+// openQuestion returns the message that the page's text field should answer, or the zero Letter. If
+// the agent is blocked on a question to the person, it returns that question. Otherwise it returns
+// the newest open message to the person, preferring questions. It then ignores messages from before
+// the person last wrote, so that a follow-up is not sent as an answer.
 func (d *agentData) openQuestion(person string) (question app.Letter) {
 	for _, q := range slices.Backward(d.Waits) { // newest first, because the command that asked an earlier one may have been killed
 		if q.To == person {
@@ -146,7 +148,7 @@ func (d *agentData) openQuestion(person string) (question app.Letter) {
 	}
 	for _, l := range d.Letters {
 		isOpen := l.To == person && !l.Done
-		displacesQuestion := l.Until == 0 && question.Until != 0 // a plain message must not do that
+		displacesQuestion := l.Until == 0 && question.Until != 0 // a plain message must not replace a question
 		if l.From == person {
 			question = app.Letter{}
 		} else if isOpen && !displacesQuestion {
@@ -156,8 +158,9 @@ func (d *agentData) openQuestion(person string) (question app.Letter) {
 	return question
 }
 
-// fieldFor returns the text field below a conversation. The field answers the message that the
-// parameter re names, or else the open question. With re=0, it sends a new message (WEB-9).
+// fieldFor returns the text field below a conversation. The field replies to the message whose id
+// is in the URL parameter "re", or else to the result of openQuestion. With re=0, or if there is
+// nothing to answer, it sends a new message (WEB-9).
 func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, err error) {
 	var question app.Letter
 	if r.FormValue("re") != "0" {

@@ -14,7 +14,8 @@ func excerpt(item inbox.Item, find string) string {
 	if l.ID == 0 {
 		return service.Summary(item.Payload)
 	}
-	at := min(strings.Index(strings.ToLower(l.Text), strings.ToLower(find)), len(l.Text)) // a few letters grow in lower case
+	// Some characters take more bytes in lower case, so the index can exceed the original text.
+	at := min(strings.Index(strings.ToLower(l.Text), strings.ToLower(find)), len(l.Text))
 	if at > service.MaxSummary/2 {
 		lead := l.Text[at-service.MaxSummary/3 : at]
 		l.Text = "…" + strings.ToValidUTF8(lead[strings.IndexByte(lead, ' ')+1:]+l.Text[at:], "")

@@ -22,8 +22,8 @@ const (
 type historyData struct {
 	Agent  string // empty for all
 	Days   []historyDay
-	Before int64 // the Unix second before which this part ends; 0 for the newest part
-	Older  int64 // Before of the next part; 0 if there is none
+	Before int64 // this page shows events before this Unix second; 0 for the newest page
+	Older  int64 // the value of Before for the next older page; 0 if there is none
 }
 
 // historyDay has the events of one day.

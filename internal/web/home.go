@@ -25,15 +25,15 @@ const maxDead = 20
 // homeData is what the home page shows.
 type homeData struct {
 	Letters    []app.Letter
-	Blocking   int // how many of Letters block their senders, and so come before Alarms
+	Blocking   int // how many of Letters have a waiting sender; they are shown above Alarms
 	Alarms     []findingRow
 	Closed     map[string]bool // by sender: whether that agent is closed
-	Skip, Rest int             // open messages on earlier and on later pages
-	Next       int             // Skip of the next page
+	Skip, Rest int             // how many open messages are on earlier and on later pages
+	Next       int             // the value of Skip for the next page
 	AllDone    *button         // marks all messages but questions as done; nil if there are few
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
-	Needs      []findingRow // the findings that are not on the agenda
+	Needs      []findingRow // the findings that cause no notification, unlike Alarms
 	Total      int          // the number of entries under "Needs you"
 	Agents     []repository
 	Queues     []queueRow
@@ -55,7 +55,8 @@ func (d *homeData) SeesAllBuilds() bool {
 	return true
 }
 
-// Problems counts the entries of "Needs you" that are listed below the agenda.
+// Problems returns how many entries of the section "Needs you" are neither messages nor alarms:
+// dead letters, prompts in error and other findings.
 func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Alarms) }
 
 // deadLetter is an item on which every attempt failed.
@@ -70,11 +71,12 @@ type deadLetter struct {
 type findingRow struct {
 	service.Finding
 	CommandLine string
-	Purge       string // for a queue that nobody reads
+	Purge       string // the command that purges a queue that nobody reads
 }
 
-// loadSnapshot returns a snapshot, and fills the page's header from it. Right after the start, it
-// may return an empty one, and set p.IsStarting.
+// loadSnapshot returns a recent snapshot of the inbox, and fills the page's header from it. If the
+// server has just started and the first snapshot is not ready within startWait, it returns an empty
+// snapshot and sets p.IsStarting.
 func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	if state, err := s.loadAnySnapshot(ctx, p); err != nil || p.IsStarting {
 		return state, err
@@ -82,8 +84,9 @@ func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	return s.loadFreshSnapshot(ctx, p)
 }
 
-// loadFreshSnapshot waits briefly for a new snapshot, falls back to the previous one, and fills the
-// page's header. Unlike loadSnapshot, it does not wait longer for the first one after the start.
+// loadFreshSnapshot waits briefly for a new snapshot, and returns the previous snapshot if the new
+// one is late. It fills the page's header from the result. Unlike loadSnapshot, it gives the
+// server's first snapshot no extra time.
 func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.get(ctx, p.snapshotWait())
 	if state != nil {
@@ -156,7 +159,7 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 			count = finding.Subscription.Parked - shown[finding.Subscription.Subscription]
 		case finding.About == service.AboutOutbox:
 			count = state.Stopped - int64(len(d.Prompts))
-		case finding.Agent == s.Person: // their messages are there already
+		case finding.Agent == s.Person: // the page already lists the person's messages
 			count = 0
 		}
 		d.Total += int(max(0, count))
@@ -188,7 +191,8 @@ func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err er
 	return err
 }
 
-// deadLetters returns the first dead letters of the subscriptions that have some.
+// deadLetters returns the dead letters that the home page lists: at most maxDead in all, and at
+// most half as many from one subscription.
 func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadLetter, err error) {
 	for _, sub := range state.Subscriptions {
 		for _, lease := range sub.ParkedItems[:min(maxDead/2, len(sub.ParkedItems))] {

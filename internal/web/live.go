@@ -15,12 +15,15 @@ import (
 // The intervals of the event stream.
 const (
 	checkInterval   = time.Second      // between two checks for changes
-	refreshInterval = 20 * time.Second // the longest time without "changed", because the ages on a page keep growing
+	refreshInterval = 20 * time.Second // "changed" is sent at least this often, to update the ages on a page
 )
 
 // serveEvents serves the stream of server-sent events that the tabs of a browser share (WEB-5).
-// "changed" makes the tabs reload their content. "mail" carries the agenda, and does not wait for a
-// slow snapshot. "alive" lets a page distinguish a quiet server from a frozen one.
+// There are three events:
+//
+//   - "changed" makes the tabs reload their content. It is sent once the snapshot is up to date.
+//   - "mail" carries the result of agendaJSON. It does not wait for the snapshot.
+//   - "alive" lets a page distinguish a quiet server from a frozen one.
 func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // otherwise the server's read timeout would end the stream
@@ -60,8 +63,8 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 }
 
 // watchChanges checks the inbox and the sessions once a second, until ctx ends or the server stops.
-// It calls changed at the first check, after a change and after refreshInterval, and otherwise
-// alive.
+// It calls changed at the first check, after each change, and whenever refreshInterval has passed
+// without a change. At every other check it calls alive.
 func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 	var seen [2]any
 	var changedAt time.Time
@@ -85,8 +88,8 @@ func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
 	}
 }
 
-// agendaJSON returns the size of the person's agenda, the newest messages and the alarms, for the
-// browser's notifications (WEB-12).
+// agendaJSON returns the data for the browser's notifications: how many messages and alarms wait
+// for the person, the newest messages that are not acked, and the alarms (WEB-12).
 func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {

@@ -24,14 +24,14 @@ const (
 type body struct {
 	ID        int64
 	HTML      template.HTML
-	Long, Cut bool          // it is folded; it exceeds listBytes
-	Question  template.HTML // the closing question of a long message, which stays visible when that is folded
+	Long, Cut bool          // Long: it is shown folded. Cut: it was truncated at listBytes.
+	Question  template.HTML // a long message's closing question, which stays visible while the message is folded
 }
 
 func bodyOf(l app.Letter) body {
 	text := domain.Truncate(l.Text, listBytes)
 	b := body{ID: l.ID, Cut: len(text) < len(l.Text)}
-	if l.From == "" { // a payload or a log, and no Markdown
+	if l.From == "" { // without a sender it is a payload or a log, so show it as a code block
 		text = "    " + strings.ReplaceAll(text, "\n", "\n    ")
 	}
 	lines := 0
@@ -42,7 +42,9 @@ func bodyOf(l app.Letter) body {
 	}
 	b.HTML, b.Long = markdown.Render(text), lines > foldLines
 	if b.Long && service.ClosingQuestion(l.Text) != "" {
-		written := strings.TrimSpace(l.Text) // ClosingQuestion drops the hidden characters of code
+		// Take the question from the original text. ClosingQuestion drops hidden characters, which
+		// must stay visible in code.
+		written := strings.TrimSpace(l.Text)
 		b.Question = markdown.Render(written[strings.LastIndexByte(written, '\n')+1:])
 	}
 	return b

@@ -16,8 +16,8 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// maxSeries is the most subscribers for which there are separate series. A monitoring system keeps
-// every name forever.
+// maxSeries is the most subscribers for which per-subscriber time series are exported. With more
+// subscribers, only the totals are, because a monitoring system keeps every name forever.
 const maxSeries = 200
 
 // metrics serves /metrics to a monitoring system that sends the token (WEB-8).
@@ -102,7 +102,7 @@ func (g *gauges) writeSingle(name, help string, value int64) {
 	fmt.Fprintf(&g.Buffer, "tundish_%s %d\n", name, value)
 }
 
-// writeLabelled writes one value of a metric, whose label has the value text.
+// writeLabelled writes one sample of a metric, in the form tundish_name{label="text"} value.
 func (g *gauges) writeLabelled(name, label, text string, value int64) {
 	text = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(text, "\uFFFD"))
 	fmt.Fprintf(&g.Buffer, "tundish_%s{%s=\"%s\"} %d\n", name, label, text, value)

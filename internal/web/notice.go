@@ -7,9 +7,10 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// setNotice sets the page's notice about the last action, which the parameter "done" names. The
-// notice of a message that was marked as done has an Undo button. That notice and warnings stay on
-// the page, and the others disappear by themselves (WEB-3).
+// setNotice sets the notice that tells the user the result of the last action, which the URL
+// parameter "done" names. After messages were marked as done, the notice has an Undo button. Such a
+// notice stays on the page, as does the warning that a recipient's session is closed. All other
+// notices disappear by themselves (WEB-3).
 func (s *server) setNotice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{

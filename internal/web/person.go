@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// announcePerson opens the person's mailbox, and marks it as being read until ctx ends, so that
-// agents can write to the person. It waits for the database instead of creating it, because a new
-// user may open the page first (WEB-3).
+// announcePerson lets agents write to the person who uses the page. It opens the person's mailbox,
+// and until ctx ends, holds a lock file that shows agents that the page is open. If there is no
+// database yet, as when a new user opens the page first, it waits for the database instead of
+// creating it (WEB-3).
 func (s *server) announcePerson(ctx context.Context) {
 	for s.IsDatabaseAbsent(ctx) {
 		select {

@@ -23,7 +23,7 @@ type queueData struct {
 	Known       bool
 	Items       []app.ItemView
 	Older       int64 // where the next page begins; 0 for none
-	OlderMail   int64 // the same for the messages of a search
+	OlderMail   int64 // like Older, for the messages that a search has found
 	Seen        int   // how many items the search has examined
 	SearchedAll bool  // the search has examined all items
 	Before      int64
@@ -72,8 +72,9 @@ func (d *queueData) Acked() bool {
 	return slices.ContainsFunc(d.Items, func(item app.ItemView) bool { return len(item.Acks) > 0 })
 }
 
-// search finds an id, names of agents and queues, messages, and other items. Messages and other
-// items are paged separately, and the parameter "in" selects one of the two (WEB-6).
+// search fills data with everything that matches text: the item with that id, names of agents and
+// queues, messages, and other items. Messages and other items are paged separately. The URL
+// parameter "in" restricts the search to messages ("mail") or to other items ("events") (WEB-6).
 func (s *server) search(r *http.Request, text string, state *snapshot, data *queueData) error {
 	if id, err := strconv.ParseInt(strings.TrimPrefix(text, "#"), 10, 64); err == nil {
 		if _, err := s.Inbox.Item(r.Context(), id); err == nil {

@@ -30,7 +30,7 @@ type page struct {
 	NoticeFades bool              // the notice is only a confirmation, and disappears by itself
 	Undo        *button           // undoes that action; nil if that is impossible
 	Open        int               // the number of messages that wait for the person
-	Alarms      []service.Finding // the other entries of the agenda
+	Alarms      []service.Finding // the findings that wait for the person and cause a notification
 	IsStarting  bool              // the server has just started, and has no snapshot yet
 	Command     string            // a command line that the page suggests
 	Find        string            // the search term
@@ -44,7 +44,8 @@ type page struct {
 	Data        any
 }
 
-// AgendaSize returns the size of the agenda, for the title and the badge.
+// AgendaSize returns how many messages and alarms wait for the person. The page's title and badge
+// show this number.
 func (p page) AgendaSize() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Alarms}.Count() }
 
 // snapshotWait returns how long the request may wait for a fresh snapshot.
@@ -74,7 +75,7 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 	}
 	s.setNotice(r, &p)
 	err := fill(r, &p)
-	if err == nil && p.Open == 0 { // the home page has already counted them
+	if err == nil && p.Open == 0 { // count the open messages, unless fill has done so
 		_, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person})
 	}
 	if err != nil {

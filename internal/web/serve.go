@@ -114,7 +114,8 @@ func (s *server) handler() http.Handler {
 	return loopback.OnlyThisMachine(withSecurityHeaders(http.NewCrossOriginProtection().Handler(public)))
 }
 
-// withSecurityHeaders adds the headers that restrict the browser to every response (SEC-3, SEC-4).
+// withSecurityHeaders adds headers to every response that forbid caching, framing and content from
+// other origins (SEC-3, SEC-4).
 func withSecurityHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()

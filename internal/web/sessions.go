@@ -31,7 +31,7 @@ type agentRow struct {
 type sessionRow struct {
 	session.Session
 	service.BranchSummary
-	News       string // the key of the items about its branch
+	News       string // the key of the poller's items about its branch
 	Repository string
 	isWatched  bool        // the poller is asked to poll its branch
 	Others     []branchRow // the latest branches that it has pushed, except the one that is checked out
@@ -55,8 +55,8 @@ const maxBranches = 5
 
 func newsKey(branch session.Upstream) string { return branch.Repo + ":" + branch.Branch }
 
-// newsKeys returns the distinct keys of the poller's items about the agent's branches and the given
-// earlier ones.
+// newsKeys returns the item keys, REPO:BRANCH, under which the poller publishes news of the agent's
+// branches and of the branches in earlier. The keys are sorted and distinct.
 func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 	for _, branch := range earlier {
 		keys = append(keys, newsKey(branch))
@@ -111,12 +111,13 @@ func (state *snapshot) row(a service.Agent, blocking []app.Letter) agentRow {
 	return agentRow{a, state.Sessions[a.Name], slices.DeleteFunc(slices.Clone(blocking), func(q app.Letter) bool { return q.From != a.Name })}
 }
 
-// repositories groups the agents by repository. It includes every agent that is open or waiting,
-// and others up to maxRows; more counts the rest. Groups and agents are ordered by name, so that
-// they keep their places, with closed agents last (WEB-1).
+// repositories groups the agents by repository. It includes every agent that has an open session or
+// waits for an answer, and other agents while there are fewer than maxRows. more is how many agents
+// it left out. Groups and agents are ordered by name, so that they do not move when the page
+// refreshes, but closed agents come last in their group (WEB-1).
 func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []repository, more int) {
 	shown := map[string]service.Agent{}
-	for _, q := range blocking { // such an agent may have no mailbox yet
+	for _, q := range blocking { // an agent that waits for an answer may have no mailbox yet
 		shown[q.From] = service.Agent{Agent: app.Agent{Name: q.From}}
 	}
 	for _, a := range state.Status.Agents {

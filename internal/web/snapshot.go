@@ -12,21 +12,23 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// pageWait is how long a request waits for a fresh snapshot. With a large database it then uses the
-// previous one, and the browser gets the fresh one a moment later (WEB-6).
+// pageWait is how long a request waits for a fresh snapshot. If reading takes longer, as with a
+// large database, the request uses the previous snapshot, and the browser gets the fresh data a
+// moment later (WEB-6).
 const pageWait = 30 * time.Millisecond
 
-// actionWait replaces pageWait after an action, because that page must show the change.
+// actionWait is used instead of pageWait for the page that follows a submitted form, because that
+// page must show the form's effect.
 const actionWait = 2 * time.Second
 
 // startWait is how long a request waits for the first snapshot. After that, the page shows only
 // messages.
 const startWait = 400 * time.Millisecond
 
-// forever is the limit for a caller that cannot do without the value.
+// forever is the time limit for a caller of cache.get that cannot do without a result.
 const forever = time.Hour
 
-// slowStreak is how many slow readings in a row make a cache space its readings out.
+// slowStreak is the number of consecutive slow reads after which a cache pauses between reads.
 const slowStreak = 3
 
 // cache holds the latest result of read, which covers the whole database and can be slow.
@@ -94,7 +96,8 @@ func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	return s.latest, s.err
 }
 
-// refresh calls read and stores the result, unless a reading has begun since the time asked.
+// refresh calls read and stores the result. asked is the time from which the caller needs data: if
+// a read has begun after it, refresh only waits for that read to end.
 func (s *cache[T]) refresh(ctx context.Context, asked time.Time) {
 	s.readMu.Lock()
 	defer s.readMu.Unlock()
@@ -155,7 +158,9 @@ func (s *server) warmCaches(ctx context.Context) {
 }
 
 func (s *server) readState(ctx context.Context) (*snapshot, error) {
-	status, err := s.Status(ctx, "") // each request reads the person's messages itself, so that they are never stale
+	// Name no person, so that the snapshot omits the person's messages. Each request reads those
+	// itself, so they are never stale.
+	status, err := s.Status(ctx, "")
 	if err != nil {
 		return nil, err
 	}

@@ -48,8 +48,9 @@ func escape(r rune) string {
 	return fmt.Sprintf(`\u%04x`, r)
 }
 
-// cleanProse removes colors and hidden characters from text that is not code. It keeps the words
-// inside a terminal's control strings, because the text may be a command without a fence.
+// cleanProse removes terminal color codes and hidden characters from text that is not code. A
+// terminal control string (OSC, DCS or APC) is made visible instead of being removed, because its
+// words may be part of a command that was written without a code fence.
 func cleanProse(text string) string {
 	if domain.Plain(text) {
 		return text

@@ -69,9 +69,10 @@ func (m inlineRenderer) spans(line string) string {
 	return b.String() + verbatim(line[done:])
 }
 
-// bold renders a span in double stars. It drops the stars only if they cannot be a file pattern:
-// the span must start the line or have several words, and be followed by a space or the end of a
-// sentence. first says that the span starts the line, and rest is the text after it.
+// bold renders a span such as **two words** in bold. The stars could be part of a glob pattern, so
+// they stay visible unless the span reads as prose. For that, it must start the line or have
+// several words, and be followed by a space or the end of the line, possibly after a punctuation
+// mark. first says that the span starts the line, and rest is the text after it.
 func (m inlineRenderer) bold(span string, first bool, rest string) string {
 	words, stars := strings.Trim(span, "*"), dimmed("**")
 	next := strings.TrimLeft(rest[:min(len(rest), 2)], ".,:;!?")

@@ -41,8 +41,8 @@ func tooComplex(message string) bool {
 	return items > maxListItems || strings.Count(message, "\n") > maxLines
 }
 
-// cellLimit is a paragraph transformer that recognizes tables until they have maxCells cells in
-// all. A short row counts as a full one.
+// cellLimit is a paragraph transformer that turns paragraphs into tables, as long as a message's
+// tables have at most maxCells cells in total. Each row counts as if it were as wide as the widest.
 type cellLimit struct{ cells int }
 
 func (c *cellLimit) Transform(paragraph *ast.Paragraph, reader text.Reader, context parser.Context) {
@@ -58,9 +58,10 @@ func (c *cellLimit) Transform(paragraph *ast.Paragraph, reader text.Reader, cont
 	}
 }
 
-// isTable reports whether the rows end with a table that can be rendered without losing the pipe of
-// a command such as `ls | xargs rm`. Every row must begin and end with a pipe, have the same number
-// of cells, and close its code spans within each cell.
+// isTable reports whether the lines of a paragraph end with a well-formed table. The test is
+// strict, because rendering a command such as `ls | xargs rm` as a table would hide its pipe. Every
+// row must begin and end with a pipe, have the same number of cells, and close its code spans
+// within each cell.
 func isTable(rows []string) bool {
 	head := slices.IndexFunc(rows, func(row string) bool { return strings.Contains(row, "-") && strings.Trim(row, "|:- \t") == "" }) - 1
 	if head < 0 {

@@ -31,8 +31,9 @@ func Render(message string) template.HTML {
 	return template.HTML(out.String())
 }
 
-// newParser returns a parser for the blocks of one message. It omits HTML, headings, quotes and
-// rules, which would swallow a #, > or --- of a script. Inline markup is left to inlineRenderer.
+// newParser returns a parser for the blocks of one message. It does not recognize HTML, headings,
+// block quotes or horizontal rules, because rendering those would hide the #, > or --- of a script.
+// Inline markup is left to inlineRenderer.
 func newParser() parser.Parser {
 	return parser.NewParser(
 		parser.WithBlockParsers(inOrder(
