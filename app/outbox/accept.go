@@ -41,7 +41,7 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 		return nil, ErrCapped
 	case entry.ID == "" || !mayBeStored(err):
 		return nil, err
-	default: // the commit has failed, but the entry is accepted if it was stored all the same
+	default: // the commit returned an error, but it may have been stored, in which case the entry is accepted
 		isEntry := func(e Entry) bool { return e.ID == entry.ID }
 		if !s.laneHasEntry(ctx, entry.Lane(), isEntry) {
 			return nil, err
@@ -58,7 +58,7 @@ type acceptCall struct {
 	outbox.Acceptance
 	digest  string
 	entry   Entry // the entry that was last given to the store
-	refusal error // why a shared transaction did not store it: a *Duplicate or ErrCapped
+	refusal error // why a shared transaction did not store the prompt: a *Duplicate or ErrCapped
 }
 
 // commitAccept stores one prompt. If the store supports it, the prompt shares a commit with those
@@ -73,8 +73,9 @@ func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
 	return c.refusal
 }
 
-// newAcceptGroup returns the group through which concurrent accepts share commits. A duplicate or a
-// full lane writes nothing, so it fails only its own call.
+// newAcceptGroup returns the group that batches concurrent calls of Accept into one commit. A call
+// that is refused as a duplicate, or because its lane is full, writes nothing, so the other calls
+// of its batch still succeed.
 func (s *Service) newAcceptGroup(store storage.OutboxBatcher) *group.Group[*acceptCall] {
 	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
 		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {

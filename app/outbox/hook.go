@@ -9,11 +9,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// runHookIfDelivered runs the delivered hook if result says that the entry was delivered.
+// runHookIfDelivered runs the OnDelivered hook if result says that the entry was delivered.
 //
-// MaybeCommitted says that an earlier try to store the outcome failed, but may have been committed.
-// If the entry is gone, that try may have finished it, so the hook runs if its delivered record can
-// be claimed.
+// MaybeCommitted says that an earlier transaction to store the outcome returned an error, but may
+// have been committed. If the entry no longer exists, that transaction may have recorded it as
+// delivered. The hook then runs, provided that there is a delivered record and this worker can
+// claim it.
 func (s *Service) runHookIfDelivered(ctx context.Context, result eventResult, maybeCommitted bool, id string) {
 	switch {
 	case s.onDelivered == nil:
@@ -42,9 +43,9 @@ func (s *Service) notifyChange(ctx context.Context, result eventResult) {
 	}
 }
 
-// claimAndRunHook claims and runs the hook of a delivered record, unless another worker has claimed
-// it since the record was read. If the hook has already succeeded in this process, it is only
-// marked as done.
+// claimAndRunHook claims and runs the OnDelivered hook for a delivered record, unless another
+// worker has claimed the hook since the record was read. If the hook has already succeeded in this
+// process, or the Service has no such hook, the record is only marked as done.
 func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRecord) {
 	id := seen.Entry.ID
 	succeeded, started := s.localHookState(id)
@@ -62,8 +63,9 @@ func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRec
 	}
 }
 
-// claimHook claims a hook for HookLength, or renews this worker's claim. Ok is false if the hook is
-// done, or if another worker has claimed it since the record was read.
+// claimHook gives this worker the exclusive right to run a record's OnDelivered hook for
+// HookLength, or renews that claim. Seen is the record as it was last read. Ok is false if the hook
+// is done, or if another worker has claimed it since then.
 func (s *Service) claimHook(ctx context.Context, seen storage.DeliveredRecord) (record storage.DeliveredRecord, ok bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
@@ -100,8 +102,8 @@ func (s *Service) callHookAndRecord(ctx context.Context, record storage.Delivere
 }
 
 // renewHookClaim starts a goroutine that renews the claim on a running hook, so that no other
-// worker runs it too. If another worker takes the claim, it calls onLost. Stop ends the renewals
-// and waits for the goroutine.
+// worker runs the hook too. The goroutine calls onLost if another worker takes the claim. Calling
+// stop ends the renewals and waits for the goroutine.
 func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan struct{})

@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// errStopped is the cause with which sends are cancelled when the worker's drain is over.
+// errStopped is the cause with which a stopping worker cancels its sends, once Options.Drain has
+// passed or CancelSends is called.
 var errStopped = errors.New("the worker stops")
 
 // errLeaseExpired is the cause with which a send is cancelled when its lease has run out, even if
@@ -58,7 +59,8 @@ func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 	})
 }
 
-// runStagedHook runs the staged hook. It waits for at most BookkeepingTimeout plus StopGrace.
+// runStagedHook calls the OnStaged hook, which announces a send. It waits for the hook for at most
+// BookkeepingTimeout plus StopGrace.
 func (j *job) runStagedHook(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.BookkeepingTimeout)
 	defer cancel()
@@ -71,8 +73,8 @@ func (j *job) runStagedHook(ctx context.Context) {
 	}
 }
 
-// send calls the deliverer. If its context has ended, an unmarked error is made ambiguous, because
-// the prompt may have arrived.
+// send calls the deliverer. If the deliverer's context has ended, an error that would otherwise
+// mean "not delivered" is marked as ambiguous, because the prompt may have arrived.
 func (j *job) send(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.DeliveryTimeout)
 	defer cancel()
@@ -92,8 +94,8 @@ func (j *job) send(ctx context.Context) error {
 	return err
 }
 
-// recordLateSuccess handles the result of a deliverer that has returned after it was abandoned. A
-// success is stored, and an error is ignored.
+// recordLateSuccess handles the result of a deliverer that returns after runCallback has stopped
+// waiting for it. A success is stored, and an error is ignored.
 func (j *job) recordLateSuccess(err error) {
 	if err != nil {
 		return
@@ -105,8 +107,8 @@ func (j *job) recordLateSuccess(err error) {
 	})
 }
 
-// storePeerID implements delivery.Send.Note. It stores the id of the running send at its receiver,
-// provided that the job still holds its lane.
+// storePeerID implements delivery.Send.Note. It stores the id that identifies the running send at
+// its receiver, such as a process id. It returns ErrLeaseLost if the job no longer holds its lane.
 func (j *job) storePeerID(ctx context.Context, peerID string) error {
 	defer j.slot.beginWrite()()
 	err := j.s.store.UpdateLane(ctx, j.lane, func(w storage.LaneWriter) error {
@@ -177,11 +179,11 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	if err == nil { // after an error, an abandoned verifier may still write to response
 		verdict, err = response.verdict, response.err
 	}
-	if !j.receiverChanged { // a new receiver resolves nothing, and reaching it would restart verifications forever
+	if !j.receiverChanged { // a new receiver cannot verify the old one's send, so a contact with it would restart this verification forever
 		j.s.recordContact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
 	}
 	return verdict, err
 }
 
-// kindsDiffer reports whether two kinds of deliverer differ. An empty kind fits any other.
+// kindsDiffer reports whether two kinds of deliverer differ. An empty kind matches any kind.
 func kindsDiffer(a, b string) bool { return a != "" && b != "" && a != b }

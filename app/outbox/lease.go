@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// renewLease starts a goroutine that renews the job's lease until stop is called. It renews a
-// little before a third of LeaseTTL has passed, because other workers take a third without a
-// renewal as a sign of death.
+// renewLease starts a goroutine that renews the job's lease until stop is called. The interval is a
+// little less than a third of LeaseTTL, because other workers assume that the owner of an expired
+// lease is dead if they see no renewal for a third of LeaseTTL.
 //
 // It calls onLost if another worker has taken the lane. It calls onExpired if no renewal succeeds
 // for the whole LeaseTTL, because another worker may take the lane from then on.
@@ -53,15 +53,16 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 	}
 }
 
-// armExpiry calls onExpired when the time that is left of the lease has passed, unless disarm is
-// called first.
+// armExpiry calls onExpired once left, the remaining time of the lease, has passed, unless disarm
+// is called first.
 //
-// The wait is split into two timers that run in turn. If the process is suspended past the end of
-// its lease, only the first timer fires when it resumes, and the second leaves it time to renew.
+// The wait is split into two consecutive timers. If the process is suspended past the end of its
+// lease, only the first timer fires when the process resumes. While the second timer runs, the job
+// can still renew the lease.
 //
-// The second timer normally takes half of LeaseTTL. If a slow renewal has left less than that, it
-// takes what is left, but at least TakeoverDelay. So it fires by the time another worker may take
-// over (OUT-5).
+// The second timer normally runs for half of LeaseTTL. If a slow renewal has left less than that,
+// the timer runs for the remaining time, but at least for TakeoverDelay. So it fires no later than
+// another worker may take over (OUT-5).
 func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (disarm func()) {
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup

@@ -7,9 +7,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// queryLedger queries the ledger about the last attempt that has certainly failed, and about the
-// attempt after it. If the receiver may have a still earlier attempt, the answer about that one
-// takes the place of the first.
+// queryLedger queries the receiver's ledger about two attempts of an entry: the last attempt that
+// has certainly failed (Ledger.Last), and the attempt after it (Ledger.Next). If
+// queryEarlierAttempts finds that the receiver may have accepted an attempt, Ledger.Last holds the
+// answer about that attempt instead.
 func (s *Service) queryLedger(ctx context.Context, route Route, e Entry) outbox.Ledger {
 	last, outcome := s.queryEarlierAttempts(ctx, route, e)
 	if outcome == outbox.Definitive {
@@ -23,8 +24,9 @@ func (s *Service) queryLedger(ctx context.Context, route Route, e Entry) outbox.
 	return l
 }
 
-// queryEarlierAttempts queries the ledger, if the route has one, about attempt numbers that an
-// earlier release may have used up. See [outbox.Entry.Earlier] for the results.
+// queryEarlierAttempts asks the route's ledger, if there is one, whether the receiver has accepted
+// any of the entry's past attempts. That is needed because older releases used a new attempt number
+// for each send during an outage. See [outbox.Entry.Earlier] for the results.
 func (s *Service) queryEarlierAttempts(ctx context.Context, route Route, e Entry) (outbox.Answer, outbox.Outcome) {
 	if route.Ledger == nil {
 		return outbox.Answer{}, outbox.Definitive
@@ -32,8 +34,10 @@ func (s *Service) queryEarlierAttempts(ctx context.Context, route Route, e Entry
 	return e.Earlier(func(attempt int) outbox.Answer { return s.queryAttempt(ctx, route, e, attempt) })
 }
 
-// sendUnlessAdmitted sends the entry, unless the ledger shows that the receiver may have an earlier
-// attempt. In that case, it returns what a deliverer would return for that state (OUT-14.5).
+// sendUnlessAdmitted sends the entry, unless the ledger shows that the receiver may already have
+// accepted an earlier attempt. In that case it sends nothing, and returns what a deliverer would:
+// nil if the attempt was accepted, a PriorAttemptPendingError if the receiver is still deciding,
+// and a transient error if the query failed (OUT-14.5).
 func (j *job) sendUnlessAdmitted(ctx context.Context) error {
 	switch _, outcome := j.s.queryEarlierAttempts(ctx, j.route, j.entry); outcome {
 	case outbox.Delivered:
@@ -70,12 +74,13 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 	return a
 }
 
-// recordLedgerContact records whether a query of the receiver's ledger about an entry has worked. A
-// failure marks the workspace's receiver as unreachable.
+// recordLedgerContact records whether a query of the receiver's ledger about an entry has
+// succeeded. A failure marks the workspace's receiver as unreachable.
 //
-// A success marks it as reachable again only if the last failure was about the same entry.
-// Otherwise one entry whose queries always fail would make the receiver seem to return again and
-// again, and each return restarts the verifications (OUT-14.4).
+// A success marks the receiver as reachable again only if the last failed query was about the same
+// entry. Otherwise, if the queries always failed for one entry and succeeded for others, the
+// receiver would seem to reconnect again and again, and each reconnection restarts the workspace's
+// verifications (OUT-14.4).
 func (s *Service) recordLedgerContact(e Entry, answered bool) {
 	s.mu.Lock()
 	answersAgain := answered && s.failedLedgerQuery[e.WorkspaceID] == e.ID

@@ -27,9 +27,9 @@ func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]En
 	return entries, err
 }
 
-// ListSome returns one page of the entries with a status, or with any status if that is empty. The
-// page has at most limit entries whose Seq is greater than after, in the order of acceptance.
-// BlockedBy is not set.
+// ListSome returns one page of the entries that have the given status, or of all entries if status
+// is empty. The page has at most limit entries whose Seq is greater than after, in the order of
+// acceptance. BlockedBy is not set.
 func (s *Service) ListSome(ctx context.Context, status string, after int64, limit int) ([]Entry, error) {
 	return s.list(ctx, storage.EntryQuery{Status: status, AfterSeq: after, Limit: limit})
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ParkWorkspace pauses delivery to a workspace. It parks the workspace's entries, except those in
-// error, and all that are accepted until UnparkWorkspace. It returns how many entries it has
-// parked.
+// ParkWorkspace pauses delivery to a workspace. It gives the workspace's entries the status parked,
+// except those in error. Entries that are accepted later are parked too, until UnparkWorkspace is
+// called. It returns how many entries it has parked.
 func (s *Service) ParkWorkspace(ctx context.Context, workspaceID, reason string) (int, error) {
 	if err := domain.CheckLabel("workspace", workspaceID); err != nil {
 		return 0, err
@@ -65,8 +65,9 @@ func requireWorkspace(workspaceID string) error {
 	return nil
 }
 
-// applyToWorkspace applies an event to the entries of each lane that has a wanted entry, in one
-// transaction for each lane. It returns how many entries have changed.
+// applyToWorkspace applies an event to a workspace's entries, in one transaction for each lane. It
+// skips the lanes that have no entry for which wanted returns true. It returns how many entries
+// have changed.
 func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted func(Entry) bool, event outbox.Event) (int, error) {
 	lanes, err := s.lanesWith(ctx, workspace, wanted)
 	policy := s.policyFor(s.routeOrDefault(workspace))
@@ -99,7 +100,7 @@ func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted
 	return total, err
 }
 
-// lanesWith returns the lanes of a workspace that have a wanted entry.
+// lanesWith returns the lanes of a workspace that have an entry for which wanted returns true.
 func (s *Service) lanesWith(ctx context.Context, workspace string, wanted func(Entry) bool) (lanes []outbox.Lane, err error) {
 	seen := map[outbox.Lane]bool{}
 	err = s.forEachEntry(ctx, storage.EntryQuery{Workspace: workspace}, func(e Entry) error {

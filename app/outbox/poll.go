@@ -11,7 +11,7 @@ import (
 const newEntryPollInterval = 100 * time.Millisecond
 
 // pollForNewEntries wakes the worker whenever the store has a new entry, until ctx ends (OUT-3.7).
-// It ignores errors, because the next tick meets and logs them too.
+// It ignores the store's errors, because the scan of the next tick will get them too, and log them.
 func (w *worker) pollForNewEntries(ctx context.Context, store storage.OutboxWatched) {
 	ticker := time.NewTicker(newEntryPollInterval)
 	defer ticker.Stop()
@@ -32,8 +32,9 @@ func (w *worker) pollForNewEntries(ctx context.Context, store storage.OutboxWatc
 	}
 }
 
-// startNewlyDue scans between two ticks and starts the lanes that it finds, if a lane may have
-// become due and a slot is free. Upkeep is left to the next tick.
+// startNewlyDue scans the store between two ticks, and starts a job for each lane that it finds. It
+// does so only if a lane may have become due and a slot is free. The upkeep (see startUpkeep) is
+// left to the next tick.
 func (w *worker) startNewlyDue(ctx, jobCtx context.Context) {
 	w.mu.Lock()
 	shouldScan := w.scanNeeded && w.freeSlots() > 0

@@ -9,8 +9,9 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// maxQueue is the most lanes that one scan queues for a slot. It queues as many again of those whose
-// workspace or route already uses its whole share of the slots (see [outbox.Load.Admits]).
+// maxQueue limits how many lanes one scan queues for a slot. The limit applies separately to two
+// groups: the lanes whose workspace or route already uses as many slots as it may (see
+// [outbox.Load.Admits]), and all other lanes.
 const maxQueue = 512
 
 // freeSlots returns how many more jobs may start. The caller holds w.mu.
@@ -18,8 +19,8 @@ func (w *worker) freeSlots() int {
 	return max(0, min(w.s.config.Workers-w.slotsInUse, outbox.MaxInFlight-len(w.busy)))
 }
 
-// routeKey returns the name under which w.load counts a lane's route. It is empty, and so has no
-// limit, if the worker has only one route.
+// routeKey returns the name under which w.load counts the jobs of a lane's route. If the worker has
+// only one route, the name is empty, which exempts the route from the limit on its jobs.
 func (w *worker) routeKey(lane outbox.Lane) string {
 	if len(w.routes) < 2 {
 		return ""
@@ -28,25 +29,26 @@ func (w *worker) routeKey(lane outbox.Lane) string {
 	return "route " + route.Workspace
 }
 
-// overShare reports whether a lane's workspace or route already uses its whole share of the slots.
+// overShare reports whether a lane's workspace or route already uses as many of the worker's slots
+// as it may. That limit, its share, is set by [outbox.Load.Admits].
 func (w *worker) overShare(lane outbox.Lane) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return !w.load.Admits(lane.Workspace, w.routeKey(lane))
 }
 
-// replaceQueue makes lanes the queue of those that wait for a slot. More says that the store has
-// further due lanes.
+// replaceQueue replaces the queue of lanes that wait for a slot. More says that the store has
+// further due lanes, which did not fit into the queue.
 func (w *worker) replaceQueue(lanes []outbox.Lane, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.queue, w.moreInStore = lanes, more
 }
 
-// dequeue removes lanes from the queue to fill the free slots, and keeps each workspace and route
-// within its share. A lane is queued once for each new entry, so dequeue drops lanes that are busy
-// or were served in this tick. NeedsScan reports that the queue has run empty although the store
-// has more due lanes.
+// dequeue takes as many lanes from the queue as there are free slots. A lane stays queued if its
+// workspace or route already uses as many slots as it may. A lane is queued once for each new
+// entry, so dequeue discards lanes that are busy or were already served in this tick. NeedsScan
+// reports that the queue has run empty although the store has more due lanes.
 func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -71,8 +73,9 @@ func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 }
 
 // moveSlowLanesLast moves a lane to the end of the queue if its workspace or route has more running
-// jobs than Config.Workers, which means that its receiver is slow. When many of those jobs time out
-// together, their successors would otherwise fill the pool again and again. The caller holds w.mu.
+// jobs than Config.Workers, which means that its receiver is slow. Otherwise, each time that many
+// of those jobs timed out together, new jobs for the same receiver would fill the pool again. The
+// caller holds w.mu.
 func (w *worker) moveSlowLanesLast() {
 	if len(w.busy) <= w.s.config.Workers {
 		return
@@ -156,8 +159,9 @@ func (w *worker) startJob(ctx, jobCtx context.Context, lane outbox.Lane) {
 	})
 }
 
-// finishJob marks a lane as no longer busy. After a delivery, the lane's next entry need not wait
-// for the next tick, but it is found by a scan, behind the lanes that have waited longer.
+// finishJob marks a lane as no longer busy. If the job has delivered an entry, Run may serve the
+// lane again before the next tick. The lane is not queued directly but left to a new scan, so that
+// lanes that have waited longer go first.
 func (w *worker) finishJob(lane outbox.Lane, delivered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -170,8 +174,8 @@ func (w *worker) finishJob(lane outbox.Lane, delivered bool) {
 	w.wakeIfLanesWait()
 }
 
-// wakeIfLanesWait wakes the worker's loop if there may be a lane for a slot that has become free.
-// The caller holds w.mu.
+// wakeIfLanesWait wakes the worker's loop if a lane may be waiting for a free slot. The caller
+// holds w.mu.
 func (w *worker) wakeIfLanesWait() {
 	if w.scanNeeded || w.moreInStore || len(w.queue) > 0 {
 		w.wakeUp()

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// receiverRecord returns the record of the receiver to which an entry's last send went.
+// receiverRecord returns the record that remembers to which receiver an entry's last send went.
 //
 // It is stored as a second dedupe record of the entry, under a client message id that no client can
 // use. So earlier releases never read it, but do delete it with the entry (decision 33). It holds
@@ -24,9 +24,9 @@ func receiverRecord(e Entry, receiver string) outbox.Dedupe {
 	}
 }
 
-// receiverChanged reports whether the entry's last send is still open, and went to another receiver
-// than the route has now. It returns false for a send by an earlier release, which leaves no
-// record, or only that of an older attempt (OUT-16.12).
+// receiverChanged reports whether the route's receiver has changed since the entry's last send,
+// while the outcome of that send is still unresolved. It returns false if an earlier release made
+// the send, because there is then no receiverRecord for that attempt (OUT-16.12).
 func receiverChanged(w storage.LaneReader, route Route, e Entry) (bool, error) {
 	if route.Receiver == "" || e.Status == StatusPending {
 		return false, nil

@@ -27,12 +27,12 @@ const firstRetryPause = 50 * time.Millisecond
 const maxStoreTimeout = time.Minute
 
 // recordOutcome applies an event to the job's entry, releases the lane and runs the hooks. The
-// event is built by a function, because the rules may ask for the ledger's answers and then need
-// the event again with them. If that function is nil, only the lane is released.
+// function event builds the event. It is first called with a nil ledger, and is called again with
+// the ledger's answers if the state machine asks for them. If event is nil, recordOutcome only
+// releases the lane.
 //
-// If the store fails, recordOutcome retries until ctx ends, as it does when the lease is lost or
-// the worker stops, or until the caller of DeliverOnce has gone. It then makes one last try
-// (OUT-6).
+// If the store fails, recordOutcome retries. When ctx ends, because the lease is lost or the worker
+// stops, or when the context of DeliverOnce ends, it makes one last try (OUT-6).
 //
 // On a slow disk many jobs queue for the write lock, and a job that always times out early would
 // never get it. So in a worker, each try gets a longer timeout than the one before.
@@ -106,8 +106,9 @@ func (j *job) logResult(result eventResult) {
 	}
 }
 
-// commitEvent runs applyAndRelease in one transaction, which takes no longer than timeout. The end
-// of ctx does not cancel the transaction, but leaves it at most BookkeepingTimeout more.
+// commitEvent runs applyAndRelease in one transaction, which takes no longer than timeout. If ctx
+// ends, the transaction is not cancelled at once, but gets at most BookkeepingTimeout more to
+// finish.
 func (j *job) commitEvent(
 	ctx context.Context, timeout time.Duration, event func(*outbox.Ledger) outbox.Event, ledger *outbox.Ledger,
 ) (result eventResult, err error) {
@@ -152,11 +153,13 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 	return result, nil
 }
 
-// applyEvent applies an event to an entry, even if a worker holds the lane. If the rules refuse the event,
-// nothing changes and there is no error.
+// applyEvent applies an event to an entry, even if a worker holds the lane. If the state machine
+// refuses the event, nothing changes and there is no error.
 //
-// ByWorker matters for a delivered entry if this Service has no delivered hook. A worker then marks
-// the hook as done. A sweep leaves it to the workers, which may have a hook (OUT-7).
+// ByWorker is true if a job calls applyEvent, and false if a sweep does. It matters only if the
+// event delivers the entry and this Service has no OnDelivered hook. A job then marks the hook as
+// done. A sweep leaves the hook pending, because a worker in another process may have a hook to run
+// (OUT-7).
 func (s *Service) applyEvent(w storage.LaneWriter, route Route, id string, event outbox.Event, byWorker bool) (eventResult, error) {
 	entry, ok, err := w.Entry(id)
 	if err != nil {

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// observeLeases updates the observations of all leases, and returns the lanes that may be taken
-// over because their workers are dead.
+// observeLeases records since when each lease has been unchanged. It returns the lanes that may be
+// taken over: their leases have expired and have not been renewed for the takeover delay, so their
+// workers count as dead.
 func (s *Service) observeLeases(leases []storage.LaneLease) (free []outbox.Lane) {
 	now, elapsed := s.now(), s.clock.Elapsed()
 	s.mu.Lock()
@@ -28,9 +29,10 @@ func (s *Service) observeLeases(leases []storage.LaneLease) (free []outbox.Lane)
 	return free
 }
 
-// awaitTakeoverDelay observes the expired leases in the routes' lanes, and sleeps for the longest
-// of their takeover delays. A scan after that can tell whether their workers are dead. With
-// includeHooks, it does the same for expired claims on hooks.
+// awaitTakeoverDelay waits long enough that the next scan can tell whether the owners of expired
+// leases are dead. It records the current state of the leases, and sleeps for the longest takeover
+// delay among the expired leases in the routes' lanes. With includeHooks, it does the same for
+// expired claims on hooks.
 func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includeHooks bool) error {
 	var leases []storage.LaneLease
 	var hasExpiredClaim bool

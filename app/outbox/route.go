@@ -17,10 +17,10 @@ type Route struct {
 	// a set. An empty pattern matches every workspace.
 	Workspace string
 	Deliverer delivery.Deliverer
-	// Receiver names the destination of Deliverer, such as its URL. A hash of it is stored with
-	// each send. If it changes while the outcome of a send is open, that entry is not sent again
-	// automatically, because the new receiver cannot verify what the old one got. If it is empty,
-	// only the kinds of the deliverers are compared.
+	// Receiver names the destination of Deliverer, such as its URL. A hash of the name is stored
+	// with each send. If the name changes while the outcome of a send is unresolved, that entry is
+	// not sent again automatically, because the new receiver cannot verify what the old one got. If
+	// Receiver is empty, only the kinds of the old and the new deliverer are compared.
 	Receiver string
 	// Verifier finds out whether a send arrived. If it is nil, the one given to SetVerifier is
 	// used.
@@ -31,7 +31,7 @@ type Route struct {
 	// Idempotent says that the receiver ignores an entry that it already has. If the
 	// outcome is unknown, the entry is then sent again instead of verified.
 	Idempotent bool
-	// Order is OrderDue if it is empty.
+	// Order says which entry of a lane is sent next. Empty means OrderDue.
 	Order Order
 }
 

@@ -105,8 +105,8 @@ func (s *Service) DeliverOnce(ctx context.Context, workspaceID, sessionID string
 	return true
 }
 
-// CancelSends cancels the running sends and verifications of Run, which cuts its drain short. The
-// outcome of those sends is unknown.
+// CancelSends cancels the running sends and verifications of Run, so that a stopping Run need not
+// wait for the rest of Options.Drain. The outcome of those sends is unknown.
 func (s *Service) CancelSends() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// These limits bound the upkeep of one tick (OUT-7).
+// These constants limit how many hooks one tick runs, and how many old records it deletes (OUT-7).
 const (
 	maxHooksPerTick     = 100
 	maxDeletionsPerTick = 500
@@ -44,7 +44,7 @@ func (w *worker) scan(ctx context.Context) (found scanResult, err error) {
 
 // queueDueLanes replaces the worker's queue with the lanes that have work, and dequeues those that
 // can start now. The orphaned lanes, whose workers are dead, come first, then the lanes that have
-// waited longest. Lanes whose workspace or route is over its share go last.
+// waited longest. A lane goes last if its workspace or route already uses as many slots as it may.
 func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, now time.Time) (startable []outbox.Lane, err error) {
 	parked, err := parkedWorkspaces(r)
 	if err != nil {
@@ -64,8 +64,9 @@ type laneCandidates struct {
 	more        bool          // a lane was left out
 }
 
-// add adds a lane if there is room for it, and reports whether the scan should go on. It goes on
-// past any number of lanes that are over their share, so that those cannot hide the others.
+// add adds a lane if there is room for it, and reports whether the scan should go on. The scan
+// stops only when withinShare is full, so that a large number of lanes that are over their share
+// cannot keep it from finding the other lanes.
 func (c *laneCandidates) add(lane outbox.Lane, overShare bool) bool {
 	switch {
 	case len(c.withinShare) == maxQueue:
@@ -81,8 +82,8 @@ func (c *laneCandidates) add(lane outbox.Lane, overShare bool) bool {
 	return true
 }
 
-// collectDueLanes adds the orphaned lanes and then the due ones to found, until that is full. It
-// skips lanes for which the worker cannot start a job.
+// collectDueLanes adds the orphaned lanes and then the due lanes to candidates, until candidates is
+// full. It skips lanes for which the worker cannot start a job.
 func (w *worker) collectDueLanes(
 	r storage.OutboxReader, orphaned []outbox.Lane, parked map[string]bool, now time.Time, candidates *laneCandidates,
 ) error {
@@ -117,7 +118,7 @@ func (w *worker) collectDueLanes(
 // forEachDueLane calls yield for each due lane, until it returns false. If the store supports it,
 // workspaces that are parked or have no deliverer are left out (OUT-3.8).
 func (w *worker) forEachDueLane(r storage.OutboxReader, parked map[string]bool, now time.Time, yield func(storage.DueLane) bool) error {
-	beyond := now.Add(w.s.config.LongestDelay()) // a later time comes from a wrong clock, and counts as due
+	beyond := now.Add(w.s.config.LongestDelay()) // an entry that is scheduled after this was stored with a wrong clock, and counts as due
 	filter, ok := r.(storage.DueFilter)
 	if !ok {
 		return r.DueLanes(now, beyond, yield)
@@ -161,10 +162,10 @@ func firstEntry(r storage.OutboxReader, lane outbox.Lane) (first Entry, ok bool,
 	return heads[0], true, nil
 }
 
-// runnableHooks returns the delivered hooks that may run now, at most maxHooksPerTick. It leaves
-// hooks outside the routes' workspaces to other workers, which may have a hook for them.
-// HasExpiredClaim reports that another worker's claim has expired, but has not been observed long
-// enough to be taken over.
+// runnableHooks returns the delivered records whose OnDelivered hook may run now, at most
+// maxHooksPerTick. It skips the records of workspaces that no route matches, because another worker
+// may have a hook to run for them. HasExpiredClaim reports that another worker's claim has expired,
+// but has not been observed long enough to be taken over.
 func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time.Time) (runnable []storage.DeliveredRecord, hasExpiredClaim bool, err error) {
 	s.mu.Lock()
 	before := s.hookObservations
@@ -173,7 +174,8 @@ func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time
 	soon := now.Add(s.config.HookTakeoverDelay()) // claims are observed before they expire
 	beyond := now.Add(s.config.LongestHookDelay())
 
-	// Hooks that cannot run here may fill a page, so the page grows until it has one that can.
+	// A page of results may hold only hooks that this worker cannot run. So the limit is doubled
+	// until the page has a runnable hook, or there are no more records.
 	for limit := maxHooksPerTick; ; limit *= 2 {
 		records, err := r.DueHooks(soon, beyond, limit)
 		if err != nil {

@@ -40,11 +40,12 @@ type Options struct {
 	OnDelivered func(ctx context.Context, e Entry) error
 	// OnStaged is called for each entry before it is sent. SetOnStaged replaces it.
 	OnStaged StagedHook
-	// OnChange is for a user interface. It is called with each state that a worker of this Service
-	// gives an entry: StatusDelivering when a send begins, then StatusDelivered, StatusPending if
-	// it will be sent again, StatusVerifying, or StatusError, which waits for a person. The lane
-	// waits until OnChange returns, but for at most BookkeepingTimeout plus 30 s. A call is not
-	// repeated after a crash, so use List for the current state.
+	// OnChange is for a user interface. It is called whenever a worker of this Service changes the
+	// state of an entry. When a send begins, the status is StatusDelivering. Afterwards it is
+	// StatusDelivered, StatusPending if the entry will be sent again, StatusVerifying, or
+	// StatusError if the entry waits for a person. The lane waits until OnChange returns, but for
+	// at most BookkeepingTimeout plus 30 s. A call is not repeated after a crash, so use List for
+	// the current state.
 	OnChange func(e Entry)
 	// Drain is how long Run waits for its sends after it was cancelled. Zero means 30
 	// s, and a negative value means no wait.
@@ -141,7 +142,8 @@ func (s *Service) SetVerifier(v Verifier) {
 // SetLedgerProbe sets the ledger for all routes that have none. Call it before Run.
 func (s *Service) SetLedgerProbe(p LedgerProbe) { s.ledger = p }
 
-// SetOnDelivered sets the delivered hook, unless Options has one. Call it before Run.
+// SetOnDelivered sets the hook that is called for each delivered entry. It does nothing if
+// Options.OnDelivered is set. Call it before Run.
 func (s *Service) SetOnDelivered(h DeliveredHook) {
 	switch {
 	case s.hookFromOptions:
@@ -156,11 +158,13 @@ func (s *Service) SetOnDelivered(h DeliveredHook) {
 	}
 }
 
-// SetOnStaged sets the staged hook. Call it before Run.
+// SetOnStaged sets the hook that is called before an entry is sent, replacing Options.OnStaged.
+// Call it before Run.
 func (s *Service) SetOnStaged(h StagedHook) { s.onStaged = h }
 
-// syncedNow returns the current time, even before the first transaction. A server's clock reads zero
-// until the store is first used, so in that case it reads an empty snapshot first (CLOCK-1).
+// syncedNow returns the current time, even before the first transaction. A clock that follows a
+// database server returns the zero time until the store is first used. In that case, syncedNow
+// first runs an empty read transaction to set the clock (CLOCK-1).
 func (s *Service) syncedNow(ctx context.Context) (time.Time, error) {
 	if !s.clock.Now().IsZero() {
 		return s.now(), nil

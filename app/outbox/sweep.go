@@ -20,7 +20,7 @@ const (
 
 // Sweep counts the results of a sweep, which rechecks the entries in error.
 type Sweep struct {
-	Completed     int `json:"completed"`     // the receiver turned out to have them
+	Completed     int `json:"completed"`     // entries that the receiver turned out to have
 	Rearmed       int `json:"rearmed"`       // will be sent or verified again
 	Unchanged     int `json:"unchanged"`     // still in error
 	Indeterminate int `json:"indeterminate"` // the query to the ledger failed
@@ -86,12 +86,12 @@ func (s *Service) sweepByLedger(ctx context.Context, workspace string) (Sweep, e
 }
 
 // restartVerifications moves a workspace's entries in error back to verifying, if their outcome is
-// unknown and the route can resolve that.
+// unknown and the route has a verifier or is idempotent.
 func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
 	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
 		if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
-			return Sweep{}, nil // the event does not apply, so spare the transaction
+			return Sweep{}, nil // the event does not apply, so no transaction is needed
 		}
 		return s.sweepEntry(ctx, route, e, outbox.Reached{})
 	})

@@ -19,9 +19,9 @@ type job struct {
 	lease            outbox.Lease
 	entry            Entry // as it was stored with the lease
 	action           outbox.Action
-	newAttempt       bool            // the entry was pending, so this send does not repeat an open attempt
+	newAttempt       bool            // the entry was pending, so this send is not the repetition of an unresolved attempt
 	priorSendRunning bool            // the process of the last send is still running, so nothing can be verified yet
-	receiverChanged  bool            // the last send is open, and went to another receiver
+	receiverChanged  bool            // the last send is unresolved, and went to another receiver
 	callerCtx        context.Context // the context of DeliverOnce; nil in a worker
 	stopRenewing     func()          // ends the renewals of the lease; may be called twice
 	slot             *slot           // the job's place in the pool; nil in DeliverOnce
@@ -45,8 +45,8 @@ func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (
 		return j, recovered, nil
 	}
 
-	// If the failed commit has staged a send after all, go on with it. Otherwise a send that never
-	// began would have to be verified.
+	// The commit returned an error, but may have been stored. If it did store the start of a send,
+	// go on with that send. Otherwise a send that never began would later have to be verified.
 	stagedSend := j != nil && j.action == outbox.StartSend
 	if !stagedSend || !mayBeStored(err) {
 		return nil, 0, err
@@ -95,9 +95,10 @@ func (s *Service) checkLaneFree(w storage.LaneReader, lane outbox.Lane) (hasLeas
 	return true, nil
 }
 
-// recoverInterrupted marks the lane's running sends for verification. The lane must be free, which
-// means that their workers are dead. It returns the lane's entries without their texts, as they are
-// afterwards, and the number of marked ones.
+// recoverInterrupted finds the entries that are still stored as being sent, and marks them for
+// verification. The caller must have found the lane free, which means that the workers that sent
+// them are dead. It returns all entries of the lane, updated and without their texts, and how many
+// it has marked.
 func (s *Service) recoverInterrupted(w storage.LaneWriter, route Route) (heads []Entry, recovered int, err error) {
 	heads, err = w.Heads()
 	if err != nil {
@@ -145,7 +146,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	}
 
 	// Even a receiver that ignores duplicates gets no resend while the last send is still running,
-	// or if that went to another receiver.
+	// or if the last send went to another receiver.
 	reporter, canReport := route.Deliverer.(delivery.RunningReporter)
 	if canReport && entry.Unknown && entry.Deliverer == reporter.Kind() {
 		j.priorSendRunning = reporter.Running(entry)
@@ -165,9 +166,9 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	return j, w.PutLease(j.lease)
 }
 
-// nextAction returns the next action in a lane, and its entry with the text. An entry may turn out
-// to be unreadable only when all of it is read. It is then replaced in heads, and the choice is
-// repeated (OUT-12).
+// nextAction returns the next action in a lane, and the full entry to which it applies. Heads holds
+// the lane's entries without their texts, so the chosen entry may turn out to be unreadable once it
+// is read in full. It is then marked as unreadable in heads, and another entry is chosen (OUT-12).
 func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now time.Time) (Entry, outbox.Action, error) {
 	for {
 		head, action := p.Choose(heads, order, now)
@@ -186,8 +187,8 @@ func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entr
 	}
 }
 
-// stageSend stores the start of a send. A new attempt gets a new PeerID, and a repetition of an
-// open attempt keeps the old one.
+// stageSend stores that a send is starting, before anything is sent. A new attempt gets a new
+// PeerID, and the repetition of an unresolved attempt keeps its PeerID.
 func (j *job) stageSend(w storage.LaneWriter, policy outbox.Policy, now time.Time) error {
 	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {

@@ -19,7 +19,7 @@ type (
 	Config = outbox.Config
 	// FieldError says which field of a Config is not valid.
 	FieldError = outbox.FieldError
-	// Duplicate is the error of Accept for a known client message id.
+	// Duplicate is the error that Accept returns if the client message id was used before.
 	Duplicate = outbox.Duplicate //nolint:errname // the name is the contract of those who embed an outbox
 	// Verdict is the result of a verification.
 	Verdict = outbox.Verdict
@@ -31,13 +31,13 @@ type (
 	LedgerProbe = delivery.LedgerProbe
 	// AmbiguousError says that the outcome is unknown.
 	AmbiguousError = outbox.AmbiguousError
-	// TransientDeliveryError says that the receiver is not available.
+	// TransientDeliveryError says that nothing was sent, because the receiver is not available.
 	TransientDeliveryError = outbox.TransientDeliveryError
 	// PriorAttemptPendingError says that the receiver is still deciding about an earlier attempt.
 	PriorAttemptPendingError = outbox.PriorAttemptPendingError
 	// PointlessError says that the receiver would refuse the entry every time.
 	PointlessError = outbox.PointlessError
-	// RetryAfterError has the pause that the receiver has asked for.
+	// RetryAfterError carries the pause that the receiver has asked for before the next send.
 	RetryAfterError = outbox.RetryAfterError
 )
 
@@ -94,7 +94,7 @@ func PriorAttemptPending(err error) error { return outbox.PriorAttemptPending(er
 // The pause is capped at one hour.
 func RetryAfter(err error, after time.Duration) error { return outbox.RetryAfter(err, after) }
 
-// Pointless marks err as a refusal that would be the same every time.
+// Pointless marks err as a permanent refusal: the receiver would refuse the entry every time.
 func Pointless(err error) error { return outbox.Pointless(err) }
 
 // Deliverer delivers one entry. Its context ends after DeliveryTimeout, and does not end with the
@@ -127,7 +127,8 @@ func (d Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 // receiver. Its context ends after VerifyTimeout.
 type Verifier func(ctx context.Context, workspaceID, sessionID string, e Entry) Verdict
 
-// Kind implements [delivery.Verifier]. It can verify any send.
+// Kind implements [delivery.Verifier]. It returns "", which means that the function can verify the
+// sends of any kind of deliverer.
 func (Verifier) Kind() string { return "" }
 
 // Verify implements [delivery.Verifier].

@@ -2,9 +2,9 @@ package outbox
 
 import "context"
 
-// startUpkeep starts the work that belongs to no lane. One goroutine runs the due hooks, and
-// another deletes old records and sweeps. Neither is started while its predecessor still runs, and
-// neither delays the other or a tick.
+// startUpkeep starts the background work that belongs to no lane. One goroutine runs the due hooks,
+// and another calls runUpkeep to delete old records and recheck entries in error. Neither is
+// started while its previous run is still going on, and neither delays the other or a tick.
 func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 // next tick.
 //
 // Many methods take two contexts. Ctx is the caller's; once it ends, no new work starts. JobCtx
-// outlives it by the drain, and cancels the jobs that are still running.
+// ends up to Options.Drain later, which cancels the jobs that are still running.
 type worker struct {
 	s          *Service
 	routes     []Route
@@ -49,8 +49,8 @@ func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx
 	return w, jobCtx
 }
 
-// shutDown waits for all goroutines of the worker, and unregisters it. Once ctx has ended, it waits
-// for the drain and then cancels the jobs.
+// shutDown waits for all goroutines of the worker, and unregisters it. Once ctx has ended, it gives
+// the running jobs Options.Drain to finish, and then cancels them.
 func (w *worker) shutDown(ctx, jobCtx context.Context) {
 	finished := make(chan struct{})
 	go func() {
