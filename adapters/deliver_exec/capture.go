@@ -65,9 +65,9 @@ func isSecretName(name string) bool {
 	return false
 }
 
-// quoteStderr turns the end of a program's standard error into one line of at most maxQuote bytes.
-// If the text has a secret, it is withheld. Kept must reach back far enough to contain the whole of
-// any secret that overlaps those bytes.
+// quoteStderr turns kept, the end of a program's standard error, into one line of at most maxQuote
+// bytes. If kept contains a secret, it returns a placeholder instead. Kept must include enough
+// earlier output to hold the whole of any secret that overlaps the last maxQuote bytes.
 func quoteStderr(kept []byte, secrets [][]byte) string {
 	for _, value := range secrets {
 		if bytes.Contains(kept, value) {

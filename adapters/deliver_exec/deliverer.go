@@ -87,8 +87,9 @@ func encodeEntry(entry outbox.Entry) ([]byte, error) {
 	return append(line, '\n'), nil
 }
 
-// classifyExit returns the marked error that the program's exit stands for, or nil if it has
-// delivered.
+// classifyExit returns nil if the program's exit means that the entry was delivered. Otherwise it
+// returns an error, which is marked as ambiguous, transient or waiting for an earlier attempt if
+// the exit has that meaning.
 func (d *Deliverer) classifyExit(e exitStatus) error {
 	err := e.err(d.command)
 	switch {

@@ -15,13 +15,14 @@ import (
 func processAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 // processIdentity returns the process id and the current time in Unix milliseconds. The time is
-// only for people, because the standard library cannot read a process's start time to compare it.
+// only informational: the standard library cannot read a process's start time, so groupAlive has
+// nothing to compare it with.
 func processIdentity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// groupAlive reports whether the process group of a processIdentity has members. If its number has
-// been reused, the new group counts too, which can only delay a verification.
+// groupAlive reports whether the process group of id, a result of processIdentity, has members. If
+// the group id has been reused, the new group counts too, which can only delay a verification.
 func groupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)

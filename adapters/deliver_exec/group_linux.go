@@ -60,8 +60,8 @@ func processIdentity(pid int) string {
 	return text + "-" + s.start + "-" + bootID()
 }
 
-// groupAlive reports whether the process with a processIdentity, or another one in its group, is
-// running. Zombies do not count, because in a container they may never be reaped.
+// groupAlive reports whether the process of id, a result of processIdentity, or another process in
+// its group is running. Zombies do not count, because in a container they may never be reaped.
 func groupAlive(id string) bool {
 	parts := strings.Split(id, "-")
 	pid, err := strconv.Atoi(parts[0])

@@ -20,13 +20,14 @@ func terminate(p *os.Process) error { return p.Kill() }
 func kill(p *os.Process) { _ = p.Kill() }
 
 // processIdentity returns the process id and the current time in Unix milliseconds. The time is
-// only for people, because the standard library cannot read a process's start time to compare it.
+// only informational: the standard library cannot read a process's start time, so groupAlive has
+// nothing to compare it with.
 func processIdentity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// groupAlive reports whether a process has the id in a processIdentity. If the id has been reused,
-// the new process counts too, which can only delay a verification.
+// groupAlive reports whether the process of id, a result of processIdentity, exists. If its process
+// id has been reused, the new process counts too, which can only delay a verification.
 func groupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)

@@ -50,7 +50,7 @@ type exitStatus struct {
 // abandon.
 //
 // Linux kills the program when the thread that started it ends, so the goroutine stays locked to
-// its thread until then.
+// its thread until wait or abandon returns.
 func startProcess(ctx context.Context, words command, env []string, stdout io.Writer, limits timeouts) (*process, error) {
 	secrets, longest := secretValues()
 	p := &process{timeouts: limits, secrets: secrets, stderr: tailBuffer{limit: maxQuote + longest}}

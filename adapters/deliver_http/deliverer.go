@@ -46,7 +46,7 @@ type Deliverer struct {
 var _ delivery.Deliverer = (*Deliverer)(nil)
 
 // New returns a deliverer for an http or https address. An address with a user or a password is
-// rejected. An error has code Invalid, and shows neither of them.
+// rejected. An error has code Invalid, and never shows the user or the password.
 func New(address string, options Options) (*Deliverer, error) {
 	u, safeAddress, err := httpsend.ParseAddress(address)
 	if err != nil {

@@ -18,8 +18,8 @@ import (
 // maxQuote is how many bytes of a response body are quoted in an error.
 const maxQuote = 512
 
-// classifyResponse returns the marked error that a response stands for, or nil if the entry was
-// delivered. The error quotes the excerpt of the body.
+// classifyResponse returns nil if the response means that the entry was delivered. Otherwise it
+// returns an error that quotes the excerpt of the body, classified by [httpsend.MarkByStatus].
 func classifyResponse(response *http.Response, excerpt, safeAddress string, now time.Time) error {
 	code := response.StatusCode
 	err := fmt.Errorf("%s answered %d %s", safeAddress, code, http.StatusText(code))
@@ -41,8 +41,9 @@ func (d *Deliverer) readExcerpt(ctx context.Context, body io.Reader, token strin
 	return quoteBody(first[:n], token)
 }
 
-// quoteBody turns the beginning of a body into one line, or withholds it if it has the token. First
-// must be long enough to contain the whole token if that overlaps the first maxQuote bytes.
+// quoteBody turns first, the beginning of a body, into one line. If first contains the token, it
+// returns a placeholder instead. First must be long enough to hold the whole of a token that starts
+// within the first maxQuote bytes.
 func quoteBody(first []byte, token string) string {
 	if token != "" && bytes.Contains(first, []byte(token)) {
 		return "(its text shows the token and is withheld)"

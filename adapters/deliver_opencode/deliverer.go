@@ -21,7 +21,7 @@ const Kind = "opencode"
 const (
 	promptTimeout = 30 * time.Second      // until the server accepts the prompt
 	storedTimeout = 10 * time.Second      // from then until the message is stored
-	firstPause    = 50 * time.Millisecond // between checks whether it is stored; grows up to maxPause
+	firstPause    = 50 * time.Millisecond // between checks whether the message is stored; grows up to maxPause
 	maxPause      = time.Second
 )
 
@@ -45,8 +45,8 @@ func New(address string, options Options) (*Deliverer, error) {
 	return &Deliverer{Verifier: verifier, idSequence: new(sequence), storedTimeout: storedTimeout}, nil
 }
 
-// PeerID returns the message id of a new send. A send that repeats an attempt keeps its
-// id.
+// PeerID returns the id of the message that a send will create. If the send repeats an unresolved
+// attempt, it gets the same id as that attempt.
 func (d *Deliverer) PeerID(entry outbox.Entry, now time.Time) string {
 	if id := existingMessageID(entry); id != "" {
 		return id
@@ -58,8 +58,8 @@ func (d *Deliverer) PeerID(entry outbox.Entry, now time.Time) string {
 // session keeps its agent, and also its model unless the entry names one. Deliver checks the lease
 // right before the prompt and before each request that precedes it.
 //
-// The outcome is ambiguous if the server does not respond to the prompt within 30 s, or if version
-// 1 does not show the message within ten seconds after that.
+// The outcome is ambiguous if the server does not respond to the prompt within 30 s, or if a server
+// of opencode version 1 does not show the message within ten seconds after its response.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	entry := send.Entry
 	if !isMessageID(entry.PeerID) {
@@ -131,8 +131,9 @@ type part struct {
 	Text string `json:"text"`
 }
 
-// newPrompt builds a prompt that repeats the session's agent, model and variant, because version 1
-// resets those that a prompt leaves out. A non-nil model replaces the session's.
+// newPrompt builds the prompt for a server of version 1. The prompt names the session's current
+// agent, model and variant, because the server resets any of these that a prompt leaves out. A
+// non-nil model replaces the session's.
 func newPrompt(entry outbox.Entry, target session, model json.RawMessage) prompt {
 	if model == nil && target.Model.ID != "" {
 		model = json.RawMessage(domain.JSON(map[string]string{"providerID": target.Model.ProviderID, "modelID": target.Model.ID}))
@@ -144,8 +145,8 @@ func newPrompt(entry outbox.Entry, target session, model json.RawMessage) prompt
 	return p
 }
 
-// toModelRef converts a result of parseModel. It does not check for missing names, because the
-// server rejects those.
+// toModelRef converts a result of parseModel to a modelRef. It does not check that the provider and
+// the model are named, because the server rejects a model without them.
 func toModelRef(model json.RawMessage) modelRef {
 	var named struct{ ProviderID, ModelID string }
 	_ = json.Unmarshal(model, &named)

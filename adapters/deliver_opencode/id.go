@@ -76,8 +76,9 @@ func partID(messageID string) string {
 	return partPrefix + strings.TrimPrefix(messageID, messagePrefix)
 }
 
-// existingMessageID returns the message id of the entry's open attempt, which the next send must
-// reuse. It returns "" if there is none, as for a pending entry.
+// existingMessageID returns the message id of the entry's last send if that attempt is still
+// unresolved, because the next send must then reuse the id. Otherwise, as for a pending entry, it
+// returns "".
 func existingMessageID(entry outbox.Entry) string {
 	if entry.Status != outbox.StatusPending && entry.Deliverer == Kind && isMessageID(entry.PeerID) {
 		return entry.PeerID

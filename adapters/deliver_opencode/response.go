@@ -14,7 +14,8 @@ import (
 // maxQuote is how many bytes of a response are quoted in an error.
 const maxQuote = 300
 
-// classify returns nil for a status of 2xx, and otherwise the response as a marked error.
+// classify returns nil for a status of 2xx. Otherwise it returns an error that describes the
+// response, classified by [httpsend.MarkByStatus].
 func (r response) classify(now time.Time) error {
 	return httpsend.MarkByStatus(r.err(), r.status, r.header.Get("Retry-After"), now)
 }

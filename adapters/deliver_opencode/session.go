@@ -52,14 +52,15 @@ func (c client) getSession(ctx context.Context, id string, checkLease func() err
 		return session{}, outbox.Transient(err)
 	case info.isVersion2():
 		return c.getSessionV2(ctx, id, checkLease)
-	case resp.status == http.StatusOK: // the web client's page, which needs no password, so the response of /api/info says more
+	case resp.status == http.StatusOK: // the first request got the web page, which needs no password, so /api/info shows the real problem
 		return session{}, info.unexpected("the session")
 	}
 	return session{}, resp.unexpected("the session")
 }
 
-// inheritFromLastPrompt returns a session of version 1 with the agent and the model of its last
-// prompt. A forked session shows neither until it gets a prompt of its own.
+// inheritFromLastPrompt returns target, a session of version 1, with the agent and the model of its
+// last prompt filled in. The server reports neither for a forked session until that session gets a
+// prompt of its own.
 func (c client) inheritFromLastPrompt(ctx context.Context, target session, checkLease func() error) (session, error) {
 	path := sessionPath(target.ID) + "/message"
 	var newest []message
@@ -103,14 +104,15 @@ func (r response) isVersion2() bool {
 	return err == nil && n >= 2
 }
 
-// decodeInto decodes the body into result. It reports false unless the status is 200 and the body
-// is fitting JSON.
+// decodeInto decodes the JSON body into result. It returns false if the status is not 200, or if
+// the body cannot be decoded.
 func (r response) decodeInto(result any) bool {
 	return r.status == http.StatusOK && json.Unmarshal(r.body, result) == nil
 }
 
-// unexpected returns the marked error for a response that is not the wanted one. It is for requests
-// other than the prompt, so the error is never ambiguous.
+// unexpected returns the error for a response that lacks the expected content, which wanted
+// describes. It is for requests other than the prompt. Such a request cannot have delivered
+// anything, so the error is never marked as ambiguous.
 func (r response) unexpected(wanted string) error {
 	err := r.classify(time.Now())
 	if err == nil {

@@ -15,15 +15,16 @@ const (
 	// textlessGap is the minimum time between the two checks that prove that a message will stay
 	// without its text. It is long, because the server may just be slow.
 	textlessGap = 30 * time.Second
-	// maxMisses is how many first misses a Verifier remembers.
+	// maxMisses is the most sends for which a Verifier remembers that a check did not find their
+	// message.
 	maxMisses = 4096
 )
 
 // Verifier finds out whether a message is in its session. It is safe for concurrent use.
 //
-// A message counts as absent once two verifications, far enough apart, have missed it in a session
-// that exists. The first miss is remembered in memory, with a monotonic time, so another process
-// starts over.
+// A message counts as absent once two verifications, far enough apart, have not found it in a
+// session that exists. The first of these misses is remembered only in memory, with a monotonic
+// time, so a Verifier in another process needs two verifications of its own.
 type Verifier struct {
 	client client
 	now    func() time.Time
@@ -60,10 +61,11 @@ func NewVerifier(address string, options Options) (*Verifier, error) {
 // Kind is "opencode".
 func (*Verifier) Kind() string { return Kind }
 
-// Verify fetches the message of the last send. The verdict is delivered if the message has its
-// text. It is absent once two calls have found no message, at least outbox.AbsentGap apart, or a
-// message without text, at least 30 seconds apart. The session must exist each time. For an entry
-// from a restored backup, Verify looks for a message from any send.
+// Verify fetches the message of the entry's last send. The verdict is delivered if the message
+// exists and has its text. The verdict is absent once two calls at least outbox.AbsentGap apart
+// have found no message, or two calls at least 30 seconds apart have found the message without its
+// text. The session must exist each time. For an entry from a restored backup, Verify looks for a
+// message from any send.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
 	restored := entry.Status == outbox.StatusPending // only an entry from a backup is verified while pending
 	if !restored && !isMessageID(entry.PeerID) {

@@ -24,7 +24,8 @@ type envelope[T any] struct {
 
 func sessionPathV2(session string) string { return "/api" + sessionPath(session) }
 
-// inputID returns the id of an entry's prompt at version 2. It is the same for every send.
+// inputID returns the id under which a server of version 2 stores an entry's prompt. It is the same
+// for every send.
 func inputID(entry outbox.Entry) string {
 	return messageID(uint64(max(0, entry.AcceptedAt.UnixMilli()))*idsPerMillisecond, entry.ID)
 }
@@ -69,9 +70,10 @@ func (c client) switchModel(ctx context.Context, session string, model modelRef,
 	return nil
 }
 
-// checkPromptV2 returns the state of an entry's prompt at version 2, as checkMessage does for
-// version 1. A prompt moves from the session's inbox to its messages, so they are read in that
-// order.
+// checkPromptV2 returns the state of an entry's prompt on a server of version 2, as checkMessage
+// does for version 1. The server moves a prompt from the session's inbox to its messages, so the
+// inbox is read first. In the other order, a prompt that moves between the two reads would be
+// missed.
 func (c client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageState, error) {
 	var waiting envelope[[]input]
 	if err := c.getJSON(ctx, sessionPathV2(entry.SessionID)+"/inbox", "the session's inbox", &waiting, noLeaseCheck); err != nil {

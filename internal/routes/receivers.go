@@ -1,9 +1,10 @@
 // Package routes builds the outbox's routes from the configuration and from --deliver. Start
 // reading at [Builder.Routes].
 //
-// A route names its receiver, verifier and ledger by a SPEC, such as exec:PROGRAM. A SPEC consists
-// of a form and the rest (spec.go). The adapters come in through [Receivers], so the program
-// tundish can check a configuration without linking HTTP.
+// A route names its receiver, verifier and ledger by a string called a SPEC, such as exec:PROGRAM.
+// A SPEC has two parts (spec.go): its form, here "exec", and the rest, here PROGRAM. The caller
+// supplies the adapters through [Receivers], so the program tundish can check a configuration
+// without linking HTTP.
 package routes
 
 import (
@@ -12,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
-// These are the forms of a SPEC.
+// These are the forms of a SPEC: the prefixes that select a kind of adapter.
 const (
 	FormExec     = "exec"
 	FormHTTP     = "http" // also for https; the rest is the whole URL
@@ -20,7 +21,8 @@ const (
 	FormInbox    = "inbox"
 )
 
-// Receivers builds the adapters for SPECs. Its errors have code Invalid and show no secret.
+// Receivers builds the adapter that a SPEC, such as exec:PROGRAM, describes. Its errors have code
+// Invalid and show no secret.
 type Receivers interface {
 	// Deliverer builds the deliverer for a SPEC.
 	Deliverer(form, rest string) (delivery.Deliverer, error)
@@ -29,8 +31,9 @@ type Receivers interface {
 	Verifier(form, rest, kind string) (delivery.Verifier, error)
 	// Ledger builds the probe for a SPEC of the form exec.
 	Ledger(rest string) (delivery.LedgerProbe, error)
-	// Check verifies, when a worker starts, that what a SPEC needs is available. It returns a
-	// warning for something that may still appear later, such as a program.
+	// Check verifies, when a worker starts, that what a SPEC needs is available. If something is
+	// missing that may still be installed later, such as a program, it returns a warning instead of
+	// an error.
 	Check(form, rest string) (warning string, err error)
 }
 

@@ -12,9 +12,11 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// MarkByStatus marks err, which describes a response, with the outcome that the status stands for.
-// It returns nil for 2xx. A status that does not rule out a delivery, such as 408 or 500, is
-// ambiguous. RetryAfter is the value of the Retry-After header.
+// MarkByStatus returns nil for a status of 2xx. Otherwise it returns err, which describes the
+// response, marked as transient, pointless or ambiguous according to the status. A status that does
+// not rule out a delivery, such as 408 or 500, is ambiguous. A 4xx status with no special meaning
+// leaves err unmarked, which means "not delivered". RetryAfter is the value of the Retry-After
+// header.
 func MarkByStatus(err error, status int, retryAfter string, now time.Time) error {
 	switch {
 	case status >= 200 && status <= 299:
