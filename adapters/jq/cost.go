@@ -10,8 +10,9 @@ import (
 )
 
 // guardCosts returns the cost function of each guard, by the guard's name without its leading __. A
-// cost function gets the input of a jq function and its first argument, or the two operands of an
-// operator, and returns units of work.
+// guard is a function that instrument inserts before an operation, to charge the operation's cost
+// to the meter. A cost function gets the input of a jq function and its first argument, or the two
+// operands of an operator, and returns units of work.
 //
 // The guards without a comment below charge for:
 //
@@ -76,8 +77,9 @@ func multiplyCost(m *meter, a, b any) int {
 	return m.deepCost(a) + m.deepCost(b) + n
 }
 
-// setPathsCost returns the cost of setting the values at the paths in v. Each object and array
-// along a path is copied, unless the previous path has the same prefix and has copied it already.
+// setPathsCost returns the cost of setting a value at each of the paths in v. gojq copies each
+// object and array along a path. A prefix that a path shares with the previous path has been copied
+// already, so those copies are not charged again.
 func setPathsCost(m *meter, v, paths any) int {
 	cost := 0
 	list, _ := paths.([]any)
@@ -130,9 +132,9 @@ func childAt(v, step any) any {
 	return v
 }
 
-// indexCost returns the cost of a lookup whose index is arg, or v if arg is nil. An array as an
-// index starts a search in another array, whose size is unknown here, so it is charged as a large
-// one. An index over maxNodes ends the evaluation.
+// indexCost returns the cost of an index operation. The index is arg, or v if arg is nil. If the
+// index is an array, jq searches for it in the indexed array, whose size is unknown here and is
+// assumed to be large. A numeric index over maxNodes ends the evaluation.
 func indexCost(m *meter, v, arg any) int {
 	v = cmp.Or(arg, v)
 	if n, _ := gojq.ToFloat64(v); n > maxNodes {
@@ -144,10 +146,10 @@ func indexCost(m *meter, v, arg any) int {
 	return m.shallowCost(v)
 }
 
-// builtinGuards assigns guards to gojq's built-in functions. Each line has the name of a guard and
-// the signatures that get it. A * after the name means that the guard also gets the function's
-// first argument. "none" marks functions that cost only their instructions, and unlisted functions
-// get "walk".
+// builtinGuards assigns guards to gojq's built-in functions. Each line has the name of a guard,
+// followed by the signatures of the functions that it guards. A * after the name means that the
+// function's first argument is passed to the guard too. "none" marks functions that cost only their
+// instructions, and unlisted functions are guarded by "walk".
 const builtinGuards = `
 none empty/0 not/0 select/1 type/0 error/0 error/1 now/0 infinite/0 nan/0 range/1 range/2 range/3 limit/2 skip/2
 none first/1 last/1 nth/2 until/2 while/2 repeat/1 isempty/1 any/2 all/2 recurse/1 recurse/2 nulls/0 values/0 scalars/0

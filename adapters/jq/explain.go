@@ -118,8 +118,9 @@ func explainCompileError(text string, err error) error {
 	return problem
 }
 
-// standsForValue reports whether a word between before and after is in a place where a string would
-// fit: it is the whole expression, or an operand or argument without arguments of its own.
+// standsForValue reports whether an unknown word stands where a string literal would fit. Before
+// and after are the text on either side of the word. The word must be the whole expression, or an
+// operand or argument that no opening parenthesis follows.
 func standsForValue(before, after string) bool {
 	before, after = strings.TrimSpace(before), strings.TrimSpace(after)
 	if before == "" {

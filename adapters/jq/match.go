@@ -140,8 +140,9 @@ func (s *meteredText) matchResult(names []string, indexes []int, function string
 	return named
 }
 
-// splice assembles the results of sub. Parts alternates between the strings around the matches and,
-// for each match, an array of the replacement's outputs. The nth result uses the nth output of each
+// splice assembles the results of jq's sub. Parts alternates between the strings around the matches
+// and, for each match, an array of the outputs of the replacement expression. That expression can
+// have several outputs, so there can be several results: the nth uses the nth output for each
 // match.
 func (m *meter) splice(parts []any) any {
 	var texts [][]byte

@@ -49,8 +49,8 @@ type meter struct {
 	done                chan struct{}          // closed when err is set
 }
 
-// reset prepares the meter for a new evaluation with a full budget. If ctx has already ended, so has
-// the evaluation.
+// reset prepares the meter for a new evaluation with a full budget. If ctx has already ended, reset
+// ends the evaluation at once by setting m.err.
 func (m *meter) reset(ctx context.Context, stepLimit int, now int64) {
 	const maxCachedPatterns = 64
 	if len(m.patterns) > maxCachedPatterns {

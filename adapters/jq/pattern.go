@@ -16,8 +16,9 @@ const maxPattern, maxSubject = 4000, 1 << 20
 
 // pattern is a compiled regular expression with jq's flags.
 //
-// A search through an io.RuneReader cannot start at an offset. So a search after the first one
-// starts one rune early and uses afterRune, which lets ^ and \b see their context.
+// A search through an io.RuneReader cannot start at an offset, so it would take its starting point
+// for the start of the text. Each search after the first therefore starts one rune early and uses
+// afterRune, so that ^ and \b can take the preceding character into account.
 type pattern struct {
 	fromStart   *regexp.Regexp // for a search from the start of the string
 	afterRune   *regexp.Regexp // skips one rune; the real match is its group 1

@@ -7,8 +7,8 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// copyTree records the path steps that have been set below a value. If it is not empty, the value
-// is already a private copy and may be changed in place.
+// copyTree records which keys and indexes have been set inside a value, with a subtree for each. If
+// a value's tree is not empty, the value has already been copied and may be changed in place.
 type copyTree map[any]copyTree
 
 // assemble is the fast path of jq's pick. It builds one value from [path, value] pairs, and returns
@@ -31,8 +31,8 @@ func (m *meter) assemble(pairs []any) any {
 	return []any{result}
 }
 
-// setPath returns in with value stored at path. Ok is false if the budget is spent, or if a step
-// does not fit its container.
+// setPath stores value at path inside in, and returns the result. Ok is false if the budget is
+// spent, or if a step is not a valid key or index for its container.
 func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any, ok bool) {
 	if len(path) == 0 {
 		clear(copies)

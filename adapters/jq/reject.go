@@ -30,8 +30,9 @@ func checkAllowed(text string, q *gojq.Query) (definesFunctions bool, err error)
 }
 
 // checkNode returns why a node is not allowed, and the token to point at. The reason is empty if
-// the node is allowed. Defined lists the expression's own functions in scope, which may have any
-// name but a reserved one.
+// the node is allowed. Defined lists the signatures of the functions in scope that the expression
+// itself defines. Such a function may have any name that does not begin with __, even that of a
+// forbidden built-in.
 func checkNode(node any, defined []string) (token, reason, hint string) {
 	switch node := node.(type) {
 	case *gojq.FuncDef:

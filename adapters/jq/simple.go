@@ -134,8 +134,9 @@ func (expr *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition 
 	return c
 }
 
-// parseOperand returns the operand for the path expression q, whose input is at root. It adds a
-// path into the payload to p.payload. Ok is false if q needs gojq.
+// parseOperand returns the operand for the path expression q. Root is the path from the item to the
+// input of q. If q reads from the payload, its fields are added to the tree expr.payload. Ok is
+// false if q needs gojq.
 func (expr *simpleExpr) parseOperand(q *gojq.Query, root []string) (o operand, ok bool) {
 	path, ok := pathOf(q, root)
 	if !ok || len(path) == 0 {

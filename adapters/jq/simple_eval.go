@@ -56,7 +56,8 @@ func (c *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bo
 	return satisfies(c.op, gojq.Compare(v, c.literal)), ok
 }
 
-// satisfies reports whether a comparison is true of two values for which gojq.Compare returns order.
+// satisfies reports whether a comparison operator holds for two values, given order, their result
+// from gojq.Compare.
 func satisfies(comparison gojq.Operator, order int) bool {
 	switch comparison {
 	case gojq.OpEq:
@@ -75,8 +76,9 @@ func satisfies(comparison gojq.Operator, order int) bool {
 	return false
 }
 
-// resolve returns the operand's value. An array or object is returned empty, which compares with a
-// literal as the full one would. If ok is false, the caller must use gojq instead.
+// resolve returns the operand's value. For an array or object it returns an empty one, because the
+// content does not affect a comparison with a literal. If ok is false, the caller must use gojq
+// instead.
 func (o *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) {
 	switch o.itemField {
 	case "":
@@ -110,8 +112,8 @@ func (o *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) 
 	return parseNumber(string(text)), len(text) <= maxNumber
 }
 
-// render evaluates a simple template. If ok is false, the caller must use gojq instead. That
-// includes a result that is too long, so that gojq's path reports the error.
+// render evaluates a simple template. If ok is false, the caller must use gojq instead. Ok is also
+// false if the result is too long, so that the evaluation with gojq reports the error.
 func (expr *simpleExpr) render(ctx context.Context, doc *ports.Document) (text string, ok bool) {
 	found, ok := expr.scanPayload(ctx, doc.Payload)
 	var b strings.Builder

@@ -10,8 +10,9 @@ import (
 // outboxStore is embedded in Store to provide the methods of [storage.Outbox].
 type outboxStore = outbox.Store
 
-// identity lets app/outbox detect a user's type that embeds the store, so that batched accepts do
-// not bypass that type's methods (OUT-1.9).
+// identity is embedded in Store so that app/outbox can tell a Store from a user's type that embeds
+// one. For such a type, app/outbox does not batch accepts, because that would bypass the type's own
+// methods (OUT-1.9).
 type identity = private.Self
 
 // outboxDB runs the outbox's transactions on a Store.

@@ -9,7 +9,7 @@ import (
 // snapshot is the content of the whole database. Once committed, it is never modified.
 type snapshot struct {
 	lastItem      int64                             // the highest id so far (OBJ-1)
-	lastPull      int64                             // the number of the last pull that delivered (OBJ-3)
+	lastPull      int64                             // the number of the last pull that delivered an item (OBJ-3)
 	deliveries    table.Table[string, int64]        // when each subscriber last received an item
 	items         table.Table[string, []inbox.Item] // by queue; never an empty list; ordered by id
 	subscriptions table.Table[string, inbox.Subscription]
@@ -18,7 +18,7 @@ type snapshot struct {
 	leases        table.Table[claimKey, inbox.Lease]
 	shown         table.Table[shownKey, struct{}]
 	dedupes       table.Table[dedupeKey, inbox.Dedupe]
-	lastScheduled int64 // the highest number so far
+	lastScheduled int64 // the highest number given to a scheduled item so far
 	scheduled     table.Table[int64, inbox.Scheduled]
 	states        table.Table[string, inbox.State]
 	outbox        outbox.State

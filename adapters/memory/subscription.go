@@ -69,5 +69,7 @@ func (w writer) RemoveSubscription(name string) (size storage.SubscriptionSize, 
 	return size, nil
 }
 
-// onlyQueue returns what is known of unusable rules: their queue, which is stored separately.
+// onlyQueue returns rules with every field cleared except the queue. That is all that a store
+// returns for a subscription whose rules are unusable, because the queue is stored separately from
+// them.
 func onlyQueue(rules inbox.Rules) inbox.Rules { return inbox.Rules{Queue: rules.Queue} }

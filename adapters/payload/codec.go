@@ -51,8 +51,9 @@ func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 	return nil, explainSyntaxError(raw, syntax)
 }
 
-// canonicalize returns raw as compact JSON. A payload may be large, so the buffer has enough spare
-// capacity that the encoder, which wants a quarter of it free, never copies it.
+// canonicalize returns raw as compact JSON. The encoder grows its buffer if less than a quarter of
+// it is free. A payload may be large, so the buffer starts with enough spare capacity that it is
+// never copied.
 func canonicalize(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 	out := bytes.NewBuffer(make([]byte, 0, len(raw)+len(raw)/2+64))
 	if err := jsontext.NewEncoder(out, opts...).WriteValue(raw); err != nil {
@@ -62,7 +63,8 @@ func canonicalize(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 }
 
 // findTooDeep returns the offset of the first bracket that is nested deeper than maxDepth, or -1.
-// An offset behind a syntax error has no meaning.
+// It does not validate raw, so the result is meaningless if a syntax error comes before that
+// offset.
 func findTooDeep(raw []byte, maxDepth int) int {
 	maxDepth = min(maxDepth, 10_000)
 	depth := 0

@@ -140,8 +140,8 @@ func (w laneWriter) checkEntry(e outbox.Entry) error {
 	return nil
 }
 
-// storedRecord returns a copy of record as the store keeps it. Once its hook is done, it has no
-// text or model.
+// storedRecord returns a copy of record as the store keeps it. If the record's OnDelivered hook is
+// done, the entry's text and model are left out.
 func storedRecord(record storage.DeliveredRecord) storage.DeliveredRecord {
 	if record.HookDone {
 		record.Entry = withoutContent(record.Entry)

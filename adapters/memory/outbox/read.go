@@ -42,7 +42,8 @@ func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool
 		}
 		var due []dueLane
 		for _, e := range entries {
-			// A time after beyond must have been stored with a wrong clock.
+			// A NextAttemptAt that is later than beyond must have been stored with a wrong clock,
+			// so it counts as due.
 			timeIsDue := !e.NextAttemptAt.After(now) || e.NextAttemptAt.After(beyond)
 			if e.Interrupted() || e.Waits() && timeIsDue {
 				due = append(due, dueLane{storage.DueLane{Lane: lane, Since: waitingSince(e)}, e.Seq})
