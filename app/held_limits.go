@@ -22,8 +22,8 @@ type QueueLimit struct {
 }
 
 // HeldLimits lists the retention limits that the store remembers, sorted by queue. The store
-// remembers a publisher's limit if it keeps more items than the default, so that other publishers
-// do not remove those items (RET-5).
+// remembers each publisher's limit that keeps more items than the default. Other publishers respect
+// it, unless their own count limit is below the default. Their age limits still apply (RET-5).
 func (in *Inbox) HeldLimits(ctx context.Context) (limits []QueueLimit, err error) {
 	err = in.viewStates(ctx, func(r storage.StateReader) error {
 		limits, err = rememberedLimits(r)

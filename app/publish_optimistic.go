@@ -11,8 +11,8 @@ import (
 
 // publishOptimistically tries to store a single message in one round trip to a server. It relies on
 // what retention found in the queue earlier in the same second. The server stores the message only
-// if those facts still hold and retention has nothing to do. If stored is false and err is nil, the
-// caller falls back to a full transaction (PG-6.6).
+// if those facts still hold and the publish has no other work to do: see [optimistic.Publish]. If
+// stored is false and err is nil, the caller falls back to a full transaction (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
 	publish := asOptimisticPublisher(in.store)
 	draft := call.drafts[0]

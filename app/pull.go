@@ -71,7 +71,8 @@ var errLostRace = errors.New("app: other subscribers were faster")
 // with one Write, and then calls w's Flush method if there is one. Only then does it commit. If the
 // output cannot be written completely, the error has code domain.Output and nothing is marked. If
 // there is nothing to print, nothing is written to w. If there is also no progress to store, such
-// as a position that has passed filtered items, Pull does not take the write lock (PULL-13).
+// as a position that has passed filtered items, and no scheduled message is due, Pull does not take
+// the write lock (PULL-13).
 //
 // The deadline of ctx limits the wait for the lock, the expressions and the writing. A pull that
 // misses it does not commit (PULL-11). If w has a SetWriteDeadline method, writing is also limited

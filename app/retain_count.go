@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// countExcess returns how many of the oldest items the count limit may remove without violating any
-// publisher's remembered limits. Spared items, such as recent dead letters, are not counted. It
-// reads the items only if the result depends on their ages.
+// countExcess returns how many of the oldest items the count limit may remove, given the remembered
+// limits that apply (RET-5.2). Spared items, such as recent dead letters, are not counted. It reads
+// the items only if the result depends on their ages.
 func countExcess(r storage.Reader, t retention.Trim, spared retention.Spared) (n int64, err error) {
 	excess, dependsOnAge := t.Excess(spared)
 	if !dependsOnAge {

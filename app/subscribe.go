@@ -238,8 +238,8 @@ func (in *Inbox) bind(tx storage.Writer, sub inbox.Subscription, subscriber stri
 	return tx.PutBinding(inbox.NewBinding(sub, subscriber, newest))
 }
 
-// findOverlap searches the subscriber's other subscriptions for one that overlaps with sub, so that
-// either of the two delivers every item of the other. It returns the zero Twice if there is none.
+// findOverlap searches the subscriber's other subscriptions for one that overlaps with sub, meaning
+// that one of the two delivers every item of the other. It returns the zero Twice if there is none.
 func findOverlap(r storage.Reader, sub inbox.Subscription, subscriber string) (Twice, error) {
 	bound, err := r.BoundBy(subscriber)
 	for _, b := range bound {

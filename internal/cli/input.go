@@ -14,9 +14,9 @@ func (env *Env) NoteTyping(what string) {
 	}
 }
 
-// ReadInput reads all of standard input, up to a limit of most bytes. If the input is longer, it
-// returns one byte more than the limit, so that the caller can detect this. what names the input in
-// messages, as in "the text".
+// ReadInput reads standard input to its end. most is the limit in bytes. If the input is longer,
+// ReadInput returns one byte more than the limit, so that the caller can detect this. what names
+// the input in messages, as in "the text".
 func (env *Env) ReadInput(what string, most int) ([]byte, error) {
 	env.NoteTyping("waiting for " + what + " from the terminal; end it with Ctrl-D")
 	text, err := io.ReadAll(io.LimitReader(env.Stdin, int64(most)+1))
@@ -32,8 +32,8 @@ func (env *Env) ReadInput(what string, most int) ([]byte, error) {
 }
 
 // ReadText is ReadInput for text. It removes a byte order mark and the final line break, and checks
-// the encoding (IN-1). If the text exceeds the limit of most bytes, the result also exceeds it, but
-// may be incomplete.
+// the encoding (IN-1). If the text exceeds the limit, the result also exceeds it, but may be
+// incomplete.
 func (env *Env) ReadText(what string, most int) (string, error) {
 	read, err := env.ReadInput(what, most+len("\uFEFF\r\n"))
 	if err != nil {

@@ -108,7 +108,7 @@ func Call(flags []string, words ...string) string {
 
 // moveDashedOperands keeps a name that begins with a dash, such as the id of a chat, from being
 // read as a flag. If a command's first operand is such a name, it moves the operands to the end,
-// after "--". In words, the operands must come before all flags (IN-4).
+// after "--". The caller must put the operands before all flags (IN-4).
 func moveDashedOperands(words []string) []string {
 	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
 		at := strings.Count(command, " ") + 1

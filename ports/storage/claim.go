@@ -92,8 +92,8 @@ type EndedLeaseReader interface {
 	// EndedLeases returns leases that have ended and are not parked, each once and in any order.
 	// limit must be positive. A lease can end in two ways, and limit applies to each separately:
 	//
-	//   - Its Until has passed. The result includes at least the first limit of these leases, in
-	//     the order of Until and then of item.
+	//   - Its Until has been reached. The result includes at least the first limit of these leases,
+	//     in the order of Until and then of item.
 	//   - It was granted by a clock that ran ahead. The result includes at least limit of these
 	//     leases, if so many exist.
 	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error)

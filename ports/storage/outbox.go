@@ -29,9 +29,9 @@ type OutboxUnits interface {
 	// one, and nothing is created.
 	ViewOutbox(ctx context.Context, fn func(OutboxReader) error) error
 	// UpdateLane runs fn in a transaction that locks one lane, which is the prompts of one session.
-	// While fn runs, nobody else can change the lane, or call Hold or Release on its workspace. The
-	// transaction commits if fn returns nil. It rolls back if fn fails or panics, or if ctx has
-	// ended by then. Once UpdateLane has returned nil, the change survives a power cut.
+	// While fn runs, nobody else can change the lane, and no Hold or Release of its workspace takes
+	// effect. The transaction commits if fn returns nil. It rolls back if fn fails or panics, or if
+	// ctx has ended by then. Once UpdateLane has returned nil, the change survives a power cut.
 	//
 	// If the commit fails, UpdateLane returns the error and never retries. It is then unknown
 	// whether the change was stored, unless the error has code Busy or Full. The store may call fn

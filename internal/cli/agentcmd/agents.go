@@ -59,10 +59,9 @@ or as long as it has unread messages.`,
 	return cmd
 }
 
-// noteBuildsOfClosed prints a note for each build that was left failed or unfinished when its
-// agent's session closed. The list of agents does not show these builds: mail about a branch goes
-// to the next session on that branch, so it does not count as unread for the closed session
-// (SES-8.12).
+// noteBuildsOfClosed prints a note for each failed or unfinished build whose agent's session has
+// closed. The list of agents does not show these builds: mail about a branch goes to the next
+// session on that branch, so it does not count as unread for the closed session (SES-8.12).
 func noteBuildsOfClosed(ctx context.Context, env *cli.Env, s *service.Service, agents []service.Agent) error {
 	if env.JSON || !slices.ContainsFunc(agents, service.Agent.Closed) {
 		return nil

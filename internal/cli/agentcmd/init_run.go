@@ -72,7 +72,9 @@ func (c *initCall) completeRequest(args []string) (err error) {
 
 	typed := slices.ContainsFunc(c.env.Args, func(word string) bool { return word == "--as" || strings.HasPrefix(word, "--as=") })
 	if !typed && (r.Host == "" || r.Role != c.env.Getenv(host.NameVariable)) {
-		r.Role = "" // a name that only comes from the environment must not become everyone's role
+		// Without --as, TUNDISH_AS sets the role only if a HOST is given. The name of the session
+		// that runs init must not become the role of all other sessions.
+		r.Role = ""
 	}
 
 	r.Wake = c.switchOf("wake", c.wake)

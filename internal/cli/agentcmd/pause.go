@@ -86,7 +86,7 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 	return nil
 }
 
-// liftPause ends the pause of the agent name, or all pauses if name is empty. It then prints the
+// liftPause ends the pause of the named agent, or all pauses if name is empty. It then prints the
 // remaining pauses, because one of them may still apply to that agent.
 func liftPause(ctx context.Context, env *cli.Env, name string) error {
 	lifted, err := env.Sessions().LiftPause(ctx, name, time.Now())

@@ -85,8 +85,8 @@ func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err er
 	return h, true, nil
 }
 
-// pullInHook runs a pull as a host's hook, for one event (HOOK-1). If the event is the end of a
-// session or a dialog for the user, it records that. For other events it delivers mail.
+// pullInHook runs a pull as a host's hook, for one event (HOOK-1). If the session has ended, or
+// the host is about to ask for a permission, it records that. For other events it delivers mail.
 //
 // It delivers nothing if the host accepts no text at this event, or if the event comes from a
 // subagent and --subagents was not given. It then opens the database only if a subagent's git push

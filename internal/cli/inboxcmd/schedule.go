@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// parseTimes sets when a message is published and when it expires, from --delay, --at and
-// --expires. given reports whether a flag was set.
+// parseTimes sets when a message becomes an item of its queue and when it expires, from --delay,
+// --at and --expires. given reports whether a flag was set.
 func (f publishFlags) parseTimes(given func(string) bool, message *app.Message) (err error) {
 	switch {
 	case given("delay") && given("at"):
