@@ -7,7 +7,7 @@ import (
 )
 
 // Failure records why an item's processing last failed in a subscription, as reported with a nack
-// (ACK-4).
+// or by a consumer's handler (ACK-4).
 type Failure struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"-"`

@@ -1,7 +1,7 @@
 package outbox
 
 // withNextAttemptNo returns a pending entry with AttemptNo set for its next send. The number
-// advances only after a definitive failure. After a transient failure, when the receiver was
+// advances only after a send has certainly failed. After a transient failure, when the receiver was
 // unavailable, the same number is used again (OUT-13.1).
 //
 // Earlier releases also stored a transient failure in FailedNo. If Attempts is 0, FailedNo must

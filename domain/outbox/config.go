@@ -45,8 +45,8 @@ const (
 	AbsentGap = 3 * time.Second
 	// MaxRetryAfter is the longest pause that a receiver can ask for.
 	MaxRetryAfter = time.Hour
-	// MinLeaseTTL is the smallest valid Config.LeaseTTL. A lease is renewed after a third of its
-	// length, so that third must be long enough for a commit.
+	// MinLeaseTTL is the smallest valid Config.LeaseTTL. A lease is renewed about three times
+	// within its length, so a third of it must be long enough for a commit.
 	MinLeaseTTL = 2 * time.Second
 	// MaxInFlight is the most lanes that one worker serves at once, including slow ones.
 	MaxInFlight = 256

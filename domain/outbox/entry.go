@@ -157,9 +157,9 @@ func (e Entry) Stage() string {
 // It is always false for an unreadable entry, whose token would otherwise block the lane forever.
 func (e Entry) Sending() bool { return e.SendToken != "" && e.Status != StatusUnreadable }
 
-// Interrupted reports whether the entry has a send whose outcome was never stored. Call it only if
-// the entry's lane has no lease: the send's worker is then gone, and the event [Recovered] must be
-// applied. It is false for a parked entry, which is recovered after it is unparked.
+// Interrupted reports whether the entry has a send whose outcome is not stored yet. If the entry's
+// lane has no lease, the send's worker is gone, and the event [Recovered] must be applied. It is
+// false for a parked entry, which is recovered after it is unparked.
 func (e Entry) Interrupted() bool {
 	return e.SendToken != "" && (e.Status == StatusDelivering || e.Status == StatusVerifying)
 }

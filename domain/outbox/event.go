@@ -42,8 +42,8 @@ type (
 		Resend bool // send it even if its outcome is unknown
 		Ask    bool // refuse with NeedsConfirmation if the outcome is unknown and nothing can verify it
 	}
-	// Swept carries the ledger's answers about an entry in error. It comes from a sweep, the
-	// worker's periodic recheck of such entries.
+	// Swept carries the ledger's answers about an entry in error. It comes from a sweep, which is a
+	// recheck of such entries.
 	Swept struct{ Ledger Ledger }
 	// Reached reports that the receiver is reachable again.
 	Reached struct{}

@@ -119,7 +119,7 @@ type Warning struct {
 }
 
 // Warning returns what the publisher must report about a removal. The result is empty if only
-// outdated items are removed. It is also empty unless [Trim.Sparing] is true, because the user has
+// outdated items are removed. It is also empty if [Trim.Sparing] is false, because the user has
 // then chosen the limit on purpose.
 func (t Trim) Warning(r Removal, readers []inbox.QueueReader) (w Warning) {
 	onlyOutdated := len(r.Items) == len(t.Outdated)
