@@ -18,7 +18,7 @@ type optimisticOffer = private.Offer[func(context.Context, optimistic.Publish) (
 // optimisticInsert is the statement that publishes one item, provided that the conditions of
 // [optimistic.Publish] are met. It does the work of the SQL functions insert_items and finish. It
 // runs after the statement that takes the lock, so it sees all earlier commits. It reads the
-// queue's retention limits from the table ack, where states are stored as rows whose subscription
+// queue's remembered limits from the table ack, where states are stored as rows whose subscription
 // begins with a space.
 //
 // The format's arguments are the schema, dedupeCondition and dedupeInsert. The last two are empty

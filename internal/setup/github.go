@@ -34,8 +34,8 @@ func HasGitHubLogin(ctx context.Context, getenv func(string) string) bool {
 func watchesGitHub(hook settings.Report) bool { return slices.Contains(hook.Recipes, recipes.Watch) }
 
 // approveServers approves the GitHub servers that watch.hosts currently lists, if the configuration
-// file is inside a project, where a sandbox could change it. The poller may then send the user's
-// token to those servers, so it adds a warning that names them (WATCH-3.7).
+// file is inside a project, where a sandbox could change it. It adds a warning that names those
+// servers, because the poller may then send the user's token to them (WATCH-3.7).
 func (plan *Plan) approveServers(ctx context.Context, report *Report) error {
 	db := plan.deps.Database
 	hosts := db.HostsOfProject()

@@ -213,8 +213,9 @@ func (plan *Plan) recipeFlags(p *HostPlan) (flags []string) {
 	return flags
 }
 
-// planAllow plans how to add or remove the permissions of --allow. Without the flag, it only adds a
-// note about what --allow would set, if agents need that (SES-2).
+// planAllow plans how to add or remove the permissions of --allow. Without the flag, it adds a note
+// about what --allow would set, if agents need that (SES-2). It fails if the existing permissions
+// are for another inbox and the request neither moves nor removes them.
 func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 	h, place, allow := p.Host, plan.Request.Place, plan.Request.Allow
 	in, whyClosed := AgentInbox(plan.deps.Database, place, binary)

@@ -51,8 +51,8 @@ type Request struct {
 // NamesSessions reports whether the request installs hooks that give each session its own name.
 func (r *Request) NamesSessions() bool { return r.Role == "" && !r.Remove }
 
-// ByBranch reports whether the requested recipe needs a subscription for each branch. Sessions then
-// subscribe by themselves, and init creates no subscription (SES-9).
+// ByBranch reports whether the request has no role and its recipe needs a subscription for each
+// branch. Sessions then subscribe by themselves, and init creates no subscription (SES-9).
 func (r *Request) ByBranch() bool {
 	recipe, _ := recipes.Find(r.Recipe)
 	return r.Role == "" && recipe.HasBranch()

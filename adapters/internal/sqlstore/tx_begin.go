@@ -27,8 +27,8 @@ type txPurpose struct {
 
 // reading and writing return the txPurpose of an ordinary read or write. schema is the lowest
 // schema version that the caller needs, and a write migrates only that far. So the outbox's tables
-// are created only on their first write. This keeps the start of a process fast, when SQLite reads
-// the whole schema.
+// are created only on their first write. That saves time, because SQLite reads the whole schema
+// whenever a process starts.
 func reading(schema int64) txPurpose { return txPurpose{op: "read", schema: schema} }
 
 func writing(schema int64) txPurpose {

@@ -50,9 +50,9 @@ func (t *Tx) queue(args []any, add func()) error {
 	return nil
 }
 
-// These constants limit the queue of statements, which can grow large during an import. The queue
-// is sent when it has maxQueuedStatements statements. Each statement adds bytesPerStatement to the
-// queue's estimated size.
+// The queue of statements can grow large during an import, so it is sent when it has
+// maxQueuedStatements statements. Each statement adds bytesPerStatement to the queue's estimated
+// size, from which send decides whether to raise the idle timeout.
 const (
 	maxQueuedStatements = 1000
 	bytesPerStatement   = 4 << 10

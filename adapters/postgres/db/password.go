@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
-// passfile describes libpq's password file. Messages call the file by the field name, such as
-// "~/.pgpass", because its path could reveal the user's name.
+// passfile describes libpq's password file. Messages show name, such as "~/.pgpass", because path
+// could reveal the user's name.
 type passfile struct {
 	path, name string
 	missing    bool

@@ -30,8 +30,8 @@ func (r Row) Int(column int) int64 {
 // needs one. It returns the rows of each statement in sql. The server may be silent for at most
 // limit.
 //
-// ahead is set only if sql is the result of openingSQL followed by the SQL of those queries. Their
-// rows are scanned into their own destinations, and are not returned.
+// If ahead has queries, sql must be the result of openingSQL followed by their SQL. Their rows are
+// scanned into their own destinations, and are not returned.
 func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
 	db.trips.Add(1)
 	owed := conn.takeRollback()

@@ -16,7 +16,7 @@ type openingPrefetch struct {
 }
 
 // writerQueries resets p, and returns the extra queries for the first round trip of a write
-// transaction. If the server is nearby, they read only the queues' retention limits, and there are
+// transaction. If the server is nearby, they read only the queues' remembered limits, and there are
 // none if the cached limits are likely to be valid. If the server is distant, they read everything
 // that may save a later round trip.
 func (p *openingPrefetch) writerQueries(distant bool, cached *cachedLimits, previous *Lookup) []db.Question {

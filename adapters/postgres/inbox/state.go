@@ -25,11 +25,11 @@ func stateKey(name string) string { return " " + name }
 
 func stateDest(s *inbox.State) []any { return []any{&s.Name, &s.Version, &s.Data, &s.ExpiresAt} }
 
-// maxLimits is the largest number of queues whose retention limits limitsQuery reads.
+// maxLimits is the largest number of queues whose remembered limits limitsQuery reads.
 const maxLimits = 100
 
 // limitsQuery returns the query that fills the map limits with the states that hold each queue's
-// retention limits. It is sent in a transaction's first round trip, so that a publish needs no
+// remembered limits. It is sent in a transaction's first round trip, so that a publish needs no
 // extra one.
 func limitsQuery(limits map[string]inbox.State) db.Question {
 	var s inbox.State

@@ -128,7 +128,7 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 		text = d.prepend(d.parts[slices.IndexFunc(d.parts, func(p tomlPart) bool { return hasKeyPrefix(p.key, a.Key) })], a.Value())
 	default:
 		if !slices.ContainsFunc(d.parts, func(p tomlPart) bool { return slices.Equal(p.key, a.Key[:last]) }) {
-			a.ExistingDepth = min(a.ExistingDepth, last-1) // a header for the table counts as added by us
+			a.ExistingDepth = min(a.ExistingDepth, last-1) // the table has no header yet, so one counts as ours
 		}
 		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: []string{a.Element}})
 	}

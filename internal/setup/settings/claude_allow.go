@@ -30,7 +30,7 @@ func claudeAllowFiles(p Place) (settings, servers string) {
 
 // claudeGrants returns the settings that permit tundish's commands and make the database's folder
 // writable in the sandbox. If no folder can be made writable, the commands fail in the sandbox. In
-// that case it adds the MCP server instead, which runs outside the sandbox.
+// that case the settings also add the MCP server, which runs outside the sandbox.
 func claudeGrants(p Place, in Inbox) (grants []grant) {
 	allow := func(before string, names []string, after string) {
 		for _, name := range names {

@@ -116,8 +116,8 @@ func codexPluginID(p Place) string {
 	return ""
 }
 
-// codexInstructionPaths returns the paths of AGENTS.md and AGENTS.override.md, with the file that
-// Codex reads first. That is AGENTS.override.md only if it contains some text.
+// codexInstructionPaths returns the paths of AGENTS.md and AGENTS.override.md. The first path is
+// the file that Codex reads: AGENTS.override.md if it contains some text, and AGENTS.md otherwise.
 func codexInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(codexHome(p), "AGENTS.md"), filepath.Join(codexHome(p), "AGENTS.override.md")}
 	if f, _ := readFile(files[1]); len(bytes.TrimSpace(f.text)) > 0 {

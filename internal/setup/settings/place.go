@@ -39,9 +39,9 @@ func (p Place) folder(variable, belowHome string) string {
 type location struct {
 	project string // the project's file, below the project's folder; empty if there is none
 
-	// The user's file is at the path name, below the folder that the environment variable in
-	// variable names. If that variable is not set, the file is at folder/name below the home
-	// folder.
+	// variable is an environment variable that names the folder of the user's file, and name is the
+	// file's path below that folder. If the variable is not set, the file is at folder/name below
+	// the home folder.
 	variable, folder, name string
 	inSubfolder            bool // the file is one level below the host's own folder
 }

@@ -12,8 +12,8 @@ import (
 type laneWriter struct {
 	tx   sqltx.Tx
 	lane outbox.Lane
-	// holds caches the hold of each workspace, and is shared by all lanes of the transaction. A nil
-	// value means that the workspace is not parked.
+	// holds caches whether each workspace is parked, and is shared by all lanes of the transaction.
+	// A nil value means that the workspace is not parked.
 	holds map[string]*outbox.Hold
 }
 
