@@ -24,8 +24,8 @@ const (
 	absent                // there is no such message
 )
 
-// checkMessage fetches a message by its id from a server of version 1, and returns its state.
-// Unless the state is stored, the error says what was found or what went wrong.
+// checkMessage fetches a message by its id from a server of version 1, and returns its state. For
+// any state other than stored, the error says what was found or what went wrong.
 func (c client) checkMessage(ctx context.Context, session, id string) (messageState, error) {
 	resp, err := c.do(ctx, http.MethodGet, sessionPath(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {

@@ -73,8 +73,8 @@ func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 }
 
 // moveSlowLanesLast moves a lane to the end of the queue if its workspace or route has more running
-// jobs than Config.Workers, which means that its receiver is slow. Otherwise, each time that many
-// of those jobs timed out together, new jobs for the same receiver would fill the pool again. The
+// jobs than Config.Workers, which means that its receiver is slow. Otherwise, whenever many of
+// those jobs timed out together, new jobs for the same receiver would fill the pool again. The
 // caller holds w.mu.
 func (w *worker) moveSlowLanesLast() {
 	if len(w.busy) <= w.s.config.Workers {

@@ -31,7 +31,8 @@ type (
 	LedgerProbe = delivery.LedgerProbe
 	// AmbiguousError says that the outcome is unknown.
 	AmbiguousError = outbox.AmbiguousError
-	// TransientDeliveryError says that nothing was sent, because the receiver is not available.
+	// TransientDeliveryError says that the entry was not delivered, because the receiver is not
+	// available.
 	TransientDeliveryError = outbox.TransientDeliveryError
 	// PriorAttemptPendingError says that the receiver is still deciding about an earlier attempt.
 	PriorAttemptPendingError = outbox.PriorAttemptPendingError

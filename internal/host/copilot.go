@@ -1,8 +1,8 @@
 package host
 
-// Copilot describes GitHub Copilot CLI. Copilot does not name the event in a hook's input, so each
-// hook's command passes --event. The sessionStart hook runs only at the first prompt. Text that a
-// hook prints at the notification event becomes a new prompt.
+// Copilot describes GitHub Copilot CLI. For the events listed here, a hook's input does not name
+// the event, so each hook's command passes --event. The sessionStart hook does not run until the
+// first prompt. Text that a hook prints at the notification event becomes a new prompt.
 func Copilot() Host {
 	return Host{
 		Name: "copilot", Title: "GitHub Copilot CLI", Proven: true,

@@ -102,8 +102,8 @@ func Find(name string) (h Host, ok bool) {
 	return Host{}, false
 }
 
-// Enclosing returns the hosts from whose agent's shell this command was started, judging by its
-// environment. There are several if one agent has started another.
+// Enclosing returns the hosts in whose shells this command runs, judging by its environment. There
+// are several if one agent has started another.
 func Enclosing(getenv func(string) string) (found []Host) {
 	for _, known := range knownHosts() {
 		if known.marker != "" && getenv(known.marker) != "" {

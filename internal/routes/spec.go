@@ -11,8 +11,8 @@ import (
 // spec is a parsed SPEC. For exec:PROGRAM, the form is "exec" and the rest is PROGRAM.
 type spec struct{ form, rest string }
 
-// parseSpec parses a SPEC that must have one of the given forms. The parameter what says for an
-// error message what the SPEC describes, such as "verifier".
+// parseSpec parses a SPEC that must have one of the given forms. Error messages use the parameter
+// what to name the SPEC's purpose, such as "verifier".
 func parseSpec(what, text string, forms ...string) (spec, error) {
 	for _, form := range forms {
 		if form == FormHTTP && isHTTPURL(text) {

@@ -40,9 +40,10 @@ type WatchAlert struct {
 	Code      string `json:"code,omitempty"`      // empty if an earlier release has stored it
 	Cause     string `json:"cause,omitempty"`     // one of the causes above, or empty
 	Confirmed int64  `json:"confirmed,omitempty"` // Unix seconds
-	// Text and Do, a command that helps, are stored for earlier releases, which print them. This
-	// release builds the text from Code instead, because a sandboxed command could forge the stored
-	// text (WATCH-11). Text is empty until the problem has lasted long enough to be reported.
+	// Text describes the problem, and Do is a command that helps. Both are stored for earlier
+	// releases, which print them. This release builds them from Code instead, because a sandboxed
+	// command could forge the stored values (WATCH-11). Text is empty until the problem has lasted
+	// long enough to be reported.
 	Text string   `json:"text,omitempty"`
 	Do   []string `json:"do,omitempty"`
 }

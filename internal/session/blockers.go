@@ -32,9 +32,10 @@ func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.Known
 	return f
 }
 
-// observeScreen returns the conversation that the session's terminal shows, which is where a
-// wake-up notice must go. If that is unknown, it sets f.ScreenUnknown. It may have to list all
-// processes, so call it only for a session that has mail.
+// observeScreen returns the conversation to which a wake-up notice must go. For an idle session of
+// a detached host whose waiter runs, it looks up the conversation that the terminal shows, and sets
+// f.ScreenUnknown if that is unknown. Otherwise it returns the conversation in the session's
+// record. It may have to list all processes, so call it only for a session that has mail.
 func (r *Registry) observeScreen(ctx context.Context, agentHost host.Host, f *rules.Facts) (shown string) {
 	if !agentHost.Sessions.Detached || !f.Waiter.Runs || f.Busy {
 		return f.Session.Conversation

@@ -19,8 +19,8 @@ type Call struct {
 	Session string // the host's id of the conversation, if the call has one
 }
 
-// Caller is the agent that has made a Call. The zero value means that no agent made it, but a
-// person or a program.
+// Caller is the agent that has made a Call. The zero value means that the call came from a person
+// or a program.
 type Caller struct {
 	Host                string   // the host's name, as in pull --hook
 	Key                 string   // the key of its session; empty if the session has no record

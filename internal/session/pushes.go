@@ -102,8 +102,8 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 }
 
 // PushFinder returns the function that the poller calls at the start of each round. That function
-// assigns new pushes to the open sessions, and asks the server about their unconfirmed pushes.
-// Whatever fails is tried again in the next round.
+// assigns new pushes to the open sessions, and asks the servers about their candidates, the pushes
+// that are not confirmed yet. Whatever fails is tried again in the next round.
 func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryHead) {
 	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.QueryHead) {

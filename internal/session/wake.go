@@ -25,8 +25,8 @@ type WakeHook struct {
 	Args        []string      // the arguments of this process, for starting it again
 	Now         func() time.Time
 	Out         Output // receives the mail, unless the host is woken by a notice
-	// StartNotifier starts the notifier on behalf of the session whose key the function key
-	// returns. If it is nil, the waiter starts no notifier.
+	// StartNotifier starts the notifier on behalf of a session. Its argument key returns that
+	// session's key. If StartNotifier is nil, the waiter starts no notifier.
 	StartNotifier func(ctx context.Context, key func() string)
 }
 
