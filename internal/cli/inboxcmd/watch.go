@@ -61,7 +61,7 @@ Access is read-only, using GH_TOKEN or your gh login. After
 	cmd.Flags().BoolVar(&f.once, "once", false, "poll once, and exit 1 on failure")
 	cmd.Flags().StringVar(&f.repo, "repo", "", "watch only a branch of the repository `[HOST/]OWNER/NAME`")
 	cmd.Flags().StringVar(&f.branch, "branch", "", "the `BRANCH` of --repo, as GitHub names it")
-	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, and end when the checks of their last pushes have")
+	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, until the checks of their last pushes have finished")
 	cmd.Flags().Lookup("sessions").Hidden = true
 	return cmd
 }
