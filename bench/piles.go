@@ -11,8 +11,13 @@ import (
 	"time"
 )
 
-// In each round, 16 workers handle so many of a database's 9,000 new jobs.
-const pileRounds, pileJobs = 7, "1200"
+const (
+	// In each round, 16 workers handle so many of a database's 9,000 new jobs.
+	pileRounds, pileJobs = 7, "1200"
+	// pileRepeats is how often the piles are made and measured. The median of one set of rounds moves
+	// by about 0.04 between runs.
+	pileRepeats = 3
+)
 
 // pile is a database whose queue begins with many leases of one kind.
 type pile struct {
@@ -42,8 +47,10 @@ func piles(ctx context.Context, dir string, programs []program, o options) error
 				all = append(all, &pile{name: fmt.Sprint(size, " ", kind[0]), kind: kind[1], size: size})
 			}
 		}
-		if err := measurePiles(ctx, dir, p, all, o); err != nil {
-			return err
+		for repeat := range pileRepeats {
+			if err := measurePiles(ctx, dir, p, all, repeat, o); err != nil {
+				return err
+			}
 		}
 		if err := reportPiles(p, all, o); err != nil {
 			return err
@@ -52,7 +59,8 @@ func piles(ctx context.Context, dir string, programs []program, o options) error
 	return nil
 }
 
-func measurePiles(ctx context.Context, dir string, p program, all []*pile, o options) error {
+// measurePiles makes a new database for each pile, and adds the times of its runs to the pile.
+func measurePiles(ctx context.Context, dir string, p program, all []*pile, repeat int, o options) error {
 	embedded, err := embeddedProgram(ctx, dir, p.name, o)
 	if err != nil {
 		return err
@@ -66,9 +74,9 @@ func measurePiles(ctx context.Context, dir string, p program, all []*pile, o opt
 	}
 	var commands []*measure
 	for i, one := range all {
-		one.database = filepath.Join(dir, fmt.Sprint("pile-", p.name, i, ".db"))
+		one.database = filepath.Join(dir, fmt.Sprint("pile-", p.name, "-", repeat, "-", i, ".db"))
 		if o.server != "" {
-			one.database = fmt.Sprint(o.server, "&schema=", filepath.Base(dir), "-", i)
+			one.database = fmt.Sprint(o.server, "&schema=", filepath.Base(dir), "-", repeat, "-", i)
 		}
 		fmt.Fprintln(os.Stderr, "bench: making the pile:", one.name)
 		if _, err := exec.CommandContext(ctx, embedded, "app", "pile:"+one.kind, one.database, fmt.Sprint(one.size)).Output(); err != nil {
@@ -90,7 +98,8 @@ func measurePiles(ctx context.Context, dir string, p program, all []*pile, o opt
 	}
 	err = inTurn(commands, o.runs)
 	for i, one := range all {
-		one.times[1], one.times[2] = commands[2*i].wall, commands[2*i+1].wall
+		one.times[1] = append(one.times[1], commands[2*i].wall...)
+		one.times[2] = append(one.times[2], commands[2*i+1].wall...)
 	}
 	return err
 }
