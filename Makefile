@@ -23,7 +23,7 @@ SYSTEM         := $(or $(GOOS),$(shell $(GO) env GOOS))
 TAGS_darwin    := sqlite_omit_load_extension
 TAGS_other     := netgo,osusergo,sqlite_omit_load_extension
 TAGS           := $(or $(TAGS_$(SYSTEM)),$(TAGS_other))
-export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags=-s -tags=$(TAGS)
+export GOFLAGS := -gcflags=all=-dwarf=false $(GOFLAGS) -trimpath -buildvcs=false -ldflags=-s -tags=$(TAGS)
 
 BUILD_CGO  = CGO_ENABLED=1 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)$(STATIC_CC)'
 BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)'
@@ -135,14 +135,13 @@ SKIPS     := $(BIN)/tools/skips
 SKIPPED   := $(BIN)/skipped
 NOTE_TEST  = $(SKIPS) record $(SKIPPED) $(TEST) -json
 LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
-COMMA     := ,
 CGO        = $(if $(HAVE_CC),1,0)
 
 .PHONY: test
 test: PARTS := check-tests check-python check-modules
 test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
 	@$(SKIPS) list $(SKIPPED) .ci/skips
-	@echo "Left to make test-all: the race detector, other systems, $(if $(HAVE_CC),repeats for each build$(COMMA) )and the long tests in .ci/long"
+	@echo "Left to make test-all: the race detector, other systems, repeats for each $(if $(HAVE_CC),build and )store, and the long tests in .ci/long"
 	@echo "make test: passed"
 
 .PHONY: test-all
@@ -184,8 +183,9 @@ check-format:
 
 # The tests expect programs that are not stamped with a commit.
 .PHONY: check-builds
-check-builds: $(PATCHED)
-	@$(MAKE) --no-print-directory -j2 COMMIT= build $(if $(HAVE_CC),build-wasm)
+check-builds:
+	@$(MAKE) --no-print-directory -j2 COMMIT= $(if $(HAVE_CC),build-cgo) build-wasm
+	@$(MAKE) --no-print-directory COMMIT= build
 
 .PHONY: check-modules
 check-modules:

@@ -116,8 +116,8 @@ func (f front) sessions() {
 // Links in the database's folder lead no write out of it.
 // Rules: SES-2.10
 func TestLinksInTheFolderLeadNoWriteOutOfIt(t *testing.T) {
-	for _, name := range []string{"t.db", "t.db-wal", "t.db-shm", "t.db-wake", "t.db-wake/a.asks", "t.db-wake/1.question"} {
-		eachDriver(t, func(t *testing.T, b build) {
+	eachDriver(t, func(t *testing.T, b build) {
+		for _, name := range []string{"t.db", "t.db-wal", "t.db-shm", "t.db-wake", "t.db-wake/a.asks", "t.db-wake/1.question"} {
 			f, outside := front{T: t, b: b, dir: t.TempDir()}, t.TempDir()
 			f.session("app")
 			link, target := filepath.Join(f.dir, name), filepath.Join(outside, "file")
@@ -131,8 +131,8 @@ func TestLinksInTheFolderLeadNoWriteOutOfIt(t *testing.T) {
 			if made, err := os.ReadDir(outside); err != nil || len(made) > 0 {
 				t.Errorf("the link %s has made %v (%v): %s", name, made, err, said)
 			}
-		})
-	}
+		}
+	})
 }
 
 // Rules: RPC-5.1

@@ -26,30 +26,33 @@ func TestExamplesInTheGuidesWork(t *testing.T) {
 	if err != nil || len(pages) < 5 {
 		t.Fatalf("%d guides (%v)", len(pages), err)
 	}
-	eachDriver(t, func(t *testing.T, b build) {
-		for i, page := range pages {
-			if os.Getenv("TUNDISH_SLOW") == "" && len(builds) > 1 && b.driver != builds[i%2].driver {
-				continue // the builds share the pages, which show no drivers
+	for i, page := range pages {
+		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
+			t.Parallel()
+			if os.Getenv("TUNDISH_SLOW") != "" {
+				eachDriver(t, func(t *testing.T, b build) { runGuide(t, b, page) })
+				return
 			}
-			t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
-				t.Parallel()
-				text, err := os.ReadFile(page)
-				if err != nil {
-					t.Fatal(err)
-				}
-				needTools(t, fences(string(text)))
-				if strings.Contains(string(text), guideServer) {
-					server := pgtest.Start(t, pgtest.Settings{})
-					b.env = clientEnv(t, server.Address(""))
-					text = onServer(text, b.env)
-				}
-				g := newGuide(t, b)
-				for _, block := range fences(string(text)) {
-					g.run(t, block)
-				}
-			})
-		}
-	})
+			runGuide(t, builds[i%min(2, len(builds))], page) // the two drivers share the pages
+		})
+	}
+}
+
+func runGuide(t *testing.T, b build, page string) {
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	needTools(t, fences(string(text)))
+	if strings.Contains(string(text), guideServer) {
+		server := pgtest.Start(t, pgtest.Settings{})
+		b.env = clientEnv(t, server.Address(""))
+		text = onServer(text, b.env)
+	}
+	g := newGuide(t, b)
+	for _, block := range fences(string(text)) {
+		g.run(t, block)
+	}
 }
 
 // needTools skips a guide whose blocks run a program that is not installed.

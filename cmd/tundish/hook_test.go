@@ -14,20 +14,21 @@ import (
 // whether it has said everything, something or nothing.
 // Rules: HOOK-1.3
 func TestOpenInputDoesNotBlockAHook(t *testing.T) {
-	for said, want := range map[string]string{
+	outputs := map[string]string{
 		`{"hook_event_name":"Stop"}`:     `{"decision":"block","reason":"Mail from`,
 		`{"hook_event_name":"Stop","x":`: "",
 		``:                               "",
-	} {
-		eachDriver(t, func(t *testing.T, b build) {
+	}
+	eachDriver(t, func(t *testing.T, b build) {
+		for said, want := range outputs {
 			dir := t.TempDir()
 			run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
 			run(t, b, dir, "1", "publish", "q")
 			if got := hookWithOpenInput(t, b, dir, said); !strings.HasPrefix(got, want) || (want == "") != (got == "") {
 				t.Errorf("after %q it printed %q", said, got)
 			}
-		})
-	}
+		}
+	})
 }
 
 // hookWithOpenInput runs a hook that is told something on a pipe whose end stays

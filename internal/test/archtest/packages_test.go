@@ -25,7 +25,7 @@ type build struct {
 // the drivers, and the other systems.
 func builds() []build {
 	return []build{
-		{name: "wasm", env: []string{"CGO_ENABLED=0"}},
+		{name: "no cgo", env: []string{"CGO_ENABLED=0"}},
 		{name: "cgo", env: []string{"CGO_ENABLED=1"}},
 		{name: "cgo tundish_wasm", env: []string{"CGO_ENABLED=1"}, args: []string{"-tags=tundish_wasm"}},
 		{name: "darwin", env: []string{"CGO_ENABLED=0", "GOOS=darwin", "GOARCH=arm64"}},
@@ -163,7 +163,7 @@ func TestNoBinaryHoldsBothDrivers(t *testing.T) {
 // TestEachBuildHasItsDriver makes sure that the test above looks at drivers at
 // all, and that the switch between them works.
 func TestEachBuildHasItsDriver(t *testing.T) {
-	for name, driver := range map[string]string{"wasm": ncruces, "cgo": mattn, "cgo tundish_wasm": ncruces} {
+	for name, driver := range map[string]string{"no cgo": ncruces, "cgo": mattn, "cgo tundish_wasm": ncruces} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := builds()[slices.IndexFunc(builds(), func(b build) bool { return b.name == name })]
