@@ -50,8 +50,9 @@ func (c claimant) loadFacts(r storage.Reader, id int64) (f inbox.ClaimFacts, err
 	return f, err
 }
 
-// bindingThrough returns the binding for a request about all items up to the id through. That item
-// need not exist if the claimant names its subscription.
+// bindingThrough returns the claimant's binding for a request that covers all items up to a given
+// id. If the claimant names no subscription, the queue of the item with that id decides, so the item
+// must exist.
 func (c claimant) bindingThrough(r storage.Reader, through int64) (inbox.BoundSubscription, error) {
 	if c.subscription != "" {
 		return requireBound(r, c.subscription, c.subscriber)

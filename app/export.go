@@ -168,8 +168,8 @@ func (e *exporter) writeItemBatch(r storage.ArchiveReader, items []inbox.Item) e
 	return nil
 }
 
-// attachClaims adds acks, leases and shown marks to the lines of their items. It clears their item
-// ids, because the line already has the id.
+// attachClaims adds each item's acks, leases and shown marks to the item's line of the export. It
+// clears the item id in those records, because the line already has it.
 func (e *exporter) attachClaims(r storage.ArchiveReader, ids []int64, lines map[int64]*itemLine) error {
 	acks, err := r.Acks(ids)
 	if err != nil {

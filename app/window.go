@@ -232,9 +232,9 @@ func (w *windowBuilder) evaluateOnce(item inbox.Item) (outcome evaluation, ok bo
 	return outcome, ok, err
 }
 
-// recordUnmatched extends the evaluator's range of unmatched items to id, if the scan has found
-// only such items so far. The next scan then skips the range without reading it. That is safe
-// because ids only rise, so no new item can appear within the range.
+// recordUnmatched notes that the filter has rejected the item id. If it has also rejected every
+// earlier item of the scan, the evaluator remembers them all as one range, which the next scan skips
+// without reading. That is safe because ids only rise, so no new item can appear within the range.
 func (w *windowBuilder) recordUnmatched(id int64) {
 	unmatched := &w.evaluator.unmatched
 	switch {

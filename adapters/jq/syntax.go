@@ -77,7 +77,8 @@ func soleTerm(q *gojq.Query) *gojq.Term {
 	return q.Term
 }
 
-// bareTerm is soleTerm, but also returns nil if the term has a suffix, such as [0] or ?.
+// bareTerm returns the term of a query that consists of one term without a suffix such as [0] or ?.
+// It returns nil for any other query.
 func bareTerm(q *gojq.Query) *gojq.Term {
 	if t := soleTerm(q); t != nil && len(t.SuffixList) == 0 {
 		return t

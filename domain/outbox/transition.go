@@ -223,7 +223,8 @@ func (p Policy) onRecovered(e Entry) (Entry, Effect, error) {
 // while the outcome of its last send was still unknown.
 const receiverChangedText = "the last send went to another receiver, which may have the prompt; restore that route, or dismiss or resend the prompt"
 
-// onVerified records the verdict on an entry whose outcome is unknown.
+// onVerified applies a verifier's answer to an entry that may or may not have been delivered. The
+// entry is finished if the receiver has it, and may be sent again if the receiver lacks it.
 func (p Policy) onVerified(e Entry, ev Verified, now time.Time) (Entry, Effect, error) {
 	switch {
 	case e.Sending():

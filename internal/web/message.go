@@ -58,8 +58,8 @@ type field struct {
 	About   string // the gist of the message that it answers, if that is not shown next to it
 }
 
-// Answer returns the field for replying to a message. The draft's key includes the message's time,
-// because a new database reuses ids.
+// Answer returns the form for replying to a message. The browser saves an unsent reply under a key
+// that includes the message's time, because a new database reuses ids.
 func (p page) Answer(l app.Letter) field {
 	to := l.From
 	if to == p.Person {

@@ -33,8 +33,8 @@ func resultOf(conclusion string) forge.Result {
 // as a conclusion.
 const statusWaiting = "waiting"
 
-// conclusionOf returns the conclusion of a run or job, or statusWaiting. It is "" while the run or
-// job is running.
+// conclusionOf returns the conclusion of a run or job. It returns statusWaiting if the run or job
+// waits for approval to deploy, and "" if it is queued or running.
 func conclusionOf(status, conclusion string) string {
 	if status == statusWaiting {
 		return statusWaiting

@@ -10,6 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
+// claudePermissions describes how Claude Code decides what an agent may run, and what init --allow
+// grants there.
 func claudePermissions() permissionRules {
 	return permissionRules{
 		shellVariables: []string{"CLAUDECODE", "CLAUDE_CODE_SESSION_ID"}, sandboxVariables: []string{"SANDBOX_RUNTIME"},

@@ -98,7 +98,7 @@ func (gaffHandlers) find(text []byte) ([]hook, error) {
 // gaff passes on only those of the user's variables that env_passthrough lists.
 const gaffPassName = "env_passthrough: [" + host.NameVariable + "]"
 
-// gaffHandlerLines returns the members of a new handler, one for each line.
+// gaffHandlerLines returns the lines of YAML that define a new handler in gaff's configuration.
 func gaffHandlerLines(name string, events, words []string) []string {
 	return []string{
 		"name: " + name,

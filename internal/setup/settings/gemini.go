@@ -78,7 +78,8 @@ type geminiRule struct {
 	Priority                            int
 }
 
-// matches reports whether the rule holds for a command in each mode and with any arguments.
+// matches reports whether the rule always applies to a shell command, whatever its arguments are
+// and whichever approval mode Gemini CLI is in.
 func (r geminiRule) matches(command string) bool {
 	begins := func(text string, prefixes any) bool {
 		list, _ := prefixes.([]any)

@@ -121,8 +121,8 @@ func (h jsonHooks) commandIsUnedited(installed hook) bool {
 	return asEarlierRelease(installed.command) == asEarlierRelease(withGuard) || installed.command == withoutGuard
 }
 
-// hookIsUnedited reports whether a hook is as init writes it, apart from white space. That includes its
-// group if the group would be removed with it.
+// hookIsUnedited reports whether a hook is as init writes it, apart from white space. If it is the
+// only hook in its group, the whole group is compared, because removing the hook removes that too.
 func (h jsonHooks) hookIsUnedited(installed hook) bool {
 	is, want := installed.handler, h.handler(installed.event, installed.command)
 	if installed.onlyHookInGroup() {
