@@ -102,9 +102,9 @@ func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming 
 	return plan.Batches[0], run.apply(tx, plan)
 }
 
-// pruneDueRetries updates the list of due retries after a committed turn. It removes those that the turn
-// has leased, dropped as expired, or found no longer due. It returns the number of leased retries.
-func (a *lookahead) pruneDueRetries(t *turn) (retries int) {
+// updateDueRetries removes from the list of due retries those that a committed turn has leased,
+// dropped as expired, or found no longer due. It returns the number of leased retries.
+func (a *lookahead) updateDueRetries(t *turn) (retries int) {
 	var waiting []int64
 	for _, lease := range t.retryable {
 		switch {

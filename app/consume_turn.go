@@ -256,7 +256,7 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 	if t.freeWorkers == 0 {
 		return
 	}
-	retries := c.ahead.pruneDueRetries(t)
+	retries := c.ahead.updateDueRetries(t)
 	newItems := len(t.batch.Leases) - retries
 	c.ahead.newItems = max(0, c.ahead.newItems-newItems)
 	c.balance = c.balance.After(retries, newItems)

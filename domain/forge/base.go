@@ -77,7 +77,7 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 			cause = readCauseLines(check.Cause, comparedBytes)
 			logsLeft--
 		}
-		isRepeat := len(cause) > 0 && check.Step == before.Step && cause.addsNothingTo(before.Lines)
+		isRepeat := len(cause) > 0 && check.Step == before.Step && cause.isCoveredBy(before.Lines)
 		if red.onBase != nil && !isRepeat {
 			red.baseMatch = compareCauses(check, cause, *red.onBase)
 		}
@@ -113,7 +113,7 @@ func compareCauses(check Check, cause causeLines, onBase verdict.BaseFailure) ba
 	switch {
 	case len(baseCause) == 0:
 		return unknownCause
-	case cause.addsNothingTo(baseCause.hashes()):
+	case cause.isCoveredBy(baseCause.hashes()):
 		return sameCause
 	}
 	return otherCause
@@ -164,10 +164,10 @@ func isSeparator(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(
 
 func (c causeLines) hashes() []uint32 { return slices.Sorted(maps.Keys(c)) }
 
-// addsNothingTo reports whether the hashes in other include every error line of c, and at least 90%
+// isCoveredBy reports whether the hashes in other include every error line of c, and at least 90%
 // of all lines of c. It is stricter than repeatsCause, because a false match here would keep a real
 // failure from being reported.
-func (c causeLines) addsNothingTo(other []uint32) bool {
+func (c causeLines) isCoveredBy(other []uint32) bool {
 	added := 0
 	for hash, showsFailure := range c {
 		if slices.Contains(other, hash) {

@@ -30,9 +30,9 @@ func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 // duplicate: by a verifier, or by a resend to a receiver that ignores duplicates.
 func (p Policy) canResolveUnknown() bool { return p.Verifiable || p.Idempotent }
 
-// onReached restarts the verification of an entry in error with an unknown outcome, now that its
+// onReceiverReachable restarts the verification of an entry in error with an unknown outcome, now that its
 // receiver is reachable again.
-func (p Policy) onReached(e Entry) (Entry, Effect, error) {
+func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
 		return e, Store, WrongState
 	}

@@ -27,7 +27,7 @@ func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error)
 	case Swept:
 		return p.onSwept(e, ev.Ledger)
 	case Reached:
-		return p.onReached(e)
+		return p.onReceiverReachable(e)
 	case Parked:
 		return onParked(e, ev.Reason)
 	case Unparked:

@@ -76,7 +76,7 @@ func (p *poller) answerRequests(ctx context.Context) error {
 // that is due.
 func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 	facts := p.factsFor(ctx, *r)
-	if overtaken, err := p.isOvertaken(ctx, *r, facts); err != nil || overtaken {
+	if overtaken, err := p.hasNewerStoredResult(ctx, *r, facts); err != nil || overtaken {
 		return err
 	}
 	if r.IsOutdated(facts) {
@@ -110,9 +110,9 @@ func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 	return err
 }
 
-// isOvertaken reports whether another poller has stored a newer result for the request's branch
+// hasNewerStoredResult reports whether another poller has stored a newer result for the request's branch
 // since this round polled it. An answer based on the older result could be wrong, or be sent twice.
-func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bool, error) {
+func (p *poller) hasNewerStoredResult(ctx context.Context, r request, facts ci.Facts) (bool, error) {
 	if facts.Look == nil {
 		return false, nil
 	}

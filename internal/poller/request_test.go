@@ -236,7 +236,7 @@ func TestStatusTakesNoAdviceFromTheDatabase(t *testing.T) {
 		r.put(service.AlertPrefix+"github.com/me/app a me", forged("", "delete", "evil"))
 		r.put(service.AlertPrefix+"github.com/me/app b me", forged("", "list", mailQueue))
 		r.put(service.AlertPrefix+"github.com/me/app c run: evil me", forged("evil", "purge", "evil"))
-		needs, err := r.service.BuildFindings(r.Context())
+		needs, err := r.service.CIFindings(r.Context())
 		var got string
 		for _, n := range needs {
 			got += n.Text + ": " + strings.Join(n.Command, " ") + "\n"

@@ -18,7 +18,7 @@ type Agenda struct {
 
 // Agenda returns the agenda of the person o.To. Unlike Status, it does not read the whole inbox.
 func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, err error) {
-	builds, err := s.BuildFindings(ctx)
+	builds, err := s.CIFindings(ctx)
 	if err != nil {
 		return agenda, err
 	}
@@ -28,7 +28,7 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 	}
 	notifiable, _ := SplitNotifiable(builds)
 	agenda.Alarms = append(agenda.Alarms, notifiable...)
-	agenda.Messages, agenda.OpenMessages, err = s.OpenMail(ctx, o)
+	agenda.Messages, agenda.OpenMessages, err = s.WaitingMessages(ctx, o)
 	return agenda, err
 }
 

@@ -22,10 +22,10 @@ const (
 	maxQuestionBytes  = 360
 )
 
-// OpenMail returns a page of the messages that wait for a person, the most urgent first, and their
+// WaitingMessages returns a page of the messages that wait for a person, the most urgent first, and their
 // total number. A question is included for as long as it blocks its sender, even if it was acked
 // (WEB-2).
-func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
+func (s *Service) WaitingMessages(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
 	o.Waits = s.Sessions.MayWaitFor
 	page, total, err := s.Inbox.OpenMail(ctx, o)
 	if err != nil {

@@ -96,19 +96,19 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	}
 	now := s.options.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	builds, buildErr := s.BuildFindings(ctx)
+	builds, buildErr := s.CIFindings(ctx)
 	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), builds...)...)
 	err = cmp.Or(err, buildErr)
 	if err != nil || person == "" {
 		return status, err
 	}
-	letters, total, err := s.OpenMail(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
+	letters, total, err := s.WaitingMessages(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
 	status.prependMessages(letters, total, now)
 	return status, err
 }
 
 // StatusOf derives the status from an overview of the inbox and the agents that have sessions. It
-// merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
+// merges the given findings, such as those of WakeFindings and CIFindings, with its own. Texts
 // are not escaped.
 func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...Finding) Status {
 	status := Status{Overview: all, Agents: joinAgents(all.Agents, sessions)}

@@ -31,7 +31,7 @@ func (d desk) moveOut() *Record {
 	d.Helper()
 	s := d.Records.Sessions()[0]
 	d.RemoveSession(s.Name, reconcile.LockFileID(s))
-	d.must(d.Records.Close(s))
+	d.must(d.Records.CloseSession(s))
 	s.PIDNamespace, s.Key = "pid:[1]", records.KeyIn(s.Key, "pid:[1]")
 	d.must(d.Records.Save(s))
 	d.Records.Link(s)

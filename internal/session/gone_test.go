@@ -136,7 +136,7 @@ func TestASessionWhoseFolderIsOutOfSightLosesNothing(t *testing.T) {
 			d.must(err)
 			closed := d.Records.ClosedAs("app.claude")
 			hide(closed)
-			d.must(d.Records.WithLock(t.Context(), func(context.Context) error { return d.Records.Close(closed) }))
+			d.must(d.Records.WithLock(t.Context(), func(context.Context) error { return d.Records.CloseSession(closed) }))
 
 			d.pass(40)
 			d.pass(40)

@@ -172,10 +172,10 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 // readOpenMessages reads a page of the messages that wait for the person (WEB-2).
 func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err error) {
 	d.Skip = int(min(queryInt(r, "skip"), math.MaxInt))
-	d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
+	d.Letters, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageMessages})
 	if err == nil && d.Skip != 0 && len(d.Letters) == 0 { // all messages of this page are done, so show the first page
 		d.Skip = 0
-		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Limit: pageMessages})
+		d.Letters, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person, Limit: pageMessages})
 	}
 	d.Total, d.Blocking, d.Closed = p.Open, service.Agenda{Messages: d.Letters}.BlockingCount(), map[string]bool{}
 	for _, l := range d.Letters {

@@ -76,7 +76,7 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 	s.setNotice(r, &p)
 	err := fill(r, &p)
 	if err == nil && p.Open == 0 { // count the open messages, unless fill has done so
-		_, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person})
+		_, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person})
 	}
 	if err != nil {
 		s.renderError(w, err)

@@ -63,9 +63,9 @@ type schemaContents struct {
 	hasVersionTable bool  // the table tundish exists, so the schema is an inbox
 }
 
-// contentsSQL returns the query for parseContents, with the server's time as a fourth column. It
+// schemaContentsSQL returns the query for parseContents, with the server's time as a fourth column. It
 // reads only catalogs that every role may read.
-func (db *DB) contentsSQL() string {
+func (db *DB) schemaContentsSQL() string {
 	return fmt.Sprintf(`
 SELECT count(DISTINCT n.oid), count(c.oid), count(c.oid) FILTER (WHERE c.relname = 'tundish' AND c.relkind = 'r'), %s
 FROM pg_namespace AS n LEFT JOIN pg_class AS c ON c.relnamespace = n.oid AND c.relkind <> 'i' WHERE n.nspname = %s`,
@@ -78,7 +78,7 @@ func parseContents(row Row) schemaContents {
 
 // Exists reports whether the schema contains an inbox. It creates nothing.
 func (db *DB) Exists(ctx context.Context) (bool, error) {
-	rows, err := db.runAlone(ctx, db.contentsSQL(), 0)
+	rows, err := db.runAlone(ctx, db.schemaContentsSQL(), 0)
 	if err != nil {
 		return false, db.describeError(ctx, "read", err)
 	}
@@ -155,7 +155,7 @@ func (db *DB) awaitTables(ctx context.Context) error {
 // migrate creates the tables or upgrades them to the current version, in one transaction. It does
 // nothing if another process has done so first.
 func (db *DB) migrate(ctx context.Context) error {
-	conn, results, err := db.start(ctx, db.beginLockedSQL(ctx)+"; "+db.contentsSQL())
+	conn, results, err := db.start(ctx, db.beginLockedSQL(ctx)+"; "+db.schemaContentsSQL())
 	if conn != nil {
 		defer db.rollbackAndRelease(conn)
 	}

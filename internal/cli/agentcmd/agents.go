@@ -66,7 +66,7 @@ func noteBuildsOfClosed(ctx context.Context, env *cli.Env, s *service.Service, a
 	if env.JSON || !slices.ContainsFunc(agents, service.Agent.Closed) {
 		return nil
 	}
-	findings, err := s.BuildFindings(ctx)
+	findings, err := s.CIFindings(ctx)
 	if err != nil {
 		return err
 	}

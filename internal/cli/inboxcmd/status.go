@@ -74,7 +74,7 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
-	builds, err := s.BuildFindings(ctx)
+	builds, err := s.CIFindings(ctx)
 	for _, finding := range builds {
 		if finding.Remedy == "" {
 			env.Note("%s", finding.Text)

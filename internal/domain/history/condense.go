@@ -31,7 +31,7 @@ func Condense(entries []Entry) []Entry {
 		case entry.Kind == Woken:
 			lastWakeUp[entry.Agent] = len(condensed)
 		case entry.Kind == Held:
-			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].wasFor(entry) {
+			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].causedHold(entry) {
 				continue
 			}
 		case entry.Kind == Delivered && entry.Reason == WithNotice:
@@ -54,11 +54,11 @@ func (e Entry) creditedTo(later Entry) Entry {
 	return e
 }
 
-// wasFor reports whether the entry held is only a side effect of the wake-up e, and so should not
+// causedHold reports whether the entry held is only a side effect of the wake-up e, and so should not
 // be shown. This happens in two ways. Mail stays unread until the wake-up's notice reaches the
 // host, and meanwhile the waiter records it as blocked. And a waiter that prints the mail then
 // exits, so a slow sender records that no waiter is running.
-func (e Entry) wasFor(held Entry) bool {
+func (e Entry) causedHold(held Entry) bool {
 	isOwnEffect := slices.Contains([]string{heldBatched, heldBusy, heldRateLimit, heldNoWaiter}, held.Reason)
 	return isOwnEffect && len(held.Items) > 0 && slices.Equal(held.Items, e.Items) && held.At.Sub(e.At) < noticeDelay
 }

@@ -42,7 +42,7 @@ const (
 	WithNotice = "notice"      // a waiter sent the notice, so the delivery belongs to a wake-up
 )
 
-// These are the reasons of Held that can be a side effect of a wake-up; see Entry.wasFor. They are
+// These are the reasons of Held that can be a side effect of a wake-up; see Entry.causedHold. They are
 // copies of values of session.Reason, because this package may not import that one. A test checks
 // that they are equal.
 const (

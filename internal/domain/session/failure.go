@@ -62,10 +62,10 @@ func (f Failure) repeatTime(repeats int) time.Time {
 	return f.At.Add(pauses[min(max(repeats, 0), MaxRepeats-1)])
 }
 
-// unattendedFailure reports whether the last turn has failed, and the user has neither typed a
+// turnFailedUnnoticed reports whether the last turn has failed, and the user has neither typed a
 // prompt nor resumed the conversation since. After either action the failure is ignored, because
 // the user may have fixed its cause.
-func (f Facts) unattendedFailure() bool {
+func (f Facts) turnFailedUnnoticed() bool {
 	at := f.Failure.At.UnixMicro()
 	endedWellSince := f.Session.EndedByHook() && f.Session.WorkedAt > at // the transcript may not have the answer yet
 	return !f.Failure.At.IsZero() && at >= f.Session.ShownAt && !endedWellSince
@@ -78,7 +78,7 @@ func (f Facts) failureBlocker() WakeBlocker {
 	switch reason := failure.Reason(); {
 	case failure.LimitsAt(f.Now):
 		return WakeBlocker{Reason: UsageLimit, Until: failure.Reset}
-	case !f.unattendedFailure():
+	case !f.turnFailedUnnoticed():
 		return WakeBlocker{}
 	case reason == LoginRefused, reason == NoCredit:
 		return WakeBlocker{Reason: reason}
@@ -102,7 +102,7 @@ func Stoppage(f Facts) WakeBlocker {
 		return blocker
 	case f.Dialog != "":
 		return WakeBlocker{Reason: Dialog, Detail: f.Dialog}
-	case !f.unattendedFailure() || f.Failure.Limit:
+	case !f.turnFailedUnnoticed() || f.Failure.Limit:
 		return WakeBlocker{}
 	}
 	// New mail would still wake this session. But its interrupted work resumes only if the mail of

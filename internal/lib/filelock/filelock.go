@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// Shared reports whether another process has locked a file, as with Share. If none has, the caller
+// LockedByOthers reports whether another process has locked a file, as with Share. If none has, the caller
 // gets the exclusive lock until it closes the file.
-func Shared(file *os.File) bool { return tryExclusive(file) != nil }
+func LockedByOthers(file *os.File) bool { return tryExclusive(file) != nil }
 
 // Try is Await without waiting. It reports false if another process has the lock.
 func Try(file *os.File) bool { return !errors.Is(tryExclusive(file), errTaken) }

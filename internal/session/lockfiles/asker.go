@@ -118,7 +118,7 @@ func isLocked(folder, name string) (locked, known bool) {
 		return false, false
 	}
 	defer file.Close()
-	return filelock.Shared(file), true
+	return filelock.LockedByOthers(file), true
 }
 
 // openLockFile opens a file for locking. It follows no link out of the database's folder, and does

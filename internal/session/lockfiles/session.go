@@ -107,7 +107,7 @@ func (m LockFiles) Liveness(name, id string) (liveness session.Liveness, ok bool
 		return liveness, false
 	}
 	defer file.Close()
-	hasWaiter := filelock.Shared(file)
+	hasWaiter := filelock.LockedByOthers(file)
 	info, err := file.Stat()
 	if err != nil {
 		return liveness, false

@@ -152,9 +152,9 @@ func TestALockNamesItsHolderAndLeavesTheTextReadable(t *testing.T) {
 	}
 	defer file.Close()
 	text, _ := os.ReadFile(path)
-	if ok, err := filelock.Lock(file); ok || err != nil || filelock.Holder(file) != id || !filelock.Shared(file) || string(text) != "text" {
+	if ok, err := filelock.Lock(file); ok || err != nil || filelock.Holder(file) != id || !filelock.LockedByOthers(file) || string(text) != "text" {
 		t.Errorf("locked: %v, %v; held by %d, want %d; text %q", ok, err, filelock.Holder(file), id, text)
 	}
 	cmd.Process.Kill()
-	eventually(t, "the locks are free", func() bool { return filelock.Holder(file) == 0 && !filelock.Shared(file) })
+	eventually(t, "the locks are free", func() bool { return filelock.Holder(file) == 0 && !filelock.LockedByOthers(file) })
 }

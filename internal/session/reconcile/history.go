@@ -42,12 +42,12 @@ func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bo
 			return old.Same(push.Upstream) && old.Commit == push.Commit && old.Evidence.IsDirect() == push.Evidence.IsDirect()
 		})
 		if !isRecorded {
-			r.recordPush(s, push)
+			r.addPushToHistory(s, push)
 		}
 	}
 }
 
-func (r *Reconciler) recordPush(s *rules.Session, push rules.Push) {
+func (r *Reconciler) addPushToHistory(s *rules.Session, push rules.Push) {
 	event := history.Event{At: timeOf(push), Kind: history.Pushed, Agent: s.Name, Repo: push.Repo, Branch: push.Branch, Commit: push.Commit}
 	if !push.Evidence.IsDirect() {
 		event.Reason = history.Indirect

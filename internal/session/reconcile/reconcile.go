@@ -126,7 +126,7 @@ func (r *Reconciler) close(plan rules.Plan) error {
 		hadEnded := !r.Alive(s)
 		r.RemoveSession(s.Name, LockFileID(s))
 		s.WorkedAt, s.Working, s.Branch = time.Now().UnixMicro(), false, git.CheckedOut(s.Folder)
-		if err := r.Records.Close(s); err != nil {
+		if err := r.Records.CloseSession(s); err != nil {
 			return err
 		}
 		r.recordClosed(s, hadEnded)

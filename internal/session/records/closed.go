@@ -10,10 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
-// Close removes the record of an open session. Unless the session was headless, copies are kept
+// CloseSession removes the record of an open session. Unless the session was headless, copies are kept
 // under its name and its conversation, and its pushes are still watched. The caller must hold the
 // store's lock.
-func (r *Store) Close(s *session.Session) error {
+func (r *Store) CloseSession(s *session.Session) error {
 	if s.Headless {
 		_ = os.Remove(r.path(conversationsFolder, conversationFile(s.Host, s.Conversation)))
 	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s), r.addClosedPushes(s)); err != nil {

@@ -45,7 +45,7 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 	}
 	d.addDeserted(deserted)
 	sessions, now := d.deps.Database.Sessions(), d.deps.Now().Local()
-	aboutBuilds, err := service.BuildFindings(ctx, in, sessions, now)
+	aboutBuilds, err := service.CIFindings(ctx, in, sessions, now)
 	if err != nil {
 		return err
 	}

@@ -21,18 +21,18 @@ const (
 	outageAlertAge = WatchAlertAge / 3
 )
 
-// BuildFindings returns the findings about CI builds: why GitHub cannot be polled, and which red
+// CIFindings returns the findings about CI builds: why GitHub cannot be polled, and which red
 // branches nobody is working on (SEE-4).
-func (s *Service) BuildFindings(ctx context.Context) ([]Finding, error) {
-	return buildFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.options.Now().Local())
+func (s *Service) CIFindings(ctx context.Context) ([]Finding, error) {
+	return ciFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.options.Now().Local())
 }
 
-// BuildFindings is [Service.BuildFindings] for a caller that has no Service.
-func BuildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]Finding, error) {
-	return buildFindings(ctx, in, sessions, new(summaryCache), now)
+// CIFindings is [Service.CIFindings] for a caller that has no Service.
+func CIFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]Finding, error) {
+	return ciFindings(ctx, in, sessions, new(summaryCache), now)
 }
 
-func buildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, summaries *summaryCache, now time.Time) (_ []Finding, err error) {
+func ciFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, summaries *summaryCache, now time.Time) (_ []Finding, err error) {
 	facts := buildFacts{now: now, isBusy: sessions.IsBusy, folderExists: folderExists}
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, err
