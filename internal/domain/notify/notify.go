@@ -77,27 +77,8 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 
 	var due []Entry
 	for _, e := range entries {
-		_, wasNotified := m.Notified[e.Key]
-		rememberedAt, isRemembered := next.Remembered[e.Key]
-		isBackSoon := e.Flickers && now-rememberedAt < flickerSeconds
-		isKnown := wasNotified || isRemembered && (e.Once || isBackSoon)
-		if isKnown {
-			next.Notified[e.Key] = e.Sent
-		}
-		retry, failed := m.Retries[e.Key]
-		if failed {
-			retry.Due = min(retry.Due, now+longestRetry)
-			next.Retries[e.Key] = retry
-		}
-		// The time is renewed only now and then, because each change of the memory writes a file.
-		hasReachedUser := isKnown && retry.Due == 0
-		if e.Flickers && hasReachedUser && now-rememberedAt >= flickerSeconds/6 {
-			next.Remembered[e.Key] = now
-		}
-
-		isNew := !isKnown && (e.Sent == 0 || IsNews(e.Sent, now))
-		isRetryDue := retry.Due != 0 && retry.Due <= now
-		if (isNew || isRetryDue) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
+		isDue := m.carryOver(e, next, now)
+		if isDue && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
 			due = append(due, e)
 		}
 	}
@@ -119,6 +100,32 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	}
 	next.FullBurstAt = max(now, next.FullBurstAt) + int64(allowed)*Pause
 	return next, condense(due, allowed)
+}
+
+// carryOver copies what m knows about a listed entry into the maps of next, and reports whether the
+// entry is new or due for a retry.
+func (m Memory) carryOver(e Entry, next Memory, now int64) (isDue bool) {
+	_, wasNotified := m.Notified[e.Key]
+	rememberedAt, isRemembered := next.Remembered[e.Key]
+	isBackSoon := e.Flickers && now-rememberedAt < flickerSeconds
+	isKnown := wasNotified || isRemembered && (e.Once || isBackSoon)
+	if isKnown {
+		next.Notified[e.Key] = e.Sent
+	}
+	retry, failed := m.Retries[e.Key]
+	if failed {
+		retry.Due = min(retry.Due, now+longestRetry)
+		next.Retries[e.Key] = retry
+	}
+	// The time is renewed only now and then, because each change of the memory writes a file.
+	hasReachedUser := isKnown && retry.Due == 0
+	if e.Flickers && hasReachedUser && now-rememberedAt >= flickerSeconds/6 {
+		next.Remembered[e.Key] = now
+	}
+
+	isNew := !isKnown && (e.Sent == 0 || IsNews(e.Sent, now))
+	isRetryDue := retry.Due != 0 && retry.Due <= now
+	return isNew || isRetryDue
 }
 
 // withoutExpired returns a copy of m with only the records that must be kept whether or not their
