@@ -87,6 +87,21 @@ func holder(path string) int {
 	return filelock.Holder(file)
 }
 
+// sessionIsLocked reports whether a process has locked the file of the only session.
+func sessionIsLocked(t *testing.T, dir string) bool {
+	t.Helper()
+	paths, _ := filepath.Glob(filepath.Join(dir, "t.db-wake", "*@*"))
+	if len(paths) != 1 {
+		t.Fatalf("the lock files of sessions are %q", paths)
+	}
+	file, err := os.Open(paths[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	return filelock.LockedByOthers(file)
+}
+
 // Each new process takes the place of the one before, also for the same session, and a host
 // that is killed takes its waiter along.
 // Rules: WAKE-4.1, WAKE-4.2, WAKE-4.3
@@ -139,7 +154,9 @@ func TestAPromptReplacesAKilledWaiterOfCodex(t *testing.T) {
 		defer server.Wait()
 		defer script.Close()
 		fire := func(input string, cmd *exec.Cmd) {
-			fmt.Fprintf(script, "echo '{\"session_id\":\"one\",%s}' | %s\n", input, shell.Join(cmd.Args...))
+			t.Helper()
+			// Unlike a pipe from echo, this input is there before the hook starts, however busy the machine is.
+			fmt.Fprintf(script, "%s <<'END'\n{\"session_id\":\"one\",%s}\nEND\n", shell.Join(cmd.Args...), input)
 			registered(t, dir, "one")
 		}
 		fire(`"hook_event_name":"SessionStart"`, command(t, b, dir, "wake", "codex", "--as", "a"))
@@ -149,7 +166,8 @@ func TestAPromptReplacesAKilledWaiterOfCodex(t *testing.T) {
 			if waiter <= 0 || syscall.Kill(waiter, syscall.SIGKILL) != nil {
 				t.Fatalf("the waiter %d cannot be killed", waiter)
 			}
-			for process.Runs(waiter) || holder(files[0]) != 0 {
+			// The system releases the waiter's two locks one after the other, and the hook checks both.
+			for process.Runs(waiter) || holder(files[0]) != 0 || sessionIsLocked(t, dir) {
 				<-time.After(time.Millisecond)
 			}
 		}
