@@ -235,6 +235,7 @@ func (w *windowBuilder) evaluateOnce(item inbox.Item) (outcome evaluation, ok bo
 // recordUnmatched notes that the filter has rejected the item id. If it has also rejected every
 // earlier item of the scan, the evaluator remembers them all as one range, which the next scan skips
 // without reading. That is safe because ids only rise, so no new item can appear within the range.
+// A scan under select latest runs backward, and remembers no range.
 func (w *windowBuilder) recordUnmatched(id int64) {
 	unmatched := &w.evaluator.unmatched
 	switch {

@@ -62,9 +62,9 @@ func (r *repository) spellings(s *rules.Session) (names []string) {
 	return names
 }
 
-// findPushes returns the pushes from git's logs that the session s has not recorded yet, or for
-// which there is stronger evidence now. The evidence that s made a push comes from work, which says
-// when and where s has worked. named lists the branches that s has just told git to push.
+// findPushes returns the pushes from git's logs that would change what the session s has recorded
+// about its branches. The evidence that s made a push comes from work, which says when and where s
+// has worked. named lists the branches that s has just told git to push.
 func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (foundPushes []rules.FoundPush, err error) {
 	for _, push := range pushes {
 		evidence, from := r.weigh(work, push)
