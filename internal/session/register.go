@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/pushes"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
@@ -110,7 +109,7 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if s.Polled() { // a push that the poller has not found yet must be watched too (WATCH-14)
 		search, cancel := git.HalfTime(ctx)
 		defer cancel()
-		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
+		_ = r.NewFinder().FindPushes(search, in, s) // the session is closed in any case
 	}
 	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.KnownSessions, s *Record) error {
 		s.Ended = true

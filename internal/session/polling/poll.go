@@ -8,7 +8,6 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
-	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
 // Job is the work of the poller's process.
@@ -81,12 +80,24 @@ func (p Supervisor) awaitsChecks(ctx context.Context, job Job) bool {
 	return p.sessions.Records.ClosedPushes().AnyWatching() && !job.IsInboxDeleted(ctx)
 }
 
-// closeEndedSessions closes the sessions whose hosts have ended without a hook. It first searches
-// for the pushes that they have made since the last round.
+// closeAttempts is how often the poller tries to close the last sessions before it ends.
+const closeAttempts = 4
+
+// closeEndedSessions closes the sessions whose hosts have ended without a hook. Their pushes are
+// watched only after that, and no other process may be left to do it. So closeEndedSessions tries
+// again if the database is busy.
 func (p Supervisor) closeEndedSessions(ctx context.Context, job Job) {
-	if job.IsInboxDeleted(ctx) { // closing a session would create it again
-		return
+	for range closeAttempts {
+		if job.IsInboxDeleted(ctx) { // closing a session would create it again
+			return
+		}
+		if p.sessions.CloseEnded(ctx, job.Inbox) == nil {
+			return
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pollerCheck):
+		}
 	}
-	_ = pushes.NewFinder(p.sessions).FindPushes(ctx, job.Inbox, pushes.InThisContainer(p.sessions.Records.Sessions())...) // on failure, the known pushes are still watched
-	p.sessions.Sweep(ctx, job.Inbox)
 }

@@ -64,7 +64,7 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 // If a session's news was held back until its branches had been polled again, AfterRound lets it be
 // delivered.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
-	p.sessions.Sweep(ctx, in)
+	_ = p.sessions.CloseEnded(ctx, in) // on failure, the next round does it
 	wasSkipped := func(branch rules.Upstream) bool { return !slices.Contains(branches, branch) }
 	for _, s := range p.sessions.Records.Sessions() {
 		_ = p.sessions.Follow(ctx, in, s) // on failure, the session's next hook does it
