@@ -18,9 +18,10 @@ import (
 )
 
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
-// lock, it observes the sessions, lets change modify them, and applies the plan that
-// [rules.KnownSessions.Reconcile] derives from them. If change has added a conversation with
-// [rules.KnownSessions.Enter], it must return that conversation's session, and otherwise nil.
+// lock, it observes the sessions, finds the last pushes of those that have ended, lets change modify
+// them, and applies the plan that [rules.KnownSessions.Reconcile] derives from them. If change has
+// added a conversation with [rules.KnownSessions.Enter], it must return that conversation's session,
+// and otherwise nil.
 func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
 		set := r.Observe()
