@@ -3,11 +3,15 @@ package app_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -80,4 +84,54 @@ func TestSeveralConsumersShareRetriesAndRunEachOnce(t *testing.T) {
 			h.equal("runs of a job", runs[id+1], 1)
 		}
 	})
+}
+
+// The test decides how many handlers return before each turn. In the uneven patterns, one kind would
+// get ahead if the consumer counted turns and not jobs.
+// Rules: LIB-2.9
+func TestSeveralWorkersAreSharedEvenlyBetweenRetriesAndNewItems(t *testing.T) {
+	const workers, jobsOfEachKind = 4, 200 // more than the consumer reads ahead
+	for _, pattern := range [][]int{{4}, {1}, {4, 1}, {1, 4}, {3, 1, 2, 1}} {
+		t.Run(fmt.Sprint(pattern), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				// A turn waits for the lock on the clock of the bubble, so it finds all handlers that can return.
+				h, _ := slowHouse(t, memory.New(), time.Millisecond)
+				const turnTime = 10 * time.Millisecond
+				h.fill("q", jobsOfEachKind)
+				stop := h.consume(app.Consumer{Workers: jobsOfEachKind}, func(context.Context, app.Delivery) error { return app.RetryAfter(time.Minute) })
+				elapse(turnTime)
+				h.must(stop())
+				elapse(2 * time.Minute)
+				h.fill("q", jobsOfEachKind)
+
+				var retries, newItems atomic.Int64
+				finish := make(chan struct{})
+				stop = h.consume(app.Consumer{Workers: workers}, func(_ context.Context, d app.Delivery) error {
+					if d.ID <= jobsOfEachKind {
+						retries.Add(1)
+					} else {
+						newItems.Add(1)
+					}
+					<-finish
+					return nil
+				})
+				defer func() { close(finish); h.must(stop()) }()
+
+				for turn, finished := 0, 0; max(retries.Load(), newItems.Load()) < jobsOfEachKind-workers; turn++ {
+					elapse(turnTime)
+					r, n := int(retries.Load()), int(newItems.Load())
+					if running := r + n - finished; running != workers {
+						t.Fatalf("after turn %d, %d handlers are running, want %d", turn, running, workers)
+					}
+					if max(r-n, n-r) > workers {
+						t.Fatalf("after turn %d, %d retries and %d new items have started, want at most %d apart", turn, r, n, workers)
+					}
+					for range pattern[turn%len(pattern)] {
+						finish <- struct{}{}
+						finished++
+					}
+				}
+			})
+		})
+	}
 }
