@@ -14,7 +14,7 @@ type Browse struct {
 	Queue  string
 	Before int64  // only items with a lower id; 0 for all
 	Find   string // only items whose payload or key contains this text, whatever its case
-	Limit  int    // the maximum number of items on the page
+	Limit  int    // the maximum number of items on the page; unlike in [Search], 0 gives an empty page
 }
 
 // Page is one page of the results of [Inbox.Browse] or [Inbox.Search].
