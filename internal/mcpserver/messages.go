@@ -145,6 +145,7 @@ type agentsInput struct{}
 
 type agentsOutput struct {
 	Agents []agentRow `json:"agents"`
+	Notes  []string   `json:"notes,omitempty" jsonschema:"builds that closed sessions have left failed or unfinished, with what the user can do"`
 }
 
 type agentRow struct {
@@ -171,6 +172,9 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 	out := agentsOutput{Agents: []agentRow{}}
 	err := s.withService(ctx, func(svc *service.Service) error {
 		found, err := svc.Agents(ctx)
+		if err != nil {
+			return err
+		}
 		for _, a := range found {
 			out.Agents = append(out.Agents, agentRow{
 				Name:         a.Name,
@@ -182,6 +186,7 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 				Presence:     service.PresenceOf(a.Wake),
 			})
 		}
+		out.Notes, err = svc.ClosedBuildNotes(ctx, found)
 		return err
 	})
 	return out, err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Agent is a subscriber together with its sessions on this machine.
@@ -27,6 +28,24 @@ func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 		return nil, err
 	}
 	return s.withSessions(all.Agents)
+}
+
+// ClosedBuildNotes returns a note for each failed or unfinished build of those agents whose
+// sessions have closed. The list of agents does not show these builds: mail about a branch goes to
+// the next session on that branch, so it does not count as unread for the closed one (SES-8.12).
+func (s *Service) ClosedBuildNotes(ctx context.Context, agents []Agent) (notes []string, err error) {
+	if !slices.ContainsFunc(agents, Agent.Closed) {
+		return nil, nil
+	}
+	findings, err := s.CIFindings(ctx)
+	for _, finding := range findings {
+		isOfClosedAgent := slices.ContainsFunc(agents, func(a Agent) bool { return a.Name == finding.Agent && a.Closed() })
+		if isOfClosedAgent {
+			remedy := cmp.Or(finding.Remedy, "run "+s.options.Program+" "+shell.Join(finding.Command...))
+			notes = append(notes, finding.Text+"; "+remedy)
+		}
+	}
+	return notes, err
 }
 
 // Roster is like Agents, but fast enough for hooks. It evaluates no filters, so its unread counts

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -59,27 +58,19 @@ or as long as it has unread messages.`,
 	return cmd
 }
 
-// noteBuildsOfClosed prints a note for each failed or unfinished build whose agent's session has
-// closed. The list of agents does not show these builds: mail about a branch goes to the next
-// session on that branch, so it does not count as unread for the closed session (SES-8.12).
+// noteBuildsOfClosed prints the notes that follow the list of agents (SES-8.12).
 func noteBuildsOfClosed(ctx context.Context, env *cli.Env, s *service.Service, agents []service.Agent) error {
-	if env.JSON || !slices.ContainsFunc(agents, service.Agent.Closed) {
+	if env.JSON {
 		return nil
 	}
-	findings, err := s.CIFindings(ctx)
+	notes, err := s.ClosedBuildNotes(ctx, agents)
 	if err != nil {
 		return err
 	}
 	if err := env.Flush(); err != nil { // so that the notes follow the list
 		return err
 	}
-
-	for _, finding := range findings {
-		isOfClosedAgent := slices.ContainsFunc(agents, func(a service.Agent) bool { return a.Name == finding.Agent && a.Closed() })
-		if isOfClosedAgent {
-			env.Note("%s; %s", finding.Text, cmp.Or(finding.Remedy, "run "+env.CommandLine(finding.Command...)))
-		}
-	}
+	env.Notes(notes)
 	return nil
 }
 
