@@ -30,6 +30,9 @@ type PollerDeps struct {
 	User     string // separates the rate limits and outages of users who share an inbox
 	Getenv   func(string) string
 	Now      func() time.Time
+	// HasNamedBranch is set if the user has named the only branch to poll. Branches then leaves out
+	// the branches of the sessions.
+	HasNamedBranch bool
 	// Sessions returns this user's open sessions. The poller answers a request from tundish ci only
 	// if it comes from one of these sessions.
 	Sessions func() []*session.Record

@@ -2,8 +2,13 @@ package poller
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/ci"
@@ -58,8 +63,7 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 	}
 	refused := domain.CodeOf(cause) == domain.Denied
 	loginCause := loginTrouble(cause)
-	hadLoginTrouble := a.Cause == service.LoginRefused || a.Cause == service.LoginMissing
-	if hadLoginTrouble && !refused { // a failure of the network does not show that the login works
+	if a.isAboutLogin() && !refused { // a failure of the network does not show that the login works
 		loginCause = a.Cause
 	}
 
@@ -76,11 +80,53 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 	return a, mail
 }
 
+func (a alert) isAboutLogin() bool {
+	return a.Cause == service.LoginRefused || a.Cause == service.LoginMissing
+}
+
 func isRateLimit(err error) bool { return domain.CodeOf(err) == domain.Busy }
 
 // loadAlert reads this user's alert about a branch. Its value is zero if there is none.
 func (p *poller) loadAlert(ctx context.Context, u session.Upstream) (record[alert], error) {
-	return load[alert](ctx, p, service.AlertPrefix+service.BranchKey(u)+" "+p.User)
+	return load[alert](ctx, p, p.alertName(u))
+}
+
+func (p *poller) alertName(u session.Upstream) string {
+	return service.AlertPrefix + service.BranchKey(u) + " " + p.User
+}
+
+// removeOutdatedLoginAlerts removes this user's alerts about the login from the branches of a host
+// that are no longer polled, if a poll of this round has shown that the login works. Otherwise such
+// an alert would count again once no session has a branch (SEE-4.3). polled holds the host's
+// branches in this round.
+//
+// A poller of one named branch removes none, because the sessions' poller may have another token.
+func (p *poller) removeOutdatedLoginAlerts(ctx context.Context, polled []session.Upstream) error {
+	loginWorks := slices.ContainsFunc(polled, func(u session.Upstream) bool {
+		_, succeeded := p.summaries[service.BranchKey(u)]
+		return succeeded
+	})
+	if !loginWorks || p.HasNamedBranch {
+		return nil
+	}
+
+	states, err := p.Inbox.States(ctx, service.AlertPrefix+polled[0].Host+"/")
+	if err != nil {
+		return err
+	}
+	for _, state := range states {
+		isOwn := strings.HasSuffix(state.Name, " "+p.User)
+		isPolled := slices.ContainsFunc(polled, func(u session.Upstream) bool { return p.alertName(u) == state.Name })
+		old := record[alert]{stored: state, p: p}
+		_ = json.Unmarshal(state.Data, &old.value) // an unreadable alert has no cause
+		if !isOwn || isPolled || !old.value.isAboutLogin() {
+			continue
+		}
+		if err := old.delete(ctx); err != nil && !errors.Is(err, app.ErrStateChanged) {
+			return err
+		}
+	}
+	return nil
 }
 
 // loginTrouble returns service.LoginRefused or service.LoginMissing if a poll has failed for that

@@ -1,12 +1,15 @@
 package poller
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
 // Rules: SEE-4.3, SEE-4.4
@@ -42,6 +45,49 @@ func TestTroubleThatHidesAllBranchesIsOneFindingUntilItIsOver(t *testing.T) {
 				r.Errorf("after %q, status says %q", want, r.status())
 			}
 			r.news = nil
+		})
+	}
+}
+
+// The rig has no sessions, so its findings are those that follow when the last session quits.
+// Rules: SEE-4.3
+func TestAWorkingLoginEndsTheAlertOfABranchThatWasLeft(t *testing.T) {
+	refuse := func(r *rig) { r.hub.SetToken("another-made-up-token") }
+	for name, c := range map[string]struct {
+		cause        func(*rig)
+		then         func(*rig, *poller) // changes the poller that follows, which has a valid login
+		wantNotifies bool
+	}{
+		"it was refused":      {refuse, func(*rig, *poller) {}, false},
+		"it was missing":      {func(r *rig) { delete(r.env, "GH_TOKEN") }, func(*rig, *poller) {}, false},
+		"GitHub is down":      {refuse, func(r *rig, _ *poller) { r.hub.Outage(502, time.Minute) }, true},
+		"another user polls":  {refuse, func(_ *rig, p *poller) { p.User = "other-" + p.User }, true},
+		"one branch is named": {refuse, func(_ *rig, p *poller) { p.HasNamedBranch = true }, true},
+	} {
+		simulate(t, func(r *rig) {
+			notifiesAfterRound := func(change func(*rig, *poller)) bool {
+				p := r.start(false)
+				p.User = inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
+				change(r, p)
+				_, roundErr := p.round(r.Context())
+				findings, err := r.service.CIFindings(r.Context())
+				if roundErr != nil || err != nil {
+					r.Fatal(roundErr, err)
+				}
+				return slices.ContainsFunc(findings, func(f service.Finding) bool { return f.Key == "github login" })
+			}
+
+			c.cause(r)
+			if !notifiesAfterRound(func(*rig, *poller) {}) {
+				r.Fatalf("%s: the login causes no notification", name)
+			}
+			r.hub.SetToken(githubtest.Token)
+			r.env["GH_TOKEN"] = githubtest.Token
+			r.repo.Push("feat", "me")
+			r.watch("me/app", "feat")
+			if got := notifiesAfterRound(c.then); got != c.wantNotifies {
+				r.Errorf("%s: the login notifies: %t, want %t", name, got, c.wantNotifies)
+			}
 		})
 	}
 }

@@ -208,7 +208,7 @@ func (p *poller) pollHost(ctx context.Context, branches []session.Upstream) erro
 				return err
 			}
 		}
-		return nil
+		return p.removeOutdatedLoginAlerts(ctx, branches)
 	})
 }
 

@@ -82,7 +82,7 @@ func (f *watchFlags) runForSessions(ctx context.Context, env *cli.Env, branches 
 
 func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, branches branchList) error {
 	deps := netprogram.PollerDeps{
-		Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
+		Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once, HasNamedBranch: f.repo != "",
 		User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
 		RoundEnded:   func(ctx context.Context, branches []session.Upstream) { s.Sessions.AfterRound(ctx, s.Inbox, branches) },
 		FindPushes:   s.Sessions.PushFinder(s.Inbox),
