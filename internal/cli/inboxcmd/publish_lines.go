@@ -76,12 +76,15 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 		if ended {
 			reportRefused(env, &batch)
 			if batch.duplicates > 0 {
-				env.Note("%d of %d lines were published before", batch.duplicates, batch.stored+batch.refused+batch.duplicates)
+				env.Note("%d of %d lines were published before", batch.duplicates, batch.total())
 			}
 			return batch.finalError()
 		}
 	}
 }
+
+// total returns how many lines have an outcome so far.
+func (b *lineBatch) total() int64 { return b.stored + b.refused + b.duplicates }
 
 func (b *lineBatch) isFull() bool { return len(b.drafts) >= batchLines || b.bytes >= batchBytes }
 
@@ -127,7 +130,7 @@ func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error
 		return line.err
 	}
 	b.preamble = append(b.preamble, line)
-	isAtStart := b.stored+b.refused+b.duplicates+int64(len(b.drafts)) == 0
+	isAtStart := b.total()+int64(len(b.drafts)) == 0
 	if !isAtStart || !isProse(text) || len(b.preamble) > maxPreamble {
 		reportRefused(env, b)
 	}
@@ -201,9 +204,10 @@ func (b *lineBatch) finalError() error {
 	if b.refused == 0 {
 		return nil
 	}
-	remedy := fmt.Sprintf("the other %d are stored", b.stored)
-	if b.stored == 0 {
+	accepted := b.stored + b.duplicates
+	remedy := fmt.Sprintf("the other %d are stored", accepted)
+	if accepted == 0 {
 		remedy = "with --lines, each line is a JSON document; leave it out to publish one document of several lines"
 	}
-	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("%d of %d lines were refused", b.refused, b.refused+b.stored), Remedy: remedy}
+	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("%d of %d lines were refused", b.refused, b.total()), Remedy: remedy}
 }
