@@ -2,12 +2,15 @@ package postgres_test
 
 import (
 	"context"
+	"database/sql/driver"
 	"net"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres"
+	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -67,6 +70,42 @@ func TestSlowProcessKeepsItsLock(t *testing.T) {
 	})
 	if err != nil {
 		t.Error(err)
+	}
+}
+
+// slowArgument takes longer to encode than a transaction may be idle. So does a large payload in a
+// process that gets little processor time.
+type slowArgument struct{}
+
+func (slowArgument) Value() (driver.Value, error) {
+	<-time.After(1500 * time.Millisecond) // by the server's real clock
+	return "slow", nil
+}
+
+// No heartbeat can be sent while a batch is being encoded.
+// Rules: PG-4.2
+func TestAProcessThatEncodesALargeWriteSlowlyKeepsItsLock(t *testing.T) {
+	t.Parallel()
+	const insert, size = "INSERT INTO note VALUES ($1::text, $2)", 200 << 10
+	for name, write := range map[string]func(*db.Tx) error{
+		"queued bytes": func(tx *db.Tx) error { return tx.Later(insert, make([]byte, size), slowArgument{}) },
+		"queued text":  func(tx *db.Tx) error { return tx.Later(insert, strings.Repeat("x", size), slowArgument{}) },
+		"sent at once": func(tx *db.Tx) error {
+			_, err := tx.Exec(insert, make([]byte, size), slowArgument{})
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server, err := db.Open(direct(t).(place).address, []string{"CREATE TABLE note (payload text, label text)"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer server.Close()
+			if err := server.Update(t.Context(), db.Purpose{Op: "write to", Writes: true, Lock: db.InboxLock}, write); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }
 

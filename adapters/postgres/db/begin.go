@@ -102,7 +102,7 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 		return nil, false, db.describeError(ctx, p.Op, err)
 	}
 
-	t = &Tx{ctx: ctx, db: db, conn: conn, op: p.Op, plain: plain}
+	t = &Tx{ctx: ctx, db: db, conn: conn, op: p.Op, writes: p.Writes, plain: plain}
 	return t.verifyOpening(results, p)
 }
 

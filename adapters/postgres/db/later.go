@@ -32,31 +32,20 @@ func (t *Tx) queue(args []any, add func()) error {
 		switch b := arg.(type) {
 		case []byte:
 			args[i] = bytes.Clone(b)
-			t.queuedBytes += len(b)
 		case []int64:
 			args[i] = slices.Clone(b)
-		case [][]byte:
-			for _, one := range b {
-				t.queuedBytes += len(one)
-			}
 		}
 	}
 	add()
 	t.changed = true
-	t.queuedBytes += bytesPerStatement
 	if t.queued.Len() >= maxQueuedStatements {
 		return t.flush()
 	}
 	return nil
 }
 
-// The queue of statements can grow large during an import, so it is sent when it has
-// maxQueuedStatements statements. Each statement adds bytesPerStatement to the queue's estimated
-// size, from which send decides whether to raise the idle timeout.
-const (
-	maxQueuedStatements = 1000
-	bytesPerStatement   = 4 << 10
-)
+// maxQueuedStatements is the length at which the queue is sent. It can grow large during an import.
+const maxQueuedStatements = 1000
 
 // flush sends the queued statements, followed by an empty SELECT. With an empty queue it only
 // resets the server's idle timer. The caller holds t.mu.

@@ -21,19 +21,19 @@ const (
 // not exist, queries find no rows. A Tx stores its context because the methods of the storage ports
 // take none.
 type Tx struct {
-	ctx   context.Context
-	db    *DB
-	conn  *connection // nil if the inbox does not exist
-	op    string      // Purpose.Op
-	facts []Row
-	plain bool  // the opening used Purpose.Plain
-	begun int64 // the server's time at the opening, in Unix microseconds
+	ctx    context.Context
+	db     *DB
+	conn   *connection // nil if the inbox does not exist
+	op     string      // Purpose.Op
+	writes bool        // the transaction has begun, and has the idle timeout of a writer
+	facts  []Row
+	plain  bool  // the opening used Purpose.Plain
+	begun  int64 // the server's time at the opening, in Unix microseconds
 
 	// mu guards the use of conn and the fields below, because heartbeat runs on another goroutine.
 	// Only the transaction's own goroutine uses changed and storeToken.
 	mu             sync.Mutex
 	queued         pgx.Batch         // writes to send with the next query or the commit
-	queuedBytes    int               // the estimated size of queued
 	lastCall       *pgx.QueuedQuery  // the last statement that queueCall has started
 	storeToken     func(token int64) // queues the call that Finally has set; may be nil
 	heartbeatTimer *time.Timer
@@ -162,8 +162,30 @@ func (t *Tx) query(queries []Question, read func(pgx.BatchResults) error) error 
 }
 
 // largeBatchBytes is the size above which encoding and sending a batch may take longer than
-// writerIdleTimeout.
-const largeBatchBytes = 1 << 20
+// writerIdleTimeout, in a process that gets little processor time.
+const largeBatchBytes = 128 << 10
+
+// estimatedSize returns about how many bytes a batch has. It ignores arguments that are always small.
+func estimatedSize(batch *pgx.Batch) (size int) {
+	for _, statement := range batch.QueuedQueries {
+		size += len(statement.SQL)
+		for _, arg := range statement.Arguments {
+			switch arg := arg.(type) {
+			case string:
+				size += len(arg)
+			case []byte:
+				size += len(arg)
+			case []int64:
+				size += 8 * len(arg)
+			case [][]byte:
+				for _, payload := range arg {
+					size += len(payload)
+				}
+			}
+		}
+	}
+	return size
+}
 
 // send sends the queued statements in one round trip, and empties the queue. The server may be
 // silent for at most limit. read gets the results of the last resultCount statements; earlier
@@ -172,14 +194,14 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, rea
 	batch := t.queued
 	// The transaction counts as idle while a large batch is on its way. So raise the idle timeout
 	// now, and let the batch's first statement lower it again.
-	if t.queuedBytes > largeBatchBytes {
+	if t.writes && estimatedSize(&batch) > largeBatchBytes {
 		if _, err := t.db.run(ctx, t.conn, responseTimeout, idleTimeoutSQL(responseTimeout)); err != nil {
 			return err
 		}
 		first := &pgx.QueuedQuery{SQL: idleTimeoutSQL(writerIdleTimeout)}
 		batch.QueuedQueries = append([]*pgx.QueuedQuery{first}, batch.QueuedQueries...)
 	}
-	t.queued, t.queuedBytes = pgx.Batch{}, 0
+	t.queued = pgx.Batch{}
 	t.db.trips.Add(1)
 	defer func() { t.lastResponse = time.Now() }()
 	err := t.conn.roundTrip(ctx, limit, func(ctx context.Context) error {
