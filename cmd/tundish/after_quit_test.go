@@ -55,7 +55,10 @@ func newEvening(t *testing.T, b build) *evening {
 	e.run("git -c user.name=me -c user.email=me@example.com commit -q --allow-empty -m fix")
 	repo.Reset("fix", strings.TrimSpace(e.run("git rev-parse HEAD")), githubtest.Login)
 	e.job = repo.Run("fix", "CI", "test").Job("test")
-	e.await("the poller and the notifier run", func() bool { return e.sessions.PollerPID() != 0 && notifier.Runs(e.sessions.Records) })
+	e.await("the poller and the notifier run", func() bool {
+		e.hook(`"hook_event_name":"UserPromptSubmit"`) // if git was too slow for one hook, a later one finds the branch
+		return e.sessions.PollerPID() != 0 && notifier.Runs(e.sessions.Records)
+	})
 
 	// A script pushes, so no hook sees a command of git.
 	e.run("git -c url.$PWD/server/.insteadOf=git@github.com: push -q origin fix")

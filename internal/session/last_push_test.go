@@ -2,72 +2,192 @@ package session
 
 import (
 	"context"
+	"os"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/polling"
 )
 
-// killAfterUnseenPush lets a script of a new session push the branch pay, and then kills the host.
-// Neither a hook nor a round of the poller has seen the push.
-func (d desk) killAfterUnseenPush() {
+// shipScript commits, and pushes the branch pay in a way that no hook sees.
+const shipScript = commit + " && sh ../ship"
+
+// shipping begins a session in a clone in which shipScript works.
+func (d desk) shipping() (_ *window, folder string) {
 	d.Helper()
 	d.clock.sleep(time.Since(d.clock.Now())) // git logs the real time
-	folder := d.served("app")
+	folder = d.served("app")
 	d.sh(folder, "echo 'git push -q origin HEAD:pay' >../ship")
-	w := d.listening(folder)
-	w.begin()
-	w.call(commit + " && sh ../ship")
-	d.is(w.pushed(), "")
-	w.kill()
+	return d.listening(folder), folder
 }
 
-func (d desk) watchesPayWithoutASession() bool {
+// shipUnseen runs shipScript in a turn that does not end, and without a round of the poller.
+func (w *window) shipUnseen() {
+	w.Helper()
+	w.begin()
+	w.call(shipScript)
+	w.is(w.pushed(), "")
+}
+
+// watchesPayFor checks that the branch pay is watched for a closed conversation, and that the poller
+// has nothing left to look for.
+func (d desk) watchesPayFor(conversation string) {
+	d.Helper()
 	closed := d.Records.ClosedPushes()
-	return len(closed) == 1 && closed[0].Branch == "pay" && closed.AnyWatching()
+	if len(closed) != 1 || closed[0].Branch != "pay" || closed[0].Conversation != conversation || !closed.AnyWatching() {
+		d.Errorf("the pushes of closed sessions are %+v, want pay of %s", closed, conversation)
+	}
+	if closing := d.Records.Closing(); len(closing) > 0 {
+		d.Errorf("%s is still closing", closing[0].Name)
+	}
 }
 
 // Rules: WATCH-14.1
-func TestTheLastPushOfAKilledSessionIsWatchedWhateverClosesTheSession(t *testing.T) {
-	for name, closeSession := range map[string]func(desk){
-		"a sweep":            func(d desk) { d.Sweep(d.Context(), d.inbox) },
-		"the end of a round": func(d desk) { d.AfterRound(d.Context(), d.inbox, nil) },
-		"another session":    func(d desk) { d.claude(d.clone("other", "me/other", "main"), "other.claude ") },
+func TestAnUnseenPushIsWatchedWhateverClosesItsSession(t *testing.T) {
+	for name, closeSession := range map[string]func(*window){
+		"a sweep":            func(w *window) { w.kill(); w.Sweep(w.Context(), w.inbox) },
+		"the end of a round": func(w *window) { w.kill(); w.AfterRound(w.Context(), w.inbox, nil) },
+		"another session":    func(w *window) { w.kill(); w.claude(w.clone("other", "me/other", "main"), "other.claude ") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDesk(t)
-			d.killAfterUnseenPush()
-			closeSession(d)
-			if !d.watchesPayWithoutASession() {
-				t.Errorf("the pushes of closed sessions are %+v", d.Records.ClosedPushes())
+			w, _ := d.shipping()
+			w.shipUnseen()
+			closeSession(w)
+			d.round()
+			d.watchesPayFor(w.hook.Input.Session)
+			events, err := os.ReadFile(d.Records.Path("events"))
+			if d.must(err); strings.Count(string(events), "pay") != 1 {
+				t.Errorf("the history does not have the push once:\n%s", events)
 			}
 		})
 	}
 }
 
 // Rules: WATCH-14.1
-func TestThePollerWatchesTheLastPushThoughClosingItsSessionFailsAtFirst(t *testing.T) {
+func TestAnUnseenPushIsWatchedAfterItsHostResumesAnotherConversation(t *testing.T) {
+	d := newDesk(t)
+	w, folder := d.shipping()
+	earlier := d.listening(folder)
+	d.must(d.End(t.Context(), d.inbox, &earlier.hook))
+	earlier.kill()
+
+	pusher := w.hook.Input.Session
+	w.shipUnseen()
+	w.show(earlier.hook.Input.Session)
+	w.fire("SessionStart")
+	d.round()
+	d.watchesPayFor(pusher)
+}
+
+// Rules: WATCH-14.1, WATCH-3.6
+func TestAPushToAForkIsWatchedAfterQuittingOnlyIfTheServerConfirmsIt(t *testing.T) {
+	d := newDesk(t)
+	w, folder := d.shipping()
+	d.git(d.Home, "init --bare -b main server/you/app.git")
+	d.git(folder, "remote add fork git@example.com:you/app.git")
+	w.begin()
+	w.call(commit + " && git push -q fork HEAD:pay")
+	d.must(d.End(t.Context(), d.inbox, &w.hook))
+
+	d.PushFinder(d.inbox)(t.Context(), func(context.Context, Upstream) rules.Confirmation { return rules.Confirmation{Answered: true} })
+	if watched := d.Upstreams(); watched != nil {
+		t.Errorf("%v is watched, though the server has no such branch", watched)
+	}
+	d.round()
+	d.watchesPayFor(w.hook.Input.Session)
+}
+
+// Rules: WATCH-14.1
+func TestTheSearchForALastPushIsRepeatedAfterGitHasFailed(t *testing.T) {
+	d := newDesk(t)
+	w, _ := d.shipping()
+	w.shipUnseen()
+	w.kill()
+	d.Sweep(t.Context(), d.inbox)
+
+	path := os.Getenv("PATH")
+	t.Setenv("PATH", "")
+	d.round()
+	if watched := d.Upstreams(); watched != nil {
+		t.Fatalf("%v was found without git", watched)
+	}
+	t.Setenv("PATH", path)
+	d.round()
+	d.watchesPayFor(w.hook.Input.Session)
+}
+
+// Rules: WATCH-14.1, SES-9.8
+func TestASessionThatIsKilledWithThePusherDoesNotTakeItsPush(t *testing.T) {
+	d := newDesk(t)
+	bystander, folder := d.shipping()
+	pusher := d.listening(folder)
+	bystander.begin()
+	pusher.run(commit + " && git push -q origin HEAD:pay")
+	pusher.kill()
+	bystander.kill()
+	d.Sweep(t.Context(), d.inbox)
+	d.round()
+	d.watchesPayFor(pusher.hook.Input.Session)
+}
+
+// Rules: WATCH-14.1
+func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
+	d := newDesk(t)
+	w, folder := d.shipping()
+	w.shipUnseen()
+	w.kill()
+	resumed := d.start("claude-code", folder)
+	resumed.hook.Recipes = w.hook.Recipes
+	resumed.show(w.hook.Input.Session)
+	resumed.fire("SessionStart")
+	d.round()
+	d.is(resumed.pushed(), "pay")
+	if closed, closing := d.Records.ClosedPushes(), d.Records.Closing(); len(closed)+len(closing) > 0 {
+		t.Errorf("%d sessions are closing, and the pushes of closed sessions are %+v", len(closing), closed)
+	}
+}
+
+// Rules: WATCH-14.4
+func TestAnUnseenPushIsNotWatchedOnceItsHostIsUnwatched(t *testing.T) {
+	d := newDesk(t)
+	w, _ := d.shipping()
+	w.shipUnseen()
+	w.kill()
+	d.Sweep(t.Context(), d.inbox)
+	d.must(d.Unwatch(t.Context(), "claude-code"))
+	d.round()
+	if watched := d.Upstreams(); watched != nil {
+		t.Errorf("%v is still watched", watched)
+	}
+}
+
+// Rules: WATCH-14.1
+func TestThePollerWaitsTwoHoursForADatabaseThatCannotCloseTheLastSession(t *testing.T) {
 	d, store := newDesk(t), &fillableStore{Store: memory.New().Open()}
 	var err error
 	d.inbox, err = app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
 	d.must(err)
-	d.killAfterUnseenPush()
+	w, _ := d.shipping()
+	w.kill()
+	store.full = true
 
-	attempts, watched := 0, false
-	d.must(d.Poll(t.Context(), polling.Job{
-		Inbox: d.inbox,
-		IsInboxDeleted: func(context.Context) bool { // each attempt begins with this question
-			attempts++
-			store.full = attempts == 1
-			return false
-		},
-		Run: func(context.Context) error { watched = d.watchesPayWithoutASession(); return nil },
-	}))
-	if !watched {
-		t.Errorf("the poller has ended without watching; the pushes of closed sessions are %+v", d.Records.ClosedPushes())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		d.must(d.Poll(t.Context(), polling.Job{
+			Inbox:          d.inbox,
+			IsInboxDeleted: func(context.Context) bool { return false },
+			Run:            func(ctx context.Context) error { <-ctx.Done(); return nil },
+		}))
+		if ran := time.Since(began).Round(time.Minute); ran != rules.MaxWatchAfterPush {
+			t.Errorf("the poller has run for %v", ran)
+		}
+	})
 }

@@ -88,16 +88,22 @@ func TestThePollerEndsWithTheLastSession(t *testing.T) {
 	d.claude(d.clone("c", "me/app", "other"), "c.claude")
 	want := []Upstream{{Host: "example.com", Repo: "me/app", Branch: "fix"}}
 	synctest.Test(t, func(t *testing.T) {
+		began, open := time.Now(), []*window{a, b}
 		d.must(d.Poll(t.Context(), polling.Job{Inbox: d.inbox, IsInboxDeleted: func(context.Context) bool { return false }, Run: func(ctx context.Context) error {
-			for _, w := range []*window{a, b} {
+			d.round() // the round after the last session finds no push
+			for _, w := range open {
 				if diff := cmp.Diff(want, d.Upstreams()); diff != "" {
 					t.Error(diff)
 				}
 				w.kill()
 			}
+			open = nil
 			<-ctx.Done()
 			return ctx.Err()
 		}}))
+		if ran := time.Since(began); ran > 5*time.Second {
+			t.Errorf("the poller has run for %v", ran)
+		}
 	})
 	if left := d.Upstreams(); left != nil {
 		t.Errorf("%v is still watched", left)

@@ -23,7 +23,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	if call == nil {
 		return err
 	}
-	err = errors.Join(err, h.Inbox(ctx, func(in *app.Inbox) error { return r.NewFinder().AfterCall(ctx, in, s, *call) }))
+	err = errors.Join(err, h.Inbox(ctx, func(in *app.Inbox) error { return pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call) }))
 	r.StartPoller(ctx, h.Poll, s)
 	return err
 }
@@ -82,11 +82,11 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 
 	polled := d.Poll != nil && s.Polled() && r.PollerPID() != 0
 	if call != nil {
-		err = errors.Join(err, r.NewFinder().AfterCall(ctx, in, s, *call))
+		err = errors.Join(err, pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call))
 	} else if betweenTurns {
 		pollerSearches := polled && r.PollerIsHere()
 		if !pollerSearches {
-			err = errors.Join(err, r.NewFinder().FindPushes(ctx, in, s))
+			err = errors.Join(err, pushes.NewFinder(r.Reconciler).FindPushes(ctx, in, s))
 		}
 	}
 
@@ -102,14 +102,15 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 }
 
 // PushFinder returns the function that the poller calls at the start of each round. That function
-// assigns new pushes to the open sessions, and asks the servers about their candidates, the pushes
-// that are not confirmed yet. Whatever fails is tried again in the next round.
+// assigns new pushes to the open and the closing sessions, and asks the servers about their
+// candidates, the pushes that are not confirmed yet. Whatever fails is tried again in the next round.
 func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryHead) {
-	finder := r.NewFinder()
+	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.QueryHead) {
-		living := r.Living()
-		_ = finder.FindPushes(ctx, in, pushes.InThisContainer(living)...)
-		_ = finder.Confirm(ctx, in, ask, living...)
+		// A session whose host has just ended is included, because it may have the strongest evidence.
+		_ = finder.FindPushes(ctx, in, pushes.InThisContainer(r.Records.Sessions())...)
+		_ = finder.Confirm(ctx, in, ask, r.Living()...)
+		_ = finder.FindLastPushes(ctx, in, ask)
 	}
 }
 
@@ -126,5 +127,5 @@ func (w *Waiter) findPushes(ctx context.Context, in *app.Inbox) {
 	if w.session.Polled() && w.registry.PollerIsHere() {
 		return
 	}
-	_ = w.registry.NewFinder().FindPushes(ctx, in, w.session) // on failure, the next search finds them
+	_ = pushes.NewFinder(w.registry.Reconciler).FindPushes(ctx, in, w.session) // on failure, the next search finds them
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/pushes"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
@@ -106,10 +107,10 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
 		return nil
 	}
-	if s.Polled() { // a push that the poller has not found yet must be watched too (WATCH-14)
+	if s.Polled() { // a poller in another container could not find the last push (WATCH-14.1)
 		search, cancel := git.HalfTime(ctx)
 		defer cancel()
-		_ = r.NewFinder().FindPushes(search, in, s) // the session is closed in any case
+		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
 	}
 	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.KnownSessions, s *Record) error {
 		s.Ended = true

@@ -94,3 +94,25 @@ func TestEachBranchIsAssignedToOneSession(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// Rules: WATCH-14.1
+func TestASessionStaysClosingWhileItsPushesAreUnknownForTwoHoursAtMost(t *testing.T) {
+	closedAt := time.Unix(pushTime, 0)
+	for name, c := range map[string]struct {
+		isSearched bool
+		candidates int
+		after      time.Duration
+		want       bool
+	}{
+		"searched":              {isSearched: true},
+		"not searched":          {after: MaxWatchAfterPush - time.Second, want: true},
+		"not searched in time":  {after: MaxWatchAfterPush},
+		"not confirmed":         {isSearched: true, candidates: 1, after: time.Hour, want: true},
+		"not confirmed in time": {isSearched: true, candidates: 1, after: MaxWatchAfterPush},
+	} {
+		s := &Session{WorkedAt: closedAt.UnixMicro(), Pushes: Pushes{Candidates: make([]Candidate, c.candidates)}}
+		if got := s.StaysClosing(c.isSearched, closedAt.Add(c.after)); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

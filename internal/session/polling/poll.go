@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -30,16 +31,24 @@ func (p Supervisor) Poll(ctx context.Context, job Job) error {
 	}
 	defer lock.Close()
 
+	var aloneSince time.Time // when the last session was found ended; zero while one is open
 	for lock.IsHeld() {
 		isNeeded := p.hasOpenSession
-		if !p.hasOpenSession() {
-			p.closeEndedSessions(ctx, job)
-			isNeeded = func() bool { return !p.hasOpenSession() && p.awaitsChecks(ctx, job) }
-		}
-		if !isNeeded() && !p.hasOpenSession() {
-			// StartPoller waits while the log is recent, so removing it lets the next session start
-			// a poller at once.
-			return p.sessions.Records.WrapError(os.RemoveAll(p.sessions.Records.Path(pollerLog)))
+		if p.hasOpenSession() {
+			aloneSince = time.Time{}
+		} else {
+			if aloneSince.IsZero() {
+				aloneSince = time.Now()
+			}
+			if !job.IsInboxDeleted(ctx) { // closing a session would create it again
+				p.sessions.Sweep(ctx, job.Inbox)
+			}
+			isNeeded = func() bool { return !p.hasOpenSession() && p.awaitsPushes(aloneSince) && !job.IsInboxDeleted(ctx) }
+			if !isNeeded() && !p.hasOpenSession() {
+				// StartPoller waits while the log is recent, so removing it lets the next session start
+				// a poller at once.
+				return p.sessions.Records.WrapError(os.RemoveAll(p.sessions.Records.Path(pollerLog)))
+			}
 		}
 		if returned, err := runWhile(ctx, job.Run, func() bool { return lock.IsHeld() && isNeeded() }); returned {
 			return err
@@ -74,30 +83,12 @@ func runWhile(ctx context.Context, run func(context.Context) error, condition fu
 
 func (p Supervisor) hasOpenSession() bool { return p.sessions.AnyLiving((*rules.Session).Polled) }
 
-// awaitsChecks reports whether the poller must keep running for the checks of a push whose session
-// is closed.
-func (p Supervisor) awaitsChecks(ctx context.Context, job Job) bool {
-	return p.sessions.Records.ClosedPushes().AnyWatching() && !job.IsInboxDeleted(ctx)
-}
-
-// closeAttempts is how often the poller tries to close the last sessions before it ends.
-const closeAttempts = 4
-
-// closeEndedSessions closes the sessions whose hosts have ended without a hook. Their pushes are
-// watched only after that, and no other process may be left to do it. So closeEndedSessions tries
-// again if the database is busy.
-func (p Supervisor) closeEndedSessions(ctx context.Context, job Job) {
-	for range closeAttempts {
-		if job.IsInboxDeleted(ctx) { // closing a session would create it again
-			return
-		}
-		if p.sessions.CloseEnded(ctx, job.Inbox) == nil {
-			return
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pollerCheck):
-		}
-	}
+// awaitsPushes reports whether the poller must keep running for sessions that have ended. It must
+// while it watches their checks, and while their last pushes are not known yet. The database may
+// refuse to close a session, so that wait is limited.
+func (p Supervisor) awaitsPushes(aloneSince time.Time) bool {
+	// A session moves from each of these states to the next, so this order cannot miss it.
+	store := p.sessions.Records
+	arePushesUnknown := slices.ContainsFunc(store.Sessions(), (*rules.Session).Polled) || len(store.Closing()) > 0
+	return arePushesUnknown && time.Since(aloneSince) < rules.MaxWatchAfterPush || store.ClosedPushes().AnyWatching()
 }

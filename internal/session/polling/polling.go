@@ -64,7 +64,7 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 // If a session's news was held back until its branches had been polled again, AfterRound lets it be
 // delivered.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
-	_ = p.sessions.CloseEnded(ctx, in) // on failure, the next round does it
+	p.sessions.Sweep(ctx, in)
 	wasSkipped := func(branch rules.Upstream) bool { return !slices.Contains(branches, branch) }
 	for _, s := range p.sessions.Records.Sessions() {
 		_ = p.sessions.Follow(ctx, in, s) // on failure, the session's next hook does it
@@ -83,6 +83,11 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 				s.Recipes = slices.DeleteFunc(s.Recipes, func(name string) bool { return name == recipes.Watch })
 				return nil
 			}))
+		}
+	}
+	for _, s := range p.sessions.Records.Closing() {
+		if s.Host == host {
+			err = errors.Join(err, p.sessions.UpdateClosing(ctx, s, false))
 		}
 	}
 	return errors.Join(err, p.sessions.Records.EditClosedPushes(ctx, func(pushes rules.ClosedPushes) rules.ClosedPushes {

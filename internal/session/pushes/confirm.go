@@ -2,6 +2,7 @@ package pushes
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
@@ -24,23 +25,9 @@ func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, se
 	if err != nil {
 		return err
 	}
-	nextQuery := map[rules.Candidate]int64{}
 	changes := map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64){}
 	for _, s := range sessions {
-		resolved := map[rules.Candidate]*rules.Push{}
-		for _, c := range s.Pushes.Candidates {
-			nextQuery[c] = f.nextQuery[c]
-			if now < nextQuery[c] {
-				continue
-			}
-			response := queryCandidate(ctx, query, c)
-			if push, pending := response.Resolve(c, now); !pending {
-				resolved[c] = push
-			} else if response.Answered {
-				nextQuery[c] = now + (now-c.At)/4
-			}
-		}
-		if len(resolved) > 0 {
+		if resolved := f.resolveCandidates(ctx, query, s, now); len(resolved) > 0 {
 			changes[s] = func(set *rules.KnownSessions, stored *rules.Session, _ int64) {
 				for c, push := range resolved {
 					set.ResolveCandidate(stored, c, push)
@@ -48,8 +35,26 @@ func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, se
 			}
 		}
 	}
-	f.nextQuery = nextQuery
 	return f.update(ctx, in, changes)
+}
+
+// resolveCandidates queries the servers about those of a session's candidates that are due. It
+// returns the candidates that are now decided, each with its confirmed push or with nil.
+func (f *Finder) resolveCandidates(ctx context.Context, query QueryHead, s *rules.Session, now int64) map[rules.Candidate]*rules.Push {
+	maps.DeleteFunc(f.nextQuery, func(_ rules.Candidate, due int64) bool { return due <= now })
+	resolved := map[rules.Candidate]*rules.Push{}
+	for _, c := range s.Pushes.Candidates {
+		if _, isEarly := f.nextQuery[c]; isEarly {
+			continue
+		}
+		response := queryCandidate(ctx, query, c)
+		if push, pending := response.Resolve(c, now); !pending {
+			resolved[c] = push
+		} else if response.Answered {
+			f.nextQuery[c] = now + (now-c.At)/4
+		}
+	}
+	return resolved
 }
 
 func queryCandidate(ctx context.Context, query QueryHead, c rules.Candidate) rules.Confirmation {

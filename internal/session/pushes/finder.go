@@ -14,7 +14,7 @@ import (
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
 const (
@@ -25,96 +25,62 @@ const (
 	searchTimeout = 5 * time.Second
 )
 
-// Reconcile lets change modify the open sessions under the store's lock, and then stores them and
-// updates their bindings. It is the method Run of package reconcile, which imports this package.
-type Reconcile func(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error
-
 // Finder finds the pushes of sessions. It is not safe for concurrent use.
 type Finder struct {
-	records   *records.Store
-	reconcile Reconcile
-	nextQuery map[rules.Candidate]int64 // the Unix second at which Confirm queries the server again
+	sessions  *reconcile.Reconciler
+	nextQuery map[rules.Candidate]int64 // the Unix second before which the server is not queried again
 }
 
-// NewFinder returns a Finder for the sessions in a store.
-func NewFinder(store *records.Store, reconcile Reconcile) *Finder {
-	return &Finder{records: store, reconcile: reconcile}
+// NewFinder returns a Finder for the sessions that a Reconciler manages.
+func NewFinder(sessions *reconcile.Reconciler) *Finder {
+	return &Finder{sessions: sessions, nextQuery: map[rules.Candidate]int64{}}
 }
 
 // FindPushes assigns to each session the pushes that git has logged for it since the last search.
 // While no remote-tracking branch changes, it reads no log, starts no program and writes nothing.
 // Whatever it cannot finish is left for the next search.
-func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) error {
+func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) (err error) {
 	began := time.Now()
-	foundPushes, finished, err := f.searchAll(ctx, sessions)
-	if failed := f.store(ctx, in, foundPushes); failed != nil {
-		return errors.Join(err, failed)
-	}
-	for _, s := range finished {
-		err = errors.Join(err, f.records.AddWork(ctx, s, rules.Work{SearchedUntil: began.Add(-overlap).UnixMicro()}))
-	}
-	return err
-}
-
-// FindLastPushes assigns to the ended sessions in set the pushes that no search has found yet. No
-// search follows once they are closed, and their checks must still be watched (WATCH-14.1). The
-// caller holds the store's lock, and stores the sessions.
-//
-// A repository that git cannot read must not keep its session open for ever. So the search gets
-// half of the remaining time, and its failure is no error, unless ctx has ended.
-func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, set *rules.KnownSessions) error {
-	ended := slices.DeleteFunc(slices.Clone(set.Open), func(s *rules.Session) bool { return !s.Ended || !s.Polled() })
-	if len(ended) == 0 {
-		return nil
-	}
-	search, cancel := git.HalfTime(ctx)
-	defer cancel()
-	foundPushes, _, _ := f.searchAll(search, InThisContainer(ended))
-	if len(foundPushes) == 0 {
-		return ctx.Err()
-	}
-
-	now, err := in.Now(ctx)
-	if err != nil {
-		return err
-	}
-	for s, ofSession := range foundPushes {
-		attribute(set, s, ofSession, now)
-	}
-	return nil
-}
-
-// searchAll returns the new pushes of the sessions that have any. finished lists the sessions whose
-// repositories have changed and were searched without an error.
-func (f *Finder) searchAll(ctx context.Context, sessions []*rules.Session) (foundPushes map[*rules.Session][]rules.FoundPush, finished []*rules.Session, err error) {
 	changed := map[git.Repository]time.Time{}
-	foundPushes = map[*rules.Session][]rules.FoundPush{}
+	foundPushes := map[*rules.Session][]rules.FoundPush{}
+	var searched []*rules.Session
 	for _, s := range sessions {
 		if len(s.Recipes) == 0 {
 			continue
 		}
-		work := f.records.Work(s)
-		since := time.UnixMicro(work.SearchFrom())
-
-		repositories := slices.DeleteFunc(repositoriesOf(work), func(r *repository) bool {
-			if _, known := changed[r.Repository]; !known {
-				changed[r.Repository] = r.RemotesChanged()
-			}
-			return changed[r.Repository].Before(since.Add(-overlap))
-		})
+		work := f.sessions.Records.Work(s)
+		repositories := changedRepositories(work, changed)
 		if len(repositories) == 0 {
 			continue
 		}
-		ofSession, failed := f.search(ctx, s, work, repositories)
-		if len(ofSession) > 0 {
-			foundPushes[s] = ofSession
-		}
+		s.Pushes = f.sessions.Records.Pushes(s)
+		var failed error
+		foundPushes[s], failed = search(ctx, s, work, repositories)
 		if failed == nil {
-			finished = append(finished, s)
+			searched = append(searched, s)
 		}
 		err = errors.Join(err, failed)
 	}
-	return foundPushes, finished, err
+
+	if failed := f.store(ctx, in, foundPushes); failed != nil {
+		return errors.Join(err, failed)
+	}
+	for _, s := range searched {
+		err = errors.Join(err, f.sessions.Records.AddWork(ctx, s, rules.Work{SearchedUntil: began.Add(-overlap).UnixMicro()}))
+	}
+	return err
+}
+
+// changedRepositories returns the repositories in a work journal in which a remote-tracking branch
+// has changed since the last search. changed caches the time of that change for each repository.
+func changedRepositories(work rules.Work, changed map[git.Repository]time.Time) []*repository {
+	since := time.UnixMicro(work.SearchFrom()).Add(-overlap)
+	return slices.DeleteFunc(repositoriesOf(work), func(r *repository) bool {
+		if _, known := changed[r.Repository]; !known {
+			changed[r.Repository] = r.RemotesChanged()
+		}
+		return changed[r.Repository].Before(since)
+	})
 }
 
 // InThisContainer returns the sessions in this PID namespace. The paths of other sessions may not
@@ -125,10 +91,9 @@ func InThisContainer(sessions []*rules.Session) []*rules.Session {
 }
 
 // search returns the recent pushes in some repositories that would change the record of a session.
-func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (foundPushes []rules.FoundPush, err error) {
+func search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (foundPushes []rules.FoundPush, err error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	s.Pushes = f.records.Pushes(s)
 	for _, r := range repositories {
 		spellings := func() []string { return r.spellings(s) }
 		found, failed := r.findPushes(ctx, s, work, r.Pushes(time.UnixMicro(work.SearchFrom()), spellings), nil)
@@ -149,8 +114,8 @@ type Call struct {
 // logged a push of one of them, the other branches are left to the next FindPushes. Otherwise it
 // checks for pushes that git does not log, and then searches all branches.
 func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session, call Call) (err error) {
-	s.Pushes = f.records.Pushes(s)
-	work, during := f.records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
+	s.Pushes = f.sessions.Records.Pushes(s)
+	work, during := f.sessions.Records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
 	var foundPushes []rules.FoundPush
 	anyLogged := false
 	for _, r := range repositoriesOf(work) {
@@ -193,7 +158,7 @@ func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rule
 }
 
 // attribute lets the rules attribute the pushes that were found for s. now is the inbox's time as a
-// Unix second, and may differ from the time of this machine, by which git has logged the pushes.
+// Unix second. It may differ from the time of this machine, by which git has logged the pushes.
 func attribute(set *rules.KnownSessions, s *rules.Session, foundPushes []rules.FoundPush, now int64) {
 	for _, foundPush := range foundPushes {
 		foundPush.At = now - max(0, int64(time.Since(time.UnixMicro(foundPush.LoggedAt)).Seconds()))
@@ -208,7 +173,7 @@ func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.S
 		return nil
 	}
 	renewed := map[*rules.Session]*rules.Session{}
-	err := f.reconcile(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
+	err := f.sessions.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		now, err := in.Now(ctx)
 		for _, stored := range set.Open {
 			for s, change := range changes {

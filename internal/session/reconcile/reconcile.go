@@ -14,20 +14,15 @@ import (
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
-// lock, it observes the sessions, finds the last pushes of those that have ended, lets change modify
-// them, and applies the plan that [rules.KnownSessions.Reconcile] derives from them. If change has
-// added a conversation with [rules.KnownSessions.Enter], it must return that conversation's session,
-// and otherwise nil.
+// lock, it observes the sessions, lets change modify them, and applies the plan that
+// [rules.KnownSessions.Reconcile] derives from them. If change has added a conversation with
+// [rules.KnownSessions.Enter], it must return that conversation's session, and otherwise nil.
 func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.KnownSessions) (*rules.Session, error)) error {
 	return r.Records.WithLock(ctx, func(ctx context.Context) error {
 		set := r.Observe()
-		if err := r.NewFinder().FindLastPushes(ctx, in, set); err != nil {
-			return err
-		}
 		set.Elsewhere = r.namedNeighbors(set.Open)
 		polledBefore := map[*rules.Session][]rules.Upstream{}
 		for _, s := range set.Open {
@@ -71,9 +66,6 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 		return errors.Join(r.backUpUserID(ctx, in), r.tidy(ctx, in, set))
 	})
 }
-
-// NewFinder returns a Finder that stores the pushes that it finds with [Reconciler.Run].
-func (r *Reconciler) NewFinder() *pushes.Finder { return pushes.NewFinder(r.Records, r.Run) }
 
 // namedNeighbors returns the sessions with an automatic name that have a lock file, but are not among
 // the open records.
@@ -156,24 +148,19 @@ func (r *Reconciler) save(s *rules.Session, entered bool) error {
 	return nil
 }
 
-// Sweep is like [Reconciler.CloseEnded], for a caller that must not be held up. Whatever it cannot
-// finish quickly is left to the next call.
+// Sweep closes the sessions whose hosts have ended, so that they neither hold back retention nor
+// keep their branches (SES-8). Whatever it cannot finish quickly is left to the next call.
 func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
-	limit := time.Second
-	if r.Server { // closing a session takes many round trips
-		limit = 8 * time.Second
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	_ = r.CloseEnded(ctx, in)
-}
-
-// CloseEnded closes the sessions whose hosts have ended, so that they neither hold back retention
-// nor keep their branches (SES-8).
-func (r *Reconciler) CloseEnded(ctx context.Context, in *app.Inbox) error {
 	open := r.Records.Sessions()
 	if slices.ContainsFunc(open, func(s *rules.Session) bool { return !r.Alive(s) }) {
-		return r.Run(ctx, in, func(context.Context, *rules.KnownSessions) (*rules.Session, error) { return nil, nil })
+		limit := time.Second
+		if r.Server { // closing a session takes many round trips
+			limit = 8 * time.Second
+		}
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		_ = r.Run(ctx, in, func(context.Context, *rules.KnownSessions) (*rules.Session, error) { return nil, nil })
+		return
 	}
 	var ids []string
 	for _, s := range open {
@@ -184,5 +171,4 @@ func (r *Reconciler) CloseEnded(ctx context.Context, in *app.Inbox) error {
 	if len(open) > 0 {
 		r.Records.MarkSwept(ids)
 	}
-	return nil
 }

@@ -3,7 +3,6 @@ package records
 import (
 	"errors"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
@@ -16,13 +15,22 @@ import (
 func (r *Store) CloseSession(s *session.Session) error {
 	if s.Headless {
 		_ = os.Remove(r.path(conversationsFolder, conversationFile(s.Host, s.Conversation)))
-	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s), r.addClosedPushes(s)); err != nil {
+	} else if err := r.keepCopies(s); err != nil {
 		return err
 	}
 	for _, folder := range []string{pushesFolder, replayFolder} {
 		_ = remove(r.path(folder, s.Key)) // few sessions have them
 	}
 	return r.WrapError(atomicfile.Retry(func() error { return os.RemoveAll(r.path(openFolder, s.Key)) }))
+}
+
+// keepCopies stores all that outlasts the open record of an attended session.
+func (r *Store) keepCopies(s *session.Session) error {
+	err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s))
+	if !s.Polled() {
+		return err
+	}
+	return errors.Join(err, r.AddClosedPushes(s), r.SaveClosing(s))
 }
 
 // Closed returns the last closed record of each name.
@@ -42,17 +50,12 @@ func (r *Store) SavePast(s *session.Session) error {
 	if s.Conversation == "" {
 		return nil
 	}
-	return r.replace(r.path(pastFolder, conversationFile(s.Host, s.Conversation)), slices.Concat(head(s), body(s), pushesText(s.Pushes)))
+	return r.replace(r.path(pastFolder, conversationFile(s.Host, s.Conversation)), textWithPushes(s))
 }
 
 // Past returns the record that SavePast has saved for a conversation, or nil.
 func (r *Store) Past(host, id string) *session.Session {
-	text := readText(r.path(pastFolder, conversationFile(host, id)))
-	s := parse(text)
-	if s != nil {
-		s.Pushes = parsePushes(text)
-	}
-	return s
+	return readWithPushes(r.path(pastFolder, conversationFile(host, id)))
 }
 
 // MarkScriptTurn records that a script, which is a session that a program drives, has finished a
@@ -87,7 +90,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(pushesFolder, key))
 		}
 	}
-	for folder, age := range map[string]time.Duration{pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod, scriptsFolder: session.Week} {
+	for folder, age := range map[string]time.Duration{pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod, scriptsFolder: session.Week, closingFolder: session.Week} {
 		for _, file := range r.olderThan(folder, age) {
 			_ = os.Remove(r.path(folder, file))
 		}

@@ -29,6 +29,7 @@ const (
 	pushesFolder        = "pushes"        // each open session's pushes; separate because earlier releases drop unknown fields
 	workFolder          = "work"          // a journal for each conversation, which says where and when it has worked
 	closedFolder        = "closed"        // the last record of each name that has no open session
+	closingFolder       = "closing"       // a copy of a closed record, until the poller has found its last pushes
 	goneFolder          = "gone"          // a copy of a closed record whose folder was found deleted
 	conversationsFolder = "conversations" // a link to the record for each conversation
 	pastFolder          = "past"          // the last record of each conversation that may be resumed
@@ -103,7 +104,7 @@ func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) er
 	if !filepath.IsAbs(r.folder) {
 		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
 	}
-	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, goneFolder, conversationsFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, reservationsFolder} {
+	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, closingFolder, goneFolder, conversationsFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, reservationsFolder} {
 		if err := os.MkdirAll(r.path(folder, ""), 0o700); err != nil {
 			return r.WrapError(err)
 		}

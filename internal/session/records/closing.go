@@ -1,0 +1,49 @@
+package records
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// Closing returns the closing sessions, with their pushes. They are closed, but the poller has yet
+// to find or confirm their last pushes (WATCH-14.1).
+func (r *Store) Closing() []*session.Session { return r.list(closingFolder, readWithPushes) }
+
+// ClosingAs returns the stored record of a closing session's conversation, or nil.
+func (r *Store) ClosingAs(s *session.Session) *session.Session {
+	return readWithPushes(r.closingPath(s))
+}
+
+// SaveClosing stores a session as closing. The caller must hold the store's lock.
+func (r *Store) SaveClosing(s *session.Session) error {
+	return r.replace(r.closingPath(s), textWithPushes(s))
+}
+
+// RemoveClosing removes the record that SaveClosing has stored. The caller must hold the store's
+// lock.
+func (r *Store) RemoveClosing(s *session.Session) error {
+	return r.WrapError(os.RemoveAll(r.closingPath(s)))
+}
+
+// closingPath names a closing record after the work journal by which its pushes are found.
+func (r *Store) closingPath(s *session.Session) string {
+	return r.path(closingFolder, filepath.Base(r.WorkFile(s)))
+}
+
+// textWithPushes encodes a record and its pushes as one file.
+func textWithPushes(s *session.Session) []byte {
+	return slices.Concat(head(s), body(s), pushesText(s.Pushes))
+}
+
+// readWithPushes returns the record in a file that holds a textWithPushes, or nil.
+func readWithPushes(path string) *session.Session {
+	text := readText(path)
+	s := parse(text)
+	if s != nil {
+		s.Pushes = parsePushes(text)
+	}
+	return s
+}
