@@ -36,6 +36,9 @@ func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
 		return e, Store, WrongState
 	}
+	if e.TransientFails >= p.Config.MaxTransientFailures { // otherwise one more outage would exceed the limit
+		e.TransientFails = 0
+	}
 	e.VerifyAttempts, e.Reason = 0, ""
 	setStage(&e, StatusVerifying, time.Time{})
 	return e, Store, nil
