@@ -77,7 +77,7 @@ func (h oldHome) adopt(conversation string) {
 	if s == nil {
 		h.Fatalf("the conversation %s has no record", conversation)
 	}
-	if waiter := h.store.WaiterOf(s); waiter.ID != conversation {
+	if waiter := h.store.WaiterOf(s); waiter.Conversation != conversation {
 		h.Errorf("the waiter of %s is %+v", s.Name, waiter)
 	}
 	path, id := h.store.Path("open/"+s.Key), os.Getpid()

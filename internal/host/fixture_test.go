@@ -67,7 +67,7 @@ func checkInput(t *testing.T, name, event, file, text string) {
 	}
 	var told map[string]any
 	if json.Unmarshal([]byte(text), &told) == nil {
-		want.Session, _ = cmp.Or(told["session_id"], told["sessionId"]).(string)
+		want.Conversation, _ = cmp.Or(told["session_id"], told["sessionId"]).(string)
 		want.Source, _ = cmp.Or(told["source"], told["reason"]).(string)
 		want.Folder, _ = told["cwd"].(string)
 		want.Transcript, _ = told["transcript_path"].(string)

@@ -19,12 +19,12 @@ type Input struct {
 	Partial  bool   // the input was not empty, but not a complete JSON object
 	TooLong  bool   // the input is Partial because it exceeds maxInputBytes
 
-	Session    string // the id of the conversation
-	Folder     string // the agent's current working folder
-	Transcript string // the file in which the host logs the conversation
-	Source     string // why a conversation begins or ends, such as clear
-	Typed      bool   // the event is a prompt, other than WakeNotice or the report of a finished task
-	Notice     bool   // the event is a prompt whose text is WakeNotice
+	Conversation string // the id of the conversation
+	Folder       string // the agent's current working folder
+	Transcript   string // the file in which the host logs the conversation
+	Source       string // why a conversation begins or ends, such as clear
+	Typed        bool   // the event is a prompt, other than WakeNotice or the report of a finished task
+	Notice       bool   // the event is a prompt whose text is WakeNotice
 
 	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
 	// They can hold secrets, and must not be stored.
@@ -143,7 +143,7 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 	case "hook_event_name":
 		in.Event = jsonString(value)
 	case "session_id", "sessionId":
-		in.Session = jsonString(value)
+		in.Conversation = jsonString(value)
 	case "cwd":
 		in.Folder = jsonString(value)
 	case "transcript_path":

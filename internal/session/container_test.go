@@ -73,7 +73,7 @@ func TestARebuiltContainerGetsItsNamesAndRepeatsNoNews(t *testing.T) {
 	old := d.listening(folder)
 	d.news("main", "READ", true)
 	d.has(old.fire("Stop"), "READ")
-	s := d.Records.ByConversation("claude-code", old.hook.Input.Session)
+	s := d.Records.ByConversation("claude-code", old.hook.Input.Conversation)
 	release := d.LockAsWaiter(s.Name, reconcile.LockFileID(s), true)
 	d.send(s.Name, "letter")
 	d.container().claude(folder, s.Name+"-2 ")

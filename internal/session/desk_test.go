@@ -147,7 +147,7 @@ func (d desk) claude(folder, name string) *window {
 }
 
 func (w *window) show(id string) {
-	w.hook.Input.Session, w.env[w.hook.Host.Sessions.ConversationVariable] = id, id
+	w.hook.Input.Conversation, w.env[w.hook.Host.Sessions.ConversationVariable] = id, id
 }
 
 func (w *window) kill() {

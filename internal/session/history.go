@@ -58,7 +58,7 @@ func (r *Registry) lastPusher(branch Upstream) string {
 // RecordHookError adds an error to the history of a hook's session. part is "hook" or "waiter".
 func (r *Registry) RecordHookError(h *Hook, part string, err error) {
 	name := h.role()
-	if s := r.Records.ByConversation(h.Host.Name, h.Input.Session); s != nil {
+	if s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation); s != nil {
 		name = s.Name
 	}
 	r.Records.RecordEvent(errorEvent(name, part, err))

@@ -16,7 +16,7 @@ import (
 // Identify returns the session of a hook, and registers it if it is new or has changed. The result
 // has no Name if the session gets no mail (SES-4, SES-6, SES-7).
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
-	conversation := h.Input.Session
+	conversation := h.Input.Conversation
 	if role := h.role(); role != "" && conversation == "" && h.hostPID() == 0 {
 		// With neither a conversation id nor a process id, a stored record could not be found
 		// again.
@@ -56,7 +56,7 @@ func (r *Registry) identifyByProcess(ctx context.Context, h *Hook, owner *Record
 	if s.Headless && h.role() != "" && r.hasInheritedRole(h, s) {
 		return &Record{}, nil // the mail belongs to the agent that started this run
 	}
-	if known != nil && h.Input.Session == "" && r.isUpToDate(h, known) {
+	if known != nil && h.Input.Conversation == "" && r.isUpToDate(h, known) {
 		return known, nil
 	}
 
@@ -112,7 +112,7 @@ func (r *Registry) isAbandoned(h *Hook) bool {
 	if !h.Host.Sessions.Detached || h.provesOnScreen() {
 		return false
 	}
-	wasShown := !r.Records.LinkedAt(h.Host.Name, h.Input.Session).IsZero()
+	wasShown := !r.Records.LinkedAt(h.Host.Name, h.Input.Conversation).IsZero()
 	return wasShown && process.OfHost(h.Host, h.hostPID()).Is(h.Host)
 }
 
@@ -123,7 +123,7 @@ func (r *Registry) observeSession(h *Hook) *Record {
 	p := process.OfHost(agentHost, h.hostPID())
 	s := &Record{
 		Host: agentHost.Name, Folder: h.folder(), PIDNamespace: process.PIDNamespace(),
-		Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server,
+		Conversation: h.Input.Conversation, Transcript: h.Input.Transcript, Remote: r.Server,
 	}
 	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.IsBatch(agentHost) || h.Input.Unattended()
 	s.Script = s.Headless && p.HasArg(agentHost.Sessions.ScriptArgs)
@@ -199,7 +199,7 @@ func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 // switched away from, or nil. It clears the record's name and role if that name has since been
 // forgotten, or an open session has it.
 func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
-	last := r.Records.Past(s.Host, h.Input.Session)
+	last := r.Records.Past(s.Host, h.Input.Conversation)
 	isNewConversation := h.Input.Source == "startup" || h.Input.Source == "clear"
 	if last == nil && !s.Script && !isNewConversation {
 		// Earlier releases kept only the last record of each name.

@@ -53,8 +53,8 @@ func TestTheHostsRoleIsShared(t *testing.T) {
 	d.send("claude-code", "for any")
 	d.has(second.woken(), "for any")
 	d.has(first.woken(), "")
-	for _, call := range []Call{{Getenv: second.hook.Getenv}, {Getenv: first.hook.Getenv, Session: second.hook.Input.Session}} {
-		want := Caller{Host: "claude-code", Key: d.Records.ByConversation("claude-code", second.hook.Input.Session).Key, Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
+	for _, call := range []Call{{Getenv: second.hook.Getenv}, {Getenv: first.hook.Getenv, Session: second.hook.Input.Conversation}} {
+		want := Caller{Host: "claude-code", Key: d.Records.ByConversation("claude-code", second.hook.Input.Conversation).Key, Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
 		if diff := cmp.Diff(want, d.Caller(call)); diff != "" {
 			t.Error(diff)
 		}

@@ -33,7 +33,7 @@ func (d desk) age(path string, by time.Duration) {
 }
 
 func (w *window) record() *Record {
-	return w.Records.ByKey(w.Records.ByConversation(w.hook.Host.Name, w.hook.Input.Session).Key)
+	return w.Records.ByKey(w.Records.ByConversation(w.hook.Host.Name, w.hook.Input.Conversation).Key)
 }
 
 // Rules: WAKE-2.7

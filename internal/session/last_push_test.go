@@ -62,7 +62,7 @@ func TestAnUnseenPushIsWatchedWhateverClosesItsSession(t *testing.T) {
 			w.shipUnseen()
 			closeSession(w)
 			d.round()
-			d.watchesPayFor(w.hook.Input.Session)
+			d.watchesPayFor(w.hook.Input.Conversation)
 			events, err := os.ReadFile(d.Records.Path("events"))
 			if d.must(err); strings.Count(string(events), "pay") != 1 {
 				t.Errorf("the history does not have the push once:\n%s", events)
@@ -79,9 +79,9 @@ func TestAnUnseenPushIsWatchedAfterItsHostResumesAnotherConversation(t *testing.
 	d.must(d.End(t.Context(), d.inbox, &earlier.hook))
 	earlier.kill()
 
-	pusher := w.hook.Input.Session
+	pusher := w.hook.Input.Conversation
 	w.shipUnseen()
-	w.show(earlier.hook.Input.Session)
+	w.show(earlier.hook.Input.Conversation)
 	w.fire("SessionStart")
 	d.round()
 	d.watchesPayFor(pusher)
@@ -102,7 +102,7 @@ func TestAPushToAForkIsWatchedAfterQuittingOnlyIfTheServerConfirmsIt(t *testing.
 		t.Errorf("%v is watched, though the server has no such branch", watched)
 	}
 	d.round()
-	d.watchesPayFor(w.hook.Input.Session)
+	d.watchesPayFor(w.hook.Input.Conversation)
 }
 
 // Rules: WATCH-14.1
@@ -121,7 +121,7 @@ func TestTheSearchForALastPushIsRepeatedAfterGitHasFailed(t *testing.T) {
 	}
 	t.Setenv("PATH", path)
 	d.round()
-	d.watchesPayFor(w.hook.Input.Session)
+	d.watchesPayFor(w.hook.Input.Conversation)
 }
 
 // Rules: WATCH-14.1, SES-9.8
@@ -135,7 +135,7 @@ func TestASessionThatIsKilledWithThePusherDoesNotTakeItsPush(t *testing.T) {
 	bystander.kill()
 	d.Sweep(t.Context(), d.inbox)
 	d.round()
-	d.watchesPayFor(pusher.hook.Input.Session)
+	d.watchesPayFor(pusher.hook.Input.Conversation)
 }
 
 // Rules: WATCH-14.1
@@ -146,7 +146,7 @@ func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
 	w.kill()
 	resumed := d.start("claude-code", folder)
 	resumed.hook.Recipes = w.hook.Recipes
-	resumed.show(w.hook.Input.Session)
+	resumed.show(w.hook.Input.Conversation)
 	resumed.fire("SessionStart")
 	d.round()
 	d.is(resumed.pushed(), "pay")

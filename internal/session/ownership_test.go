@@ -191,7 +191,7 @@ func TestRecordsOfAnEarlierReleaseLoseTheirCommandLines(t *testing.T) {
 	d.is(fmt.Sprint(strings.Count(d.filesWith("SECRET"), "\n")), "2")
 	d.listening(folder)
 	d.is(d.filesWith("SECRET"), "")
-	d.is(d.Records.Past("claude-code", closed.hook.Input.Session).Name, "app.claude-2")
+	d.is(d.Records.Past("claude-code", closed.hook.Input.Conversation).Name, "app.claude-2")
 }
 
 // Rules: WATCH-2.1
@@ -209,7 +209,7 @@ func TestALongConversationKeepsASmallJournalAndItsFirstCommit(t *testing.T) {
 	w := d.listening(folder)
 	w.run(commit)
 	w.begin()
-	s := d.Records.ByConversation("claude-code", w.hook.Input.Session)
+	s := d.Records.ByConversation("claude-code", w.hook.Input.Conversation)
 	for range 2000 {
 		_, err := d.recordWork(t.Context(), &w.hook, s, true)
 		d.must(err)

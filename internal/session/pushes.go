@@ -15,7 +15,7 @@ import (
 // RecordSubagentWork records the work of a subagent as that of its parent's session. A subagent
 // gets no mail, so the inbox is opened only if it may have pushed.
 func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
-	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
+	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
 	if s == nil || !r.ownsConversation(h, s) {
 		s = r.observeSession(h)
 	}

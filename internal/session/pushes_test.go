@@ -95,7 +95,7 @@ func (d desk) round() {
 // pushed lists the branches that the session has pushed, as agents does.
 func (w *window) pushed() string {
 	w.Helper()
-	a, err := w.Agent(w.Records.ByConversation("claude-code", w.hook.Input.Session).Name, time.Now())
+	a, err := w.Agent(w.Records.ByConversation("claude-code", w.hook.Input.Conversation).Name, time.Now())
 	w.must(err)
 	var names []string
 	for _, branch := range a.Sessions[0].Pushed {
@@ -191,7 +191,7 @@ func TestABranchPassesOnWithAPushAndWhenItsSessionCloses(t *testing.T) {
 
 	resumed := d.start("claude-code", second.hook.Input.Folder)
 	resumed.hook.Recipes = second.hook.Recipes
-	resumed.show(second.hook.Input.Session)
+	resumed.show(second.hook.Input.Conversation)
 	resumed.fire("SessionStart")
 	d.news("pay", "FOURTH", true)
 	d.has(first.woken(), "")

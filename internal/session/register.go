@@ -97,8 +97,8 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
 		r.Records.EndScript(r.observeSession(h))
 	}
-	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
-	isCurrentConversation := s != nil && s.Conversation == h.Input.Session
+	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
+	isCurrentConversation := s != nil && s.Conversation == h.Input.Conversation
 	if !isCurrentConversation || h.Input.Switches() || !r.ownsConversation(h, s) {
 		return nil
 	}

@@ -15,7 +15,7 @@ import (
 // resume starts a host that continues the conversation of a window.
 func (w *window) resume(folder string, args ...string) *window {
 	again := w.start(w.hook.Host.Name, folder, args...)
-	again.show(w.hook.Input.Session)
+	again.show(w.hook.Input.Conversation)
 	return again
 }
 
@@ -38,7 +38,7 @@ func TestAResumedConversationGetsItsLastNameIfThatIsFree(t *testing.T) {
 	d.has(second.fire("SessionStart"), "You are app.claude-2 ")
 	d.has(second.fire("Stop"), "for the second")
 
-	second.show(first.hook.Input.Session) // as with /resume
+	second.show(first.hook.Input.Conversation) // as with /resume
 	d.has(second.fire("SessionStart"), "You are app.claude ")
 	d.has(second.fire("Stop"), "for the first")
 	d.has(first.resume(folder).fire("SessionStart"), "You are app.claude-2 ")
@@ -148,7 +148,7 @@ func TestEachConversationOfAnAppIsASession(t *testing.T) {
 		return nil
 	}
 	two := &window{desk: d, hook: one.hook, env: one.env}
-	two.hook.Input.Session = "two"
+	two.hook.Input.Conversation = "two"
 	d.has(one.fire("SessionStart"), "You are app.codex ")
 	d.has(two.fire("SessionStart"), "You are app.codex-2 ")
 	d.send("app.codex-2", "letter")

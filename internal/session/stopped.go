@@ -43,7 +43,7 @@ func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 
 // KeyOf returns the key of the recorded session of a hook, or "".
 func (r *Registry) KeyOf(h *Hook) string {
-	if s := r.Records.ByConversation(h.Host.Name, h.Input.Session); s != nil {
+	if s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation); s != nil {
 		return s.Key
 	}
 	return ""

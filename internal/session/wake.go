@@ -63,7 +63,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), !usesPlugin)
 	}
 	info := records.NewWaiterInfo(s)
-	info.ID = w.Input.Session
+	info.Conversation = w.Input.Conversation
 	info.Args = w.Args
 	info.Every, info.EagerRoutes, info.Only = w.Every, w.EagerRoutes, w.Only
 	registration, ok, err := r.Records.Register(info, w.Host.Sessions.TimesOut)

@@ -88,7 +88,7 @@ func (s *server) loadSnapshot(ctx context.Context, p *page) (*snapshot, error) {
 // one is late. It fills the page's header from the result. Unlike loadSnapshot, it gives the
 // server's first snapshot no extra time.
 func (s *server) loadFreshSnapshot(ctx context.Context, p *page) (*snapshot, error) {
-	state, err := s.state.get(ctx, p.snapshotWait())
+	state, err := s.snapshots.get(ctx, p.snapshotWait())
 	if state != nil {
 		p.SnapshotAge = s.ageInSeconds(state.At)
 	}
@@ -112,7 +112,7 @@ func (s *server) ageInSeconds(at time.Time) int64 { return int64(s.Now().Sub(at)
 // loadAnySnapshot is loadSnapshot for a page that needs only the header, and so accepts an old
 // snapshot.
 func (s *server) loadAnySnapshot(ctx context.Context, p *page) (*snapshot, error) {
-	state, err := s.state.getAny(ctx, startWait)
+	state, err := s.snapshots.getAny(ctx, startWait)
 	return fillHeader(p, state), err
 }
 

@@ -45,7 +45,7 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	defer close(changes)
 	announcer.Go(func() {
 		for range changes {
-			s.state.waitUntilFresh(ctx, s.stopped)
+			s.snapshots.waitUntilFresh(ctx, s.stopped)
 			send("changed", s.Version)
 		}
 	})

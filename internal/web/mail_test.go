@@ -106,7 +106,7 @@ func TestSearchListsMessagesFirst(t *testing.T) {
 func TestAgentsAreGroupedByRepository(t *testing.T) {
 	r := newRig(t)
 	r.team()
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "<h3>me/api", ">api.codex<", "has waited 2 minutes for", ">api.claude<",
 		"<h3>me/shop", ">search.codex<", "idle", "checks incomplete (conflict)", "has conflicts", ">shop.claude<", "on fix/limit", "checks failed: test", "PR #212")
 
@@ -115,9 +115,9 @@ func TestAgentsAreGroupedByRepository(t *testing.T) {
 	r.must(os.MkdirAll(own, 0o700))
 	r.must(os.WriteFile(filepath.Join(own, "commondir"), []byte("../..\n"), 0o600))
 	r.must(os.WriteFile(filepath.Join(linked, ".git"), []byte("gitdir: "+own+"\n"), 0o600))
-	r.page.state.wait()
+	r.page.snapshots.wait()
 	r.sessions(map[string]session.Agent{"a": {Sessions: []session.Session{{Folder: linked}}}, "b": {Sessions: []session.Session{{Folder: main}}}})
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "<h3>"+main+"<", ">a</a>", ">b</a>", "<h3>Without a session here")
 }
 
@@ -127,7 +127,7 @@ func TestPageShowsAnItemsLastError(t *testing.T) {
 	r.village()
 	_, err := r.inbox.Nack(t.Context(), app.Nack{Items: []int64{44}, Subscriber: "fixer", Reason: "no <notes>"})
 	r.must(err)
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "Write the release notes", "no &lt;notes&gt;", "Deliver again")
 	inOrder(t, r.get("/item?id=44"), "attempt 1 failed in jobs", "no &lt;notes&gt;")
 }

@@ -35,7 +35,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	if state, _ := s.state.getAny(r.Context(), 0); state != nil { // the header can do without it
+	if state, _ := s.snapshots.getAny(r.Context(), 0); state != nil { // the header can do without it
 		fillHeader(p, state)
 	}
 	p.Stopped, p.SnapshotAge = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)

@@ -24,7 +24,7 @@ import (
 func TestPagesMatchTheirGoldenFiles(t *testing.T) {
 	r := newRig(t)
 	r.village()
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	for name, path := range map[string]string{
 		"home": "/", "agent": "/agent?name=reviewer&next=1", "queue": "/queue?name=jobs", "item": "/item?id=40", "message": "/item?id=42",
 		"outbox": "/outbox", "find": "/queue?find=lint",

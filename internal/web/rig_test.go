@@ -78,7 +78,7 @@ func newRig(t *testing.T, change ...func(*netprogram.WebDeps)) *rig {
 		}
 		handler.ServeHTTP(w, q)
 	}))
-	t.Cleanup(func() { stop(); served.Close(); r.page.state.wait(); r.page.prompts.wait() })
+	t.Cleanup(func() { stop(); served.Close(); r.page.snapshots.wait(); r.page.prompts.wait() })
 	r.url = served.URL
 	r.client = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	return r

@@ -33,7 +33,7 @@ type server struct {
 	guard     *guard
 	token     string // the bearer token for /metrics
 	pages     *template.Template
-	state     cache[snapshot]
+	snapshots cache[snapshot]
 	prompts   cache[outboxSnapshot]
 	usedForms formTokens
 	actionMu  sync.Mutex      // serializes actions, so that a form that is sent twice waits for the first result
@@ -62,7 +62,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 	if err != nil {
 		return err
 	}
-	defer func() { s.state.wait(); s.prompts.wait() }()
+	defer func() { s.snapshots.wait(); s.prompts.wait() }()
 	if !s.ReadOnly {
 		var announcer sync.WaitGroup
 		defer announcer.Wait()
@@ -84,7 +84,7 @@ func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token s
 		return nil, &domain.Error{Text: "the templates of the page are broken", Err: err}
 	}
 	s := &server{WebDeps: deps, guard: newGuard(key, deps.Now), token: token, pages: pages, stopped: ctx.Done()}
-	s.state.read, s.prompts.read = s.readState, s.readPrompts
+	s.snapshots.read, s.prompts.read = s.readState, s.readPrompts
 	return s, nil
 }
 

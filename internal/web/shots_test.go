@@ -122,7 +122,7 @@ func (r *rig) team() {
 
 // sessions shows the inbox as if these sessions were open.
 func (r *rig) sessions(present map[string]session.Agent, findings ...service.Finding) {
-	r.page.state.read = func(ctx context.Context) (*snapshot, error) {
+	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		all, err := r.inbox.Overview(ctx)
 		if err != nil {
 			return nil, err

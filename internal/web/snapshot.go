@@ -153,7 +153,7 @@ func (s *cache[T]) wait() { s.readers.Wait() }
 // warmCaches starts the first readings, and waits up to a second for that of the inbox. The first
 // page reports any error.
 func (s *server) warmCaches(ctx context.Context) {
-	_, _ = s.state.get(ctx, time.Second)
+	_, _ = s.snapshots.get(ctx, time.Second)
 	s.prompts.readers.Go(func() { s.prompts.refresh(ctx, time.Now()) })
 }
 

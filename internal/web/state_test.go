@@ -17,8 +17,8 @@ func TestPageDoesNotWaitForALargeInbox(t *testing.T) {
 	r := newRig(t)
 	r.subscribe("s", "first-agent", inbox.DefaultRules("q"))
 	r.get("/")
-	read, free := r.page.state.read, make(chan struct{})
-	r.page.state.read = func(ctx context.Context) (*snapshot, error) {
+	read, free := r.page.snapshots.read, make(chan struct{})
+	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		<-free
 		return read(ctx)
 	}
@@ -28,7 +28,7 @@ func TestPageDoesNotWaitForALargeInbox(t *testing.T) {
 		t.Error(text)
 	}
 	close(free)
-	r.page.state.wait()
+	r.page.snapshots.wait()
 	if text := r.get("/"); !strings.Contains(text, "second-agent") || strings.Contains(text, "seconds old") {
 		t.Error(text)
 	}
@@ -39,8 +39,8 @@ func TestPageDoesNotWaitForALargeInbox(t *testing.T) {
 func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 	r := newRig(t)
 	r.send("planner", "ann", "May I merge?")
-	read, free := r.page.state.read, make(chan struct{})
-	r.page.state.read = func(ctx context.Context) (*snapshot, error) {
+	read, free := r.page.snapshots.read, make(chan struct{})
+	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		<-free
 		return read(ctx)
 	}
@@ -49,7 +49,7 @@ func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 	}
 	inOrder(t, r.get("/agent?name=planner"), "still being read", "May I merge?", "/do/reply")
 	close(free)
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	if text := r.get("/"); !strings.Contains(text, `id="agent-ann"`) || strings.Contains(text, "There is much to read here") {
 		t.Error(text)
 	}
@@ -87,12 +87,12 @@ func TestReadingALargeInboxLeavesTimeToOthers(t *testing.T) {
 func TestPageShowsAnErrorOnlyWhileItLasts(t *testing.T) {
 	r := newRig(t)
 	r.get("/")
-	read, slow := r.page.state.read, make(chan struct{})
-	r.page.state.read = func(context.Context) (*snapshot, error) { return nil, errors.New("no server") }
+	read, slow := r.page.snapshots.read, make(chan struct{})
+	r.page.snapshots.read = func(context.Context) (*snapshot, error) { return nil, errors.New("no server") }
 	if status, text, _ := r.ask("GET", "/", ""); status != 500 || !strings.Contains(text, "no server") {
 		t.Error(status, text)
 	}
-	r.page.state.read = func(ctx context.Context) (*snapshot, error) {
+	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		<-slow
 		return read(ctx)
 	}

@@ -31,7 +31,7 @@ func TestPageStatusAndStreamShareOneList(t *testing.T) {
 	r.question("fixer", "ann", "May I merge?")
 	r.send("docs", "ann", "a note")
 	r.mute()
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	status, err := r.page.Status(t.Context(), "ann")
 	r.must(err)
 	for _, text := range []string{r.get("/"), fmt.Sprint(status.NeedsUser)} {
@@ -71,7 +71,7 @@ func TestAllDeadLettersCount(t *testing.T) {
 			_, err := r.inbox.Nack(t.Context(), app.Nack{Items: []int64{id}, Subscriber: "fixer"})
 			r.must(err)
 		}
-		r.page.state.waitUntilFresh(t.Context(), nil)
+		r.page.snapshots.waitUntilFresh(t.Context(), nil)
 		page := r.get("/")
 		inOrder(t, page, fmt.Sprintf("Needs you <small>%d<", parked))
 		if got := strings.Count(page, "Deliver again"); got != rows || strings.Contains(page, "failed on every attempt") != (parked > rows) {
@@ -87,7 +87,7 @@ func TestAConversationHasTheFailuresOfItsBranch(t *testing.T) {
 	r.publish("github-watch", "me/shop:fix/limit", `{"text":"me/shop: test failed on fix/limit at 9f2c1e7\n--- FAIL: TestLimit (0.00s)\n    cart_test.go:41: an order of 500 passes"}`)
 	r.publish("github-watch", "me/shop:fix/limit-2", `{"text":"of another branch"}`)
 	r.send("shop.claude", "ann", "I look at it")
-	r.page.state.waitUntilFresh(t.Context(), nil)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	page := r.get("/agent?name=shop.claude")
 	inOrder(t, page, `href="https://github.com/me/shop/pull/212/checks"`, "checks failed", "Shall I apply it", "--- FAIL: TestLimit", "I look at it",
 		`href="/queue?find=me%2Fapi%3Amain&amp;name=github-watch"`)

@@ -118,7 +118,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.DialogEvent {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
-		return env.Sessions().RecordDialog(ctx, h.Name, in.Session)
+		return env.Sessions().RecordDialog(ctx, h.Name, in.Conversation)
 	}
 
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
@@ -141,7 +141,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	}
 
 	beginsTurn := hook.Input.Typed || hook.Input.Notice
-	mayBeginSession := event.Name == h.Sessions.StartEvent || h.Sessions.StartEvent == "" && hook.Input.Session != ""
+	mayBeginSession := event.Name == h.Sessions.StartEvent || h.Sessions.StartEvent == "" && hook.Input.Conversation != ""
 	if beginsTurn || mayBeginSession {
 		defer env.StartNotifier(cmd.Context(), func() string { return env.Sessions().KeyOf(&hook) }) // once the session is recorded
 	}

@@ -95,7 +95,7 @@ session, or when the session is not interactive, as with "claude -p".`,
 
 func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHook {
 	hook := session.Hook{Host: agentHost, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
-	hook.Input = host.Input{Session: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ConversationVariable)), Transcript: f.transcript}
+	hook.Input = host.Input{Conversation: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ConversationVariable)), Transcript: f.transcript}
 	if agentHost.Sessions.Notify != nil && f.process == 0 {
 		hook.Input = readHookInput(env, agentHost, time.Now().Add(hookInputTime))
 	}

@@ -15,9 +15,9 @@ import (
 // queueEvent holds the facts of a pull request's event. It is the zero value unless the event
 // concerns the merge queue.
 type queueEvent struct {
-	Queued  int64 `json:",omitempty"` // when the pull request was added to the queue
-	Removal int64 `json:",omitempty"` // when the queue itself removed it
-	Ended   bool  `json:",omitempty"` // a person removed it
+	Queued          int64 `json:",omitempty"`      // when the pull request was added to the queue
+	Removal         int64 `json:",omitempty"`      // when the queue itself removed it
+	RemovedByPerson bool  `json:"Ended,omitempty"` // a person removed it
 }
 
 func queueEventOf(e *gh.IssueEvent) (queueEvent, bool) {
@@ -27,7 +27,7 @@ func queueEventOf(e *gh.IssueEvent) (queueEvent, bool) {
 	case e.GetEvent() == "removed_from_merge_queue" && (login == "" || login == "github-merge-queue[bot]"):
 		return queueEvent{Removal: unixSeconds(e.CreatedAt)}, true
 	}
-	return queueEvent{Ended: e.GetEvent() == "removed_from_merge_queue"}, true
+	return queueEvent{RemovedByPerson: e.GetEvent() == "removed_from_merge_queue"}, true
 }
 
 // findQueueRemoval finds out whether the merge queue has removed a pull request (WATCH-12.1).

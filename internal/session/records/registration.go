@@ -22,11 +22,11 @@ import (
 // WaiterInfo is the content of a waiter's file: the session that the waiter serves, and the
 // waiter's settings and state.
 type WaiterInfo struct {
-	Host       string  `json:"host"` // the host's name, as in pull --hook
-	Subscriber string  `json:"subscriber"`
-	Process    int     `json:"process"` // the id of the host's process
-	ID         string  `json:"session"` // the host's id of the conversation; may be empty
-	Woken      []int64 `json:"woken"`   // the wake-ups of the last day, in Unix milliseconds
+	Host         string  `json:"host"` // the host's name, as in pull --hook
+	Subscriber   string  `json:"subscriber"`
+	Process      int     `json:"process"` // the id of the host's process
+	Conversation string  `json:"session"` // the host's id of the conversation; may be empty
+	Woken        []int64 `json:"woken"`   // the wake-ups of the last day, in Unix milliseconds
 
 	Key         string        `json:"key"`   // the session's key; empty if it has none, or the waiter is of an earlier release
 	Every       time.Duration `json:"every"` // see WakeHook in internal/session
@@ -42,7 +42,7 @@ type WaiterInfo struct {
 
 // NewWaiterInfo returns the part of a WaiterInfo that comes from the session's record.
 func NewWaiterInfo(s *session.Session) WaiterInfo {
-	return WaiterInfo{Host: s.Host, Subscriber: s.Name, Process: s.Process, ID: s.Conversation, Key: s.Key}
+	return WaiterInfo{Host: s.Host, Subscriber: s.Name, Process: s.Process, Conversation: s.Conversation, Key: s.Key}
 }
 
 // Waiter returns the facts about the waiter that the rules need.
@@ -158,7 +158,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 		}
 		holderPID := filelock.Holder(file)
 		_ = file.Close()
-		existing := session.ExistingWaiter{SameConversation: before.ID == s.ID, Outdated: before.Key != s.Key, TimesOut: timesOut}
+		existing := session.ExistingWaiter{SameConversation: before.Conversation == s.Conversation, Outdated: before.Key != s.Key, TimesOut: timesOut}
 		if !locked && (existing.Stays() || time.Now().After(until)) {
 			return nil, false, nil
 		}

@@ -55,14 +55,14 @@ func terminals(store *records.Store, agentHost host.Host) (all []terminal) {
 // false if no terminal fits, which means that an app shows the conversation.
 func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ process.Process, ok bool) {
 	all, loaded := terminals(store, agentHost), agentHost.Sessions.Loaded(in.Transcript)
-	opened, openedByTerminal := loaded[in.Session]
+	opened, openedByTerminal := loaded[in.Conversation]
 	if !openedByTerminal {
 		opened = time.Now()
 	}
 	if !openedByTerminal && len(loaded) > 0 { // an app has begun it; a terminal can only have resumed it, with a prompt
 		all = slices.DeleteFunc(all, func(t terminal) bool { return in.Source == "startup" || !t.mayHaveOpened(opened) })
 	}
-	t, ok := likeliestTerminal(all, in.Session, git.Resolve(in.Folder), in.Source == "clear", opened)
+	t, ok := likeliestTerminal(all, in.Conversation, git.Resolve(in.Folder), in.Source == "clear", opened)
 	return t.Process, ok
 }
 

@@ -82,7 +82,7 @@ func (a *Addition) RemoveJSON(text []byte) ([]byte, error) {
 	if i := a.indexIn(at); a.Table == nil && i >= 0 {
 		d.Remove(at, i)
 	}
-	for n := len(a.Key) - 1; n >= a.ExistingDepth && (whole || d.Emptied(at, nil)); n-- {
+	for n := len(a.Key) - 1; n >= a.ExistingDepth && (whole || d.RestoreAndCheckRemovable(at, nil)); n-- {
 		at, whole = At(d.Root, a.Key[:n]...), false
 		d.Remove(at, Index(at, a.Key[n]))
 	}

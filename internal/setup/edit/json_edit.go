@@ -171,10 +171,10 @@ func (d *JSON) WithoutAddedRoot(base []byte) []byte {
 	return append(text, bytes.TrimPrefix(bytes.TrimSuffix(d.Root.AfterExtra, []byte{'\n'}), nl)...)
 }
 
-// Emptied reports whether the container c can be removed: it is empty, has no comment, and did not
-// exist in the original text. was is the same container in the original text, or nil. If both are
-// empty, Emptied also restores the original white space between the brackets of c.
-func (d *JSON) Emptied(c, was *Value) bool {
+// RestoreAndCheckRemovable reports whether the container c can be removed: it is empty, has no
+// comment, and did not exist in the original text. was is the same container in the original text,
+// or nil. If both are empty, it also restores the original white space between the brackets of c.
+func (d *JSON) RestoreAndCheckRemovable(c, was *Value) bool {
 	inner, before := TrailingSpace(c), TrailingSpace(was)
 	if inner == nil || len(Items(c))+len(Items(was)) > 0 {
 		return false

@@ -43,7 +43,7 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 // left.
 func remainingText(d, before *edit.JSON, base []byte) []byte {
 	switch {
-	case d.Root == nil || !d.Emptied(d.Root, before.Root):
+	case d.Root == nil || !d.RestoreAndCheckRemovable(d.Root, before.Root):
 	case base != nil:
 		return d.WithoutAddedRoot(base)
 	case len(bytes.TrimSpace(slices.Concat(d.Root.BeforeExtra, d.Root.AfterExtra))) == 0:
@@ -56,7 +56,7 @@ func remainingText(d, before *edit.JSON, base []byte) []byte {
 // or nil.
 func prune(d *edit.JSON, parent *edit.Value, name string, was *edit.Value) {
 	i := edit.Index(parent, name)
-	if i >= 0 && d.Emptied(edit.Items(parent)[i].Value, was) {
+	if i >= 0 && d.RestoreAndCheckRemovable(edit.Items(parent)[i].Value, was) {
 		d.Remove(parent, i)
 	}
 }
