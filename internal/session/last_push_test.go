@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/polling"
+	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
 // shipScript commits, and pushes the branch pay in a way that no hook sees.
@@ -49,6 +50,14 @@ func (d desk) watchesPayFor(conversation string) {
 	}
 }
 
+func (d desk) hasPayOnceInHistory() {
+	d.Helper()
+	events, err := os.ReadFile(d.Records.Path("events"))
+	if d.must(err); strings.Count(string(events), `"pay"`) != 1 {
+		d.Errorf("the history does not have the push once:\n%s", events)
+	}
+}
+
 // Rules: WATCH-14.1
 func TestAnUnseenPushIsWatchedWhateverClosesItsSession(t *testing.T) {
 	for name, closeSession := range map[string]func(*window){
@@ -63,10 +72,7 @@ func TestAnUnseenPushIsWatchedWhateverClosesItsSession(t *testing.T) {
 			closeSession(w)
 			d.round()
 			d.watchesPayFor(w.hook.Input.Conversation)
-			events, err := os.ReadFile(d.Records.Path("events"))
-			if d.must(err); strings.Count(string(events), "pay") != 1 {
-				t.Errorf("the history does not have the push once:\n%s", events)
-			}
+			d.hasPayOnceInHistory()
 		})
 	}
 }
@@ -139,19 +145,60 @@ func TestASessionThatIsKilledWithThePusherDoesNotTakeItsPush(t *testing.T) {
 }
 
 // Rules: WATCH-14.1
-func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
+func TestAClosingSessionDoesNotTakeAPushFromAfterItsEnd(t *testing.T) {
 	d := newDesk(t)
 	w, folder := d.shipping()
+	w.begin()
+	d.must(d.End(t.Context(), d.inbox, &w.hook))
+	tick()
+	d.sh(folder, shipScript)
+	d.round()
+	if watched := d.Upstreams(); watched != nil {
+		t.Errorf("%v is watched", watched)
+	}
+}
+
+// The poller has listed the session, and another process closes it before the push is stored.
+// Rules: WATCH-14.1
+func TestAPushIsFoundAgainIfItsSessionIsClosedDuringTheSearch(t *testing.T) {
+	d := newDesk(t)
+	w, _ := d.shipping()
 	w.shipUnseen()
 	w.kill()
-	resumed := d.start("claude-code", folder)
-	resumed.hook.Recipes = w.hook.Recipes
-	resumed.show(w.hook.Input.Conversation)
-	resumed.fire("SessionStart")
+	listed := d.Records.Sessions()[0]
+	before := d.Records.Work(listed).SearchedUntil
+	d.Sweep(t.Context(), d.inbox)
+	d.must(pushes.NewFinder(d.Reconciler).FindPushes(t.Context(), d.inbox, listed))
+	if until := d.Records.Work(listed).SearchedUntil; until != before {
+		t.Errorf("the next search skips what was logged before %d", until)
+	}
 	d.round()
-	d.is(resumed.pushed(), "pay")
-	if closed, closing := d.Records.ClosedPushes(), d.Records.Closing(); len(closed)+len(closing) > 0 {
-		t.Errorf("%d sessions are closing, and the pushes of closed sessions are %+v", len(closing), closed)
+	d.watchesPayFor(w.hook.Input.Conversation)
+}
+
+// Rules: WATCH-14.1
+func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
+	for name, isFoundBefore := range map[string]bool{"before the next round": false, "after a round": true} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			w, folder := d.shipping()
+			w.shipUnseen()
+			w.kill()
+			if isFoundBefore {
+				d.Sweep(t.Context(), d.inbox)
+				d.round()
+			}
+			resumed := d.start("claude-code", folder)
+			resumed.hook.Recipes = w.hook.Recipes
+			resumed.show(w.hook.Input.Conversation)
+			resumed.fire("SessionStart")
+			d.round()
+			d.is(resumed.pushed(), "pay")
+			d.hasPayOnceInHistory()
+			if closing := d.Records.Closing(); len(closing) > 0 {
+				t.Errorf("%s is still closing", closing[0].Name)
+			}
+		})
 	}
 }
 

@@ -138,17 +138,18 @@ func (pushes ClosedPushes) AfterPolls(resultOf func(ClosedPush) PollResult, now 
 	return kept
 }
 
-// StaysClosing reports whether the poller must look at a closing session again: its search has
-// failed, or a push still awaits its confirmation. The poller gives up [MaxWatchAfterPush] after the
+// StaysClosing reports whether the poller must look at a closing session again. It must while a
+// candidate is undecided. If the search has failed, it must until [MaxWatchAfterPush] after the
 // session was closed.
 func (s *Session) StaysClosing(isSearched bool, now time.Time) bool {
-	isUnfinished := !isSearched || len(s.Pushes.Candidates) > 0
-	return isUnfinished && now.Sub(time.UnixMicro(s.WorkedAt)) < MaxWatchAfterPush
+	closedRecently := now.Sub(time.UnixMicro(s.WorkedAt)) < MaxWatchAfterPush
+	return len(s.Pushes.Candidates) > 0 || !isSearched && closedRecently
 }
 
-// IsResumedBy reports whether one of the open sessions shows the conversation of a closed session.
+// IsResumedBy reports whether another open session shows the conversation of a closing session.
+// While a session is being closed, its own record is still among the open ones.
 func (s *Session) IsResumedBy(open []*Session) bool {
 	return s.Conversation != "" && slices.ContainsFunc(open, func(other *Session) bool {
-		return other.Host == s.Host && other.Conversation == s.Conversation
+		return other.Key != s.Key && other.Host == s.Host && other.Conversation == s.Conversation
 	})
 }

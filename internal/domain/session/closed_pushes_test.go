@@ -96,7 +96,7 @@ func TestEachBranchIsAssignedToOneSession(t *testing.T) {
 }
 
 // Rules: WATCH-14.1
-func TestASessionStaysClosingWhileItsPushesAreUnknownForTwoHoursAtMost(t *testing.T) {
+func TestASessionStaysClosingWhileItsPushesAreUnknown(t *testing.T) {
 	closedAt := time.Unix(pushTime, 0)
 	for name, c := range map[string]struct {
 		isSearched bool
@@ -104,14 +104,32 @@ func TestASessionStaysClosingWhileItsPushesAreUnknownForTwoHoursAtMost(t *testin
 		after      time.Duration
 		want       bool
 	}{
-		"searched":              {isSearched: true},
-		"not searched":          {after: MaxWatchAfterPush - time.Second, want: true},
-		"not searched in time":  {after: MaxWatchAfterPush},
-		"not confirmed":         {isSearched: true, candidates: 1, after: time.Hour, want: true},
-		"not confirmed in time": {isSearched: true, candidates: 1, after: MaxWatchAfterPush},
+		"searched":                    {isSearched: true},
+		"not searched":                {after: MaxWatchAfterPush - time.Second, want: true},
+		"not searched in time":        {after: MaxWatchAfterPush},
+		"not confirmed":               {isSearched: true, candidates: 1, after: time.Hour, want: true},
+		"not confirmed after a sleep": {isSearched: true, candidates: 1, after: 8 * time.Hour, want: true},
 	} {
 		s := &Session{WorkedAt: closedAt.UnixMicro(), Pushes: Pushes{Candidates: make([]Candidate, c.candidates)}}
 		if got := s.StaysClosing(c.isSearched, closedAt.Add(c.after)); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+// Rules: WATCH-14.1
+func TestOnlyAnotherSessionOfItsConversationResumesAClosingSession(t *testing.T) {
+	closing := Session{Key: "codex-1", Host: "codex", Conversation: "one"}
+	for name, c := range map[string]struct {
+		open Session
+		want bool
+	}{
+		"its conversation":     {Session{Key: "codex-2", Host: "codex", Conversation: "one"}, true},
+		"another conversation": {Session{Key: "codex-2", Host: "codex", Conversation: "two"}, false},
+		"another host":         {Session{Key: "pi-2", Host: "pi", Conversation: "one"}, false},
+		"itself":               {closing, false},
+	} {
+		if got := closing.IsResumedBy([]*Session{&c.open}); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
 	}

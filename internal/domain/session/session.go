@@ -54,7 +54,7 @@ type Session struct {
 	BranchSubscriptions    []string // the names of the branch subscriptions that it is bound to
 	AwaitPollUntil         int64    // Unix second until which the poller's news waits for the next poll, or 0
 
-	WorkedAt int64 // Unix microseconds of its last hook in a turn; 0 for none
+	WorkedAt int64 // Unix microseconds of its last hook in a turn, or 0; once it is closed, of the closing
 	ShownAt  int64 // Unix microseconds at which its conversation was last known to be on the screen
 	DialogAt int64 // Unix microseconds at which a hook last announced a dialog; 0 for never
 	FailedAt int64 // Unix microseconds of the last failed turn that is in the history; 0 for none

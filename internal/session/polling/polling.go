@@ -87,7 +87,7 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 	}
 	for _, s := range p.sessions.Records.Closing() {
 		if s.Host == host {
-			err = errors.Join(err, p.sessions.UpdateClosing(ctx, s, false))
+			err = errors.Join(err, p.sessions.DropClosing(ctx, s))
 		}
 	}
 	return errors.Join(err, p.sessions.Records.EditClosedPushes(ctx, func(pushes rules.ClosedPushes) rules.ClosedPushes {

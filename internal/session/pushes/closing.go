@@ -30,20 +30,21 @@ func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryH
 	searchable, changed := InThisContainer(closing), map[git.Repository]time.Time{}
 	for _, s := range closing {
 		if s.IsResumedBy(open) { // the open session has its journal and its candidates
-			err = errors.Join(err, f.sessions.UpdateClosing(ctx, s, false))
+			err = errors.Join(err, f.sessions.DropClosing(ctx, s))
 			continue
 		}
 		var searchErr error
 		if slices.Contains(searchable, s) {
 			work := f.sessions.Records.Work(s)
 			var foundPushes []rules.FoundPush
-			foundPushes, searchErr = search(ctx, s, work, changedRepositories(work, changed))
+			foundPushes, searchErr = search(ctx, s, work, changedRepositories(work, changed), s.WorkedAt)
 			attribute(rivals, s, foundPushes, now)
 		}
 		for c, push := range f.resolveCandidates(ctx, query, s, now) {
 			rivals.ResolveCandidate(s, c, push)
 		}
-		err = errors.Join(err, searchErr, f.sessions.UpdateClosing(ctx, s, s.StaysClosing(searchErr == nil, time.Now())))
+		stays := s.StaysClosing(searchErr == nil, time.Now())
+		err = errors.Join(err, searchErr, f.sessions.UpdateClosing(ctx, s, stays))
 	}
 	return err
 }

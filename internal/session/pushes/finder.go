@@ -7,6 +7,7 @@ package pushes
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -55,7 +56,7 @@ func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rul
 		}
 		s.Pushes = f.sessions.Records.Pushes(s)
 		var failed error
-		foundPushes[s], failed = search(ctx, s, work, repositories)
+		foundPushes[s], failed = search(ctx, s, work, repositories, math.MaxInt64)
 		if failed == nil {
 			searched = append(searched, s)
 		}
@@ -66,6 +67,9 @@ func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rul
 		return errors.Join(err, failed)
 	}
 	for _, s := range searched {
+		if f.sessions.Records.ByKey(s.Key) == nil { // it was closed meanwhile, so FindLastPushes must find its pushes again
+			continue
+		}
 		err = errors.Join(err, f.sessions.Records.AddWork(ctx, s, rules.Work{SearchedUntil: began.Add(-overlap).UnixMicro()}))
 	}
 	return err
@@ -91,12 +95,15 @@ func InThisContainer(sessions []*rules.Session) []*rules.Session {
 }
 
 // search returns the recent pushes in some repositories that would change the record of a session.
-func search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (foundPushes []rules.FoundPush, err error) {
+// It ignores those after until, a Unix microsecond.
+func search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository, until int64) (foundPushes []rules.FoundPush, err error) {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	for _, r := range repositories {
 		spellings := func() []string { return r.spellings(s) }
-		found, failed := r.findPushes(ctx, s, work, r.Pushes(time.UnixMicro(work.SearchFrom()), spellings), nil)
+		logged := r.Pushes(time.UnixMicro(work.SearchFrom()), spellings)
+		logged = slices.DeleteFunc(logged, func(push git.Push) bool { return push.At.Earliest > until })
+		found, failed := r.findPushes(ctx, s, work, logged, nil)
 		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 	}
 	return foundPushes, err

@@ -12,8 +12,8 @@ import (
 // to find or confirm their last pushes (WATCH-14.1).
 func (r *Store) Closing() []*session.Session { return r.list(closingFolder, readWithPushes) }
 
-// ClosingAs returns the stored record of a closing session's conversation, or nil.
-func (r *Store) ClosingAs(s *session.Session) *session.Session {
+// ClosingRecord returns the stored record of a closing session's conversation, or nil.
+func (r *Store) ClosingRecord(s *session.Session) *session.Session {
 	return readWithPushes(r.closingPath(s))
 }
 
