@@ -25,7 +25,7 @@ type Tx struct {
 	db     *DB
 	conn   *connection // nil if the inbox does not exist
 	op     string      // Purpose.Op
-	writes bool        // the transaction has begun, and has the idle timeout of a writer
+	writes bool        // Purpose.Writes; false for a one-shot write, whose batch also begins the transaction
 	facts  []Row
 	plain  bool  // the opening used Purpose.Plain
 	begun  int64 // the server's time at the opening, in Unix microseconds
@@ -159,32 +159,6 @@ func (t *Tx) query(queries []Question, read func(pgx.BatchResults) error) error 
 		t.err = t.db.describeError(t.ctx, t.op, err)
 	}
 	return t.err
-}
-
-// largeBatchBytes is the size above which encoding and sending a batch may take longer than
-// writerIdleTimeout, in a process that gets little processor time.
-const largeBatchBytes = 128 << 10
-
-// estimatedSize returns about how many bytes a batch has. It ignores arguments that are always small.
-func estimatedSize(batch *pgx.Batch) (size int) {
-	for _, statement := range batch.QueuedQueries {
-		size += len(statement.SQL)
-		for _, arg := range statement.Arguments {
-			switch arg := arg.(type) {
-			case string:
-				size += len(arg)
-			case []byte:
-				size += len(arg)
-			case []int64:
-				size += 8 * len(arg)
-			case [][]byte:
-				for _, payload := range arg {
-					size += len(payload)
-				}
-			}
-		}
-	}
-	return size
 }
 
 // send sends the queued statements in one round trip, and empties the queue. The server may be
