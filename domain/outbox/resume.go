@@ -36,8 +36,10 @@ func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
 		return e, Store, WrongState
 	}
-	if e.TransientFails >= p.Config.MaxTransientFailures { // otherwise one more outage would exceed the limit
-		e.TransientFails = 0
+	// The entry may be sent once more, so its count of outages must be below the limit. The count is
+	// not reset, because [Entry.Earlier] needs it to find the attempts of an older release.
+	if e.TransientFails >= p.Config.MaxTransientFailures {
+		e.TransientFails--
 	}
 	e.VerifyAttempts, e.Reason = 0, ""
 	setStage(&e, StatusVerifying, time.Time{})
