@@ -37,6 +37,15 @@ func (w *window) shipUnseen() {
 	w.is(w.pushed(), "")
 }
 
+// resume continues the conversation of a window in a new process.
+func (d desk) resume(w *window, folder string) *window {
+	resumed := d.start("claude-code", folder)
+	resumed.hook.Recipes = w.hook.Recipes
+	resumed.show(w.hook.Input.Conversation)
+	resumed.fire("SessionStart")
+	return resumed
+}
+
 // watchesPayFor checks that the branch pay is watched for a closed conversation, and that the poller
 // has nothing left to look for.
 func (d desk) watchesPayFor(conversation string) {
@@ -45,7 +54,7 @@ func (d desk) watchesPayFor(conversation string) {
 	if len(closed) != 1 || closed[0].Branch != "pay" || closed[0].Conversation != conversation || !closed.AnyWatching() {
 		d.Errorf("the pushes of closed sessions are %+v, want pay of %s", closed, conversation)
 	}
-	if closing := d.Records.Closing(); len(closing) > 0 {
+	if closing := d.Records.ClosingSessions(); len(closing) > 0 {
 		d.Errorf("%s is still closing", closing[0].Name)
 	}
 }
@@ -188,18 +197,32 @@ func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
 				d.Sweep(t.Context(), d.inbox)
 				d.round()
 			}
-			resumed := d.start("claude-code", folder)
-			resumed.hook.Recipes = w.hook.Recipes
-			resumed.show(w.hook.Input.Conversation)
-			resumed.fire("SessionStart")
+			resumed := d.resume(w, folder)
 			d.round()
 			d.is(resumed.pushed(), "pay")
 			d.hasPayOnceInHistory()
-			if closing := d.Records.Closing(); len(closing) > 0 {
+			if closing := d.Records.ClosingSessions(); len(closing) > 0 {
 				t.Errorf("%s is still closing", closing[0].Name)
 			}
 		})
 	}
+}
+
+// Rules: WATCH-14.1
+func TestDroppingAClosingSessionKeepsALaterOneOfItsConversation(t *testing.T) {
+	d := newDesk(t)
+	w, folder := d.shipping()
+	d.must(d.End(t.Context(), d.inbox, &w.hook))
+	w.kill()
+	earlier := d.Records.ClosingSessions()[0]
+
+	resumed := d.resume(w, folder)
+	resumed.shipUnseen()
+	resumed.kill()
+	d.Sweep(t.Context(), d.inbox)
+	d.must(d.DropClosing(t.Context(), earlier))
+	d.round()
+	d.watchesPayFor(w.hook.Input.Conversation)
 }
 
 // Rules: WATCH-14.4

@@ -48,21 +48,37 @@ type ClosedPushes []ClosedPush
 // With adds the pushes of a session that is being closed, and drops those that are too old or too
 // many. now is a Unix second.
 func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
-	var all ClosedPushes
-	for _, push := range s.Pushes.Branches {
+	added := s.asClosed(s.Pushes.Branches)
+	for i, push := range added {
+		if push.isOverdue(now) { // it was polled while the session was open
+			added[i].State = Concluded
+		}
+	}
+	return pushes.add(added, now)
+}
+
+// WithLast is like With, for pushes that were found after their session was closed. They have never
+// been polled, so each is watched however old it is.
+func (pushes ClosedPushes) WithLast(s *Session, last []Push, now int64) ClosedPushes {
+	return pushes.add(s.asClosed(last), now)
+}
+
+// asClosed returns those of a session's pushes that must be watched once it is closed.
+func (s *Session) asClosed(pushes []Push) (closed ClosedPushes) {
+	for _, push := range pushes {
 		if push.Closed || s.Headless || !s.Polled() {
 			continue
 		}
-		closed := ClosedPush{
+		closed = append(closed, ClosedPush{
 			Upstream: push.Upstream, PushedAt: push.At, Commit: push.Commit, State: Watching,
 			Agent: s.Name, AgentHost: s.Host, Folder: s.Folder, Conversation: s.Conversation,
-		}
-		if closed.isOverdue(now) {
-			closed.State = Concluded
-		}
-		all = append(all, closed)
+		})
 	}
-	all = append(all, pushes...)
+	return closed
+}
+
+func (pushes ClosedPushes) add(added ClosedPushes, now int64) ClosedPushes {
+	all := slices.Concat(added, pushes)
 	slices.SortStableFunc(all, func(a, b ClosedPush) int { return cmp.Compare(b.PushedAt, a.PushedAt) })
 
 	var kept ClosedPushes
@@ -138,12 +154,15 @@ func (pushes ClosedPushes) AfterPolls(resultOf func(ClosedPush) PollResult, now 
 	return kept
 }
 
+// ClosedAt returns when a closed session was closed. Its host may have ended earlier.
+func (s *Session) ClosedAt() time.Time { return time.UnixMicro(s.WorkedAt) }
+
 // StaysClosing reports whether the poller must look at a closing session again. It must while a
 // candidate is undecided. If the search has failed, it must until [MaxWatchAfterPush] after the
 // session was closed.
-func (s *Session) StaysClosing(isSearched bool, now time.Time) bool {
-	closedRecently := now.Sub(time.UnixMicro(s.WorkedAt)) < MaxWatchAfterPush
-	return len(s.Pushes.Candidates) > 0 || !isSearched && closedRecently
+func (s *Session) StaysClosing(searchFailed bool, now time.Time) bool {
+	closedRecently := now.Sub(s.ClosedAt()) < MaxWatchAfterPush
+	return len(s.Pushes.Candidates) > 0 || searchFailed && closedRecently
 }
 
 // IsResumedBy reports whether another open session shows the conversation of a closing session.

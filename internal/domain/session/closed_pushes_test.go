@@ -99,19 +99,19 @@ func TestEachBranchIsAssignedToOneSession(t *testing.T) {
 func TestASessionStaysClosingWhileItsPushesAreUnknown(t *testing.T) {
 	closedAt := time.Unix(pushTime, 0)
 	for name, c := range map[string]struct {
-		isSearched bool
-		candidates int
-		after      time.Duration
-		want       bool
+		searchFailed bool
+		candidates   int
+		after        time.Duration
+		want         bool
 	}{
-		"searched":                    {isSearched: true},
-		"not searched":                {after: MaxWatchAfterPush - time.Second, want: true},
-		"not searched in time":        {after: MaxWatchAfterPush},
-		"not confirmed":               {isSearched: true, candidates: 1, after: time.Hour, want: true},
-		"not confirmed after a sleep": {isSearched: true, candidates: 1, after: 8 * time.Hour, want: true},
+		"searched":                       {},
+		"the search has failed":          {searchFailed: true, after: MaxWatchAfterPush - time.Second, want: true},
+		"the search has failed for long": {searchFailed: true, after: MaxWatchAfterPush},
+		"not confirmed":                  {candidates: 1, after: time.Hour, want: true},
+		"not confirmed after a sleep":    {candidates: 1, after: 8 * time.Hour, want: true},
 	} {
 		s := &Session{WorkedAt: closedAt.UnixMicro(), Pushes: Pushes{Candidates: make([]Candidate, c.candidates)}}
-		if got := s.StaysClosing(c.isSearched, closedAt.Add(c.after)); got != c.want {
+		if got := s.StaysClosing(c.searchFailed, closedAt.Add(c.after)); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
 	}
@@ -132,5 +132,15 @@ func TestOnlyAnotherSessionOfItsConversationResumesAClosingSession(t *testing.T)
 		if got := closing.IsResumedBy([]*Session{&c.open}); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
+	}
+}
+
+// Rules: WATCH-14.1, WATCH-14.2
+func TestAnOldPushThatIsFoundAfterItsSessionWasClosedGetsAPoll(t *testing.T) {
+	const night = 8 * 3600
+	pushes := ClosedPushes{}.WithLast(pusherOf("first"), []Push{{Upstream: branch(0), At: pushTime - night}}, pushTime)
+	want := ClosedPushes{{Upstream: branch(0), PushedAt: pushTime - night, State: Watching, Agent: "first"}}
+	if !slices.Equal(pushes, want) {
+		t.Errorf("got %v, want %v", pushes, want)
 	}
 }

@@ -31,19 +31,19 @@ func (p Supervisor) Poll(ctx context.Context, job Job) error {
 	}
 	defer lock.Close()
 
-	var aloneSince time.Time // when the last session was found ended; zero while one is open
+	var noSessionSince time.Time // when the last session was found ended; zero while one is open
 	for lock.IsHeld() {
 		isNeeded := p.hasOpenSession
 		if p.hasOpenSession() {
-			aloneSince = time.Time{}
+			noSessionSince = time.Time{}
 		} else {
-			if aloneSince.IsZero() {
-				aloneSince = time.Now()
+			if noSessionSince.IsZero() {
+				noSessionSince = time.Now()
 			}
-			if !job.IsInboxDeleted(ctx) { // closing a session would create it again
+			if !job.IsInboxDeleted(ctx) { // closing a session would recreate the database
 				p.sessions.Sweep(ctx, job.Inbox)
 			}
-			isNeeded = func() bool { return !p.hasOpenSession() && p.awaitsPushes(aloneSince) && !job.IsInboxDeleted(ctx) }
+			isNeeded = func() bool { return !p.hasOpenSession() && p.awaitsPushes(noSessionSince) && !job.IsInboxDeleted(ctx) }
 			if !isNeeded() && !p.hasOpenSession() {
 				// StartPoller waits while the log is recent, so removing it lets the next session start
 				// a poller at once.
@@ -86,9 +86,9 @@ func (p Supervisor) hasOpenSession() bool { return p.sessions.AnyLiving((*rules.
 // awaitsPushes reports whether the poller must keep running for sessions that have ended. It must
 // while it watches their checks, and while their last pushes are not known yet. The database may
 // refuse to close a session, so that wait is limited.
-func (p Supervisor) awaitsPushes(aloneSince time.Time) bool {
-	// A session moves from each of these states to the next, so this order cannot miss it.
+func (p Supervisor) awaitsPushes(noSessionSince time.Time) bool {
+	// A session goes from open to closing to watched, so checking in this order cannot miss it.
 	store := p.sessions.Records
-	arePushesUnknown := slices.ContainsFunc(store.Sessions(), (*rules.Session).Polled) || len(store.Closing()) > 0
-	return arePushesUnknown && time.Since(aloneSince) < rules.MaxWatchAfterPush || store.ClosedPushes().AnyWatching()
+	arePushesUnknown := slices.ContainsFunc(store.Sessions(), (*rules.Session).Polled) || len(store.ClosingSessions()) > 0
+	return arePushesUnknown && time.Since(noSessionSince) < rules.MaxWatchAfterPush || store.ClosedPushes().AnyWatching()
 }

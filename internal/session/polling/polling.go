@@ -85,7 +85,7 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 			}))
 		}
 	}
-	for _, s := range p.sessions.Records.Closing() {
+	for _, s := range p.sessions.Records.ClosingSessions() {
 		if s.Host == host {
 			err = errors.Join(err, p.sessions.DropClosing(ctx, s))
 		}

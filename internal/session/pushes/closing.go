@@ -12,10 +12,10 @@ import (
 )
 
 // FindLastPushes finds and confirms the pushes of the closing sessions, so that their checks are
-// watched (WATCH-14.1). Any hook may close a session whose host has ended, and has no time for this.
+// watched (WATCH-14.1). The poller does this, because a hook that closes a session has no time.
 // Whatever FindLastPushes cannot finish is left for its next call.
 func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryHead) error {
-	closing := f.sessions.Records.Closing()
+	closing := f.sessions.Records.ClosingSessions()
 	if len(closing) == 0 {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryH
 	// Another session may have stronger evidence for a push, whether it is open or closing.
 	open := f.sessions.Records.Sessions()
 	rivals := &rules.KnownSessions{Open: slices.Concat(open, closing)}
-	searchable, changed := InThisContainer(closing), map[git.Repository]time.Time{}
+	searchable, remotesChangedAt := InThisContainer(closing), map[git.Repository]time.Time{}
 	for _, s := range closing {
 		if s.IsResumedBy(open) { // the open session has its journal and its candidates
 			err = errors.Join(err, f.sessions.DropClosing(ctx, s))
@@ -37,14 +37,14 @@ func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryH
 		if slices.Contains(searchable, s) {
 			work := f.sessions.Records.Work(s)
 			var foundPushes []rules.FoundPush
-			foundPushes, searchErr = search(ctx, s, work, changedRepositories(work, changed), s.WorkedAt)
+			foundPushes, searchErr = search(ctx, s, work, changedRepositories(work, remotesChangedAt), s.ClosedAt().UnixMicro())
 			attribute(rivals, s, foundPushes, now)
 		}
 		for c, push := range f.resolveCandidates(ctx, query, s, now) {
 			rivals.ResolveCandidate(s, c, push)
 		}
-		stays := s.StaysClosing(searchErr == nil, time.Now())
-		err = errors.Join(err, searchErr, f.sessions.UpdateClosing(ctx, s, stays))
+		staysClosing := s.StaysClosing(searchErr != nil, time.Now())
+		err = errors.Join(err, searchErr, f.sessions.UpdateClosing(ctx, s, staysClosing))
 	}
 	return err
 }

@@ -9,31 +9,24 @@ import (
 )
 
 // UpdateClosing stores the pushes that have been found for a closing session since it was read, so
-// that they are watched, appear in the history, and are known if the conversation is resumed. If
-// stays is false, the session is then no longer closing. UpdateClosing does nothing if another
-// process has removed or replaced the record.
-func (r *Reconciler) UpdateClosing(ctx context.Context, s *rules.Session, stays bool) error {
-	return r.Records.WithLock(ctx, func(context.Context) error {
-		stored := r.Records.ClosingRecord(s)
-		if stored == nil || stored.WorkedAt != s.WorkedAt {
-			return nil
-		}
-
+// that they are watched, appear in the history, and are known if the conversation is resumed.
+// staysClosing says whether the poller must look at the session again.
+func (r *Reconciler) UpdateClosing(ctx context.Context, s *rules.Session, staysClosing bool) error {
+	return r.withClosing(ctx, s, func(stored *rules.Session) error {
 		// The watch of an earlier push may have ended already, and must not begin again.
-		added := *s
-		added.Pushes.Branches = slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push rules.Push) bool {
+		added := slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push rules.Push) bool {
 			return slices.Contains(stored.Pushes.Branches, push)
 		})
-		if len(added.Pushes.Branches) > 0 {
-			if err := errors.Join(r.Records.AddClosedPushes(&added), r.Records.SavePast(s)); err != nil {
+		if len(added) > 0 {
+			if err := errors.Join(r.Records.AddLastPushes(s, added), r.Records.SavePast(s)); err != nil {
 				return err
 			}
 		}
-		for _, push := range added.Pushes.Branches {
+		for _, push := range added {
 			r.addPushToHistory(s, push)
 		}
 
-		if stays {
+		if staysClosing {
 			return r.Records.SaveClosing(s)
 		}
 		return r.Records.RemoveClosing(s)
@@ -42,5 +35,17 @@ func (r *Reconciler) UpdateClosing(ctx context.Context, s *rules.Session, stays 
 
 // DropClosing ends the search for the last pushes of a closing session.
 func (r *Reconciler) DropClosing(ctx context.Context, s *rules.Session) error {
-	return r.Records.WithLock(ctx, func(context.Context) error { return r.Records.RemoveClosing(s) })
+	return r.withClosing(ctx, s, func(*rules.Session) error { return r.Records.RemoveClosing(s) })
+}
+
+// withClosing calls do with the stored record of a closing session, under the store's lock. It does
+// nothing if that record is gone, or if the conversation has been resumed and closed again.
+func (r *Reconciler) withClosing(ctx context.Context, s *rules.Session, do func(stored *rules.Session) error) error {
+	return r.Records.WithLock(ctx, func(context.Context) error {
+		stored := r.Records.ClosingRecord(s)
+		if stored == nil || !stored.ClosedAt().Equal(s.ClosedAt()) {
+			return nil
+		}
+		return do(stored)
+	})
 }

@@ -30,7 +30,7 @@ func (r *Store) keepCopies(s *session.Session) error {
 	if !s.Polled() {
 		return err
 	}
-	return errors.Join(err, r.AddClosedPushes(s), r.SaveClosing(s))
+	return errors.Join(err, r.addClosedPushes(s), r.SaveClosing(s))
 }
 
 // Closed returns the last closed record of each name.

@@ -28,8 +28,14 @@ func (r *Store) EditClosedPushes(ctx context.Context, edit func(session.ClosedPu
 	return r.WithLock(ctx, func(context.Context) error { return r.saveClosedPushes(edit(r.ClosedPushes())) })
 }
 
-// AddClosedPushes stores the pushes of a closed session. The caller must hold the store's lock.
-func (r *Store) AddClosedPushes(s *session.Session) error {
+// AddLastPushes stores pushes that were found after their session was closed. The caller must hold
+// the store's lock.
+func (r *Store) AddLastPushes(s *session.Session, last []session.Push) error {
+	return r.saveClosedPushes(r.ClosedPushes().WithLast(s, last, time.Now().Unix()))
+}
+
+// addClosedPushes stores the pushes of a session that is being closed. The caller holds the lock.
+func (r *Store) addClosedPushes(s *session.Session) error {
 	if len(s.Pushes.Branches) == 0 {
 		return nil
 	}

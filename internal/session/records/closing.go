@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// Closing returns the closing sessions, with their pushes. They are closed, but the poller has yet
+// ClosingSessions returns the closing sessions, with their pushes. They are closed, but the poller has yet
 // to find or confirm their last pushes (WATCH-14.1).
-func (r *Store) Closing() []*session.Session { return r.list(closingFolder, readWithPushes) }
+func (r *Store) ClosingSessions() []*session.Session { return r.list(closingFolder, readWithPushes) }
 
 // ClosingRecord returns the stored record of a closing session's conversation, or nil.
 func (r *Store) ClosingRecord(s *session.Session) *session.Session {
@@ -28,7 +28,7 @@ func (r *Store) RemoveClosing(s *session.Session) error {
 	return r.WrapError(os.RemoveAll(r.closingPath(s)))
 }
 
-// closingPath names a closing record after the work journal by which its pushes are found.
+// closingPath returns the path of a closing record. A conversation has at most one.
 func (r *Store) closingPath(s *session.Session) string {
 	return r.path(closingFolder, filepath.Base(r.WorkFile(s)))
 }
@@ -38,7 +38,7 @@ func textWithPushes(s *session.Session) []byte {
 	return slices.Concat(head(s), body(s), pushesText(s.Pushes))
 }
 
-// readWithPushes returns the record in a file that holds a textWithPushes, or nil.
+// readWithPushes returns the record in a file that textWithPushes has encoded, or nil.
 func readWithPushes(path string) *session.Session {
 	text := readText(path)
 	s := parse(text)
