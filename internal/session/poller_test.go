@@ -90,7 +90,7 @@ func TestThePollerEndsWithTheLastSession(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, open := time.Now(), []*window{a, b}
 		d.must(d.Poll(t.Context(), polling.Job{Inbox: d.inbox, IsInboxDeleted: func(context.Context) bool { return false }, Run: func(ctx context.Context) error {
-			d.round() // the round after the last session finds no push
+			d.PushFinder(d.inbox)(ctx, nil) // nothing was pushed, so no server is asked
 			for _, w := range open {
 				if diff := cmp.Diff(want, d.Upstreams()); diff != "" {
 					t.Error(diff)
