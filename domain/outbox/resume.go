@@ -36,9 +36,10 @@ func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
 		return e, Store, WrongState
 	}
-	// The entry may be sent once more, so its count of outages must be below the limit. The count is
-	// not reset, because [Entry.Earlier] needs it to find the attempts of an older release.
-	if e.TransientFails >= p.Config.MaxTransientFailures {
+	// The entry may be sent once more, so the outage that reached the limit is taken back. The other
+	// outages stay counted, even above a limit that has been lowered since, because [Entry.Earlier]
+	// needs them to find the attempts of an older release.
+	if e.TransientFails == p.Config.MaxTransientFailures {
 		e.TransientFails--
 	}
 	e.VerifyAttempts, e.Reason = 0, ""

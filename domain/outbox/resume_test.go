@@ -105,6 +105,7 @@ func TestReachedReceiverIsAskedOnlyAboutUnverifiedEntries(t *testing.T) {
 		{"no verifier then", policy(verifiable), doubted(reason(ReasonNoVerifier), due(hour)), Reached{}, also(verify, dueNow), Store, nil},
 		{"idempotent", policy(idempotent), doubted(), Reached{}, verify, Store, nil},
 		{"unreachable too often", policy(verifiable), doubted(reason(ReasonUnreachable), transients(20)), Reached{}, also(verify, transients(19)), Store, nil},
+		{"the limit was lowered", policy(verifiable), doubted(transients(25)), Reached{}, verify, Store, nil},
 		{"unreachable at times", policy(verifiable), doubted(transients(19)), Reached{}, verify, Store, nil},
 		{"nobody to ask", policy(), doubted(), Reached{}, nil, Store, WrongState},
 		{"known", policy(verifiable, idempotent), errored(), Reached{}, nil, Store, WrongState},
