@@ -23,7 +23,7 @@ type WatchState string
 // The values of WatchState.
 const (
 	Watching  WatchState = "watching"  // the poller keeps running for it
-	Concluded WatchState = "concluded" // the stored verdict is final
+	Concluded WatchState = "concluded" // the poller need not run for it
 	GivenUp   WatchState = "given up"  // the checks had not ended in time, or could not be read
 )
 
@@ -46,11 +46,13 @@ type ClosedPush struct {
 type ClosedPushes []ClosedPush
 
 // With adds the pushes of a session that is being closed, and drops those that are too old or too
-// many. now is a Unix second.
+// many. A push that is older than [MaxWatchAfterPush] does not keep the poller running, since the
+// poller has watched its branch while the session was open. If no poll has seen its checks end, as
+// when the machine has slept, the status says so. now is a Unix second.
 func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 	added := s.asClosed(s.Pushes.Branches)
 	for i, push := range added {
-		if push.isOverdue(now) { // it was polled while the session was open
+		if push.isOverdue(now) {
 			added[i].State = Concluded
 		}
 	}
@@ -58,7 +60,7 @@ func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 }
 
 // WithLast is like With, for pushes that were found after their session was closed. They have never
-// been polled, so each is watched however old it is.
+// been polled, so they are watched even if they are older than [MaxWatchAfterPush].
 func (pushes ClosedPushes) WithLast(s *Session, last []Push, now int64) ClosedPushes {
 	return pushes.add(s.asClosed(last), now)
 }
