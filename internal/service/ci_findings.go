@@ -191,7 +191,8 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	}
 	isMuted := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
 	isRed := b.IsRed() && !b.predatesPush()
-	isAbandoned := isClosed && f.pollerIsDown && !b.hasFinalResult() // as after a shutdown
+	hasWatchEnded := f.pollerIsDown || b.Closed.State == rules.Concluded
+	isAbandoned := isClosed && hasWatchEnded && !b.hasFinalResult() // as after a shutdown
 	isUnseen := b.Closed.State == rules.GivenUp || isAbandoned
 
 	switch {

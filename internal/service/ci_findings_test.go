@@ -96,6 +96,14 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 			f.pollerIsDown, b.Checks = true, "pending"
 			closeSession(b, rules.Concluded) // as for a session that is found dead two hours after its push
 		}, unseen},
+		"it was off all night, and the poller runs for another session": {func(_ *buildFacts, b *WatchedBranch) {
+			b.Checks = "pending"
+			closeSession(b, rules.Concluded)
+		}, unseen},
+		"an old push has passed, and the poller runs for another session": {func(_ *buildFacts, b *WatchedBranch) {
+			b.Checks = "passed"
+			closeSession(b, rules.Concluded)
+		}, ""},
 		"it was switched off after the checks had passed": {func(f *buildFacts, b *WatchedBranch) {
 			f.pollerIsDown, b.Checks = true, "passed"
 			closeSession(b, rules.Watching)

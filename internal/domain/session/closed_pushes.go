@@ -23,7 +23,7 @@ type WatchState string
 // The values of WatchState.
 const (
 	Watching  WatchState = "watching"  // the poller keeps running for it
-	Concluded WatchState = "concluded" // the poller need not run for it
+	Concluded WatchState = "concluded" // its checks have ended, or it was already old when its session was closed
 	GivenUp   WatchState = "given up"  // the checks had not ended in time, or could not be read
 )
 
@@ -46,9 +46,9 @@ type ClosedPush struct {
 type ClosedPushes []ClosedPush
 
 // With adds the pushes of a session that is being closed, and drops those that are too old or too
-// many. A push that is older than [MaxWatchAfterPush] does not keep the poller running, since the
-// poller has watched its branch while the session was open. If no poll has seen its checks end, as
-// when the machine has slept, the status says so. now is a Unix second.
+// many. An added push that is older than [MaxWatchAfterPush] does not keep the poller running,
+// since its checks have usually ended while the session was open. If no poll has seen that, as when
+// the machine has slept, the status lists the push. now is a Unix second.
 func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 	added := s.asClosed(s.Pushes.Branches)
 	for i, push := range added {
