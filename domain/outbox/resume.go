@@ -36,9 +36,9 @@ func (p Policy) onReceiverReachable(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
 		return e, Store, WrongState
 	}
-	// The entry may be sent once more, so the outage that reached the limit is taken back. The other
-	// outages stay counted, even above a limit that has been lowered since, because [Entry.Earlier]
-	// needs them to find the attempts of an older release.
+	// A count at the limit is lowered by one, so that another outage does not exceed it (OUT-13.7).
+	// It is never lowered further, because [Entry.Earlier] needs it to find the attempts of an older
+	// release.
 	if e.TransientFails == p.Config.MaxTransientFailures {
 		e.TransientFails--
 	}
