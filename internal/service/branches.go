@@ -106,7 +106,8 @@ func (b WatchedBranch) predatesPush() bool {
 	return commit != "" && commit != b.Head && b.Since < pushedAt
 }
 
-// hasFinalResult reports whether a poll has seen the checks of the session's last push end.
+// hasFinalResult reports whether the last poll has seen the session's last push, and no running
+// check. That includes a push without any checks, since the repository may have none.
 func (b WatchedBranch) hasFinalResult() bool {
 	isRunning := b.Checks == string(verdict.Pending) || len(b.Verdict.Running) > 0
 	return b.Polled && !isRunning && !b.predatesPush()

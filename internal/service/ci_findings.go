@@ -194,12 +194,13 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	hasWatchEnded := f.pollerIsDown || b.Closed.State == rules.Concluded
 	isAbandoned := isClosed && hasWatchEnded && !b.hasFinalResult() // as after a shutdown
 	isUnseen := b.Closed.State == rules.GivenUp || isAbandoned
+	isOver := b.IsOver() && !b.predatesPush() // a push creates a missing branch, or continues a merged one
 
 	switch {
 	case isRed && isMuted: // alertFindings reports it
 	case isRed && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
 		return []Finding{f.redFinding(b)}
-	case isUnseen && !b.IsOver():
+	case isUnseen && !isOver:
 		return []Finding{{
 			About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"watch", "--once"},
 			Text: fmt.Sprintf("%s has pushed %s and is closed, and tundish has not seen the checks end", b.Agent(), branchText(b)),

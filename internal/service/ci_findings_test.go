@@ -87,6 +87,16 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 			closeSession(b, rules.GivenUp)
 			b.Closed.Commit, b.Closed.PushedAt = "def", now.Unix()
 		}, unseen},
+		"its new branch was polled only before the push": {func(_ *buildFacts, b *WatchedBranch) {
+			b.BranchSummary = BranchSummary{Polled: true, Since: ago(time.Hour).Unix()}
+			closeSession(b, rules.GivenUp)
+			b.Closed.Commit, b.Closed.PushedAt = "def", now.Unix()
+		}, unseen},
+		"its branch was deleted after the push": {func(_ *buildFacts, b *WatchedBranch) {
+			b.BranchSummary = BranchSummary{Polled: true, Since: now.Unix()}
+			closeSession(b, rules.GivenUp)
+			b.Closed.Commit, b.Closed.PushedAt = "def", ago(time.Hour).Unix()
+		}, ""},
 		"the failed commit was pushed by a clock that is ahead": {func(_ *buildFacts, b *WatchedBranch) {
 			closeSession(b, rules.Concluded)
 			b.Closed.Commit, b.Closed.PushedAt = b.Head, now.Unix()
