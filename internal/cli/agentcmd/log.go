@@ -31,7 +31,7 @@ func Log(env *cli.Env) *cobra.Command {
 		Long: `Show what has happened, one line for each event and the oldest first: sessions,
 pushes, results of checks, reviews, messages, each wake-up with its cause, mail
 that had to wait and why, and errors of hooks and waiters. Notes at the end say
-what still needs you.
+what still needs you. Events within the same second may be out of order.
 
 WHO selects one agent, even if its session is closed. Without --since, the last
 50 events are shown. Where a line mentions #ID, "tundish show ID" prints that
@@ -88,10 +88,10 @@ type eventJSON struct {
 func printHistory(env *cli.Env, query service.HistoryQuery, page service.History) {
 	switch {
 	case env.JSON:
-	case len(page.Entries) == 0:
-		env.Note("%s", emptyHistoryText(query))
 	case !page.Older.IsZero():
 		env.Note("there are older events; --since 7d shows a week")
+	case len(page.Entries) == 0, query.Agent != "" && onlyPausesOfAll(page.Entries):
+		env.Note("%s", emptyHistoryText(query))
 	}
 
 	isForPerson, nameWidth := env.Tabular(), 0
@@ -109,6 +109,18 @@ func printHistory(env *cli.Env, query service.HistoryQuery, page service.History
 			env.Print("%s\t%s\t%s\n", entry.At.Format(time.RFC3339), agentOf(entry), entry.Sentence())
 		}
 	}
+}
+
+// onlyPausesOfAll reports whether every entry begins or ends a pause of all sessions. Such entries
+// are in the history of any name, even a mistyped one.
+func onlyPausesOfAll(entries []history.Entry) bool {
+	for _, entry := range entries {
+		isAboutPause := entry.Kind == history.Paused || entry.Kind == history.Unpaused
+		if !isAboutPause || entry.Agent != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // noteAgenda prints the open messages and problems that still need the user's attention, because
