@@ -135,7 +135,7 @@ func recommendation(q setup.Questions) string {
 	}
 	screen.WriteString("\n")
 	if anyExplicit {
-		screen.WriteString("Enter alone turns on only what has no *. To see the details first, choose.\n")
+		screen.WriteString("Enter alone turns on only what has no *. For the details, answer c.\n")
 	}
 	return screen.String()
 }
