@@ -98,16 +98,16 @@ type WatchedBranch struct {
 	BranchSummary
 }
 
-// predatesPush reports whether the summary is about an earlier commit, because the branch has not
-// been polled since the session's last push. It is false if the summary is about a newer commit
-// that somebody else has pushed.
+// predatesPush reports whether the summary has not changed since before the session's last push,
+// and is not about its commit. Usually the branch has not been polled since. It is false if the
+// summary is about a newer commit that somebody else has pushed.
 func (b WatchedBranch) predatesPush() bool {
 	commit, pushedAt := b.LastPush()
 	return commit != "" && commit != b.Head && b.Since < pushedAt
 }
 
-// hasFinalResult reports whether the last poll has seen the session's last push, and no running
-// check. That includes a push without any checks, since the repository may have none.
+// hasFinalResult reports whether the summary is no older than the session's last push, and has no
+// running check. That includes a push without any checks, since the repository may have none.
 func (b WatchedBranch) hasFinalResult() bool {
 	isRunning := b.Checks == string(verdict.Pending) || len(b.Verdict.Running) > 0
 	return b.Polled && !isRunning && !b.predatesPush()
