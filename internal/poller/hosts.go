@@ -36,6 +36,21 @@ func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (group
 	return groups, slices.Compact(unwatched)
 }
 
+// saveResolvedHosts stores the real names of the branches' hosts, under which their summaries are
+// stored (WATCH-3.8).
+func (p *poller) saveResolvedHosts(ctx context.Context, branches []session.Upstream) {
+	realNames := map[string]string{}
+	for _, u := range branches {
+		if u.Host != "github.com" {
+			realNames[u.Host] = p.resolveHost(ctx, u.Host)
+		}
+	}
+	wasInterrupted := ctx.Err() != nil // ssh may have been stopped before it could answer
+	if p.SaveResolvedHosts != nil && len(realNames) > 0 && !wasInterrupted {
+		_ = p.SaveResolvedHosts(ctx, realNames) // if this fails, the next round repeats it
+	}
+}
+
 func notWatchedText(host string) string {
 	return "branches on " + host + " are not watched; if that is a GitHub server, add it to watch.hosts in the configuration"
 }

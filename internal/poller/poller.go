@@ -170,6 +170,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	p.roundFacts = map[string]ci.Facts{}
 	p.summaries = map[string]service.BranchSummary{}
 
+	p.saveResolvedHosts(ctx, all)
 	branchesByHost, unwatched := p.groupByHost(ctx, all)
 	switch {
 	case len(branchesByHost)+len(unwatched) == 0:

@@ -3,9 +3,11 @@ package service
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -71,15 +73,34 @@ func BranchKey(u session.Upstream) string {
 
 // Branch returns the summary of a branch. It is empty if the branch has never been polled.
 func (s *Service) Branch(ctx context.Context, u session.Upstream) (BranchSummary, error) {
-	return readSummary(ctx, s.Inbox, u)
+	return findSummary(ctx, s.Inbox, u, s.Sessions.Records.ResolvedHosts())
 }
 
-func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summary BranchSummary, err error) {
-	state, err := in.State(ctx, BranchPrefix+BranchKey(u))
-	if err == nil && state.Version == 0 && u.Host != "github.com" { // the host may be an ssh alias for github.com
-		u.Host = "github.com"
+// findSummary returns the summary of a branch whose host may be an ssh alias. The poller stores it
+// under the host's real name, which it also records in resolvedHosts (WATCH-3.8).
+func findSummary(ctx context.Context, in *app.Inbox, u session.Upstream, resolvedHosts map[string]string) (BranchSummary, error) {
+	if host, isResolved := resolvedHosts[u.Host]; isResolved {
+		u.Host = host
 		return readSummary(ctx, in, u)
 	}
+	summary, err := readSummary(ctx, in, u)
+	if err != nil || summary.Polled || u.Host == "github.com" {
+		return summary, err
+	}
+
+	// Earlier releases have recorded no hosts, and took any other host for an alias of github.com.
+	// That guess applies only to the summaries that they have stored.
+	u.Host = "github.com"
+	summary, err = readSummary(ctx, in, u)
+	if isFromEarlierRelease := summary.Since == 0; !isFromEarlierRelease {
+		return BranchSummary{}, err
+	}
+	return summary, err
+}
+
+// readSummary returns the summary that is stored under exactly this host.
+func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summary BranchSummary, err error) {
+	state, err := in.State(ctx, BranchPrefix+BranchKey(u))
 	_ = json.Unmarshal(state.Data, &summary) // the poller replaces what it cannot read
 	summary.Polled = state.Version != 0
 
@@ -115,18 +136,21 @@ func (b WatchedBranch) hasFinalResult() bool {
 
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).
 func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
-	return s.summaries.read(ctx, s.Inbox, s.Sessions.Assignments(s.options.Now()))
+	return s.summaries.read(ctx, s.Inbox, s.Sessions, s.options.Now())
 }
 
-// summaryCache holds the summaries that were read since the inbox last changed, so that an idle
-// notifier or page need not read them again. It is safe for concurrent use.
+// summaryCache holds the summaries that were read since the inbox or the resolved hosts last
+// changed, so that an idle notifier or page need not read them again. It is safe for concurrent use.
 type summaryCache struct {
 	mu       sync.Mutex
-	version  any // the inbox's version before the first cached summary was read
+	version  any               // the inbox's version before the first cached summary was read
+	hosts    map[string]string // the resolved hosts with which the summaries were found
 	byBranch map[session.Upstream]BranchSummary
 }
 
-func (c *summaryCache) read(ctx context.Context, in *app.Inbox, assignments []rules.Assignment) ([]WatchedBranch, error) {
+// read returns the branches that are assigned to sessions, with their summaries.
+func (c *summaryCache) read(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]WatchedBranch, error) {
+	assignments := sessions.Assignments(now)
 	if len(assignments) == 0 {
 		return nil, nil
 	}
@@ -136,15 +160,16 @@ func (c *summaryCache) read(ctx context.Context, in *app.Inbox, assignments []ru
 	if err != nil {
 		return nil, err
 	}
-	if version == nil || version != c.version {
-		c.version, c.byBranch = version, map[session.Upstream]BranchSummary{}
+	hosts := sessions.Records.ResolvedHosts()
+	if version == nil || version != c.version || !maps.Equal(hosts, c.hosts) {
+		c.version, c.hosts, c.byBranch = version, hosts, map[session.Upstream]BranchSummary{}
 	}
 
 	var branches []WatchedBranch
 	for _, assignment := range assignments {
 		summary, cached := c.byBranch[assignment.Upstream]
 		if !cached {
-			if summary, err = readSummary(ctx, in, assignment.Upstream); err != nil {
+			if summary, err = findSummary(ctx, in, assignment.Upstream, hosts); err != nil {
 				return nil, err
 			}
 			c.byBranch[assignment.Upstream] = summary

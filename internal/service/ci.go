@@ -130,13 +130,13 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 	if len(alerts) == 0 {
 		return "", err
 	}
-	polled, err := s.Inbox.State(ctx, BranchPrefix+BranchKey(u))
+	summary, err := s.Branch(ctx, u)
 	if err != nil {
 		return "", err
 	}
 
 	for _, alert := range alerts {
-		concernsBranch := strings.EqualFold(alert.branch.Repo, u.Repo) && (alert.branch.Branch == u.Branch || polled.Version == 0)
+		concernsBranch := strings.EqualFold(alert.branch.Repo, u.Repo) && (alert.branch.Branch == u.Branch || !summary.Polled)
 		switch {
 		case !concernsBranch || !alert.isOwn || alert.Outage.Since == 0:
 		case alert.Code == WatchRefused:

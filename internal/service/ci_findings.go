@@ -37,7 +37,7 @@ func ciFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, 
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, err
 	}
-	if facts.branches, err = summaries.read(ctx, in, sessions.Assignments(now)); err != nil {
+	if facts.branches, err = summaries.read(ctx, in, sessions, now); err != nil {
 		return nil, err
 	}
 	if len(facts.branches) > 0 && sessions.PollerPID() == 0 {

@@ -1,0 +1,85 @@
+//go:build unix
+
+package poller
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
+)
+
+// aliasRig watches a red branch that a closed session has pushed to the host remote. ssh knows the
+// aliases work, for an Enterprise server, and home, for github.com.
+func aliasRig(t *testing.T, remote string) (r *rig, ssh string) {
+	bin := t.TempDir()
+	t.Setenv("PATH", bin)
+	ssh = filepath.Join(bin, "ssh")
+	script(t, ssh, `case $2 in work) echo hostname ghe.test;; home) echo hostname github.com;; *) echo hostname "$2";; esac`)
+
+	r = newRig(t)
+	r.hosts["ghe.test"], r.env["GH_ENTERPRISE_TOKEN"] = "http://127.0.0.1", githubtest.Token
+	r.repo.Run("fix", "CI", "test").End("failure")
+	r.branches[0].Host = remote
+	push := rules.ClosedPush{Upstream: r.branches[0], PushedAt: time.Now().Unix(), State: rules.Watching, Agent: "app.claude", Folder: bin}
+	err := r.service.Sessions.Records.EditClosedPushes(t.Context(), func(rules.ClosedPushes) rules.ClosedPushes { return rules.ClosedPushes{push} })
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r, ssh
+}
+
+// expectChecks checks the verdict that the page and status show for the pushed branch.
+func (r *rig) expectChecks(branch session.Upstream, want string) {
+	r.Helper()
+	if summary, err := r.service.Branch(r.Context(), branch); summary.Checks != want || err != nil {
+		r.Errorf("the checks on %s are %q (%v), want %q", branch.Host, summary.Checks, err, want)
+	}
+	if listed, err := r.service.Branches(r.Context()); len(listed) != 1 || listed[0].Checks != want || err != nil {
+		r.Errorf("on %s, the listed branches are %+v (%v), want the checks %q", branch.Host, listed, err, want)
+	}
+}
+
+// Rules: WATCH-3.8
+func TestTheVerdictOfAnAliasIsFoundWithoutSSH(t *testing.T) {
+	for _, remote := range []string{"work", "home", "ghe.test", "ssh.github.com"} {
+		r, ssh := aliasRig(t, remote)
+		r.look("failed!")
+		if err := os.Remove(ssh); err != nil {
+			t.Fatal(err)
+		}
+
+		r.expectChecks(r.branches[0], "failed")
+		findings, err := r.service.CIFindings(t.Context())
+		if len(findings) != 1 || err != nil {
+			t.Fatalf("on %s, the findings are %+v (%v)", remote, findings, err)
+		}
+		r.contains(findings[0].Text, "checks have failed on fix of me/app")
+	}
+}
+
+// Rules: WATCH-3.8
+func TestABranchDoesNotGetTheVerdictOfItsNamesakeOnGitHub(t *testing.T) {
+	for _, remote := range []string{"work", "ghe.test", "gitlab.test"} {
+		r, _ := aliasRig(t, remote)
+		pushed := r.branches[0]
+		r.watch("me/app", "fix")
+		r.look("failed!")
+		r.expectChecks(pushed, "")
+	}
+}
+
+// Rules: WATCH-3.8
+func TestAnEarlierReleasesVerdictCountsUntilTheHostIsResolved(t *testing.T) {
+	r, _ := aliasRig(t, "gitlab.test")
+	r.put(service.BranchPrefix+"github.com/me/app fix", `{"checks":"passed"}`)
+	r.expectChecks(r.branches[0], "passed")
+
+	r.fails("branches on gitlab.test are not watched")
+	r.expectChecks(r.branches[0], "")
+}
