@@ -1,6 +1,8 @@
 package poller
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +11,39 @@ import (
 	"github.com/tundish-go/tundish/internal/test/servicetest"
 	"github.com/tundish-go/tundish/ports"
 )
+
+// No poller of the sessions runs, as after a shutdown.
+// Rules: WATCH-14.3
+func TestAPushWithoutChecksIsListedUntilAPollShowsThatNoneHasStarted(t *testing.T) {
+	simulate(t, func(r *rig) {
+		push := rules.ClosedPush{Upstream: r.branches[0], PushedAt: time.Now().Unix(), State: rules.Watching, Agent: "app.claude", Folder: r.TempDir()}
+		err := r.service.Sessions.Records.EditClosedPushes(r.Context(), func(rules.ClosedPushes) rules.ClosedPushes { return rules.ClosedPushes{push} })
+		if err != nil {
+			r.Fatal(err)
+		}
+		expectListed := func(want bool) {
+			r.Helper()
+			findings, err := r.service.CIFindings(r.Context())
+			if isListed := strings.Contains(fmt.Sprint(findings), "has not seen the checks end"); isListed != want || err != nil {
+				r.Errorf("the findings are %+v (%v)", findings, err)
+			}
+		}
+		poll := func() {
+			r.Helper()
+			p := r.start(true)
+			p.ClosedPushes = r.service.Sessions.Records
+			if err := p.run(r.Context()); err != nil {
+				r.Fatal(err)
+			}
+		}
+
+		poll()
+		time.Sleep(8 * time.Hour)
+		expectListed(true)
+		poll()
+		expectListed(false)
+	})
+}
 
 // Rules: WATCH-14.2
 func TestAnOverdueWatchEndsWhileTheDatabaseIsUnreachable(t *testing.T) {

@@ -127,11 +127,14 @@ func (b WatchedBranch) predatesPush() bool {
 	return commit != "" && commit != b.Head && b.Since < pushedAt
 }
 
-// hasFinalResult reports whether the summary is no older than the session's last push, and has no
-// running check. That includes a push without any checks, since the repository may have none.
+// hasFinalResult reports whether the summary is no older than the session's last push, and has the
+// results of checks, none of which still runs. A summary without any may be from a poll that came
+// before they began. If the repository has no checks, a later poll removes the closed push instead;
+// see [rules.ClosedPush.AfterPoll].
 func (b WatchedBranch) hasFinalResult() bool {
 	isRunning := b.Checks == string(verdict.Pending) || len(b.Verdict.Running) > 0
-	return b.Polled && !isRunning && !b.predatesPush()
+	hasNoResult := b.Checks == string(verdict.None) || b.Verdict.State == verdict.Incomplete && !b.Verdict.HasResult()
+	return b.Polled && !isRunning && !hasNoResult && !b.predatesPush()
 }
 
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).

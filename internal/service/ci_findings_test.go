@@ -110,6 +110,18 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 			b.Checks = "pending"
 			closeSession(b, rules.Concluded)
 		}, unseen},
+		"it was switched off before any check began": {func(f *buildFacts, b *WatchedBranch) {
+			f.pollerIsDown, b.Checks = true, ""
+			closeSession(b, rules.Watching)
+		}, unseen},
+		"it was switched off before a required check began": {func(f *buildFacts, b *WatchedBranch) {
+			f.pollerIsDown, b.Checks, b.Verdict = true, "incomplete", verdict.Of(verdict.Facts{Unreported: []string{"test"}})
+			closeSession(b, rules.Watching)
+		}, unseen},
+		"no check has begun, and the watch goes on": {func(_ *buildFacts, b *WatchedBranch) {
+			b.Checks = ""
+			closeSession(b, rules.Watching)
+		}, ""},
 		"an old push has passed, and the poller runs for another session": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Checks = "passed"
 			closeSession(b, rules.Concluded)

@@ -186,11 +186,15 @@ func (v Verdict) LooksClean() bool {
 	return len(v.Succeeded) > 0 && !hasObstacle
 }
 
+// HasResult reports whether any check has passed, failed or been cancelled, or awaits approval.
+func (v Verdict) HasResult() bool {
+	return len(v.AllFailed())+len(v.Waiting)+len(v.Cancelled)+len(v.Succeeded) > 0
+}
+
 // MayGainChecks reports whether there is a reason to expect a check that has not shown up yet.
 func (v Verdict) MayGainChecks() bool {
-	hasResult := len(v.AllFailed())+len(v.Waiting)+len(v.Cancelled)+len(v.Succeeded) > 0
 	missingMayStart := !v.Conflict && len(v.Absent)+len(v.Unreported) > 0
-	return !hasResult || v.MergeUnknown || missingMayStart
+	return !v.HasResult() || v.MergeUnknown || missingMayStart
 }
 
 // without returns the names that are not in others.
