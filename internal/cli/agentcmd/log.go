@@ -90,8 +90,10 @@ func printHistory(env *cli.Env, query service.HistoryQuery, page service.History
 	case env.JSON:
 	case !page.Older.IsZero():
 		env.Note("there are older events; --since 7d shows a week")
-	case len(page.Entries) == 0, query.Agent != "" && onlyPausesOfAll(page.Entries):
+	case len(page.Entries) == 0:
 		env.Note("%s", emptyHistoryText(query))
+	case query.Agent != "" && onlyPausesOfAll(page.Entries):
+		env.Note("apart from pauses of all sessions, %s", emptyHistoryText(query))
 	}
 
 	isForPerson, nameWidth := env.Tabular(), 0
