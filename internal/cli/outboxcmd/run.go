@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 type runFlags struct {
@@ -36,6 +37,10 @@ inbox:QUEUE. GLOB limits it to matching workspaces. PROGRAM's arguments are
 split at spaces; only on Windows can double quotes join them. The first matching
 route wins, and --deliver takes precedence over the configuration. Prompts
 without a route wait.
+
+--once prints four counts: "sent" and "verified" are the sends and verifications
+that have ended, even in failure; "delivered" is the prompts that have arrived;
+and "recovered" is the interrupted sends of dead workers.
 
 On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
 to finish, and then cancels them, leaving their outcome unknown. A second signal
@@ -121,12 +126,24 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	if once {
 		done, err := service.RunOnce(ctx, nil)
 		env.PrintResult(done, "sent %d verified %d delivered %d recovered %d\n", done.Sent, done.Verified, done.Delivered, done.Recovered)
+		noteUndelivered(env, done)
 		return err
 	}
 	env.Note("the outbox worker is ready")
 	err := service.Run(ctx, nil, 0)
 	env.Note("the outbox worker has ended")
 	return err
+}
+
+// noteUndelivered says how many prompts of a round were tried in vain, because a reader could take
+// the count "sent" for a success. A round sends or verifies each prompt at most once (OUT-16.4).
+func noteUndelivered(env *cli.Env, done outbox.Round) {
+	undelivered := int64(done.Sent + done.Verified - done.Delivered)
+	if undelivered == 0 || env.JSON {
+		return
+	}
+	_ = env.Flush() // so that the note follows the counts; the command's last flush reports an error
+	env.Note("%s tried but not delivered; %s says why", humanize.Count(undelivered, "prompt"), env.CommandLine("outbox", "list"))
 }
 
 // duplicateSignalWindow is the time after the first signal in which a second one is ignored.
