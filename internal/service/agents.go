@@ -21,6 +21,10 @@ type Agent struct {
 // Closed reports whether the agent has had sessions, and none is open.
 func (a Agent) Closed() bool { return len(a.Wake.Sessions) > 0 && !isOpen(a.Wake) }
 
+// TakesPrompts reports whether the agent is known to have a session, here or in another container.
+// Any other subscriber may be a program, such as a worker.
+func (a Agent) TakesPrompts() bool { return len(a.Wake.Sessions) > 0 || a.Wake.Elsewhere }
+
 // Agents lists the agents by name (SES-8).
 func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 	all, err := s.Inbox.FilteredOverview(ctx)

@@ -25,7 +25,8 @@ oldest, their leases, their last delivery and today's wake-ups. When piped, ages
 are in seconds.
 
 LISTENING is yes if mail would wake a session. Otherwise mail waits for the
-agent's next prompt or pull. For a person, it says "you" or "web page".
+next prompt of a session, or for the next pull of a subscriber without one, such
+as a worker. For a person, it says "you" or "web page".
 
 Sessions on this machine are shown with their host, folder, branch and state:
 working, idle, waiting for a reply or at a dialog, limited until its usage limit

@@ -167,8 +167,10 @@ func listeningText(a service.Agent, you string) string {
 		return "closed"
 	case a.Leased > 0 && len(a.Wake.Sessions) == 0:
 		return "working"
+	case a.TakesPrompts():
+		return "next prompt"
 	}
-	return "next prompt"
+	return "next pull"
 }
 
 func queueTable(queues []service.Queue, now int64) cli.Table {

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // printed is what do prints on standard output.
@@ -65,6 +66,22 @@ func TestStatusLineShowsBrokenRulesAndOldQueueNames(t *testing.T) {
 			}); got != want+"\n" {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}
+		}
+	}
+}
+
+// Rules: NAME-5.2
+func TestOnlyASessionWaitsForAPrompt(t *testing.T) {
+	for name, c := range map[string]struct {
+		wake session.Agent
+		want string
+	}{
+		"worker":       {session.Agent{}, "next pull"},
+		"app.claude":   {session.Agent{Sessions: []session.Session{{State: session.Idle}}}, "next prompt"},
+		"in-container": {session.Agent{Elsewhere: true}, "next prompt"},
+	} {
+		if got := listeningText(service.Agent{Agent: app.Agent{Name: name}, Wake: c.wake}, "ann"); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }
