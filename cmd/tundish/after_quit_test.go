@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -130,6 +131,25 @@ func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
 			t.Errorf("after a pass, status says:\n%s", status)
 		}
 	})
+}
+
+// Rules: WATCH-14.3
+func TestOnePollAfterAShutdownSeesThePushOfAnEndedSession(t *testing.T) {
+	t.Parallel()
+	e := newEvening(t, builds[0])
+	e.await("the poller has found the push", func() bool { return strings.Contains(e.run("tundish agents"), "pushed=fix") })
+	if poller := e.sessions.PollerPID(); poller <= 0 || syscall.Kill(poller, syscall.SIGKILL) != nil {
+		t.Fatalf("cannot kill the poller, process %d", poller)
+	}
+	e.await("the poller has ended", func() bool { return e.sessions.PollerPID() == 0 })
+	_, _ = e.host.Process.Kill(), e.host.Wait()
+	e.job.Fail("Run tests", "--- FAIL: TestLogin")
+
+	// In the session's own folder, watch would poll the branch in any case.
+	if status := e.run("cd /; tundish watch --once; tundish status 2>&1"); !strings.Contains(status, "&& claude --resume one") {
+		t.Errorf("status says:\n%s", status)
+	}
+	e.awaitEnd()
 }
 
 // Rules: WATCH-14.1, WATCH-14.4

@@ -98,6 +98,11 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 	if f.sessions { // any output of the background poller is reported as its failure
 		deps.Note, deps.Published = func(string, ...any) {}, func(int64, string) {}
 	}
+	if !f.sessions && f.repo == "" {
+		// After a shutdown, nothing has closed the sessions whose hosts have ended, and until then
+		// their pushes are not polled (WATCH-14.3).
+		s.Sessions.Sweep(ctx, s.Inbox)
+	}
 	return env.Net.Watch(ctx, deps)
 }
 
