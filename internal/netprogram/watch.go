@@ -42,9 +42,9 @@ type PollerDeps struct {
 	// ClosedPushes stores the branches that were pushed by sessions that have since closed. The
 	// poller stops watching such a branch once its checks have ended. ClosedPushes may be nil.
 	ClosedPushes *records.Store
-	// SaveResolvedHosts stores the real name of each host in the branches' remotes, so that other
+	// HostRecords stores the real name of each host in the branches' remotes, so that other
 	// processes can find the results of polls without running ssh. It may be nil.
-	SaveResolvedHosts func(ctx context.Context, realNames map[string]string) error
+	HostRecords *records.Store
 	// RoundEnded is called at the end of each round, with that round's result of Branches.
 	RoundEnded func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.

@@ -1,6 +1,7 @@
 package poller
 
 import (
+	"cmp"
 	"context"
 	"os/exec"
 	"slices"
@@ -36,8 +37,8 @@ func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (group
 	return groups, slices.Compact(unwatched)
 }
 
-// saveResolvedHosts stores the real names of the branches' hosts, under which their summaries are
-// stored (WATCH-3.8).
+// saveResolvedHosts records the real names of the branches' hosts. A summary is stored under the real
+// name, so other processes need that to find it (WATCH-3.8).
 func (p *poller) saveResolvedHosts(ctx context.Context, branches []session.Upstream) {
 	realNames := map[string]string{}
 	for _, u := range branches {
@@ -46,8 +47,8 @@ func (p *poller) saveResolvedHosts(ctx context.Context, branches []session.Upstr
 		}
 	}
 	wasInterrupted := ctx.Err() != nil // ssh may have been stopped before it could answer
-	if p.SaveResolvedHosts != nil && len(realNames) > 0 && !wasInterrupted {
-		_ = p.SaveResolvedHosts(ctx, realNames) // if this fails, the next round repeats it
+	if p.HostRecords != nil && len(realNames) > 0 && !wasInterrupted {
+		_ = p.HostRecords.SaveResolvedHosts(ctx, realNames) // if this fails, the next round repeats it
 	}
 }
 
@@ -61,15 +62,25 @@ func (p *poller) isConfiguredHost(host string) bool {
 	return ok || host == "github.com"
 }
 
-// resolveHost returns the real name of the host in a git remote, which may be an ssh alias.
+// resolveHost returns the real name of the host in a git remote, which may be an ssh alias. If ssh
+// fails, the name that was recorded earlier still applies. Otherwise one failure would make the host
+// count as not watched, and the poller would forget the red pushes of closed sessions (WATCH-3.8).
 func (p *poller) resolveHost(ctx context.Context, host string) string {
 	if name := canonicalHost(host); p.isConfiguredHost(name) {
 		return name
 	}
 	if _, asked := p.sshAliases[host]; !asked {
-		p.sshAliases[host] = canonicalHost(sshHostname(ctx, host))
+		p.sshAliases[host] = canonicalHost(cmp.Or(sshHostname(ctx, host), p.recordedHostname(host), host))
 	}
 	return p.sshAliases[host]
+}
+
+// recordedHostname returns the real name that a poller has recorded for a host, or "".
+func (p *poller) recordedHostname(host string) string {
+	if p.HostRecords == nil {
+		return ""
+	}
+	return p.HostRecords.ResolvedHosts()[host]
 }
 
 func canonicalHost(host string) string {
@@ -80,22 +91,22 @@ func canonicalHost(host string) string {
 	return host
 }
 
-// sshHostname returns the host name that ssh's configuration gives an alias, or else the alias. ssh
-// -G opens no connection, but its configuration can run commands that contain the name, so only a
-// plain name is passed to it.
+// sshHostname returns the host name that ssh's configuration gives an alias, or "" if ssh gives no
+// answer. ssh -G opens no connection, but its configuration can run commands that contain the name,
+// so only a plain name is passed to it.
 func sshHostname(ctx context.Context, alias string) string {
 	if strings.HasPrefix(alias, "-") || strings.Trim(strings.ToLower(alias), "abcdefghijklmnopqrstuvwxyz0123456789.-_") != "" {
-		return alias
+		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "ssh", "-G", alias)
 	cmd.WaitDelay = time.Second
-	settings, _ := cmd.Output() // without ssh there are no aliases
+	settings, _ := cmd.Output() // if ssh is missing or fails, it prints no host name
 	for line := range strings.Lines(string(settings)) {
 		if name, ok := strings.CutPrefix(line, "hostname "); ok {
 			return strings.TrimSpace(name)
 		}
 	}
-	return alias
+	return ""
 }

@@ -64,6 +64,30 @@ func TestTheVerdictOfAnAliasIsFoundWithoutSSH(t *testing.T) {
 }
 
 // Rules: WATCH-3.8
+func TestARedPushStaysListedWhileSSHFails(t *testing.T) {
+	r, ssh := aliasRig(t, "work")
+	r.look("failed!")
+
+	script(t, ssh, "exit 255") // as after a typo in its configuration
+	p := r.start(true)
+	p.ClosedPushes = r.service.Sessions.Records
+	if err := p.run(t.Context()); err != nil {
+		t.Error(err)
+	}
+	r.expectChecks(r.branches[0], "failed")
+}
+
+// Rules: WATCH-3.8
+func TestAChangedAliasLosesTheVerdictOfItsFormerHost(t *testing.T) {
+	r, ssh := aliasRig(t, "work")
+	r.look("failed!")
+
+	script(t, ssh, "echo hostname gitlab.test")
+	r.fails("branches on work are not watched")
+	r.expectChecks(r.branches[0], "")
+}
+
+// Rules: WATCH-3.8
 func TestABranchDoesNotGetTheVerdictOfItsNamesakeOnGitHub(t *testing.T) {
 	for _, remote := range []string{"work", "ghe.test", "gitlab.test"} {
 		r, _ := aliasRig(t, remote)

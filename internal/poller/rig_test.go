@@ -86,12 +86,12 @@ func (r *rig) start(once bool) *poller {
 		Settings: func() netprogram.PollerSettings {
 			return netprogram.PollerSettings{Every: every, Trust: []string{"helper[bot]", githubtest.Copilot}, Hosts: r.hosts}
 		},
-		Branches:          func(context.Context) []session.Upstream { return r.branches },
-		Sessions:          func() []*session.Record { return r.sessions },
-		SaveResolvedHosts: r.service.Sessions.Records.SaveResolvedHosts,
-		RoundEnded:        func(context.Context, []session.Upstream) {},
-		Getenv:            func(name string) string { return r.env[name] },
-		Note:              func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },
+		Branches:    func(context.Context) []session.Upstream { return r.branches },
+		Sessions:    func() []*session.Record { return r.sessions },
+		HostRecords: r.service.Sessions.Records,
+		RoundEnded:  func(context.Context, []session.Upstream) {},
+		Getenv:      func(name string) string { return r.env[name] },
+		Note:        func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },
 		Published: func(id int64, text string) {
 			m, isNews := r.list(50)[id]
 			if !isNews {

@@ -37,6 +37,9 @@ type BranchSummary struct {
 	Polled bool `json:"-"`
 }
 
+// isFromEarlierRelease reports whether the poller of an earlier release has stored the summary.
+func (b BranchSummary) isFromEarlierRelease() bool { return b.Polled && b.Since == 0 }
+
 // IsOver reports whether the work on the branch has ended: its pull request is merged or closed, or
 // the server does not have the branch.
 func (b BranchSummary) IsOver() bool {
@@ -88,11 +91,11 @@ func findSummary(ctx context.Context, in *app.Inbox, u session.Upstream, resolve
 		return summary, err
 	}
 
-	// Earlier releases have recorded no hosts, and took any other host for an alias of github.com.
-	// That guess applies only to the summaries that they have stored.
+	// The poller of an earlier release records no hosts, so u.Host may still be an alias of github.com.
+	// A summary from any later poller is about a different repository with the same name.
 	u.Host = "github.com"
 	summary, err = readSummary(ctx, in, u)
-	if isFromEarlierRelease := summary.Since == 0; !isFromEarlierRelease {
+	if !summary.isFromEarlierRelease() {
 		return BranchSummary{}, err
 	}
 	return summary, err

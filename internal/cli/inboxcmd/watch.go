@@ -84,11 +84,11 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 	deps := netprogram.PollerDeps{
 		Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once, HasNamedBranch: f.repo != "",
 		User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
-		RoundEnded:        func(ctx context.Context, branches []session.Upstream) { s.Sessions.AfterRound(ctx, s.Inbox, branches) },
-		FindPushes:        s.Sessions.PushFinder(s.Inbox),
-		ClosedPushes:      s.Sessions.Records,
-		Record:            s.Sessions.RecordNews,
-		SaveResolvedHosts: s.Sessions.Records.SaveResolvedHosts,
+		RoundEnded:   func(ctx context.Context, branches []session.Upstream) { s.Sessions.AfterRound(ctx, s.Inbox, branches) },
+		FindPushes:   s.Sessions.PushFinder(s.Inbox),
+		ClosedPushes: s.Sessions.Records,
+		Record:       s.Sessions.RecordNews,
+		HostRecords:  s.Sessions.Records,
 		Published: func(id int64, text string) {
 			line, _, _ := strings.Cut(text, "\n")
 			env.Print("%d %s\n", id, domain.Escape(line))
