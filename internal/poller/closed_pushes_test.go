@@ -45,6 +45,26 @@ func TestAPushWithoutChecksIsListedUntilAPollShowsThatNoneHasStarted(t *testing.
 	})
 }
 
+// The session stays open until a shutdown, so no poll ever sees its push as a closed one.
+// Rules: WATCH-14.3
+func TestAPushIsNotListedIfEarlierPollsHaveShownThatItGetsNoChecks(t *testing.T) {
+	for polledFor, wantFindings := range map[time.Duration]int{4 * time.Minute: 1, 6 * time.Minute: 0} {
+		simulate(t, func(r *rig) {
+			push := rules.ClosedPush{Upstream: r.branches[0], PushedAt: time.Now().Unix(), State: rules.Watching, Agent: "app.claude", Folder: r.TempDir()}
+			r.runFor(polledFor)
+			time.Sleep(8 * time.Hour)
+			err := r.service.Sessions.Records.EditClosedPushes(r.Context(), func(rules.ClosedPushes) rules.ClosedPushes { return rules.ClosedPushes{push} })
+			if err != nil {
+				r.Fatal(err)
+			}
+
+			if findings, err := r.service.CIFindings(r.Context()); len(findings) != wantFindings || err != nil {
+				r.Errorf("after polls for %v, the findings are %+v (%v)", polledFor, findings, err)
+			}
+		})
+	}
+}
+
 // Rules: WATCH-14.2
 func TestAnOverdueWatchEndsWhileTheDatabaseIsUnreachable(t *testing.T) {
 	r := newRig(t)

@@ -13,6 +13,9 @@ func summarize(before service.BranchSummary, look forge.Look, v verdict.Verdict)
 	if before.Since != 0 && before.Head == s.Head && before.Checks == s.Checks {
 		s.Since = min(before.Since, s.Since) // the clock may have gone back
 	}
+	isTooLateToStart := look.Time-s.Since >= look.Details.StartSeconds
+	s.GetsNoChecks = v.IsFinished() && !v.HasResult() && isTooLateToStart
+
 	for _, p := range look.Pulls {
 		switch {
 		case !p.Closed:

@@ -32,6 +32,9 @@ type BranchSummary struct {
 	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
 	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
 	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was published as mail that wakes an agent
+	// GetsNoChecks is set once a poll has found no result of any check, although the time in which
+	// checks start was over. That is usual in a repository without checks.
+	GetsNoChecks bool `json:"no_checks,omitempty"`
 
 	// Polled is false if no poller has stored the branch yet.
 	Polled bool `json:"-"`
@@ -130,14 +133,13 @@ func (b WatchedBranch) predatesPush() bool {
 	return commit != "" && commit != b.Head && b.Since < pushedAt
 }
 
-// hasFinalResult reports whether the summary is no older than the session's last push, and has the
-// results of checks, none of which still runs. A summary without any may be from a poll that came
-// before they began. If the repository has no checks, a later poll removes the closed push instead;
-// see [rules.ClosedPush.AfterPoll].
+// hasFinalResult reports whether the summary is no older than the session's last push, and shows
+// that no check is running or has yet to start.
 func (b WatchedBranch) hasFinalResult() bool {
 	isRunning := b.Checks == string(verdict.Pending) || len(b.Verdict.Running) > 0
 	hasNoResult := b.Checks == string(verdict.None) || b.Verdict.State == verdict.Incomplete && !b.Verdict.HasResult()
-	return b.Polled && !isRunning && !hasNoResult && !b.predatesPush()
+	mayPrecedeChecks := hasNoResult && !b.GetsNoChecks
+	return b.Polled && !isRunning && !mayPrecedeChecks && !b.predatesPush()
 }
 
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).
