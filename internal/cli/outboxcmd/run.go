@@ -38,9 +38,9 @@ split at spaces; only on Windows can double quotes join them. The first matching
 route wins, and --deliver takes precedence over the configuration. Prompts
 without a route wait.
 
---once prints four counts: "sent" and "verified" are the sends and verifications
-that have ended, even in failure; "delivered" is the prompts that have arrived;
-and "recovered" is the interrupted sends of dead workers.
+--once prints four counts. "sent" and "verified" count sends and verifications,
+including those that have failed. "delivered" counts the prompts that are known
+to have arrived, and "recovered" the interrupted sends of dead workers.
 
 On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
 to finish, and then cancels them, leaving their outcome unknown. A second signal
@@ -126,7 +126,7 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	if once {
 		done, err := service.RunOnce(ctx, nil)
 		env.PrintResult(done, "sent %d verified %d delivered %d recovered %d\n", done.Sent, done.Verified, done.Delivered, done.Recovered)
-		noteUndelivered(env, done)
+		noteUnconfirmed(env, done)
 		return err
 	}
 	env.Note("the outbox worker is ready")
@@ -135,15 +135,16 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	return err
 }
 
-// noteUndelivered says how many prompts of a round were tried in vain, because a reader could take
-// the count "sent" for a success. A round sends or verifies each prompt at most once (OUT-16.4).
-func noteUndelivered(env *cli.Env, done outbox.Round) {
-	undelivered := int64(done.Sent + done.Verified - done.Delivered)
-	if undelivered == 0 || env.JSON {
+// noteUnconfirmed says how many prompts of a round were tried without a confirmed delivery, because a
+// reader could take the count "sent" for a success. A prompt whose outcome is unknown may still have
+// arrived. A round sends or verifies each prompt at most once (OUT-16.4).
+func noteUnconfirmed(env *cli.Env, done outbox.Round) {
+	unconfirmed := int64(done.Sent + done.Verified - done.Delivered)
+	if unconfirmed == 0 || env.JSON {
 		return
 	}
 	_ = env.Flush() // so that the note follows the counts; the command's last flush reports an error
-	env.Note("%s tried but not delivered; %s says why", humanize.Count(undelivered, "prompt"), env.CommandLine("outbox", "list"))
+	env.Note("%s tried without a confirmed delivery; %s says why", humanize.Count(unconfirmed, "prompt"), env.CommandLine("outbox", "list"))
 }
 
 // duplicateSignalWindow is the time after the first signal in which a second one is ignored.
