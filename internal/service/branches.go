@@ -95,7 +95,7 @@ func findSummary(ctx context.Context, in *app.Inbox, u session.Upstream, resolve
 	}
 
 	// The poller of an earlier release records no hosts, so u.Host may still be an alias of github.com.
-	// A summary from any later poller is about a different repository with the same name.
+	// A later poller would have recorded such an alias, so its summary is about another repository.
 	u.Host = "github.com"
 	summary, err = readSummary(ctx, in, u)
 	if !summary.isFromEarlierRelease() {

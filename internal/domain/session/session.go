@@ -92,7 +92,8 @@ type Upstream struct {
 	Branch string
 }
 
-// Same reports whether two values name the same branch. It ignores Host, and the case of Repo.
+// Same reports whether two values name the same branch. It ignores the case of Repo. It also
+// ignores Host, which may be an ssh alias, and which the keys of a branch's mail do not contain.
 func (u Upstream) Same(other Upstream) bool {
 	return u.Branch == other.Branch && strings.EqualFold(u.Repo, other.Repo)
 }
