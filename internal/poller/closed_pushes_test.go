@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/memory"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/test/servicetest"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -51,6 +52,8 @@ func TestAPushIsNotListedIfEarlierPollsHaveShownThatItGetsNoChecks(t *testing.T)
 	for polledFor, wantFindings := range map[time.Duration]int{4 * time.Minute: 1, 6 * time.Minute: 0} {
 		simulate(t, func(r *rig) {
 			push := rules.ClosedPush{Upstream: r.branches[0], PushedAt: time.Now().Unix(), State: rules.Watching, Agent: "app.claude", Folder: r.TempDir()}
+			pushes := rules.Pushes{Branches: []rules.Push{{Upstream: push.Upstream, At: push.PushedAt}}}
+			r.sessions = []*rules.Session{{Name: push.Agent, Recipes: []string{recipes.Watch}, HasPushes: true, Pushes: pushes}}
 			r.runFor(polledFor)
 			time.Sleep(8 * time.Hour)
 			err := r.service.Sessions.Records.EditClosedPushes(r.Context(), func(rules.ClosedPushes) rules.ClosedPushes { return rules.ClosedPushes{push} })

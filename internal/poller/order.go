@@ -109,6 +109,13 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	return usage
 }
 
+// hasKnownPush reports whether this round's schedule knows of a push of a branch. With Once, there is
+// no schedule.
+func (p *poller) hasKnownPush(u session.Upstream) bool {
+	schedule := p.schedules[u.Host]
+	return schedule != nil && schedule.branches[service.BranchKey(u)].PushedAt != 0
+}
+
 func (h *hostSchedule) sortedBranches() []polls.Branch {
 	var all []polls.Branch
 	for _, name := range slices.Sorted(maps.Keys(h.branches)) {

@@ -32,8 +32,8 @@ type BranchSummary struct {
 	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
 	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
 	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was published as mail that wakes an agent
-	// GetsNoChecks is set once a poll has found no result of any check, although the time in which
-	// checks start was over. That is usual in a repository without checks.
+	// GetsNoChecks is set once a poll of a pushed branch has found no result of any check, although the
+	// time in which checks start was over. That is usual in a repository without checks.
 	GetsNoChecks bool `json:"no_checks,omitempty"`
 
 	// Polled is false if no poller has stored the branch yet.
