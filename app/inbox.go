@@ -49,12 +49,12 @@ type Inbox struct {
 	configured  func(queue string) bool // see Options.Configured; may be nil
 	owner       func() string
 
-	publishes      *group.Group[*publishCall]
-	acks           *group.Group[*ackCall]
+	publishes      group.Committer[*publishCall]
+	acks           group.Committer[*ackCall]
 	notifier       *publishNotifier
 	limitsDecoder  *limitsDecoder
 	retentionCache *retentionCache
-	warnedQueues   *sync.Map // the queues that were reported as losing items without a subscription
+	warnedQueues   *queueSet // the queues that were reported as losing items without a subscription
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -78,7 +78,7 @@ func New(o Options) (*Inbox, error) {
 	}
 	in := &Inbox{
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured,
-		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(sync.Map),
+		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
 	}
 	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}

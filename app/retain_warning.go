@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
@@ -18,14 +19,29 @@ func (in *Inbox) warnOfLosses(ctx context.Context, results []retentionResult) {
 			warn(ctx, "the count limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or raise max_items",
 				r.queue, n, w.DeadLetters[0], w.DeadLetters[n-1])
 		}
-		if !w.Unsubscribed {
-			continue
-		}
-		if _, warned := in.warnedQueues.LoadOrStore(r.queue, true); !warned {
+		if w.Unsubscribed && in.warnedQueues.add(r.queue) {
 			warn(ctx, "the queue %q has no subscription, so the default limit of %d items removes its oldest ones unread; subscribe first, or set max_items",
 				r.queue, inbox.DefaultRetention().MaxItems)
 		}
 	}
+}
+
+// queueSet is a set of queue names. Its zero value is empty, and it is safe for concurrent use.
+type queueSet struct {
+	mu    sync.Mutex
+	names map[string]bool
+}
+
+// add puts a queue into the set, and reports whether it is new.
+func (s *queueSet) add(queue string) (isNew bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.names == nil {
+		s.names = map[string]bool{}
+	}
+	isNew = !s.names[queue]
+	s.names[queue] = true
+	return isNew
 }
 
 // warn passes a warning to the function that a command has put into ctx, or else to the default logger.

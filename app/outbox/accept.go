@@ -76,7 +76,7 @@ func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
 // newAcceptGroup returns the group that batches concurrent calls of Accept into one commit. A call
 // that is refused as a duplicate, or because its lane is full, writes nothing, so the other calls
 // of its batch still succeed.
-func (s *Service) newAcceptGroup(store storage.OutboxBatcher) *group.Group[*acceptCall] {
+func (s *Service) newAcceptGroup(store storage.OutboxBatcher) group.Committer[*acceptCall] {
 	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
 		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {
 			rolledBack = true

@@ -66,7 +66,7 @@ type Service struct {
 	log    *slog.Logger
 	drain  time.Duration
 
-	accepts *group.Group[*acceptCall] // nil if the store cannot share commits
+	accepts group.Committer[*acceptCall] // nil if the store cannot share commits
 
 	verifier        delivery.Verifier
 	ledger          LedgerProbe

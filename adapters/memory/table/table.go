@@ -3,7 +3,7 @@ package table
 
 import (
 	"maps"
-	"slices"
+	"sort"
 )
 
 // Table is a map that several snapshots share until one of them changes it. The zero value is an
@@ -65,6 +65,7 @@ func (t *Table[K, V]) Pick(wanted func(V) bool, compare func(a, b V) int) []V {
 			rows = append(rows, row)
 		}
 	}
-	slices.SortFunc(rows, compare)
+	// Go would compile slices.SortFunc for each row type again in every package that uses the store.
+	sort.Slice(rows, func(i, j int) bool { return compare(rows[i], rows[j]) < 0 })
 	return rows
 }

@@ -29,6 +29,12 @@ var (
 	errRetryAlone = errors.New("app: the call must be repeated by itself")
 )
 
+// Committer is the type for a field that holds a [Group]. With a field of type *Group, Go would
+// compile all methods of Group again in every package that uses the field's struct.
+type Committer[T any] interface {
+	Do(ctx context.Context, request T, items, bytes int) error
+}
+
 // Group lets concurrent calls share a commit (LIB-1). It starts no goroutine, and never waits for
 // more calls. Calls wait in a queue, and the first one is the leader. The leader opens a
 // transaction, and once it has the write lock it adds the calls that are waiting.
