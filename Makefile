@@ -138,17 +138,22 @@ LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
 CGO        = $(if $(HAVE_CC),1,0)
 
 .PHONY: test
-test: PARTS := check-tests check-python check-modules
-test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
+test: PARTS := check-tests check-python
+test: check-first check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "Left to make test-all: the race detector, other systems, repeats for each $(if $(HAVE_CC),build and )store, and the long tests in .ci/long"
 	@echo "make test: passed"
 
 .PHONY: test-all
-test-all: PARTS := check-all-tests check-python check-modules check-vet-wasm check-systems
-test-all: check-format check-vet check-parts ## the same with the long tests, the race detector and the types for other systems
+test-all: PARTS := check-all-tests check-python check-vet-wasm check-systems
+test-all: check-first check-vet check-parts ## the same with the long tests, the race detector and the types for other systems
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
+
+# The modules are downloaded while the first packages of the standard library are compiled.
+.PHONY: check-first
+check-first:
+	@$(MAKE) --no-print-directory -j3 skip-log check-modules check-format
 
 # The Go tests take longest. The other parts run beside them, one after the other.
 .PHONY: check-parts
@@ -169,7 +174,7 @@ test-root: skip-log ## as root: run the tests that the last make test or test-al
 
 .PHONY: skip-log
 skip-log:
-	@CGO_ENABLED=0 $(GO) build -o $(SKIPS) ./internal/test/skips
+	@CGO_ENABLED=0 GOGC=400 $(GO) build -o $(SKIPS) ./internal/test/skips
 	@: >$(SKIPPED)
 
 .PHONY: test-slow
@@ -181,9 +186,11 @@ check-format:
 	@bad=$$(find . -name '*.go' ! -path './$(BIN)/*' -exec "$$($(GO) env GOROOT)/bin/gofmt" -l {} +); \
 	if [ -n "$$bad" ]; then echo "make fmt would change:"; echo "$$bad"; exit 1; fi
 
-# The tests expect programs that are not stamped with a commit.
+# The tests expect programs that are not stamped with a commit. go list compiles the packages first,
+# because the two builds run at the same time, and each would compile what they share.
 .PHONY: check-builds
-check-builds:
+check-builds: $(PATCHED)
+	@CGO_ENABLED=$(CGO) GOGC=400 $(GO) list -modfile $(PATCHED) -export ./cmd/... >/dev/null
 	@$(MAKE) --no-print-directory -j2 COMMIT= $(if $(HAVE_CC),build-cgo) build-wasm
 	@$(MAKE) --no-print-directory COMMIT= build
 
@@ -258,8 +265,10 @@ endif
 # make test leaves out the long tests, and does not repeat a test for each build of the program or
 # on a server. The recorded scripts run once, with both builds taking turns. Go uses the first pattern
 # that can match, so the deeper one comes last.
-POSTPONED = $(shell grep '^Test' .ci/long) Test.*/server $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
-NOT_QUICK = ^$(shell echo '$(strip $(POSTPONED))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
+# Go compiles each pattern again for every subtest, so the names of whole tests form a single one.
+LONG_TESTS    = $(shell grep '^Test[^/]*$$' .ci/long | paste -s -d '|' -)
+LONG_SUBTESTS = $(shell grep '^Test.*/' .ci/long) Test.*/server $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
+NOT_QUICK     = ($(LONG_TESTS))$$|^$(shell echo '$(strip $(LONG_SUBTESTS))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
 
 # The packages with tests. Those that take longest start first.
 SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm

@@ -93,11 +93,11 @@ func run(t *testing.T, b build, args ...string) string {
 // root is the folder of go.mod.
 func root(t *testing.T) string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "env", "GOMOD").Output()
+	folder, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return filepath.Dir(strings.TrimSpace(string(out)))
+	return folder
 }
 
 // packages lists the packages of this module that have files in a build.
