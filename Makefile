@@ -138,22 +138,17 @@ LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
 CGO        = $(if $(HAVE_CC),1,0)
 
 .PHONY: test
-test: PARTS := check-tests check-python
-test: check-first check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
+test: PARTS := check-tests check-python check-modules
+test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "Left to make test-all: the race detector, other systems, repeats for each $(if $(HAVE_CC),build and )store, and the long tests in .ci/long"
 	@echo "make test: passed"
 
 .PHONY: test-all
-test-all: PARTS := check-all-tests check-python check-vet-wasm check-systems
-test-all: check-first check-vet check-parts ## the same with the long tests, the race detector and the types for other systems
+test-all: PARTS := check-all-tests check-python check-modules check-vet-wasm check-systems
+test-all: check-format check-vet check-parts ## the same with the long tests, the race detector and the types for other systems
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
-
-# The modules are downloaded while the first packages of the standard library are compiled.
-.PHONY: check-first
-check-first:
-	@$(MAKE) --no-print-directory -j3 skip-log check-modules check-format
 
 # The Go tests take longest. The other parts run beside them, one after the other.
 .PHONY: check-parts
@@ -266,6 +261,7 @@ endif
 # on a server. The recorded scripts run once, with both builds taking turns. Go uses the first pattern
 # that can match, so the deeper one comes last.
 # Go compiles each pattern again for every subtest, so the names of whole tests form a single one.
+# A leading ^ would make it slow to compile. If that skips another test by mistake, archtest fails.
 LONG_TESTS    = $(shell grep '^Test[^/]*$$' .ci/long | paste -s -d '|' -)
 LONG_SUBTESTS = $(shell grep '^Test.*/' .ci/long) Test.*/server $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
 NOT_QUICK     = ($(LONG_TESTS))$$|^$(shell echo '$(strip $(LONG_SUBTESTS))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$

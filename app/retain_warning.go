@@ -27,6 +27,7 @@ func (in *Inbox) warnOfLosses(ctx context.Context, results []retentionResult) {
 }
 
 // queueSet is a set of queue names. Its zero value is empty, and it is safe for concurrent use.
+// With a sync.Map in its place, Go would compile that type again in every package that uses an Inbox.
 type queueSet struct {
 	mu    sync.Mutex
 	names map[string]bool
