@@ -82,22 +82,29 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 			}
 			continue // another setting
 		}
-		for i, element := range edit.Items(event.Value) {
-			installed := hook{event: event.Name(), array: event.Value, entryIndex: i, handler: element.Value}
-			if !h.groups {
-				found = h.appendIfOurs(d, found, installed)
-				continue
-			}
-			if installed.handlers = edit.Member(element.Value, "hooks"); !edit.IsArray(installed.handlers) {
-				continue
-			}
-			for j, inner := range edit.Items(installed.handlers) {
-				installed.handlerIndex, installed.handler = j, inner.Value
-				found = h.appendIfOurs(d, found, installed)
-			}
-		}
+		found = append(found, h.listEvent(d, event.Name(), event.Value)...)
 	}
 	return found, nil
+}
+
+// listEvent returns the hooks of tundish in the array of one event, which may be nil.
+func (h jsonHooks) listEvent(d *edit.JSON, event string, array *edit.Value) []hook {
+	var found []hook
+	for i, element := range edit.Items(array) {
+		installed := hook{event: event, array: array, entryIndex: i, handler: element.Value}
+		if !h.groups {
+			found = h.appendIfOurs(d, found, installed)
+			continue
+		}
+		if installed.handlers = edit.Member(element.Value, "hooks"); !edit.IsArray(installed.handlers) {
+			continue
+		}
+		for j, inner := range edit.Items(installed.handlers) {
+			installed.handlerIndex, installed.handler = j, inner.Value
+			found = h.appendIfOurs(d, found, installed)
+		}
+	}
+	return found
 }
 
 // appendIfOurs completes a hook and appends it to found, if its command is a single call of tundish for
@@ -186,7 +193,7 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	line := h.line(words, event)
 	all := edit.Member(d.Root, "hooks")
 	array := edit.Member(all, event)
-	found, _ := h.list(d) // set has already listed them without an error
+	found := h.listEvent(d, event, array)
 	i := slices.IndexFunc(found, func(installed hook) bool { return installed.samePurpose(event, words) })
 	switch {
 	case array == nil:
