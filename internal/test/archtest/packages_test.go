@@ -49,10 +49,11 @@ type listed struct {
 // With these fields alone, go does not work out which packages are stale.
 const fields = "-json=ImportPath,ForTest,Name,GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,Imports,Deps"
 
-// list runs `go list` in the root of the module.
-func list(t *testing.T, b build, args ...string) []listed {
+// listWithTests returns the packages of this module, their variants for tests, and the test binaries.
+// All tests take what they need from this one list, because go needs a second for each.
+func listWithTests(t *testing.T, b build) []listed {
 	t.Helper()
-	out := run(t, b, append([]string{"list", "-e", fields}, append(b.args, args...)...)...)
+	out := run(t, b, slices.Concat([]string{"list", "-e", "-test", fields}, b.args, []string{"./..."})...)
 	var all []listed
 	for dec := json.NewDecoder(strings.NewReader(out)); ; {
 		var l listed
@@ -65,6 +66,25 @@ func list(t *testing.T, b build, args ...string) []listed {
 		}
 		all = append(all, l)
 	}
+}
+
+// list returns the packages of this module, without those that go generates for tests.
+func list(t *testing.T, b build) []listed {
+	t.Helper()
+	return slices.DeleteFunc(listWithTests(t, b), func(l listed) bool {
+		return l.ForTest != "" || strings.HasSuffix(l.ImportPath, ".test")
+	})
+}
+
+// dependencies returns the packages that are linked into the program in a folder of this module.
+func dependencies(t *testing.T, b build, folder string) []string {
+	t.Helper()
+	all := list(t, b)
+	i := slices.IndexFunc(all, func(l listed) bool { return l.ImportPath == module+"/"+folder })
+	if i < 0 {
+		t.Fatalf("go list did not find %s", folder)
+	}
+	return all[i].Deps
 }
 
 // answers keeps what go has printed: many tests ask the same.
@@ -104,7 +124,7 @@ func root(t *testing.T) string {
 func packages(t *testing.T, b build) []pkg {
 	t.Helper()
 	var all []pkg
-	for _, l := range list(t, b, "./...") {
+	for _, l := range list(t, b) {
 		if len(l.GoFiles)+len(l.CgoFiles)+len(l.TestGoFiles)+len(l.XTestGoFiles) == 0 {
 			continue
 		}
@@ -123,7 +143,7 @@ func packages(t *testing.T, b build) []pkg {
 func binaries(t *testing.T, b build) []binary {
 	t.Helper()
 	var all []binary
-	for _, l := range list(t, b, "-test", "./...") {
+	for _, l := range listWithTests(t, b) {
 		if l.Name == "main" {
 			all = append(all, binary{name: l.ImportPath, deps: l.Deps})
 		}
@@ -167,12 +187,11 @@ func TestEachBuildHasItsDriver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := builds()[slices.IndexFunc(builds(), func(b build) bool { return b.name == name })]
-			for _, l := range list(t, b, "./cmd/tundish") {
-				for _, other := range []string{mattn, ncruces} {
-					linked := slices.ContainsFunc(l.Deps, func(dep string) bool { return below(dep, []string{other}) })
-					if linked != (other == driver) {
-						t.Errorf("%s in the program: %v", other, linked)
-					}
+			deps := dependencies(t, b, "cmd/tundish")
+			for _, other := range []string{mattn, ncruces} {
+				linked := slices.ContainsFunc(deps, func(dep string) bool { return below(dep, []string{other}) })
+				if linked != (other == driver) {
+					t.Errorf("%s in the program: %v", other, linked)
 				}
 			}
 		})
@@ -186,11 +205,9 @@ func TestShortProcessesLinkNoHTTP(t *testing.T) {
 	for _, b := range builds()[:3] {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
-			for program, want := range map[string]bool{"./cmd/tundish": false, "./cmd/tundish-net": true} {
-				for _, l := range list(t, b, program) {
-					if got := slices.Contains(l.Deps, "net/http"); got != want {
-						t.Errorf("net/http in %s: %t", program, got)
-					}
+			for program, want := range map[string]bool{"cmd/tundish": false, "cmd/tundish-net": true} {
+				if got := slices.Contains(dependencies(t, b, program), "net/http"); got != want {
+					t.Errorf("net/http in %s: %t", program, got)
 				}
 			}
 		})
@@ -200,9 +217,8 @@ func TestShortProcessesLinkNoHTTP(t *testing.T) {
 // TestShortProcessesLinkNoPostgreSQL keeps the program that hooks run small.
 // Rules: PG-10.1
 func TestShortProcessesLinkNoPostgreSQL(t *testing.T) {
-	for _, l := range list(t, builds()[0], "./cmd/tundish") {
-		if slices.ContainsFunc(l.Deps, func(dep string) bool { return below(dep, []string{pgx}) }) {
-			t.Errorf("%s contains %s", l.ImportPath, pgx)
-		}
+	deps := dependencies(t, builds()[0], "cmd/tundish")
+	if slices.ContainsFunc(deps, func(dep string) bool { return below(dep, []string{pgx}) }) {
+		t.Errorf("cmd/tundish contains %s", pgx)
 	}
 }

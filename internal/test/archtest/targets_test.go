@@ -63,7 +63,7 @@ func testsOf(t *testing.T, b build) map[string][]string {
 	}
 	function := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example)\w*)\((?:\w+ \*testing\.[TF])?\)`)
 	tests := map[string][]string{}
-	for _, p := range list(t, b, "./...") {
+	for _, p := range list(t, b) {
 		folder := path.Clean("." + strings.TrimPrefix(p.ImportPath, module))
 		for _, file := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
 			for _, found := range function.FindAllStringSubmatch(texts[path.Join(folder, file)], -1) {
