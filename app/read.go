@@ -71,6 +71,16 @@ func (in *Inbox) Item(ctx context.Context, id int64) (view ItemView, err error) 
 	return view, err
 }
 
+// Subscription returns the subscription with a name, whether or not it has subscribers. exists is
+// false if there is none.
+func (in *Inbox) Subscription(ctx context.Context, name string) (sub inbox.Subscription, exists bool, err error) {
+	err = in.store.View(ctx, func(r storage.Reader) error {
+		sub, exists, err = r.Subscription(name)
+		return err
+	})
+	return sub, exists, err
+}
+
 // Queues returns the queues that have items, in bytewise order.
 func (in *Inbox) Queues(ctx context.Context) (queues []inbox.QueueCount, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {

@@ -30,8 +30,7 @@ func (p *poller) reviewClosedPushes(ctx context.Context, roundErr error) {
 
 // pollResult returns what this round's poll has found out about a closed session's push.
 func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.PollResult {
-	branch := push.Upstream
-	branch.Host = p.resolveHost(ctx, branch.Host)
+	branch := p.resolve(ctx, push.Upstream)
 	if !p.isConfiguredHost(branch.Host) {
 		return rules.PollResult{Irrelevant: true}
 	}

@@ -11,16 +11,18 @@ import (
 
 // confirmPush fetches the head of a branch that a session may have pushed, although git has no
 // record of it. Nothing from the response is stored or mailed (WATCH-3.6).
-func (p *poller) confirmPush(ctx context.Context, branch session.Upstream) (confirmation rules.Confirmation) {
-	host := p.resolveHost(ctx, branch.Host)
-	if !p.isConfiguredHost(host) {
-		return rules.Confirmation{Unwatched: true}
+func (p *poller) confirmPush(ctx context.Context, pushed session.Upstream) rules.Confirmation {
+	p.saveRealHosts(ctx, pushed) // otherwise the push could replace that of the same branch on another server
+	branch := p.resolve(ctx, pushed)
+	confirmation := rules.Confirmation{RealHost: branch.Host, Unwatched: !p.isConfiguredHost(branch.Host)}
+	if confirmation.Unwatched {
+		return confirmation
 	}
-	_ = p.withSource(ctx, host, func(src source) error { // the polls that follow will report a database error
+	_ = p.withSource(ctx, branch.Host, func(src source) error { // the polls that follow will report a database error
 		head, err := src.Head(ctx, branch.Repo, branch.Branch)
-		confirmation = rules.Confirmation{Answered: err == nil, Head: head}
+		confirmation.Answered, confirmation.Head = err == nil, head
 		if domain.CodeOf(err) == domain.Denied {
-			return p.reportRefusal(ctx, session.Upstream{Host: host, Repo: branch.Repo, Branch: branch.Branch}, err)
+			return p.reportRefusal(ctx, branch, err)
 		}
 		return nil
 	})

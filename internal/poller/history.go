@@ -20,7 +20,7 @@ type commitVerdict struct {
 // recordMail adds a published item to the history that tundish log shows. The inbox alone is not
 // enough: it does not record whom the item concerned, and forgets an item that is withdrawn
 // (LOG-1).
-func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
+func (p *poller) recordMail(at time.Time, id int64, branch session.Upstream, mail forge.Mail) {
 	if p.Record == nil {
 		return
 	}
@@ -28,7 +28,7 @@ func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
 	event.At = at
 	event.Commit, event.Pull = mail.SHA, mail.Pull
 	event.Detail = strings.Join(mail.Jobs, ", ")
-	p.Record(session.Upstream{Repo: mail.Repo, Branch: mail.Branch}, event)
+	p.Record(branch, event)
 }
 
 // recordVerdict adds a commit's new verdict to the history if no mail reports it, as when the
@@ -73,6 +73,6 @@ func (p *poller) recordAnswer(at time.Time, id int64, r request) {
 	if p.Record != nil {
 		event := history.OfNews(id, history.Answer)
 		event.At, event.Agent, event.Commit = at, r.requester.Name, r.Commit
-		p.Record(r.upstream(), event)
+		p.Record(r.upstream, event)
 	}
 }

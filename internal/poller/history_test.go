@@ -20,7 +20,7 @@ func TestEachVerdictIsRecordedOnceWithOrWithoutMail(t *testing.T) {
 		change := forge.Change{Verdict: verdict.Verdict{State: poll.state}}
 		if poll.state == verdict.Failed {
 			change.Mail = []forge.Mail{{Kind: "failed", SHA: poll.commit}}
-			p.recordMail(time.Now(), 1, change.Mail[0])
+			p.recordMail(time.Now(), 1, branch, change.Mail[0])
 		}
 		p.recordVerdict(branch, commitVerdict{"a", verdict.Passed}, poll.commit, change)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -18,9 +19,8 @@ import (
 func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (groups [][]session.Upstream, unwatched []string) {
 	var watched []session.Upstream
 	for _, u := range all {
-		if host := p.resolveHost(ctx, u.Host); p.isConfiguredHost(host) {
-			u.Host = host
-			watched = append(watched, u)
+		if resolved := p.resolve(ctx, u); p.isConfiguredHost(resolved.Host) {
+			watched = append(watched, resolved)
 		} else {
 			unwatched = append(unwatched, notWatchedText(u.Host))
 		}
@@ -37,18 +37,18 @@ func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (group
 	return groups, slices.Compact(unwatched)
 }
 
-// saveResolvedHosts records the real names of the branches' hosts. A summary is stored under the real
-// name, so other processes need that to find it (WATCH-3.8).
-func (p *poller) saveResolvedHosts(ctx context.Context, branches []session.Upstream) {
-	realNames := map[string]string{}
+// saveRealHosts records the real names of the branches' hosts. Summaries and mail have the real name,
+// so other processes need it to find them (WATCH-3.8).
+func (p *poller) saveRealHosts(ctx context.Context, branches ...session.Upstream) {
+	realNames := rules.RealHosts{}
 	for _, u := range branches {
-		if u.Host != "github.com" {
+		if u.Host != rules.PublicGitHub {
 			realNames[u.Host] = p.resolveHost(ctx, u.Host)
 		}
 	}
 	wasInterrupted := ctx.Err() != nil // ssh may have been stopped before it could answer
 	if p.HostRecords != nil && len(realNames) > 0 && !wasInterrupted {
-		_ = p.HostRecords.SaveResolvedHosts(ctx, realNames) // if this fails, the next round repeats it
+		_ = p.HostRecords.SaveRealHosts(ctx, realNames) // if this fails, the next round repeats it
 	}
 }
 
@@ -59,7 +59,14 @@ func notWatchedText(host string) string {
 // isConfiguredHost reports whether a host is github.com, or is listed in watch.hosts.
 func (p *poller) isConfiguredHost(host string) bool {
 	_, ok := p.Hosts[host]
-	return ok || host == "github.com"
+	return ok || host == rules.PublicGitHub
+}
+
+// resolve returns a branch as it is polled, with the real name in place of the host of its remote.
+func (p *poller) resolve(ctx context.Context, u session.Upstream) session.Upstream {
+	u.Host = p.resolveHost(ctx, u.Host)
+	u.RealHost = u.Host
+	return u
 }
 
 // resolveHost returns the real name of the host in a git remote, which may be an ssh alias. If ssh
@@ -70,23 +77,23 @@ func (p *poller) resolveHost(ctx context.Context, host string) string {
 		return name
 	}
 	if _, asked := p.sshAliases[host]; !asked {
-		p.sshAliases[host] = canonicalHost(cmp.Or(sshHostname(ctx, host), p.recordedHostname(host), host))
+		p.sshAliases[host] = canonicalHost(cmp.Or(sshHostname(ctx, host), p.recordedHosts()[host], host))
 	}
 	return p.sshAliases[host]
 }
 
-// recordedHostname returns the real name that a poller has recorded for a host, or "".
-func (p *poller) recordedHostname(host string) string {
+// recordedHosts returns the real names that pollers have recorded so far.
+func (p *poller) recordedHosts() rules.RealHosts {
 	if p.HostRecords == nil {
-		return ""
+		return nil
 	}
-	return p.HostRecords.ResolvedHosts()[host]
+	return p.HostRecords.RealHosts()
 }
 
 func canonicalHost(host string) string {
 	host = strings.ToLower(host)
 	if host == "ssh.github.com" || host == "www.github.com" {
-		return "github.com"
+		return rules.PublicGitHub
 	}
 	return host
 }

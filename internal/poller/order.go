@@ -88,8 +88,7 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	usage := map[string]polls.Branch{}
 	note := func(branch session.Upstream, pushed int64, checkedOut bool) {
-		branch.Host = p.resolveHost(ctx, branch.Host)
-		name := service.BranchKey(branch)
+		name := service.BranchKey(p.resolve(ctx, branch))
 		usage[name] = polls.Branch{PushedAt: max(usage[name].PushedAt, pushed), CheckedOut: usage[name].CheckedOut || checkedOut}
 	}
 	for _, s := range p.Sessions() {

@@ -170,7 +170,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	p.roundFacts = map[string]ci.Facts{}
 	p.summaries = map[string]service.BranchSummary{}
 
-	p.saveResolvedHosts(ctx, all)
+	p.saveRealHosts(ctx, all...)
 	branchesByHost, unwatched := p.groupByHost(ctx, all)
 	switch {
 	case len(branchesByHost)+len(unwatched) == 0:
@@ -235,7 +235,7 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 	// A rate limit must reach the next process, even if a signal has cancelled ctx.
 	ctx = context.WithoutCancel(ctx)
 	for {
-		storeErr := memory.commit(ctx, nil, nil, func([]int64) json.RawMessage { return src.Memory() })
+		storeErr := memory.commit(ctx, news{}, func([]int64) json.RawMessage { return src.Memory() })
 		if !errors.Is(storeErr, app.ErrStateChanged) {
 			return cmp.Or(err, storeErr)
 		}

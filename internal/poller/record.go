@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // stateLifetime is how long a state is kept after it was last stored. An unchanged state is stored
@@ -35,20 +36,27 @@ func load[T any](ctx context.Context, p *poller, name string) (record[T], error)
 	return r, err
 }
 
+// news is what a poll has to tell about a branch.
+type news struct {
+	branch   session.Upstream // with the real name of its host
+	mail     []forge.Mail
+	withdraw []int64 // the ids of items that are out of date
+}
+
 // commit stores a new value, publishes mail and withdraws items, all in one transaction. newValue
 // receives the ids of the published items. commit writes nothing if nothing has changed. If another
 // poller has stored the state since it was loaded, commit returns [app.ErrStateChanged] (WATCH-5).
-func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int64, newValue func(ids []int64) T) error {
+func (r record[T]) commit(ctx context.Context, n news, newValue func(ids []int64) T) error {
 	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > stateLifetime-24*time.Hour
-	if len(mail)+len(withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
+	if len(n.mail)+len(n.withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
 		return nil
 	}
 	change := app.StateChange{
-		Name: r.stored.Name, Version: r.stored.Version, Keep: stateLifetime, Queue: mailQueue, Withdraw: withdraw,
+		Name: r.stored.Name, Version: r.stored.Version, Keep: stateLifetime, Queue: mailQueue, Withdraw: n.withdraw,
 		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(newValue(ids))), nil },
 	}
-	for _, m := range mail {
-		change.Publish = append(change.Publish, messageOf(m))
+	for _, m := range n.mail {
+		change.Publish = append(change.Publish, messageOf(n.branch.Host, m))
 	}
 	began := time.Now() // taken first, because a waiter may log its wake-up before CommitState returns
 	done, err := r.p.Inbox.CommitState(ctx, change)
@@ -56,16 +64,20 @@ func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int
 		return err
 	}
 	for i, id := range done.IDs {
-		r.p.Published(id, mail[i].Text)
-		r.p.recordMail(began, id, mail[i])
+		r.p.Published(id, n.mail[i].Text)
+		r.p.recordMail(began, id, n.branch, n.mail[i])
 	}
 	return nil
 }
 
-// messageOf converts mail into a message, with the key REPO:BRANCH.
-func messageOf(m forge.Mail) app.Message {
+// messageOf converts mail about a branch on host into a message, with the key REPO:BRANCH.
+func messageOf(host string, m forge.Mail) app.Message {
+	payload := struct {
+		forge.Mail
+		Host string `json:"host"`
+	}{m, host}
 	key := domain.Truncate(domain.Escape(m.Repo+":"+m.Branch), domain.MaxLabelBytes)
-	return app.Message{Key: &key, Payload: []byte(domain.JSON(m))}
+	return app.Message{Key: &key, Payload: []byte(domain.JSON(payload))}
 }
 
 // delete removes the state, if it exists.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -20,12 +19,11 @@ import (
 // request is a stored request of tundish ci, together with the open session that made it.
 type request struct {
 	ci.Request
+	upstream  session.Upstream // its Branch, with the real name of the host
 	stored    inbox.State
 	requester *session.Record
 	sessions  *rules.KnownSessions // all open sessions of this user
 }
-
-func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
 
 // loadRequests returns the tundish ci requests that this user's open sessions have made. It ignores
 // all other stored requests, which expire by themselves.
@@ -37,11 +35,10 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	sessions := &rules.KnownSessions{Open: p.Sessions()}
 	for _, state := range states {
 		decoded, ok := ci.Decode(state.Data)
-		i := slices.IndexFunc(sessions.Open, func(s *session.Record) bool {
-			return state.Name == service.RequestName(s, session.Upstream(decoded.Branch))
-		})
+		upstream := p.recordedHosts().Resolve(service.UpstreamOf(decoded))
+		i := slices.IndexFunc(sessions.Open, func(s *session.Record) bool { return state.Name == service.RequestName(s, upstream) })
 		if ok && i >= 0 {
-			requests = append(requests, request{decoded, state, sessions.Open[i], sessions})
+			requests = append(requests, request{decoded, upstream, state, sessions.Open[i], sessions})
 		}
 	}
 	return requests, nil
@@ -178,11 +175,11 @@ func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every)
 // branch's host with any ssh alias resolved. watched is false if the branch is not polled for any
 // open session.
 func (p *poller) branchKeyOf(ctx context.Context, r request) (name, host string, watched bool) {
-	u, watched := r.sessions.PolledBranch(r.upstream())
+	u, watched := r.sessions.PolledBranch(r.upstream)
 	if !watched {
 		return "", "", false
 	}
-	u.Host = p.resolveHost(ctx, u.Host)
+	u = p.resolve(ctx, u)
 	return service.BranchKey(u), u.Host, true
 }
 
@@ -191,9 +188,9 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	name, host, watched := p.branchKeyOf(ctx, r)
 	facts := p.roundFacts[name]
 	facts.QuietSeconds = p.quietSeconds()
-	facts.ReceivesBranchMail = r.sessions.Recipient(r.upstream()) == r.requester
+	facts.ReceivesBranchMail = r.sessions.Recipient(r.upstream) == r.requester
 	for _, push := range r.requester.Pushes.Branches {
-		if push.Same(r.upstream()) {
+		if push.Same(r.upstream) {
 			facts.Pushed, facts.PushedAt = push.Commit, push.At
 		}
 	}
@@ -215,7 +212,7 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 //   - The session's name is not valid for a mailbox.
 //   - Several sessions share the mailbox, and this session receives the branch's news.
 func (p *poller) changeForAnswer(ctx context.Context, r request, answer ci.Answer) app.StateChange {
-	u := r.upstream()
+	u := r.upstream
 	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
 	prefersBranchMail := isShared && r.sessions.Recipient(u) == r.requester
 	mailbox, err := inbox.Mailbox(r.requester.Name)
@@ -223,17 +220,17 @@ func (p *poller) changeForAnswer(ctx context.Context, r request, answer ci.Answe
 		return app.StateChange{Queue: mailbox, Publish: []app.Message{{Payload: []byte(domain.JSON(answer.Text))}}}
 	}
 
-	url := "https://" + strings.ToLower(p.resolveHost(ctx, u.Host)) + "/" + u.Repo + "/commit/" + r.Commit
+	host := p.resolveHost(ctx, u.Host)
 	mail := forge.Mail{
 		Kind:   "answer",
 		Repo:   u.Repo,
 		Branch: u.Branch,
 		SHA:    r.Commit,
-		URL:    url,
+		URL:    "https://" + host + "/" + u.Repo + "/commit/" + r.Commit,
 		Wake:   answer.Wake,
 		Text:   answer.Text,
 	}
-	return app.StateChange{Queue: mailQueue, Publish: []app.Message{messageOf(mail)}}
+	return app.StateChange{Queue: mailQueue, Publish: []app.Message{messageOf(host, mail)}}
 }
 
 // withoutRepeatedPass drops the mail that says a branch has recovered, if the session that would

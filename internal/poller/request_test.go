@@ -26,7 +26,8 @@ func (r *rig) open(name, branch string) *session.Record {
 
 // ask stores a request, as tundish ci does.
 func (r *rig) ask(s *session.Record, u session.Upstream, commit string) {
-	r.put(service.RequestName(s, u), string(ci.Request{Branch: ci.Branch(u), Commit: commit, AskedAt: time.Now().Unix()}.Encode()))
+	branch := ci.Branch{Host: u.Host, Repo: u.Repo, Branch: u.Branch}
+	r.put(service.RequestName(s, u), string(ci.Request{Branch: branch, Commit: commit, AskedAt: time.Now().Unix()}.Encode()))
 }
 
 // push pushes a session's branch, and records that as its hooks do.

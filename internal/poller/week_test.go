@@ -152,7 +152,7 @@ func (w *week) finish(p *poller) {
 
 func pausing(p *poller) bool {
 	for _, u := range p.Branches(context.Background()) {
-		if s := p.backoffs[u]; s.err != nil && strings.Contains(s.err.Error(), "less often") {
+		if s := p.backoffs[p.resolve(context.Background(), u)]; s.err != nil && strings.Contains(s.err.Error(), "less often") {
 			return true
 		}
 	}

@@ -6,6 +6,7 @@ package recipes
 import (
 	"embed"
 	"encoding/json"
+	"fmt"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -104,6 +105,14 @@ func HasBranchEvents(name string) bool {
 // recipe must satisfy HasBranch.
 func (r Recipe) ForBranch(repository, branch string) Recipe {
 	r.Filter = "(" + r.Filter + ") and (.payload | " + r.branchExpr + " | .[0] |= ascii_downcase" + branchSuffix(repository, branch)
+	return r
+}
+
+// ForServer returns the poller's recipe narrowed to the news of one server, such as github.com. The
+// pollers of earlier releases name no server in their items. Such an item is selected if its id is
+// greater than unnamedAfter.
+func (r Recipe) ForServer(server string, unnamedAfter int64) Recipe {
+	r.Filter = fmt.Sprintf("(%s) and (.payload.host == %s or .payload.host == null and .id > %d)", r.Filter, domain.JSON(server), unnamedAfter)
 	return r
 }
 

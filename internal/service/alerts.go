@@ -69,8 +69,8 @@ type storedAlert struct {
 	Outage struct{ Since int64 } // the Unix second since which polls fail; else 0
 
 	name   string
-	branch session.Upstream // without its host, for which sessions may use an ssh alias
-	isOwn  bool             // a poller of this user has stored it
+	branch session.Upstream
+	isOwn  bool // a poller of this user has stored it
 }
 
 // readAlerts returns the alerts that a poller has confirmed within maxAge. It skips states that it
@@ -89,8 +89,8 @@ func readAlerts(ctx context.Context, in *app.Inbox, now time.Time, maxAge time.D
 		if alert.Code == "" && slices.Contains(alert.Do, inbox.WatchQueue) {
 			alert.Code = WatchMuted
 		}
-		_, repo, _ := strings.Cut(words[0], "/")
-		alert.branch = session.Upstream{Repo: repo, Branch: words[1]}
+		host, repo, _ := strings.Cut(words[0], "/")
+		alert.branch = session.Upstream{Host: host, RealHost: host, Repo: repo, Branch: words[1]}
 		alert.isOwn = len(words) == 3 && words[2] == inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
 		alerts = append(alerts, alert)
 	}

@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"strconv"
 	"strings"
 	"sync"
@@ -79,24 +78,24 @@ func BranchKey(u session.Upstream) string {
 
 // Branch returns the summary of a branch. It is empty if the branch has never been polled.
 func (s *Service) Branch(ctx context.Context, u session.Upstream) (BranchSummary, error) {
-	return findSummary(ctx, s.Inbox, u, s.Sessions.Records.ResolvedHosts())
+	return findSummary(ctx, s.Inbox, s.Sessions.Records.Resolve(u))
 }
 
 // findSummary returns the summary of a branch whose host may be an ssh alias. The poller stores it
-// under the host's real name, which it also records in resolvedHosts (WATCH-3.8).
-func findSummary(ctx context.Context, in *app.Inbox, u session.Upstream, resolvedHosts map[string]string) (BranchSummary, error) {
-	if host, isResolved := resolvedHosts[u.Host]; isResolved {
-		u.Host = host
+// under the host's real name (WATCH-3.8).
+func findSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (BranchSummary, error) {
+	if server := u.Server(); server != "" {
+		u.Host = server
 		return readSummary(ctx, in, u)
 	}
 	summary, err := readSummary(ctx, in, u)
-	if err != nil || summary.Polled || u.Host == "github.com" {
+	if err != nil || summary.Polled {
 		return summary, err
 	}
 
 	// The poller of an earlier release records no hosts, so u.Host may still be an alias of github.com.
 	// A later poller would have recorded such an alias, so its summary is about another repository.
-	u.Host = "github.com"
+	u.Host = rules.PublicGitHub
 	summary, err = readSummary(ctx, in, u)
 	if !summary.isFromEarlierRelease() {
 		return BranchSummary{}, err
@@ -147,12 +146,11 @@ func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
 	return s.summaries.read(ctx, s.Inbox, s.Sessions, s.options.Now())
 }
 
-// summaryCache holds the summaries that were read since the inbox or the resolved hosts last
-// changed, so that an idle notifier or page need not read them again. It is safe for concurrent use.
+// summaryCache holds the summaries that were read since the inbox last changed, so that an idle
+// notifier or page need not read them again. It is safe for concurrent use.
 type summaryCache struct {
 	mu       sync.Mutex
-	version  any               // the inbox's version before the first cached summary was read
-	hosts    map[string]string // the resolved hosts with which the summaries were found
+	version  any // the inbox's version before the first cached summary was read
 	byBranch map[session.Upstream]BranchSummary
 }
 
@@ -168,16 +166,15 @@ func (c *summaryCache) read(ctx context.Context, in *app.Inbox, sessions *sessio
 	if err != nil {
 		return nil, err
 	}
-	hosts := sessions.Records.ResolvedHosts()
-	if version == nil || version != c.version || !maps.Equal(hosts, c.hosts) {
-		c.version, c.hosts, c.byBranch = version, hosts, map[session.Upstream]BranchSummary{}
+	if version == nil || version != c.version {
+		c.version, c.byBranch = version, map[session.Upstream]BranchSummary{}
 	}
 
 	var branches []WatchedBranch
 	for _, assignment := range assignments {
 		summary, cached := c.byBranch[assignment.Upstream]
 		if !cached {
-			if summary, err = findSummary(ctx, in, assignment.Upstream, hosts); err != nil {
+			if summary, err = findSummary(ctx, in, assignment.Upstream); err != nil {
 				return nil, err
 			}
 			c.byBranch[assignment.Upstream] = summary

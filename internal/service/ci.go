@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -34,6 +33,11 @@ func RequestName(s *session.Record, u session.Upstream) string {
 	return RequestPrefix + who + " " + BranchKey(u)
 }
 
+// UpstreamOf returns the branch that a request is about.
+func UpstreamOf(request ci.Request) session.Upstream {
+	return session.Upstream{Host: request.Branch.Host, Repo: request.Branch.Repo, Branch: request.Branch.Branch}
+}
+
 // AskCI stores a request for the result of the commit that is checked out in folder, which defaults
 // to the session's folder. The poller answers it by mail. AskCI returns the text to show the agent
 // (WATCH-10).
@@ -49,11 +53,12 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if err != nil {
 		return "", err
 	}
-	outage, err := s.knownOutage(ctx, push.Upstream)
+	outage, err := s.knownOutage(ctx, s.Sessions.Records.Resolve(push.Upstream))
 	if err != nil {
 		return "", err
 	}
-	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, AskedAt: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
+	branch := ci.Branch{Host: push.Host, Repo: push.Repo, Branch: push.Branch}
+	request := ci.Request{Branch: branch, Commit: push.Commit, AskedAt: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
 	if err := s.storeRequest(ctx, requester, request); err != nil {
 		return "", err
 	}
@@ -91,7 +96,7 @@ func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) strin
 // would otherwise deliver (WATCH-10.4).
 func (s *Service) storeRequest(ctx context.Context, requester *session.Record, request ci.Request) error {
 	for {
-		old, err := s.Inbox.State(ctx, RequestName(requester, session.Upstream(request.Branch)))
+		old, err := s.Inbox.State(ctx, RequestName(requester, UpstreamOf(request)))
 		if err != nil {
 			return err
 		}
@@ -136,7 +141,7 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 	}
 
 	for _, alert := range alerts {
-		concernsBranch := strings.EqualFold(alert.branch.Repo, u.Repo) && (alert.branch.Branch == u.Branch || !summary.Polled)
+		concernsBranch := alert.branch.SameRepository(u) && (alert.branch.Branch == u.Branch || !summary.Polled)
 		switch {
 		case !concernsBranch || !alert.isOwn || alert.Outage.Since == 0:
 		case alert.Code == WatchRefused:

@@ -47,6 +47,11 @@ func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 
 // lastPusher returns the name of the last session that pushed a branch within a week, or "".
 func (r *Registry) lastPusher(branch Upstream) string {
+	for _, push := range r.Records.ClosedPushes().Recent(time.Now().Unix()) { // unlike the history, these name their hosts
+		if push.Same(branch) {
+			return push.Agent
+		}
+	}
 	for push := range r.Records.Events(records.EventQuery{Since: time.Now().Add(-rules.Week), Kind: history.Pushed}) {
 		if branch.Same(Upstream{Repo: push.Repo, Branch: push.Branch}) {
 			return push.Agent

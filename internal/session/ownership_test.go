@@ -199,7 +199,8 @@ func TestAFolderKnowsTheBranchesThatWerePushedFromIt(t *testing.T) {
 	d := newDesk(t)
 	folder := d.served("app")
 	d.sh(folder, "git worktree add -b tree ../tree && "+pushing("pay")+" && git switch main && cd ../tree && "+commit+" -m other && git push origin tree")
-	d.is(fmt.Sprint(git.PushedFrom(t.Context(), folder, time.Now().Add(-time.Hour))), "[{example.com me/app pay}]")
+	want := []Upstream{{Host: "example.com", Repo: "me/app", Branch: "pay"}}
+	d.is(fmt.Sprint(git.PushedFrom(t.Context(), folder, time.Now().Add(-time.Hour))), fmt.Sprint(want))
 }
 
 // Rules: SES-9.8

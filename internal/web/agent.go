@@ -124,10 +124,10 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 			return err
 		}
 		for _, item := range page.Items {
-			var news struct{ Text string }
+			var news struct{ Host, Text string }
 			isOnPage := item.ID >= d.Older
 			isAboutBranch := item.Key != nil && strings.EqualFold(*item.Key, key)
-			if isOnPage && isAboutBranch && json.Unmarshal(item.Payload, &news) == nil {
+			if isOnPage && isAboutBranch && json.Unmarshal(item.Payload, &news) == nil && !d.isOnOtherServer(key, news.Host) {
 				d.Letters = append(d.Letters, app.Letter{ID: item.ID, At: item.CreatedAt, Message: inbox.Message{Text: news.Text}})
 			}
 		}

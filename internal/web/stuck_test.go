@@ -80,6 +80,18 @@ func TestAllDeadLettersCount(t *testing.T) {
 	}
 }
 
+// Rules: SES-9.14
+func TestAConversationLeavesOutTheNewsOfAnotherServer(t *testing.T) {
+	r := newRig(t)
+	r.team()
+	r.publish("github-watch", "me/shop:fix/limit", `{"text":"failed on its own server","host":"github.com"}`)
+	r.publish("github-watch", "me/shop:fix/limit", `{"text":"passed on another server","host":"ghe.test"}`)
+	r.page.snapshots.waitUntilFresh(t.Context(), nil)
+	if page := r.get("/agent?name=shop.claude"); !strings.Contains(page, "its own server") || strings.Contains(page, "another server") {
+		t.Error(page)
+	}
+}
+
 // Rules: WEB-9.4
 func TestAConversationHasTheFailuresOfItsBranch(t *testing.T) {
 	r := newRig(t)

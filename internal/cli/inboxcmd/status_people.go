@@ -3,6 +3,7 @@ package inboxcmd
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -112,7 +113,8 @@ func AgentsText(env *cli.Env, agents []service.Agent) string {
 			sessions.Rows = append(sessions.Rows, []string{a.Name, state, s.Host, domain.Escape(s.Branch), domain.Escape(folder)})
 			for _, branch := range s.Pushed {
 				if !branch.Same(s.Upstream) || branch.Branch != s.Branch {
-					sessions.Rows = append(sessions.Rows, []string{"", "", "", domain.Escape(branch.Branch), "pushed to " + domain.Escape(branch.Repo)})
+					name := branch.NameAmong(append(slices.Clip(s.Pushed), s.Upstream))
+					sessions.Rows = append(sessions.Rows, []string{"", "", "", domain.Escape(name), "pushed to " + domain.Escape(branch.Repo)})
 				}
 			}
 		}

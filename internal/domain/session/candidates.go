@@ -93,6 +93,7 @@ func (set *KnownSessions) releaseOvertakenPush(s *Session, push Push) {
 
 // Confirmation is the server's response about the branch of a candidate.
 type Confirmation struct {
+	RealHost     string // the real name of the candidate's host
 	Unwatched    bool   // the poller sends no token to that host, so there is nothing to protect
 	Answered     bool   // false if the server could not be reached
 	Head         string // empty if there is no such branch
@@ -103,6 +104,7 @@ type Confirmation struct {
 // confirmed. Otherwise it returns nil, and pending reports whether the server should be queried
 // again later. now is a Unix second by the inbox's clock.
 func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool) {
+	c.RealHost = a.RealHost
 	switch age := time.Duration(now-c.At) * time.Second; {
 	case a.Unwatched, a.Head != "" && a.Head == c.Commit:
 		return &c.Push, false
@@ -118,7 +120,10 @@ func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool)
 
 // ResolveCandidate removes a candidate from a session, and assigns it the confirmed push, if any.
 func (set *KnownSessions) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
-	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool { return other == c })
+	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool {
+		other.RealHost = c.RealHost // the poller may have recorded it since c was read
+		return other == c
+	})
 	if confirmed != nil {
 		set.AssignPush(s, *confirmed)
 	}

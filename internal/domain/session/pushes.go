@@ -206,6 +206,7 @@ type news struct {
 func newsOf(item inbox.Item) (n news) {
 	if item.Queue == inbox.WatchQueue {
 		_ = json.Unmarshal(item.Payload, &n) // any program can publish there
+		n.RealHost = n.Host                  // the poller names the host by its real name
 	}
 	return n
 }

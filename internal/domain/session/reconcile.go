@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -37,8 +38,27 @@ type BranchSubscription struct {
 	Upstream
 }
 
+// NewsServer returns the server whose news the subscription selects. It is empty for the recipes of
+// webhooks, which select by repository and branch alone. A host counts as github.com until the
+// poller has found its real name, because most ssh aliases stand for that (SES-9.14).
+func (r BranchSubscription) NewsServer() string {
+	if r.Recipe != inbox.WatchQueue {
+		return ""
+	}
+	return cmp.Or(r.Server(), PublicGitHub)
+}
+
 // Name returns the name under which the subscription is stored for a user id.
 func (r BranchSubscription) Name(user string) string {
+	if server := r.NewsServer(); server != "" && server != PublicGitHub {
+		return inbox.Route(user, r.Recipe, server+"/"+r.Repo, r.Branch, inbox.Rules{}).Name
+	}
+	return r.NameWithoutServer(user)
+}
+
+// NameWithoutServer returns the name that earlier releases give the subscription on any server. It
+// remains the name for a branch on github.com.
+func (r BranchSubscription) NameWithoutServer(user string) string {
 	return inbox.Route(user, r.Recipe, r.Repo, r.Branch, inbox.Rules{}).Name
 }
 
@@ -65,6 +85,9 @@ func (set *KnownSessions) Reconcile(user string) Plan {
 		forName := wanted[s.Name]
 		for _, subscription := range set.wantedSubscriptions(s) {
 			name := subscription.Name(user)
+			if slices.Contains(names, name) { // branches on two servers share the subscriptions for webhooks
+				continue
+			}
 			names = append(names, name)
 			if slices.Contains(s.BranchSubscriptions, name) && !s.Rebind {
 				forName.Keep = append(forName.Keep, name)

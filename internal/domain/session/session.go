@@ -85,19 +85,6 @@ type Roles struct {
 	Server   string // TUNDISH_AS of the server; a hook that sees this value uses Terminal instead
 }
 
-// Upstream is a branch on a server.
-type Upstream struct {
-	Host   string // as in the remote's address, such as github.com; without the port
-	Repo   string // such as me/app
-	Branch string
-}
-
-// Same reports whether two values name the same branch. It ignores the case of Repo. It also
-// ignores Host, which may be an ssh alias, and which the keys of a branch's mail do not contain.
-func (u Upstream) Same(other Upstream) bool {
-	return u.Branch == other.Branch && strings.EqualFold(u.Repo, other.Repo)
-}
-
 // HasOwnName reports whether the session has an automatic name, such as app.claude, rather than a
 // role as its name. Only such a session has a Role besides its Name (SES-4).
 func (s *Session) HasOwnName() bool { return s.Role != "" }

@@ -77,7 +77,9 @@ func newWorld(r rules, seed uint64) *world {
 	return w
 }
 
-func branch(n int) Upstream { return Upstream{"github.com", "me/app", fmt.Sprint("b", n)} }
+func branch(n int) Upstream {
+	return Upstream{Host: "github.com", Repo: "me/app", Branch: fmt.Sprint("b", n)}
+}
 
 func routeOf(b Upstream) inbox.Subscription {
 	return inbox.Route("ann", inbox.WatchQueue, b.Repo, b.Branch, inbox.DefaultRules(inbox.WatchQueue))

@@ -65,7 +65,8 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 // delivered.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
 	p.sessions.Sweep(ctx, in)
-	wasSkipped := func(branch rules.Upstream) bool { return !slices.Contains(branches, branch) }
+	_ = p.sessions.FollowRealHosts(ctx, in) // on failure, the next round does it
+	wasSkipped := func(branch rules.Upstream) bool { return !slices.ContainsFunc(branches, branch.Same) }
 	for _, s := range p.sessions.Records.Sessions() {
 		_ = p.sessions.Follow(ctx, in, s) // on failure, the session's next hook does it
 		if s.AwaitPollUntil != 0 && !slices.ContainsFunc(s.Branches(), wasSkipped) {

@@ -38,7 +38,7 @@ func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryH
 			work := f.sessions.Records.Work(s)
 			var foundPushes []rules.FoundPush
 			foundPushes, searchErr = search(ctx, s, work, changedRepositories(work, remotesChangedAt), s.ClosedAt().UnixMicro())
-			attribute(rivals, s, foundPushes, now)
+			f.attribute(rivals, s, foundPushes, now)
 		}
 		for c, push := range f.resolveCandidates(ctx, query, s, now) {
 			rivals.ResolveCandidate(s, c, push)

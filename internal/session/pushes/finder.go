@@ -158,7 +158,7 @@ func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rule
 			continue
 		}
 		changes[s] = func(set *rules.KnownSessions, stored *rules.Session, now int64) {
-			attribute(set, stored, ofSession, now)
+			f.attribute(set, stored, ofSession, now)
 		}
 	}
 	return f.update(ctx, in, changes)
@@ -166,8 +166,9 @@ func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rule
 
 // attribute lets the rules attribute the pushes that were found for s. now is the inbox's time as a
 // Unix second. It may differ from the time of this machine, by which git has logged the pushes.
-func attribute(set *rules.KnownSessions, s *rules.Session, foundPushes []rules.FoundPush, now int64) {
+func (f *Finder) attribute(set *rules.KnownSessions, s *rules.Session, foundPushes []rules.FoundPush, now int64) {
 	for _, foundPush := range foundPushes {
+		foundPush.Upstream = f.sessions.Records.Resolve(foundPush.Upstream)
 		foundPush.At = now - max(0, int64(time.Since(time.UnixMicro(foundPush.LoggedAt)).Seconds()))
 		set.AttributePush(s, foundPush)
 	}

@@ -34,8 +34,8 @@ func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Check
 	defer cancel()
 	c.GitFiles = git.UpstreamFiles(folder, r.Home)
 	c.Fingerprint = git.Fingerprint(c.GitFiles) // before git reads them, so that a change meanwhile is noticed
-	var err error
-	c.Upstream, err = git.UpstreamOf(ctx, folder)
+	upstream, err := git.UpstreamOf(ctx, folder)
+	c.Upstream = r.Records.Resolve(upstream)
 	if err == nil || errors.Is(err, git.ErrNoServer) {
 		return c
 	}

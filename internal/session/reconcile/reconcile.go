@@ -104,11 +104,15 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 	for _, b := range plan.Bind {
 		var subscriptions []inbox.Subscription
 		for _, subscription := range b.Join {
-			if recipe, ok := recipes.Find(subscription.Recipe); ok && recipe.HasBranch() {
-				selects := inbox.DefaultRules(recipe.Queue)
-				selects.Filter, selects.Template = recipe.ForBranch(subscription.Repo, subscription.Branch).Filter, recipe.TemplateFor(false)
-				subscriptions = append(subscriptions, inbox.Route(user, subscription.Recipe, subscription.Repo, subscription.Branch, selects))
+			recipe, ok := recipes.Find(subscription.Recipe)
+			if !ok || !recipe.HasBranch() {
+				continue
 			}
+			stored, err := subscriptionFor(ctx, in, user, subscription, recipe)
+			if err != nil {
+				return err
+			}
+			subscriptions = append(subscriptions, stored)
 		}
 		if err := in.OpenSession(ctx, b.Name, subscriptions, b.Keep...); err != nil {
 			return err

@@ -55,7 +55,7 @@ func (r *Store) SavePast(s *session.Session) error {
 
 // Past returns the record that SavePast has saved for a conversation, or nil.
 func (r *Store) Past(host, id string) *session.Session {
-	return readWithPushes(r.path(pastFolder, conversationFile(host, id)))
+	return r.readWithPushes(r.path(pastFolder, conversationFile(host, id)))
 }
 
 // MarkScriptTurn records that a script, which is a session that a program drives, has finished a

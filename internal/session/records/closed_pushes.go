@@ -16,6 +16,9 @@ const closedPushesFile = "closed-pushes"
 // which [session.ClosedPushes.Recent] leaves out.
 func (r *Store) ClosedPushes() (pushes session.ClosedPushes) {
 	_ = json.Unmarshal([]byte(r.Get(closedPushesFile)), &pushes) // without the file there are none
+	for i, push := range pushes {
+		pushes[i].Upstream = r.Resolve(push.Upstream)
+	}
 	return pushes
 }
 

@@ -10,11 +10,11 @@ import (
 
 // ClosingSessions returns the closing sessions, with their pushes. They are closed, but the poller has yet
 // to find or confirm their last pushes (WATCH-14.1).
-func (r *Store) ClosingSessions() []*session.Session { return r.list(closingFolder, readWithPushes) }
+func (r *Store) ClosingSessions() []*session.Session { return r.list(closingFolder, r.readWithPushes) }
 
 // ClosingRecord returns the stored record of a closing session's conversation, or nil.
 func (r *Store) ClosingRecord(s *session.Session) *session.Session {
-	return readWithPushes(r.closingPath(s))
+	return r.readWithPushes(r.closingPath(s))
 }
 
 // SaveClosing stores a session as closing. The caller must hold the store's lock.
@@ -39,11 +39,11 @@ func textWithPushes(s *session.Session) []byte {
 }
 
 // readWithPushes returns the record in a file that textWithPushes has encoded, or nil.
-func readWithPushes(path string) *session.Session {
+func (r *Store) readWithPushes(path string) *session.Session {
 	text := readText(path)
-	s := parse(text)
+	s := r.resolveRecord(parse(text))
 	if s != nil {
-		s.Pushes = parsePushes(text)
+		s.Pushes = r.resolvePushes(parsePushes(text))
 	}
 	return s
 }

@@ -1,0 +1,75 @@
+package session
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// PublicGitHub is the host of GitHub's own service, as opposed to an Enterprise server.
+const PublicGitHub = "github.com"
+
+// Upstream is a branch on a server.
+type Upstream struct {
+	Host   string // as in the remote's address, where it may be an ssh alias; without the port
+	Repo   string // such as me/app
+	Branch string
+
+	// RealHost is the name that the poller has found for Host, in lower case. It is empty until then.
+	// It is not stored with the branch, because an alias can change: see [RealHosts].
+	RealHost string `json:"-"`
+}
+
+// Server returns the real name of the branch's host, or "" if that is not known yet.
+func (u Upstream) Server() string {
+	if u.Host == PublicGitHub {
+		return PublicGitHub
+	}
+	return u.RealHost
+}
+
+// Same reports whether two values name the same branch (SES-9.14).
+func (u Upstream) Same(other Upstream) bool {
+	return u.Branch == other.Branch && u.SameRepository(other)
+}
+
+// SameRepository reports whether two branches are in the same repository. It ignores the case of
+// Repo. A host whose real name is not known may be an alias of any other, so it matches them all.
+func (u Upstream) SameRepository(other Upstream) bool {
+	return strings.EqualFold(u.Repo, other.Repo) && u.MayBeOn(other.Server())
+}
+
+// MayBeOn reports whether the branch may be on a server. An empty name stands for an unknown one.
+func (u Upstream) MayBeOn(server string) bool {
+	return server == "" || u.Server() == "" || u.Server() == server
+}
+
+// NameAmong returns the branch's name for a list that also shows others. If another server has a
+// branch of that name in the list, the result includes the server, as in "fix on github.com".
+func (u Upstream) NameAmong(others []Upstream) string {
+	isNamesake := func(other Upstream) bool { return other.Branch == u.Branch && !u.MayBeOn(other.Server()) }
+	if slices.ContainsFunc(others, isNamesake) {
+		return u.Branch + " on " + u.Server()
+	}
+	return u.Branch
+}
+
+// RealHosts maps the hosts in git remotes, which may be ssh aliases, to their real names. Only the
+// poller runs ssh to find them, and it records them for the other processes (WATCH-3.8).
+type RealHosts map[string]string
+
+// Resolve returns a branch with its RealHost, if that is recorded.
+func (hosts RealHosts) Resolve(u Upstream) Upstream {
+	u.RealHost = cmp.Or(hosts[u.Host], u.RealHost)
+	return u
+}
+
+// ResolvePushes sets the RealHost of all pushes and candidates.
+func (hosts RealHosts) ResolvePushes(p *Pushes) {
+	for i, push := range p.Branches {
+		p.Branches[i].Upstream = hosts.Resolve(push.Upstream)
+	}
+	for i, candidate := range p.Candidates {
+		p.Candidates[i].Upstream = hosts.Resolve(candidate.Upstream)
+	}
+}

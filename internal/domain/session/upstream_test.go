@@ -1,0 +1,48 @@
+package session
+
+import "testing"
+
+// Rules: SES-9.14
+func TestBranchesDifferOnlyIfTheirServersAreKnownToDiffer(t *testing.T) {
+	hosts := RealHosts{"home": "github.com", "work": "ghe.test", "ghe.test": "ghe.test"}
+	on := func(host string) Upstream { return hosts.Resolve(Upstream{Host: host, Repo: "me/app", Branch: "fix"}) }
+	for _, c := range []struct {
+		first, second string
+		same          bool
+		name          string // of the first, in a list with the second
+	}{
+		{"github.com", "github.com", true, "fix"},
+		{"home", "github.com", true, "fix"},
+		{"work", "ghe.test", true, "fix"},
+		{"unresolved", "github.com", true, "fix"},
+		{"unresolved", "work", true, "fix"},
+		{"github.com", "ghe.test", false, "fix on github.com"},
+		{"work", "home", false, "fix on ghe.test"},
+	} {
+		first, second := on(c.first), on(c.second)
+		if first.Same(second) != c.same || second.Same(first) != c.same {
+			t.Errorf("on %s and %s, Same should be %t", c.first, c.second, c.same)
+		}
+		if name := first.NameAmong([]Upstream{first, second}); name != c.name {
+			t.Errorf("on %s beside %s, the name is %q, want %q", c.first, c.second, name, c.name)
+		}
+	}
+}
+
+// Rules: SES-9.15
+func TestOnlyThePollersNewsFromAnotherServerHasANewSubscription(t *testing.T) {
+	for _, c := range []struct {
+		recipe, realHost string
+		keepsName        bool
+	}{
+		{"github-watch", "", true},
+		{"github-watch", "github.com", true},
+		{"github-watch", "ghe.test", false},
+		{"github-ci", "ghe.test", true},
+	} {
+		s := BranchSubscription{c.recipe, Upstream{Host: "alias", RealHost: c.realHost, Repo: "me/app", Branch: "fix"}}
+		if keepsName := s.Name("ann") == s.NameWithoutServer("ann"); keepsName != c.keepsName {
+			t.Errorf("%s on %q: keeps its name: %t, want %t", c.recipe, c.realHost, keepsName, c.keepsName)
+		}
+	}
+}

@@ -1,0 +1,53 @@
+package reconcile
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/recipes"
+)
+
+// subscriptionFor returns a user's branch subscription as the inbox stores it.
+func subscriptionFor(ctx context.Context, in *app.Inbox, user string, wanted rules.BranchSubscription, recipe recipes.Recipe) (inbox.Subscription, error) {
+	if server := wanted.NewsServer(); server != "" {
+		delivered, err := deliveredWithoutServer(ctx, in, user, wanted)
+		if err != nil {
+			return inbox.Subscription{}, err
+		}
+		recipe = recipe.ForServer(server, delivered)
+	}
+	selects := inbox.DefaultRules(recipe.Queue)
+	selects.Filter, selects.Template = recipe.ForBranch(wanted.Repo, wanted.Branch).Filter, recipe.TemplateFor(false)
+
+	subscription := inbox.Route(user, wanted.Recipe, wanted.Repo, wanted.Branch, selects)
+	subscription.Name = wanted.Name(user)
+	return subscription, nil
+}
+
+// deliveredWithoutServer returns the id up to which the subscription of an earlier release has
+// delivered a branch's news. The subscription for an Enterprise server has another name, and would
+// otherwise deliver that news again (SES-9.15).
+func deliveredWithoutServer(ctx context.Context, in *app.Inbox, user string, wanted rules.BranchSubscription) (int64, error) {
+	name := wanted.NameWithoutServer(user)
+	if name == wanted.Name(user) {
+		return 0, nil
+	}
+	earlier, _, err := in.Subscription(ctx, name)
+	return earlier.Scan, err
+}
+
+// FollowRealHosts moves sessions to the subscriptions for the real names of their hosts, if the poller
+// has found a new name. Otherwise it takes no lock and changes nothing (SES-9.14).
+func (r *Reconciler) FollowRealHosts(ctx context.Context, in *app.Inbox) error {
+	if len(r.Records.RealHosts()) == 0 {
+		return nil
+	}
+	set := rules.KnownSessions{Open: r.Records.Sessions()}
+	if !slices.ContainsFunc(set.Open, (*rules.Session).Polled) || len(set.Reconcile(r.Records.User()).Bind) == 0 {
+		return nil
+	}
+	return r.Run(ctx, in, func(context.Context, *rules.KnownSessions) (*rules.Session, error) { return nil, nil })
+}

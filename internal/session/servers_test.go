@@ -1,0 +1,105 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// watchingOn begins a session on the branch fix of me/app, with a remote on a host.
+func (d desk) watchingOn(folder, remote string) *window {
+	d.Helper()
+	folder = d.clone(folder, "me/app", "fix")
+	d.git(folder, "remote set-url origin git@"+remote+":me/app.git")
+	return d.listening(folder)
+}
+
+// newsFrom publishes news of a branch on a server, as the poller does.
+func (d desk) newsFrom(server, branch, text string) {
+	d.Helper()
+	payload := fmt.Appendf(nil, `{"repo":"me/app","branch":%q,"text":%q,"wake":true,"host":%q}`, branch, text, server)
+	_, err := d.inbox.Publish(d.Context(), app.Message{Queue: inbox.WatchQueue, Payload: payload})
+	d.must(err)
+}
+
+// resolve does what a round of the poller does when it finds the real names of hosts.
+func (d desk) resolve(hosts rules.RealHosts) {
+	d.Helper()
+	d.must(d.Records.SaveRealHosts(d.Context(), hosts))
+	d.AfterRound(d.Context(), d.inbox, d.Upstreams())
+}
+
+// Rules: SES-9.14
+func TestNewsFollowsTheRealNameOfAnAlias(t *testing.T) {
+	d := newDesk(t)
+	home, work := d.watchingOn("a", "home"), d.watchingOn("b", "work")
+	d.newsFrom("ghe.test", "fix", "EARLY") // a round publishes before it moves the sessions
+	d.resolve(rules.RealHosts{"home": "github.com", "work": "ghe.test"})
+	d.newsFrom("github.com", "fix", "PUBLIC")
+	d.has(work.woken(), "EARLY")
+	d.has(work.fire("Stop"), "")
+	d.has(home.woken(), "PUBLIC")
+
+	d.resolve(rules.RealHosts{"work": "new.test"})
+	d.newsFrom("ghe.test", "fix", "FORMER")
+	d.has(work.fire("Stop")+home.fire("Stop"), "")
+	d.newsFrom("new.test", "fix", "MOVED")
+	d.has(work.fire("Stop"), "MOVED")
+}
+
+// Rules: SES-9.14
+func TestAnAliasAndItsRealNameShareTheirNews(t *testing.T) {
+	d := newDesk(t)
+	alias, plain := d.watchingOn("a", "work"), d.watchingOn("b", "ghe.test")
+	d.resolve(rules.RealHosts{"work": "ghe.test", "ghe.test": "ghe.test"})
+	d.newsFrom("ghe.test", "fix", "RED")
+	d.has(alias.woken()+plain.woken(), "RED")
+}
+
+// Rules: SES-9.15
+func TestNewsOfAnEarlierReleaseReachesAnEnterpriseBranchOnce(t *testing.T) {
+	d := newDesk(t)
+	w := d.watchingOn("app", "ghe.test")
+	d.news("fix", "DELIVERED", true)
+	d.has(w.fire("Stop"), "DELIVERED")
+	d.news("fix", "UNREAD", true)
+
+	d.resolve(rules.RealHosts{"ghe.test": "ghe.test"})
+	if mail := w.fire("Stop"); strings.Contains(mail, "DELIVERED") || !strings.Contains(mail, "UNREAD") {
+		t.Errorf("after the move to its own subscription, the session reads %q", mail)
+	}
+	d.news("fix", "LATER", true)
+	d.has(w.fire("Stop"), "LATER")
+}
+
+// Rules: SES-9.14
+func TestAPushToAMirrorLeavesTheBranchWatchedOnGitHub(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	d.git(d.Home, "init --bare -b main mirror/me/app.git")
+	d.git(folder, "remote add mirror git@mirror.test:me/app.git")
+	w := d.listening(folder)
+	d.resolve(rules.RealHosts{"example.com": "github.com"})
+
+	w.begin()
+	w.call(pushing("pay") + " && git -c url.$HOME/mirror/.insteadOf=git@mirror.test: push -q mirror pay && git switch -q main")
+	w.fire("Stop")
+	d.PushFinder(d.inbox)(t.Context(), func(ctx context.Context, _ Upstream) rules.Confirmation {
+		d.must(d.Records.SaveRealHosts(ctx, rules.RealHosts{"mirror.test": "mirror.test"}))
+		return rules.Confirmation{RealHost: "mirror.test", Unwatched: true}
+	})
+
+	var polled string
+	for _, branch := range d.Upstreams() {
+		polled += branch.Server() + "/" + branch.Branch + " "
+	}
+	d.has(polled, "github.com/pay ")
+	d.has(polled, "mirror.test/pay ")
+	d.newsFrom("github.com", "pay", "RED")
+	d.has(w.woken(), "RED")
+}
