@@ -72,7 +72,7 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	}
 
 	var state forge.State
-	summary := summarize(old.value.BranchSummary, look, change.Verdict, p.hasKnownPush(u))
+	summary := old.value.AfterPoll(look, change.Verdict, p.hasKnownPush(u))
 	history = history.AfterMail(look, change.Mail)
 	summary.Woke = history.WokeAt != 0
 	err = old.commit(ctx, news{u, change.Mail, change.Withdraw}, func(ids []int64) branchState {

@@ -10,55 +10,19 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/polls"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
-	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
 // BranchPrefix is the prefix of the names of the states that hold a BranchSummary.
 const BranchPrefix = "watch/branch/"
 
-// BranchSummary is the result of the last poll of a branch. Its texts are not escaped.
-type BranchSummary struct {
-	Checks    string   `json:"checks,omitempty"` // the state of Verdict
-	Failed    []string `json:"failed,omitempty"` // the names of red checks
-	Pull      int      `json:"pull,omitempty"`
-	PullURL   string   `json:"pull_url,omitempty"`
-	PullState string   `json:"pull_state,omitempty"` // open, conflict, merged or closed
-
-	// These are empty if an earlier release has stored the summary.
-	Verdict verdict.Verdict `json:"verdict,omitzero"`
-	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
-	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
-	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was published as mail that wakes an agent
-	// GetsNoChecks is set once a poll of a pushed branch has found no result of any check, although the
-	// time in which checks start was over. That is usual in a repository without checks.
-	GetsNoChecks bool `json:"no_checks,omitempty"`
-
-	// Polled is false if no poller has stored the branch yet.
-	Polled bool `json:"-"`
-}
-
-// isFromEarlierRelease reports whether the poller of an earlier release has stored the summary.
-func (b BranchSummary) isFromEarlierRelease() bool { return b.Polled && b.Since == 0 }
-
-// IsOver reports whether the work on the branch has ended: its pull request is merged or closed, or
-// the server does not have the branch.
-func (b BranchSummary) IsOver() bool {
-	isAbsent := b.Head == "" && b.Since != 0
-	return isAbsent || b.PullState == "merged" || b.PullState == "closed"
-}
-
-// IsRed reports whether a check has failed on a branch that is still in use.
-func (b BranchSummary) IsRed() bool { return b.Checks == string(verdict.Failed) && !b.IsOver() }
-
-// FailsOnlyAsBase reports whether every failed check also fails on the base branch.
-func (b BranchSummary) FailsOnlyAsBase() bool {
-	return len(b.Verdict.FailedOnBase) > 0 && len(b.Verdict.Failed) == 0
-}
+// BranchSummary is the result of the last poll of a branch.
+type BranchSummary = polls.Summary
 
 // FailedText returns the names of the first three failed checks as one line.
-func (b BranchSummary) FailedText() string {
+func FailedText(b BranchSummary) string {
 	const maxNames, maxNameBytes = 3, 60
 	var names []string
 	for _, name := range b.Failed[:min(len(b.Failed), maxNames)] {
@@ -97,7 +61,7 @@ func findSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (Branch
 	// A later poller would have recorded such an alias, so its summary is about another repository.
 	u.Host = rules.PublicGitHub
 	summary, err = readSummary(ctx, in, u)
-	if !summary.isFromEarlierRelease() {
+	if !summary.IsFromEarlierRelease() {
 		return BranchSummary{}, err
 	}
 	return summary, err
@@ -122,23 +86,6 @@ func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summar
 type WatchedBranch struct {
 	rules.Assignment
 	BranchSummary
-}
-
-// predatesPush reports whether the summary has not changed since before the session's last push,
-// and is not about its commit. Usually the branch has not been polled since. It is false if the
-// summary is about a newer commit that somebody else has pushed.
-func (b WatchedBranch) predatesPush() bool {
-	commit, pushedAt := b.LastPush()
-	return commit != "" && commit != b.Head && b.Since < pushedAt
-}
-
-// hasFinalResult reports whether the summary is no older than the session's last push, and shows
-// that no check is running or has yet to start.
-func (b WatchedBranch) hasFinalResult() bool {
-	isRunning := b.Checks == string(verdict.Pending) || len(b.Verdict.Running) > 0
-	hasNoResult := b.Checks == string(verdict.None) || b.Verdict.State == verdict.Incomplete && !b.Verdict.HasResult()
-	mayPrecedeChecks := hasNoResult && !b.GetsNoChecks
-	return b.Polled && !isRunning && !mayPrecedeChecks && !b.predatesPush()
 }
 
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).

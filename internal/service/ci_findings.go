@@ -190,11 +190,12 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 		return nil
 	}
 	isMuted := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
-	isRed := b.IsRed() && !b.predatesPush()
+	predatesPush := b.Predates(b.LastPush())
+	isRed := b.IsRed() && !predatesPush
 	hasWatchEnded := f.pollerIsDown || b.Closed.State == rules.Concluded
-	isAbandoned := isClosed && hasWatchEnded && !b.hasFinalResult() // as after a shutdown
+	isAbandoned := isClosed && hasWatchEnded && !b.IsFinalFor(b.LastPush()) // as after a shutdown
 	isUnseen := b.Closed.State == rules.GivenUp || isAbandoned
-	isOver := b.IsOver() && !b.predatesPush() // a push creates a missing branch, or continues a merged one
+	isOver := b.IsOver() && !predatesPush // a push creates a missing branch, or continues a merged one
 
 	switch {
 	case isRed && isMuted: // alertFindings reports it
@@ -213,7 +214,7 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 // the failure is not the agent's.
 func (f buildFacts) redFinding(b WatchedBranch) Finding {
 	finding := Finding{About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"log", b.Agent()}}
-	finding.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
+	finding.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), FailedText(b.BranchSummary))
 	if b.FailsOnlyAsBase() {
 		base := OneLine(b.Verdict.Base, MaxSummary)
 		finding.Text += ", as they do on " + base

@@ -56,7 +56,7 @@ func checksText(summary service.BranchSummary) string {
 		text += " (" + caveat + ")"
 	}
 	if len(summary.Failed) > 0 {
-		text += ": " + summary.FailedText()
+		text += ": " + service.FailedText(summary)
 	}
 	return text
 }

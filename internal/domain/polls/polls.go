@@ -1,5 +1,6 @@
-// Package polls decides in which order the poller polls branches, so that old branches never delay
-// the results of a fresh push (WATCH-2). See [Order]. All times are Unix seconds.
+// Package polls holds the rules of the poller's rounds. [Order] decides in which order branches are
+// polled, so that old branches never delay the results of a fresh push (WATCH-2). A [Summary] says
+// what the last poll of a branch has found. All times are Unix seconds.
 package polls
 
 import (

@@ -1,0 +1,97 @@
+package polls
+
+import (
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// Summary is the result of the last poll of a branch, as status and the web page show it. It is
+// stored as JSON. Its texts are not escaped.
+type Summary struct {
+	Checks    string   `json:"checks,omitempty"` // the state of Verdict
+	Failed    []string `json:"failed,omitempty"` // the names of red checks
+	Pull      int      `json:"pull,omitempty"`
+	PullURL   string   `json:"pull_url,omitempty"`
+	PullState string   `json:"pull_state,omitempty"` // open, conflict, merged or closed
+
+	// These are empty if an earlier release has stored the summary.
+	Verdict verdict.Verdict `json:"verdict,omitzero"`
+	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
+	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
+	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was published as mail that wakes an agent
+	// GetsNoChecks is set once a poll of a pushed branch has found no result of any check, although the
+	// time in which checks start was over. That is usual in a repository without checks.
+	GetsNoChecks bool `json:"no_checks,omitempty"`
+
+	// Polled is false if no poller has stored the branch yet.
+	Polled bool `json:"-"`
+}
+
+// IsFromEarlierRelease reports whether the poller of an earlier release has stored the summary.
+func (s Summary) IsFromEarlierRelease() bool { return s.Polled && s.Since == 0 }
+
+// IsOver reports whether the work on the branch has ended: its pull request is merged or closed, or
+// the server does not have the branch.
+func (s Summary) IsOver() bool {
+	isAbsent := s.Head == "" && s.Since != 0
+	return isAbsent || s.PullState == "merged" || s.PullState == "closed"
+}
+
+// IsRed reports whether a check has failed on a branch that is still in use.
+func (s Summary) IsRed() bool { return s.Checks == string(verdict.Failed) && !s.IsOver() }
+
+// FailsOnlyAsBase reports whether every failed check also fails on the base branch.
+func (s Summary) FailsOnlyAsBase() bool {
+	return len(s.Verdict.FailedOnBase) > 0 && len(s.Verdict.Failed) == 0
+}
+
+// Predates reports whether the summary has not changed since before a push, and is not about its
+// commit. Usually the branch has not been polled since. It is false if the summary is about a newer
+// commit that somebody else has pushed, and if commit is empty.
+func (s Summary) Predates(commit string, pushedAt int64) bool {
+	return commit != "" && commit != s.Head && s.Since < pushedAt
+}
+
+// IsFinalFor reports whether the summary is no older than a push, and shows that no check is running
+// or has yet to start (WATCH-14.3).
+func (s Summary) IsFinalFor(commit string, pushedAt int64) bool {
+	isRunning := s.Checks == string(verdict.Pending) || len(s.Verdict.Running) > 0
+	hasNoResult := s.Checks == string(verdict.None) || s.Verdict.State == verdict.Incomplete && !s.Verdict.HasResult()
+	mayPrecedeChecks := hasNoResult && !s.GetsNoChecks
+	return s.Polled && !isRunning && !mayPrecedeChecks && !s.Predates(commit, pushedAt)
+}
+
+// AfterPoll returns the summary of the next poll. isPushed says that the poller knows of a push of
+// the branch.
+func (s Summary) AfterPoll(look forge.Look, v verdict.Verdict, isPushed bool) Summary {
+	next := Summary{Checks: string(v.State), Failed: v.AllFailed(), Verdict: v, Head: look.Head, Since: look.Time}
+	if s.Since != 0 && s.Head == next.Head && s.Checks == next.Checks {
+		next.Since = min(s.Since, next.Since) // the clock may have gone back
+	}
+	if isPushed || s.GetsNoChecks { // for a branch that nobody pushes, this is not worth a write
+		isTooLateToStart := look.Time-next.Since >= look.Details.StartSeconds
+		next.GetsNoChecks = v.IsFinished() && !v.HasResult() && isTooLateToStart
+	}
+	next.notePullRequest(look)
+	return next
+}
+
+// notePullRequest records the first open pull request of a poll. If none is open, it records the
+// last one that has ended, unless the branch has moved on since.
+func (s *Summary) notePullRequest(look forge.Look) {
+	for _, pull := range look.Pulls {
+		switch {
+		case !pull.Closed:
+			s.Pull, s.PullURL, s.PullState = pull.Number, pull.URL, "open"
+			if pull.Mergeable == forge.Red {
+				s.PullState = "conflict"
+			}
+			return
+		case look.Head != "" && pull.Head != look.Head: // the branch has moved on
+		case pull.Merged:
+			s.Pull, s.PullURL, s.PullState = pull.Number, pull.URL, "merged"
+		default:
+			s.Pull, s.PullURL, s.PullState = pull.Number, pull.URL, "closed"
+		}
+	}
+}
