@@ -45,6 +45,9 @@ type PollerDeps struct {
 	// HostRecords stores the real name of each host in the branches' remotes, so that other
 	// processes can find the results of polls without running ssh. It may be nil.
 	HostRecords *records.Store
+	// HostsResolved is called in each round after the real names are stored, and before any branch is
+	// polled. It may be nil.
+	HostsResolved func(context.Context)
 	// RoundEnded is called at the end of each round, with that round's result of Branches.
 	RoundEnded func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.

@@ -43,7 +43,7 @@ func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look 
 	if next.Outage.Reported && !isRateLimit(cause) {
 		p.roundFacts[service.BranchKey(u)] = ci.Facts{Outage: cause.Error()}
 	}
-	return p.saveAlert(ctx, storedAlert, news{branch: u, mail: mail}, next)
+	return p.saveAlert(ctx, storedAlert, report{branch: u, mail: mail}, next)
 }
 
 // afterFailure returns the alert after a poll of the branch u has failed with cause, and any mail
@@ -143,10 +143,10 @@ func loginTrouble(err error) string {
 
 // saveAlert stores an alert together with any mail. It renews the alert's Confirmed time often
 // enough for status to keep showing it.
-func (p *poller) saveAlert(ctx context.Context, old record[alert], n news, a alert) error {
+func (p *poller) saveAlert(ctx context.Context, old record[alert], news report, a alert) error {
 	a.Confirmed = old.value.Confirmed
 	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > alertConfirmInterval {
 		a.Confirmed = now.Unix()
 	}
-	return old.commit(ctx, n, func([]int64) alert { return a })
+	return old.commit(ctx, news, func([]int64) alert { return a })
 }

@@ -75,7 +75,7 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	summary := old.value.AfterPoll(look, change.Verdict, p.hasKnownPush(u))
 	history = history.AfterMail(look, change.Mail)
 	summary.Woke = history.WokeAt != 0
-	err = old.commit(ctx, news{u, change.Mail, change.Withdraw}, func(ids []int64) branchState {
+	err = old.commit(ctx, report{branch: u, mail: change.Mail, withdraw: change.Withdraw}, func(ids []int64) branchState {
 		state = change.State(ids)
 		return branchState{summary, state, memory, history}
 	})
@@ -92,5 +92,5 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	if !state.Muted() {
 		return storedAlert.delete(ctx)
 	}
-	return p.saveAlert(ctx, storedAlert, news{}, alert{WatchAlert: service.NewWatchAlert(service.WatchMuted, u)})
+	return p.saveAlert(ctx, storedAlert, report{}, alert{WatchAlert: service.NewWatchAlert(service.WatchMuted, u)})
 }

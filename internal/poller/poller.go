@@ -171,6 +171,9 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	p.summaries = map[string]service.BranchSummary{}
 
 	p.saveRealHosts(ctx, all...)
+	if p.HostsResolved != nil {
+		p.HostsResolved(ctx)
+	}
 	branchesByHost, unwatched := p.groupByHost(ctx, all)
 	switch {
 	case len(branchesByHost)+len(unwatched) == 0:
@@ -235,7 +238,7 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 	// A rate limit must reach the next process, even if a signal has cancelled ctx.
 	ctx = context.WithoutCancel(ctx)
 	for {
-		storeErr := memory.commit(ctx, news{}, func([]int64) json.RawMessage { return src.Memory() })
+		storeErr := memory.commit(ctx, report{}, func([]int64) json.RawMessage { return src.Memory() })
 		if !errors.Is(storeErr, app.ErrStateChanged) {
 			return cmp.Or(err, storeErr)
 		}

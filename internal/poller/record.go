@@ -36,9 +36,9 @@ func load[T any](ctx context.Context, p *poller, name string) (record[T], error)
 	return r, err
 }
 
-// news is what a poll has to tell about a branch.
-type news struct {
-	branch   session.Upstream // with the real name of its host
+// report is what a poll has to tell about a branch.
+type report struct {
+	branch   session.Upstream // as poller.resolve returns it
 	mail     []forge.Mail
 	withdraw []int64 // the ids of items that are out of date
 }
@@ -46,17 +46,17 @@ type news struct {
 // commit stores a new value, publishes mail and withdraws items, all in one transaction. newValue
 // receives the ids of the published items. commit writes nothing if nothing has changed. If another
 // poller has stored the state since it was loaded, commit returns [app.ErrStateChanged] (WATCH-5).
-func (r record[T]) commit(ctx context.Context, n news, newValue func(ids []int64) T) error {
+func (r record[T]) commit(ctx context.Context, news report, newValue func(ids []int64) T) error {
 	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > stateLifetime-24*time.Hour
-	if len(n.mail)+len(n.withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
+	if len(news.mail)+len(news.withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
 		return nil
 	}
 	change := app.StateChange{
-		Name: r.stored.Name, Version: r.stored.Version, Keep: stateLifetime, Queue: mailQueue, Withdraw: n.withdraw,
+		Name: r.stored.Name, Version: r.stored.Version, Keep: stateLifetime, Queue: mailQueue, Withdraw: news.withdraw,
 		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(newValue(ids))), nil },
 	}
-	for _, m := range n.mail {
-		change.Publish = append(change.Publish, messageOf(n.branch.Host, m))
+	for _, m := range news.mail {
+		change.Publish = append(change.Publish, messageOf(news.branch.Host, m))
 	}
 	began := time.Now() // taken first, because a waiter may log its wake-up before CommitState returns
 	done, err := r.p.Inbox.CommitState(ctx, change)
@@ -64,8 +64,8 @@ func (r record[T]) commit(ctx context.Context, n news, newValue func(ids []int64
 		return err
 	}
 	for i, id := range done.IDs {
-		r.p.Published(id, n.mail[i].Text)
-		r.p.recordMail(began, id, n.branch, n.mail[i])
+		r.p.Published(id, news.mail[i].Text)
+		r.p.recordMail(began, id, news.branch, news.mail[i])
 	}
 	return nil
 }

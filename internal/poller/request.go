@@ -19,7 +19,7 @@ import (
 // request is a stored request of tundish ci, together with the open session that made it.
 type request struct {
 	ci.Request
-	upstream  session.Upstream // its Branch, with the real name of the host
+	upstream  session.Upstream // its Branch, with RealHost
 	stored    inbox.State
 	requester *session.Record
 	sessions  *rules.KnownSessions // all open sessions of this user
@@ -35,7 +35,7 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	sessions := &rules.KnownSessions{Open: p.Sessions()}
 	for _, state := range states {
 		decoded, ok := ci.Decode(state.Data)
-		upstream := p.recordedHosts().Resolve(service.UpstreamOf(decoded))
+		upstream := p.recordedHosts().Resolve(service.RequestedBranch(decoded))
 		i := slices.IndexFunc(sessions.Open, func(s *session.Record) bool { return state.Name == service.RequestName(s, upstream) })
 		if ok && i >= 0 {
 			requests = append(requests, request{decoded, upstream, state, sessions.Open[i], sessions})

@@ -88,6 +88,14 @@ type WatchedBranch struct {
 	BranchSummary
 }
 
+// UpstreamsOf returns the branches without their sessions and summaries.
+func UpstreamsOf(branches []WatchedBranch) (upstreams []session.Upstream) {
+	for _, branch := range branches {
+		upstreams = append(upstreams, branch.Upstream)
+	}
+	return upstreams
+}
+
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).
 func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
 	return s.summaries.read(ctx, s.Inbox, s.Sessions, s.options.Now())

@@ -33,8 +33,8 @@ func RequestName(s *session.Record, u session.Upstream) string {
 	return RequestPrefix + who + " " + BranchKey(u)
 }
 
-// UpstreamOf returns the branch that a request is about.
-func UpstreamOf(request ci.Request) session.Upstream {
+// RequestedBranch returns the branch that a request is about.
+func RequestedBranch(request ci.Request) session.Upstream {
 	return session.Upstream{Host: request.Branch.Host, Repo: request.Branch.Repo, Branch: request.Branch.Branch}
 }
 
@@ -96,7 +96,7 @@ func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) strin
 // would otherwise deliver (WATCH-10.4).
 func (s *Service) storeRequest(ctx context.Context, requester *session.Record, request ci.Request) error {
 	for {
-		old, err := s.Inbox.State(ctx, RequestName(requester, UpstreamOf(request)))
+		old, err := s.Inbox.State(ctx, RequestName(requester, RequestedBranch(request)))
 		if err != nil {
 			return err
 		}

@@ -204,7 +204,7 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	case isUnseen && !isOver:
 		return []Finding{{
 			About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"watch", "--once"},
-			Text: fmt.Sprintf("%s has pushed %s and is closed, and tundish has not seen the checks end", b.Agent(), branchText(b)),
+			Text: fmt.Sprintf("%s has pushed %s and is closed, and tundish has not seen the checks end", b.Agent(), f.branchText(b)),
 		}}
 	}
 	return nil
@@ -214,7 +214,7 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 // the failure is not the agent's.
 func (f buildFacts) redFinding(b WatchedBranch) Finding {
 	finding := Finding{About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"log", b.Agent()}}
-	finding.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), FailedText(b.BranchSummary))
+	finding.Text = fmt.Sprintf("checks have failed on %s (%s)", f.branchText(b), FailedText(b.BranchSummary))
 	if b.FailsOnlyAsBase() {
 		base := OneLine(b.Verdict.Base, MaxSummary)
 		finding.Text += ", as they do on " + base
@@ -243,4 +243,6 @@ func (f buildFacts) redFinding(b WatchedBranch) Finding {
 	return finding
 }
 
-func branchText(b WatchedBranch) string { return b.Branch + " of " + b.Repo }
+func (f buildFacts) branchText(b WatchedBranch) string {
+	return b.Branch + " of " + b.Repo + b.OnServer(UpstreamsOf(f.branches))
+}

@@ -45,9 +45,11 @@ func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	}
 }
 
-// lastPusher returns the name of the last session that pushed a branch within a week, or "".
+// lastPusher returns the name of the last session that pushed a branch within a week, or "". It first
+// looks at the pushes of closed sessions that are still watched. The history has the others, but
+// cannot tell namesakes on two servers apart.
 func (r *Registry) lastPusher(branch Upstream) string {
-	for _, push := range r.Records.ClosedPushes().Recent(time.Now().Unix()) { // unlike the history, these name their hosts
+	for _, push := range r.Records.ClosedPushes().Recent(time.Now().Unix()) {
 		if push.Same(branch) {
 			return push.Agent
 		}

@@ -9,6 +9,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // watchingOn begins a session on the branch fix of me/app, with a remote on a host.
@@ -31,6 +33,7 @@ func (d desk) newsFrom(server, branch, text string) {
 func (d desk) resolve(hosts rules.RealHosts) {
 	d.Helper()
 	d.must(d.Records.SaveRealHosts(d.Context(), hosts))
+	d.must(d.FollowRealHosts(d.Context(), d.inbox))
 	d.AfterRound(d.Context(), d.inbox, d.Upstreams())
 }
 
@@ -38,7 +41,7 @@ func (d desk) resolve(hosts rules.RealHosts) {
 func TestNewsFollowsTheRealNameOfAnAlias(t *testing.T) {
 	d := newDesk(t)
 	home, work := d.watchingOn("a", "home"), d.watchingOn("b", "work")
-	d.newsFrom("ghe.test", "fix", "EARLY") // a round publishes before it moves the sessions
+	d.newsFrom("ghe.test", "fix", "EARLY") // from a colleague's poller
 	d.resolve(rules.RealHosts{"home": "github.com", "work": "ghe.test"})
 	d.newsFrom("github.com", "fix", "PUBLIC")
 	d.has(work.woken(), "EARLY")
@@ -78,28 +81,78 @@ func TestNewsOfAnEarlierReleaseReachesAnEnterpriseBranchOnce(t *testing.T) {
 }
 
 // Rules: SES-9.14
-func TestAPushToAMirrorLeavesTheBranchWatchedOnGitHub(t *testing.T) {
+func TestTheFirstSessionOnAServerLeavesTheUnreadNewsOfItsNamesake(t *testing.T) {
 	d := newDesk(t)
-	folder := d.served("app")
-	d.git(d.Home, "init --bare -b main mirror/me/app.git")
-	d.git(folder, "remote add mirror git@mirror.test:me/app.git")
-	w := d.listening(folder)
-	d.resolve(rules.RealHosts{"example.com": "github.com"})
+	d.newsFrom("github.com", "fix", "PUBLIC")
+	company := d.watchingOn("a", "ghe.test")
+	d.AfterRound(t.Context(), d.inbox, []Upstream{{Host: "github.com", Repo: "me/app", Branch: "fix"}}) // it began earlier
+	d.has(company.fire("Stop"), "")
 
-	w.begin()
-	w.call(pushing("pay") + " && git -c url.$HOME/mirror/.insteadOf=git@mirror.test: push -q mirror pay && git switch -q main")
-	w.fire("Stop")
-	d.PushFinder(d.inbox)(t.Context(), func(ctx context.Context, _ Upstream) rules.Confirmation {
-		d.must(d.Records.SaveRealHosts(ctx, rules.RealHosts{"mirror.test": "mirror.test"}))
-		return rules.Confirmation{RealHost: "mirror.test", Unwatched: true}
-	})
+	d.resolve(rules.RealHosts{"ghe.test": "ghe.test"})
+	d.has(company.fire("Stop"), "")
+	public := d.start("claude-code", d.clone("b", "me/app", "fix"))
+	public.hook.Recipes = []string{recipes.Watch}
+	d.git(public.hook.Input.Folder, "remote set-url origin git@github.com:me/app.git")
+	d.has(public.fire("SessionStart")+public.fire("Stop"), "PUBLIC")
+}
 
-	var polled string
-	for _, branch := range d.Upstreams() {
-		polled += branch.Server() + "/" + branch.Branch + " "
+// Rules: SES-9.15
+func TestASessionOfAnEarlierReleaseGetsAFilterForItsServer(t *testing.T) {
+	d := newDesk(t)
+	public := d.watchingOn("app", "github.com")
+	s := d.Records.Sessions()[0]
+	recipe, _ := recipes.Find(recipes.Watch)
+	earlier := inbox.DefaultRules(inbox.WatchQueue)
+	earlier.Filter, earlier.Template = recipe.ForBranch("me/app", "fix").Filter, recipe.TemplateFor(false)
+	subscription := rules.BranchSubscription{Recipe: recipes.Watch, Upstream: s.Upstream}.Stored(d.Records.User(), earlier)
+	d.must(d.inbox.OpenSession(t.Context(), s.Name, []inbox.Subscription{subscription}))
+	d.must(d.Edit(t.Context(), s, func(s *Record) error { s.SelectsByServer = false; return nil }))
+
+	d.resolve(rules.RealHosts{"ghe.test": "ghe.test"})
+	d.newsFrom("ghe.test", "fix", "COMPANY")
+	d.has(public.fire("Stop"), "")
+	d.newsFrom("github.com", "fix", "PUBLIC")
+	d.has(public.fire("Stop"), "PUBLIC")
+}
+
+// Rules: SES-9.14, SES-9.16
+func TestAPushToAMirrorLeavesTheBranchWatchedOnGitHub(t *testing.T) {
+	for name, c := range map[string]struct {
+		confirmation rules.Confirmation
+		wantPolled   string
+	}{
+		"not watched": {rules.Confirmation{Unwatched: true}, "github.com/main github.com/pay "},
+		"watched":     {rules.Confirmation{Answered: true}, "github.com/main github.com/pay mirror.test/pay "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			folder := d.served("app")
+			d.git(d.Home, "init --bare -b main mirror/me/app.git")
+			d.git(folder, "remote add mirror git@mirror.test:me/app.git")
+			w := d.listening(folder)
+			d.resolve(rules.RealHosts{"example.com": "github.com"})
+
+			const later = "GIT_COMMITTER_DATE=\"$(($(date +%s) + 1)) +0000\" "
+			w.begin()
+			w.call(pushing("pay") + " && " + later + "git -c url.$HOME/mirror/.insteadOf=git@mirror.test: push -q mirror pay")
+			asked, _, err := git.PushOfHead(t.Context(), folder)
+			d.must(err)
+			d.is(asked.Host, "example.com")
+			w.call("git switch -q main")
+			w.fire("Stop")
+
+			d.PushFinder(d.inbox)(t.Context(), func(ctx context.Context, _ Upstream) rules.Confirmation {
+				d.must(d.Records.SaveRealHosts(ctx, rules.RealHosts{"mirror.test": "mirror.test"}))
+				c.confirmation.RealHost, c.confirmation.Head = "mirror.test", asked.Commit
+				return c.confirmation
+			})
+			var polled string
+			for _, branch := range d.Upstreams() {
+				polled += branch.Server() + "/" + branch.Branch + " "
+			}
+			d.is(polled, c.wantPolled)
+			d.newsFrom("github.com", "pay", "RED")
+			d.has(w.woken(), "RED")
+		})
 	}
-	d.has(polled, "github.com/pay ")
-	d.has(polled, "mirror.test/pay ")
-	d.newsFrom("github.com", "pay", "RED")
-	d.has(w.woken(), "RED")
 }

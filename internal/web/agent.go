@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // agentData is what the page of an agent shows.
@@ -118,6 +119,7 @@ func (s *server) readThread(r *http.Request, d *agentData) (err error) {
 // conversation. They appear as messages without a sender or a recipient. The branches of a closed
 // session are taken from the agent's history (WEB-9).
 func (s *server) addNews(ctx context.Context, d *agentData) error {
+	own := s.branchesOf(d)
 	for _, key := range d.newsKeys(d.History.branches()) {
 		page, err := s.Inbox.Browse(ctx, app.Browse{Queue: inbox.WatchQueue, Find: key, Before: d.Before, Limit: maxBranches})
 		if err != nil {
@@ -127,13 +129,32 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 			var news struct{ Host, Text string }
 			isOnPage := item.ID >= d.Older
 			isAboutBranch := item.Key != nil && strings.EqualFold(*item.Key, key)
-			if isOnPage && isAboutBranch && json.Unmarshal(item.Payload, &news) == nil && !d.isOnOtherServer(key, news.Host) {
+			if isOnPage && isAboutBranch && json.Unmarshal(item.Payload, &news) == nil && !isOnOtherServer(own, key, news.Host) {
 				d.Letters = append(d.Letters, app.Letter{ID: item.ID, At: item.CreatedAt, Message: inbox.Message{Text: news.Text}})
 			}
 		}
 	}
 	slices.SortFunc(d.Letters, func(a, b app.Letter) int { return cmp.Compare(a.ID, b.ID) })
 	return nil
+}
+
+// branchesOf returns the branches of the agent's open sessions, or else the one that its last session
+// had checked out. Unlike those in the history, they name their servers.
+func (s *server) branchesOf(d *agentData) (branches []session.Upstream) {
+	for _, one := range d.Sessions {
+		branches = append(append(branches, one.Upstream), one.Pushed...)
+	}
+	if last := s.Sessions.Records.ClosedAs(d.Name); last != nil && d.Closed() {
+		branches = append(branches, s.Sessions.Records.Resolve(last.Upstream))
+	}
+	return branches
+}
+
+// isOnOtherServer reports whether some of the branches have this item key, but none of those is on
+// the named server. News from that server is then about somebody else's branch (SES-9.14).
+func isOnOtherServer(branches []session.Upstream, key, server string) bool {
+	withKey := slices.DeleteFunc(slices.Clone(branches), func(branch session.Upstream) bool { return !strings.EqualFold(newsKey(branch), key) })
+	return len(withKey) > 0 && !slices.ContainsFunc(withKey, func(branch session.Upstream) bool { return branch.MayBeOn(server) })
 }
 
 // openQuestion returns the message that the page's text field should answer, or the zero Letter. If

@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -72,17 +71,6 @@ func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return key == "" })
 }
 
-// isOnOtherServer reports whether the agent's sessions have a branch with this item key, but not on
-// the named server. News from that server is then about somebody else's branch (SES-9.14).
-func (a agentRow) isOnOtherServer(key, server string) bool {
-	var branches []session.Upstream
-	for _, s := range a.Sessions {
-		branches = append(append(branches, s.Upstream), s.Pushed...)
-	}
-	branches = slices.DeleteFunc(branches, func(branch session.Upstream) bool { return !strings.EqualFold(newsKey(branch), key) })
-	return len(branches) > 0 && !slices.ContainsFunc(branches, func(branch session.Upstream) bool { return branch.MayBeOn(server) })
-}
-
 // readSessions returns the sessions of each agent, with the checks of their branches. A repository
 // is called by its name on GitHub if one of its sessions knows that, and otherwise by the folder of
 // its main worktree.
@@ -106,7 +94,7 @@ func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ ma
 				if err != nil {
 					return nil, err
 				}
-				row.Others = append(row.Others, branchRow{branch.NameAmong(append(slices.Clip(one.Pushed), one.Upstream)), newsKey(branch), summary})
+				row.Others = append(row.Others, branchRow{branch.Branch + branch.OnServer(append(slices.Clip(one.Pushed), one.Upstream)), newsKey(branch), summary})
 			}
 			rows[a.Name] = append(rows[a.Name], row)
 		}

@@ -6,7 +6,6 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/service"
-	"github.com/tundish-go/tundish/internal/session"
 )
 
 // maxBranchesOfAgent is how many branches tundish status lists for each agent without --all. An
@@ -17,10 +16,7 @@ const maxBranchesOfAgent = 5
 func branchTable(branches []service.WatchedBranch, all bool) cli.Table {
 	table := cli.Table{Head: []string{"BRANCH", "AGENT", "PULL REQUEST", "CHECKS"}, Brief: []string{"BRANCH", "AGENT", "PR", "CHECKS"}, UncutColumns: 1}
 	shown, hidden := map[string]int{}, 0
-	var upstreams []session.Upstream
-	for _, branch := range branches {
-		upstreams = append(upstreams, branch.Upstream)
-	}
+	upstreams := service.UpstreamsOf(branches)
 	for _, branch := range branches {
 		if !all && !branch.IsRed() && shown[branch.Agent()] >= maxBranchesOfAgent {
 			hidden++
@@ -28,7 +24,7 @@ func branchTable(branches []service.WatchedBranch, all bool) cli.Table {
 		}
 		shown[branch.Agent()]++
 		table.Rows = append(table.Rows, []string{
-			domain.Escape(branch.NameAmong(upstreams)), branch.Agent(), domain.Escape(pullText(branch.BranchSummary)), domain.Escape(checksText(branch.BranchSummary)),
+			domain.Escape(branch.Branch + branch.OnServer(upstreams)), branch.Agent(), domain.Escape(pullText(branch.BranchSummary)), domain.Escape(checksText(branch.BranchSummary)),
 		})
 	}
 	if hidden > 0 {

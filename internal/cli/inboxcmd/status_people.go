@@ -113,7 +113,7 @@ func AgentsText(env *cli.Env, agents []service.Agent) string {
 			sessions.Rows = append(sessions.Rows, []string{a.Name, state, s.Host, domain.Escape(s.Branch), domain.Escape(folder)})
 			for _, branch := range s.Pushed {
 				if !branch.Same(s.Upstream) || branch.Branch != s.Branch {
-					name := branch.NameAmong(append(slices.Clip(s.Pushed), s.Upstream))
+					name := branch.Branch + branch.OnServer(append(slices.Clip(s.Pushed), s.Upstream))
 					sessions.Rows = append(sessions.Rows, []string{"", "", "", domain.Escape(name), "pushed to " + domain.Escape(branch.Repo)})
 				}
 			}

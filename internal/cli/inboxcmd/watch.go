@@ -89,6 +89,9 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 		ClosedPushes: s.Sessions.Records,
 		Record:       s.Sessions.RecordNews,
 		HostRecords:  s.Sessions.Records,
+		HostsResolved: func(ctx context.Context) {
+			_ = s.Sessions.FollowRealHosts(ctx, s.Inbox) // on failure, the next round does it
+		},
 		Published: func(id int64, text string) {
 			line, _, _ := strings.Cut(text, "\n")
 			env.Print("%d %s\n", id, domain.Escape(line))

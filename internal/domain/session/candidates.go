@@ -118,6 +118,17 @@ func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool)
 	}
 }
 
+// IsUnwatchedMirror reports whether a candidate went to a copy of the session's repository on a
+// server from which the session can get no news. Such a push is not recorded, because it would only
+// be listed beside the real one as never seen (SES-9.16).
+func (a Confirmation) IsUnwatchedMirror(s *Session, c Candidate) bool {
+	getsWebhooks := slices.ContainsFunc(s.Recipes, func(recipe string) bool { return recipe != inbox.WatchQueue })
+	isMirror := slices.ContainsFunc(s.Branches(), func(branch Upstream) bool {
+		return strings.EqualFold(branch.Repo, c.Repo) && !branch.MayBeOn(a.RealHost)
+	})
+	return a.Unwatched && isMirror && !getsWebhooks
+}
+
 // ResolveCandidate removes a candidate from a session, and assigns it the confirmed push, if any.
 func (set *KnownSessions) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
 	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool {

@@ -220,10 +220,15 @@ const (
 )
 
 // NoteUnreadNews must be called with each unread item of a branch that the session has just taken
-// up. If the item reports a failure that may be stale, it sets AwaitPollUntil, which holds back the
-// poller's news until the next poll.
+// up. It sets AwaitPollUntil, which holds back the poller's news until the next poll, in two cases:
+// the item reports a failure that may be stale, or it may be about another server's branch.
 func (s *Session) NoteUnreadNews(item inbox.Item, now int64) {
-	if newsOf(item).Kind == "failed" && now-item.CreatedAt > staleFailureAge {
+	unread := newsOf(item)
+	mayBeStale := unread.Kind == "failed" && now-item.CreatedAt > staleFailureAge
+	mayBeForNamesake := unread.Server() != "" && slices.ContainsFunc(s.Branches(), func(branch Upstream) bool {
+		return branch.Server() == "" && branch.Same(unread.Upstream)
+	})
+	if mayBeStale || mayBeForNamesake {
 		s.AwaitPollUntil = now + pollWait
 	}
 }

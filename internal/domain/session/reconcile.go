@@ -40,7 +40,8 @@ type BranchSubscription struct {
 
 // NewsServer returns the server whose news the subscription selects. It is empty for the recipes of
 // webhooks, which select by repository and branch alone. A host counts as github.com until the
-// poller has found its real name, because most ssh aliases stand for that (SES-9.14).
+// poller has found its real name, because most ssh aliases stand for that. Meanwhile,
+// [Session.NoteUnreadNews] holds back the news (SES-9.14).
 func (r BranchSubscription) NewsServer() string {
 	if r.Recipe != inbox.WatchQueue {
 		return ""
@@ -48,13 +49,17 @@ func (r BranchSubscription) NewsServer() string {
 	return cmp.Or(r.Server(), PublicGitHub)
 }
 
-// Name returns the name under which the subscription is stored for a user id.
-func (r BranchSubscription) Name(user string) string {
+// Stored returns the subscription as the inbox stores it for a user id, with the given rules.
+func (r BranchSubscription) Stored(user string, rules inbox.Rules) inbox.Subscription {
+	repository := r.Repo
 	if server := r.NewsServer(); server != "" && server != PublicGitHub {
-		return inbox.Route(user, r.Recipe, server+"/"+r.Repo, r.Branch, inbox.Rules{}).Name
+		repository = server + "/" + r.Repo
 	}
-	return r.NameWithoutServer(user)
+	return inbox.Route(user, r.Recipe, repository, r.Branch, rules)
 }
+
+// Name returns the name under which the subscription is stored for a user id.
+func (r BranchSubscription) Name(user string) string { return r.Stored(user, inbox.Rules{}).Name }
 
 // NameWithoutServer returns the name that earlier releases give the subscription on any server. It
 // remains the name for a branch on github.com.
@@ -81,6 +86,7 @@ func (set *KnownSessions) Reconcile(user string) Plan {
 	set.keepOnlyLastPushers()
 	wanted := map[string]SubscriptionPlan{}
 	for _, s := range set.Open {
+		s.Rebind = s.Rebind || s.Polled() && !s.SelectsByServer
 		var names []string
 		forName := wanted[s.Name]
 		for _, subscription := range set.wantedSubscriptions(s) {
@@ -101,7 +107,7 @@ func (set *KnownSessions) Reconcile(user string) Plan {
 			changed = append(changed, s.Name)
 		}
 		s.BranchSubscriptions = names
-		s.Rebind = false
+		s.Rebind, s.SelectsByServer = false, true
 		s.HasPushes, s.HasPushNews = s.Pushes.Any(), s.Pushes.HasUnread()
 	}
 	slices.Sort(changed)

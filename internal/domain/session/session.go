@@ -52,6 +52,7 @@ type Session struct {
 	Pushes                 Pushes
 	HasPushes, HasPushNews bool     // a summary of Pushes for idle hooks, which do not load Pushes
 	BranchSubscriptions    []string // the names of the branch subscriptions that it is bound to
+	SelectsByServer        bool     // their filters name a server; false in a record that an earlier release has saved
 	AwaitPollUntil         int64    // Unix second until which the poller's news waits for the next poll, or 0
 
 	WorkedAt int64 // Unix microseconds of its last hook in a turn, or 0; once it is closed, of the closing

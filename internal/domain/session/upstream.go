@@ -28,7 +28,9 @@ func (u Upstream) Server() string {
 	return u.RealHost
 }
 
-// Same reports whether two values name the same branch (SES-9.14).
+// Same reports whether two values may name the same branch. Use it in place of ==. It is not
+// transitive: a branch whose server is not known yet is the same as its namesakes on all servers,
+// which differ from each other (SES-9.14).
 func (u Upstream) Same(other Upstream) bool {
 	return u.Branch == other.Branch && u.SameRepository(other)
 }
@@ -44,14 +46,14 @@ func (u Upstream) MayBeOn(server string) bool {
 	return server == "" || u.Server() == "" || u.Server() == server
 }
 
-// NameAmong returns the branch's name for a list that also shows others. If another server has a
-// branch of that name in the list, the result includes the server, as in "fix on github.com".
-func (u Upstream) NameAmong(others []Upstream) string {
+// OnServer returns the words that tell the branch from a namesake in a list, such as " on github.com".
+// It is empty if no other server has a branch of that name in the list.
+func (u Upstream) OnServer(list []Upstream) string {
 	isNamesake := func(other Upstream) bool { return other.Branch == u.Branch && !u.MayBeOn(other.Server()) }
-	if slices.ContainsFunc(others, isNamesake) {
-		return u.Branch + " on " + u.Server()
+	if slices.ContainsFunc(list, isNamesake) {
+		return " on " + u.Server()
 	}
-	return u.Branch
+	return ""
 }
 
 // RealHosts maps the hosts in git remotes, which may be ssh aliases, to their real names. Only the

@@ -23,7 +23,7 @@ func TestBranchesDifferOnlyIfTheirServersAreKnownToDiffer(t *testing.T) {
 		if first.Same(second) != c.same || second.Same(first) != c.same {
 			t.Errorf("on %s and %s, Same should be %t", c.first, c.second, c.same)
 		}
-		if name := first.NameAmong([]Upstream{first, second}); name != c.name {
+		if name := first.Branch + first.OnServer([]Upstream{first, second}); name != c.name {
 			t.Errorf("on %s beside %s, the name is %q, want %q", c.first, c.second, name, c.name)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
@@ -14,25 +15,39 @@ import (
 
 // PushOfHead returns the commit at HEAD in a folder, and the branch to which it was last pushed. If
 // git has logged no such push in the last 24 hours, wasLogged is false, and the branch is the one
-// that git push would write to.
+// that git push would write to. A push to a mirror counts only if there is no other: a mirror has the
+// name of the repository that git push would write to, but another host (SES-9.16).
 func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogged bool, err error) {
 	folder, _ = filepath.Abs(folder) // without a working folder, git fails
 	if push.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
 		return push, false, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
 	}
-	worktree := Worktree(folder)
-	for _, logged := range recentPushes(HistoryOf(worktree), time.Now().Add(-24*time.Hour)) {
-		if logged.Commit != push.Commit {
-			continue
+	target, err := UpstreamOf(ctx, folder)
+	if pushed := branchesWith(ctx, folder, push.Commit); len(pushed) > 0 {
+		isOriginal := func(branch session.Upstream) bool {
+			return branch.Host == target.Host || !strings.EqualFold(branch.Repo, target.Repo)
 		}
-		if push.Upstream, err = upstreamOnRemote(ctx, folder, logged.Remote, logged.Branch); err == nil {
-			return push, true, nil
-		}
+		push.Upstream = pushed[max(0, slices.IndexFunc(pushed, isOriginal))]
+		return push, true, nil
 	}
-	if push.Upstream, err = UpstreamOf(ctx, folder); err != nil {
+	if push.Upstream = target; err != nil {
 		err = &domain.Error{Code: domain.NotFound, Text: "the commit in " + folder + " is on no branch of a server", Err: errors.Unwrap(err), Remedy: "push it to GitHub first"}
 	}
 	return push, false, err
+}
+
+// branchesWith returns the branches to which a commit was pushed in the last 24 hours, the latest first.
+func branchesWith(ctx context.Context, folder, commit string) (branches []session.Upstream) {
+	remotes := Remotes{}
+	for _, push := range recentPushes(HistoryOf(Worktree(folder)), time.Now().Add(-24*time.Hour)) {
+		if push.Commit != commit {
+			continue
+		}
+		if branch, _ := remotes.Upstream(ctx, folder, push); branch.Repo != "" { // after an error, the other pushes still count
+			branches = append(branches, branch)
+		}
+	}
+	return branches
 }
 
 // PushedFrom returns the branches that were pushed after since from the worktree of a folder. A

@@ -65,8 +65,9 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 // delivered.
 func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
 	p.sessions.Sweep(ctx, in)
-	_ = p.sessions.FollowRealHosts(ctx, in) // on failure, the next round does it
-	wasSkipped := func(branch rules.Upstream) bool { return !slices.ContainsFunc(branches, branch.Same) }
+	wasSkipped := func(branch rules.Upstream) bool {
+		return !slices.ContainsFunc(branches, func(polled rules.Upstream) bool { return polled.Host == branch.Host && polled.Same(branch) })
+	}
 	for _, s := range p.sessions.Records.Sessions() {
 		_ = p.sessions.Follow(ctx, in, s) // on failure, the session's next hook does it
 		if s.AwaitPollUntil != 0 && !slices.ContainsFunc(s.Branches(), wasSkipped) {

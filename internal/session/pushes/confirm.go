@@ -48,9 +48,12 @@ func (f *Finder) resolveCandidates(ctx context.Context, query QueryHead, s *rule
 			continue
 		}
 		response := queryCandidate(ctx, query, c)
-		if push, pending := response.Resolve(c, now); !pending {
+		switch push, pending := response.Resolve(c, now); {
+		case response.IsUnwatchedMirror(s, c):
+			resolved[c] = nil
+		case !pending:
 			resolved[c] = push
-		} else if response.Answered {
+		case response.Answered:
 			f.nextQuery[c] = now + (now-c.At)/4
 		}
 	}

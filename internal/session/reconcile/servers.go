@@ -21,10 +21,7 @@ func subscriptionFor(ctx context.Context, in *app.Inbox, user string, wanted rul
 	}
 	selects := inbox.DefaultRules(recipe.Queue)
 	selects.Filter, selects.Template = recipe.ForBranch(wanted.Repo, wanted.Branch).Filter, recipe.TemplateFor(false)
-
-	subscription := inbox.Route(user, wanted.Recipe, wanted.Repo, wanted.Branch, selects)
-	subscription.Name = wanted.Name(user)
-	return subscription, nil
+	return wanted.Stored(user, selects), nil
 }
 
 // deliveredWithoutServer returns the id up to which the subscription of an earlier release has
@@ -39,8 +36,9 @@ func deliveredWithoutServer(ctx context.Context, in *app.Inbox, user string, wan
 	return earlier.Scan, err
 }
 
-// FollowRealHosts moves sessions to the subscriptions for the real names of their hosts, if the poller
-// has found a new name. Otherwise it takes no lock and changes nothing (SES-9.14).
+// FollowRealHosts moves sessions to the subscriptions for the real names of their hosts (SES-9.14). It
+// first reconciles the records in memory, and takes no lock if no binding would change. It does not
+// even do that for a user whose remotes have all been on github.com.
 func (r *Reconciler) FollowRealHosts(ctx context.Context, in *app.Inbox) error {
 	if len(r.Records.RealHosts()) == 0 {
 		return nil
