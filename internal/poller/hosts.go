@@ -58,8 +58,7 @@ func notWatchedText(host string) string {
 
 // isConfiguredHost reports whether a host is github.com, or is listed in watch.hosts.
 func (p *poller) isConfiguredHost(host string) bool {
-	_, ok := p.Hosts[host]
-	return ok || host == rules.PublicGitHub
+	return rules.IsWatchedServer(host, p.Hosts)
 }
 
 // resolve returns a branch as it is polled, with the real name in place of the host of its remote.

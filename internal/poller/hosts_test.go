@@ -5,6 +5,7 @@ package poller
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -106,4 +107,18 @@ func TestAnEarlierReleasesVerdictCountsUntilTheHostIsResolved(t *testing.T) {
 
 	r.fails("branches on gitlab.test are not watched")
 	r.expectChecks(r.branches[0], "")
+}
+
+// Rules: SES-9.16
+func TestAskingAboutAnUnwatchedMirrorNamesItsServerAtOnce(t *testing.T) {
+	r, _ := aliasRig(t, "gitlab.test")
+	mirror := r.branches[0]
+	r.fails("branches on gitlab.test are not watched")
+
+	r.watch("me/app", "fix")
+	r.ask(r.open("asker", "fix"), mirror, r.repo.Head("fix"))
+	r.look("failed!")
+	if got := r.mailbox("asker"); len(got) != 1 || !strings.Contains(got[0], "branches on gitlab.test are not watched") {
+		t.Errorf("the answers are %q", got)
+	}
 }

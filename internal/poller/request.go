@@ -198,6 +198,8 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	switch {
 	case watched && !p.isConfiguredHost(host):
 		facts.Unwatched = notWatchedText(host)
+	case !watched && r.upstream.RealHost != "" && !p.isConfiguredHost(r.upstream.RealHost): // a push to a mirror is not recorded
+		facts.Unwatched = notWatchedText(r.upstream.RealHost)
 	case !watched && p.Now().Unix()-r.AskedAt > 2*facts.QuietSeconds: // a push is recorded only once its command has ended, so allow some time
 		facts.Unwatched = "no open session has pushed that branch or has it checked out, so it is not watched"
 	}

@@ -131,7 +131,9 @@ type Presence struct {
 func SessionInfoOf(s session.Session) SessionInfo {
 	info := SessionInfo{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
 	for _, branch := range s.Pushed {
-		info.Pushed = append(info.Pushed, branch.Branch)
+		if !slices.Contains(info.Pushed, branch.Branch) { // it may have been pushed to several repositories
+			info.Pushed = append(info.Pushed, branch.Branch)
+		}
 	}
 	if !s.LimitedUntil.IsZero() {
 		info.LimitedUntil = s.LimitedUntil.UTC().Format(time.RFC3339)

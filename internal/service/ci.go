@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,7 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if folder == "" {
 		folder = requester.Folder
 	}
-	push, logged, err := git.PushOfHead(ctx, folder)
+	push, logged, err := git.PushOfHead(ctx, folder, s.isWatched)
 	if err != nil {
 		return "", err
 	}
@@ -65,6 +66,12 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 
 	text := outage + fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", quote.Name(push.Branch), push.Commit)
 	return text + nextStep(s.Sessions.WakeBlocker(requester, s.options.Now()), logged, s.options.Now().Local()), nil
+}
+
+// isWatched reports whether the poller reads the server of a branch.
+func (s *Service) isWatched(branch session.Upstream) bool {
+	server := cmp.Or(s.Sessions.Records.Resolve(branch).Server(), branch.Host)
+	return rules.IsWatchedServer(server, s.options.WatchHosts)
 }
 
 // nextStep returns the advice that AskCI gives the agent after storing its request. If blocker

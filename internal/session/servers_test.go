@@ -135,7 +135,7 @@ func TestAPushToAMirrorLeavesTheBranchWatchedOnGitHub(t *testing.T) {
 			const later = "GIT_COMMITTER_DATE=\"$(($(date +%s) + 1)) +0000\" "
 			w.begin()
 			w.call(pushing("pay") + " && " + later + "git -c url.$HOME/mirror/.insteadOf=git@mirror.test: push -q mirror pay")
-			asked, _, err := git.PushOfHead(t.Context(), folder)
+			asked, _, err := git.PushOfHead(t.Context(), folder, func(branch Upstream) bool { return branch.Host != "mirror.test" })
 			d.must(err)
 			d.is(asked.Host, "example.com")
 			w.call("git switch -q main")

@@ -56,6 +56,13 @@ func (u Upstream) OnServer(list []Upstream) string {
 	return ""
 }
 
+// IsWatchedServer reports whether the poller reads a server: github.com, or one of those that are
+// configured in watch.hosts (WATCH-3).
+func IsWatchedServer(server string, configured map[string]string) bool {
+	_, isConfigured := configured[server]
+	return isConfigured || server == PublicGitHub
+}
+
 // RealHosts maps the hosts in git remotes, which may be ssh aliases, to their real names. Only the
 // poller runs ssh to find them, and it records them for the other processes (WATCH-3.8).
 type RealHosts map[string]string

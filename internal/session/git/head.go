@@ -6,31 +6,29 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// PushOfHead returns the commit at HEAD in a folder, and the branch to which it was last pushed. If
-// git has logged no such push in the last 24 hours, wasLogged is false, and the branch is the one
-// that git push would write to. A push to a mirror counts only if there is no other: a mirror has the
-// name of the repository that git push would write to, but another host (SES-9.16).
-func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogged bool, err error) {
+// PushOfHead returns the commit at HEAD in a folder, and the branch to which it was last pushed. It
+// prefers the branches for which isWatched is true, so that a later push to a mirror does not count
+// (SES-9.16). If git has logged no push of the commit in the last 24 hours, wasLogged is false, and
+// the branch is the one that git push would write to.
+func PushOfHead(ctx context.Context, folder string, isWatched func(session.Upstream) bool) (push session.Push, wasLogged bool, err error) {
 	folder, _ = filepath.Abs(folder) // without a working folder, git fails
 	if push.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
 		return push, false, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
 	}
-	target, err := UpstreamOf(ctx, folder)
 	if pushed := branchesWith(ctx, folder, push.Commit); len(pushed) > 0 {
-		isOriginal := func(branch session.Upstream) bool {
-			return branch.Host == target.Host || !strings.EqualFold(branch.Repo, target.Repo)
+		push.Upstream = pushed[0]
+		if i := slices.IndexFunc(pushed, isWatched); i >= 0 {
+			push.Upstream = pushed[i]
 		}
-		push.Upstream = pushed[max(0, slices.IndexFunc(pushed, isOriginal))]
 		return push, true, nil
 	}
-	if push.Upstream = target; err != nil {
+	if push.Upstream, err = UpstreamOf(ctx, folder); err != nil {
 		err = &domain.Error{Code: domain.NotFound, Text: "the commit in " + folder + " is on no branch of a server", Err: errors.Unwrap(err), Remedy: "push it to GitHub first"}
 	}
 	return push, false, err

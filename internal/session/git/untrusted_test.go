@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
 // trapped is a partial clone in which every setting that can name a program names one that leaves a
@@ -57,7 +59,7 @@ func askEverything(ctx context.Context, worktree string) (answers int) {
 	if branch, _ := UpstreamOf(ctx, worktree); branch.Repo != "" {
 		answers++
 	}
-	if push, _, _ := PushOfHead(ctx, worktree); push.Commit != "" {
+	if push, _, _ := PushOfHead(ctx, worktree, func(session.Upstream) bool { return true }); push.Commit != "" {
 		answers++
 	}
 	for _, remote := range []string{"origin", "helper", "folder"} {
