@@ -1,7 +1,6 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,28 +49,33 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if folder == "" {
 		folder = requester.Folder
 	}
-	push, logged, err := git.PushOfHead(ctx, folder, s.isWatched)
+	head, err := git.HeadOf(ctx, folder)
 	if err != nil {
 		return "", err
 	}
-	outage, err := s.knownOutage(ctx, s.Sessions.Records.Resolve(push.Upstream))
+	upstream, logged := s.branchToAskAbout(head), len(head.PushedTo) > 0
+	outage, err := s.knownOutage(ctx, upstream)
 	if err != nil {
 		return "", err
 	}
-	branch := ci.Branch{Host: push.Host, Repo: push.Repo, Branch: push.Branch}
-	request := ci.Request{Branch: branch, Commit: push.Commit, AskedAt: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
+	branch := ci.Branch{Host: upstream.Host, Repo: upstream.Repo, Branch: upstream.Branch}
+	request := ci.Request{Branch: branch, Commit: head.Commit, AskedAt: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
 	if err := s.storeRequest(ctx, requester, request); err != nil {
 		return "", err
 	}
 
-	text := outage + fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", quote.Name(push.Branch), push.Commit)
+	text := outage + fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", quote.Name(upstream.Branch), head.Commit)
 	return text + nextStep(s.Sessions.WakeBlocker(requester, s.options.Now()), logged, s.options.Now().Local()), nil
 }
 
-// isWatched reports whether the poller reads the server of a branch.
-func (s *Service) isWatched(branch session.Upstream) bool {
-	server := cmp.Or(s.Sessions.Records.Resolve(branch).Server(), branch.Host)
-	return rules.IsWatchedServer(server, s.options.WatchHosts)
+// branchToAskAbout returns the branch on which the checks of a commit are requested.
+func (s *Service) branchToAskAbout(head git.Head) session.Upstream {
+	hosts := s.Sessions.Records.RealHosts()
+	var pushedTo []session.Upstream
+	for _, branch := range head.PushedTo {
+		pushedTo = append(pushedTo, hosts.Resolve(branch))
+	}
+	return rules.BranchToAskAbout(pushedTo, hosts.Resolve(head.Target), s.options.WatchHosts)
 }
 
 // nextStep returns the advice that AskCI gives the agent after storing its request. If blocker

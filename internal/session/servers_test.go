@@ -135,15 +135,15 @@ func TestAPushToAMirrorLeavesTheBranchWatchedOnGitHub(t *testing.T) {
 			const later = "GIT_COMMITTER_DATE=\"$(($(date +%s) + 1)) +0000\" "
 			w.begin()
 			w.call(pushing("pay") + " && " + later + "git -c url.$HOME/mirror/.insteadOf=git@mirror.test: push -q mirror pay")
-			asked, _, err := git.PushOfHead(t.Context(), folder, func(branch Upstream) bool { return branch.Host != "mirror.test" })
+			head, err := git.HeadOf(t.Context(), folder)
 			d.must(err)
-			d.is(asked.Host, "example.com")
+			d.is(head.PushedTo[0].Host+" "+head.PushedTo[1].Host, "mirror.test example.com")
 			w.call("git switch -q main")
 			w.fire("Stop")
 
 			d.PushFinder(d.inbox)(t.Context(), func(ctx context.Context, _ Upstream) rules.Confirmation {
 				d.must(d.Records.SaveRealHosts(ctx, rules.RealHosts{"mirror.test": "mirror.test"}))
-				c.confirmation.RealHost, c.confirmation.Head = "mirror.test", asked.Commit
+				c.confirmation.RealHost, c.confirmation.Head = "mirror.test", head.Commit
 				return c.confirmation
 			})
 			var polled string

@@ -63,6 +63,24 @@ func IsWatchedServer(server string, configured map[string]string) bool {
 	return isConfigured || server == PublicGitHub
 }
 
+// BranchToAskAbout returns the branch for which tundish ci requests the verdict of a commit. pushedTo
+// lists where the commit was pushed, the latest first, and target is the branch that git push would
+// write to. The latest push counts, unless it went to a mirror: a watched server goes before one that
+// is not, and among those that are watched, the target's goes first (SES-9.16).
+func BranchToAskAbout(pushedTo []Upstream, target Upstream, configured map[string]string) Upstream {
+	isWatched := func(branch Upstream) bool { return IsWatchedServer(cmp.Or(branch.Server(), branch.Host), configured) }
+	for _, fits := range []func(Upstream) bool{
+		func(branch Upstream) bool { return isWatched(branch) && branch.MayBeOn(target.Server()) },
+		isWatched,
+		func(Upstream) bool { return true },
+	} {
+		if i := slices.IndexFunc(pushedTo, fits); i >= 0 {
+			return pushedTo[i]
+		}
+	}
+	return target
+}
+
 // RealHosts maps the hosts in git remotes, which may be ssh aliases, to their real names. Only the
 // poller runs ssh to find them, and it records them for the other processes (WATCH-3.8).
 type RealHosts map[string]string

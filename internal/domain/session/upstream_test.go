@@ -1,6 +1,9 @@
 package session
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // Rules: SES-9.14
 func TestBranchesDifferOnlyIfTheirServersAreKnownToDiffer(t *testing.T) {
@@ -43,6 +46,36 @@ func TestOnlyThePollersNewsFromAnotherServerHasANewSubscription(t *testing.T) {
 		s := BranchSubscription{c.recipe, Upstream{Host: "alias", RealHost: c.realHost, Repo: "me/app", Branch: "fix"}}
 		if keepsName := s.Name("ann") == s.NameWithoutServer("ann"); keepsName != c.keepsName {
 			t.Errorf("%s on %q: keeps its name: %t, want %t", c.recipe, c.realHost, keepsName, c.keepsName)
+		}
+	}
+}
+
+// Each branch is written as HOST:NAME. ghe.test is watched, and work is an alias of it.
+// Rules: SES-9.16
+func TestTheChecksAreRequestedFromTheOriginalAndNotFromAMirror(t *testing.T) {
+	hosts := RealHosts{"work": "ghe.test", "ghe.test": "ghe.test", "gitlab.test": "gitlab.test"}
+	parse := func(text string) Upstream {
+		host, name, _ := strings.Cut(text, ":")
+		return hosts.Resolve(Upstream{Host: host, Branch: name})
+	}
+	for name, c := range map[string]struct{ latestFirst, target, want string }{
+		"not pushed":                {"", "github.com:fix", "github.com:fix"},
+		"two branches":              {"github.com:main github.com:fix", "github.com:fix", "github.com:main"},
+		"an unwatched mirror":       {"gitlab.test:fix github.com:fix", "github.com:fix", "github.com:fix"},
+		"a new unwatched mirror":    {"new.test:fix github.com:fix", "github.com:fix", "github.com:fix"},
+		"an unwatched origin":       {"gitlab.test:fix github.com:fix", "gitlab.test:fix", "github.com:fix"},
+		"a watched mirror":          {"github.com:fix ghe.test:fix", "ghe.test:fix", "ghe.test:fix"},
+		"an alias of the origin":    {"work:fix ghe.test:wip", "ghe.test:fix", "work:fix"},
+		"only another watched host": {"github.com:fix", "ghe.test:fix", "github.com:fix"},
+		"only the mirror":           {"gitlab.test:fix", "github.com:fix", "gitlab.test:fix"},
+		"a detached HEAD":           {"gitlab.test:fix work:fix github.com:fix", "", "work:fix"},
+	} {
+		var pushedTo []Upstream
+		for text := range strings.FieldsSeq(c.latestFirst) {
+			pushedTo = append(pushedTo, parse(text))
+		}
+		if got := BranchToAskAbout(pushedTo, parse(c.target), map[string]string{"ghe.test": ""}); got != parse(c.want) {
+			t.Errorf("%s: got %+v, want %s", name, got, c.want)
 		}
 	}
 }

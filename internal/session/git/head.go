@@ -12,26 +12,25 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// PushOfHead returns the commit at HEAD in a folder, and the branch to which it was last pushed. It
-// prefers the branches for which isWatched is true, so that a later push to a mirror does not count
-// (SES-9.16). If git has logged no push of the commit in the last 24 hours, wasLogged is false, and
-// the branch is the one that git push would write to.
-func PushOfHead(ctx context.Context, folder string, isWatched func(session.Upstream) bool) (push session.Push, wasLogged bool, err error) {
+// Head is the commit that a worktree has checked out, with the branches on servers that it belongs to.
+// It has a Target, or a branch in PushedTo, or both.
+type Head struct {
+	Commit   string
+	PushedTo []session.Upstream // where git has logged a push of it in the last 24 hours, the latest first
+	Target   session.Upstream   // the branch that git push would write to; zero if there is none
+}
+
+// HeadOf returns the Head of the worktree that contains a folder.
+func HeadOf(ctx context.Context, folder string) (head Head, err error) {
 	folder, _ = filepath.Abs(folder) // without a working folder, git fails
-	if push.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
-		return push, false, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
+	if head.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
+		return head, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
 	}
-	if pushed := branchesWith(ctx, folder, push.Commit); len(pushed) > 0 {
-		push.Upstream = pushed[0]
-		if i := slices.IndexFunc(pushed, isWatched); i >= 0 {
-			push.Upstream = pushed[i]
-		}
-		return push, true, nil
+	head.PushedTo = branchesWith(ctx, folder, head.Commit)
+	if head.Target, err = UpstreamOf(ctx, folder); err != nil && len(head.PushedTo) == 0 {
+		return head, &domain.Error{Code: domain.NotFound, Text: "the commit in " + folder + " is on no branch of a server", Err: errors.Unwrap(err), Remedy: "push it to GitHub first"}
 	}
-	if push.Upstream, err = UpstreamOf(ctx, folder); err != nil {
-		err = &domain.Error{Code: domain.NotFound, Text: "the commit in " + folder + " is on no branch of a server", Err: errors.Unwrap(err), Remedy: "push it to GitHub first"}
-	}
-	return push, false, err
+	return head, nil
 }
 
 // branchesWith returns the branches to which a commit was pushed in the last 24 hours, the latest first.

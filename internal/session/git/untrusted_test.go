@@ -10,8 +10,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/tundish-go/tundish/internal/domain/session"
 )
 
 // trapped is a partial clone in which every setting that can name a program names one that leaves a
@@ -59,7 +57,7 @@ func askEverything(ctx context.Context, worktree string) (answers int) {
 	if branch, _ := UpstreamOf(ctx, worktree); branch.Repo != "" {
 		answers++
 	}
-	if push, _, _ := PushOfHead(ctx, worktree, func(session.Upstream) bool { return true }); push.Commit != "" {
+	if head, _ := HeadOf(ctx, worktree); head.Commit != "" {
 		answers++
 	}
 	for _, remote := range []string{"origin", "helper", "folder"} {
