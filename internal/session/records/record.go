@@ -101,11 +101,15 @@ func (r *Store) ByConversation(host, id string) *session.Session {
 	return r.resolveRecord(readRecord(followLink(r.path(conversationsFolder, conversationFile(host, id)))))
 }
 
-// Link lets ByConversation find a session. If that fails, hooks find the session by its process.
+// Link lets ByConversation find a session. If that fails, hooks find the session by its process. An
+// existing link is replaced in one step, because readers take no lock. The caller must hold the
+// store's lock.
 func (r *Store) Link(s *session.Session) {
-	path := r.path(conversationsFolder, conversationFile(s.Host, s.Conversation))
-	_ = remove(path)
-	_ = link(filepath.Join("..", openFolder, s.Key), path)
+	draft, path := r.Path(".draft-link"), r.path(conversationsFolder, conversationFile(s.Host, s.Conversation))
+	_ = remove(draft) // a killed process may have left one
+	if link(filepath.Join("..", openFolder, s.Key), draft) != nil || atomicfile.Retry(func() error { return os.Rename(draft, path) }) != nil {
+		_ = remove(path) // it may lead to another session
+	}
 }
 
 // LinkedAt returns when a session last began to show a conversation, or the zero time.
