@@ -68,9 +68,10 @@ func IsWatchedServer(server string, configured map[string]string) bool {
 // write to. The latest push counts, unless it went to a mirror: a watched server goes before one that
 // is not, and among those that are watched, the target's goes first (SES-9.16).
 func BranchToAskAbout(pushedTo []Upstream, target Upstream, configured map[string]string) Upstream {
-	isWatched := func(branch Upstream) bool { return IsWatchedServer(cmp.Or(branch.Server(), branch.Host), configured) }
+	serverOf := func(branch Upstream) string { return cmp.Or(branch.Server(), branch.Host) }
+	isWatched := func(branch Upstream) bool { return IsWatchedServer(serverOf(branch), configured) }
 	for _, fits := range []func(Upstream) bool{
-		func(branch Upstream) bool { return isWatched(branch) && branch.MayBeOn(target.Server()) },
+		func(branch Upstream) bool { return isWatched(branch) && serverOf(branch) == serverOf(target) },
 		isWatched,
 		func(Upstream) bool { return true },
 	} {

@@ -50,10 +50,11 @@ func TestOnlyThePollersNewsFromAnotherServerHasANewSubscription(t *testing.T) {
 	}
 }
 
-// Each branch is written as HOST:NAME. ghe.test is watched, and work is an alias of it.
+// Each branch is written as HOST:NAME. ghe.test is watched, and work is an alias of it. The poller has
+// not recorded the real name of ghe.test itself yet.
 // Rules: SES-9.16
 func TestTheChecksAreRequestedFromTheOriginalAndNotFromAMirror(t *testing.T) {
-	hosts := RealHosts{"work": "ghe.test", "ghe.test": "ghe.test", "gitlab.test": "gitlab.test"}
+	hosts := RealHosts{"work": "ghe.test", "gitlab.test": "gitlab.test"}
 	parse := func(text string) Upstream {
 		host, name, _ := strings.Cut(text, ":")
 		return hosts.Resolve(Upstream{Host: host, Branch: name})
