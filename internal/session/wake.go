@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
@@ -80,7 +81,11 @@ func detach(ctx context.Context, w *WakeHook, s *Record) error {
 	if p, _ := process.Of(s.Process); !s.App && !p.IsInteractive(w.Host) {
 		return nil
 	}
-	return process.Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.Process), "--session", s.Conversation, "--transcript", s.Trace}))
+	args := slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.Process), "--session", s.Conversation, "--transcript", s.Trace})
+	if err := process.Detach(ctx, args); err != nil {
+		return &domain.Error{Code: domain.IO, Text: "the process that waits for mail cannot be started", Err: err, Remedy: "start the session again"}
+	}
+	return nil
 }
 
 // wake wakes the session for the mail that mailKey identifies. It sends a notice to the
