@@ -72,13 +72,12 @@ func (s Summary) AfterPoll(look forge.Look, v verdict.Verdict, isPushed bool) Su
 		isTooLateToStart := look.Time-next.Since >= look.Details.StartSeconds
 		next.GetsNoChecks = v.IsFinished() && !v.HasResult() && isTooLateToStart
 	}
-	next.notePullRequest(look)
-	return next
+	return next.withPullRequest(look)
 }
 
-// notePullRequest records the first open pull request of a poll. If none is open, it records the
-// last one that has ended, unless the branch has moved on since.
-func (s *Summary) notePullRequest(look forge.Look) {
+// withPullRequest returns the summary with the first open pull request of a poll. If none is open, it
+// takes the last one that has ended, unless the branch has moved on since.
+func (s Summary) withPullRequest(look forge.Look) Summary {
 	for _, pull := range look.Pulls {
 		switch {
 		case !pull.Closed:
@@ -86,7 +85,7 @@ func (s *Summary) notePullRequest(look forge.Look) {
 			if pull.Mergeable == forge.Red {
 				s.PullState = "conflict"
 			}
-			return
+			return s
 		case look.Head != "" && pull.Head != look.Head: // the branch has moved on
 		case pull.Merged:
 			s.Pull, s.PullURL, s.PullState = pull.Number, pull.URL, "merged"
@@ -94,4 +93,5 @@ func (s *Summary) notePullRequest(look forge.Look) {
 			s.Pull, s.PullURL, s.PullState = pull.Number, pull.URL, "closed"
 		}
 	}
+	return s
 }
