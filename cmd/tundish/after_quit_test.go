@@ -88,11 +88,19 @@ func (e *evening) quit() {
 
 func (e *evening) await(what string, holds func() bool) {
 	e.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(50 * time.Millisecond) { // other processes give no notice
+	if !holdsWithinAMinute(holds) {
+		e.Fatalf("it never happened that %s; status says:\n%s", what, e.run("tundish status --all 2>&1"))
+	}
+}
+
+// holdsWithinAMinute waits for a condition that other processes bring about.
+func holdsWithinAMinute(holds func() bool) bool {
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(50 * time.Millisecond) { // they give no notice
 		if time.Now().After(end) {
-			e.Fatalf("it never happened that %s; status says:\n%s", what, e.run("tundish status --all 2>&1"))
+			return false
 		}
 	}
+	return true
 }
 
 func (e *evening) awaitEnd() {

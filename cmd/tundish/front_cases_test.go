@@ -77,6 +77,13 @@ func (f front) ring() {
 // A question whose command was killed is part of no ring, though its sender asks somebody else.
 func (f front) endedQuestion() {
 	killed, _ := f.ask("a", "b")
+	hasLockFile := func() bool { // it is named by the question's id, so it appears just after the question
+		found, _ := filepath.Glob(filepath.Join(f.dir, "*-wake", "1.question"))
+		return len(found) > 0
+	}
+	if !holdsWithinAMinute(hasLockFile) {
+		f.Fatal("the question has no lock file")
+	}
 	_, _ = killed.cmd.Process.Kill(), killed.cmd.Wait()
 	_, a := f.ask("a", "c")
 	_, b := f.ask("b", "a")

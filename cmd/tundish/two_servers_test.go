@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
@@ -98,10 +97,8 @@ func (n *namesake) push() *githubtest.Job {
 
 func (n *namesake) await(what string, holds func() bool) {
 	n.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(200 * time.Millisecond) { // other processes give no notice
-		if time.Now().After(end) {
-			n.Fatalf("it never happened that %s", what)
-		}
+	if !holdsWithinAMinute(holds) {
+		n.Fatalf("it never happened that %s", what)
 	}
 }
 
