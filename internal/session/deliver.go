@@ -53,7 +53,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 		_, err = r.recordWork(ctx, &d.Hook, s, !event.TurnEnd)
 		return pulled, err
 	}
-	if r.isOffScreen(ctx, d, s) {
+	if r.mayBeOffScreen(ctx, d, s) {
 		return pulled, nil
 	}
 
@@ -117,15 +117,15 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// isOffScreen reports whether the user's terminal has switched from the hook's conversation to
-// another one, for example while a wake-up notice was on its way. It checks only at the start of a
-// turn, and not if the user has typed the turn's prompt (SES-7).
-func (r *Registry) isOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
+// mayBeOffScreen reports whether the user's terminal may have switched from the hook's conversation to
+// another one, for example while a wake-up notice was on its way. The mail then stays unread, and the
+// waiter sends another notice once it knows where. It checks only at the start of a turn, and not if the
+// user has typed the turn's prompt (SES-7).
+func (r *Registry) mayBeOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
 	if !d.mayNeedReplay(s) || s.Working || d.provesOnScreen() {
 		return false
 	}
-	shown := screen.Showing(ctx, r.Records, d.Host, s)
-	return shown != "" && shown != s.Conversation
+	return screen.Showing(ctx, r.Records, d.Host, s) != s.Conversation
 }
 
 // mayNeedReplay reports whether the host can run the session's conversation off the screen, so that

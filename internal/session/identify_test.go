@@ -106,6 +106,25 @@ func TestMailOffTheScreenComesAgain(t *testing.T) {
 	d.has(w.fire("Stop"), "letter 3")
 }
 
+// A notice can be on its way while the user types /clear.
+// Rules: SES-7.1
+func TestAHookLeavesMailUnreadWhileTheScreenIsUncertain(t *testing.T) {
+	d := newDesk(t)
+	w := d.start("claude-code", d.clone("app", "me/app", "main"))
+	isOpening := false
+	w.hook.Host.Sessions.Loaded = func(string) map[string]time.Time { return nil }
+	w.hook.Host.Sessions.Opening = func(string) bool { return isOpening }
+	w.hook.Host.Sessions.Detached = true
+	w.hook.Host.Sessions.ShortName, w.env["CLAUDE_CODE_ENTRYPOINT"] = "sleep", "" // the host that runs
+	w.fire("SessionStart")
+	d.send("app.sleep", "letter")
+
+	isOpening = true
+	d.has(w.fire("Stop"), "")
+	isOpening = false
+	d.has(w.fire("Stop"), "letter")
+}
+
 // Rules: SES-8.2, SES-15.2
 func TestSessionStateFollowsItsHost(t *testing.T) {
 	d := newDesk(t)

@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"os"
 	"slices"
 	"time"
 
@@ -32,7 +33,7 @@ type terminal struct {
 
 const (
 	typedSlack = 9 * time.Second  // Linux updates a terminal's access time only once in 8 seconds
-	unloadTime = 70 * time.Second // Codex unloads a conversation a minute after its user has left it
+	unloadTime = 70 * time.Second // Codex unloads a conversation that its user has left, after a minute without a turn
 )
 
 // terminals returns this user's interactive processes of a host.
@@ -128,7 +129,11 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 		}
 		return folders[id]
 	}
-	return screen{terminals(store, agentHost), unseen, folderOf, time.Now()}.conversationOf(s, loaded)
+	seen := screen{terminals: terminals(store, agentHost), unseen: unseen, folderOf: folderOf, now: time.Now()}
+	if trace, err := os.Stat(s.Trace); err == nil {
+		seen.lastTurn = trace.ModTime()
+	}
+	return seen.conversationOf(s, loaded)
 }
 
 // screen holds what Showing has observed. unseen has the opening time of each conversation in which
@@ -138,6 +143,16 @@ type screen struct {
 	unseen    map[string]time.Time
 	folderOf  func(id string) string
 	now       time.Time
+	lastTurn  time.Time // when the session's last known conversation last did anything
+}
+
+// wouldBeUnloaded reports whether the host would have unloaded the session's conversation by now, had the
+// user left it at a time. A turn can still begin there, for a notice that was on its way.
+func (c screen) wouldBeUnloaded(left time.Time) bool {
+	if c.lastTurn.After(left) && c.lastTurn.Sub(left) < unloadTime {
+		left = c.lastTurn
+	}
+	return c.now.Sub(left) > unloadTime
 }
 
 // conversationOf returns the conversation that a session shows, or "" if that is ambiguous. loaded
@@ -147,7 +162,7 @@ func (c screen) conversationOf(s *session.Session, loaded bool) string {
 	for _, id := range slices.Backward(ids) {
 		opened := c.unseen[id]
 		own := func(t terminal) bool { return t.ID == s.Process && t.mayHaveOpened(opened) }
-		stayed := opened.UnixMicro() < s.ShownAt || loaded && c.now.Sub(opened) > unloadTime
+		stayed := opened.UnixMicro() < s.ShownAt || loaded && c.wouldBeUnloaded(opened)
 		if stayed || !slices.ContainsFunc(c.terminals, own) {
 			continue
 		}

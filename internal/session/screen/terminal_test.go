@@ -50,6 +50,7 @@ func TestConversationOnTheScreenIsFound(t *testing.T) {
 	for name, c := range map[string]struct {
 		all        []terminal
 		shown, now int64
+		lastTurn   int64
 		unloaded   bool
 		want       string
 	}{
@@ -63,9 +64,12 @@ func TestConversationOnTheScreenIsFound(t *testing.T) {
 		"the other holds its lock":  {all: []terminal{typed, holder}, want: "old"},
 		"it may be either":          {all: []terminal{typed, twin}, want: ""},
 		"its own is still loaded":   {all: []terminal{typed, twin}, now: 130, want: "old"},
+		"a late turn keeps it":      {all: []terminal{typed, twin}, lastTurn: 70, now: 130, want: ""},
+		"it outlasts that turn":     {all: []terminal{typed, twin}, lastTurn: 70, now: 141, want: "old"},
+		"later turns do not count":  {all: []terminal{typed, twin}, lastTurn: 150, now: 160, want: "old"},
 		"its own has been unloaded": {all: []terminal{typed, twin}, now: 115, unloaded: true, want: "new"},
 	} {
-		all := screen{c.all, map[string]time.Time{"new": second(50)}, func(string) string { return "/p" }, second(max(c.now, 55))}
+		all := screen{c.all, map[string]time.Time{"new": second(50)}, func(string) string { return "/p" }, second(max(c.now, 55)), second(c.lastTurn)}
 		if got := all.conversationOf(&session.Session{Process: 1, Conversation: "old", ShownAt: second(c.shown).UnixMicro()}, !c.unloaded); got != c.want {
 			t.Errorf("%s: it shows %q, want %q", name, got, c.want)
 		}

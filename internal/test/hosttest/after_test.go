@@ -3,8 +3,11 @@
 package hosttest_test
 
 import (
+	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 // TestSessionsAreStillWokenAfterDisruptions has Claude Code and Codex in one folder, and something
@@ -36,6 +39,37 @@ func TestSessionsAreStillWokenAfterDisruptions(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestANoticeThatCrossesClearLeavesTheMailToTheNewConversation has two terminals of Codex in one folder,
+// so that either may have been cleared.
+// Rules: SES-7.1
+func TestANoticeThatCrossesClearLeavesTheMailToTheNewConversation(t *testing.T) {
+	installed(t)
+	t.Parallel()
+	h := codex{}
+	r := newRun(t, h).setUp()
+	other := r.open(h, "app", "app.codex")
+	r.waits(1)
+	s := r.open(h, "app", "app.codex-2")
+	shown := s.approved(s.order(h.shell("echo thread $CODEX_THREAD_ID")))
+	thread := regexp.MustCompile(`thread ([0-9a-f-]{36})`).FindStringSubmatch(shown)
+	if thread == nil {
+		t.Fatalf("the shell has printed no thread: %s", shown)
+	}
+
+	old := s.model
+	other.prompt(other.unique())
+	s.say("/clear", func() bool { return !s.shows(reply) })
+	s.model = r.model
+	rest()
+	r.tundish("send", s.name, "MAIL-meanwhile")
+	r.command(r.env, "codex", "queue", "--thread", thread[1], "--message", host.WakeNotice)
+	r.until("the notice has begun a turn", func() bool { return old.has(host.WakeNotice) })
+	if old.has("MAIL-meanwhile") {
+		t.Fatal("the mail went to the old conversation")
+	}
+	s.reads("MAIL-meanwhile")
 }
 
 // cleared types /clear, and nothing after it. Mail wakes the conversation on the screen.
