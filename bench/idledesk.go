@@ -173,7 +173,7 @@ func (d *idleDesk) checkPrograms() error {
 	return nil
 }
 
-// close ends the hosts, and waits for the programs to notice.
+// close ends the hosts and the desk's programs. The poller would go on watching the last pushes.
 func (d *idleDesk) close() error {
 	for _, s := range d.sessions {
 		_ = s.host.Process.Kill() // it may have ended with its context
@@ -184,7 +184,12 @@ func (d *idleDesk) close() error {
 	}
 	for end := time.Now().Add(time.Minute); len(programsOf(d.home)) > 0; {
 		if time.Now().After(end) {
-			return fmt.Errorf("the processes %v outlive their sessions", programsOf(d.home))
+			return fmt.Errorf("the processes %v cannot be ended", programsOf(d.home))
+		}
+		for _, id := range programsOf(d.home) {
+			if program, err := os.FindProcess(id); err == nil {
+				_ = program.Kill() // it may have ended by itself
+			}
 		}
 		time.Sleep(200 * time.Millisecond) // they are no children of this process
 	}
