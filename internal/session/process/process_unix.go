@@ -38,7 +38,7 @@ func Spawn(ctx context.Context, command []string, folder string, log *os.File) e
 	if log != nil {
 		cmd.Stderr = log
 	}
-	return cmd.Run()
+	return withTimerSlack(cmd.Run)
 }
 
 // UntilEnd returns ctx unchanged. On Unix, End sends a signal, which needs no preparation.
