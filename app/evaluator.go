@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobmail"
 	"github.com/tundish-go/tundish/internal/domain/overtaken"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -120,6 +121,7 @@ func (e *evaluator) text(ctx context.Context, item inbox.Item, final bool) (text
 	}
 	text, err := e.template.Render(ctx, e.document(item))
 	if err == nil {
+		text = jobmail.WithProgram(text, e.rules.Template, item.ID, e.program)
 		return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Text: text}, e.maxBytes, e.program, e.now), true
 	}
 	if timedOut(ctx) && !final {

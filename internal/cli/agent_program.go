@@ -20,6 +20,17 @@ func (env *Env) AgentCommand(h host.Host) string {
 	return shell.CallAt(cmp.Or(programPathFor(h), inbox.Program), env.GlobalFlags())
 }
 
+// MailCommand is like AgentCommand, for mail of at most maxBytes. The --db and --config are needed there,
+// because the agent's reply would otherwise go to another database (HOOK-7). If the result would take more
+// than a quarter of maxBytes, it returns "tundish --db …", which does nothing until the agent fills in the
+// database.
+func (env *Env) MailCommand(h host.Host, maxBytes int) string {
+	if program := env.AgentCommand(h); len(program) <= maxBytes/4 {
+		return program
+	}
+	return inbox.Program + " --db …"
+}
+
 // PutOnShellPath adds the folder of tundish to the PATH of an agent's shell that lacks it, if its host allows
 // that. Commands without a path then work too, such as those in the user's instructions (HOOK-7.2).
 func (env *Env) PutOnShellPath(h host.Host) {

@@ -46,7 +46,8 @@ func (h Host) Greet(g Greeting) string {
 		quoting += "For several lines, use <<'EOF' in place of '…'. "
 	}
 	if len(text+send+quoting) > maxGreetingBytes {
-		send = "To write, see tundish send --help. "
+		withoutFlags, _, _ := strings.Cut(g.Program, " --")
+		send = "To write, see " + withoutFlags + " send --help. "
 	}
 	rest := []string{send, quoting, "--wait " + SuggestedWait + " waits for the answer. ", g.Program + " agents lists the names. "}
 	if g.Watched {

@@ -32,3 +32,12 @@ func TestGreetingSuggestsAWaitThatNoHostCutsShort(t *testing.T) {
 		}
 	}
 }
+
+// Rules: HOOK-7.2
+func TestGreetingKeepsTheProgramsPathIfTheFlagsDoNotFit(t *testing.T) {
+	h, _ := Find("codex")
+	text := h.Greet(Greeting{Name: "app.codex", Program: "/opt/bin/tundish --db /" + strings.Repeat("d", maxGreetingBytes)})
+	if !strings.Contains(text, "see /opt/bin/tundish send --help") {
+		t.Errorf("the greeting is %q", text)
+	}
+}

@@ -62,6 +62,9 @@ func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, er
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
 	request.MaxBytes = min(request.MaxBytes, maxResponseBytes/maxEscapeBytes)
+	if s.deps.Program != nil {
+		request.Program = s.deps.Program(request.MaxBytes)
+	}
 	return request, err
 }
 

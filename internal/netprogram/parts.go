@@ -54,8 +54,10 @@ type ServerDeps struct {
 	// the call has none.
 	Caller   func(id string) session.Caller
 	MaxBytes int // the output limit of a pull that does not give one
-	Input    *os.File
-	Output   Output
+	// Program returns the value of app.Pull.Program for the tool pull, given its output limit. It may be nil.
+	Program func(maxBytes int) string
+	Input   *os.File
+	Output  Output
 	// Note prints one line for a person. It must be safe for concurrent use.
 	Note func(format string, args ...any)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/jobmail"
 )
 
 func TestAJobIsSummedUpByItsLastVisibleLine(t *testing.T) {
@@ -17,6 +18,21 @@ func TestAJobIsSummedUpByItsLastVisibleLine(t *testing.T) {
 		payload := domain.JSON(map[string]any{"job": "backup", "exit": 3, "log": log})
 		if got := try(t, jq.New(), jobs, []byte(payload)); !strings.HasSuffix(got, "show 17"+want) {
 			t.Errorf("%.40q gives %q", log, got)
+		}
+	}
+}
+
+// Rules: HOOK-7.3
+func TestJobsRecipeOfEachReleaseGetsTheProgram(t *testing.T) {
+	for _, r := range append(earlierRecipes(), All()...) {
+		if r.Name != "jobs" {
+			continue
+		}
+		text := try(t, jq.New(), r, []byte(`{"job": "backup", "exit": 3, "log": "full"}`))
+		for _, onAck := range []bool{false, true} {
+			if got := jobmail.WithProgram(text, r.TemplateFor(onAck), 17, "/opt/tundish"); !strings.HasSuffix(got, "Log: /opt/tundish show 17 | full") {
+				t.Errorf("%s gives %q", r.Template, got)
+			}
 		}
 	}
 }

@@ -44,7 +44,9 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 		Args: cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			deps := netprogram.ServerDeps{Subscriber: as, Host: cmp.Or(auto, plugin)}
-			switch agentHost, ok := host.Find(deps.Host); {
+			agentHost, ok := host.Find(deps.Host)
+			deps.Program = func(maxBytes int) string { return env.MailCommand(agentHost, maxBytes) }
+			switch {
 			case cmd.Flags().Changed("auto") && !ok:
 				return cli.Usage("name the host that starts the server, such as codex", "--auto: there is no host %q", domain.Shorten(auto))
 			case ok && auto == "" && agentHost.ModeOf(env.Getenv) != host.Headless: // use the same name as the hooks, so that they deliver the replies

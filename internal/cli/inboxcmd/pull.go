@@ -142,7 +142,7 @@ func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string
 // Otherwise a reply would go to the default database (MSG-3). Items other than messages are
 // unaffected.
 func setReplyProgram(env *cli.Env, request *app.Pull) {
-	request.Program, request.MessagesOnly = shownProgram(env, host.Host{}, request.MaxBytes), true
+	request.Program, request.MessagesOnly = env.MailCommand(host.Host{}, request.MaxBytes), true
 }
 
 // defaultMaxBytes is inbox.DefaultMaxBytes as the text of a flag.

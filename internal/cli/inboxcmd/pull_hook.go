@@ -107,7 +107,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if least := inbox.MinMaxBytes + hook.LeadBytes(); request.MaxBytes < least {
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
 	}
-	request.Program = shownProgram(env, h, request.MaxBytes-hook.LeadBytes())
+	request.Program = env.MailCommand(h, request.MaxBytes-hook.LeadBytes())
 
 	hook.Input = readHookInput(env, h, env.Begun.Add(limit.usable()))
 	if hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
@@ -173,17 +173,6 @@ func recordFailure(env *cli.Env, hook *session.Hook, part string, err error) {
 	if _, isFailure := errors.AsType[*domain.Error](err); isFailure { // others only set the exit code
 		env.Sessions().RecordHookError(hook, part, err)
 	}
-}
-
-// shownProgram returns how the commands that a hook suggests to the agent begin, such as "tundish
-// --db /srv/t.db". It includes the hook's --db and --config, because the agent's reply would
-// otherwise go to another database (HOOK-7). If the result would take more than a quarter of
-// maxBytes, it returns "tundish --db …", which does nothing until the agent fills in the database.
-func shownProgram(env *cli.Env, h host.Host, maxBytes int) string {
-	if program := env.AgentCommand(h); len(program) <= maxBytes/4 {
-		return program
-	}
-	return inbox.Program + " --db …"
 }
 
 // hookBudget returns the most bytes that a hook may print. given is the value of --max-bytes, and

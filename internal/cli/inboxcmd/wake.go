@@ -109,7 +109,7 @@ func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHoo
 		}
 	}
 	return &session.WakeHook{
-		Hook: hook, Only: f.only, Program: shownProgram(env, agentHost, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
+		Hook: hook, Only: f.only, Program: env.MailCommand(agentHost, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
 		Key: f.key,
 	}
 }
