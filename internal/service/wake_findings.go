@@ -62,6 +62,12 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 	say := func(remedy, format string, args ...any) {
 		finding.Text, finding.Remedy = fmt.Sprintf(format, args...), remedy
 	}
+	awaitsPrompt := s.Reason == rules.Closed || s.Reason == rules.WakingOff || s.Reason == rules.NoWaiter
+	if awaitsPrompt && s.HooksRemoved {
+		say("to deliver it, run tundish init "+s.Host, "mail for %s waits, because init has removed the hooks of %s", s.Name, s.Host)
+		return finding
+	}
+
 	until, prompt := humanize.Clock(s.Until.Unix(), now), "type a prompt in "+s.Terminal()
 	switch s.Reason {
 	case rules.Closed:

@@ -114,6 +114,30 @@ func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Rec
 	return err
 }
 
+// SetHooksRemoved records whether init has removed the hooks of the open and closed sessions for which
+// concerns returns true (WAKE-9.3).
+func (r *Registry) SetHooksRemoved(ctx context.Context, removed bool, concerns func(*Record) bool) (err error) {
+	for _, s := range r.Records.Sessions() {
+		if s.HooksRemoved != removed && concerns(s) {
+			err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HooksRemoved = removed; return nil }))
+		}
+	}
+	for _, s := range r.Records.Closed() {
+		if s.HooksRemoved == removed || !concerns(s) {
+			continue
+		}
+		err = errors.Join(err, r.Records.WithLock(ctx, func(context.Context) error {
+			stored := r.Records.ClosedAs(s.Name)
+			if stored == nil {
+				return nil
+			}
+			stored.HooksRemoved = removed
+			return r.Records.SaveClosed(stored)
+		}))
+	}
+	return err
+}
+
 // CheckPausable returns an error if no session of this machine has had the name or role agent,
 // because such a pause would stop nothing.
 func (r *Registry) CheckPausable(agent string) error {

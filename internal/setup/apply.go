@@ -2,7 +2,6 @@ package setup
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"sync"
 
@@ -10,8 +9,6 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
-	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/setup/settings"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -66,6 +63,7 @@ func (plan *Plan) Apply(ctx context.Context) (report Report, err error) {
 		if err != nil {
 			return report, err
 		}
+		plan.recordHooks(ctx, outcome)
 		plan.review(ctx, outcome)
 	}
 
@@ -139,29 +137,6 @@ func createDatabase(ctx context.Context, db Database, warn func(string)) error {
 		}
 		return store.Update(ctx, func(storage.Writer) error { return nil })
 	})
-}
-
-// switchWaking applies --wake, --wake=false and --remove to the sessions of a host that are already
-// open. Their waiters would otherwise keep running, regardless of the host's new settings
-// (WAKE-11).
-func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
-	r := plan.Request
-	turnsOff := o.Before.Wakes && (r.Remove || r.Wake == settings.Off)
-	if !turnsOff && !o.Wakes {
-		return
-	}
-	isAffected := func(open *session.Record) bool {
-		inScope := !r.Place.Project || strings.HasPrefix(open.Folder+"/", git.Worktree(r.Place.Folder)+"/")
-		if open.Host != o.Host.Name || !inScope {
-			return false
-		}
-		place := r.Place
-		place.Folder = open.Folder
-		return !turnsOff || o.Host.StillWakes(place) == nil // its project may have hooks of its own
-	}
-	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().SwitchWaking(ctx, !turnsOff, isAffected); err != nil {
-		o.warn(fmt.Sprintf("waking could not be changed for the open sessions of %s, so restart them: %v", o.Host.Title, err))
-	}
 }
 
 // review fills in the rest of an Outcome after all changes for its host have succeeded. It checks

@@ -48,6 +48,7 @@ type Session struct {
 	ToldUnwatched string // the last server of which it has been told that it is not watched
 	Replay        bool   // mail of the previous conversation must still be repeated
 	WakingOff     bool   // init has turned waking off since the session began
+	HooksRemoved  bool   // init has removed every hook that served it; also set in a closed record
 	ExpectsWaiter bool   // when it began, its host had a hook that starts a waiter
 
 	Recipes []string // the recipes whose news it gets, such as "watch"

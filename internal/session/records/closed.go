@@ -26,11 +26,16 @@ func (r *Store) CloseSession(s *session.Session) error {
 
 // keepCopies stores all that outlasts the open record of an attended session.
 func (r *Store) keepCopies(s *session.Session) error {
-	err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s))
+	err := errors.Join(r.SaveClosed(s), r.SavePast(s))
 	if !s.Polled() {
 		return err
 	}
 	return errors.Join(err, r.addClosedPushes(s), r.SaveClosing(s))
+}
+
+// SaveClosed saves a record as the last closed one of its name. The caller must hold the store's lock.
+func (r *Store) SaveClosed(s *session.Session) error {
+	return r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...))
 }
 
 // Closed returns the last closed record of each name.

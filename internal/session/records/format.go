@@ -22,7 +22,7 @@ func fields(s *session.Session) map[string]any {
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
 		"process": &s.Process, "birth": &s.StartTime, "space": &s.PIDNamespace,
 		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.DialogAt,
-		"failed": &s.FailedAt, "waking-off": &s.WakingOff,
+		"failed": &s.FailedAt, "waking-off": &s.WakingOff, "hooks-removed": &s.HooksRemoved,
 		"recipe": &s.Recipes, "watched": &s.GitFiles, "stamp": &s.Fingerprint, "git-error": &s.GitError, "retry": &s.RetryAt,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
 		"forge": &s.Upstream.Server, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.BranchSubscriptions, "doubt": &s.AwaitPollUntil,

@@ -82,3 +82,15 @@ func (s Settings) StillWakes(p Place) []Finding {
 	}
 	return nil
 }
+
+// HasAnyHook reports whether the plugin, the user's files or those of the project in p.Folder have a hook of
+// tundish.
+func (s Settings) HasAnyHook(p Place) bool {
+	for _, p.Project = range []bool{false, true} {
+		if r := s.Check(p, Expected{}); !r.Absent() {
+			return true
+		}
+	}
+	_, hasPlugin := s.Plugin(p)
+	return hasPlugin
+}
