@@ -128,8 +128,11 @@ func Shown(text string) string {
 }
 
 // FirstPublish returns the command that the owner of a schema can run to create the inbox.
-func FirstPublish(text string) string {
-	return "tundish --db '" + strings.ReplaceAll(withUser("OWNER", Label(text)), "'", "%27") + `' publish ci '"hello"'`
+func FirstPublish(text string) string { return AsOwner(text) + ` publish ci '"hello"'` }
+
+// AsOwner returns how a command of the schema's owner begins. The placeholder OWNER stands for that role.
+func AsOwner(text string) string {
+	return "tundish --db '" + strings.ReplaceAll(withUser("OWNER", Label(text)), "'", "%27") + "'"
 }
 
 func withUser(user, label string) string { return strings.Replace(label, "://", "://"+user+"@", 1) }
