@@ -52,8 +52,8 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 			says(`echo '{"session_id":"one",`+input+`}' | `+startLine(t, settings, false), "exit 0")
 		}
 		hook(`"hook_event_name":"SessionStart"`)
-		says("tundish ci", "gets no mail from GitHub; ask the user to run tundish init --github")
-		says("tundish init --github --yes", "exit 0")
+		says("tundish ci", "gets no mail from GitHub; ask the user to run tundish init --watch")
+		says("tundish init --watch --yes", "exit 0")
 		hook(`"hook_event_name":"SessionStart"`)
 		poller := pollerAfter(t, sessions, 0)
 		says("tundish ci", "there is no commit")

@@ -42,7 +42,7 @@ func TestEachForgeHasItsOwnFindingAboutTheLogin(t *testing.T) {
 func TestTheAdviceOfCINamesGitHubOnlyForGitHub(t *testing.T) {
 	b := &Builds{Program: "tundish", WatchedServers: listedServers}
 	for server, want := range map[string][]string{
-		"github.com": {"from GitHub", "init --github;", "with gh pr checks --watch"},
+		"github.com": {"from GitHub", "init --watch;", "with gh pr checks --watch"},
 		"lab.test":   {"from GitLab", "init --gitlab lab.test;", "with glab ci status --live"},
 		"tea.test":   {"from Gitea", "init --gitea tea.test;", "on the server's page"},
 		"new.test":   {"init --gitlab new.test;", "init --gitea new.test;", "on the server's page"},

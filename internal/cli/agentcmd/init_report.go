@@ -174,7 +174,7 @@ func (c *initCall) printClosing(report setup.Report) {
 }
 
 // githubInit returns the arguments of the init command that adds GitHub to this setup. They include
-// --github, because the question of a plain init is unsuitable once the hosts are set up: pressing
+// --watch, because the question of a plain init is unsuitable once the hosts are set up: pressing
 // Enter would turn on nothing, and answering yes would also grant permissions.
 func (c *initCall) githubInit() []string {
 	words := []string{"init"}
@@ -184,7 +184,7 @@ func (c *initCall) githubInit() []string {
 	if c.project {
 		words = append(words, "--project")
 	}
-	return append(words, "--github")
+	return append(words, "--watch")
 }
 
 // printLine prints a line of the report. On a terminal it breaks the line between words, and writes ~ for the

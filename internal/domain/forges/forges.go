@@ -86,7 +86,7 @@ func All() []Forge {
 			Pull: "pull request", PullShort: "PR", PullSign: "#", ConflictStopsChecks: true,
 			PullPath: "/pull/", ChecksPath: "/checks", CommitPath: "/commit/",
 			APIPath: "/api/v3", Tool: "gh", LoginCommand: "gh auth login --hostname {server}", WatchCommand: "gh pr checks --watch",
-			MergeCommand: "gh pr merge {branch} -R {repo}", InitFlags: "--github",
+			MergeCommand: "gh pr merge {branch} -R {repo}", InitFlags: "--watch",
 			Token: TokenSources{
 				Variables: []string{"GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"},
 				Cloud:     []string{"github.com", ".ghe.com"}, CloudVariables: []string{"GH_TOKEN", "GITHUB_TOKEN"},
