@@ -109,9 +109,14 @@ func (poll *branchPoll) explain(ctx context.Context, r result, check *forge.Chec
 	poll.look.Details.Evidence[id] = trace
 	check.Cause = func(limit int) string { return reason + trace(max(0, limit-len(reason))) }
 	if owner, err := poll.fetchProject(ctx, r.project); err == nil { // otherwise the mail has the job's address
-		arguments := fmt.Sprintf("%d --repo https://%s/%s", r.ID, poll.Server.Name, rest.EscapePath(owner.Path))
+		arguments := fmt.Sprintf("%d %s", r.ID, poll.repoFlag(owner))
 		check.Command, poll.retries[id] = "glab ci trace "+arguments, "glab ci retry "+arguments
 	}
+}
+
+// repoFlag returns the flag that makes glab use a project, on the server and with the login of this poll.
+func (poll *branchPoll) repoFlag(p project) string {
+	return poll.Fill("--repo https://{login}/") + rest.EscapePath(p.Path)
 }
 
 // rerunCommand implements verdict.Details.Rerun. glab retries one job at a time.

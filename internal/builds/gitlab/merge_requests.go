@@ -3,6 +3,7 @@ package gitlab
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"net/url"
 	"slices"
 
@@ -143,7 +144,10 @@ func (poll *branchPoll) hadOpenRequest(path string) bool {
 // that gives its pipeline and starts its trial merge.
 func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeRequest) (err error) {
 	if poll.state.Follows(request.toForge()) || request.Head == poll.look.Head {
-		if request, err = get[mergeRequest](ctx, poll.Cache, request.path("")); err != nil {
+		request, err = get[mergeRequest](ctx, poll.Cache, request.path(""))
+		if rest.HasStatus(err, http.StatusNotFound) { // it was deleted, and the list is from the cache
+			return nil
+		} else if err != nil {
 			return err
 		}
 	}

@@ -185,7 +185,11 @@ func (poll *branchPoll) printCommand(request mergeRequest, notes ...note) string
 			ids = append(ids, strconv.FormatInt(n.ID, 10))
 		}
 	}
-	command := "glab api --hostname " + poll.Server.Name + " " + request.path("/notes/")
+	serverFlag := poll.Fill("--hostname {login}")
+	if strings.Contains(serverFlag, ":") { // glab api refuses a port there
+		serverFlag = poll.repoFlag(poll.project)
+	}
+	command := "glab api " + serverFlag + " " + request.path("/notes/")
 	switch {
 	case len(ids) == 0, len(ids) > maxNotesInCommand:
 		return ""

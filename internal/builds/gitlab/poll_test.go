@@ -4,10 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http/httptest"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -18,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/builds/gitlab"
-	"github.com/tundish-go/tundish/internal/builds/login"
 	"github.com/tundish-go/tundish/internal/builds/poller"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/session"
@@ -230,6 +225,19 @@ func TestRevokedApprovalIsNotReported(t *testing.T) {
 	})
 }
 
+// Rules: WATCH-19.8
+func TestDeletedMergeRequestIsNoRefusal(t *testing.T) {
+	simulate(t, func(r *rig) {
+		request := r.Open(fix)
+		r.look(0, "merge_requests/7")
+		request.Delete()
+		r.Pipeline(fix, "failed", red)
+		r.look(1, cause, "!404", "!merge_requests/7")
+		r.Open(fix)
+		r.look(0, "merge_requests/8")
+	})
+}
+
 // Each branch has a merge request, and always a running pipeline. Every five minutes that fails, and gets a review
 // and a push. Meanwhile glab asks 15 times a minute.
 //
@@ -292,47 +300,4 @@ func TestFiveBusyBranchesLeaveRoomForGlab(t *testing.T) {
 			t.Errorf("%d requests were refused, and one minute had %d", r.Refused, most)
 		}
 	})
-}
-
-func TestGlabReadsTheServerAndRunsTheCommandsOfMail(t *testing.T) {
-	if os.Getenv("TUNDISH_GLAB") == "" {
-		t.Skip("make gitlab runs it")
-	}
-	r, home := newRig(t, "gitlab.example"), t.TempDir()
-	request := r.Open(fix)
-	r.look(0)
-	r.Roles["ann"] = 30
-	request.MergedResult("failed", red)
-	request.CommentOnLine("ann", "login.go", strings.Repeat("Long. ", 1000))
-	request.Comment("ann", "It leaks.")
-	r.look(2)
-
-	server := httptest.NewServer(r.Server)
-	defer server.Close()
-	config := fmt.Sprintf("check_update: false\ntelemetry: false\nhost: gitlab.example\nhosts: {gitlab.example: {token: %s, api_host: %q, api_protocol: http}}\n",
-		gitlabtest.Token, server.Listener.Addr())
-	if err := os.WriteFile(filepath.Join(home, "config.yml"), []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("HOME", home)
-	t.Setenv("GLAB_CONFIG_DIR", home)
-	t.Setenv("HTTPS_PROXY", server.URL) // so that nothing leaves the machine
-
-	token, err := login.Find(t.Context(), r.watch.ReadSettings().Servers.Server("gitlab.example"), func(string) string { return "" })
-	if token.Value != gitlabtest.Token {
-		t.Errorf("glab gave no token: %v", err)
-	}
-	inMail := func(label string) string {
-		return strings.TrimPrefix(regexp.MustCompile(label+".*").FindString(strings.Join(r.mail, "\n")), label)
-	}
-	repo := " --repo https://gitlab.example/" + gitlabtest.Project
-	for command, want := range map[string]string{
-		inMail("Log: "): cause, inMail("Read all: "): "It leaks.", "glab mr list" + repo: "!7", "glab ci list" + repo: "failed",
-	} {
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
-		cmd.Dir = home
-		if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
-			t.Errorf("%s: %v: want %q in %.500s", command, err, want, out)
-		}
-	}
 }

@@ -25,7 +25,7 @@ func Servers(ctx context.Context, forge forges.Forge, getenv func(string) string
 			continue
 		}
 		entry := forge.Entry(name, login.apiBase)
-		if token, _ := askTool(ctx, forges.Servers{name: entry}.Server(name), getenv); token != "" { // a tool also lists servers without one
+		if token, _ := askTool(ctx, forges.Servers{name: entry}.Server(name), getenv); token.Value != "" { // a tool also lists servers without one
 			found[name] = entry
 		}
 	}

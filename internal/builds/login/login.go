@@ -28,6 +28,7 @@ const (
 type Token struct {
 	Value          string
 	File, Variable string
+	Login          string // the name under which the tool has it; empty if it did not come from there
 }
 
 // Find returns the token for a server, from the first source that has one: its token_file, the variables
@@ -38,7 +39,7 @@ func Find(ctx context.Context, server forges.Server, getenv func(string) string)
 	if err == nil && (!domain.Plain(token.Value) || strings.Contains(token.Value, " ")) {
 		return Token{}, &domain.Error{
 			Code: domain.Denied, Text: "the token from " + cmp.Or(token.File, token.Variable, server.Tool) + " contains spaces or special characters",
-			Remedy: "give only the token, or run: " + server.Fill(server.LoginCommand),
+			Remedy: "give only the token, or run: " + server.FillFor(token.Login, server.LoginCommand),
 		}
 	}
 	return token, err
@@ -63,10 +64,10 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
-	value, err := askTool(ctx, server, getenv)
+	token, err := askTool(ctx, server, getenv)
 	switch {
-	case value != "":
-		return Token{Value: value}, nil
+	case token.Value != "":
+		return token, nil
 	case ctx.Err() != nil:
 		missing.Code, missing.Err = domain.IO, errors.New(server.Tool+" does not answer, maybe because the keychain is locked")
 	case errors.Is(err, exec.ErrNotFound) && server.TokenFile == "":
@@ -83,10 +84,11 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 	return Token{}, missing
 }
 
-// askTool returns the token with which the forge's tool is logged in at a server, or "".
-func askTool(ctx context.Context, server forges.Server, getenv func(string) string) (token string, err error) {
-	for _, name := range server.LoginNames() {
-		if token, err = askToolFor(ctx, server, name, getenv); token != "" {
+// askTool returns the token with which the forge's tool is logged in at a server. Its Value is empty if
+// there is none.
+func askTool(ctx context.Context, server forges.Server, getenv func(string) string) (token Token, err error) {
+	for _, token.Login = range server.LoginNames() {
+		if token.Value, err = askToolFor(ctx, server, token.Login, getenv); token.Value != "" {
 			break
 		}
 	}
@@ -96,7 +98,7 @@ func askTool(ctx context.Context, server forges.Server, getenv func(string) stri
 func askToolFor(ctx context.Context, server forges.Server, loginName string, getenv func(string) string) (string, error) {
 	var arguments []string
 	for _, argument := range server.Token.Arguments {
-		arguments = append(arguments, strings.ReplaceAll(server.Fill(argument), "{login}", loginName))
+		arguments = append(arguments, server.FillFor(loginName, argument))
 	}
 	cmd := Tool(ctx, server.Forge, getenv, arguments...)
 	cmd.Stdin = strings.NewReader(server.Fill(server.Token.Input))
@@ -122,7 +124,7 @@ func Tool(ctx context.Context, forge forges.Forge, getenv func(string) string, a
 
 // Renewal returns the advice for a token that a server has refused.
 func (t Token) Renewal(server forges.Server) string {
-	login := "run: " + server.Fill(server.LoginCommand)
+	login := "run: " + server.FillFor(t.Login, server.LoginCommand)
 	switch {
 	case t.File != "":
 		return "write a valid one into " + t.File

@@ -49,7 +49,7 @@ func (c *Client) unexpectedStatusError(path string, resp *http.Response) error {
 		c.roundErr = builds.LoginError{Cause: builds.LoginRefused, Err: e}
 		return c.roundErr
 	case status == http.StatusForbidden && resp.Header.Get(c.dialect.SingleSignOnHeader) != "":
-		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.Server.Fill(c.Server.LoginCommand)
+		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.Fill(c.Server.LoginCommand)
 	case status == http.StatusForbidden, status == http.StatusNotFound:
 		e.Remedy = "check the repository's name, and that " + c.account() + " may " + c.dialect.Rights + c.switchAccountHint()
 	case status >= http.StatusInternalServerError:
@@ -73,7 +73,7 @@ func (c *Client) switchAccountHint() string {
 	case c.token.Variable != "":
 		return "; for another account, change or unset " + c.token.Variable
 	case c.token.File == "" && c.dialect.SwitchCommand != "":
-		return "; for another account, run: " + c.Server.Fill(c.dialect.SwitchCommand)
+		return "; for another account, run: " + c.Fill(c.dialect.SwitchCommand)
 	}
 	return ""
 }

@@ -41,6 +41,10 @@ func (c *Client) renewToken(ctx context.Context) bool {
 	return true
 }
 
+// Fill replaces the placeholders in a command of the forge's tool, so that it uses the login that has given
+// the token, if there is one.
+func (c *Client) Fill(command string) string { return c.Server.FillFor(c.token.Login, command) }
+
 // Redact removes the token from text that the server sent. A short token is left alone, because it
 // would match ordinary words. It can only be a placeholder, as for a proxy that adds the real
 // token.

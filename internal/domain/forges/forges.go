@@ -20,8 +20,8 @@ const (
 	Gitea  Kind = "gitea"
 )
 
-// Forge is the row of one kind. In its commands, {server} stands for a server's name and {address} for the
-// address of its pages.
+// Forge is the row of one kind. In its commands, {server} stands for a server's name, {login} for that with
+// its port, and {address} for the address of its pages.
 type Forge struct {
 	Kind  Kind
 	Names []string // the values of the key kind that mean it, the usual one first
@@ -97,7 +97,7 @@ func All() []Forge {
 			Kind: GitLab, Names: []string{"gitlab"}, Title: "GitLab",
 			Pull: "merge request", PullShort: "MR", PullSign: "!", HasSubgroups: true,
 			PullPath: "/-/merge_requests/", ChecksPath: "/pipelines", CommitPath: "/-/commit/",
-			APIPath: "/api/v4", Tool: "glab", LoginCommand: "glab auth login --hostname {server}", WatchCommand: "glab ci status --live",
+			APIPath: "/api/v4", Tool: "glab", LoginCommand: "glab auth login --hostname {login}", WatchCommand: "glab ci status --live",
 			MergeCommand: "glab mr merge {branch} -R {url}", InitFlags: "--gitlab {server}",
 			Token: TokenSources{
 				Variables: []string{"GITLAB_TOKEN", "GITLAB_ACCESS_TOKEN", "OAUTH_TOKEN"}, ServerVariable: "GITLAB_HOST",

@@ -143,8 +143,14 @@ func (s Server) PullPage(repo string, number int, link string) string {
 }
 
 // Fill replaces the placeholders in a command of the server's row.
-func (s Server) Fill(command string) string {
-	return strings.NewReplacer("{server}", s.Name, "{address}", s.Address(), "{authority}", authorityOf(s.API)).Replace(command)
+func (s Server) Fill(command string) string { return s.FillFor("", command) }
+
+// FillFor is like Fill, for the tool's login under one of [Server.LoginNames]. If login is empty, the name has
+// the server's port, which the tool cannot otherwise know.
+func (s Server) FillFor(login, command string) string {
+	return strings.NewReplacer(
+		"{server}", s.Name, "{address}", s.Address(), "{authority}", authorityOf(s.API), "{login}", cmp.Or(login, authorityOf(s.Address())),
+	).Replace(command)
 }
 
 // LoginNames returns the names under which the forge's tool may have the server's login. With a port, that

@@ -179,6 +179,9 @@ func (m *MergeRequest) object() object {
 func (s *Server) findInRequests(number, below, id string, query url.Values) any {
 	var listed []object
 	for _, m := range slices.Backward(s.requests) {
+		if m.isDeleted {
+			continue
+		}
 		if strconv.Itoa(m.number) == number {
 			return m.find(below, id)
 		}

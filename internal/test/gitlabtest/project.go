@@ -40,6 +40,7 @@ type MergeRequest struct {
 	branch      string
 	pipelines   []*Pipeline
 	discussions [][]object
+	isDeleted   bool
 }
 
 func (s *Server) nextID() int {
@@ -87,6 +88,9 @@ func (s *Server) Open(branch string) *MergeRequest {
 	s.requests = append(s.requests, m)
 	return m
 }
+
+// Delete deletes the merge request. Its number is not used again.
+func (m *MergeRequest) Delete() { m.isDeleted = true }
 
 // MergedResult adds a pipeline on a temporary merge of main and the head.
 func (m *MergeRequest) MergedResult(status string, jobs ...Job) *Pipeline {
