@@ -145,7 +145,7 @@ func (r *Registry) greeting(d *Delivery, s *Record) string {
 // unwatchedHint returns the line that tells the agent how its server would be watched, if that is due.
 func (d *Delivery) unwatchedHint(s *Record) (server, hint string) {
 	server = s.ServerToMention(d.event(), d.Servers)
-	if !forges.IsPlainName(server) || d.Input.Subagent || d.expectsOnlyMail(s) {
+	if !forges.IsValidServerName(server) || d.Input.Subagent || d.expectsOnlyMail(s) {
 		return "", ""
 	}
 	return server, "tundish does not watch " + server + ", so its builds and reviews do not reach you. Your user can change that: " +

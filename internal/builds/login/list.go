@@ -21,7 +21,7 @@ func Servers(ctx context.Context, forge forges.Forge, getenv func(string) string
 	found := forges.Servers{}
 	for _, login := range append(printedLogins(ctx, forge, getenv), storedLogins(forge, getenv)...) {
 		name := forges.HostOf(login.server)
-		if found.Watches(name) || !forges.IsPlainName(name) {
+		if found.Watches(name) || !forges.IsValidServerName(name) {
 			continue
 		}
 		entry := forge.Entry(name, login.apiBase)

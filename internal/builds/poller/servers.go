@@ -97,7 +97,7 @@ func canonicalServer(server string) string {
 // answer. ssh -G opens no connection, but its configuration can run commands that contain the name,
 // so only a plain name is passed to it.
 func sshHostname(ctx context.Context, alias string) string {
-	if !forges.IsPlainName(alias) {
+	if !forges.IsValidServerName(alias) {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)

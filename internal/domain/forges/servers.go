@@ -52,7 +52,7 @@ func (f Forge) ParseServer(text string) (name string, entry Entry, ok bool) {
 	name, port, hasPort := strings.Cut(strings.ToLower(authority), ":")
 	_, portErr := strconv.ParseUint(port, 10, 16)
 	isAPIOrRoot := path == "" || strings.HasSuffix("/"+path, f.APIPath)
-	ok = IsPlainName(name) && (!hasPort || portErr == nil) && isAPIOrRoot && domain.Plain(text)
+	ok = IsValidServerName(name) && (!hasPort || portErr == nil) && isAPIOrRoot && domain.Plain(text)
 	return name, f.Entry(name, scheme+"://"+strings.ToLower(authority)+"/"+path), ok
 }
 
@@ -177,8 +177,10 @@ func (s Server) TokenVariables(getenv func(string) string) []string {
 	return nil
 }
 
-// IsPlainName reports whether the name of a server can stand in a command or a configuration without quotes.
-func IsPlainName(name string) bool {
+// IsValidServerName reports whether name has 1 to 253 bytes, consists of letters from a to z in either case,
+// digits, dots, hyphens and underscores, and does not begin with a hyphen. So it has no scheme, port or path,
+// and needs no quotes in a command or a configuration.
+func IsValidServerName(name string) bool {
 	const maxBytes = 253
 	hasOnlyUsualCharacters := strings.Trim(strings.ToLower(name), "abcdefghijklmnopqrstuvwxyz0123456789.-_") == ""
 	return name != "" && len(name) <= maxBytes && name[0] != '-' && hasOnlyUsualCharacters
@@ -187,7 +189,7 @@ func IsPlainName(name string) bool {
 // HowToWatch says how the user makes tundish watch a server that is not listed. Its kind is not known, because
 // no server is probed. program is how commands begin.
 func HowToWatch(program, name string) string {
-	if !IsPlainName(name) { // it comes from a git remote
+	if !IsValidServerName(name) { // it comes from a git remote
 		name = "HOST"
 	}
 	var ways []string
