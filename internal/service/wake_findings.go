@@ -19,7 +19,7 @@ import (
 // background processes that fail, and the pauses (WAKE-9).
 func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (findings []Finding) {
 	for _, blocked := range sessions.BlockedSessions(ctx, all, now) {
-		findings = append(findings, explainBlocker(blocked, now))
+		findings = append(findings, withoutUselessPrompt(explainBlocker(blocked, now), blocked))
 	}
 	findings = append(findings, explainTroubles(append(sessions.PollerTrouble(), sessions.NotifierTrouble()...))...)
 	for _, pause := range sessions.Pauses(now) {
@@ -62,12 +62,6 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 	say := func(remedy, format string, args ...any) {
 		finding.Text, finding.Remedy = fmt.Sprintf(format, args...), remedy
 	}
-	awaitsPrompt := s.Reason == rules.Closed || s.Reason == rules.WakingOff || s.Reason == rules.NoWaiter
-	if awaitsPrompt && s.HooksRemoved {
-		say("to deliver it, run tundish init "+s.Host, "mail for %s waits, because init has removed the hooks of %s", s.Name, s.Host)
-		return finding
-	}
-
 	until, prompt := humanize.Clock(s.Until.Unix(), now), "type a prompt in "+s.Terminal()
 	switch s.Reason {
 	case rules.Closed:
@@ -100,6 +94,17 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", s.Name)
 	default:
 		explainWaiter(say, s, until, prompt)
+	}
+	return finding
+}
+
+// withoutUselessPrompt rewords a finding that advises a prompt, if no hook is left that would deliver the
+// mail (WAKE-9.3).
+func withoutUselessPrompt(finding Finding, s session.BlockedSession) Finding {
+	awaitsPrompt := s.Reason == rules.Closed || s.Reason == rules.WakingOff || s.Reason == rules.NoWaiter
+	if awaitsPrompt && s.HooksRemoved {
+		finding.Text = fmt.Sprintf("mail for %s waits, because init has removed the hooks of %s", s.Name, s.Host)
+		finding.Remedy = "to deliver it, run tundish init " + s.Host
 	}
 	return finding
 }
