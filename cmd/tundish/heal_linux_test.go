@@ -2,6 +2,7 @@ package main_test
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -232,5 +233,17 @@ func TestAPollerKeepsItsTokenWhenAnotherServerLacksALogin(t *testing.T) {
 	u.must(log.Say("not replaced"))
 	if u.turn(); log.Read().LastWords != "not replaced" {
 		t.Error("a prompt without the token has replaced the poller")
+	}
+}
+
+// Rules: HEAL-3.4
+func TestTheUserIsNotifiedOfADestroyedDatabase(t *testing.T) {
+	t.Parallel()
+	u := newUnattended(t, builds[0], "claude-code").begin()
+	u.write("garbage", strings.Repeat("garbage\n", 1000))
+	u.must(errors.Join(os.Remove(u.path("t.db-wal")), os.Remove(u.path("t.db-shm")), os.Rename(u.path("garbage"), u.path("t.db"))))
+	u.await("the user is notified", func() bool { return strings.Contains(u.notified(), "the database cannot be read") })
+	if report := u.output("doctor"); !regexp.MustCompile(`(?m)^wrong +database`).MatchString(report) {
+		t.Errorf("doctor does not say why:\n%s", report)
 	}
 }

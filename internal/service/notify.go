@@ -63,7 +63,9 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		}
 		s.Sessions.RecordFailedTurns(ctx)
 		blocking, err := s.notifyNewEntries(ctx, n, cmp.Or(person(), s.Sessions.Person()), command)
-		n.NoteResult(s.Sessions.LastingError(err))
+		if hasLasted := n.NoteResult(s.Sessions.LastingError(err)); hasLasted {
+			s.notifyOfFailure(ctx, n, command)
+		}
 		// While the session that started this process is open, the inherited environment is valid.
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
@@ -78,8 +80,20 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 	})
 	if err == nil {
 		n.End()
+	} else if command := launch.NotifyCommand(); command != nil && ctx.Err() == nil && n.HoldsLock() {
+		s.notifyOfFailure(ctx, n, command)
 	}
 	return err
+}
+
+// notifyOfFailure tells the user, once, that the notifier cannot read the agenda. The other background
+// processes read the same database, so none of them could (HEAL-3.4).
+func (s *Service) notifyOfFailure(ctx context.Context, n *notifier.Notifier, command []string) {
+	entry := notify.Entry{
+		Key: "agenda", Topic: "database", Flickers: true,
+		Text: "the database cannot be read, so your agents and you may miss mail; run tundish doctor",
+	}
+	_ = n.Notify(ctx, command, s.Sessions.Home, []notify.Entry{entry}, s.options.Now) // doctor reports the database
 }
 
 // notifyNewEntries reads the person's agenda, and starts the command for the entries that are new.

@@ -124,6 +124,9 @@ func (p *Pulse) NoteResult(now time.Time, err error) {
 	}
 }
 
+// IsFailing reports whether the work has failed for so long that the next beat records its error.
+func (p *Pulse) IsFailing() bool { return p.failure != "" }
+
 // Hurry makes the next beat due at once.
 func (p *Pulse) Hurry() { p.lastBeat = time.Time{} }
 

@@ -70,8 +70,12 @@ func (n *Notifier) Close() {
 // (NOTIFY-3).
 func (n *Notifier) Retire(ctx context.Context) { n.lock.Retire(ctx, true) }
 
-// NoteResult must be called after each reading of the agenda, with its error or nil.
-func (n *Notifier) NoteResult(err error) { n.pulse.NoteResult(time.Now(), err) }
+// NoteResult must be called after each reading of the agenda, with its error or nil. It reports
+// whether the readings have failed for so long that the error counts (HEAL-1.2).
+func (n *Notifier) NoteResult(err error) (hasLasted bool) {
+	n.pulse.NoteResult(time.Now(), err)
+	return n.pulse.IsFailing()
+}
 
 // Beat records the notifier's progress, if that is due.
 func (n *Notifier) Beat() {

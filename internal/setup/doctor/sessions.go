@@ -91,7 +91,7 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 			d.add(about, settings.Note, "macOS hides the notifications of osascript without an error, until Script Editor may send them", "if you saw no test, "+setup.AllowScriptEditor)
 		}
 		if why := sessions.Notifier().LastError(); why != "" {
-			d.add(about, settings.Note, "the last real notification has failed: "+why, "it is tried again, with the variables of an open session")
+			d.add(about, settings.Note, "the notifier's last attempt has failed: "+why, "it is tried again, with the variables of an open session")
 		}
 		if len(sessions.Living()) > 0 && !sessions.Notifier().Runs() {
 			d.add(about, settings.Note, "notifications begin with the next prompt in any session", "")
