@@ -18,7 +18,7 @@ const (
 	// shortPatience replaces Patience for an agent that mail cannot wake. It is not zero, because each
 	// wake-up begins with a moment in which the agent has no waiter.
 	shortPatience = 30 * time.Second
-	// startSeconds is how long a check may take to start.
+	// startSeconds is how long a check or an automatic merge may take to start.
 	startSeconds = 5 * 60
 )
 
@@ -201,9 +201,9 @@ func (f Facts) causeAfterChecks() Wait {
 	open, isApproved := f.Open, len(f.approvers()) > 0
 	hasNoChecks := f.Checks == string(verdict.None)
 	isGreen := f.Verdict.LooksClean() || f.Checks == string(verdict.Passed) || hasNoChecks && (f.GetsNoChecks || f.hasSettled())
-	wait := func(party Party, reason Reason) Wait {
-		return Wait{For: party, Reason: reason, Since: max(f.Since, open.Since)}
-	}
+	since := max(f.Since, open.Since)
+	hasStood := f.KnownAt-since >= startSeconds
+	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
 	switch {
 	case open.Draft:
 		return wait(Author, Draft)
@@ -217,7 +217,9 @@ func (f Facts) causeAfterChecks() Wait {
 		return wait(Reviewer, ReviewRequested)
 	case open.Untested:
 		return wait(Unknown, MergeUntested)
-	case open.Obstacle == verdict.Rules && isApproved: // by an open thread, a second approval or anything else
+	case open.Obstacle == verdict.Rules && isApproved && hasStood: // by an open thread, or a second approval that nobody was asked for
+		return wait(User, Blocked)
+	case open.Obstacle == verdict.Rules && isApproved: // the server may still be catching up, or about to merge
 		return wait(Unknown, Blocked)
 	case open.Obstacle == verdict.Rules:
 		return wait(Reviewer, Blocked)

@@ -142,7 +142,11 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 		{after(approved, autoMerge), "merge queue auto-merge"},
 		{after(approved, dequeued, queued), "merge queue queued"},
 
-		{after(approved, blockedBy(verdict.Rules)), "unknown blocked? https://link"},
+		{after(approved, blockedBy(verdict.Rules)), "user blocked! https://link"},
+		{after(approved, blockedBy(verdict.Rules), closed), "user blocked! https://link"},
+		{after(approved, blockedBy(verdict.Rules), justChanged), "unknown blocked? https://link"},
+		{after(approved, blockedBy(verdict.Rules), requested), "reviewer review requested"},
+		{after(approved, blockedBy(verdict.Rules), colleagues), "author blocked https://link"},
 		{after(approved, untested), "unknown merge untested"},
 		{after(func(f *Facts) { f.Open = polls.OpenPull{} }), "unknown reviews unseen"},
 		{after(running, closed, unwatched), "unknown checks unseen?"},

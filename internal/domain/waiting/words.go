@@ -168,7 +168,7 @@ func (f Facts) text(w Wait) string {
 
 // hasPassedToUser reports whether it would be the agent's turn, if that agent were at work.
 func (w Wait) hasPassedToUser() bool {
-	return w.For == User && w.Reason != Ready && w.Reason != NeedsApproval && w.Reason != Muted
+	return w.For == User && !slices.Contains([]Reason{Ready, NeedsApproval, Muted, Blocked}, w.Reason)
 }
 
 // nextStep returns the Advice and the Command of a wait.
