@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
@@ -240,5 +241,33 @@ func TestRetentionReadsFewRowsAfterAVacuumFoundNoItem(t *testing.T) {
 	}
 	if n, _ := strconv.Atoi(p.server.Query(t, "SELECT sum(idx_tup_read)::int FROM pg_stat_all_indexes WHERE relid = $1::regclass", table)); n == 0 || n > 10*step {
 		t.Errorf("removing %d items read %d rows", step, n)
+	}
+}
+
+// Each transaction reads the remembered limits if there are other writers, or if the server is
+// distant. A server on a busy machine can seem so.
+// Rules: PG-6.2
+func TestStatisticsAddNoPagesToTheReadingOfLimits(t *testing.T) {
+	p, _ := afar(t, false, 15*time.Millisecond)
+	const publishes = 10
+	visited := func() int {
+		store := p.Open(t)
+		mail, err := app.New(app.Options{
+			Store: store, Expressions: jq.New(), Payloads: payload.New(), Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 20_000} },
+		})
+		for i := 0; i < publishes && err == nil; i++ {
+			_, err = mail.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1")})
+		}
+		if err := errors.Join(err, store.Close()); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "the connections have ended", func() bool { return len(p.Left(t)) == 0 })
+		n, _ := strconv.Atoi(p.server.Query(t, "SELECT heap_blks_hit + idx_blks_hit FROM pg_statio_all_tables WHERE relid = $1::regclass", p.schema+".ack"))
+		return n
+	}
+	first, second := visited(), visited()
+	p.server.Query(t, "ANALYZE "+p.schema+".ack")
+	if without, with := second-first, visited()-second; without == 0 || with > without+publishes {
+		t.Errorf("%d publishes visited %d pages of the table ack, and %d without statistics", publishes, with, without)
 	}
 }

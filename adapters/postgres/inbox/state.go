@@ -30,10 +30,12 @@ const maxLimits = 100
 
 // limitsQuery returns the query that fills the map limits with the states that hold each queue's
 // remembered limits. It is sent in a transaction's first round trip, so that a publish needs no
-// extra one.
+// extra one. It is planned each time, under the lock, so its bounds are hidden from the planner. To
+// estimate a visible range, the server would look up the ends of the index eight times.
 func limitsQuery(limits map[string]inbox.State) db.Question {
 	var s inbox.State
-	query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)
+	bounds := stateRange(inbox.LimitsPrefix)
+	query := fmt.Sprintf("%ssubscription >= (SELECT '%s') AND subscription < (SELECT '%s') LIMIT %d", stateQuery, bounds[0], bounds[1], maxLimits)
 	return db.Question{SQL: query, Dest: stateDest(&s), Next: func() { limits[s.Name] = s }}
 }
 
