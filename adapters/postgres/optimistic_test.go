@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -182,5 +183,24 @@ func TestOptimisticPublishEndsWithItsContext(t *testing.T) {
 			t.Errorf("the next id is %d after the error %v", b.last, err)
 		}
 		_ = holder.Close()
+	}
+}
+
+// Otherwise the server plans it again and again under the lock, while all other publishers wait.
+// Rules: PG-6.5
+func TestOptimisticPublishIsPreparedAtItsFirstUse(t *testing.T) {
+	store := direct(t).Open(t).(*postgres.Store)
+	defer store.Close()
+	mail, err := app.New(app.Options{Store: store, Clock: still{store.Clock()}, Expressions: jq.New(), Payloads: payload.New()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := busy{Inbox: mail, t: t, store: store}
+	var trips []int64
+	for range 50 {
+		trips = append(trips, b.publish(app.Message{}))
+	}
+	if first := slices.Index(trips, 1); first < 0 || slices.Max(trips[first:]) > 1 {
+		t.Errorf("the publishes took %v round trips", trips)
 	}
 }

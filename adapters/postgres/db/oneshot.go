@@ -42,6 +42,7 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int6
 	t.queued.Queue("SELECT micros / (run = $5)::int FROM "+db.openingCall("$1, $2, $3, NULL, $4", db.canOpenFast.Load()),
 		db.Quoted()+", pg_temp", writerIdleTimeout.Milliseconds(), lockTimeoutFor(ctx).Milliseconds(), db.location.schema+"/"+InboxLock, string(run))
 	t.queued.Queue(s.SQL, append([]any{token, len(db.migrations)}, s.Args...)...)
+	t.prepareAtOnce = t.queued.Len() // or the server would plan them under the lock, in each period anew
 	t.queueCommit(token)
 
 	conn.sendRollback()
