@@ -1,11 +1,11 @@
 // Package timeline has the SQL that notices when a schema has gone back in time, and that makes it
 // safe to use again (PG-14).
 //
-// The schema records its identity, which has three parts. The server's timeline changes when a
+// The schema records its identity, which has four parts. The server's timeline changes when a
 // standby is promoted or a base backup is recovered. The object id of a table changes when a dump is
-// loaded, and so does the server's system identifier if the dump goes to another server. The first
-// writer that finds another identity adopts the schema: it skips ids, parks the waiting prompts, and
-// records the new identity.
+// loaded, and so does the server's system identifier if the dump goes to another server. The object id
+// of the database changes in a copy made with TEMPLATE. The first writer that finds another identity
+// adopts the schema: it skips ids, parks the waiting prompts, and records the new identity.
 //
 // Each function takes the schema's quoted name, and returns SQL.
 package timeline
@@ -24,9 +24,13 @@ const key = `E'\ttimeline'`
 
 const (
 	nowMicros = "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint"
+	// CatalogFile is an expression for a path that ends with the object id of the database and a file's
+	// number. Unlike a query of pg_database, it needs no plan and no privilege.
+	CatalogFile = "pg_relation_filepath('pg_catalog.pg_class')"
 	// serverIdentity is NULL on a standby, which has no current position in the log.
 	serverIdentity = `CASE WHEN NOT pg_is_in_recovery() THEN
-  (pg_control_system()).system_identifier::text || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8) END`
+  (pg_control_system()).system_identifier::text || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
+  || ' ' || substring(` + CatalogFile + ` FROM '([0-9]+)/[0-9]+$') END`
 	insertIdentity = "INSERT INTO ack (subscription, item, owner, at, note) SELECT " + key + ", 0, '', 0, "
 )
 
@@ -48,11 +52,11 @@ func tableID(schema string) string {
 type RunID string
 
 // Run is an expression that identifies one run of a server, from its start to its end, and the
-// schema's tables in it. A primary keeps its timeline for as long as it runs. So a process that has
-// checked the identity once needs to compare only this expression, which reads no table or file.
-// The SQL function opening_2 returns the same value.
+// database and the schema's tables in it. A primary keeps its timeline for as long as it runs. So a
+// process that has checked the identity once needs to compare only this expression, which reads no
+// table or file. The SQL function opening_2 returns the same value.
 func Run(schema string) string {
-	return "concat(pg_postmaster_start_time(), ' ', " + tableID(schema) + ")"
+	return "concat(pg_postmaster_start_time(), ' ', " + tableID(schema) + ", ' ', " + CatalogFile + ")"
 }
 
 // identity is an expression for the schema's present identity. If hidden is true, it has only the

@@ -1,5 +1,7 @@
 package unversioned
 
+import "github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
+
 // LockClass is the first key of all advisory locks of tundish. It is the ASCII text "tund" as a number.
 const LockClass = "1953853028"
 
@@ -30,7 +32,7 @@ BEGIN
   END IF;
   micros := extract(epoch FROM clock_timestamp()) * 1000000;
   SELECT t.version, t.tableoid INTO version, table_id FROM tundish AS t;
-  run := concat(pg_postmaster_start_time(), ' ', table_id);
+  run := concat(pg_postmaster_start_time(), ' ', table_id, ' ', ` + timeline.CatalogFile + `);
 END $$;`
 
 // CanOpen returns an expression for whether opening_2 exists and the current role may call it. schema
