@@ -16,10 +16,13 @@ func mergeCommand(server forges.Server, summary BranchSummary, u session.Upstrea
 	if summary.Open.InParent || looksLikeNumber || strings.HasPrefix(u.Branch, "-") {
 		return ""
 	}
-	repo := server.Name + "/" + u.Repo
+	repo, login := server.Name+"/"+u.Repo, server.Fill("{login}")
+	if summary.Open.LoginOmitsPort {
+		login = server.Name
+	}
 	return strings.NewReplacer(
 		"{branch}", shell.Quote(u.Branch),
 		"{repo}", shell.Quote(strings.TrimPrefix(repo, forges.PublicGitHub+"/")),
-		"{url}", shell.Quote("https://"+repo),
+		"{url}", shell.Quote("https://"+login+"/"+u.Repo),
 	).Replace(server.MergeCommand)
 }

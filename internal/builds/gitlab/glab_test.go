@@ -42,6 +42,16 @@ func (r *rig) commandsOfMail() (log, review string) {
 	return after("Log: "), after("Read all: ")
 }
 
+// mergeCommand returns the command with which status tells the user to merge.
+func (r *rig) mergeCommand() string {
+	branch := r.watch.Only[0]
+	summary, err := r.watch.Builds.Branch(r.Context(), branch)
+	if err != nil {
+		r.Fatal(err)
+	}
+	return builds.WaitFacts(r.watch.ReadSettings().Servers.Server(branch.Server), branch, summary, time.Now()).MergeCommand
+}
+
 // Rules: WATCH-19.9
 func TestCommandsNameTheServerAsGlabKnowsIt(t *testing.T) {
 	if runtime.GOOS == "windows" {
@@ -65,6 +75,9 @@ func TestCommandsNameTheServerAsGlabKnowsIt(t *testing.T) {
 			t.Setenv("PATH", bin)
 			if log, review := r.commandsOfMail(); !strings.Contains(log, c.inLog) || !strings.Contains(review, c.inReview) {
 				t.Errorf("the mail names %q and %q", log, review)
+			}
+			if merge := r.mergeCommand(); !strings.Contains(merge, strings.Replace(c.inLog, "--repo", "-R", 1)) {
+				t.Errorf("the command that merges is %q", merge)
 			}
 		})
 	}
@@ -92,7 +105,10 @@ func TestGlabReadsTheServerAndRunsTheCommandsOfMail(t *testing.T) {
 
 		log, review := r.commandsOfMail()
 		repo := " --repo https://" + c.login + "/" + gitlabtest.Project
-		for command, want := range map[string]string{log: cause, review: "It leaks.", "glab mr list" + repo: "!7", "glab ci list" + repo: "failed"} {
+		view := strings.Replace(r.mergeCommand(), "merge", "view", 1) // the test server merges nothing
+		for command, want := range map[string]string{
+			log: cause, review: "It leaks.", view: "merge_requests/7", "glab mr list" + repo: "!7", "glab ci list" + repo: "failed",
+		} {
 			cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
 			cmd.Dir = home
 			if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), want) {

@@ -190,7 +190,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, request mergeRequest
 	facts := verdict.Pull{
 		Title: domain.Truncate(request.Title, maxTitleBytes), UpdatedAt: unixSeconds(request.UpdatedAt),
 		Draft: request.Draft, AutoMerge: request.AutoMerge, Obstacle: request.obstacle(), MayMerge: request.permission(),
-		InParent: request.Target != poll.project.ID,
+		InParent: request.Target != poll.project.ID, LoginOmitsPort: poll.Fill("{login}") != poll.Server.Fill("{login}"),
 	}
 	lastVerdictAt := map[string]int64{}
 	for _, n := range notes {

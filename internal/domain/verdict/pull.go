@@ -20,6 +20,8 @@ type Pull struct {
 	Obstacle Obstacle   `json:"obstacle,omitempty"` // it counts only while forge.Pull.Mergeable is green
 	MayMerge Permission `json:"may_merge,omitempty"`
 	InParent bool       `json:"in_parent,omitempty"` // it is not in the branch's own repository, but in a fork's parent
+	// LoginOmitsPort says that the server has a port, and that the forge's tool knows it by its name alone.
+	LoginOmitsPort bool `json:"login_omits_port,omitempty"`
 }
 
 // Review is an approval, or a request for changes.
