@@ -36,6 +36,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 	keeper := s.Sessions.NewKeeper(launch, session.PartNotifier)
 	var lastVersion [4]any
 	var checkedAt time.Time
+	var blocking int // the questions that block their senders
 	err = s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		n.Beat()
 		inboxVersion, err := s.Inbox.Version(ctx)
@@ -62,10 +63,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 			keeper.Tend(ctx, nil)
 		}
 		s.Sessions.RecordFailedTurns(ctx)
-		blocking, err := s.notifyNewEntries(ctx, n, cmp.Or(person(), s.Sessions.Person()), command)
-		if hasLasted := n.NoteResult(s.Sessions.LastingError(err)); hasLasted {
-			s.notifyOfFailure(ctx, n, command)
-		}
+		blocking, err = s.notifyOfAgenda(ctx, n, cmp.Or(person(), s.Sessions.Person()), command, blocking)
 		// While the session that started this process is open, the inherited environment is valid.
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
@@ -73,7 +71,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		pollerReturns := hasInbox && s.Sessions.IsPollerNeeded() && s.Sessions.PollerTrouble() == nil
 		unfinished := pollerRuns || pollerReturns || n.Unfinished()
 		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() {
-			return app.Done, err
+			return app.Done, nil // nobody depends on the reading, even if it has failed
 		}
 		n.Retire(ctx)
 		return next, err
@@ -86,6 +84,20 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 	return err
 }
 
+// notifyOfAgenda notifies of the agenda's new entries, or of a lasting failure to read it. It returns the
+// number of questions that block their senders. Until a failure has lasted, that is lastBlocking, so that
+// the notifier outlives a restart of the server.
+func (s *Service) notifyOfAgenda(ctx context.Context, n *notifier.Notifier, person string, command []string, lastBlocking int) (blocking int, err error) {
+	blocking, err = s.notifyNewEntries(ctx, n, person, command)
+	lasting, isOutage := s.Sessions.LastingError(err), s.isServerOutage(err)
+	if n.NoteResult(lasting, isOutage) {
+		s.notifyOfFailure(ctx, n, command)
+	} else if lasting != nil || isOutage {
+		blocking = max(blocking, lastBlocking)
+	}
+	return blocking, err
+}
+
 // notifyOfFailure tells the user, once, that the notifier cannot read the agenda. The other background
 // processes read the same database, so none of them could (HEAL-3.4).
 func (s *Service) notifyOfFailure(ctx context.Context, n *notifier.Notifier, command []string) {
@@ -93,7 +105,7 @@ func (s *Service) notifyOfFailure(ctx context.Context, n *notifier.Notifier, com
 		Key: "agenda", Topic: "database", Flickers: true,
 		Text: "the database cannot be read, so your agents and you may miss mail; run tundish doctor",
 	}
-	_ = n.Notify(ctx, command, s.Sessions.Home, []notify.Entry{entry}, s.options.Now) // doctor reports the database
+	_ = n.NotifyInOutage(ctx, command, s.Sessions.Home, entry, s.options.Now) // doctor reports the database
 }
 
 // notifyNewEntries reads the person's agenda, and starts the command for the entries that are new.

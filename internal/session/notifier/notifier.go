@@ -24,6 +24,7 @@ type Notifier struct {
 	store    *records.Store
 	lock     *singleton.Lock
 	pulse    rules.Pulse
+	outage   notify.Outage
 	commands sync.WaitGroup
 	running  atomic.Int32 // the number of commands that have not ended
 }
@@ -70,11 +71,12 @@ func (n *Notifier) Close() {
 // (NOTIFY-3).
 func (n *Notifier) Retire(ctx context.Context) { n.lock.Retire(ctx, true) }
 
-// NoteResult must be called after each reading of the agenda, with its error or nil. It reports
-// whether the readings have failed for so long that the error counts (HEAL-1.2).
-func (n *Notifier) NoteResult(err error) (hasLasted bool) {
+// NoteResult must be called after each reading of the agenda. err is its error of HEAL-1.2, or nil, and
+// isOutage says that the database server was away instead. It reports whether the readings have failed
+// for so long that the user must be told (HEAL-3.4).
+func (n *Notifier) NoteResult(err error, isOutage bool) (hasLasted bool) {
 	n.pulse.NoteResult(time.Now(), err)
-	return n.pulse.IsFailing()
+	return n.outage.Note(time.Now(), isOutage) || n.pulse.IsFailing()
 }
 
 // Beat records the notifier's progress, if that is due.
@@ -102,13 +104,29 @@ func (n *Notifier) Unfinished() bool {
 // Notify starts the command in the background for each notification that is due. It records the
 // notifications first, so that none is sent twice.
 func (n *Notifier) Notify(ctx context.Context, command []string, folder string, entries []notify.Entry, now func() time.Time) error {
+	return n.startDue(ctx, command, folder, now, func(m notify.Memory) (notify.Memory, []notify.Notification) {
+		return m.Next(entries, now().Unix())
+	})
+}
+
+// NotifyInOutage is like Notify, for the one entry that says that the agenda cannot be read.
+func (n *Notifier) NotifyInOutage(ctx context.Context, command []string, folder string, entry notify.Entry, now func() time.Time) error {
+	return n.startDue(ctx, command, folder, now, func(m notify.Memory) (notify.Memory, []notify.Notification) {
+		return m.NextInOutage(entry, now().Unix())
+	})
+}
+
+// startDue stores the memory that decide returns, and starts the command for its notifications.
+func (n *Notifier) startDue(
+	ctx context.Context, command []string, folder string, now func() time.Time, decide func(notify.Memory) (notify.Memory, []notify.Notification),
+) error {
 	memory := parseMemory(n.store.NotifierMemory())
-	if next, _ := memory.Next(entries, now().Unix()); next.Equal(memory) {
+	if next, _ := decide(memory); next.Equal(memory) {
 		return nil
 	}
 	var due []notify.Notification
 	err := n.updateMemory(ctx, func(memory notify.Memory) notify.Memory {
-		memory, due = memory.Next(entries, now().Unix())
+		memory, due = decide(memory)
 		return memory
 	})
 	if err != nil {
