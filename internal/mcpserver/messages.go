@@ -165,7 +165,7 @@ func (s *server) addAgents(to *sdk.Server) {
 		title:       "List the agents",
 		readOnly:    true,
 		idempotent:  true,
-		description: "List the agents to whom you can send messages, with how much mail waits for each, and the host, folder, branch and state of their sessions.",
+		description: "List the agents to whom you can send messages, with how much mail waits for each, and the host, folder, branch and state of their sessions. It also says what each watched branch and its pull request wait for.",
 	}, s.agents)
 }
 
