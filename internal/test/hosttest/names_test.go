@@ -63,7 +63,7 @@ func TestSessionAnswersUnderItsOwnName(t *testing.T) {
 		failure := r.fail("app", branch)
 		r.execute(h.command(r, event{}))
 		r.unread(1, "Mail from the tundish inbox")
-		s := r.open(h, "app", nameOf(h))
+		s := r.openWithMail(h, "app", nameOf(h))
 		s.reads("MAIL-waiting")
 		s.reads(failure)
 		answered := s.on("MAIL-question", func(read string) call { return h.shell(taught(read, awkward)) })

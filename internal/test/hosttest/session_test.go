@@ -29,6 +29,20 @@ func (r *run) open(h agent, folder, name string) *session {
 	return r.openWith(h, folder, name, h.command(r, event{}))
 }
 
+// openWithMail is open for a session whose mail already waits. That mail makes opencode leave its home
+// screen, and opencode drops the keys that arrive at that moment.
+func (r *run) openWithMail(h agent, folder, name string) *session {
+	r.t.Helper()
+	if h != (opencode{}) {
+		return r.open(h, folder, name)
+	}
+	s := r.newSession(name)
+	s.terminal = r.sit(h, folder, h.command(r, event{}))
+	s.await(reply)
+	s.prompt(s.key)
+	return s
+}
+
 // newSession makes a session that has no terminal yet.
 func (r *run) newSession(name string) *session {
 	key, m := r.model.guest()
