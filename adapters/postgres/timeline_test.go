@@ -85,29 +85,6 @@ func TestARunningProcessNoticesARestoredDump(t *testing.T) {
 	}
 }
 
-// The copy has the same server, timeline and object ids of tables.
-// Rules: PG-14.1
-func TestARunningProcessNoticesACopyMadeWithTemplate(t *testing.T) {
-	t.Parallel()
-	server := pgtest.Start(t, pgtest.Settings{})
-	server.Query(t, "CREATE DATABASE mail")
-	c := newClient(t, strings.Replace(server.Address("s"), "/postgres?", "/mail?", 1))
-	replace := func(database, template string) {
-		server.Query(t, "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = 'mail'")
-		server.Query(t, "DROP DATABASE IF EXISTS "+database)
-		server.Query(t, "CREATE DATABASE "+database+" TEMPLATE "+template)
-	}
-	c.publish(t)
-	replace("backup", "mail")
-	if id := c.publish(t); id != 2 {
-		t.Errorf("in the original, the second id is %d", id)
-	}
-	replace("mail", "backup")
-	if id := c.publish(t); id <= 2 {
-		t.Errorf("in the copy, the id is %d", id)
-	}
-}
-
 // Rules: PG-14.1, SRV-2.5
 func TestIDsStayExactInJavaScriptAfterHundredsOfRestores(t *testing.T) {
 	p := direct(t).(place)

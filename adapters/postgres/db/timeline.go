@@ -81,7 +81,7 @@ func (db *DB) adopt(ctx context.Context, op string) error {
 }
 
 // checkWasRefused reports whether an opening with a check has failed because the server does not tell
-// its timeline. Later checks then do without it, and notice only the restore of a dump.
+// its timeline. Later checks then do without it, and notice only a restored dump or a copied database.
 func (db *DB) checkWasRefused(ctx context.Context, err error) bool {
 	if !isRefusedCall(err) || !db.hidesTimeline(ctx) {
 		return false

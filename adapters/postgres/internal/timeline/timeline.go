@@ -25,12 +25,13 @@ const key = `E'\ttimeline'`
 const (
 	nowMicros = "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint"
 	// CatalogFile is an expression for a path that ends with the object id of the database and a file's
-	// number. Unlike a query of pg_database, it needs no plan and no privilege.
+	// number. Unlike a query of pg_database, it needs no plan.
 	CatalogFile = "pg_relation_filepath('pg_catalog.pg_class')"
+	// databaseID leaves out the tablespace and the file's number, which change without a restore.
+	databaseID = "substring(" + CatalogFile + " FROM '([0-9]+)/[0-9]+$')"
 	// serverIdentity is NULL on a standby, which has no current position in the log.
 	serverIdentity = `CASE WHEN NOT pg_is_in_recovery() THEN
-  (pg_control_system()).system_identifier::text || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
-  || ' ' || substring(` + CatalogFile + ` FROM '([0-9]+)/[0-9]+$') END`
+  (pg_control_system()).system_identifier::text || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8) END`
 	insertIdentity = "INSERT INTO ack (subscription, item, owner, at, note) SELECT " + key + ", 0, '', 0, "
 )
 
@@ -39,8 +40,9 @@ const Probe = "SELECT " + serverIdentity
 
 // Record stores the identity of a new schema, which must be first in the search path.
 const Record = `
-DO $record$ BEGIN ` + insertIdentity + `'tundish'::regclass::oid::text || ' ' || ` + serverIdentity + `;
-EXCEPTION WHEN others THEN ` + insertIdentity + `'tundish'::regclass::oid::text;
+DO $record$ DECLARE ids text := 'tundish'::regclass::oid::text || ' ' || ` + databaseID + `;
+BEGIN ` + insertIdentity + `ids || ' ' || ` + serverIdentity + `;
+EXCEPTION WHEN others THEN ` + insertIdentity + `ids;
 END $record$;`
 
 func tableID(schema string) string {
@@ -60,12 +62,13 @@ func Run(schema string) string {
 }
 
 // identity is an expression for the schema's present identity. If hidden is true, it has only the
-// part that every server tells.
+// object ids, which every server tells.
 func identity(schema string, hidden bool) string {
+	ids := tableID(schema) + " || ' ' || " + databaseID
 	if hidden {
-		return tableID(schema)
+		return ids
 	}
-	return tableID(schema) + " || ' ' || " + serverIdentity
+	return ids + " || ' ' || " + serverIdentity
 }
 
 // IsRecorded is an expression for whether the recorded identity is the present one. It is NULL if
