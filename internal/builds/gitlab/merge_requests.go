@@ -80,6 +80,10 @@ func (m mergeRequest) obstacle() verdict.Obstacle {
 		return ""
 	case "need_rebase":
 		return verdict.Behind
+	case "merge_time": // it is to be merged after a certain time, which auto-merge awaits
+		if m.AutoMerge {
+			return ""
+		}
 	}
 	return verdict.Rules
 }
