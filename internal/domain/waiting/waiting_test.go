@@ -144,6 +144,7 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 
 		{after(approved, blockedBy(verdict.Rules)), "user blocked! https://link"},
 		{after(approved, blockedBy(verdict.Rules), closed), "user blocked! https://link"},
+		{after(approved, blockedBy(verdict.Rules), forbidden), "user blocked! https://link"}, // its author can resolve a thread
 		{after(approved, blockedBy(verdict.Rules), justChanged), "unknown blocked? https://link"},
 		{after(approved, blockedBy(verdict.Rules), requested), "reviewer review requested"},
 		{after(approved, blockedBy(verdict.Rules), colleagues), "author blocked https://link"},
