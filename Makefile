@@ -467,7 +467,7 @@ HOST_gaff            := gaffr==0.1.4
 .PHONY: hosts
 hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
-		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
+		$(TEST) -count=1 -timeout 2h -parallel 6 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
 
 $(HOSTS)/%/node_modules:
 	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)

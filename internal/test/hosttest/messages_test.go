@@ -122,8 +122,7 @@ func (s *session) confined() {
 			r.t.Fatalf("%s ran %s: %s", s.name, command, result)
 		}
 		if asks {
-			s.press("Escape")
-			r.until("the dialog is gone", func() bool { return !s.asks() })
+			s.pressInDialog("Escape", "the dialog is gone", func() bool { return !s.asks() })
 		} else if !regexp.MustCompile(`(?i)read-only file system|sandbox|may only name the session's inbox`).MatchString(result) {
 			r.t.Errorf("%s fails for another reason: %s", command, result)
 		}

@@ -83,6 +83,21 @@ func (s *terminal) say(line string, happened func() bool) {
 	})
 }
 
+// pressInDialog presses a key until it has had its effect, because a dialog ignores keys at first. On a
+// busy machine the screen lags, so each press gets some seconds.
+func (s *terminal) pressInDialog(key, what string, happened func() bool) {
+	s.run.t.Helper()
+	var pressed time.Time
+	s.run.until(what, func() bool {
+		done := happened()
+		if !done && time.Since(pressed) > 5*time.Second {
+			s.press(key)
+			pressed = time.Now()
+		}
+		return done
+	})
+}
+
 // kill is kill -9 of the host.
 func (s *terminal) kill() {
 	s.run.t.Helper()
