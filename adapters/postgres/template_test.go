@@ -29,12 +29,17 @@ func TestARunningProcessNoticesACopyMadeWithTemplate(t *testing.T) {
 			if id := c.publish(t); id <= 2 {
 				t.Errorf("in the copy, the id is %d", id)
 			}
+			if found, err := c.store.Inspect(t.Context()); err != nil || (len(found.Warnings) > 0) != hidesTimeline {
+				t.Errorf("the warnings are %v: %v", found.Warnings, err)
+			}
 		})
 	}
 }
 
-// copyDatabase replaces a database with a copy of another, which the role app owns.
+// copyDatabase ends the connections to mail, and replaces a database with a copy of another. The role app
+// owns the copy.
 func copyDatabase(t *testing.T, server *pgtest.Server, from, to string) {
+	t.Helper()
 	server.Query(t, "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = 'mail'")
 	server.Query(t, "DROP DATABASE IF EXISTS "+to)
 	server.Query(t, "CREATE DATABASE "+to+" OWNER app TEMPLATE "+from)
