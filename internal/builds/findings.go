@@ -142,7 +142,7 @@ func (f buildFacts) serverFinding(forge forges.Forge) Finding {
 	switch {
 	case hasCause(LoginRefused):
 		finding.IsWrong, finding.Text = true, forge.Title+" refuses the login"+unseen
-		finding.Remedy = logIn + "; if your sessions have a token in a variable such as " + variable + ", renew that and restart them"
+		finding.Remedy = forge.BeforeNewLogin() + logIn + "; if your sessions have a token in a variable such as " + variable + ", renew that and restart them"
 	case hasCause(LoginMissing):
 		finding.IsWrong, finding.Text = true, "there is no login for "+forge.Title+unseen
 		finding.Remedy = "install " + forge.Tool + " and " + logIn + ", or start your sessions with a token in " + variable

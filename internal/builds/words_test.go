@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tundish-go/tundish/internal/builds/login"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -35,6 +36,20 @@ func TestEachForgeHasItsOwnFindingAboutTheLogin(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// tea keeps several logins for one server, and gives the token of the first.
+// Rules: SEE-4.3
+func TestARefusedLoginOfTeaMustBeRemovedFirst(t *testing.T) {
+	facts := buildFacts{now: time.Now(), servers: forges.Servers{"tea.test": {Kind: forges.Gitea}}}
+	alert := WatchAlert{Cause: LoginRefused, Forge: forges.Gitea}
+	facts.alerts = []storedAlert{{WatchAlert: alert, branch: session.Upstream{Server: "tea.test"}, isOwn: true}}
+	ofDoctor := login.Token{}.Renewal(facts.servers.Server("tea.test"))
+	for _, remedy := range []string{facts.findings()[0].Remedy, ofDoctor} {
+		if !strings.HasPrefix(remedy, "remove the old login with tea login delete NAME, and run") {
+			t.Errorf("the remedy is %q", remedy)
+		}
 	}
 }
 

@@ -131,5 +131,5 @@ func (t Token) Renewal(server forges.Server) string {
 	case t.Variable != "":
 		return "put a valid one in " + t.Variable + ", or unset that and " + login
 	}
-	return login
+	return server.BeforeNewLogin() + login
 }

@@ -41,6 +41,8 @@ type Forge struct {
 	APIPath      string // where a server has its API, unless it is one of Cloud
 	Tool         string // its program for the terminal
 	LoginCommand string
+	// LogoutCommand removes a login. It is empty if LoginCommand replaces the old login by itself.
+	LogoutCommand string
 	// InitFlags are the flags with which tundish init makes sessions hear of a server.
 	InitFlags string
 	// WatchCommand follows the checks of the current branch. It is empty if Tool cannot.
@@ -110,6 +112,7 @@ func All() []Forge {
 			Pull: "pull request", PullShort: "PR", PullSign: "#",
 			PullPath: "/pulls/", CommitPath: "/commit/",
 			APIPath: "/api/v1", Tool: "tea", LoginCommand: "tea login add --url {address}", InitFlags: "--gitea {server}",
+			LogoutCommand: "tea login delete NAME",
 			Token: TokenSources{
 				Variables: []string{"GITEA_TOKEN"}, ServerVariable: "GITEA_INSTANCE_URL",
 				Arguments: []string{"login", "helper", "get"}, Input: "protocol=https\nhost={authority}\n\n", Pattern: `(?m)^password=(.+)`,
@@ -144,6 +147,15 @@ func Listable() []Forge {
 func (f Forge) BareLoginCommand() string {
 	command, _, _ := strings.Cut(f.LoginCommand, " --")
 	return command
+}
+
+// BeforeNewLogin returns the words that must precede the advice to log in again, or "". A tool that keeps
+// the old login beside the new one would go on giving the old token.
+func (f Forge) BeforeNewLogin() string {
+	if f.LogoutCommand == "" {
+		return ""
+	}
+	return "remove the old login with " + f.LogoutCommand + ", and "
 }
 
 // UsualVariable returns the variable in which most users have their token.
