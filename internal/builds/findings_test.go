@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/internal/domain/polls"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/domain/waiting"
@@ -199,3 +200,27 @@ func TestTheBranchesOfAnOutageShareOneNotification(t *testing.T) {
 }
 
 func (f buildFacts) findings() []Finding { return f.findingsWith(f.statuses()) }
+
+// Rules: SEE-4.9
+func TestACommentIsUnreadIfItCameAfterTheClosedSessionLastWorked(t *testing.T) {
+	const pushedAt, workedAt = 1000, 2000
+	fix := session.Upstream{Server: "github.com", Repo: "me/app", Branch: "fix"}
+	for _, c := range []struct {
+		workedAt, commentedAt int64
+		isUnread              bool
+	}{
+		{workedAt, workedAt - 1, false},
+		{workedAt, workedAt + 1, true},
+		{0, pushedAt - 1, false}, // an earlier release has recorded only the push
+		{0, pushedAt + 1, true},
+	} {
+		var b WatchedBranch
+		b.Upstream, b.Closed = fix, rules.ClosedPush{Upstream: fix, PushedAt: pushedAt, WorkedAt: c.workedAt}
+		b.BranchSummary = BranchSummary{Polled: true, Head: "abc", Checks: "passed", Since: workedAt, Pull: 7, PullState: "open"}
+		b.Open.LastComment = polls.Comment{By: "bob", At: c.commentedAt}
+		facts := buildFacts{now: time.Unix(3000, 0), branches: []WatchedBranch{b}, folderExists: func(string) bool { return true }}
+		if advice := facts.statuses()[0].Wait.Advice; strings.HasPrefix(advice, "bob has commented") != c.isUnread {
+			t.Errorf("%+v: the advice is %q", c, advice)
+		}
+	}
+}

@@ -52,6 +52,7 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 
 	own := waiting.Session{Name: b.Agent(), IsClosed: b.Session == nil, IsBusy: b.Session != nil}
 	own.Pushed, own.PushedAt = b.LastPush()
+	own.ActiveAt = max(b.Closed.WorkedAt, b.Closed.PushedAt)
 	if s := b.Session; s != nil {
 		own.Terminal, own.ActiveAt = s.Terminal(), time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix()
 	} else if f.folderExists(b.Closed.Folder) {

@@ -29,10 +29,13 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 	}
 	approvals := 0
 	for _, r := range standing(reviews) {
+		counts, err := poll.counts(ctx, repo, r)
 		switch {
+		case err != nil:
+			return err
 		case r.State == stateRequested: // the pull request's own list also has those who have answered
 			facts.Requested = append(facts.Requested, r.reviewer())
-		case r.Official: // anybody can review a public repository
+		case counts:
 			facts.Reviews = append(facts.Reviews, verdict.Review{By: r.User.Login, Approves: r.State == stateApproved, Commit: r.Commit, At: r.UpdatedAt.Unix()})
 			if r.State == stateApproved {
 				approvals++
@@ -57,6 +60,17 @@ func standing(reviews []review) (last []review) {
 		}
 	}
 	return slices.DeleteFunc(last, func(r review) bool { return r.Dismissed })
+}
+
+// counts reports whether a review matters for a merge, since anybody can review a public repository. Gitea calls
+// a review official only until another is requested from its author. If that person then merely comments, the
+// request for changes is still unanswered.
+func (poll *branchPoll) counts(ctx context.Context, repo string, r review) (bool, error) {
+	if r.Official || r.State != stateChanges {
+		return r.Official, nil
+	}
+	writers, err := poll.writers(ctx, repo)
+	return slices.Contains(writers, r.User), err
 }
 
 func (r review) reviewer() string { return cmp.Or(r.Team.Name, r.User.Login) }

@@ -118,18 +118,24 @@ func (poll *branchPoll) lineComments(ctx context.Context, repo string, number in
 	return all, nil
 }
 
-// findMembers sets Member in each new remark whose author may write to the repository. Only the list of possible
-// assignees shows that to a user who does not administer it.
+// findMembers sets Member in each new remark whose author may write to the repository.
 func (poll *branchPoll) findMembers(ctx context.Context, repo string, p *forge.Pull) error {
 	isNew := func(r forge.Remark) bool { return poll.state.IsNew(*p, r) }
 	if !slices.ContainsFunc(slices.Concat(p.Reviews, p.LineComments, p.Comments), isNew) {
 		return nil
 	}
-	writers, err := get[[]user](ctx, poll.Client, repoPath(repo, "/assignees"))
+	writers, err := poll.writers(ctx, repo)
 	for _, remarks := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
 		for i, r := range remarks {
 			remarks[i].Member = slices.Contains(writers, user{r.Author})
 		}
 	}
-	return rest.IgnoreUnavailable(err)
+	return err
+}
+
+// writers returns who may write to a repository. Only the list of possible assignees shows that to a user who does
+// not administer it.
+func (poll *branchPoll) writers(ctx context.Context, repo string) ([]user, error) {
+	writers, err := get[[]user](ctx, poll.Client, repoPath(repo, "/assignees"))
+	return writers, rest.IgnoreUnavailable(err)
 }

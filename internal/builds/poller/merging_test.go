@@ -29,14 +29,14 @@ func (r *rig) polled() builds.BranchSummary {
 	return summary
 }
 
-// Rules: WATCH-15.1, WATCH-15.2
+// Rules: WATCH-15.1, WATCH-15.2, SEE-4.9
 func TestAPollFindsWhatAMergeDependsOn(t *testing.T) {
 	simulate(t, func(r *rig) {
 		pull, head := r.repo.Pull(r.repo, "fix", "me"), r.repo.Head("fix")
 		want := polls.OpenPull{Pull: verdict.Pull{Title: "Work on fix", MayMerge: verdict.Allowed}}
 		expect := func(after string) {
 			r.Helper()
-			times := []cmp.Option{cmpopts.IgnoreFields(polls.OpenPull{}, "Since", "Pull.UpdatedAt"), cmpopts.IgnoreFields(verdict.Review{}, "At")}
+			times := []cmp.Option{cmpopts.IgnoreFields(polls.OpenPull{}, "Since", "Pull.UpdatedAt", "LastComment.At"), cmpopts.IgnoreFields(verdict.Review{}, "At")}
 			if diff := cmp.Diff(want, r.polled().Open, times...); diff != "" {
 				r.Fatalf("after %s (-want +got):\n%s", after, diff)
 			}
@@ -54,6 +54,7 @@ func TestAPollFindsWhatAMergeDependsOn(t *testing.T) {
 		pull.Review("ann").Submit("COMMENTED", "And another thing.")
 		pull.Review("stranger").Submit("APPROVED", "")
 		want.Requested, want.Reviews = nil, []verdict.Review{{By: "ann", Commit: head}}
+		want.LastComment.By = "ann"
 		expect("a request for changes")
 
 		r.repo.Permit("private", "write")

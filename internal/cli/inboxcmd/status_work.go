@@ -45,7 +45,7 @@ func (s screen) workSection() cli.Section {
 		section.Foot = s.size.Wrap("", age)
 	}
 	if len(resting) > 0 && !s.all {
-		line := humanize.OneLine("closed, with no work left: "+strings.Join(resting, ", "), max(s.size.Columns, 80)-1) + "\n"
+		line := humanize.OneLine("closed, with no known work: "+strings.Join(resting, ", "), max(s.size.Columns, 80)-1) + "\n"
 		if len(rows) == 0 {
 			return cli.Section{Entries: []cli.Entry{{Text: line}}}
 		}

@@ -25,9 +25,17 @@ type OpenPull struct {
 	// RemovedAt is when the merge queue has rejected the head. A merge looks the same for a moment, so
 	// Queued stays set until a second poll has seen the removal.
 	RemovedAt int64 `json:"removed,omitempty"`
-	// Since is when one of these facts last changed, apart from Title and UpdatedAt. It is 0 if nothing is
+	// Since is when one of the facts above last changed, apart from Title and UpdatedAt. It is 0 if nothing is
 	// known of the pull request, because none is open or an earlier release has stored the summary.
 	Since int64 `json:"since,omitempty"`
+
+	LastComment Comment `json:"comment,omitzero"`
+}
+
+// Comment is what a collaborator other than the user has written, apart from an approval or a request for changes.
+type Comment struct {
+	By string `json:"by"`
+	At int64  `json:"at"` // Unix second
 }
 
 // HasOpenPull reports whether the branch has an open pull request.
@@ -63,11 +71,27 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 		next.RemovedAt, next.Queued = pull.Dequeued, was.RemovedAt != pull.Dequeued
 	}
 
-	was.Title, was.UpdatedAt, next.Since = next.Title, next.UpdatedAt, was.Since
+	next.LastComment = lastComment(pull, look.User, last)
+	was.Title, was.UpdatedAt, was.LastComment, next.Since = next.Title, next.UpdatedAt, next.LastComment, was.Since
 	if was.Since == 0 || domain.JSON(was) != domain.JSON(next) {
 		next.Since = look.Time
 	}
 	return next
+}
+
+// lastComment returns the newest comment on a pull request. A poll need not fetch those that it has seen before,
+// so that of the last summary counts too.
+func lastComment(pull forge.Pull, user string, last Summary) (newest Comment) {
+	if last.Pull == pull.Number {
+		newest = last.Open.LastComment
+	}
+	for _, r := range slices.Concat(pull.Reviews, pull.LineComments, pull.Comments) {
+		isComment := r.Verdict == "" && !r.Pending && r.Body != ""
+		if isComment && r.Member && !strings.EqualFold(r.Author, user) && r.Time > newest.At {
+			newest = Comment{By: r.Author, At: r.Time}
+		}
+	}
+	return newest
 }
 
 // requiredFailures returns the names of the red checks that a merge requires.

@@ -38,6 +38,7 @@ type ClosedPush struct {
 	PushedAt int64      `json:"pushed_at"` // Unix second, by the inbox's clock
 	Commit   string     `json:"commit,omitempty"`
 	State    WatchState `json:"state"`
+	WorkedAt int64      `json:"worked_at,omitempty"` // Unix second at which the session last worked; 0 from an earlier release
 	// These describe the last successful poll since the session was closed. PolledAt is 0 before the first.
 	PolledAt    int64 `json:"polled_at,omitempty"`
 	HasOpenPull bool  `json:"open_pull,omitempty"`
@@ -79,7 +80,7 @@ func (s *Session) asClosed(pushes []Push) (closed ClosedPushes) {
 			continue
 		}
 		closed = append(closed, ClosedPush{
-			Upstream: push.Upstream, PushedAt: push.At, Commit: push.Commit, State: Watching,
+			Upstream: push.Upstream, PushedAt: push.At, Commit: push.Commit, State: Watching, WorkedAt: time.UnixMicro(s.WorkedAt).Unix(),
 			Agent: s.Name, AgentHost: s.Host, Folder: s.Folder, Conversation: s.Conversation,
 		})
 	}

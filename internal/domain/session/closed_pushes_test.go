@@ -81,6 +81,15 @@ func TestAClosedSessionLeavesItsRecentUnfinishedPushes(t *testing.T) {
 	}
 }
 
+// Rules: SEE-4.9
+func TestAClosedPushSaysWhenItsSessionLastWorked(t *testing.T) {
+	s := pusherOf("first", Push{Upstream: branch(0), At: pushTime})
+	s.WorkedAt = time.Unix(pushTime+60, 0).UnixMicro()
+	if got := (ClosedPushes{}).With(s, pushTime+120)[0].WorkedAt; got != pushTime+60 {
+		t.Errorf("got %d, want %d", got, pushTime+60)
+	}
+}
+
 // Rules: SEE-4.1
 func TestEachBranchIsAssignedToOneSession(t *testing.T) {
 	pusher, visitor := pusherOf("pusher", Push{Upstream: branch(0), At: pushTime}), pusherOf("visitor")

@@ -188,6 +188,30 @@ func TestTheWordsSayWhatIsKnownAndQuoteWhatOthersWrote(t *testing.T) {
 	}
 }
 
+// Rules: SEE-4.9
+func TestTheAdviceNamesACommentThatCameAfterTheAgentQuit(t *testing.T) {
+	commentedAt := func(at int64) change {
+		return func(f *Facts) { f.Open.LastComment = polls.Comment{By: "bob", At: at} }
+	}
+	commented := commentedAt(hourAgo + 1)
+	for i, c := range []struct {
+		facts Facts
+		want  string
+	}{
+		{after(commented, closed, approved), "bob has commented since app.claude quit; to merge it: merge fix"},
+		{after(commented, closed), "bob has commented since app.claude quit; to merge it as it is: merge fix"},
+		{after(commented, closed, requested), "bob has commented since app.claude quit; to read that: https://link"},
+		{after(commented, closed, failed), "to resume its conversation: resume it"},
+		{after(commented, closed, requested, colleagues), ""},
+		{after(commented, idle, approved), "to merge it: merge fix"},
+		{after(commentedAt(hourAgo-1), closed, approved), "to merge it: merge fix"},
+	} {
+		if got := For(c.facts).Remedy(); got != c.want {
+			t.Errorf("case %d: got %q, want %q", i, got, c.want)
+		}
+	}
+}
+
 // Rules: SEE-4.6, SEE-4.7, SEE-4.8
 func TestAnOpenPullRequestAlwaysWaitsForSomebodyWhoCanAct(t *testing.T) {
 	changes := []change{

@@ -30,7 +30,7 @@ func (f Facts) describe(w Wait) Wait {
 	}
 	w.Text, w.Link = f.text(w), f.Link
 	w.Advice, w.Command = f.nextStep(w)
-	return w
+	return f.withUnreadComment(w)
 }
 
 // words returns the Label and the Why for a reason.

@@ -168,6 +168,14 @@ var giteaScenes = map[string]scene{
 			mail: "review!", checks: "passed", waits: "agent: changes requested", says: []string{"> It leaks.", "> login.go:1: Close the file."}, ask: datesTheReviewByItsSubmission,
 		},
 		{do: stage.requestReview, checks: "passed", waits: "reviewer: review requested"},
+		{ // Gitea drops the request for a review, and no longer calls the request for changes official
+			do:   atGitea(func(s *giteaStage) { s.pull.Review(reviewer, "COMMENT", "It still leaks.", "") }),
+			mail: "review!", checks: "passed", waits: "agent: changes requested", commenter: reviewer,
+		},
+		{
+			do:   atGitea(func(s *giteaStage) { s.approve(); s.pull.Review(stranger, "REQUEST_CHANGES", unsaid, "") }),
+			mail: "review! review", checks: "passed", waits: "user: ready",
+		},
 	},
 	"empty-pull-request": {
 		{do: atGitea(func(s *giteaStage) { s.Branch(branch); s.AwaitJob(s.Head(branch), "pending"); s.open() }), checks: "pending", waits: "checks: running"},

@@ -200,6 +200,9 @@ func (r *rig) checkSummary() string {
 	if got := fmt.Sprint(wait.For, ": ", wait.Reason); got != r.step.waits || summary.Checks != r.step.checks {
 		r.Errorf("got %q and %q, want %q and %q: %s", summary.Checks, got, r.step.checks, r.step.waits, said)
 	}
+	if got := summary.Open.LastComment.By; r.step.commenter != "" && got != r.step.commenter {
+		r.Errorf("the last comment is by %q, want %q", got, r.step.commenter)
+	}
 	return said
 }
 

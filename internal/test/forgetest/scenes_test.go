@@ -51,6 +51,7 @@ type step struct {
 	withdraws int    // how many items
 	checks    string // the state of the verdict
 	waits     string // for whom, and why
+	commenter string // who has written the last comment that counts; not checked if it is empty
 	// says must occur in the mail, the words for the verdict and the wait, or the error. What begins with ! must not,
 	// and is not stored either.
 	says []string
@@ -107,9 +108,12 @@ var scenes = map[string]scene{
 	},
 	"comments": {
 		{do: func(s stage) { greenPull(s); s.comment(reviewer, "Long ago.") }, checks: "passed", waits: "reviewer: no reviewer"},
-		{do: func(s stage) { s.comment(reviewer, "Why?") }, mail: "comment!", checks: "passed", waits: "reviewer: no reviewer", says: []string{"> Why?"}},
-		{do: func(s stage) { s.comment("me", "Because.") }, mail: "comment", checks: "passed", waits: "reviewer: no reviewer"},
-		{do: func(s stage) { s.comment(stranger, unsaid) }, mail: "comment", checks: "passed", waits: "reviewer: no reviewer", says: []string{"not quoted", "!" + unsaid}},
+		{do: func(s stage) { s.comment(reviewer, "Why?") }, mail: "comment!", checks: "passed", waits: "reviewer: no reviewer", says: []string{"> Why?"}, commenter: reviewer},
+		{do: func(s stage) { s.comment("me", "Because.") }, mail: "comment", checks: "passed", waits: "reviewer: no reviewer", commenter: reviewer},
+		{
+			do: func(s stage) { s.comment(stranger, unsaid) }, mail: "comment", checks: "passed", waits: "reviewer: no reviewer",
+			says: []string{"not quoted", "!" + unsaid}, commenter: reviewer,
+		},
 	},
 	"conflict": {
 		unreviewed,
