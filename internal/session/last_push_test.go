@@ -262,3 +262,19 @@ func TestThePollerWaitsTwoHoursForADatabaseThatCannotCloseTheLastSession(t *test
 		}
 	})
 }
+
+// Rules: SEE-4.9
+func TestASessionThatIsFoundDeadKeepsTheTimeOfItsLastWork(t *testing.T) {
+	d := newDesk(t)
+	w, _ := d.shipping()
+	w.run(commit + " && git push -q origin HEAD:pay")
+	s := d.Records.Sessions()[0]
+	hourAgo := time.Now().Add(-time.Hour)
+	s.WorkedAt = hourAgo.UnixMicro()
+	d.Records.Touch(s)
+	w.kill()
+	w.Sweep(w.Context(), w.inbox)
+	if closed := d.Records.ClosedPushes(); len(closed) != 1 || closed[0].WorkedAt != hourAgo.Unix() {
+		t.Errorf("the pushes of closed sessions are %+v, want one with work at %d", closed, hourAgo.Unix())
+	}
+}

@@ -26,8 +26,7 @@ type review struct {
 	State, Body         string
 	Commit              string    `json:"commit_id"`
 	URL                 string    `json:"html_url"`
-	SubmittedAt         time.Time `json:"submitted_at"` // in fact when it was begun
-	UpdatedAt           time.Time `json:"updated_at"`
+	UpdatedAt           time.Time `json:"updated_at"` // its submitted_at is in fact when it was begun
 	Comments            int       `json:"comments_count"`
 	Official, Dismissed bool
 }
@@ -79,7 +78,7 @@ func (poll *branchPoll) findRemarks(ctx context.Context, repo string, p *forge.P
 func (poll *branchPoll) addReview(ctx context.Context, repo string, p *forge.Pull, r review, earlier []review) error {
 	path := repoPath(repo, "/pulls/%d/reviews/%d", p.Number, r.ID)
 	remark := forge.Remark{
-		ID: fmt.Sprint("r", r.ID), Author: r.User.Login, Time: r.SubmittedAt.Unix(), URL: cmp.Or(r.URL, p.URL), Body: r.Body, Pending: r.State == statePending,
+		ID: fmt.Sprint("r", r.ID), Author: r.User.Login, Time: r.UpdatedAt.Unix(), URL: cmp.Or(r.URL, p.URL), Body: r.Body, Pending: r.State == statePending,
 		Verdict: map[string]string{stateApproved: "approved", stateChanges: "requested changes on"}[r.State],
 		Command: "tea api " + path + "; tea api " + path + "/comments",
 	}

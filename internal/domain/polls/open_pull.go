@@ -32,7 +32,8 @@ type OpenPull struct {
 	LastComment Comment `json:"comment,omitzero"`
 }
 
-// Comment is what a collaborator other than the user has written, apart from an approval or a request for changes.
+// Comment is what a collaborator other than the user has written. The text of an approval or of a request for
+// changes is none, but their line comments are.
 type Comment struct {
 	By string `json:"by"`
 	At int64  `json:"at"` // Unix second
@@ -85,10 +86,15 @@ func lastComment(pull forge.Pull, user string, last Summary) (newest Comment) {
 	if last.Pull == pull.Number {
 		newest = last.Open.LastComment
 	}
+	submittedAt := map[string]int64{}
+	for _, review := range pull.Reviews {
+		submittedAt[review.ID] = review.Time
+	}
 	for _, r := range slices.Concat(pull.Reviews, pull.LineComments, pull.Comments) {
 		isComment := r.Verdict == "" && !r.Pending && r.Body != ""
-		if isComment && r.Member && !strings.EqualFold(r.Author, user) && r.Time > newest.At {
-			newest = Comment{By: r.Author, At: r.Time}
+		at := max(r.Time, submittedAt[r.Review]) // a line comment is hidden until its review is submitted
+		if isComment && r.Member && !strings.EqualFold(r.Author, user) && at > newest.At {
+			newest = Comment{By: r.Author, At: at}
 		}
 	}
 	return newest

@@ -38,7 +38,7 @@ type ClosedPush struct {
 	PushedAt int64      `json:"pushed_at"` // Unix second, by the inbox's clock
 	Commit   string     `json:"commit,omitempty"`
 	State    WatchState `json:"state"`
-	WorkedAt int64      `json:"worked_at,omitempty"` // Unix second at which the session last worked; 0 from an earlier release
+	WorkedAt int64      `json:"worked_at,omitempty"` // Unix second at which its agent last worked; 0 if that is not known
 	// These describe the last successful poll since the session was closed. PolledAt is 0 before the first.
 	PolledAt    int64 `json:"polled_at,omitempty"`
 	HasOpenPull bool  `json:"open_pull,omitempty"`
@@ -64,7 +64,14 @@ func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 			added[i].State = Concluded
 		}
 	}
-	return pushes.add(added, now)
+	all := pushes.add(added, now)
+	for i, push := range all {
+		gotItsMail := push.Agent == s.Name && (added.has(push.Upstream) || push.Branch == s.Branch)
+		if gotItsMail {
+			all[i].WorkedAt = max(push.WorkedAt, time.UnixMicro(s.WorkedAt).Unix())
+		}
+	}
+	return all
 }
 
 // WithLast is like With, for pushes that were found after their session was closed. They have never
@@ -80,7 +87,7 @@ func (s *Session) asClosed(pushes []Push) (closed ClosedPushes) {
 			continue
 		}
 		closed = append(closed, ClosedPush{
-			Upstream: push.Upstream, PushedAt: push.At, Commit: push.Commit, State: Watching, WorkedAt: time.UnixMicro(s.WorkedAt).Unix(),
+			Upstream: push.Upstream, PushedAt: push.At, Commit: push.Commit, State: Watching,
 			Agent: s.Name, AgentHost: s.Host, Folder: s.Folder, Conversation: s.Conversation,
 		})
 	}

@@ -189,7 +189,7 @@ func TestTheWordsSayWhatIsKnownAndQuoteWhatOthersWrote(t *testing.T) {
 }
 
 // Rules: SEE-4.9
-func TestTheAdviceNamesACommentThatCameAfterTheAgentQuit(t *testing.T) {
+func TestAWaitMentionsACommentThatItsClosedAgentHasNotRead(t *testing.T) {
 	commentedAt := func(at int64) change {
 		return func(f *Facts) { f.Open.LastComment = polls.Comment{By: "bob", At: at} }
 	}
@@ -198,17 +198,21 @@ func TestTheAdviceNamesACommentThatCameAfterTheAgentQuit(t *testing.T) {
 		facts Facts
 		want  string
 	}{
-		{after(commented, closed, approved), "bob has commented since app.claude quit; to merge it: merge fix"},
-		{after(commented, closed), "bob has commented since app.claude quit; to merge it as it is: merge fix"},
-		{after(commented, closed, requested), "bob has commented since app.claude quit; to read that: https://link"},
+		{after(commented, closed, approved), "to merge it: merge fix"},
+		{after(commented, closed), "bob has commented since app.claude last worked; to merge it as it is: merge fix"},
+		{after(commented, closed, requested), "bob has commented since app.claude last worked; to read that: https://link"},
 		{after(commented, closed, failed), "to resume its conversation: resume it"},
 		{after(commented, closed, requested, colleagues), ""},
-		{after(commented, idle, approved), "to merge it: merge fix"},
-		{after(commentedAt(hourAgo-1), closed, approved), "to merge it: merge fix"},
+		{after(commented, idle), "to merge it as it is: merge fix"},
+		{after(commentedAt(hourAgo-1), closed), "to merge it as it is: merge fix"},
 	} {
 		if got := For(c.facts).Remedy(); got != c.want {
 			t.Errorf("case %d: got %q, want %q", i, got, c.want)
 		}
+	}
+	const notified = `#7 "Fix it" (fix): approved and green; bob has commented since app.claude last worked`
+	if got := For(after(commented, closed, approved)).Text; got != notified {
+		t.Errorf("got %q, want %q", got, notified)
 	}
 }
 

@@ -129,7 +129,7 @@ func (r *Reconciler) close(plan rules.Plan) error {
 	for _, s := range plan.Close {
 		hadEnded := !r.Alive(s)
 		r.RemoveSession(s.Name, LockFileID(s))
-		s.WorkedAt, s.Working, s.Branch = time.Now().UnixMicro(), false, git.CheckedOut(s.Folder)
+		s.Branch = git.CheckedOut(s.Folder)
 		if err := r.Records.CloseSession(s); err != nil {
 			return err
 		}

@@ -10,12 +10,17 @@ import (
 )
 
 // CloseSession removes the record of an open session. Unless the session was headless, copies are kept
-// under its name and its conversation, and its pushes are still watched. The caller must hold the
-// store's lock.
+// under its name and its conversation, and its pushes are still watched. It sets s.WorkedAt to the time
+// of the closing. The caller must hold the store's lock.
 func (r *Store) CloseSession(s *session.Session) error {
+	var pushesErr error
+	if !s.Headless && s.Polled() {
+		pushesErr = r.addClosedPushes(s) // they record when it really last worked
+	}
+	s.WorkedAt, s.Working = time.Now().UnixMicro(), false
 	if s.Headless {
 		_ = os.Remove(r.path(conversationsFolder, conversationFile(s.Host, s.Conversation)))
-	} else if err := r.keepCopies(s); err != nil {
+	} else if err := errors.Join(pushesErr, r.keepCopies(s)); err != nil {
 		return err
 	}
 	for _, folder := range []string{pushesFolder, replayFolder} {
@@ -24,13 +29,13 @@ func (r *Store) CloseSession(s *session.Session) error {
 	return r.WrapError(atomicfile.Retry(func() error { return os.RemoveAll(r.path(openFolder, s.Key)) }))
 }
 
-// keepCopies stores all that outlasts the open record of an attended session.
+// keepCopies stores the copies that outlast the open record of an attended session.
 func (r *Store) keepCopies(s *session.Session) error {
 	err := errors.Join(r.SaveClosed(s), r.SavePast(s))
 	if !s.Polled() {
 		return err
 	}
-	return errors.Join(err, r.addClosedPushes(s), r.SaveClosing(s))
+	return errors.Join(err, r.SaveClosing(s))
 }
 
 // SaveClosed saves a record as the last closed one of its name. The caller must hold the store's lock.

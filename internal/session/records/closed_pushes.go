@@ -38,10 +38,12 @@ func (r *Store) AddLastPushes(s *session.Session, last []session.Push) error {
 
 // addClosedPushes stores the pushes of a session that is being closed. The caller holds the lock.
 func (r *Store) addClosedPushes(s *session.Session) error {
-	if len(s.Pushes.Branches) == 0 {
+	before := r.ClosedPushes()
+	after := before.With(s, time.Now().Unix())
+	if slices.Equal(before, after) {
 		return nil
 	}
-	return r.saveClosedPushes(r.ClosedPushes().With(s, time.Now().Unix()))
+	return r.saveClosedPushes(after)
 }
 
 func (r *Store) saveClosedPushes(pushes session.ClosedPushes) error {
