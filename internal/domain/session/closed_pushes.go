@@ -66,7 +66,7 @@ func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 	}
 	all := pushes.add(added, now)
 	for i, push := range all {
-		gotItsMail := push.Agent == s.Name && (added.has(push.Upstream) || push.Branch == s.Branch)
+		gotItsMail := push.Agent == s.Name && (added.has(push.Upstream) || push.Same(s.Upstream))
 		if gotItsMail {
 			all[i].WorkedAt = max(push.WorkedAt, time.UnixMicro(s.WorkedAt).Unix())
 		}

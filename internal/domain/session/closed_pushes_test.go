@@ -86,16 +86,16 @@ func TestAClosedPushSaysWhenItsAgentLastWorkedOnItsBranch(t *testing.T) {
 	var pushes ClosedPushes
 	for i, c := range []struct {
 		session        *Session
-		branch         string
+		listensTo      Upstream
 		workedAt, want int64
 	}{
-		{pusherOf("first", Push{Upstream: branch(0), At: pushTime}), "main", pushTime + 1, pushTime + 1},
-		{pusherOf("first"), "main", pushTime + 2, pushTime + 1},
-		{pusherOf("second"), branch(0).Branch, pushTime + 3, pushTime + 1},
-		{pusherOf("first"), branch(0).Branch, pushTime + 4, pushTime + 4},
-		{pusherOf("first"), branch(0).Branch, 0, pushTime + 4},
+		{pusherOf("first", Push{Upstream: branch(0), At: pushTime}), branch(1), pushTime + 1, pushTime + 1},
+		{pusherOf("first"), branch(1), pushTime + 2, pushTime + 1},
+		{pusherOf("second"), branch(0), pushTime + 3, pushTime + 1},
+		{pusherOf("first"), branch(0), pushTime + 4, pushTime + 4},
+		{pusherOf("first"), branch(0), 0, pushTime + 4},
 	} {
-		c.session.Branch, c.session.WorkedAt = c.branch, time.Unix(c.workedAt, 0).UnixMicro()
+		c.session.Upstream, c.session.WorkedAt = c.listensTo, time.Unix(c.workedAt, 0).UnixMicro()
 		if pushes = pushes.With(c.session, pushTime+60); pushes[0].WorkedAt != c.want {
 			t.Errorf("session %d: got %d, want %d", i, pushes[0].WorkedAt, c.want)
 		}
