@@ -44,18 +44,3 @@ func copyDatabase(t *testing.T, server *pgtest.Server, from, to string) {
 	server.Query(t, "DROP DATABASE IF EXISTS "+to)
 	server.Query(t, "CREATE DATABASE "+to+" OWNER app TEMPLATE "+from)
 }
-
-// The identity is read from the path of a catalog's file, which a rewrite changes.
-// Rules: PG-14.1
-func TestIDsStayShortAfterTheCatalogIsRewritten(t *testing.T) {
-	t.Parallel()
-	server := pgtest.Start(t, pgtest.Settings{})
-	c := newClient(t, server.Address("s"))
-	for range 40 {
-		c.publish(t)
-	}
-	server.Query(t, "VACUUM FULL pg_class")
-	if id := c.publish(t); id != 41 {
-		t.Errorf("the id is %d", id)
-	}
-}

@@ -105,8 +105,9 @@ func TestIDsStayExactInJavaScriptAfterHundredsOfRestores(t *testing.T) {
 	}
 }
 
+// The identity is read from the path of a catalog's file, which a rewrite changes.
 // Rules: PG-14.1
-func TestIDsStayShortAfterARestart(t *testing.T) {
+func TestIDsStayShortAfterARestartAndARewriteOfTheCatalog(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t, pgtest.Settings{})
 	c := newClient(t, server.Address("s"))
@@ -117,7 +118,11 @@ func TestIDsStayShortAfterARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	if id := c.publish(t); id != 41 {
-		t.Errorf("the id is %d", id)
+		t.Errorf("after a restart, the id is %d", id)
+	}
+	server.Query(t, "VACUUM FULL pg_class")
+	if id := c.publish(t); id != 42 {
+		t.Errorf("after a rewrite, the id is %d", id)
 	}
 }
 

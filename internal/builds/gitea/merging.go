@@ -29,7 +29,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 	}
 	approvals := 0
 	for _, r := range standing(reviews) {
-		counts, err := poll.counts(ctx, repo, r)
+		counts, err := poll.countsForMerge(ctx, repo, r)
 		switch {
 		case err != nil:
 			return err
@@ -62,10 +62,10 @@ func standing(reviews []review) (last []review) {
 	return slices.DeleteFunc(last, func(r review) bool { return r.Dismissed })
 }
 
-// counts reports whether a review matters for a merge, since anybody can review a public repository. Gitea calls
-// a review official only until another is requested from its author. If that person then merely comments, the
-// request for changes is still unanswered.
-func (poll *branchPoll) counts(ctx context.Context, repo string, r review) (bool, error) {
+// countsForMerge tells a collaborator's review from that of a stranger, who can review any public repository.
+// Gitea stops calling a review official once its author is asked for another. A request for changes must count
+// even then, because its author may answer with only a comment.
+func (poll *branchPoll) countsForMerge(ctx context.Context, repo string, r review) (bool, error) {
 	if r.Official || r.State != stateChanges {
 		return r.Official, nil
 	}

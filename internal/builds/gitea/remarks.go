@@ -26,7 +26,7 @@ type review struct {
 	State, Body         string
 	Commit              string    `json:"commit_id"`
 	URL                 string    `json:"html_url"`
-	UpdatedAt           time.Time `json:"updated_at"` // its submitted_at is in fact when it was begun
+	UpdatedAt           time.Time `json:"updated_at"` // when it was submitted; submitted_at is when it was begun
 	Comments            int       `json:"comments_count"`
 	Official, Dismissed bool
 }

@@ -32,8 +32,8 @@ type OpenPull struct {
 	LastComment Comment `json:"comment,omitzero"`
 }
 
-// Comment is what a collaborator other than the user has written. The text of an approval or of a request for
-// changes is none, but their line comments are.
+// Comment says when a collaborator other than the user has commented on a pull request. Line comments count.
+// The text of an approval or of a request for changes does not.
 type Comment struct {
 	By string `json:"by"`
 	At int64  `json:"at"` // Unix second
@@ -80,8 +80,8 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 	return next
 }
 
-// lastComment returns the newest comment on a pull request. A poll need not fetch those that it has seen before,
-// so that of the last summary counts too.
+// lastComment returns the newest comment on a pull request. A poll may leave out comments that it has seen
+// before, so the search begins with the one in the last summary.
 func lastComment(pull forge.Pull, user string, last Summary) (newest Comment) {
 	if last.Pull == pull.Number {
 		newest = last.Open.LastComment
