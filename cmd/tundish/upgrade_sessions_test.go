@@ -180,3 +180,22 @@ func TestUpgradeKeepsHistoryPausesWorkAndClosedPushes(t *testing.T) {
 		}
 	})
 }
+
+// Rules: STO-6.7
+func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		if !strings.Contains(h.Name(), "/0.4.0/") { // earlier releases stored none
+			return
+		}
+		pushes := h.store.ClosedPushes()
+		if len(pushes) != 1 || !pushes[0].HasOpenPull {
+			h.Fatalf("the closed pushes are %+v", pushes)
+		}
+		branches := h.sh(`tundish --db "$1" --now "$2" status --all --jq 'select(.kind == "branch")'`, h.path+recordedDatabase, strconv.FormatInt(pushes[0].PolledAt, 10))
+		for _, want := range []string{"me/shop/pull/7", `"passed"`} {
+			if !strings.Contains(branches, want) {
+				h.Errorf("status lacks %s:\n%s", want, branches)
+			}
+		}
+	})
+}

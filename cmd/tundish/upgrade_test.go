@@ -7,6 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -59,9 +61,19 @@ func (f fixture) answers(t *testing.T, b build, script string) {
 	if name == "export" && exportLacksLimits {
 		want = f.withImportersLimit(t, want)
 	}
-	if diff := cmp.Diff(string(want), string(got)); diff != "" {
+	if diff := cmp.Diff(withRelativeIDs(want), withRelativeIDs(got)); diff != "" {
 		t.Errorf("-release +today:\n%s%s", diff, &stderr)
 	}
+}
+
+// withRelativeIDs counts the ids that follow a restore from the first of them, which depends on the server's clock.
+func withRelativeIDs(answers []byte) string {
+	skipped := regexp.MustCompile(`\b[12]\d{15}\b`)
+	first, _ := strconv.ParseInt(string(skipped.Find(answers)), 10, 64)
+	return skipped.ReplaceAllStringFunc(string(answers), func(digits string) string {
+		id, _ := strconv.ParseInt(digits, 10, 64)
+		return "restore+" + strconv.FormatInt(id-first, 10)
+	})
 }
 
 // withImportersLimit adds what the next export says of the limit that an import has recorded (RET-5.3, CARE-7.5).

@@ -87,6 +87,8 @@ if [ -n "${PGHOST:-}" ]; then
 	for step in inbox outbox times_and_notes; do $step >/dev/null; done
 	# An older psql does not know \restrict.
 	pg_dump --schema released --no-owner --no-privileges | grep -vE '^\\(un)?restrict ' | gzip -9n >"$out/postgres.sql.gz"
+	# The test loads the dump, which a release from 0.4.0 on notices as a restore.
+	{ echo 'DROP SCHEMA released CASCADE;' && gzip -dc "$out/postgres.sql.gz"; } | psql -qX -v ON_ERROR_STOP=1 >/dev/null
 	answers "$db" postgres
 fi
 
