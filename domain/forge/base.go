@@ -78,7 +78,7 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 		before, wasShared := b.Shared[check.id()]
 		var cause causeLines
 		if red.onBase != nil && logsLeft > 0 {
-			cause = readCauseLines(look.evidenceFor(check), comparedBytes)
+			cause = readCauseLines(check.Details.EvidenceOr(check.Cause), comparedBytes)
 			logsLeft--
 		}
 		isRepeat := len(cause) > 0 && check.Step == before.Step && cause.isCoveredBy(before.Lines)
@@ -98,14 +98,6 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 		}
 	}
 	return toReport
-}
-
-// evidenceFor returns the function that reads a red check's log or annotations, or nil.
-func (l Look) evidenceFor(check Check) func(limit int) string {
-	if evidence, differs := l.Details.Evidence[check.detailsID()]; differs {
-		return evidence
-	}
-	return check.Cause
 }
 
 // compareCauses compares a failed check, whose log shows cause, with the failure of the same check

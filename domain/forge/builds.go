@@ -161,7 +161,7 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 		}
 		if check.outcome() == verdict.AwaitsApproval && !look.drops(check) {
 			names = append(names, quote.Name(check.Name))
-			url, words = check.URL, words+verdict.Quotation(check.Name, look.Details.Says[check.detailsID()])
+			url, words = check.URL, words+verdict.Quotation(check.Name, check.Details.Says)
 			isNew = isNew || pushed || !slices.Contains(approval.Checks, check.id())
 		}
 	}

@@ -60,6 +60,8 @@ type Check struct {
 	// Cause returns about limit bytes that explain a red result, or "". It may be nil. It is called
 	// only for a new failure, and at most twice unless [Look.Details] is set.
 	Cause func(limit int) string
+	// Details is for tundish's own poller, like [Look.Details].
+	Details verdict.CheckDetails `json:"-"`
 }
 
 // id returns the key under which a State records the check.
@@ -85,6 +87,8 @@ type Pull struct {
 	// be nil, and is called only for a new removal. Only tundish's own poller needs this field,
 	// which remains for compatibility.
 	QueueChecks func() []Check
+	// Details is for tundish's own poller, like [Look.Details].
+	Details verdict.PullDetails `json:"-"`
 }
 
 // Remark is a review or a comment.
@@ -103,6 +107,8 @@ type Remark struct {
 	Review  string // the ID of a line comment's review, if it has one
 	Place   string // a line comment's file and line
 	Reply   bool   // a line comment that continues a thread
+	// Details is for tundish's own poller, like [Look.Details].
+	Details verdict.RemarkDetails `json:"-"`
 }
 
 // Mail is the JSON payload of an item that reports a change to a branch.

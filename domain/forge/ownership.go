@@ -11,7 +11,7 @@ func (l Look) isUser(login string) bool { return login != "" && strings.EqualFol
 // isOthersPull reports whether somebody else is known to have opened a pull request. News of such a
 // pull request wakes nobody (WATCH-8.3).
 func (l Look) isOthersPull(p Pull) bool {
-	author := l.Details.PullAuthors[p.ID]
+	author := p.Details.Author
 	return author != "" && l.User != "" && !l.isUser(author)
 }
 
@@ -25,9 +25,9 @@ func (l Look) isShared() bool {
 // isUsersWork reports whether a failure of the head is the user's to fix, and so may wake a session. On
 // a shared branch, that takes the user's own push, run or pull request (WATCH-8.3).
 func (l Look) isUsersWork(check Check) bool {
-	hasOwnPull := slices.ContainsFunc(l.Pulls, func(p Pull) bool { return !p.Closed && l.isUser(l.Details.PullAuthors[p.ID]) })
+	hasOwnPull := slices.ContainsFunc(l.Pulls, func(p Pull) bool { return !p.Closed && l.isUser(p.Details.Author) })
 	isOwnPush := !check.Unprompted && (l.isUser(l.Pusher) || l.Head == l.Details.SessionCommit)
-	return !l.isShared() || hasOwnPull || isOwnPush || l.Details.StartedByUser[check.Group]
+	return !l.isShared() || hasOwnPull || isOwnPush || check.Details.StartedByUser
 }
 
 // drops reports whether a check counts for nothing.

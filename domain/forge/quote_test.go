@@ -36,7 +36,7 @@ func mailOfEveryKind(f foreignText, findings int) string {
 	held := forge.Check{Group: "c", Name: f.job, Held: true, Stopped: true, URL: f.address}
 	open := forge.Pull{
 		ID: 1, Number: 1, Base: f.base, URL: "URL", Mergeable: forge.Red, Dequeued: 150, QueueChecks: func() []forge.Check { return slices.Clone(red) },
-		Reviews:  []forge.Remark{{ID: "r", Author: f.author, Member: true, Body: f.review, Command: "gh api review"}},
+		Reviews:  []forge.Remark{{ID: "r", Author: f.author, Member: true, Body: f.review, Command: "gh api review", Details: verdict.RemarkDetails{Commit: "abcdef0123"}}},
 		Comments: []forge.Remark{{ID: "c", Author: f.author, Member: true, Body: f.comment + "\n<details>fold</details>"}, {ID: "s", Author: f.author, Body: "unsaid"}},
 	}
 	for id := range findings {
@@ -49,7 +49,7 @@ func mailOfEveryKind(f foreignText, findings int) string {
 	look := forge.Look{Repo: "me/app", Branch: f.branch, Head: "0123456789"}
 	_, mail := forge.Outage{}.Fail(look, true, "run gh auth login")
 	look.Details = verdict.Details{
-		Hidden: true, PreviousGroups: map[string]string{"gone": f.job}, StartSeconds: 1, Reviewed: map[string]string{"r": "abcdef0123"},
+		Hidden: true, PreviousGroups: map[string]string{"gone": f.job}, StartSeconds: 1,
 		Rerun: func([]verdict.CheckID) string { return "gh run rerun 1" },
 		OnBase: func(verdict.CheckID) *verdict.BaseFailure {
 			return &verdict.BaseFailure{Branch: f.base, Commit: "fedcba9876", Step: f.step, Cause: cause}

@@ -33,7 +33,7 @@ func stillUnrefuted(old map[string]lastFailure, look Look) map[string]lastFailur
 			succeeded[check.Name] = true
 			delete(unrefuted, check.id())
 		case check.Result == Red && unrefuted[check.id()].Head != look.Head:
-			unrefuted[check.id()] = lastFailure{Name: check.Name, Head: look.Head, At: look.Time, OneOff: look.Details.OneOff[check.Group]}
+			unrefuted[check.id()] = lastFailure{Name: check.Name, Head: look.Head, At: look.Time, OneOff: check.Details.OneOff}
 		}
 	}
 	maps.DeleteFunc(unrefuted, func(_ string, failure lastFailure) bool {

@@ -32,12 +32,12 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 			facts.Base = shared.Base
 		}
 		outcome := check.outcome()
-		if outcome == verdict.WasSkipped && look.Details.Tolerated[check.detailsID()] {
+		if outcome == verdict.WasSkipped && check.Details.Tolerated {
 			outcome = verdict.WasTolerated
 		}
 		facts.Checks = append(facts.Checks, verdict.Check{
 			Group: check.Group, IsJob: check.Key != "", Name: check.Name, Outcome: outcome, OnBase: shared.isProven(),
-			Says: look.Details.Says[check.detailsID()], IsVoid: check.Key != "" && check.Step == "",
+			Says: check.Details.Says, IsVoid: check.Key != "" && check.Step == "",
 		})
 	}
 
@@ -56,7 +56,7 @@ func (b *buildState) addAbsentChecks(facts *verdict.Facts, look Look) {
 
 		// A forge lets a skipped check fulfil its rules, even one that has failed and is not fixed.
 		_, wasRed := b.Unrefuted[check.id()]
-		if wasRed && check.Result == Skipped && look.Details.Required[check.detailsID()] {
+		if wasRed && check.Result == Skipped && check.Details.Required {
 			facts.Unreported = append(slices.Clip(facts.Unreported), check.Name)
 		}
 	}

@@ -86,14 +86,13 @@ func (poll *branchPoll) groupOf(repo, context string) string {
 // addCheck adds a status to poll.look. jobID is 0 unless the status is that of a failed job whose log can be read.
 func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, jobID int64, isHeld bool) {
 	check := forge.Check{Group: poll.groupOf(repo, s.Context), Attempt: fmt.Sprint(s.ID), Name: s.Context, URL: poll.absolute(s.TargetURL)}
-	id, details := verdict.CheckID{Group: check.Group}, &poll.look.Details
 	switch {
 	case s.Status == "skipped", s.isJob() && s.Description == skippedDescription:
 		check.Result = forge.Skipped
 	case s.Status == "success":
 		check.Result = forge.Green
 	case s.Status == "warning": // it lets a pull request merge
-		check.Result, details.Tolerated[id] = forge.Skipped, true
+		check.Result, check.Details.Tolerated = forge.Skipped, true
 	case isHeld, s.isJob() && s.Description == cancelledDescription:
 		check.Stopped, check.Held = true, isHeld
 	case s.isRed():
@@ -101,18 +100,18 @@ func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, job
 		check.Cause = func(int) string { return s.Description }
 	case !s.isJob():
 		check.Held = verdict.WaitsForPerson(s.Description)
-		check.Stopped, details.Says[id] = check.Held, s.Description
+		check.Stopped, check.Details.Says = check.Held, s.Description
 	}
 
-	details.Evidence[id] = nil
+	check.Details.CauseIsDescription = jobID == 0
 	if jobID != 0 {
 		path := repoPath(repo, "/actions/jobs/%d/logs", jobID)
 		readLog := func(limit int) string { return poll.readLog(ctx, path, s.Context, limit) }
-		check.Command, details.Evidence[id] = "tea api "+path, readLog
+		check.Command, check.Details.Evidence = "tea api "+path, readLog
 		check.Cause = func(limit int) string { return cmp.Or(readLog(limit), s.Description) }
 	}
 	_, event := splitContext(s.Context)
-	details.OneOff[check.Group] = event == "release"
+	check.Details.OneOff = event == "release"
 	poll.look.Checks = append(poll.look.Checks, check)
 }
 
@@ -161,7 +160,7 @@ func (poll *branchPoll) baseReader(ctx context.Context) func(verdict.CheckID) *v
 		wanted, _ := splitContext(context)
 		for _, check := range base.look.Checks {
 			if other, _ := splitContext(check.Name); other == wanted && check.Result == forge.Red {
-				return &verdict.BaseFailure{Branch: name, Commit: base.look.Head, Cause: base.look.Details.Evidence[verdict.CheckID{Group: check.Group}]}
+				return &verdict.BaseFailure{Branch: name, Commit: base.look.Head, Cause: check.Details.Evidence}
 			}
 		}
 		return nil

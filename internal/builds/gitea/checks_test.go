@@ -5,7 +5,6 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
-	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // The recorded Gitea says skipped, so no scene shows what earlier versions say.
@@ -13,7 +12,6 @@ import (
 // Rules: WATCH-20.1
 func TestSkippedJobIsNoPassAlthoughItsStateSaysSo(t *testing.T) {
 	poll := branchPoll{Client: &Client{Client: &rest.Client{}}}
-	poll.look.Details = verdict.Details{OneOff: map[string]bool{}, Evidence: map[verdict.CheckID]func(int) string{}}
 	skipped := status{Status: "success", Context: "CI / test (push)", Description: "Has been skipped", TargetURL: "/me/app/actions/runs/1/jobs/0"}
 	poll.addCheck(t.Context(), "me/app", skipped, 0, false)
 	if got := poll.look.Checks[0].Result; got != forge.Skipped {

@@ -12,11 +12,11 @@ import (
 
 const maxTitleBytes = 100
 
-// findMergeFacts adds to the poll's Details what the merge of an open pull request depends on.
-func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull, reviews []review) error {
+// findMergeFacts returns what the merge of an open pull request depends on, and adds its base to poll.targets.
+func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull, reviews []review) (*verdict.Pull, error) {
 	base, err := poll.fetchBranch(ctx, repo, p.Base.Branch)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	poll.targets = append(poll.targets, target{base, repo, p.Base.Branch})
 
@@ -32,7 +32,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 		counts, err := poll.countsForMerge(ctx, repo, r)
 		switch {
 		case err != nil:
-			return err
+			return nil, err
 		case r.State == stateRequested: // the pull request's own list also has those who have answered
 			facts.Requested = append(facts.Requested, r.reviewer())
 		case counts:
@@ -47,8 +47,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 	if approvals < base.RequiredApprovals || facts.AutoMerge {
 		facts.Obstacle = verdict.Rules
 	}
-	poll.look.Details.Pulls[p.ID] = facts
-	return err
+	return &facts, err
 }
 
 // standing returns the last approval, request for changes or request for a review of each reviewer, unless

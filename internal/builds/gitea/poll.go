@@ -55,11 +55,7 @@ func (c *Client) newPoll(ctx context.Context, repo, branch, head string) (poll *
 	poll = &branchPoll{Client: c, logs: rest.Logs{Client: c.Client}}
 	poll.look = forge.Look{
 		Repo: repo, Branch: branch, Head: head, Time: c.Now().Unix(), URL: c.Server.Address() + "/" + rest.EscapePath(ownerAndName(repo)),
-		Details: verdict.Details{
-			PullsStartChecks: true, Reviewed: map[string]string{}, PullAuthors: map[int64]string{}, Pulls: map[int64]verdict.Pull{},
-			OneOff: map[string]bool{}, Tolerated: map[verdict.CheckID]bool{},
-			Says: map[verdict.CheckID]string{}, Evidence: map[verdict.CheckID]func(int) string{},
-		},
+		Details: verdict.Details{PullsStartChecks: true},
 	}
 	if poll.look.User, err = c.User(ctx); err != nil {
 		return poll, err

@@ -112,12 +112,12 @@ func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers [
 // addPull adds a pull request to poll.look, with its remarks and what its merge depends on.
 func (poll *branchPoll) addPull(ctx context.Context, repo string, p pull) error {
 	found := forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head.SHA, Base: p.Base.Branch, Closed: !p.isOpen(), Merged: p.Merged}
-	poll.look.Details.PullAuthors[p.ID] = p.User.Login
+	found.Details.Author = p.User.Login
 	if poll.state.Follows(found) {
 		reviews, err := poll.findRemarks(ctx, repo, &found)
 		if err == nil && p.isOpen() {
 			found.Mergeable = poll.mergeResult(p)
-			err = poll.findMergeFacts(ctx, repo, p, reviews)
+			found.Details.Open, err = poll.findMergeFacts(ctx, repo, p, reviews)
 		}
 		if err != nil {
 			return err

@@ -82,8 +82,8 @@ func (poll *branchPoll) addReview(ctx context.Context, repo string, p *forge.Pul
 		Verdict: map[string]string{stateApproved: "approved", stateChanges: "requested changes on"}[r.State],
 		Command: "tea api " + path + "; tea api " + path + "/comments",
 	}
+	remark.Details.Commit = r.Commit
 	p.Reviews = append(p.Reviews, remark)
-	poll.look.Details.Reviewed[remark.ID] = r.Commit
 	if !poll.state.IsNew(*p, remark) {
 		return nil
 	}

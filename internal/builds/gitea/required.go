@@ -4,15 +4,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // findRequired compares the checks with the patterns that the targets of the open pull requests require. A check of
 // a fork does not count for its parent (WATCH-20.3).
 func (poll *branchPoll) findRequired() {
 	details := &poll.look.Details
-	details.Required, details.KnowsRequired = map[verdict.CheckID]bool{}, true
+	details.KnowsRequired = true
 	for _, t := range poll.targets {
 		for _, pattern := range t.requiredPatterns() {
 			matcher, err := compileGlob(pattern)
@@ -20,9 +18,9 @@ func (poll *branchPoll) findRequired() {
 				continue
 			}
 			hasReported := false
-			for _, check := range poll.look.Checks {
+			for i, check := range poll.look.Checks {
 				if check.Group == poll.groupOf(t.repo, check.Name) && matcher.MatchString(check.Name) {
-					hasReported, details.Required[verdict.CheckID{Group: check.Group}] = true, true
+					hasReported, poll.look.Checks[i].Details.Required = true, true
 				}
 			}
 			if !hasReported && !slices.Contains(details.Unreported, pattern) {

@@ -162,9 +162,6 @@ func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run
 		poll.runOfCheck[idOf(check)] = runOfCheck{runs[at.Run], repo}
 	}
 
-	poll.look.Details.OneOff[checks[0].Group] = poll.isOneOff(repo, runs[lead])
-	isByUser := strings.EqualFold(runs[lead].Actor, poll.look.User) && poll.triggerOf(repo, runs[lead]) != verdict.Push
-	poll.look.Details.StartedByUser[checks[0].Group] = isByUser && poll.isOneOff(repo, runs[lead])
 	if checks[0].Result == forge.Red {
 		hasRedJob := slices.ContainsFunc(checks[1:], func(c forge.Check) bool { return c.Result == forge.Red }) ||
 			slices.ContainsFunc(jobs[lead], func(j job) bool { return resultOf(j.Conclusion) == forge.Red })
@@ -174,7 +171,14 @@ func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run
 			return err
 		}
 	}
-	poll.look.Checks = append(poll.look.Checks, checks...)
+
+	isOneOff := poll.isOneOff(repo, runs[lead])
+	isByUser := strings.EqualFold(runs[lead].Actor, poll.look.User) && poll.triggerOf(repo, runs[lead]) != verdict.Push
+	for _, check := range checks {
+		check.Details.OneOff = isOneOff || checks[0].Details.OneOff // explainRun may have set it
+		check.Details.StartedByUser = isByUser && isOneOff
+		poll.look.Checks = append(poll.look.Checks, check)
+	}
 	return nil
 }
 
@@ -197,8 +201,7 @@ func (poll *branchPoll) explainRun(ctx context.Context, repo string, r run, jobs
 	}
 	// GitHub cannot rerun this, and reports it for each push until the file is fixed.
 	check.Cause = func(int) string { return "The workflow could not start, so there is no log. Check its file." }
-	poll.look.Details.Evidence[idOf(*check)] = nil
-	poll.look.Details.OneOff[check.Group] = true
+	check.Details.CauseIsDescription, check.Details.OneOff = true, true
 	delete(poll.runOfCheck, idOf(*check))
 	return nil
 }

@@ -68,11 +68,7 @@ func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdi
 				continue
 			}
 			if c.Result == forge.Red {
-				failure := &verdict.BaseFailure{Branch: r.base.branch, Commit: commit, Step: c.Step, TimedOut: c.TimedOut, Cause: c.Cause}
-				if evidence, differs := look.Details.Evidence[idOf(c)]; differs {
-					failure.Cause = evidence
-				}
-				return failure
+				return &verdict.BaseFailure{Branch: r.base.branch, Commit: commit, Step: c.Step, TimedOut: c.TimedOut, Cause: c.Details.EvidenceOr(c.Cause)}
 			}
 			hasPassed = hasPassed || c.Result == forge.Green
 		}

@@ -85,9 +85,7 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 	poll.runOfCheck = map[verdict.CheckID]runOfCheck{}
 	poll.checksIn = map[string]repoChecks{}
 	poll.logs = rest.Logs{Client: poll.Client, AreOld: poll.isBase}
-	details := &poll.look.Details
-	details.StartedByUser, details.OneOff, details.HasMissedStart = map[string]bool{}, map[string]bool{}, poll.hasMissedStart
-	details.Says, details.Evidence = map[verdict.CheckID]string{}, map[verdict.CheckID]func(int) string{}
+	poll.look.Details.HasMissedStart = poll.hasMissedStart
 
 	for i, repo := range poll.checkRepos {
 		first, names := len(poll.look.Checks), map[string]bool{}
@@ -120,7 +118,7 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 			return err
 		}
 		poll.addReports(ctx, i, repo, slices.Concat(checks, statuses))
-		poll.checksIn[repo] = repoChecks{poll.look.Checks[first:], names}
+		poll.checksIn[repo] = repoChecks{first: first, end: len(poll.look.Checks), runNames: names}
 	}
 	return nil
 }
@@ -143,9 +141,9 @@ func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo stri
 		case outcomeOf(r.Conclusion) == verdict.Running:
 			check.Held = verdict.WaitsForPerson(r.Summary)
 			check.Stopped = check.Held
-			poll.look.Details.Says[idOf(check)] = r.Summary
+			check.Details.Says = r.Summary
 		}
-		poll.look.Details.Evidence[idOf(check)] = func(int) string { return poll.reportAnnotations(ctx, repo, r) }
+		check.Details.Evidence = func(int) string { return poll.reportAnnotations(ctx, repo, r) }
 		poll.look.Checks = append(poll.look.Checks, check)
 	}
 }

@@ -71,9 +71,9 @@ func stanceOf(v *gh.PullRequestReview, isMember bool) *stance {
 	return &stance{Review: review, Dismissed: state == "DISMISSED", Member: isMember}
 }
 
-// findMergeFacts completes the facts of an open pull request in a repository, and adds them to the poll's
-// Details. Its reviews must have been fetched last.
-func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, id int64, facts verdict.Pull) (err error) {
+// findMergeFacts completes the facts of an open pull request in a repository. Its reviews must have been
+// fetched last.
+func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, facts *verdict.Pull) (err error) {
 	target := poll.repo
 	if facts.InParent = repo != poll.repo.Name; facts.InParent {
 		target = repository{}
@@ -87,7 +87,6 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, id int6
 	}
 	facts.MayMerge = target.MayMerge
 	facts.Reviews, err = poll.standingReviews(ctx, repo)
-	poll.look.Details.Pulls[id] = facts
 	return err
 }
 

@@ -88,10 +88,7 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 		Head:   old.Head,
 		URL:    "https://" + c.Server.Name + "/" + rest.EscapePath(repo),
 	}
-	poll.look.Details = verdict.Details{
-		Rerun: poll.rerunCommand, PullsStartChecks: true,
-		Reviewed: map[string]string{}, PullAuthors: map[int64]string{}, Pulls: map[int64]verdict.Pull{},
-	}
+	poll.look.Details = verdict.Details{Rerun: poll.rerunCommand, PullsStartChecks: true}
 	steps := []func(context.Context) error{poll.findUser, poll.findHead, poll.findPulls, poll.findChecks, poll.findUnreported, poll.rememberOutcome}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {

@@ -107,13 +107,13 @@ func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 		if !isFromBranch || isDuplicate {
 			continue
 		}
-		poll.look.Details.PullAuthors[p.ID] = p.Author
 		found := p.toForge()
 		if poll.state.Follows(found) {
 			if found, err = poll.fetchPullDetails(ctx, pages, repo, p.Number); err != nil {
 				return err
 			}
 		}
+		found.Details.Author = p.Author
 		poll.look.Pulls = append(poll.look.Pulls, found)
 		poll.pullNumbers[repo] = append(poll.pullNumbers[repo], found.Number)
 		if !found.Closed {
@@ -144,5 +144,6 @@ func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cac
 	if p.Open.Queued, err = poll.findQueueEvents(ctx, repo, &found); err != nil {
 		return found, err
 	}
-	return found, poll.findMergeFacts(ctx, repo, found.ID, p.Open)
+	found.Details.Open = &p.Open
+	return found, poll.findMergeFacts(ctx, repo, found.Details.Open)
 }

@@ -24,7 +24,6 @@ type remark struct {
 	Pending bool    `json:",omitempty"`
 	Stance  *stance `json:",omitempty"`
 	content forge.Remark
-	commit  string // the commit that a review or a line comment is about
 }
 
 func newRemark(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
@@ -34,7 +33,7 @@ func newRemark(id string, user *gh.User, association, url, body string, at gh.Ti
 
 func reviewOf(v *gh.PullRequestReview) (remark, bool) {
 	r := newRemark(fmt.Sprint("r", v.GetID()), v.User, v.GetAuthorAssociation(), v.GetHTMLURL(), v.GetBody(), v.GetSubmittedAt())
-	r.commit, r.Stance = v.GetCommitID(), stanceOf(v, r.content.Member)
+	r.content.Details.Commit, r.Stance = v.GetCommitID(), stanceOf(v, r.content.Member)
 	switch v.GetState() {
 	case "PENDING":
 		r.Pending = true
@@ -48,7 +47,7 @@ func reviewOf(v *gh.PullRequestReview) (remark, bool) {
 
 func lineCommentOf(c *gh.PullRequestComment) (remark, bool) {
 	r := newRemark(fmt.Sprint("l", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt())
-	r.commit = c.GetOriginalCommitID()
+	r.content.Details.Commit = c.GetOriginalCommitID()
 	r.content.Place, r.content.Reply = c.GetPath(), c.GetInReplyTo() != 0
 	if line := cmp.Or(c.GetLine(), c.GetOriginalLine()); line != 0 {
 		r.content.Place += fmt.Sprint(":", line)
@@ -153,13 +152,11 @@ func unifyCopilotLogin(p *forge.Pull) {
 	}
 }
 
-// listRemarks fetches a list of remarks, and records in the poll's Details which commit each is
-// about. It adds the stances of reviews to poll.stances.
+// listRemarks fetches a list of remarks, and adds the stances of reviews to poll.stances.
 func listRemarks[E any](ctx context.Context, poll *branchPoll, c rest.Cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
 	found, err := rest.List(ctx, c, path, rest.PlainList, extract)
 	listed := map[string]bool{} // to drop duplicates, since pages can shift between two requests
 	for _, r := range found {
-		poll.look.Details.Reviewed[r.ID] = r.commit
 		if listed[r.ID] {
 			continue
 		}

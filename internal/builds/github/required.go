@@ -8,7 +8,6 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
-	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // rule is one rule of a GitHub ruleset, reduced to the checks that it requires. It replaces
@@ -28,8 +27,8 @@ func requiredChecksOf(r *rule) (names []string, valid bool) {
 
 // repoChecks is what the head has in one repository.
 type repoChecks struct {
-	checks   []forge.Check
-	runNames map[string]bool // of all check runs, even those of replaced runs
+	first, end int             // the range of its checks in look.Checks
+	runNames   map[string]bool // of all check runs, even those of replaced runs
 }
 
 // findUnreported finds the checks that an open pull request requires for its merge, but that have
@@ -43,7 +42,7 @@ func (poll *branchPoll) findUnreported(ctx context.Context) error {
 		return nil
 	}
 	details := &poll.look.Details
-	details.Required, details.KnowsRequired = map[verdict.CheckID]bool{}, len(poll.targets) > 0
+	details.KnowsRequired = len(poll.targets) > 0
 	for _, t := range poll.targets {
 		required, err := poll.requiredChecks(ctx, t)
 		if err != nil {
@@ -51,11 +50,12 @@ func (poll *branchPoll) findUnreported(ctx context.Context) error {
 		}
 		details.KnowsRequired = details.KnowsRequired && !poll.wasRefused(t.protectionKey())
 		inTarget := poll.checksIn[t.repo] // a check of a fork does not count for its parent
+		checks := poll.look.Checks[inTarget.first:inTarget.end]
 		for _, name := range required {
 			hasReported := inTarget.runNames[name]
-			for _, c := range inTarget.checks {
+			for i, c := range checks {
 				if isCalled(c, name) {
-					hasReported, details.Required[idOf(c)] = true, true
+					hasReported, checks[i].Details.Required = true, true
 				}
 			}
 			if !hasReported {

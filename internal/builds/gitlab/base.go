@@ -61,7 +61,7 @@ func (c *Client) baseReader(ctx context.Context, poll *branchPoll) func(verdict.
 			case look.Head == "", at >= 0 && look.Checks[at].Result == forge.Green:
 				return nil
 			case at >= 0 && look.Checks[at].Result == forge.Red:
-				return &verdict.BaseFailure{Branch: name, Commit: look.Head, TimedOut: look.Checks[at].TimedOut, Cause: look.Details.Evidence[id]}
+				return &verdict.BaseFailure{Branch: name, Commit: look.Head, TimedOut: look.Checks[at].TimedOut, Cause: look.Checks[at].Details.Evidence}
 			}
 		}
 		return nil

@@ -70,12 +70,12 @@ func (poll *branchPoll) addCheck(ctx context.Context, id verdict.CheckID, r resu
 	case verdict.WasSkipped:
 		check.Result = forge.Skipped
 	case verdict.WasTolerated:
-		check.Result, poll.look.Details.Tolerated[id] = forge.Skipped, true
+		check.Result, check.Details.Tolerated = forge.Skipped, true
 	case verdict.WasCancelled:
 		check.Stopped = true
 	case verdict.AwaitsApproval, verdict.Running:
 		check.Held = r.outcome == verdict.AwaitsApproval
-		check.Stopped, poll.look.Details.Says[id] = check.Held, r.Description
+		check.Stopped, check.Details.Says = check.Held, r.Description
 	case verdict.HasFailed:
 		check.Result, check.TimedOut = forge.Red, r.Reason == "job_execution_timeout" || r.Reason == "server_timeout_running"
 		poll.explain(ctx, r, &check)
@@ -89,9 +89,8 @@ func (poll *branchPoll) explain(ctx context.Context, r result, check *forge.Chec
 	if r.Reason != "" && r.Reason != "script_failure" {
 		reason = "GitLab gives the reason " + domain.Truncate(r.Reason, 60) + ".\n"
 	}
-	id := idOf(*check)
 	if hasTrace := r.project != 0; !hasTrace {
-		poll.look.Details.Evidence[id] = nil
+		check.Details.CauseIsDescription = true
 		check.Cause = func(int) string {
 			if !r.whole.isValid() {
 				return reason + r.Description
@@ -106,11 +105,11 @@ func (poll *branchPoll) explain(ctx context.Context, r result, check *forge.Chec
 		excerpt := func(trace io.Reader) (string, error) { return excerptOfTrace(trace, limit) }
 		return poll.logs.Excerpt(ctx, projectPath(r.project, "/jobs/%d/trace", r.ID), fmt.Sprintf("job %d of %s", r.ID, poll.Server.Name), excerpt)
 	}
-	poll.look.Details.Evidence[id] = trace
+	check.Details.Evidence = trace
 	check.Cause = func(limit int) string { return reason + trace(max(0, limit-len(reason))) }
 	if owner, err := poll.fetchProject(ctx, r.project); err == nil { // otherwise the mail has the job's address
 		arguments := fmt.Sprintf("%d %s", r.ID, poll.repoFlag(owner))
-		check.Command, poll.retries[id] = "glab ci trace "+arguments, "glab ci retry "+arguments
+		check.Command, poll.retries[idOf(*check)] = "glab ci trace "+arguments, "glab ci retry "+arguments
 	}
 }
 

@@ -166,12 +166,12 @@ func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeReques
 			return err
 		}
 	}
-	poll.look.Pulls = append(poll.look.Pulls, pull)
-	poll.look.Details.PullAuthors[pull.ID] = request.Author.Username
-	if pull.Closed {
-		return nil
+	pull.Details.Author = request.Author.Username
+	if !pull.Closed {
+		pull.Details.Open, err = poll.fetchMergeFacts(ctx, request, notes)
 	}
-	return poll.findMergeFacts(ctx, request, notes)
+	poll.look.Pulls = append(poll.look.Pulls, pull)
+	return err
 }
 
 type approvals struct {
@@ -189,8 +189,8 @@ type reviewer struct {
 
 func (r reviewer) isValid() bool { return r.User.Username != "" }
 
-// findMergeFacts adds what the merge of an open merge request depends on to the poll's Details.
-func (poll *branchPoll) findMergeFacts(ctx context.Context, request mergeRequest, notes []note) error {
+// fetchMergeFacts returns what the merge of an open merge request depends on.
+func (poll *branchPoll) fetchMergeFacts(ctx context.Context, request mergeRequest, notes []note) (*verdict.Pull, error) {
 	facts := verdict.Pull{
 		Title: domain.Truncate(request.Title, maxTitleBytes), UpdatedAt: unixSeconds(request.UpdatedAt),
 		Draft: request.Draft, AutoMerge: request.AutoMerge, Obstacle: request.obstacle(), MayMerge: request.permission(),
@@ -208,11 +208,11 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, request mergeRequest
 	pages := whileSame(poll.Cache, request.path(""), []any{len(notes), request.Head, request.Reviewers}, aWhile)
 	approved, err := get[approvals](ctx, pages, request.path("/approvals"))
 	if rest.IgnoreUnavailable(err) != nil {
-		return err
+		return nil, err
 	}
 	reviewers, err := list[reviewer](ctx, pages, request.path("/reviewers"))
 	if rest.IgnoreUnavailable(err) != nil {
-		return err
+		return nil, err
 	}
 
 	approves := map[string]bool{}
@@ -231,6 +231,5 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, request mergeRequest
 		facts.Reviews = append(facts.Reviews, verdict.Review{By: login, Approves: isApproval, At: lastVerdictAt[login]})
 	}
 	slices.SortFunc(facts.Reviews, func(a, b verdict.Review) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.By, b.By)) })
-	poll.look.Details.Pulls[request.ID] = facts
-	return nil
+	return &facts, nil
 }

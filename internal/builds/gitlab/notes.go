@@ -164,7 +164,7 @@ func (poll *branchPoll) addNewNotes(request mergeRequest, pull *forge.Pull, note
 		case n.IsLine:
 			remark.Review = review.ID
 			if !n.isReply { // a reply has the commit of its thread
-				poll.look.Details.Reviewed[review.ID] = n.commit
+				review.Details.Commit = n.commit
 			}
 		default: // the review speaks for it, and an empty remark becomes no mail
 			review.Verdict, review.Body = cmp.Or(n.Verdict, review.Verdict), strings.TrimSpace(review.Body+"\n\n"+n.body)

@@ -193,9 +193,13 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 				isOneOff = isOneOff && origins[i].Trigger != verdict.Push
 			}
 		}
-		poll.look.Details.OneOff[group] = isOneOff && counting != nil
 		if err := poll.addGroup(ctx, group, counting); err != nil {
 			return err
+		}
+		for i, check := range poll.look.Checks {
+			if check.Group == group { // a status of another service has a group of its own
+				poll.look.Checks[i].Details.OneOff = isOneOff
+			}
 		}
 	}
 	return nil

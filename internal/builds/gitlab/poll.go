@@ -58,11 +58,7 @@ type branchPoll struct {
 func (c *Client) newPoll(pages rest.Cache, look forge.Look) *branchPoll {
 	poll := &branchPoll{Cache: pages, look: look, logs: rest.Logs{Client: c.Client}, retries: map[verdict.CheckID]string{}}
 	poll.look.URL = c.Server.RepoPage(rest.EscapePath(look.Repo))
-	poll.look.Details = verdict.Details{
-		Rerun: poll.rerunCommand, HasMissedStart: poll.hasMissedStart, PullsStartChecks: true,
-		Reviewed: map[string]string{}, PullAuthors: map[int64]string{}, Pulls: map[int64]verdict.Pull{}, OneOff: map[string]bool{},
-		Says: map[verdict.CheckID]string{}, Tolerated: map[verdict.CheckID]bool{}, Evidence: map[verdict.CheckID]func(int) string{},
-	}
+	poll.look.Details = verdict.Details{Rerun: poll.rerunCommand, HasMissedStart: poll.hasMissedStart, PullsStartChecks: true}
 	return poll
 }
 
@@ -92,7 +88,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 			continue
 		}
 		request := mergeRequest{Number: pull.Number, Target: poll.project.ID}
-		if head.Details.Pulls[pull.ID].InParent {
+		if open := pull.Details.Open; open != nil && open.InParent {
 			request.Target = poll.project.Parent.ID
 		}
 		poll.requests = append(poll.requests, request)

@@ -95,10 +95,9 @@ func completeOvertaken(look *forge.Look, head forge.Look, commit string) {
 	details.Forge, details.Protected, details.DropsUnprompted = head.Details.Forge, head.Details.Protected, true
 	details.SessionCommit, details.IsOvertaken = commit, true
 	details.HeadHasChecks = slices.ContainsFunc(head.Checks, func(c forge.Check) bool { return !c.Unprompted })
-	details.PullAuthors = head.Details.PullAuthors
 	for _, pull := range head.Pulls {
 		if !pull.Closed { // it can make the branch a shared one; its news and conflicts concern only the head
-			look.Pulls = append(look.Pulls, forge.Pull{ID: pull.ID, Mergeable: forge.Green})
+			look.Pulls = append(look.Pulls, forge.Pull{ID: pull.ID, Mergeable: forge.Green, Details: verdict.PullDetails{Author: pull.Details.Author}})
 		}
 	}
 }

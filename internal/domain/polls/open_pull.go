@@ -51,16 +51,15 @@ func (s Summary) HasLivePull(pushedAt, now int64) bool {
 // openPullOf returns the facts about an open pull request after a poll. s is the summary of that poll,
 // and last is that of the poll before.
 func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) OpenPull {
-	facts, isKnown := look.Details.Pulls[pull.ID]
-	if !isKnown {
+	if pull.Details.Open == nil {
 		return OpenPull{}
 	}
 	var was OpenPull
 	if last.Pull == pull.Number && last.Head == s.Head {
 		was = last.Open
 	}
-	author := look.Details.PullAuthors[pull.ID]
-	next := OpenPull{Pull: facts, IsForeign: author != "" && look.User != "" && !strings.EqualFold(author, look.User)}
+	author := pull.Details.Author
+	next := OpenPull{Pull: *pull.Details.Open, IsForeign: author != "" && look.User != "" && !strings.EqualFold(author, look.User)}
 
 	if pull.Mergeable == forge.Undecided {
 		next.Untested, next.Obstacle = was.Untested || was.Since == 0, was.Obstacle
@@ -103,8 +102,7 @@ func lastComment(pull forge.Pull, user string, last Summary) (newest Comment) {
 // requiredFailures returns the names of the red checks that a merge requires.
 func requiredFailures(look forge.Look) (names []string) {
 	for _, check := range look.Checks {
-		isRequired := look.Details.Required[verdict.CheckID{Group: check.Group, Key: check.Key}]
-		if check.Result == forge.Red && isRequired && !slices.Contains(names, check.Name) {
+		if check.Result == forge.Red && check.Details.Required && !slices.Contains(names, check.Name) {
 			names = append(names, check.Name)
 		}
 	}

@@ -21,25 +21,14 @@ type Details struct {
 	// HasMissedStart reports whether it is too late for a group of the previous commit to start, because
 	// its event has come and gone. It may be nil.
 	HasMissedStart func(group string) bool
-	// OneOff has the groups of checks that say nothing about the next commit, such as those of a tag.
-	OneOff map[string]bool
-	// Required has the listed checks that a merge requires. KnowsRequired says that it lacks none.
-	Required      map[CheckID]bool
+	// KnowsRequired says that every listed check that a merge requires is marked as Required.
 	KnowsRequired bool
-	// Pulls has further facts about each open pull request, by its id.
-	Pulls map[int64]Pull
-	// Says has what a service says about each of its unfinished checks.
-	Says map[CheckID]string
-	// Tolerated has the checks that have failed, but are allowed to. Their Result is Skipped.
-	Tolerated map[CheckID]bool
 	// PullsStartChecks says that some checks of the forge run only once there is a pull request.
 	PullsStartChecks bool
 
 	// These say whose work the branch is (WATCH-8.3).
 	Protected     bool
-	PullAuthors   map[int64]string // by the pull request's id
-	StartedByUser map[string]bool  // the groups of checks that the user has started, as with a tag
-	SessionCommit string           // the last push of the branch by a session of the user
+	SessionCommit string // the last push of the branch by a session of the user
 	// IsOvertaken says that the poll is about SessionCommit, although that is no longer the head.
 	// HeadHasChecks then says that the head has checks of its own.
 	IsOvertaken, HeadHasChecks bool
@@ -53,17 +42,50 @@ type Details struct {
 	IsBesideEarlierRelease bool
 	Reported               []Attempt
 
-	// Evidence replaces the Cause of a check when it is compared with the base branch. A nil function
-	// says that the check has only a description, which shows no common cause (WATCH-9.2).
-	Evidence map[CheckID]func(limit int) string
 	// OnBase returns the failure of the same check on the base branch, or nil if the check has not
 	// failed there or cannot be read. OnBase may be nil, and is called only for a new failure.
 	OnBase func(CheckID) *BaseFailure
 	// Rerun returns a shell command that runs the given red checks again, or "". If no command
 	// covers exactly those checks, it returns the command for the first one. Rerun may be nil.
 	Rerun func([]CheckID) string
-	// Reviewed maps the ID of a review or a line comment to the commit that it is about.
-	Reviewed map[string]string
+}
+
+// CheckDetails holds the facts about a check beyond the released fields of forge.Check.
+type CheckDetails struct {
+	Required  bool   // a merge requires it
+	Tolerated bool   // it has failed, but is allowed to; its Result is Skipped
+	Says      string // what its service says about it while it is unfinished
+
+	// These two are the same for all checks of a group.
+	OneOff        bool // it says nothing about the next commit, like the checks of a tag
+	StartedByUser bool // the user has started it, as with a tag (WATCH-8.3)
+
+	// Evidence returns about limit bytes of its log or annotations. It may be nil.
+	Evidence func(limit int) string
+	// CauseIsDescription says that its Cause only describes the failure, and so cannot show that two
+	// failures have a common cause (WATCH-9.2).
+	CauseIsDescription bool
+}
+
+// EvidenceOr returns the function that reads what a failure is compared by: Evidence if there is any,
+// and otherwise the check's cause. It returns nil if there is nothing to compare.
+func (d CheckDetails) EvidenceOr(cause func(limit int) string) func(limit int) string {
+	if d.Evidence != nil || d.CauseIsDescription {
+		return d.Evidence
+	}
+	return cause
+}
+
+// PullDetails holds the facts about a pull request beyond the released fields of forge.Pull.
+type PullDetails struct {
+	Author string // the login that has opened it; empty if unknown
+	Open   *Pull  // what its merge depends on; nil if it is closed, or if that was not read
+}
+
+// RemarkDetails holds the facts about a review or a comment beyond the released fields of forge.Remark.
+// It must stay comparable, because forge.Remark is.
+type RemarkDetails struct {
+	Commit string // the commit that a review or a line comment is about; empty if unknown
 }
 
 // CheckID identifies a forge.Check by its Group and Key.
