@@ -245,7 +245,7 @@ test-386: ## test the store, the rules and the recorded scripts with 32 bits, on
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
-RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|stdio|watch)|mcpserver|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
+RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|monitor|stdio)|mcpserver|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
 LONG := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobmail"
-	"github.com/tundish-go/tundish/internal/domain/overtaken"
+	"github.com/tundish-go/tundish/internal/domain/stalebuild"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -37,7 +37,7 @@ type evaluator struct {
 	keys          keyCache             // for select latest per key
 
 	render      func(inbox.Item) string // see pullRun.render
-	laterEvents overtaken.Window        // the last failed build, and the items after it
+	laterEvents stalebuild.Window       // the last failed build, and the items after it
 }
 
 func (in *Inbox) newEvaluator(rules inbox.Rules, now int64) *evaluator {

@@ -109,5 +109,5 @@ func (f *filterResults) evaluate(ctx context.Context, r storage.Reader, l inbox.
 		}
 	}
 	e.evaluate(ctx, item, false)
-	return e.skipOvertaken(ctx, r, item)
+	return e.skipStaleBuild(ctx, r, item)
 }

@@ -19,7 +19,7 @@ const (
 // If the item is an outdated build failure, it is skipped. If it is a late answer, its text gets a
 // quotation of the question.
 func (e *evaluator) reviseMatch(ctx context.Context, r storage.Reader, item inbox.Item) error {
-	return cmp.Or(e.skipOvertaken(ctx, r, item), e.quoteQuestion(r, item))
+	return cmp.Or(e.skipStaleBuild(ctx, r, item), e.quoteQuestion(r, item))
 }
 
 // quoteQuestion adds a quotation of the original message to the text of a late answer. The reader

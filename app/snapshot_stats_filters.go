@@ -126,7 +126,7 @@ func (e *evaluator) rejects(ctx context.Context, r storage.Reader, item inbox.It
 			outcome.result = inbox.NotMatched
 		}
 		e.evaluations[item.ID] = outcome
-		err = e.skipOvertaken(ctx, r, item)
+		err = e.skipStaleBuild(ctx, r, item)
 	}
 	return e.evaluations[item.ID].result == inbox.NotMatched, err
 }

@@ -6,7 +6,7 @@ import (
 	"os"
 	"sync/atomic"
 
-	"github.com/tundish-go/tundish/internal/lib/watch"
+	"github.com/tundish-go/tundish/internal/lib/monitor"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -32,7 +32,7 @@ type database struct {
 	file     fs.FileInfo // the file that Store was opened on; nil if none existed
 
 	sharedInUse atomic.Bool   // a wait is using shared
-	shared      storage.Watch // the only watch that uses the operating system's notifications; nil before the first wait
+	shared      storage.Watch // the only monitor that uses the operating system's notifications; nil before the first wait
 }
 
 // openCurrent opens the store, or reopens it if the file at the path has been replaced. opened
@@ -57,48 +57,48 @@ func (d *database) openCurrent(ctx context.Context) (opened bool, err error) {
 	return true, nil
 }
 
-// Watch returns a watch for changes of the database. Only one wait at a time gets the operating
+// Watch returns a monitor for changes of the database. Only one wait at a time gets the operating
 // system's notifications, because their number is limited for each user. Concurrent waits poll the
 // modification times of the files.
 func (d *database) Watch() storage.Watch {
 	if server, ok := d.Store.(storage.Operated); ok {
-		return watch.NewCount(server.Commits)
+		return monitor.NewCount(server.Commits)
 	}
 	if d.sharedInUse.Swap(true) {
-		return watch.NewPoll(d.options.Database)
+		return monitor.NewPoll(d.options.Database)
 	}
 	switch notified := d.shared.(type) {
 	case nil:
-		d.shared = d.newWatch()
-	case *watch.Watch:
+		d.shared = d.newMonitor()
+	case *monitor.Events:
 		notified.Restart()
 	}
-	return sharedWatch{d.shared, &d.sharedInUse}
+	return sharedMonitor{d.shared, &d.sharedInUse}
 }
 
-func (d *database) newWatch() storage.Watch {
+func (d *database) newMonitor() storage.Watch {
 	if d.options.Mode == Waker {
-		return watch.NewSleepingPoll(d.options.Database)
+		return monitor.NewSleepingPoll(d.options.Database)
 	}
-	return watch.New(d.options.Database, func(err error) {
+	return monitor.NewEvents(d.options.Database, func(err error) {
 		d.options.Note("the system does not report changes of files, so tundish looks twice a second: %v", err)
 	})
 }
 
-// sharedWatch wraps the database's reusable watch. Its Close marks the watch as free for the next
-// wait, and leaves it open. On macOS the watch holds the database's files open, and closing them
+// sharedMonitor wraps the database's reusable monitor. Its Close marks the monitor as free for the next
+// wait, and leaves it open. On macOS the monitor holds the database's files open, and closing them
 // would release the store's locks.
-type sharedWatch struct {
+type sharedMonitor struct {
 	storage.Watch
 	inUse *atomic.Bool
 }
 
-func (w sharedWatch) Close() error {
+func (w sharedMonitor) Close() error {
 	w.inUse.Store(false)
 	return nil
 }
 
-// Leave closes the store first and the watch last, for the reason given at sharedWatch.
+// Leave closes the store first and the monitor last, for the reason given at sharedMonitor.
 func (d *database) Leave() error {
 	err := d.Store.Leave()
 	if d.shared != nil {

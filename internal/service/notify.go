@@ -35,7 +35,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 	defer n.Close()
 	keeper := s.Sessions.NewKeeper(launch, session.PartNotifier)
 	var lastVersion [4]any
-	var checkedAt time.Time
+	var probedAt time.Time
 	var blocking int // the questions that block their senders
 	err = s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		n.Beat()
@@ -50,10 +50,10 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		// notified.
 		pollerRuns := s.Sessions.PollerPID() != 0
 		version := [4]any{inboxVersion, sessionsVersion, runningCommands, pollerRuns}
-		if err == nil && version == lastVersion && time.Since(checkedAt) < notifyRefresh {
+		if err == nil && version == lastVersion && time.Since(probedAt) < notifyRefresh {
 			return next, nil
 		}
-		lastVersion, checkedAt = version, time.Now()
+		lastVersion, probedAt = version, time.Now()
 		command := launch.NotifyCommand()
 		if !n.HoldsLock() || command == nil {
 			return app.Done, nil

@@ -12,35 +12,35 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Check is the function that Wait calls to read the database. Its result says when to check again.
+// Probe is the function that Wait calls to read the database. Its result says when to probe again.
 // fresh is true for the first call, and again after the database's file was replaced. An error that
 // is returned together with app.Done ends the wait, even if the error is temporary.
 //
 // If the database is on a server, ctx is canceled together with the context of Wait. Otherwise it
 // is never canceled, since reading a file does not block.
-type Check func(ctx context.Context, fresh bool) (app.Step, error)
+type Probe func(ctx context.Context, fresh bool) (app.Step, error)
 
-// maxFailures is how many checks in a row may fail with temporary errors.
+// maxFailures is how many probes in a row may fail with temporary errors.
 const maxFailures = 3
 
 // waitState is the state of one Wait.
 type waitState struct {
 	*Service
-	hasChecked  bool
+	hasProbed   bool
 	mayAppear   bool // the database is new, so a missing subscription may still be created
 	outageNoted bool // a note has said that the server is away
-	failures    int  // failed checks in a row, not counting outages of the server
+	failures    int  // failed probes in a row, not counting outages of the server
 }
 
-// Wait calls check whenever the database may have changed, until check returns app.Done or a
+// Wait calls probe whenever the database may have changed, until probe returns app.Done or a
 // permanent error. If ctx ends first, Wait returns the context's cause.
-func (s *Service) Wait(ctx context.Context, check Check) error {
+func (s *Service) Wait(ctx context.Context, probe Probe) error {
 	w, reading, first := &waitState{Service: s}, ctx, true
 	if !s.db.isServer {
 		reading = context.WithoutCancel(ctx)
 	}
 	return s.Inbox.Wait(ctx, func() (app.Step, error) {
-		step, err := w.checkOnce(reading, check)
+		step, err := w.probeOnce(reading, probe)
 		if err != nil && step != app.Done {
 			step, err = w.handleError(ctx, err)
 		}
@@ -53,16 +53,16 @@ func (s *Service) Wait(ctx context.Context, check Check) error {
 	})
 }
 
-// checkOnce reopens a replaced database, and calls check. A Server never reopens its store, because
+// probeOnce reopens a replaced database, and calls probe. A Server never reopens its store, because
 // concurrent calls use it.
-func (w *waitState) checkOnce(ctx context.Context, check Check) (app.Step, error) {
+func (w *waitState) probeOnce(ctx context.Context, probe Probe) (app.Step, error) {
 	if w.options.Mode != Server {
 		if err := w.reopenIfReplaced(ctx); err != nil {
 			return app.Rest, err
 		}
 	}
-	step, err := check(ctx, !w.hasChecked)
-	w.hasChecked = true
+	step, err := probe(ctx, !w.hasProbed)
+	w.hasProbed = true
 	if err == nil {
 		w.mayAppear, w.outageNoted, w.failures = false, false, 0
 		w.hasConnected.Store(true)
@@ -73,11 +73,11 @@ func (w *waitState) checkOnce(ctx context.Context, check Check) (app.Step, error
 // reopenIfReplaced switches to the database file that is at the path now.
 func (w *waitState) reopenIfReplaced(ctx context.Context) error {
 	replaced, err := w.db.openCurrent(ctx)
-	if err != nil || w.hasChecked && !replaced {
+	if err != nil || w.hasProbed && !replaced {
 		return err
 	}
 	there, err := w.options.Exists(ctx)
-	w.hasChecked, w.mayAppear = false, replaced || err == nil && !there
+	w.hasProbed, w.mayAppear = false, replaced || err == nil && !there
 	return err
 }
 
@@ -120,7 +120,7 @@ func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error
 // fullDiskPause is the time between two tries on a full disk.
 const fullDiskPause = time.Second
 
-// retryAfterFullDisk sleeps, and then requests another check. No event signals that the disk has
+// retryAfterFullDisk sleeps, and then requests another probe. No event signals that the disk has
 // room again, and no new waiter would start before the session's next turn (WAKE-2).
 func retryAfterFullDisk(ctx context.Context) (app.Step, error) {
 	select {

@@ -179,7 +179,7 @@ func (w *window) woken() string {
 	w.texts = nil
 	w.clock.sleep(4 * time.Second)
 	for range 2 { // the first look may only follow a switch of branch
-		next, err := w.waiter.CheckInbox(w.Context(), w.inbox, true)
+		next, err := w.waiter.ProbeInbox(w.Context(), w.inbox, true)
 		if w.must(err); next != app.Soon {
 			break
 		}

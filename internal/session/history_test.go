@@ -18,7 +18,7 @@ func TestAHistoryThatCannotBeWrittenStopsNoMail(t *testing.T) {
 	waiter := n.waiter(t.TempDir())
 	n.must(os.Mkdir(filepath.Join(waiter.registry.Records.Folder(), "events"), 0o700))
 
-	step, err := waiter.CheckInbox(t.Context(), n.inbox, true)
+	step, err := waiter.ProbeInbox(t.Context(), n.inbox, true)
 	n.must(err)
 	n.must(waiter.Close())
 	if events := slices.Collect(waiter.registry.Records.Events(records.EventQuery{})); step != app.Done || len(n.texts) != 1 || len(events) > 0 {

@@ -151,7 +151,7 @@ func (k *Keeper) tendPoller(ctx context.Context, offersLogin bool) (replaced rul
 	health := r.judge(r.PollerHealth(offersLogin))
 	if health.NeedsStart(offersLogin) {
 		args := append([]string{"watch", "--sessions"}, k.Flags...)
-		if _, started, _ := k.start(ctx, health, r.Records.PollerFiles().Log, args, r.Home); started { // status says if none runs
+		if _, started, _ := k.killStuckAndStart(ctx, health, r.Records.PollerFiles().Log, args, r.Home); started { // status says if none runs
 			return health
 		}
 	}
@@ -173,7 +173,7 @@ func (k *Keeper) tendNotifier(ctx context.Context, key string) {
 		return
 	}
 	args := slices.Concat([]string{"notifier"}, k.Flags, []string{"--session=" + key})
-	before, started, _ := k.start(ctx, health, r.Records.NotifierFiles().Log, args, r.Home) // status says if none runs
+	before, started, _ := k.killStuckAndStart(ctx, health, r.Records.NotifierFiles().Log, args, r.Home) // status says if none runs
 	if started && !k.byPrompt && before.Count == rules.MaxFailedStarts && before.KeepFailing(health) {
 		text := fmt.Sprintf("tundish: %s keeps failing, so you may miss notifications; run tundish doctor", PartNotifier)
 		_ = notifier.Run(ctx, command, r.Home, text) // status says the same
@@ -223,15 +223,15 @@ func (k *Keeper) startWaiter(ctx context.Context, s *Record, health rules.Health
 			folder = k.registry.Home
 		}
 	}
-	if _, _, err := k.start(ctx, health, k.registry.Records.WaiterLog(s), args, folder); err != nil {
+	if _, _, err := k.killStuckAndStart(ctx, health, k.registry.Records.WaiterLog(s), args, folder); err != nil {
 		return &domain.Error{Code: domain.IO, Text: "the process that waits for mail cannot be started", Err: err, Remedy: "start the session again"}
 	}
 	return nil
 }
 
-// start runs tundish in the background, unless its log says that it is too early for another attempt.
+// killStuckAndStart runs tundish in the background, unless its log says that it is too early for another attempt.
 // It first kills a stuck process, which may hold locks that the new one needs.
-func (k *Keeper) start(ctx context.Context, health rules.Health, log records.StartLog, args []string, folder string) (before rules.Starts, started bool, err error) {
+func (k *Keeper) killStuckAndStart(ctx context.Context, health rules.Health, log records.StartLog, args []string, folder string) (before rules.Starts, started bool, err error) {
 	stderr, before, err := log.Claim(k.byPrompt)
 	if stderr == nil {
 		return before, false, err

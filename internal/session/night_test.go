@@ -108,7 +108,7 @@ func TestANightOf500EventsLosesNoneAndWakesRarely(t *testing.T) {
 				at[i] = -1
 			}
 		}
-		next, err := w.CheckInbox(t.Context(), n.inbox, reopened)
+		next, err := w.ProbeInbox(t.Context(), n.inbox, reopened)
 		n.must(err)
 		reopened = false
 		if next == app.Done { // its turn takes some seconds, and then there is a new process

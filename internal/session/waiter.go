@@ -40,7 +40,7 @@ type Waiter struct {
 	facts              rules.Facts          // the facts by which readyMail filters
 	nextBlocker        rules.WakeBlocker    // of the blockers that readyMail has met, the one that ends first
 	shown              string               // the conversation on the screen
-	hasMail            bool                 // the last complete check has found mail
+	hasMail            bool                 // the last complete probe has found mail
 	lastPushSearch     time.Time
 	lastAdvance        time.Time
 
@@ -48,14 +48,14 @@ type Waiter struct {
 }
 
 const (
-	maxSleep        = 2 * time.Second  // the longest sleep within a check, since the host may end meanwhile
+	maxSleep        = 2 * time.Second  // the longest sleep within a probe, since the host may end meanwhile
 	advanceInterval = 10 * time.Second // the time between two calls of advancePositions
 )
 
-// CheckInbox checks the inbox once, and wakes the session if mail is ready (WAKE-2, WAKE-6).
+// ProbeInbox reads the inbox once, and wakes the session if mail is ready (WAKE-2, WAKE-6).
 // reopened must be true on the first call, and whenever in differs from the previous call's inbox.
-// The step tells the caller when to check again.
-func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (step app.Step, err error) {
+// The step tells the caller when to probe again.
+func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (step app.Step, err error) {
 	defer func() {
 		if step == app.Done {
 			w.release(true)
@@ -120,7 +120,7 @@ func (w *Waiter) beat() bool {
 	return !isDue || w.SaveProgress(beat.Error)
 }
 
-// noteResult tells the pulse how a check has ended. A failed notice counts for as long as its mail waits.
+// noteResult tells the pulse how a probe has ended. A failed notice counts for as long as its mail waits.
 func (w *Waiter) noteResult(err error) {
 	if err == nil && w.hasMail && w.Error != "" {
 		err = errors.New(w.Error)

@@ -41,7 +41,7 @@ func TestAWaiterWritesMailOnceThoughCommitsFail(t *testing.T) {
 
 		store.full = true
 		for try := range 5 {
-			if _, err := waiter.CheckInbox(t.Context(), n.inbox, try == 0); domain.CodeOf(err) != domain.Full {
+			if _, err := waiter.ProbeInbox(t.Context(), n.inbox, try == 0); domain.CodeOf(err) != domain.Full {
 				t.Fatalf("on a full disk, the waiter has returned %v", err)
 			}
 		}
@@ -51,7 +51,7 @@ func TestAWaiterWritesMailOnceThoughCommitsFail(t *testing.T) {
 			n.publish("mail:fixer", later)
 			wantWrites++
 		}
-		step, err := waiter.CheckInbox(t.Context(), n.inbox, false)
+		step, err := waiter.ProbeInbox(t.Context(), n.inbox, false)
 		n.must(err)
 		n.must(waiter.Close())
 

@@ -14,7 +14,7 @@ import (
 
 // The intervals of the event stream.
 const (
-	checkInterval   = time.Second      // between two checks for changes
+	probeInterval   = time.Second      // between two probes for changes
 	refreshInterval = 20 * time.Second // "changed" is sent at least this often, to update the ages on a page
 )
 
@@ -50,7 +50,7 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 		}
 	})
 	lastSent := ""
-	s.watchChanges(ctx, func() { send("alive", "yes") }, func() {
+	s.monitorChanges(ctx, func() { send("alive", "yes") }, func() {
 		select {
 		case changes <- struct{}{}:
 		default:
@@ -62,13 +62,13 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// watchChanges checks the inbox and the sessions once a second, until ctx ends or the server stops.
-// It calls changed at the first check, after each change, and whenever refreshInterval has passed
-// without a change. At every other check it calls alive.
-func (s *server) watchChanges(ctx context.Context, alive, changed func()) {
+// monitorChanges probes the inbox and the sessions once a second, until ctx ends or the server stops.
+// It calls changed at the first probe, after each change, and whenever refreshInterval has passed
+// without a change. At every other probe it calls alive.
+func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 	var seen [3]any
 	var changedAt time.Time
-	for tick := time.Tick(checkInterval); ; {
+	for tick := time.Tick(probeInterval); ; {
 		stored, err := s.Inbox.Version(ctx)
 		turns, _ := s.Sessions.TurnFingerprint() // it also changes when a dialog has stayed
 		version := [3]any{stored, s.Sessions.Version(s.Now()), turns}

@@ -124,7 +124,7 @@ func (poll *branchPoll) findRemarks(ctx context.Context, request mergeRequest, p
 		}
 	}
 	for _, author := range authors {
-		isMember, err := poll.isDeveloper(ctx, request.Target, author)
+		isMember, err := poll.isOtherDeveloper(ctx, request.Target, author)
 		if err != nil {
 			return nil, err
 		}
@@ -205,8 +205,9 @@ type member struct {
 
 func (member) isValid() bool { return true }
 
-// isDeveloper reports whether an author has at least that role in a project, also through a group.
-func (poll *branchPoll) isDeveloper(ctx context.Context, project int64, author account) (bool, error) {
+// isOtherDeveloper reports whether an author other than the user has at least that role in a project,
+// also through a group.
+func (poll *branchPoll) isOtherDeveloper(ctx context.Context, project int64, author account) (bool, error) {
 	if author.ID == 0 || strings.EqualFold(author.Username, poll.look.User) {
 		return false, nil // the user needs no role to be quoted
 	}

@@ -35,7 +35,7 @@ copying the file.`,
 					return err
 				}
 				var done app.Deleted
-				err := deleteAndCompact(cmd.Context(), env, func(ctx context.Context) (deleted bool, err error) {
+				err := runInterruptibleDeletion(cmd.Context(), env, func(ctx context.Context) (deleted bool, err error) {
 					done, err = in.Delete(ctx, args[0])
 					return done.Subscription != "", err
 				})

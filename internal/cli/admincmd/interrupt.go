@@ -25,10 +25,10 @@ func cancelOnSignal(ctx context.Context, env *cli.Env, do func(context.Context) 
 	return cli.ExitBySignal(do(ctx))
 }
 
-// deleteAndCompact runs do, which deletes data and then compacts the database, under
+// runInterruptibleDeletion runs do, which deletes data and then compacts the database, under
 // cancelOnSignal. do reports whether it deleted anything. If a signal interrupts do after the
 // deletion, a note warns that the data is still readable in the file.
-func deleteAndCompact(ctx context.Context, env *cli.Env, do func(context.Context) (deleted bool, err error)) error {
+func runInterruptibleDeletion(ctx context.Context, env *cli.Env, do func(context.Context) (deleted bool, err error)) error {
 	return cancelOnSignal(ctx, env, func(ctx context.Context) error {
 		deleted, err := do(ctx)
 		if deleted && err != nil && ctx.Err() != nil {

@@ -130,7 +130,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 	}
 	request.Progress = func(items int64) { env.Progress("%d purged", items) }
 	var done app.Purged
-	err := deleteAndCompact(ctx, env, func(ctx context.Context) (deleted bool, err error) {
+	err := runInterruptibleDeletion(ctx, env, func(ctx context.Context) (deleted bool, err error) {
 		done, err = in.Purge(ctx, request)
 		return done != (app.Purged{}), err
 	})

@@ -57,7 +57,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 			if reopened && !env.Absent(ctx) {
 				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // otherwise the first sender would be told that the agent is unknown
 			}
-			return waiter.CheckInbox(ctx, s.Inbox, reopened)
+			return waiter.ProbeInbox(ctx, s.Inbox, reopened)
 		})
 	})
 	switch {

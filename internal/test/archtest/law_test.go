@@ -71,7 +71,7 @@ func layers() []layer {
 		{of("internal/domain/waiting"), of("domain/...", "internal/domain/forges", "internal/domain/polls", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
 		{of("app"), and(core, "app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/domain/worker", "internal/domain/jobmail",
-			"internal/domain/overtaken", "internal/domain/failover", "internal/lib/bulk", "internal/lib/private", "internal/lib/trouble"), offline},
+			"internal/domain/stalebuild", "internal/domain/failover", "internal/lib/bulk", "internal/lib/private", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
 		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},

@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 func eachAlarm(t *testing.T, name string, test func(p polled, a alarm)) {
 	for kind, create := range map[string]func(string) alarm{
 		"system":   newAlarm,
-		"portable": func(path string) alarm { return newWatchAlarm(path) },
+		"portable": func(path string) alarm { return newEventAlarm(path) },
 	} {
 		t.Run(kind, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), name)

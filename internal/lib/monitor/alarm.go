@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -23,22 +23,22 @@ type disabledAlarm struct{ alarm }
 
 func (disabledAlarm) set(string) bool { return false }
 
-// watchAlarm implements alarm with a Watch, for systems other than Linux.
-type watchAlarm struct{ watch *Watch }
+// eventAlarm implements alarm with Events, for systems other than Linux.
+type eventAlarm struct{ monitor *Events }
 
-func newWatchAlarm(path string) watchAlarm {
-	return watchAlarm{New(path, func(error) {})} // if notifications stop, set returns false
+func newEventAlarm(path string) eventAlarm {
+	return eventAlarm{NewEvents(path, func(error) {})} // if notifications stop, set returns false
 }
 
-func (a watchAlarm) set(string) bool {
-	for len(a.watch.events()) > 0 { // Windows queues the events since the last wait
-		a.watch.handleEvent(<-a.watch.events())
+func (a eventAlarm) set(string) bool {
+	for len(a.monitor.events()) > 0 { // Windows queues the events since the last wait
+		a.monitor.handleEvent(<-a.monitor.events())
 	}
-	a.watch.watchFolder()
-	return a.watch.notify != nil && a.watch.folder != ""
+	a.monitor.monitorFolder()
+	return a.monitor.notify != nil && a.monitor.folder != ""
 }
 
-func (a watchAlarm) wait(ctx context.Context, limit time.Duration) bool {
+func (a eventAlarm) wait(ctx context.Context, limit time.Duration) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	for {
@@ -47,14 +47,14 @@ func (a watchAlarm) wait(ctx context.Context, limit time.Duration) bool {
 			return false
 		case <-timer.C:
 			return false
-		case err := <-a.watch.errors(): // such as that some notifications were lost
+		case err := <-a.monitor.errors(): // such as that some notifications were lost
 			return err != nil
-		case event := <-a.watch.events():
-			if a.watch.handleEvent(event) {
+		case event := <-a.monitor.events():
+			if a.monitor.handleEvent(event) {
 				return true
 			}
 		}
 	}
 }
 
-func (a watchAlarm) close() error { return a.watch.Close() }
+func (a eventAlarm) close() error { return a.monitor.Close() }

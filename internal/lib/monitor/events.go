@@ -1,8 +1,8 @@
-// Package watch wakes a waiting process when a database may have changed. It has three watchers,
-// each with a method Next that blocks until the caller should check the database. [Watch] uses the
+// Package monitor wakes a waiting process when a database may have changed. It has three monitors,
+// each with a method Next that blocks until the caller should probe the database. [Events] uses the
 // system's file notifications, and polls slowly for changes that they miss. [Poll] scales to many
-// waiting processes. [Count] is for a database on a server. Start reading at watch.go.
-package watch
+// waiting processes. [Count] is for a database on a server. Start reading at events.go.
+package monitor
 
 import (
 	"context"
@@ -18,29 +18,29 @@ import (
 const (
 	burstDelay               = 20 * time.Millisecond  // after the first notification, because more may follow
 	backoffFactor            = 4                      // factor by which each pause is longer than the last one
-	maxInterval              = 2 * time.Second        // the longest time between two checks
+	maxInterval              = 2 * time.Second        // the longest time between two probes
 	maxIntervalWithoutEvents = 500 * time.Millisecond // the same if the system has no notifications
 )
 
-// Watch watches the files of one database, which need not exist yet. It watches their
+// Events monitors the files of one database, which need not exist yet. It monitors their
 // folder, or the lowest existing folder above it. It belongs to one goroutine.
-type Watch struct {
+type Events struct {
 	path   string
 	notify *fsnotify.Watcher // nil if the system has no notifications
 	onLost func(error)
 
-	folder     string        // the watched folder; empty for none
+	folder     string        // the monitored folder; empty for none
 	folderInfo os.FileInfo   // of that folder, to notice when it is replaced
 	childName  string        // the name in that folder that leads to the database
 	pause      time.Duration // how long Next waits if no notification comes
 }
 
-// New begins to watch the database at path. If the system has no file notifications, or stops
-// sending them, the Watch calls lost once, from New or Next, and then polls more often.
-func New(path string, lost func(error)) *Watch {
-	// The caller's first check may miss the changes of a writer that had begun before, and no
-	// notification would follow. So the next checks come soon too.
-	w := &Watch{path: path, onLost: lost, pause: burstDelay}
+// NewEvents begins to monitor the database at path. If the system has no file notifications, or stops
+// sending them, the monitor calls lost once, from NewEvents or Next, and then polls more often.
+func NewEvents(path string, lost func(error)) *Events {
+	// The caller's first probe may miss the changes of a writer that had begun before, and no
+	// notification would follow. So the next probes come soon too.
+	w := &Events{path: path, onLost: lost, pause: burstDelay}
 	if absolute, err := filepath.Abs(path); err == nil {
 		w.path = absolute
 	}
@@ -50,27 +50,27 @@ func New(path string, lost func(error)) *Watch {
 		return w
 	}
 	w.notify = notify
-	w.watchFolder()
+	w.monitorFolder()
 	return w
 }
 
-// Restart makes the next calls of Next return soon, as after New.
-func (w *Watch) Restart() { w.pause = burstDelay }
+// Restart makes the next calls of Next return soon, as after NewEvents.
+func (w *Events) Restart() { w.pause = burstDelay }
 
-// Close ends the watch.
-func (w *Watch) Close() error {
+// Close ends the monitor.
+func (w *Events) Close() error {
 	if w.notify == nil {
 		return nil
 	}
 	return w.notify.Close()
 }
 
-// Next blocks until the caller should check the database. That is soon after a write; then a few
+// Next blocks until the caller should probe the database. That is soon after a write; then a few
 // more times with growing pauses, because SQLite writes its log before the changes become visible;
 // and every two seconds in any case. With soon, it acts as if there had just been a write. If ctx
 // ends first, the error is its cause.
-func (w *Watch) Next(ctx context.Context, soon bool) error {
-	if soon || w.watchFolder() {
+func (w *Events) Next(ctx context.Context, soon bool) error {
+	if soon || w.monitorFolder() {
 		w.pause = burstDelay
 	}
 	timer := time.NewTimer(w.pause)
@@ -100,7 +100,7 @@ func (w *Watch) Next(ctx context.Context, soon bool) error {
 	}
 }
 
-func (w *Watch) maxPause() time.Duration {
+func (w *Events) maxPause() time.Duration {
 	if w.notify == nil {
 		return maxIntervalWithoutEvents
 	}
@@ -109,14 +109,14 @@ func (w *Watch) maxPause() time.Duration {
 
 // events returns the channel of notifications. Without notifications it is nil, which blocks
 // forever.
-func (w *Watch) events() chan fsnotify.Event {
+func (w *Events) events() chan fsnotify.Event {
 	if w.notify == nil {
 		return nil
 	}
 	return w.notify.Events
 }
 
-func (w *Watch) errors() chan error {
+func (w *Events) errors() chan error {
 	if w.notify == nil {
 		return nil
 	}
@@ -124,7 +124,7 @@ func (w *Watch) errors() chan error {
 }
 
 // fallBackToPolling gives up on notifications, and reports why.
-func (w *Watch) fallBackToPolling(err error) {
+func (w *Events) fallBackToPolling(err error) {
 	if w.notify != nil {
 		_ = w.notify.Close()
 		w.notify = nil
@@ -133,10 +133,10 @@ func (w *Watch) fallBackToPolling(err error) {
 	w.onLost(err)
 }
 
-// watchFolder makes sure that the database's folder, or its lowest existing ancestor, is being
-// watched. It reports whether it has switched to another folder, in which case a change may have
+// monitorFolder makes sure that the database's folder, or its lowest existing ancestor, is being
+// monitored. It reports whether it has switched to another folder, in which case a change may have
 // been missed.
-func (w *Watch) watchFolder() (changed bool) {
+func (w *Events) monitorFolder() (changed bool) {
 	if w.notify == nil {
 		return false
 	}
@@ -176,9 +176,9 @@ func lowestExisting(file string) (folder, next string) {
 	}
 }
 
-// handleEvent reports whether an event is about the database. It also records when the watched
+// handleEvent reports whether an event is about the database. It also records when the monitored
 // folder is removed or renamed.
-func (w *Watch) handleEvent(event fsnotify.Event) bool {
+func (w *Events) handleEvent(event fsnotify.Event) bool {
 	if event.Name == w.folder && event.Has(fsnotify.Remove|fsnotify.Rename) {
 		w.folderInfo = nil // a new folder in its place may have the same inode
 	}
@@ -187,7 +187,7 @@ func (w *Watch) handleEvent(event fsnotify.Event) bool {
 
 // isAboutDatabase reports whether an event may mean that the database has changed. The -shm file
 // does not count, because readers write to it too.
-func (w *Watch) isAboutDatabase(event fsnotify.Event) bool {
+func (w *Events) isAboutDatabase(event fsnotify.Event) bool {
 	if event.Op == fsnotify.Chmod {
 		return false
 	}

@@ -1,11 +1,11 @@
-package overtaken_test
+package stalebuild_test
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/overtaken"
+	"github.com/tundish-go/tundish/internal/domain/stalebuild"
 )
 
 func build(id int64, branch, conclusion string) inbox.Item {
@@ -24,16 +24,16 @@ func TestOnlyALaterPassOnItsBranchOvertakesAFailure(t *testing.T) {
 		"a pass on another branch": {build(2, "other", "success"), false},
 		"no build":                 {inbox.Item{ID: 2, Payload: []byte(`"text"`)}, false},
 	} {
-		window, got := overtaken.Window{}.From(build(1, "main", "failure")).With(c.next)
-		if got != c.want || window.Overtaken() != c.want {
-			t.Errorf("%s: With reports %t, and Overtaken %t", name, got, window.Overtaken())
+		window, got := stalebuild.Window{}.From(build(1, "main", "failure")).With(c.next)
+		if got != c.want || window.IsStale() != c.want {
+			t.Errorf("%s: With reports %t, and IsStale %t", name, got, window.IsStale())
 		}
 	}
 }
 
 // Rules: REC-5.1
 func TestAWindowKeepsTheItemsAfterTheNextFailure(t *testing.T) {
-	window := overtaken.Window{}.From(build(1, "a", "failure"))
+	window := stalebuild.Window{}.From(build(1, "a", "failure"))
 	window, _ = window.With(build(3, "b", "failure"))
 	window, _ = window.With(build(5, "b", "success"))
 	for _, c := range []struct {
@@ -47,8 +47,8 @@ func TestAWindowKeepsTheItemsAfterTheNextFailure(t *testing.T) {
 		{build(8, "b", "failure"), false, 8, 1000},
 	} {
 		moved := window.From(c.failure)
-		if after, missing := moved.Missing(); moved.Overtaken() != c.stale || after != c.after || missing != c.missing {
-			t.Errorf("from %d: overtaken is %t, and %d items after %d are missing", c.failure.ID, moved.Overtaken(), missing, after)
+		if after, missing := moved.Missing(); moved.IsStale() != c.stale || after != c.after || missing != c.missing {
+			t.Errorf("from %d: stale is %t, and %d items after %d are missing", c.failure.ID, moved.IsStale(), missing, after)
 		}
 	}
 }

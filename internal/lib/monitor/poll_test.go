@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -77,7 +77,7 @@ func TestChangeIsFollowedByTwoQuickChecks(t *testing.T) {
 			{"a log behind the link", func() { p.write(far + "-wal") }},
 		} {
 			c.make()
-			if first, second := p.next(false), p.next(false); first != statInterval || second > maxTicksBetweenChecks*statInterval {
+			if first, second := p.next(false), p.next(false); first != statInterval || second > maxTicksBetweenProbes*statInterval {
 				t.Errorf("%s: the looks come after %v and %v", c.name, first, second)
 			}
 			if took := p.next(false); took != maxInterval {
@@ -91,7 +91,7 @@ func TestChangeIsFollowedByTwoQuickChecks(t *testing.T) {
 // Rules: WAKE-2.3
 func TestBusyDatabaseIsCheckedLessOften(t *testing.T) {
 	polling(t, func(p polled) {
-		for i, want := range []time.Duration{statInterval, 2 * statInterval, maxTicksBetweenChecks * statInterval, maxTicksBetweenChecks * statInterval} {
+		for i, want := range []time.Duration{statInterval, 2 * statInterval, maxTicksBetweenProbes * statInterval, maxTicksBetweenProbes * statInterval} {
 			p.write(p.path)
 			if took := p.next(false); took != want {
 				t.Errorf("look %d comes after %v, want %v", i, took, want)

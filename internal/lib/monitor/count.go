@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -11,7 +11,7 @@ const (
 	maxQueryInterval = time.Second // so that an agent gets its mail within two seconds
 )
 
-// Count is the counterpart of Watch for a database on a server. It polls the number of commits:
+// Count is the counterpart of Events for a database on a server. It polls the number of commits:
 // often while that changes, and then less and less often.
 type Count struct {
 	commits   func(context.Context) (int64, error)
@@ -19,15 +19,15 @@ type Count struct {
 	pause     time.Duration
 }
 
-// NewCount begins to watch a database. commits returns the number of its commits.
+// NewCount begins to monitor a database. commits returns the number of its commits.
 func NewCount(commits func(context.Context) (int64, error)) *Count {
 	return &Count{commits: commits, pause: minQueryInterval}
 }
 
-// Close ends the watch.
+// Close ends the monitor.
 func (c *Count) Close() error { return nil }
 
-// Next blocks until the caller should check the database: after a commit, after a failed query, and
+// Next blocks until the caller should probe the database: after a commit, after a failed query, and
 // about every two seconds in any case, because messages become due without a commit. With soon, it
 // returns after the shortest interval. If ctx ends first, the error is its cause.
 func (c *Count) Next(ctx context.Context, soon bool) error {

@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -14,17 +14,17 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// vigil is a watch on a database in a folder of its own.
+// vigil is a monitor on a database in a folder of its own.
 type vigil struct {
 	*testing.T
-	*Watch
+	*Events
 	path string
 }
 
-func watching(t *testing.T, name ...string) *vigil {
+func monitoring(t *testing.T, name ...string) *vigil {
 	t.Helper()
 	path := filepath.Join(append([]string{t.TempDir()}, name...)...)
-	w := New(path, func(err error) { t.Errorf("no notifications: %v", err) })
+	w := NewEvents(path, func(err error) { t.Errorf("no notifications: %v", err) })
 	t.Cleanup(func() {
 		if err := w.Close(); err != nil {
 			t.Error(err)
@@ -59,7 +59,7 @@ func (v *vigil) told(what string) {
 // What is written to the database or its log is told.
 // Rules: WAIT-2.1
 func TestWritesToTheDatabaseAreReported(t *testing.T) {
-	v := watching(t, "t.db")
+	v := monitoring(t, "t.db")
 	for _, end := range []string{"", "-wal", "", "-journal"} {
 		v.write(v.path + end)
 		v.told("a write to " + end)
@@ -78,7 +78,7 @@ func TestWritesToTheDatabaseAreReported(t *testing.T) {
 // changes.
 // Rules: WAIT-2.1
 func TestOnlyTheDatabaseCounts(t *testing.T) {
-	w := &Watch{folder: "/f", childName: "t.db"}
+	w := &Events{folder: "/f", childName: "t.db"}
 	for _, tt := range []struct {
 		name string
 		op   fsnotify.Op
@@ -98,35 +98,35 @@ func TestOnlyTheDatabaseCounts(t *testing.T) {
 // The folder may be made later, deleted, and made again.
 // Rules: WAIT-2.3
 func TestFolderMayComeAndGo(t *testing.T) {
-	v := watching(t, "a", "b", "t.db")
+	v := monitoring(t, "a", "b", "t.db")
 	folder := filepath.Dir(v.path)
 	for range 2 {
 		if err := os.MkdirAll(folder, 0o700); err != nil {
 			t.Fatal(err)
 		}
 		v.told("a folder")
-		v.watchFolder() // as the next look does
+		v.monitorFolder() // as the next look does
 		v.write(v.path)
 		v.told("a write")
 		if err := os.RemoveAll(filepath.Dir(folder)); err != nil {
 			t.Fatal(err)
 		}
 		v.told("the end of the folder")
-		v.watchFolder()
+		v.monitorFolder()
 	}
 }
 
-// Behind a link it is the file itself that is watched.
+// Behind a link it is the file itself that is monitored.
 // Rules: WAIT-2.1
 func TestTargetOfALinkIsWatched(t *testing.T) {
 	far := filepath.Join(t.TempDir(), "real.db")
-	v := watching(t, "t.db")
+	v := monitoring(t, "t.db")
 	v.write(far)
 	if err := os.Symlink(far, v.path); err != nil {
 		t.Fatal(err)
 	}
 	v.told("the link")
-	v.watchFolder() // as the next look does
+	v.monitorFolder() // as the next look does
 	v.write(far + "-wal")
 	v.told("a write behind the link")
 }
@@ -134,7 +134,7 @@ func TestTargetOfALinkIsWatched(t *testing.T) {
 // Without notifications, which is told once, the poll goes on, faster.
 // Rules: WAIT-2.5
 func TestPollingSpeedsUpWithoutNotifications(t *testing.T) {
-	v := watching(t, "t.db")
+	v := monitoring(t, "t.db")
 	limit := errors.New("too many")
 	var told []error
 	v.onLost = func(err error) { told = append(told, err) }
@@ -150,7 +150,7 @@ func TestPollingSpeedsUpWithoutNotifications(t *testing.T) {
 // The end of the context ends a wait, with its cause.
 // Rules: WAIT-1.2
 func TestEndOfTheContextEndsAWait(t *testing.T) {
-	v := watching(t, "t.db")
+	v := monitoring(t, "t.db")
 	over := errors.New("over")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(over)
@@ -159,16 +159,16 @@ func TestEndOfTheContextEndsAWait(t *testing.T) {
 	}
 }
 
-// A folder that is made again at once is watched, whatever its number is.
+// A folder that is made again at once is monitored, whatever its number is.
 // Rules: WAIT-2.3
 func TestRecreatedFolderWithTheSameInodeIsWatched(t *testing.T) {
-	v := watching(t, "a", "t.db")
+	v := monitoring(t, "a", "t.db")
 	folder := filepath.Dir(v.path)
 	if err := os.Mkdir(folder, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	v.told("a folder")
-	v.watchFolder()
+	v.monitorFolder()
 	if err := errors.Join(os.Remove(folder), os.Mkdir(folder, 0o700)); err != nil {
 		t.Fatal(err)
 	}
@@ -178,16 +178,16 @@ func TestRecreatedFolderWithTheSameInodeIsWatched(t *testing.T) {
 	}
 	v.folderInfo = info // as where a file system gives the number again
 	v.told("the end of the folder")
-	v.watchFolder() // as the next look does
+	v.monitorFolder() // as the next look does
 	v.write(v.path)
 	v.told("a write")
 }
 
-// What was written right before the watch began may be seen only behind
+// What was written right before the monitor began may be seen only behind
 // the first look, so that the next ones come as after a write.
 // Rules: WAIT-2.2
 func TestFirstChecksComeSoon(t *testing.T) {
-	v := watching(t, "t.db")
+	v := monitoring(t, "t.db")
 	for _, pause := range []time.Duration{burstDelay, burstDelay * backoffFactor} {
 		if v.pause != pause {
 			t.Fatalf("the next look is in %v, want %v", v.pause, pause)
@@ -201,7 +201,7 @@ func TestFirstChecksComeSoon(t *testing.T) {
 // After a change it is looked again and again, each time later.
 // Rules: WAIT-2.2
 func TestChecksGrowApartAfterAChange(t *testing.T) {
-	v := watching(t, "t.db")
+	v := monitoring(t, "t.db")
 	v.write(v.path)
 	v.told("a write")
 	for _, pause := range []time.Duration{burstDelay * backoffFactor, burstDelay * backoffFactor * backoffFactor} {

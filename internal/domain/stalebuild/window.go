@@ -1,7 +1,7 @@
-// Package overtaken decides whether a failed build is stale because of a later item in its queue,
+// Package stalebuild decides whether a failed build is stale because of a later item in its queue,
 // such as a run that has passed (REC-5). [Window] is the only type. The comparison of two webhooks is
 // in domain/forge.
-package overtaken
+package stalebuild
 
 import (
 	"slices"
@@ -34,8 +34,8 @@ func (w Window) From(failure inbox.Item) Window {
 	return Window{w.events[at:]}
 }
 
-// Overtaken reports whether one of the items in the window makes its failure stale.
-func (w Window) Overtaken() bool { return slices.ContainsFunc(w.events[1:], w.overtakes) }
+// IsStale reports whether one of the items in the window makes its failure stale.
+func (w Window) IsStale() bool { return slices.ContainsFunc(w.events[1:], w.isMadeStaleBy) }
 
 // Missing returns which items the caller must still load and pass to [Window.With]: up to count
 // items of the queue, with ids greater than after.
@@ -46,13 +46,13 @@ func (w Window) Missing() (after int64, count int) {
 // With returns the window extended by the next item of the queue, and whether that item makes the
 // failure stale. As with append, the result may share memory with w, so call With again only on the
 // result.
-func (w Window) With(next inbox.Item) (extended Window, overtaken bool) {
+func (w Window) With(next inbox.Item) (extended Window, stale bool) {
 	w = w.add(next)
-	return w, w.overtakes(w.events[len(w.events)-1])
+	return w, w.isMadeStaleBy(w.events[len(w.events)-1])
 }
 
 func (w Window) add(item inbox.Item) Window {
 	return Window{append(w.events, event{item.ID, forge.ParseWebhook(item.Payload)})}
 }
 
-func (w Window) overtakes(later event) bool { return later.webhook.Overtakes(w.events[0].webhook) }
+func (w Window) isMadeStaleBy(later event) bool { return later.webhook.Overtakes(w.events[0].webhook) }

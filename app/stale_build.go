@@ -8,18 +8,18 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// skipOvertaken changes the cached result of an item that reports a failed build to NotMatched, if
+// skipStaleBuild changes the cached result of an item that reports a failed build to NotMatched, if
 // a later item in the queue has made that failure stale. It does so only for filters that opt in:
 // see [forge.WithdrawsFixed]. If the time runs out during the search, the item stays matched and is
 // delivered (REC-5).
-func (e *evaluator) skipOvertaken(ctx context.Context, r storage.Reader, item inbox.Item) (err error) {
+func (e *evaluator) skipStaleBuild(ctx context.Context, r storage.Reader, item inbox.Item) (err error) {
 	matched := e.evaluations[item.ID].result == inbox.Matched
 	if !matched || !forge.WithdrawsFixed(e.rules.Filter) {
 		return nil
 	}
 
 	e.laterEvents = e.laterEvents.From(item)
-	stale := e.laterEvents.Overtaken()
+	stale := e.laterEvents.IsStale()
 	after, missing := e.laterEvents.Missing()
 	if !stale && missing > 0 {
 		err = r.Scan(storage.Scan{Queue: item.Queue, After: after, Limit: missing}, func(next inbox.Item) (bool, error) {

@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -54,7 +54,7 @@ func (a *signalAlarm) hasOpen(path string) bool {
 	return os.SameFile(open, current) // which is false after an error
 }
 
-// open opens the folder to watch, and finds out whether its notifications are reliable.
+// open opens the folder to monitor, and finds out whether its notifications are reliable.
 func (a *signalAlarm) open(path string) {
 	_ = a.folder.Close()
 	folder, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY, 0)

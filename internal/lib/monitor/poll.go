@@ -1,4 +1,4 @@
-package watch
+package monitor
 
 import (
 	"context"
@@ -11,25 +11,25 @@ import (
 // statInterval is the length of a tick, the time between two stats of the files.
 const statInterval = 100 * time.Millisecond
 
-// maxTicksBetweenChecks limits the backoff of Next. While the database is written to continuously,
+// maxTicksBetweenProbes limits the backoff of Next. While the database is written to continuously,
 // Next returns once in this many ticks.
-const maxTicksBetweenChecks = 4
+const maxTicksBetweenProbes = 4
 
-// Poll is an alternative to Watch for when many processes wait for one database. It polls the sizes
+// Poll is an alternative to Events for when many processes wait for one database. It polls the sizes
 // and times of the files, so writes do not become slower with the number of waiting processes.
 //
 // With an alarm, it sleeps instead of polling while the files stay unchanged. Only the first write
 // after a quiet period then has to wake the process (WAKE-2.3).
 type Poll struct {
-	path           string
-	alarm          alarm          // nil for none
-	seen           [2]fs.FileInfo // the last stats of the database and its log; nil for a missing file
-	changePending  bool           // the files have changed since Next last returned
-	recheckPending bool           // Next last returned for a change, so one more check is due
-	minTicks       int            // the least number of ticks before Next returns for a change
+	path          string
+	alarm         alarm          // nil for none
+	seen          [2]fs.FileInfo // the last stats of the database and its log; nil for a missing file
+	changePending bool           // the files have changed since Next last returned
+	repeatPending bool           // Next last returned for a change, so one more probe is due
+	minTicks      int            // the least number of ticks before Next returns for a change
 }
 
-// NewPoll begins to watch the database at path, which need not exist yet. It uses no
+// NewPoll begins to monitor the database at path, which need not exist yet. It uses no
 // notifications of the system.
 func NewPoll(path string) *Poll { return &Poll{path: path, minTicks: 1} }
 
@@ -42,7 +42,7 @@ func NewSleepingPoll(path string) *Poll {
 	return p
 }
 
-// Close ends the watch.
+// Close ends the monitor.
 func (p *Poll) Close() error {
 	if p.alarm == nil {
 		return nil
@@ -50,7 +50,7 @@ func (p *Poll) Close() error {
 	return p.alarm.close()
 }
 
-// Next blocks until the caller should check the database. That is after a change; once more a
+// Next blocks until the caller should probe the database. That is after a change; once more a
 // moment later, because SQLite writes its log before the changes become visible; and every two
 // seconds in any case. With soon, it acts as if there had just been a write. If ctx ends first, the
 // error is its cause.
@@ -66,7 +66,7 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 			if err != nil {
 				return err
 			}
-			if written { // check at once; the check for the change and the recheck still follow
+			if written { // probe at once; the probe for the change and its repeat still follow
 				p.changePending, p.minTicks = true, 1
 				return nil
 			}
@@ -78,25 +78,25 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 			}
 			p.changePending = p.statFiles(file) || p.changePending
 		}
-		checkWanted := p.changePending || p.recheckPending || soon
+		probeWanted := p.changePending || p.repeatPending || soon
 		switch {
 		case !time.Now().Before(deadline):
 			p.minTicks = 1
-		case ticks >= p.minTicks && checkWanted:
-			p.minTicks = min(2*p.minTicks, maxTicksBetweenChecks)
+		case ticks >= p.minTicks && probeWanted:
+			p.minTicks = min(2*p.minTicks, maxTicksBetweenProbes)
 		default:
 			continue
 		}
-		p.recheckPending = p.changePending
+		p.repeatPending = p.changePending
 		p.changePending = false
 		return nil
 	}
 }
 
-// tryArmAlarm sets the alarm, unless a check is pending. It reports whether Next may sleep, because
+// tryArmAlarm sets the alarm, unless a probe is pending. It reports whether Next may sleep, because
 // the alarm will ring at the next write.
 func (p *Poll) tryArmAlarm(file string) bool {
-	if p.alarm == nil || p.changePending || p.recheckPending {
+	if p.alarm == nil || p.changePending || p.repeatPending {
 		return false
 	}
 	if armed := p.alarm.set(file); !armed {
