@@ -142,7 +142,7 @@ CGO        = $(if $(HAVE_CC),1,0)
 test: PARTS := check-tests check-python check-modules
 test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
 	@$(SKIPS) list $(SKIPPED) .ci/skips
-	@echo "Left to make test-all: the race detector, other systems, repeats for each $(if $(HAVE_CC),build and )store, and the long tests in .ci/long"
+	@echo "Left to make test-all: the race detector, other systems, repeats for each $(if $(HAVE_CC),build and )store, and the long tests"
 	@echo "make test: passed"
 
 .PHONY: test-all
@@ -258,15 +258,6 @@ ifeq ($(shell uname),Darwin)
 export TMPDIR := /private/tmp
 endif
 
-# make test leaves out the long tests, and does not repeat a test for each build of the program or
-# on a server. The recorded scripts run once, with both builds taking turns. Go uses the first pattern
-# that can match, so the deeper one comes last.
-# Go compiles each pattern again for every subtest, so the names of whole tests form a single one.
-# A leading ^ would make it slow to compile. If that skips another test by mistake, archtest fails.
-LONG_TESTS    = $(shell grep '^Test[^/]*$$' .ci/long | paste -s -d '|' -)
-LONG_SUBTESTS = $(shell grep '^Test.*/' .ci/long) Test.*/server $(if $(HAVE_CC),TestReference/cgo Test.*/wasm Test.*/.*/wasm)
-NOT_QUICK     = ($(LONG_TESTS))$$|^$(shell echo '$(strip $(LONG_SUBTESTS))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
-
 # The packages with tests. Those that take longest start first.
 SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
 WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
@@ -286,7 +277,7 @@ KEEP_LINKS = sh '$(CURDIR)/internal/test/keeplinks/keep.sh' '$(abspath $(BIN))/t
 check-tests check-all-tests: export TMPDIR ?= $(MEMORY)
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
-	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -skip '$(NOT_QUICK)' $(WITH_TESTS)
+	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -short $(WITH_TESTS)
 
 check-all-tests:
 	@all=$$(printf '%s\n' $(WITH_TESTS)); \

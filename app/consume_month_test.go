@@ -20,6 +20,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 const (
@@ -188,6 +189,7 @@ func (m *month) shift(troubled bool) {
 
 // Rules: RET-6.1, RET-6.2, RET-6.3, LIB-2.3, LIB-2.4, LIB-2.9, LIB-2.10, LIB-7.1
 func TestNoJobIsLostSilentlyInAMonth(t *testing.T) {
+	short.Skip(t)
 	seeds := uint64(1)
 	if os.Getenv("TUNDISH_SLOW") != "" {
 		seeds = 10

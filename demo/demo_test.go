@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // install runs the command with which the README installs tundish from its source, in an
@@ -56,6 +58,7 @@ func install(t *testing.T) string {
 // TestReadmeCommandsWork runs what the README shows: installing, the demo, the commands and the
 // worker.
 func TestReadmeCommandsWork(t *testing.T) {
+	short.Skip(t)
 	t.Setenv("PREFIX", t.TempDir()) // must be ignored
 	binary := install(t)
 	t.Run("demo", func(t *testing.T) { tryDemo(t, binary) })

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // shared is a small value with shared parts, which has 2^34 nodes if they are counted
@@ -15,6 +17,7 @@ const shared = `reduce range(34) as $i (1; [., .])`
 // try catches; a bound that does not hold ends the test by its time.
 // Rules: PULL-15.4, PULL-15.9
 func TestEveryEvaluationEnds(t *testing.T) {
+	short.Skip(t)
 	long := `"` + strings.Repeat("ab c", 1<<18) + `"`
 	for _, text := range []string{
 		"last(repeat(.))", "until(false; .)", "def f: f; f", "def f: 1 + f; f", "def f: [f]; f",

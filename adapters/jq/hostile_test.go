@@ -7,6 +7,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // hostile is an expression that tries to hang the program or to use all memory, with
@@ -70,6 +72,7 @@ func hostilePayloads(t *testing.T) map[byte]string {
 // because only steps and work are counted. All of them run with TUNDISH_LONG=1.
 // Rules: PULL-15.4
 func TestHostileExpressionsHaveFixedOutcomes(t *testing.T) {
+	short.Skip(t)
 	payloads := hostilePayloads(t)
 	for i, h := range hostiles(t) {
 		if os.Getenv("TUNDISH_LONG") == "" && i%16 != 0 {

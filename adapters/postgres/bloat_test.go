@@ -7,6 +7,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -64,6 +65,7 @@ END $$`)
 
 // Rules: PG-6.9
 func TestOldTokensAreDeletedInSteps(t *testing.T) {
+	short.Skip(t)
 	const old = 10_000
 	p := direct(t).(place)
 	c := newClient(t, p.address)

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -19,6 +20,7 @@ import (
 // what was reported as not stored is not there.
 // Rules: PG-3.3
 func TestServerCrashesKeepExactlyTheConfirmedWrites(t *testing.T) {
+	short.Skip(t)
 	crashes := 2
 	if os.Getenv("TUNDISH_LONG") != "" {
 		crashes = 10

@@ -8,11 +8,13 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // The synchronous standby is missing. Each call must wait for it, although its change is visible.
 // Rules: PG-3.4
 func TestNothingCountsAsStoredBeforeTheStandbyHasIt(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	server := pgtest.Start(t, pgtest.Settings{Config: []string{"wal_level=replica", "max_wal_senders=4"}})
 	c := newClient(t, server.Address("s"))

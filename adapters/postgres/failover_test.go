@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // traffic records what clients were told, and what workers and receivers got. Each job and each
@@ -130,6 +131,7 @@ func (r *traffic) startWorkers(ctx context.Context, all *sync.WaitGroup, c clien
 // The primary dies under publishers, workers and the outbox, and nobody runs a command.
 // Rules: PG-14.1, PG-14.2, PG-15.1, OUT-19.3
 func TestAFailoverLosesOnlyWhatTheStandbyNeverGot(t *testing.T) {
+	short.Skip(t)
 	for name, synchronous := range map[string]bool{"synchronous": true, "asynchronous": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -20,6 +21,7 @@ import (
 // the settings of its first connection.
 // Rules: PG-15.1, PG-15.2
 func TestClientsFollowThePrimary(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	old, standby := startPair(t, true)
 	newClient(t, addressOfBoth(t, standby, old)).publish(t)
@@ -71,6 +73,7 @@ func TestASilentFirstHostLeavesAHookItsTime(t *testing.T) {
 
 // Rules: PG-9.4
 func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const readers = 12
 	p := direct(t).(place)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -61,6 +62,7 @@ func TestFirstNewerProcessMigratesTheSchema(t *testing.T) {
 // all of its connections can use them, so this needs several attempts.
 // Rules: PG-12.2
 func TestReadersSucceedWhileTheInboxIsCreated(t *testing.T) {
+	short.Skip(t)
 	for range 5 {
 		p := direct(t).(place)
 		created := make(chan struct{})

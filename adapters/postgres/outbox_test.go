@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"testing"
 
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/porttest"
 )
 
@@ -20,6 +21,7 @@ func asOutbox(f porttest.Factory) porttest.OutboxFactory {
 }
 
 func TestOutbox(t *testing.T) {
+	short.Skip(t)
 	for name, factory := range kinds() {
 		t.Run(name, func(t *testing.T) { porttest.RunOutbox(t, asOutbox(factory), asOutbox(inMemory)) })
 	}

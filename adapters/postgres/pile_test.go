@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -90,6 +91,7 @@ func handleMany(ctx context.Context, in *app.Inbox) error {
 // The statistics are from before the pile, or know it.
 // Rules: PG-6.8
 func TestAJobReadsFewRowsOfAPileOfLeases(t *testing.T) {
+	short.Skip(t)
 	const pile = 12_000
 	for name, lease := range map[string]string{
 		"dead letters": "'worker', 900, 950, 10, true", "postponed jobs": "'', 900, 9000, 1, false", "ended leases": "'', 900, 950, 1, false",

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -21,6 +22,7 @@ import (
 // they have grown.
 // Rules: PG-6.2
 func TestPlansOfSmallTablesSuitGrownOnes(t *testing.T) {
+	short.Skip(t)
 	p := direct(t).(place)
 	store := p.Open(t)
 	mail, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
@@ -112,6 +114,7 @@ func TestManyStatesDoNotSlowQueriesOfAcks(t *testing.T) {
 // After a burst of publishes, the statistics know nothing of the backlog.
 // Rules: PG-6.2
 func TestBacklogWithoutStatisticsReadsFewRows(t *testing.T) {
+	short.Skip(t)
 	p := direct(t).(place)
 	store := p.Open(t)
 	const backlog, page = 20000, 500
@@ -136,6 +139,7 @@ func TestBacklogWithoutStatisticsReadsFewRows(t *testing.T) {
 // A busy connection prepares its statements while the tables are nearly empty. Then they grow.
 // Rules: PG-6.2, PG-6.5
 func TestPreparedStatementsStillReadFewRowsOfGrownTables(t *testing.T) {
+	short.Skip(t)
 	p := direct(t).(place)
 	b := newBusy(t, p.address, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 90} }})
 	work := func(times int) {

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/porttest"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -98,6 +99,7 @@ func inMemory(testing.TB) porttest.Place { return oracle{memory.New()} }
 
 // Rules: PG-1.1, PG-2.1, PG-7.1, PG-9.1, PG-9.2
 func TestStorage(t *testing.T) {
+	short.Skip(t)
 	for name, factory := range kinds() {
 		t.Run(name, func(t *testing.T) { porttest.Run(t, factory, inMemory) })
 	}

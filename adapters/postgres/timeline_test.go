@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app/outbox"
 	rules "github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -108,6 +109,7 @@ func TestIDsStayExactInJavaScriptAfterHundredsOfRestores(t *testing.T) {
 // The identity is read from the path of a catalog's file, which a rewrite changes.
 // Rules: PG-14.1
 func TestIDsStayShortAfterARestartAndARewriteOfTheCatalog(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	server := pgtest.Start(t, pgtest.Settings{})
 	c := newClient(t, server.Address("s"))
@@ -128,6 +130,7 @@ func TestIDsStayShortAfterARestartAndARewriteOfTheCatalog(t *testing.T) {
 
 // Rules: PG-14.3
 func TestAServerThatHidesItsTimelineWorksWithAWarning(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	server := pgtest.Start(t, pgtest.Settings{})
 	server.Query(t, "REVOKE EXECUTE ON FUNCTION pg_walfile_name FROM PUBLIC")

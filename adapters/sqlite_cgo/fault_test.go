@@ -9,11 +9,13 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Every operation of the driver fails once, in every way.
 // Rules: STO-4.1, STO-4.2, STO-5.11, TIME-10.1, OUT-0.2, OUT-12.2
 func TestEachDriverFaultIsHandled(t *testing.T) {
+	short.Skip(t)
 	sqltest.RunFaults(t, sqltest.Faulty{
 		Driver: sqlstore.Driver{Connector: newConnector, Classify: classify},
 		Error:  func(code int) error { return sqlite3.Error{Code: sqlite3.ErrNo(code)} },

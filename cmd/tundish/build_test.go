@@ -41,29 +41,30 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-func makeBuilds(dir string) ([]build, error) {
-	wasm := build{driver: "wasm", path: filepath.Join(dir, "wasm", "tundish")}
-	if err := programs.Put(wasm.path, "wasm"); err != nil {
-		return nil, err
+func makeBuilds(dir string) (made []build, err error) {
+	var paths []string
+	for _, driver := range programs.Drivers() {
+		path := filepath.Join(dir, driver, "tundish")
+		if err := programs.Put(path, driver); err != nil {
+			return nil, err
+		}
+		made, paths = append(made, build{driver: driver, path: path}), append(paths, path)
 	}
-	if why := programs.NoCompiler(); why != "" {
-		fmt.Fprintf(os.Stderr, "NOTE: no C compiler (%s): the cgo half of the command tests does not run\n", why)
-		return []build{wasm}, nil
-	}
-	cgo := build{driver: "cgo", path: filepath.Join(dir, "cgo", "tundish")}
-	if err := programs.Put(cgo.path, "cgo"); err != nil {
-		return nil, err
+	if len(made) == 1 {
+		return made, nil
 	}
 	turns := build{driver: "turns", path: filepath.Join(dir, "turns", "tundish")}
-	turns.env = []string{"TURNS_BUILDS=" + strings.Join([]string{cgo.path, wasm.path}, string(filepath.ListSeparator))}
-	if err := compile(turns.path, "./testdata/turns"); err != nil {
-		return nil, err
-	}
-	return []build{cgo, wasm, turns}, nil
+	turns.env = []string{"TURNS_BUILDS=" + strings.Join(paths, string(filepath.ListSeparator))}
+	return append(made, turns), programs.Compile(turns.path, "./testdata/turns", "wasm")
 }
 
-// compile builds a tool of the tests, without cgo.
-func compile(path, pkg string) error { return programs.Compile(path, pkg, "wasm") }
+// compile builds a tool of the tests. It does so without cgo, unless the cgo build is the only one.
+func compile(path, pkg string) error {
+	if len(builds) == 1 {
+		return programs.Compile(path, pkg, builds[0].driver)
+	}
+	return programs.Compile(path, pkg, "wasm")
+}
 
 // each runs a test with every build, the mixed one too.
 func each(t *testing.T, run func(t *testing.T, b build)) {

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // The command line, MCP and RPC do the same.
@@ -48,6 +49,7 @@ func (f front) earlyWaiter() {
 }
 
 func (f front) serverRestart() {
+	short.Skip(f.T)
 	server := pgtest.Start(f.T, pgtest.Settings{})
 	f.b.env, f.flags = clientEnv(f.T, server.Address("")), []string{"--db=postgres:///?schema=front"}
 	asker, end := f.ask("a", "b")

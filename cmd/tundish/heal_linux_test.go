@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -140,6 +141,7 @@ func sideBySide(t *testing.T, tests map[string]func(*testing.T)) {
 // choose among the faults that are noticed quickly.
 // Rules: HEAL-1.1, HEAL-2.1, HEAL-3.1, HEAL-3.2, HEAL-3.3, HEAL-4.1
 func TestAFailedBuildGetsThroughRandomFaults(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	faults, seeds, hosts := allFaults(), 20, []string{"claude-code", "codex"}
 	tests := map[string]func(*testing.T){}
@@ -170,6 +172,7 @@ func TestAFailedBuildGetsThroughRandomFaults(t *testing.T) {
 // The hook that starts the waiter runs only once, and here it has failed.
 // Rules: HEAL-2.2
 func TestAnyPromptStartsTheFirstWaiterOfCodex(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	u := newUnattended(t, builds[0], "codex")
 	u.await("a waiter runs", func() bool { u.turn(); return u.waiterPID() > 0 })
@@ -179,6 +182,7 @@ func TestAnyPromptStartsTheFirstWaiterOfCodex(t *testing.T) {
 
 // Rules: HEAL-2.3
 func TestAPromptHandsItsTokenToAPollerWithoutALogin(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	u := newUnattended(t, builds[0], "claude-code").begin()
 	u.github.SetToken("renewed")
@@ -191,6 +195,7 @@ func TestAPromptHandsItsTokenToAPollerWithoutALogin(t *testing.T) {
 
 // Rules: HEAL-2.1, HEAL-2.5
 func TestTheNotifierRestartsAPollerThatWasKilledAfterTheLastSession(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	e := newEvening(t, builds[0])
 	e.quit()

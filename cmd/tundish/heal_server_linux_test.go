@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // No session is open, so only the question keeps the notifier running.
 // Rules: HEAL-3.4
 func TestOnlyALongRefusalOfTheServerNotifies(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	server := pgtest.Start(t, pgtest.Settings{})
 	server.Query(t, "CREATE ROLE olga LOGIN SUPERUSER")

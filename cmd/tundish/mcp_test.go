@@ -18,6 +18,8 @@ import (
 	"testing"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // host lets a client of the SDK talk with the real program.
@@ -273,6 +275,7 @@ func TestKilledMCPServerLosesNoItem(t *testing.T) {
 // payload is not too long.
 // Rules: MCP-5.2
 func TestMCPServerAnswersAnOverlongMessageAndGoesOn(t *testing.T) {
+	short.Skip(t)
 	eachDriver(t, func(t *testing.T, b build) {
 		cmd := command(t, b, t.TempDir(), "mcp")
 		cmd.Stdin = strings.NewReader(`"` + strings.Repeat("x", 18<<20) + "\"\n" +

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // run runs tundish on a database of its own in dir, and returns its output.
@@ -85,6 +87,7 @@ func TestLinesOfASlowWriterAreCommittedAsTheyCome(t *testing.T) {
 // as an item and as a line.
 // Rules: PUB-1.7
 func TestLargestPayloadIsStoredAndOneByteMoreRefused(t *testing.T) {
+	short.Skip(t)
 	const most = 16 << 20
 	largest := `"` + strings.Repeat("x", most-2) + `"`
 	eachDriver(t, func(t *testing.T, b build) {

@@ -9,12 +9,15 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // A killed child loses no item that it did not write: all come, and under on-ack also those
 // that it had written.
 // Rules: RPC-2.1
 func TestKilledRPCServerLosesNoUnwrittenItem(t *testing.T) {
+	short.Skip(t)
 	const items = 12
 	eachDriver(t, func(t *testing.T, b build) {
 		for _, consume := range []string{"on-read", "on-ack"} {
@@ -104,6 +107,7 @@ func publishNested(levels int) string {
 // What is no message is answered, and the next line counts. The largest payload comes back.
 // Rules: RPC-1.3
 func TestRPCServerAnswersBadLinesAndGoesOn(t *testing.T) {
+	short.Skip(t)
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "w", "--queue", "q")

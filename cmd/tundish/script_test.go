@@ -29,7 +29,7 @@ func TestReference(t *testing.T) {
 	// A thousand processes fill the queue of one script. Those of both builds do it in turn.
 	quick := slices.DeleteFunc(slices.Clone(all), func(path string) bool { return filepath.Base(path) == "scan-window.txtar" })
 	each(t, func(t *testing.T, b build) {
-		if b.driver == "turns" || len(builds) == 1 {
+		if b.driver == "turns" || len(builds) == 1 && !testing.Short() {
 			runScripts(t, b, all)
 		} else {
 			runScripts(t, b, quick)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // hosted is a user's home, and a distant server that wants a password.
@@ -58,6 +59,7 @@ func (h hosted) hook(flags, event, want string) {
 
 // Rules: SRV-1.6, SRV-3.4, PG-6.4
 func TestHostedServerWorksWithAConfiguredPassword(t *testing.T) {
+	short.Skip(t)
 	h := hosted{T: t, server: pgtest.Start(t, pgtest.Settings{}), home: t.TempDir()}
 	h.link, h.config = h.server.Distant(t, false, 100*time.Millisecond), filepath.Join(h.home, "config.yml")
 	h.server.Query(t, "CREATE ROLE olga LOGIN SUPERUSER")

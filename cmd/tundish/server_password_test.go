@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Processes that stay go on when the server does not accept their password for a time. They
 // read a new one from the password file. One that starts with a wrong password ends at once.
 // Rules: SRV-3.4
 func TestProcessesOutliveAChangeOfPassword(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{})
 	server.Query(t, "CREATE ROLE olga LOGIN SUPERUSER PASSWORD 'old'")
 	rules := server.Query(t, "SHOW hba_file")

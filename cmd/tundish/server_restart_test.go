@@ -14,6 +14,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // stay is a process that stays, and what it says.
@@ -91,6 +92,7 @@ func startAll(t *testing.T, b build, db string) (follow, lines, wait *stay, agen
 // let read. What they were given meanwhile is stored and delivered once.
 // Rules: SRV-3.1, SRV-3.2
 func TestProcessesOutliveTheServer(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{})
 	b, db := builds[0], "--db=postgres:///?schema=stay"
 	b.env = clientEnv(t, server.Address(""))
@@ -150,6 +152,7 @@ func TestProcessesOutliveTheServer(t *testing.T) {
 
 // Rules: SRV-3.1
 func TestFollowOutlivesARestartInABacklog(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{})
 	b, db := builds[0], "--db=postgres:///?schema=backlog"
 	b.env = clientEnv(t, server.Address(""))

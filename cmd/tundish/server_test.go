@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // The scripts in testdata/server need a server. Those that were written for files answer the
@@ -19,6 +20,7 @@ import (
 // of their files. Few of them run if there is not much time.
 // Rules: SRV-5.1
 func TestServer(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	standIn := filepath.Join(t.TempDir(), "tundish")
 	if err := errors.Join(compile(standIn, "./testdata/onserver"), os.Symlink(standIn, standIn+"-net")); err != nil {

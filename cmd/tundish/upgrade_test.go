@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // fixture is a file of a release. testdata/released/record.sh says how it was made.
@@ -103,6 +104,7 @@ func TestReleasedDatabaseFilesOpenWhole(t *testing.T) {
 
 // Rules: STO-6.7
 func TestReleasedServerSchemasOpenWhole(t *testing.T) {
+	short.Skip(t)
 	eachFixture(t, "postgres.sql.gz", func(t *testing.T, f fixture) {
 		b := builds[0]
 		b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // clock is moved by the test, and by those who sleep.
@@ -86,6 +87,7 @@ func (n *night) Write(text []byte) (int, error) {
 // empty, and there are no more wake-ups than minutes and messages.
 // Rules: WAKE-2.1, WAKE-6.1
 func TestANightOf500EventsLosesNoneAndWakesRarely(t *testing.T) {
+	short.Skip(t)
 	n := newNight(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	folder, begin := t.TempDir(), n.clock.now

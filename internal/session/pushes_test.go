@@ -16,6 +16,7 @@ import (
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // lastYear makes the commands after it write an old time into git's logs.
@@ -120,6 +121,7 @@ func pushing(branch string) string {
 
 // Rules: SES-9.8, SES-8.10
 func TestEachWayOfPushingWakesTheSessionThatPushedAndNoOther(t *testing.T) {
+	short.Skip(t)
 	for name, c := range map[string]struct {
 		before, in, line, want string
 		subagent               bool

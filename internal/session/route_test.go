@@ -12,12 +12,14 @@ import (
 
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Sessions open, work, switch branches and are killed at random. Each failure reaches the
 // session on its branch that worked last, once, and waits if there is none.
 // Rules: SES-9.1, SES-9.2
 func TestNewsFindsItsSessionThroughARandomDay(t *testing.T) {
+	short.Skip(t)
 	d, random := newDesk(t), rand.New(rand.NewPCG(9, 24))
 	main := d.clone("app", "me/app", "b0")
 	d.git(main, "worktree add -b b1 ../tree")

@@ -9,6 +9,8 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // drafts waits until the fields with a text are these, as "item=text".
@@ -29,6 +31,7 @@ func (b *browser) point(selector string) (x, y float64) {
 
 // Rules: WEB-11.1, WEB-9.2
 func TestDraftsStayWithTheirMessages(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.send("release", "ann", "May I tag it?")
 	b := r.open()
@@ -74,6 +77,7 @@ func TestDraftsStayWithTheirMessages(t *testing.T) {
 
 // Rules: WEB-11.2, WEB-3.6
 func TestDoneHitsItsRowWhileMailArrives(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.send("docs", "ann", "The guide is merged")
 	above := r.send("planner", "ann", "answered elsewhere")
@@ -93,6 +97,7 @@ func TestDoneHitsItsRowWhileMailArrives(t *testing.T) {
 
 // Rules: WEB-9.1, WEB-9.3
 func TestChatFollowsNewMessagesOnlyAtItsEnd(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	for i := range 25 {
 		r.send("fixer", "ann", report(i))
@@ -122,6 +127,7 @@ func TestChatFollowsNewMessagesOnlyAtItsEnd(t *testing.T) {
 // it over.
 // Rules: WEB-12.1, WEB-12.2, WEB-5.4
 func TestTabsShareOneStreamAndNotifyOnce(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.send("docs", "ann", "old news")
 	b := r.open()

@@ -10,11 +10,14 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // The page changes by itself, and keeps what a person types, opens and looks at.
 // Rules: WEB-5.1, WEB-5.2
 func TestLiveUpdatesKeepWhatThePersonIsDoing(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -41,6 +44,7 @@ func TestLiveUpdatesKeepWhatThePersonIsDoing(t *testing.T) {
 // Live updates can be paused. They end before the server does, and when it was upgraded.
 // Rules: WEB-5.3
 func TestLiveUpdatesCanPauseAndEndWithTheServer(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -63,6 +67,7 @@ func TestLiveUpdatesCanPauseAndEndWithTheServer(t *testing.T) {
 // changes.
 // Rules: WEB-3.1
 func TestDeadLetterIsDeliveredAgainWithOneClick(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -78,6 +83,7 @@ func TestDeadLetterIsDeliveredAgainWithOneClick(t *testing.T) {
 // The whole page works with keys.
 // Rules: WEB-7.2
 func TestWholePageWorksWithKeys(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -118,6 +124,7 @@ func TestWholePageWorksWithKeys(t *testing.T) {
 // names its file.
 // Rules: WEB-7.3
 func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.village()
 	r.reports(1)
@@ -160,6 +167,7 @@ func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 // a frame.
 // Rules: SEC-4.2
 func TestPageCannotBeFramed(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	b := r.open()
 	b.until("!document.getElementById('live').hidden")

@@ -11,11 +11,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Every action works in a browser that runs no script, and going back repeats none.
 // Rules: WEB-3.1, WEB-3.2, WEB-3.3
 func TestEveryActionWorksWithoutScript(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.village()
 	b := r.open()

@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // mute says what the watcher says of a branch whose failures wake nobody any more.
@@ -170,6 +171,7 @@ func (f frozen) Write(text []byte) (int, error) {
 
 // Rules: WEB-5.5
 func TestAFrozenServerIsNoticed(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	r.send("docs", "ann", "Which one?")
 	var freeze sync.RWMutex

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -59,9 +60,7 @@ func testWaitEnds(t *testing.T, f Factory) {
 // testBusy waits for the five seconds of Update.
 // Rules: STO-1.3
 func testBusy(t *testing.T, f Factory) {
-	if testing.Short() {
-		t.Skip("waits five seconds for a lock")
-	}
+	short.Skip(t)
 	s := newSite(t, f)
 	stores := []storage.Store{s.store, s.another()}
 	s.update(func(w storage.Writer) { fill(w, "q", 1) })

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -49,6 +50,7 @@ func TestLaneWaitsNeitherForTheInboxNorOtherLanes(t *testing.T) {
 // TestManyLanesNeedFewConnections changes many lanes at once on a server that takes few connections.
 // Rules: PG-8.2
 func TestManyLanesNeedFewConnections(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{Config: []string{"max_connections=20"}})
 	store := open(t, server.Address("connections"))
 	var all sync.WaitGroup

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // network stands between a worker and the server. While it is locked, nothing gets through,
@@ -91,6 +92,7 @@ func (n *network) carry(from, to net.Conn) {
 // meanwhile.
 // Rules: OUT-20.1
 func TestOthersFinishForAPartitionedWorker(t *testing.T) {
+	short.Skip(t)
 	for _, place := range []string{before, after} {
 		t.Run(place, func(t *testing.T) {
 			t.Parallel()

@@ -17,6 +17,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/porttest"
 )
 
@@ -148,6 +149,7 @@ func (s *site) once(ids []string) {
 // frozen ones go on when the others have finished their work.
 // Rules: OUT-20.1
 func TestOthersFinishForKilledAndFrozenWorkers(t *testing.T) {
+	short.Skip(t)
 	for name, address := range map[string]func(*pgtest.Server, string) string{
 		"direct": (*pgtest.Server).Address, "pgbouncer": (*pgtest.Server).Pooled,
 	} {
@@ -175,6 +177,7 @@ func TestOthersFinishForKilledAndFrozenWorkers(t *testing.T) {
 // client that gets an error asks again.
 // Rules: OUT-20.2
 func TestWorkersOutliveServerCrashes(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	s := newSite(t, server.Address("restarts"))
 	ids := s.accept(1)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Rules: WATCH-4.2, WATCH-5.3
@@ -106,6 +107,7 @@ func TestRequestsAnHourStayFew(t *testing.T) {
 // each commit fails. A branch is pushed again when its last job has ended.
 // Rules: WATCH-4.4
 func TestRequestsAnHourWhileBuildsRun(t *testing.T) {
+	short.Skip(t)
 	for _, pause := range []int{1, 3} { // polls between the ends of two jobs of a branch
 		if pause > 1 && !slow() {
 			return

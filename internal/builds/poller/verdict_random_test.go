@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // randomCommit gives pull request 1 random runs, checks and rules, and notes what speaks against
@@ -150,6 +151,7 @@ func (c *randomCommit) addTrap() {
 // branch's news, and so the item about the recovery is published too.
 // Rules: WATCH-13.1, WATCH-13.4
 func TestNothingSaysPassedWithoutEvidence(t *testing.T) {
+	short.Skip(t)
 	seeds, passes := uint64(120), 0
 	if slow() {
 		seeds = 2000

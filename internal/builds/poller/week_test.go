@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
@@ -21,6 +22,7 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // rounds between changes are left out.
 // Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-9.2, WATCH-10.2, WATCH-10.4, WATCH-10.6, WATCH-10.7, WATCH-13.1, WATCH-8.5, WATCH-12.1
 func TestEveryItemOfASimulatedWeekIsTrue(t *testing.T) {
+	short.Skip(t)
 	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
 		seeds, pause = 20, 2*time.Hour

@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // A thousand months of sessions that start, resume, clear, switch, commit and are killed, with
 // pushes by sessions, scripts and the user, waiters that time out, usage limits, restores and holidays.
 // Rules: SES-4.1, SES-4.2, SES-4.5, SES-8.3, SES-8.4, SES-9.1, SES-9.8, SES-9.9, WAKE-4.1, WAKE-10.1
 func TestAThousandMonthsKeepAllPromises(t *testing.T) {
+	short.Skip(t)
 	var halves sync.WaitGroup
 	for half := range uint64(2) {
 		halves.Go(func() {

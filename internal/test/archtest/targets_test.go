@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // goTest is a command of the Makefile that runs tests.
@@ -31,6 +33,8 @@ func goTests(t *testing.T, target, haveCC string) []goTest {
 		words := strings.Fields(line)
 		for i, word := range words {
 			switch {
+			case word == "-short":
+				t.Errorf("make %s leaves out the long tests: %s", target, line)
 			case word == "-run":
 				g.run = regexp.MustCompile(words[i+1])
 			case word == "-skip":
@@ -78,6 +82,7 @@ func testsOf(t *testing.T, b build) map[string][]string {
 }
 
 func TestMakeTestAllRunsEachTestOnce(t *testing.T) {
+	short.Skip(t)
 	for haveCC, cgo := range map[string]string{"yes": "CGO_ENABLED=1", "": "CGO_ENABLED=0"} {
 		commands := goTests(t, "check-all-tests", haveCC)
 		for folder, tests := range testsOf(t, build{env: []string{cgo}}) {
@@ -86,37 +91,6 @@ func TestMakeTestAllRunsEachTestOnce(t *testing.T) {
 					t.Errorf("with %s, make test-all runs %s of %s %d times", cgo, test, folder, n)
 				}
 			}
-		}
-	}
-}
-
-func TestMakeTestLeavesOutOnlyTheLongLoops(t *testing.T) {
-	text, err := os.ReadFile(root(t) + "/.ci/long")
-	if err != nil {
-		t.Fatal(err)
-	}
-	long := regexp.MustCompile(`(?m)^Test.*`).FindAllString(string(text), -1)
-	commands := goTests(t, "check-tests", "yes")
-	for folder, tests := range testsOf(t, build{env: []string{"CGO_ENABLED=1"}}) {
-		ran := 0
-		for _, test := range tests {
-			n := runs(commands, folder, test)
-			if ran += n; (n == 0) != slices.Contains(long, test) {
-				t.Errorf("make test runs %s of %s %d times, against .ci/long", test, folder, n)
-			}
-		}
-		if ran == 0 {
-			t.Errorf("make test runs no test of %s", folder)
-		}
-	}
-	files := sources(t) // of all systems
-	for _, test := range long {
-		function, _, _ := strings.Cut(test, "/")
-		if !slices.ContainsFunc(files, func(s source) bool { return strings.Contains(s.text, "\nfunc "+function+"(") }) {
-			t.Errorf(".ci/long names %s, which is no test", test)
-		}
-		if slices.Contains([]string{"TestStorage", "TestOutbox", "TestReference"}, test) {
-			t.Errorf(".ci/long names %s, but make test must run the conformance suites and the recorded scripts", test)
 		}
 	}
 }

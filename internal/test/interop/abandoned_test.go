@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // parts lists the unfinished files below a folder. With content, only those that hold
@@ -72,6 +74,7 @@ func (s *site) cutOnce(b binary, by syscall.Signal, args ...string) (code int) {
 // whatever looks after the database next.
 // Rules: CARE-9.2
 func TestInterruptedCopiesAreCleanedUp(t *testing.T) {
+	short.Skip(t)
 	secret := `"` + strings.Repeat("secret ", 2_000_000) + `"`
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/test/programs"
@@ -36,15 +37,12 @@ func buildAndRun(m *testing.M) (int, error) {
 	if err := os.Chmod(dir, 0o755); err != nil { // the monkey runs the programs as other users
 		return 0, err
 	}
-	if err := programs.Compile(filepath.Join(dir, "receiver"), "./receiver", "wasm"); err != nil {
-		return 0, err
+	for _, driver := range slices.Backward(programs.Drivers()) { // cmd/tundish prefers the cgo build, so these prefer the other
+		if err := build(dir, driver); err != nil {
+			return 0, err
+		}
 	}
-	if err := build(dir, "wasm"); err != nil {
-		return 0, err
-	}
-	if why := programs.NoCompiler(); why != "" {
-		fmt.Fprintf(os.Stderr, "interop: NO C COMPILER (%s): the cgo build is left out\n", why)
-	} else if err := build(dir, "cgo"); err != nil {
+	if err := programs.Compile(filepath.Join(dir, "receiver"), "./receiver", binaries[0].name); err != nil {
 		return 0, err
 	}
 	return m.Run(), nil

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 const (
@@ -162,6 +164,7 @@ func (s *scene) settle() {
 // no lease is immortal or dead at once, and no due subscription sleeps for ever.
 // Rules: STO-7.1, STO-7.2, STO-7.3
 func TestClockStepsBetweenCallsLoseNothing(t *testing.T) {
+	short.Skip(t)
 	const calls = 12
 	for gap := 1; gap < calls; gap++ {
 		steps := [][]int64{{day, -10 * year}, {-day, 10 * year}}

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // reference is one way in which a command may end: what it has printed by then
@@ -37,6 +39,7 @@ type crash struct {
 // (STO-9).
 // Rules: PULL-12.1, STO-4.1, STO-4.2, STO-6.1, STO-6.3, STO-9.1
 func TestKillAtAnySystemCallLeavesTheOldOrNewState(t *testing.T) {
+	short.Skip(t)
 	needTracer(t)
 	hits := &coverage{names: map[string]int{}}
 	t.Run("case", func(t *testing.T) {

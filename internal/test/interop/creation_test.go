@@ -7,12 +7,15 @@ import (
 	"slices"
 	"sync"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // TestTwentyProcessesCreateTheDatabase starts twenty publishers at once,
 // where neither the file nor its folders exist.
 // Rules: STO-3.1
 func TestTwentyProcessesCreateTheDatabase(t *testing.T) {
+	short.Skip(t)
 	const processes = 20
 	for round := range scale(5, 50) {
 		s := newSite(t)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // readOn reads from the log of the database without end, as another SQLite program
@@ -97,6 +99,7 @@ func TestDoctorFindsAHeldLock(t *testing.T) {
 // named. When that has ended, the command of the remedy makes it short again.
 // Rules: SETUP-9.3
 func TestDoctorFindsALongLog(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := clinic(t, b)
 		end := s.readOn(b)

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // saysFull checks the one line of a command that had no room.
@@ -33,6 +35,7 @@ func saysFull(t *testing.T, where string, r result, db string) {
 // and with room again the work goes on.
 // Rules: STO-5.13
 func TestFullDiskLosesNothingAndWorkResumes(t *testing.T) {
+	short.Skip(t)
 	disk := newSmallDisk(t)
 	if disk == nil {
 		return
@@ -139,6 +142,7 @@ func whileFull(t *testing.T, s *site, b binary, stored []int64) {
 // does, or has said that the disk is full and done nothing.
 // Rules: STO-5.5, STO-5.13
 func TestCommandsCopeWithAFullDiskAtEveryPage(t *testing.T) {
+	short.Skip(t)
 	needTracer(t)
 	disk := newSmallDisk(t)
 	if disk == nil {
@@ -151,6 +155,7 @@ func TestCommandsCopeWithAFullDiskAtEveryPage(t *testing.T) {
 // machines where no disk can be mounted. The signal that comes with it kills nobody.
 // Rules: STO-5.5
 func TestCommandsCopeWithAFileSizeLimit(t *testing.T) {
+	short.Skip(t)
 	needTracer(t)
 	eachCase(t, func(c crashCase) bool { return c.name == "first creation" || long() && !c.file }, (*crash).limit)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // poison are expressions that take all the steps or all the work they may.
@@ -43,6 +45,7 @@ func (s *site) feed(b binary, n int) {
 // end while another process is still at it with a poisonous filter.
 // Rules: PULL-15.9
 func TestPublishesGoOnDuringAnEvaluation(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := poisoned(t, b, scale(30, 1000))
 		delay := func(during func() bool) (n int, slowest time.Duration) {
@@ -88,6 +91,7 @@ func TestPublishesGoOnDuringAnEvaluation(t *testing.T) {
 // arrives, although hostile subscriptions are due first.
 // Rules: PULL-15.9
 func TestHostileSubscriptionStopsNoOther(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := poisoned(t, b, 0)
 		want := map[string]bool{}
@@ -125,6 +129,7 @@ func TestHostileSubscriptionStopsNoOther(t *testing.T) {
 // its memory, and its item is there.
 // Rules: PULL-15.9
 func TestPublishEndsDespiteHostileFilters(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := poisoned(t, b, 5)
 		s.configure("format: 1\nqueues: {q: {max_items: 5}}\n")

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // What a process that evaluates anything may take, in bytes and in time of the processor.
@@ -136,6 +138,7 @@ func (s *site) measured(cmd *exec.Cmd) (r result, took time.Duration) {
 // outcome is the one of the list: the same on both builds.
 // Rules: PULL-15.4, PULL-15.9, PULL-15.11
 func TestHostileExpressionsEndWithinTheirMemory(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.configure("format: 1\n")

@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // patient is how long a host may be held up by one that is gone.
@@ -19,6 +21,7 @@ const patient = 3 * time.Second
 // twice, and no prompt is delivered twice.
 // Rules: PG-4.1, MSG-5.2, OUT-20.1, SRV-3.1
 func TestOneHostGoesOnWhenTheOtherIsCutOff(t *testing.T) {
+	short.Skip(t)
 	n := newNetwork(t)
 	first := n.machines[0]
 	t.Run("unplugged", func(t *testing.T) { n.lose(t, "unplugged", "wait:go", first.unplug, first.plug) })

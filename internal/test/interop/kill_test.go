@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // massacre runs processes of both builds on one database and kills most of them
@@ -165,6 +167,7 @@ func (m *massacre) ack(b binary, item int64) {
 // moments.
 // Rules: STO-4.1, STO-4.2, STO-9.1
 func TestRandomKillsLoseNoItem(t *testing.T) {
+	short.Skip(t)
 	newMassacre(newSite(t), scale(40, 2000)).all()
 }
 

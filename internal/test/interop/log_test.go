@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // logSize is the size of the log in bytes, 0 if there is none.
@@ -47,6 +49,7 @@ func (s *site) hook(b binary) []int64 {
 // folds it after its answer.
 // Rules: STO-11.1, STO-11.2
 func TestAHookLeavesALongLog(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q")
@@ -104,6 +107,7 @@ func TestTheNotifierCheckpointsALongLogWhenItEnds(t *testing.T) {
 // Beside a process that stays, the log doesn't grow without end.
 // Rules: STO-11.3
 func TestTheLogStaysShortBesideOthers(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "junk", "0")
@@ -183,6 +187,7 @@ func (s *site) vacuuming(b binary) (vacuum *exec.Cmd, said *bytes.Buffer) {
 // A vacuum that is interrupted leaves no long log behind.
 // Rules: STO-11.4
 func TestAnInterruptedVacuumFoldsItsLog(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q")
@@ -209,6 +214,7 @@ func TestAnInterruptedVacuumFoldsItsLog(t *testing.T) {
 // locks, and say so. Hooks deliver later.
 // Rules: STO-12.1
 func TestPublishersWaitForMaintenance(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		s := newSite(t)

@@ -7,12 +7,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // TestMaintenanceWithoutRoomLeavesNothingHalfMade gives backup, vacuum and restore too little room:
 // files may not grow beyond a limit. They fail, and leave nothing half made.
 // Rules: CARE-2.2
 func TestMaintenanceWithoutRoomLeavesNothingHalfMade(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newTended(t, b)
 		for _, c := range []struct {

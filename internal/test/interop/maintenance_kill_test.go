@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // tended is a database that is about to be looked after, and killed meanwhile.
@@ -85,6 +87,7 @@ func (s *tended) items(db string) int64 {
 // afterwards, and as before or as it should become: CARE-2, CARE-3, CARE-4, CARE-6.
 // Rules: CARE-2.2, CARE-3.1
 func TestKilledMaintenanceLeavesASoundDatabase(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		for _, c := range []struct {
 			name string

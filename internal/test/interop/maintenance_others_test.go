@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // bystanders publish and pull with processes of both builds until it is told to end.
@@ -70,6 +72,7 @@ func newBystanders(t *testing.T) *bystanders {
 // CARE-2, CARE-4, CARE-6 and CARE-7 hold up nobody, and nothing is lost.
 // Rules: CARE-2.1, CARE-6.4
 func TestOthersGoOnDuringMaintenance(t *testing.T) {
+	short.Skip(t)
 	c := newBystanders(t)
 	wait := c.work(2, scale(8, 300))
 	for i := range scale(4, 150) {
@@ -100,6 +103,7 @@ func TestOthersGoOnDuringMaintenance(t *testing.T) {
 // left in the end is delivered.
 // Rules: CARE-3.1, CARE-3.3
 func TestOthersGoOnDuringRestores(t *testing.T) {
+	short.Skip(t)
 	c := newBystanders(t)
 	b := mixed(0)
 	c.ok(b, "publish", "old", `"before"`)

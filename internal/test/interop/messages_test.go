@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Commands of both builds wait for answers, and half of them are killed around the moment
@@ -17,6 +19,7 @@ import (
 // waits for, and a command that ends by itself has its answer alone.
 // Rules: MSG-5.2, MSG-5.3
 func TestKilledAskerLosesNoAnswer(t *testing.T) {
+	short.Skip(t)
 	questions := scale(24, 1000)
 	s := newSite(t)
 	early := func(args ...string) []string { return append([]string{"--now", "1000"}, args...) }

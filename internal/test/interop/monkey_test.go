@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // TestMonkey runs hooks, publishers, a follower and an outbox worker on one database.
@@ -21,6 +23,7 @@ import (
 // TUNDISH_MONKEY_SEED repeats one round. TUNDISH_MONKEY_STEPS replaces its steps, such
 // as "backup kill restore".
 func TestMonkey(t *testing.T) {
+	short.Skip(t)
 	length := scale(3*time.Second, time.Minute)
 	if text := os.Getenv("TUNDISH_MONKEY"); text != "" {
 		var err error
@@ -52,6 +55,7 @@ func TestMonkey(t *testing.T) {
 
 // The test breaks promises on purpose.
 func TestMonkeySeesBrokenPromises(t *testing.T) {
+	short.Skip(t)
 	for _, c := range []struct {
 		want string
 		do   func(*round)

@@ -11,11 +11,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Eight processes fill a lane of 25 to exactly 25.
 // Rules: OUT-1.3
 func TestCapHoldsUnderManyProcesses(t *testing.T) {
+	short.Skip(t)
 	p := newPost(t)
 	var wg sync.WaitGroup
 	codes := make([]int, 64)
@@ -43,6 +46,7 @@ func TestCapHoldsUnderManyProcesses(t *testing.T) {
 // printed, and a client message id leads to one entry.
 // Rules: OUT-1.4, OUT-1.8
 func TestKilledAcceptsLoseAndRepeatNoEntry(t *testing.T) {
+	short.Skip(t)
 	p := newPost(t)
 	p.configure("format: 1\noutbox:\n  cap: 100000\n")
 	printed := map[string]bool{}
@@ -93,6 +97,7 @@ func TestKilledAcceptsLoseAndRepeatNoEntry(t *testing.T) {
 // restarted at random: each entry is delivered once, and none is stuck.
 // Rules: OUT-5.3, OUT-17.10
 func TestWorkersDyingAtRandomDeliverEachEntryOnce(t *testing.T) {
+	short.Skip(t)
 	p := newPost(t)
 	lanes, each := scale(30, 200), 3
 	var want []string

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // event is something that a command of a series did to the disk or told the world.
@@ -79,6 +81,7 @@ func takeOverSeries() []crashCase {
 // (PULL-12). What was taken over from the old program is not lost either (STO-6).
 // Rules: PUB-2.1, STO-4.3, STO-6.1, STO-6.3
 func TestPowerCutsLoseNothingConfirmed(t *testing.T) {
+	short.Skip(t)
 	needTracer(t)
 	for i, b := range binaries {
 		if i > 0 && !long() {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // TestKilledRestoreOverDamageCanBeRepeated kills a restore over a damaged database at each call
@@ -15,6 +17,7 @@ import (
 // log of the other, and the same command brings the backup back.
 // Rules: CARE-3.6
 func TestKilledRestoreOverDamageCanBeRepeated(t *testing.T) {
+	short.Skip(t)
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // TIME-1, TIME-4, STO-9: while eight processes of both builds publish and pull at
@@ -15,6 +17,7 @@ import (
 // one item, which one of the pullers gets.
 // Rules: TIME-1.4
 func TestRacingProcessesReleaseEachMessageOnce(t *testing.T) {
+	short.Skip(t)
 	const messages, racers, start, step = 48, 8, 1000, 10
 	s := newSite(t)
 	s.configure("format: 1\nqueues: {q: {max_items: 1000000}}\n")

@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Processes that use a server are killed at random moments, directly and through a pooler.
 // Then the server crashes again and again while they work.
 // Rules: STO-4.1, PG-1.1, PG-3.3, PG-9.1
 func TestKilledProcessesAndServersLoseNothing(t *testing.T) {
+	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	t.Run("direct", func(t *testing.T) {
 		newMassacre(newSite(t).at(server.Address("direct")), scale(10, 1000)).all()

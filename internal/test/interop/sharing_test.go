@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 const (
@@ -155,6 +157,7 @@ func (c *crowd) all() []printed {
 // one of eight pullers.
 // Rules: STO-3.2, STO-8.1, STO-9.1
 func TestShareOneOnReadIsExactlyOnce(t *testing.T) {
+	short.Skip(t)
 	c := newCrowd(t)
 	c.bind("s", "--share", "one", "--limit", "3")
 	c.work(func(i int) []printed { return c.pull(i, "s") })
@@ -166,6 +169,7 @@ func TestShareOneOnReadIsExactlyOnce(t *testing.T) {
 // what was leased to it, and in the end all is acked.
 // Rules: STO-8.1
 func TestShareOneOnAckIsExactlyOnce(t *testing.T) {
+	short.Skip(t)
 	c := newCrowd(t)
 	c.bind("s", "--share", "one", "--consume", "on-ack", "--limit", "4", "--lease", "1h")
 	c.work(func(i int) []printed {
@@ -189,6 +193,7 @@ func TestShareOneOnAckIsExactlyOnce(t *testing.T) {
 // the order of the ids.
 // Rules: STO-3.2, STO-8.1
 func TestShareAllGivesEverythingToEveryone(t *testing.T) {
+	short.Skip(t)
 	c := newCrowd(t)
 	c.bind("s")
 	c.work(func(i int) []printed { return c.pull(i, "s") })

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // oldSite is a site with a copy of a database that the old program wrote.
@@ -114,6 +116,7 @@ func TestCopyOfTheOldDatabaseIsWholeAndPrivate(t *testing.T) {
 // by hand.
 // Rules: STO-6.1
 func TestOneOfTwentyProcessesConvertsAnOldDatabase(t *testing.T) {
+	short.Skip(t)
 	for _, name := range []string{"rich.db", "odd.db"} {
 		t.Run(name, func(t *testing.T) {
 			for round := range scale(2, 30) {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // webhook is one event of the real input, decoded as far as the subscriptions
@@ -174,6 +176,7 @@ func publishLines(s *site, b binary, events []webhook) {
 // (PULL-1, PULL-3, PULL-4), and never more than the budget (PULL-9).
 // Rules: PUB-1.1, PUB-1.2, PUB-1.3, PUB-1.4, PUB-3.5, PULL-9.2
 func TestRealWebhooksArriveWholeAndOnce(t *testing.T) {
+	short.Skip(t)
 	events := webhooks(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // release is the last one that knows neither steps nor optimistic publishes.
@@ -42,6 +43,7 @@ go build -C "$1/tree" -trimpath -o "$1/earlier" ./publisher`)
 // commits and their answers are lost.
 // Rules: LIB-1.4, PG-3.1, PG-3.3, PG-6.6, RET-7.1
 func TestNoIDIsLostAtTheDefaultLimit(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	now, earlier := buildPublishers(t)

@@ -21,6 +21,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 const clientVariable = "TUNDISH_TEST_CLIENT"
@@ -127,6 +128,7 @@ func (l *ledger) run(cmd *exec.Cmd, counts func(attempt int) bool) (progress, ki
 
 // Rules: LIB-1.4, LIB-2.3
 func TestKillsAndCrashesLoseNoAnsweredID(t *testing.T) {
+	short.Skip(t)
 	t.Run("file", func(t *testing.T) {
 		t.Parallel()
 		killAndCrash(t, filepath.Join(t.TempDir(), "t.db"), func() error { return nil })
@@ -195,6 +197,7 @@ func TestConcurrentCallsHaveOneWinner(t *testing.T) {
 
 // Rules: LIB-2.6
 func TestMemoryStaysFlat(t *testing.T) {
+	short.Skip(t)
 	onBoth(t, func(t *testing.T, database string) {
 		items, box := int64(size(4000, 1_000_000)), open(t, database)
 		ctx, stop := context.WithCancel(t.Context())

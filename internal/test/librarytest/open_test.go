@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 func TestMain(m *testing.M) {
@@ -61,7 +62,10 @@ func open(t *testing.T, database string) *tundish.Inbox {
 
 func onBoth(t *testing.T, test func(t *testing.T, database string)) {
 	t.Run("file", func(t *testing.T) { test(t, filepath.Join(t.TempDir(), "t.db")) })
-	t.Run("server", func(t *testing.T) { test(t, pgtest.Shared(t).Address(rand.Text())) })
+	t.Run("server", func(t *testing.T) {
+		short.Skip(t)
+		test(t, pgtest.Shared(t).Address(rand.Text()))
+	})
 }
 
 func message(queue, payload string) tundish.Message {
@@ -118,7 +122,7 @@ func buildGuide(t *testing.T, replacements ...string) (path string) {
 	source = strings.NewReplacer(replacements...).Replace(source)
 	worker := filepath.Join(t.TempDir(), "worker")
 	check(os.WriteFile(worker+".go", []byte(source), 0o600))
-	if out, err := exec.Command("go", "build", "-trimpath", "-o", worker, worker+".go").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-buildvcs=false", "-ldflags=-s", "-o", worker, worker+".go").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return worker

@@ -20,6 +20,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -30,7 +31,10 @@ func onAllStores(t *testing.T, test func(*testing.T, storage.Store)) {
 		"file": func(t *testing.T) (storage.Store, error) {
 			return sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "t.db"), sqlite.Options{Expressions: jq.New()})
 		},
-		"server": func(t *testing.T) (storage.Store, error) { return postgres.Open(pgtest.Shared(t).Address(rand.Text())) },
+		"server": func(t *testing.T) (storage.Store, error) {
+			short.Skip(t)
+			return postgres.Open(pgtest.Shared(t).Address(rand.Text()))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := must(open(t))

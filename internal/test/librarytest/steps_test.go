@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -27,6 +28,7 @@ func counts(t *testing.T, in *app.Inbox, n int) []int64 {
 
 // Rules: RET-7.1, RET-7.2
 func TestRunningPublisherAppliesTheDefaultLimitInSteps(t *testing.T) {
+	short.Skip(t)
 	onAllStores(t, func(t *testing.T, store storage.Store) {
 		ctx, _ := noting(t)
 		in := inboxOn(store, app.Options{})
@@ -43,6 +45,7 @@ func TestRunningPublisherAppliesTheDefaultLimitInSteps(t *testing.T) {
 
 // Rules: RET-7.1
 func TestStepsCatchUpAfterABacklog(t *testing.T) {
+	short.Skip(t)
 	onAllStores(t, func(t *testing.T, store storage.Store) {
 		ctx, _ := noting(t)
 		clock := &stillClock{ports.SystemClock(), 1000}

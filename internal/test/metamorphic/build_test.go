@@ -32,18 +32,15 @@ func buildAndRun(m *testing.M) (int, error) {
 		return 0, err
 	}
 	defer os.RemoveAll(dir)
-	if err := build(dir, "wasm"); err != nil {
-		return 0, err
-	}
-	if programs.NoCompiler() != "" {
-		fmt.Fprintln(os.Stderr, "metamorphic: NO C COMPILER: the cgo half is left out")
-	} else if err := build(dir, "cgo"); err != nil {
-		return 0, err
-	}
 	// Longer programs meet more, and take longer to shrink. The command line is
 	// parsed later, and has the last word.
 	if err := errors.Join(flag.Set("rapid.steps", "50"), flag.Set("rapid.shrinktime", "60s")); err != nil {
 		return 0, err
+	}
+	for _, driver := range programs.Drivers() {
+		if err := build(dir, driver); err != nil {
+			return 0, err
+		}
 	}
 	return pgtest.Main(m), nil
 }

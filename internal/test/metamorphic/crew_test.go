@@ -68,16 +68,16 @@ type crew struct {
 // crews are all that can be made of the builds. They end with the test.
 func crews(t *testing.T) []*crew {
 	t.Helper()
-	all := []*crew{{name: "wasm", paths: []string{builds["wasm"]}}}
-	if cgo := builds["cgo"]; cgo != "" {
-		all = append(all,
-			&crew{name: "cgo", paths: []string{cgo}},
-			&crew{name: "alternating", paths: []string{cgo, builds["wasm"]}})
-	} else {
-		all = append(all, &crew{name: "alternating", paths: []string{builds["wasm"], builds["wasm"]}})
+	var all []*crew
+	for _, driver := range []string{"wasm", "cgo"} {
+		if path := builds[driver]; path != "" {
+			all = append(all, &crew{name: driver, paths: []string{path}})
+		}
 	}
+	first, last := all[0].paths[0], all[len(all)-1].paths[0]
+	all = append(all, &crew{name: "alternating", paths: []string{last, first}})
 	if server := pgtest.Optional(t); server != nil {
-		all = append(all, &crew{name: "postgres", paths: []string{builds["wasm"], builds["wasm"]}, server: server})
+		all = append(all, &crew{name: "postgres", paths: []string{first, first}, server: server})
 	}
 	t.Cleanup(func() {
 		for _, c := range all {

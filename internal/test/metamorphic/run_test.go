@@ -17,6 +17,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -50,6 +51,7 @@ type run struct {
 // fails is made smaller and then printed, with how to run it again.
 // Rules: STO-7.3, STO-9.1
 func TestRandomProgramsAgreeOnAllStores(t *testing.T) {
+	short.Skip(t)
 	span := 20 * time.Second
 	if os.Getenv("TUNDISH_LONG") != "" {
 		span = 10 * time.Minute

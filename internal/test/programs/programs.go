@@ -7,15 +7,33 @@ package programs
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"testing"
 )
 
 const module = "github.com/tundish-go/tundish"
+
+// Drivers returns the drivers whose builds the tests run, beginning with the one that make build
+// chooses. Under -short, or without a C compiler, that is the only one. TestMain may call it.
+func Drivers() []string {
+	if why := noCompiler(); why != "" {
+		fmt.Fprintf(os.Stderr, "NOTE: no C compiler (%s), so the cgo build is not tested\n", why)
+		return []string{"wasm"}
+	}
+	if !flag.Parsed() {
+		flag.Parse()
+	}
+	if testing.Short() {
+		return []string{"cgo"}
+	}
+	return []string{"cgo", "wasm"}
+}
 
 // Put writes tundish to path, and tundish-net beside it. The driver is cgo or wasm.
 func Put(path, driver string) error {
@@ -31,7 +49,7 @@ func Put(path, driver string) error {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(patched) }()
-	if out, err := exec.CommandContext(context.Background(), "go", "run", "-trimpath", module+"/patches", patched).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(context.Background(), "go", "run", module+"/patches", patched).CombinedOutput(); err != nil {
 		return fmt.Errorf("patches: %w\n%s", err, out)
 	}
 	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
@@ -55,13 +73,13 @@ func Compile(path, pkg, driver string) error {
 	return duplicate(kept, path)
 }
 
-// build uses the flags of the Makefile, so that both use the same cache.
+// build leaves the compiler's flags to GOFLAGS, so that it finds in the cache what go test has compiled.
 func build(path, pkg, driver string, flags ...string) error {
 	cgo := "CGO_ENABLED=0"
 	if driver == "cgo" {
 		cgo = "CGO_ENABLED=1"
 	}
-	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-s", "-o", path}, flags...)
+	args := append([]string{"build", "-buildvcs=false", "-ldflags=-s", "-o", path}, flags...)
 	cmd := exec.CommandContext(context.Background(), "go", append(args, pkg)...)
 	cmd.Env = append(os.Environ(), cgo)
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -80,8 +98,8 @@ func duplicate(from, to string) error {
 	return os.WriteFile(to, program, 0o755)
 }
 
-// NoCompiler says why the build with cgo cannot be made; empty when it can.
-func NoCompiler() string {
+// noCompiler says why the build with cgo cannot be made; empty when it can.
+func noCompiler() string {
 	out, err := exec.CommandContext(context.Background(), "go", "env", "CGO_ENABLED", "CC").Output()
 	lines := strings.Split(string(out), "\n")
 	switch {

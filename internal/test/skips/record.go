@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 var (
@@ -97,7 +99,7 @@ func (r *recorder) take(line string) string {
 		if e.Test == "" && e.Action == "pass" && len(output) > 0 {
 			return output[len(output)-1]
 		}
-		if e.Test != "" && e.Action == "skip" {
+		if e.Test != "" && e.Action == "skip" && reason(output) != short.Reason {
 			r.skipped = append(r.skipped, skip{strings.TrimPrefix(e.Package, module), e.Test, reason(output)})
 		}
 	}

@@ -29,7 +29,7 @@ func file(t *testing.T, text string) string {
 func TestSkipsAreRecordedAndListed(t *testing.T) {
 	const sample = "internal/test/skips/testdata/sample"
 	log := file(t, "")
-	out, err := skips(t, "record", log, "go", "test", "-json", "-vet=off", "./testdata/sample")
+	out, err := skips(t, "record", log, "go", "test", "-json", "-vet=off", "-short", "./testdata/sample")
 	if err == nil || !strings.Contains(out, "wrong answer") || !strings.Contains(out, "last words") || strings.Contains(out, "chatter") {
 		t.Errorf("want an error and only the output of the failures, got %v\n%s", err, out)
 	}

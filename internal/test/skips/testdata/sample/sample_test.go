@@ -3,6 +3,8 @@ package sample
 import (
 	"os"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 func TestPasses(t *testing.T) { t.Log("chatter") }
@@ -10,6 +12,11 @@ func TestPasses(t *testing.T) { t.Log("chatter") }
 func TestSkips(t *testing.T) {
 	t.Log("chatter")
 	t.Skip("no moon tonight")
+}
+
+func TestIsLong(t *testing.T) {
+	short.Skip(t)
+	t.Error("chatter")
 }
 
 func TestNeedsRoot(t *testing.T) {
