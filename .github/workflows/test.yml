@@ -65,7 +65,7 @@ jobs:
         run: |
           make install
           echo "$HOME/.local/bin" >>"$GITHUB_PATH"
-          npm install --global "$(sed -n 's/^HOST_codex *:= //p' Makefile)"
+          npm install --global "$(sed -n 's/^HOST_codex *:= //p' mk/peers.mk)"
       - run: make demo
         timeout-minutes: 5
       - name: Connect the hosts

@@ -28,7 +28,7 @@ func unchecked(files []source, checked *regexp.Regexp) []string {
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
 			if startsGoroutine(n) {
-				found = append(found, s.path+" starts a goroutine, and RACE in the Makefile does not name its package")
+				found = append(found, s.path+" starts a goroutine, and RACE in mk/test.mk does not name its package")
 			}
 			return true
 		})
@@ -47,13 +47,13 @@ func startsGoroutine(n ast.Node) bool {
 }
 
 func TestPackagesWithGoroutinesRunUnderTheRaceDetector(t *testing.T) {
-	makefile, err := os.ReadFile(root(t) + "/Makefile")
+	makefile, err := os.ReadFile(root(t) + "/mk/test.mk")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, found := strings.Cut(string(makefile), "\nRACE := ")
 	if !found {
-		t.Fatal("the Makefile has no RACE")
+		t.Fatal("mk/test.mk has no RACE")
 	}
 	pattern, _, _ := strings.Cut(rest, "\n")
 	report(t, unchecked(sources(t), regexp.MustCompile(strings.ReplaceAll(pattern, "$$", "$"))))

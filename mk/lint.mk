@@ -1,0 +1,68 @@
+# The checks that read the source and run none of it.
+
+.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-tools lint-go lint-python lint-api
+
+check-format:
+	@bad=$$(find . -name '*.go' ! -path './$(BIN)/*' -exec "$$($(GO) env GOROOT)/bin/gofmt" -l {} +); \
+	if [ -n "$$bad" ]; then echo "make fmt would change:"; echo "$$bad"; exit 1; fi
+
+check-modules:
+	$(GO) mod tidy -diff
+	$(GO) mod verify
+
+# With -trimpath, Go's cache sends vet to the C code of the folder that compiled it first, which may be
+# gone. A flag without effect gives each folder its own copy of the two packages with C code.
+HERE := $(foreach package,adapters/sqlite_cgo internal/wiring,-gcflags=./$(package)=-I=$$(pwd | cksum | tr -d ' '))
+
+# Most packages are compiled here first.
+check-vet: export GOGC = 400
+check-vet: skip-log
+	@echo "go vet ./... (the first run compiles everything, which takes minutes)"
+	@CGO_ENABLED=$(CGO) $(SKIPS) record $(SKIPPED) $(GO) vet $(HERE) ./...
+
+# This looks only at what differs without cgo; all else is in the cache. With the tag
+# tundish_wasm, the programs have the same files as without cgo.
+check-vet-wasm:
+	CGO_ENABLED=0 $(GO) vet ./...
+
+# Nothing runs these builds, so they are not optimized. Each system compiles everything again,
+# so FreeBSD stands for 32 bits too. They yield to the tests that run beside them.
+VET_FOR = CGO_ENABLED=0 GOOS=$(1) GOARCH=$(2) nice $(GO) vet -tags=$(or $(TAGS_$(1)),$(TAGS_other)) -gcflags='all=-N -l -dwarf=false' ./...
+
+check-systems: export GOGC = 400
+check-systems: ## check the types for Windows, macOS, and FreeBSD with 32 bits
+	$(call VET_FOR,windows,amd64)
+	$(call VET_FOR,darwin,arm64)
+	$(call VET_FOR,freebsd,386)
+
+# A tool's path has its version, so that a new version is installed when the line changes.
+GOLANGCI := $(BIN)/tools/v2.15.0/golangci-lint
+APIDIFF  := $(BIN)/tools/v0.0.0-20261211212107-2c960c75c82f/apidiff
+
+$(GOLANGCI): FROM := github.com/golangci/golangci-lint/v2
+$(APIDIFF):  FROM := golang.org/x/exp
+$(GOLANGCI) $(APIDIFF):
+	CGO_ENABLED=0 GOGC=400 GOBIN="$(abspath $(@D))" $(GO) install $(FROM)/cmd/$(@F)@$(notdir $(@D))
+
+check-tools: $(GOLANGCI) $(APIDIFF) $(VENV)/installed
+
+# The second run is for the packages that have other files without cgo.
+LIST_FILES = $(GO) list -e -f '{{.ImportPath}} {{.GoFiles}} {{.CgoFiles}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+
+lint-go: $(GOLANGCI)
+	$(GOLANGCI) run ./...
+	CGO_ENABLED=0 $(GOLANGCI) run $$(CGO_ENABLED=0 $(LIST_FILES) | grep -vxF "$$(CGO_ENABLED=1 $(LIST_FILES))" | sed "s| .*||; s|^$$($(GO) list -m)|.|")
+
+lint-python: $(VENV)/installed
+	$(VENV)/bin/ruff check --no-cache --config python/pyproject.toml --extend-exclude $(BIN) .
+	$(VENV)/bin/mypy --cache-dir=/dev/null --config-file python/pyproject.toml python/tundish python/tests
+
+# apidiff exits with 0 whatever it finds. A .txt beside a release's .zip lists its accepted breaks.
+lint-api: $(APIDIFF)
+	@for release in api/*.zip; do \
+		broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible $$release $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
+		accepted=$${release%.zip}.txt; \
+		[ ! -f $$accepted ] || broken=$$(echo "$$broken" | grep -vxFf $$accepted); \
+		if [ -n "$$broken" ]; then echo "these changes break the Go API in $$release:"; echo "$$broken"; exit 1; fi; \
+	done
+	@echo "the released Go API is intact"

@@ -1,0 +1,103 @@
+# Tests against other people's real programs, which these targets install. CI runs none of them.
+
+.PHONY: peers axe github gitlab hosts forges hosts-wine
+
+PEERS ?= $(BIN)/peers
+
+peers: $(PEERS)/node_modules/opencode-ai $(PEERS)/opencode2/node_modules ## deliver to real servers of opencode 1 and 2, which npm installs into bin/peers
+	TUNDISH_PEERS="$(abspath $(PEERS))" $(TEST) -count=1 -timeout 20m -v ./internal/test/opencodetest
+
+$(PEERS)/node_modules/opencode-ai:
+	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts $(HOST_opencode) $(HOST_opencode-plugin)
+
+$(PEERS)/opencode2/node_modules:
+	npm install --prefix $(PEERS)/opencode2 --no-fund --no-audit --ignore-scripts @opencode/cli@2.2.5
+
+axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
+	AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestPagesFitAPhoneAndAreAccessible ./internal/web
+
+$(PEERS)/node_modules/axe-core:
+	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1
+
+# The test server records what the poller's tests and gh exchange with it. The second run checks that.
+GH      ?= gh
+OPENAPI := $(PEERS)/node_modules/@octokit/openapi
+
+github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
+github: $(OPENAPI) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with GH (gh)
+	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; install GitHub's gh, or set GH to its path"; exit 1; }
+	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
+	TUNDISH_GH="$(GH)" $(TEST) -count=1 -skip TestGhPrChecks ./internal/test/githubtest ./internal/test/forgetest ./internal/builds/...
+	TUNDISH_GH="$(GH)" $(TEST) -count=1 -v -run TestGhPrChecks ./internal/builds/poller
+	TUNDISH_GITHUB_OPENAPI="$(abspath $(OPENAPI))/generated/api.github.com.json" $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
+
+$(OPENAPI):
+	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts @octokit/openapi@24.0.0
+
+gitlab: ## check the test server for GitLab and the poller against glab, and the OpenAPI description in the file GITLAB_OPENAPI
+	@[ -f "$(GITLAB_OPENAPI)" ] || { echo "set GITLAB_OPENAPI to doc/api/openapi/openapi_v2.yaml of GitLab's source"; exit 1; }
+	@command -v glab >/dev/null || { echo "glab was not found; install GitLab's glab"; exit 1; }
+	TUNDISH_GLAB=1 TUNDISH_GITLAB_OPENAPI="$(abspath $(GITLAB_OPENAPI))" $(TEST) -count=1 -v ./internal/builds/gitlab
+
+# Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a test such
+# as TestPage or a part of the table such as codex or claude-code/Stop. With RECORD=1,
+# what the hooks are told becomes the fixtures of their tests.
+HOSTS ?= $(BIN)/hosts
+ONLY  ?= .
+
+HOST_TESTS = $(if $(filter . Test%,$(ONLY)),,TestHosts/)$(ONLY)
+
+HOST_claude-code     := @anthropic-ai/claude-code@2.1.358
+HOST_claude-sdk      := @anthropic-ai/claude-agent-sdk@0.3.358
+HOST_codex           := @openai/codex@0.177.3
+HOST_gemini          := @google/gemini-cli@0.72.0
+HOST_copilot         := @github/copilot@1.0.102
+HOST_opencode        := opencode-ai@1.19.5
+HOST_opencode-plugin := @opencode-ai/plugin@1.19.3
+HOST_pi              := @earendil-works/pi-coding-agent@1.10.0
+HOST_pi-node         := nodejs=22
+HOST_gaff            := gaffr==0.1.4
+
+hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
+	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
+		$(TEST) -count=1 -timeout 2h -parallel 6 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
+
+$(HOSTS)/%/node_modules:
+	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)
+
+# pi needs a later Node.js than the other hosts.
+$(HOSTS)/pi-node/bin/node:
+	micromamba create -y -p "$(abspath $(HOSTS))/pi-node" -c conda-forge $(HOST_pi-node)
+
+$(HOSTS)/gaff/bin/gaff:
+	python3 -m venv $(HOSTS)/gaff
+	$(HOSTS)/gaff/bin/pip install --quiet $(HOST_gaff)
+
+# A real Gitea and its runner. FORGES may name a folder that holds them already. With RECORD=1, its
+# answers become those that make test replays.
+FORGES ?= $(BIN)/forges
+
+forges: export TUNDISH_FORGES = $(abspath $(FORGES))
+forges: build $(FORGES)/bin/runner $(HOSTS)/claude-code/node_modules $(HOSTS)/codex/node_modules ## play the forges' scenes and a night of real hosts on a real Gitea, which micromamba and go install into bin/forges
+	TUNDISH_FORGES_RECORD=$(RECORD) $(TEST) -count=1 -timeout 30m -parallel 4 -v -run '$(ONLY)' ./internal/test/forgetest
+	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
+		$(TEST) -count=1 -timeout 30m -v -run TestANightOnGitea ./internal/test/hosttest
+
+$(FORGES)/bin/gitea:
+	micromamba create -y -p "$(abspath $(FORGES))" -c conda-forge gitea=1.25.5 tea=0.12.0
+
+$(FORGES)/bin/runner: | $(FORGES)/bin/gitea
+	CGO_ENABLED=0 GOGC=400 GOBIN="$(abspath $(@D))" $(GO) install gitea.com/gitea/runner@v1.0.9-0.20260731160927-34bfa1915022
+
+# Claude Code, Git Bash and PowerShell for Windows, under WINE.
+hosts-wine: $(HOSTS)/claude-windows/node_modules $(HOSTS)/windows-tools ## run Claude Code for Windows under WINE (wine), version 10
+	GOOS=windows CGO_ENABLED=0 $(GO) build -o $(BIN)/windows/ ./cmd/... ./internal/test/hosttest/testdata/git
+	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_WINE=$(WINE) TUNDISH_PROGRAM="$(abspath $(BIN))/windows" \
+		$(TEST) -count=1 -timeout 1h -v -run TestWine ./internal/test/hosttest
+
+$(HOSTS)/claude-windows/node_modules:
+	npm install --prefix $(@D) --no-fund --no-audit --ignore-scripts --force $(subst code@,code-win32-x64@,$(HOST_claude-code))
+
+$(HOSTS)/windows-tools:
+	micromamba create -y -p "$(abspath $@)" --platform win-64 -c conda-forge m2-bash powershell
+	mkdir -p $@/Library/tmp

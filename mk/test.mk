@@ -1,0 +1,130 @@
+# The parts of make test and make test-all, and the tests for other systems and for root.
+
+.PHONY: skip-log check-build check-builds check-tests check-all-tests check-python python test-root test-windows
+.PHONY: test-386
+
+# TIMEOUT is how long the tests of one package may take.
+TIMEOUT ?= 10m
+TEST     = $(GO) test -vet=off -shuffle=on -timeout $(TIMEOUT)
+
+# Tests run through SKIPS, which prints their progress, and notes in SKIPPED what did not run.
+SKIPS     := $(BIN)/tools/skips
+SKIPPED   := $(BIN)/skipped
+NOTE_TEST  = $(SKIPS) record $(SKIPPED) $(TEST) -json
+LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
+
+skip-log:
+	@CGO_ENABLED=0 GOGC=400 $(GO) build -o $(SKIPS) ./internal/test/skips
+	@: >$(SKIPPED)
+
+# The tests expect programs that are not stamped with a commit. go list compiles the packages of both
+# at once, so that no core waits for SQLite. With less garbage collection, that takes a tenth less.
+check-build: $(PATCHED)
+	@echo "building the programs (the first run compiles SQLite, which takes a minute or two)"
+	@CGO_ENABLED=$(CGO) GOGC=400 $(GO) list -modfile $(PATCHED) -export ./cmd/... >/dev/null
+	@GOGC=400 $(MAKE) --no-print-directory COMMIT= build
+
+check-builds: check-build
+	@GOGC=400 $(MAKE) --no-print-directory COMMIT= build-wasm
+
+# The race detector needs cgo, and compiles everything again. So it runs only the packages
+# in which goroutines of ours share memory, and not their long tests with one goroutine.
+# The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
+# for races, and is compiled quickly there.
+RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|monitor|stdio)|mcpserver|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
+NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows
+
+# Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
+# fifth of the processor's time, and most of the waiting. The long tests use the disk.
+MEMORY = $(shell ! grep -q " /dev/shm .*noexec" /proc/mounts 2>/dev/null && \
+	df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 && $$4 > 3e6 { print "/dev/shm" }')
+
+# The temporary folder of macOS is behind a link, and too long for the names of sockets.
+ifeq ($(shell uname),Darwin)
+export TMPDIR := /private/tmp
+endif
+
+# The packages with tests. Those that take longest start first.
+SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
+WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
+	CGO_ENABLED=$(CGO) $(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
+
+# Many tests wait for processes, servers and leases, so more of them run than there are cores.
+# They take the programs from check-build (internal/test/programs).
+JOBS     ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+RUN_TESTS = MAKEFLAGS= CGO_ENABLED=$(CGO) TUNDISH_BUILDS="$(abspath $(BIN))" $(NOTE_TEST) -p $(JOBS) -parallel $(JOBS)
+NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"
+
+# make test does not compile SQLite a second time.
+OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
+
+# make test keeps the test programs, and links only those that have changed.
+KEEP_LINKS = sh '$(CURDIR)/internal/test/keeplinks/keep.sh' '$(abspath $(BIN))/tests'
+
+# These two and check-python run through test or test-all, which build what they need.
+check-tests check-all-tests: export TMPDIR ?= $(MEMORY)
+check-tests:
+	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
+	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
+
+check-all-tests:
+	@all=$$(printf '%s\n' $(WITH_TESTS)); \
+	if [ -n "$(HAVE_CC)" ]; then \
+		status=0; \
+		$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
+		$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
+		echo "with the race detector:"; \
+		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status; \
+	else \
+		$(NO_CC); \
+		$(RUN_TESTS) $$all; \
+	fi
+
+VENV   := $(BIN)/python
+PYTHON ?= python3
+PIP    := $(VENV)/bin/python -m pip install --quiet --disable-pip-version-check
+
+$(VENV)/installed: tools/requirements.txt
+	$(PYTHON) -m venv --clear $(VENV)
+	$(PIP) -r $<
+	@touch $@
+
+# The tests import the package as pip installs it.
+PYTEST = TUNDISH_CLIENT_ONLY=1 $(PIP) --no-index --no-build-isolation --force-reinstall ./python && \
+	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(SKIPS) record $(SKIPPED) \
+	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
+
+check-python:
+	@if ! $(PYTHON) -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then \
+		$(LEFT_OUT) "no Python 3.10 or newer with venv: pytest did not run"; \
+	elif ! $(MAKE) --no-print-directory $(VENV)/installed; then \
+		$(LEFT_OUT) "pip could not install tools/requirements.txt: pytest did not run"; \
+	else \
+		$(PYTEST); \
+	fi
+
+python: build skip-log ## test only the Python package, in a fresh environment of PYTHON (python3)
+	@$(MAKE) --no-print-directory --always-make $(VENV)/installed
+	$(PYTEST)
+
+test-root: SKIPPED := $(SKIPPED)-root
+test-root: skip-log ## as root: run the tests that the last make test or test-all skipped for lack of root
+	@[ "$$(id -u)" = 0 ] || { echo "make test-root needs root"; exit 1; }
+	tests=$$($(SKIPS) root $(BIN)/skipped) && $(NOTE_TEST) $$tests
+	@$(SKIPS) list $(SKIPPED) .ci/skips
+
+# These packages have no tests that need the tools of Unix.
+PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
+	./internal/session/process ./internal/session/singleton
+WINE ?= wine
+
+test-windows: TIMEOUT := 40m
+test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
+	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
+	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/setup/settings ./internal/lib/stdio \
+		./internal/lib/home ./internal/cli/admincmd
+
+test-386: export TMPDIR ?= $(MEMORY)
+test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64
+	GOARCH=386 CGO_ENABLED=0 $(TEST) $(PORTABLE)
+	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish
