@@ -7,6 +7,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"net/url"
+	"strings"
 
 	sqlite3 "github.com/mattn/go-sqlite3"
 
@@ -66,7 +67,18 @@ func newConnector(path string) (driver.Connector, error) { return withMode(path,
 // would otherwise change on every connection.
 func withMode(path, mode string) (driver.Connector, error) {
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
-	return connector{&sqlite3.SQLiteDriver{}, uri.String() + "?mode=" + mode + "&_synchronous=FULL&_busy_timeout=0" + vfsParameter()}, nil
+	return connector{newDriver(path), uri.String() + "?mode=" + mode + "&_synchronous=FULL&_busy_timeout=0" + vfsParameter()}, nil
+}
+
+// newDriver returns a driver whose connections have a folder for temporary files. SQLite has only one
+// such setting for the whole process, so it is changed only if the usual folder is of no use.
+func newDriver(path string) *sqlite3.SQLiteDriver {
+	return &sqlite3.SQLiteDriver{ConnectHook: func(conn *sqlite3.SQLiteConn) (err error) {
+		if folder := sqlstore.FallbackTempFolder(path); folder != "" {
+			_, err = conn.Exec("PRAGMA temp_store_directory = '"+strings.ReplaceAll(folder, "'", "''")+"'", nil)
+		}
+		return err
+	}}
 }
 
 // Connect implements [driver.Connector].

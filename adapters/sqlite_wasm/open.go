@@ -82,7 +82,7 @@ func newConnector(path string) (driver.Connector, error) { return withMode(path,
 // path, and can forbid SQLite to create the file. The parameter _txlock affects only transactions
 // of database/sql, which the store does not use.
 func withMode(path, mode string) (driver.Connector, error) {
-	registerVFS()
+	vfsName := registerVFS(sqlstore.FallbackTempFolder(path))
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
 	return (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + vfsName + "&mode=" + mode + "&_txlock=immediate&_pragma=busy_timeout(0)")
 }

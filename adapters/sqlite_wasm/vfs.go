@@ -2,34 +2,46 @@ package sqlitewasm
 
 import (
 	"errors"
+	"hash/fnv"
 	"os"
+	"strconv"
 
 	"github.com/ncruces/go-sqlite3/vfs"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 )
 
-// vfsName is the name under which storeVFS is registered with SQLite.
-const vfsName = "tundish"
-
-// storeVFS is the driver's default VFS, SQLite's layer for file access, with three changes:
+// storeVFS is the driver's default VFS, SQLite's layer for file access, with four changes:
 //   - The log is a logFile.
 //   - A database that is opened with readonly_shm is a readOnlyFile.
 //   - The -wal, -shm and -journal files get the database's owner and mode, as with the C library.
 //     The driver would create them for the current user, at first with a mode from the umask.
-type storeVFS struct{ vfs.VFSFilename }
+//   - Temporary files are created in tempFolder, unless that is empty.
+type storeVFS struct {
+	vfs.VFSFilename
+	tempFolder string
+}
 
-// registerVFS registers storeVFS with the driver. It may be called more than once.
-func registerVFS() {
+// registerVFS registers a storeVFS with the driver, and returns its name. It may be called more than
+// once. Each tempFolder needs its own, because SQLite does not say for which database it opens a
+// temporary file.
+func registerVFS(tempFolder string) (name string) {
+	hash := fnv.New64a()
+	_, _ = hash.Write([]byte(tempFolder))
+	name = "tundish-" + strconv.FormatUint(hash.Sum64(), 16)
 	if system, ok := vfs.Find("").(vfs.VFSFilename); ok {
-		vfs.Register(vfsName, storeVFS{system})
+		vfs.Register(name, storeVFS{system, tempFolder})
 	}
+	return name
 }
 
 // OpenFilename implements [vfs.VFSFilename]. It creates the -shm file together with the log, which
 // SQLite opens first.
 func (f storeVFS) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
 	switch {
+	case name == nil && f.tempFolder != "":
+		file, err := createTempFile(f.tempFolder)
+		return file, flags, err
 	case flags&vfs.OPEN_CREATE == 0:
 	case flags&vfs.OPEN_WAL != 0:
 		sqlstore.CreateSideFiles(name.Database(), "-wal", "-shm")
@@ -41,7 +53,7 @@ func (f storeVFS) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File
 		file = logFile{file}
 	}
 	if err == nil && flags&vfs.OPEN_MAIN_DB != 0 && name.URIParameter("readonly_shm") != "" {
-		file, err = withOwnIndex(file, flags)
+		file, err = f.withOwnIndex(file, flags)
 	}
 	return file, out, err
 }
@@ -54,8 +66,8 @@ type readOnlyFile struct {
 	path  string // the temporary file
 }
 
-func withOwnIndex(file vfs.File, flags vfs.OpenFlag) (vfs.File, error) {
-	index, err := os.CreateTemp("", "tundish-*-shm")
+func (f storeVFS) withOwnIndex(file vfs.File, flags vfs.OpenFlag) (vfs.File, error) {
+	index, err := os.CreateTemp(f.tempFolder, "tundish-*-shm")
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}

@@ -22,7 +22,8 @@ type Maintenance interface {
 	// If the database is damaged, it is renamed, and a new file takes its place (STO-10). Ids that
 	// the database or the copy has ever assigned are not assigned again (OBJ-1). Workspaces with
 	// waiting entries are parked with hold, because the entries may have been sent since the copy
-	// was made.
+	// was made. hold.Since must be the present time: if the last ids are unknown, the copy's age
+	// determines how many are skipped (CARE-3.9).
 	Restore(ctx context.Context, path string, hold outbox.Hold) (Restored, error)
 	// Vacuum rewrites the file without free space and empties the write-ahead log, so that no
 	// deleted data can be read in either (CARE-4). If the error has code Busy, the log may still

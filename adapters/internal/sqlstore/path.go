@@ -169,3 +169,13 @@ func classifyFS(kind string) suitability {
 	}
 	return fsSuitable
 }
+
+// FallbackTempFolder returns the folder of the database at path if SQLite has to keep its temporary
+// files there, because the usual folder cannot be written. Otherwise it returns "" (CARE-9.3).
+func FallbackTempFolder(path string) string {
+	usual, folder := cmp.Or(os.Getenv("SQLITE_TMPDIR"), os.TempDir()), filepath.Dir(path)
+	if platform.Accessible(usual) == nil || platform.Accessible(folder) != nil {
+		return ""
+	}
+	return folder
+}

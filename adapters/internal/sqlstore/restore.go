@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/inbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/restored"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -19,7 +20,7 @@ import (
 // Restore implements [storage.Maintenance].
 //
 // It first copies the backup to a temporary file next to the database. This staged copy can be
-// migrated and checked without anybody changing it. Then one transaction empties all tables of the
+// migrated and checked without anybody changing it. Then one transaction empties our tables in the
 // database and refills them from the staged copy, so other processes can keep the file open. If the
 // database is damaged, Restore instead renames the damaged file, and moves the staged copy into its
 // place.
@@ -37,14 +38,19 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 	}
 	defer func() { <-s.writerSlot }()
 
-	done, err = s.restoreInPlace(ctx, staged.path, hold)
-	for errors.Is(err, tablesAddedError{}) { // this ends, because only a few tables can be added
-		done, err = s.restoreInPlace(ctx, staged.path, hold)
+	backup, err := staged.describeBackup(ctx, path, hold.Since)
+	if err != nil {
+		return done, err
+	}
+
+	for range migrations() { // each of them can get in the way once
+		if done, err = s.restoreInPlace(ctx, staged, backup, hold); !errors.Is(err, tablesAddedError{}) {
+			break
+		}
 	}
 	switch {
 	case err != nil && s.isDamage(err):
-		staged.tempFile.Release()
-		return s.replaceFile(ctx, staged.path, hold)
+		return s.replaceFile(ctx, staged, backup, hold)
 	case domain.CodeOf(err) == domain.Foreign:
 		return done, s.foreignError("never was a database of tundish")
 	}
@@ -53,23 +59,30 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 
 // restoreInPlace replaces the database's content with that of the staged copy, without replacing
 // the file.
-func (s *Store) restoreInPlace(ctx context.Context, staged string, hold outbox.Hold) (done storage.Restored, err error) {
+func (s *Store) restoreInPlace(ctx context.Context, staged *Store, backup restored.Backup, hold outbox.Hold) (done storage.Restored, err error) {
 	if err := s.matchSchemas(ctx, staged); err != nil {
 		return done, err
 	}
-	findings, err := s.runCheck(ctx, func(t *tx) ([]string, error) { return t.quickCheck("") })
+	quickCheck := func(t *tx) ([]string, error) { return t.quickCheck("") }
+	for _, check := range []func(*tx) ([]string, error){quickCheck, (*tx).findMissingObjects} {
+		findings, err := s.runCheck(ctx, check)
+		if err != nil {
+			return done, err
+		}
+		if len(findings) > 0 { // refilling the tables would not repair all damage
+			return done, &domain.Error{Code: domain.Corrupt, Text: findings[0]}
+		}
+	}
+	replaced, err := s.describeReplaced(ctx, staged)
 	if err != nil {
 		return done, err
-	}
-	if len(findings) > 0 { // refilling the tables would not repair all damage
-		return done, &domain.Error{Code: domain.Corrupt, Text: findings[0]}
 	}
 	conn, err := s.dedicatedConnection(ctx, "restore")
 	if err != nil {
 		return done, err
 	}
 	defer conn.close()
-	return s.replaceAll(ctx, conn, staged, hold)
+	return s.replaceAll(ctx, conn, staged.path, restored.LastIDs(backup, replaced), hold)
 }
 
 // stage copies the backup at path to a temporary database next to this one, and verifies the copy.
@@ -104,7 +117,7 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 	staged.tempFile = temp
 
 	if err = source.copyInto(ctx, temp, temp.Name()); err == nil {
-		err = errors.Join(staged.verifyStaged(ctx, path), staged.Close())
+		err = staged.verifyStaged(ctx, path)
 	}
 	if err != nil {
 		return nil, errors.Join(err, staged.discard())
@@ -236,15 +249,9 @@ func pathsWithPrefix(prefix string) (paths []string) {
 	return paths
 }
 
-// matchSchemas migrates this database and the staged copy at path to the higher of their two schema
+// matchSchemas migrates this database and the staged copy to the higher of their two schema
 // versions. It creates this database if necessary.
-func (s *Store) matchSchemas(ctx context.Context, path string) (err error) {
-	staged, err := s.storeAt(path)
-	if err != nil {
-		return err
-	}
-	staged.opts.Warn = nil // it would repeat the warnings
-	defer func() { err = errors.Join(err, staged.Close()) }()
+func (s *Store) matchSchemas(ctx context.Context, staged *Store) error {
 	version := int64(inboxSchema)
 	// Raise the database to the copy's version, and then the copy to the database's.
 	for _, store := range []*Store{staged, s, staged} {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -101,9 +102,11 @@ func adviseOwnerToImport(err error, database string, args []string) {
 // openExport opens the file to import, or standard input. The result can seek, because an import
 // reads it twice.
 func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
+	_, database, _ := env.Configuration() // opening the database reports the error
+	folder := filepath.Dir(env.LocalPath(database))
 	if len(args) == 0 || args[0] == "-" {
 		env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")
-		return newReplayableStream(io.NopCloser(env.Stdin))
+		return newReplayableStream(io.NopCloser(env.Stdin), folder)
 	}
 	path, err := fileOperand(args[0])
 	if err != nil {
@@ -114,7 +117,7 @@ func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 		return nil, fileError("read", path, err)
 	}
 	if _, err := file.Seek(0, io.SeekStart); err != nil { // a pipe, such as <(gunzip -c FILE)
-		return newReplayableStream(file)
+		return newReplayableStream(file, folder)
 	}
 	return file, nil
 }
@@ -130,9 +133,14 @@ type replayableStream struct {
 	ended  bool
 }
 
-func newReplayableStream(stream io.ReadCloser) (io.ReadSeekCloser, error) {
-	file, err := os.CreateTemp("", "tundish-import-*")
+// newReplayableStream keeps its copy in the temporary folder, or else in fallbackFolder (CARE-9.3).
+func newReplayableStream(stream io.ReadCloser, fallbackFolder string) (io.ReadSeekCloser, error) {
+	const pattern = "tundish-import-*"
+	file, err := os.CreateTemp("", pattern)
 	if err != nil {
+		file, _ = os.CreateTemp(fallbackFolder, pattern) // if both fail, the first error is the one to report
+	}
+	if file == nil {
 		return nil, errors.Join(fileError("created", os.TempDir(), err), stream.Close())
 	}
 	named := os.Remove(file.Name()) != nil // without a name, nothing is left after a crash

@@ -13,7 +13,7 @@ func TestWindowsKeepsNoCopyOfAnImportedStream(t *testing.T) {
 	t.Setenv("TMPDIR", temp)
 	t.Setenv("TMP", temp)
 
-	stream, err := newReplayableStream(io.NopCloser(strings.NewReader("private mail")))
+	stream, err := newReplayableStream(io.NopCloser(strings.NewReader("private mail")), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ only on a terminal.
 
 Positions, acks and leases revert to the backup, so items delivered since then
 are redelivered. Items published since then are only in the saved file. Ids are
-not reused.
+not reused: if the last ones are unknown, as on a new disk, they skip ahead.
 
 Outbox workspaces with waiting prompts are parked, because those prompts may
 have been sent since the backup. Review them with "tundish outbox list", then

@@ -35,7 +35,9 @@ terminal, problems come first, and one line sums up the checks that passed. With
 HOST, a missing hook for that host is an error.
 
 With PostgreSQL, it also checks the server and prints the SQL that grants others
-access. After restoring such a database, run "tundish doctor --restored" once.
+access.
+
+If another tool has restored the database, run "tundish doctor --restored" once.
 This prevents id reuse and parks prompts that may already have been sent.
 
 It tries the login at each server in watch.hosts. If notifications are on, it
@@ -68,7 +70,7 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 		},
 	})
 	cmd.Flags().BoolVar(&all, "all", false, "list the checks that passed on a terminal too")
-	cmd.Flags().BoolVar(&options.Restored, "restored", false, "prepare a PostgreSQL database for use after a restore")
+	cmd.Flags().BoolVar(&options.Restored, "restored", false, "prepare a database that another tool has restored")
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/domain/forges"
@@ -43,7 +42,7 @@ type Deps struct {
 // Options are the arguments of tundish doctor.
 type Options struct {
 	Host     string // check only this host, and require its hooks; empty for all hosts
-	Restored bool   // prepare a database on a server for use after a restore
+	Restored bool   // prepare a database that another tool has restored
 }
 
 // Result has the findings of Run, in the order of the checks.
@@ -75,11 +74,6 @@ func Run(ctx context.Context, deps Deps, options Options) (Result, error) {
 			return Result{}, err
 		}
 		hosts, options.Host = []settings.Settings{h}, h.Name
-	}
-	if _, database, err := deps.Database.Configuration(); options.Restored && err == nil && !address.Is(database) {
-		return Result{}, &domain.Error{
-			Code: domain.Invalid, Text: "--restored is for a database on a server", Remedy: "leave it out; tundish restore does this itself",
-		}
 	}
 
 	d := &diagnosis{deps: deps, options: options, findings: []Finding{}}
@@ -184,14 +178,12 @@ func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configu
 	if err != nil {
 		return err
 	}
-	if server, ok := store.(serverStore); ok {
-		if !d.checkServer(ctx, server) {
-			return nil
-		}
-		if d.options.Restored {
-			if err := d.prepareAfterRestore(ctx, server, in); err != nil {
-				return err
-			}
+	if server, ok := store.(serverStore); ok && !d.checkServer(ctx, server) {
+		return nil
+	}
+	if d.options.Restored {
+		if err := d.prepareAfterRestore(ctx, store, in); err != nil {
+			return err
 		}
 	}
 	if !d.checkDatabase(ctx, store, in) {

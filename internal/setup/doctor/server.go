@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
@@ -79,23 +77,6 @@ func (d *diagnosis) checkDeadRows(all []storage.Table) {
 		}
 	}
 	d.goodIfNoneSince(since, "size", fmt.Sprintf("%d MiB, without many dead rows", total>>20))
-}
-
-// prepareAfterRestore makes the database usable after somebody has restored it (SRV-2).
-func (d *diagnosis) prepareAfterRestore(ctx context.Context, server serverStore, in *app.Inbox) error {
-	now, err := in.Now(ctx)
-	if err != nil {
-		return err
-	}
-	held, err := server.AfterRestore(ctx, outbox.Hold{Reason: "restored from a backup", Since: time.Unix(now, 0)})
-	if err != nil {
-		return err
-	}
-	d.good("restored", "new ids are higher than all that were given after the backup")
-	if held > 0 {
-		d.add("restored", settings.Note, humanize.Count(held, "workspace")+" of the outbox parked, because prompts may have been sent after the backup", "see "+d.commandLine("outbox", "list"))
-	}
-	return nil
 }
 
 // serverStore is a store on a server, rather than in a file of this machine.

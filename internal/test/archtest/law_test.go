@@ -74,7 +74,7 @@ func layers() []layer {
 			"internal/domain/stalebuild", "internal/domain/failover", "internal/lib/bulk", "internal/lib/private", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
-		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},
+		{of("adapters/internal/sqlstore"), and(adapter, "internal/domain/restored", sqlx), nil},
 		{of("adapters/sqlite_cgo"), and(adapter, mattn), nil},
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
 		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", "internal/domain/failover", "internal/lib/private", pgx), nil},

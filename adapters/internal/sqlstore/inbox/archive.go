@@ -50,13 +50,8 @@ func (w Writer) AdvanceSequences(last inbox.Last) error {
 	if err := w.advanceSequence("item", last.Item); err != nil {
 		return err
 	}
-	if last.Scheduled > 0 {
-		if err := w.tx.CreateV4(); err != nil {
-			return err
-		}
-		if err := w.advanceSequence("scheduled", last.Scheduled); err != nil {
-			return err
-		}
+	if err := w.advanceSequence("scheduled", last.Scheduled); err != nil {
+		return err
 	}
 	if last.Pull == 0 {
 		return nil
@@ -67,7 +62,8 @@ INSERT INTO counter (name, value) VALUES ('pull', ?) ON CONFLICT (name) DO UPDAT
 }
 
 // advanceSequence makes a table's future ids higher than last. It inserts the table's row into
-// sqlite_sequence if necessary, because SQLite adds that row only on the table's first insert.
+// sqlite_sequence if necessary, because SQLite adds that row only on the table's first insert. The
+// table need not exist yet.
 func (w Writer) advanceSequence(table string, last int64) error {
 	n, err := w.tx.Exec("UPDATE sqlite_sequence SET seq = MAX(seq, ?) WHERE name = ?", last, table)
 	if err != nil || n > 0 || last == 0 {

@@ -74,6 +74,12 @@ func play(opener Opener, role, path string) error {
 			fmt.Println("no mount:", err)
 			return nil
 		}
+	case "confined":
+		if err := confine(path); err != nil {
+			fmt.Println("no mount:", err)
+			return nil
+		}
+		return maintainLargeDatabase(ctx, store)
 	case "accept":
 		if err := enter(ctx, store); err != nil {
 			return err

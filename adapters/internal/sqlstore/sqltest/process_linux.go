@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 // mountSmall puts a small file system of its own in the folder of path, for
@@ -17,6 +19,14 @@ func mountSmall(path string) error {
 // freeze makes what mountSmall mounted read-only.
 func freeze(path string) error {
 	return syscall.Mount("none", filepath.Dir(path), "", syscall.MS_REMOUNT|syscall.MS_RDONLY, "")
+}
+
+// confine makes everything but the folder of path read-only, for a process that was started withMounts.
+func confine(path string) error {
+	if err := unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}); err != nil {
+		return err
+	}
+	return syscall.Mount("none", filepath.Dir(path), "tmpfs", 0, "mode=700")
 }
 
 // withMounts lets a process mount.

@@ -20,3 +20,5 @@ func withMounts(*exec.Cmd) {}
 func asNobody(*exec.Cmd) {}
 
 func own(*testing.T, string) {}
+
+func confine(path string) error { return mountSmall(path) }
