@@ -134,12 +134,15 @@ func cellsOf(text string) int {
 }
 
 // Wrap returns a text as lines that begin with indent. It breaks them at spaces.
-func (size Size) Wrap(indent, text string) string {
+func (size Size) Wrap(indent, text string) string { return size.WrapAfter(indent, indent, text) }
+
+// WrapAfter is like Wrap, but the first line begins with head.
+func (size Size) WrapAfter(head, indent, text string) string {
 	var b strings.Builder
-	line := indent
+	line := head
 	for word := range strings.FieldsSeq(text) {
 		switch {
-		case line == indent:
+		case line == head:
 			line += word
 		case size.Columns > 0 && cellsOf(line)+1+cellsOf(word) > size.Columns:
 			b.WriteString(line + "\n")

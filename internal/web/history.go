@@ -60,7 +60,7 @@ func (s *server) readHistory(ctx context.Context, query service.HistoryQuery) (h
 	if !part.Older.IsZero() {
 		data.Older = part.Older.Unix()
 	}
-	for _, entry := range slices.Backward(part.Entries) {
+	for _, entry := range slices.Backward(history.JoinWakeUps(part.Entries)) {
 		if name := dayName(entry.At, s.Now()); len(data.Days) == 0 || data.Days[len(data.Days)-1].Name != name {
 			data.Days = append(data.Days, historyDay{Name: name})
 		}

@@ -76,11 +76,12 @@ func TestThePagesOfTheHistoryHaveEachEventOnce(t *testing.T) {
 		all, path = all+page, older.FindStringSubmatch(page)
 	}
 	for id := 1; id <= messages; id++ {
-		for _, format := range []string{"wrote to fixer (mail %d,", "was woken by a message from ann (mail %d)"} {
-			if text := fmt.Sprintf(format, id); strings.Count(all, text) != 1 {
-				t.Fatalf("%q is told %d times", text, strings.Count(all, text))
-			}
+		if text := fmt.Sprintf("wrote to fixer (mail %d,", id); strings.Count(all, text) != 1 {
+			t.Fatalf("%q is told %d times", text, strings.Count(all, text))
 		}
+	}
+	if joined, told := strings.Count(all, "; fixer was woken"), strings.Count(all, "was woken"); joined != messages || told != messages {
+		t.Errorf("%d wake-ups are told, %d of them with their mail", told, joined)
 	}
 }
 

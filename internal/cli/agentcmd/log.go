@@ -3,6 +3,8 @@ package agentcmd
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -29,7 +31,7 @@ func Log(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "log [WHO] [--since DURATION] [-f]",
 		Short: "Show what has happened to your agents",
-		Long: `Show what has happened, one line for each event and the oldest first: sessions,
+		Long: `Show what has happened, event by event and with the oldest first: sessions,
 pushes, results of checks, reviews, messages, each wake-up with its cause, mail
 that had to wait and why, and errors of hooks and waiters. Notes at the end say
 what still needs you. Events within the same second may be out of order.
@@ -68,7 +70,7 @@ separated by tabs.`,
 				if err != nil {
 					return err
 				}
-				printHistory(env, query, page, 0)
+				printHistory(env, query, page, &logLayout{})
 				if env.JSON {
 					return nil
 				}
@@ -86,10 +88,10 @@ separated by tabs.`,
 func followHistory(ctx context.Context, env *cli.Env, s *service.Service, query service.HistoryQuery) error {
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()
-	nameWidth := 0
+	var layout logLayout
 	return cli.ExitBySignal(s.FollowHistory(ctx, query, func(page service.History) error {
 		if len(page.Entries) > 0 {
-			nameWidth = printHistory(env, query, page, nameWidth)
+			printHistory(env, query, page, &layout)
 		}
 		return env.Flush()
 	}))
@@ -103,9 +105,8 @@ type eventJSON struct {
 	Text string `json:"text"`
 }
 
-// printHistory prints a page of events. On a terminal, the column of names is at least nameWidth wide.
-// It returns the width that it has used.
-func printHistory(env *cli.Env, query service.HistoryQuery, page service.History, nameWidth int) int {
+// printHistory prints a page of events.
+func printHistory(env *cli.Env, query service.HistoryQuery, page service.History, layout *logLayout) {
 	switch {
 	case env.JSON:
 	case !page.Older.IsZero():
@@ -116,22 +117,44 @@ func printHistory(env *cli.Env, query service.HistoryQuery, page service.History
 		env.Note("apart from pauses of all sessions, %s", emptyHistoryText(query))
 	}
 
-	isForPerson := env.Tabular()
-	for _, entry := range page.Entries {
-		nameWidth = max(nameWidth, utf8.RuneCountInString(agentOf(entry)))
+	if env.Tabular() {
+		env.Print("%s", layout.text(env.ScreenSize(), page.Entries))
+		return
 	}
 	for _, entry := range page.Entries {
 		entry.At = entry.At.Local()
-		switch {
-		case env.JSON:
+		if env.JSON {
 			env.PrintJSON(eventJSONOf(entry))
-		case isForPerson:
-			env.Print("%s  %-*s  %s\n", entry.At.Format("Jan _2 15:04:05"), nameWidth, agentOf(entry), entry.Sentence())
-		default:
+		} else {
 			env.Print("%s\t%s\t%s\n", entry.At.Format(time.RFC3339), agentOf(entry), entry.Sentence())
 		}
 	}
-	return nameWidth
+}
+
+// logLayout lays out events for a terminal. With --follow, each group continues the layout of the last.
+type logLayout struct {
+	nameWidth int
+	day       string // the last heading
+}
+
+// text returns events below a heading for each day, wrapped at words (LOG-1.9).
+func (l *logLayout) text(size cli.Size, entries []history.Entry) string {
+	const clock = "15:04:05  "
+	entries = history.JoinWakeUps(entries)
+	for _, entry := range entries {
+		l.nameWidth = max(l.nameWidth, utf8.RuneCountInString(agentOf(entry)))
+	}
+	var text strings.Builder
+	for _, entry := range entries {
+		entry.At = entry.At.Local()
+		if day := entry.At.Format("Monday, Jan 2"); day != l.day {
+			l.day = day
+			text.WriteString(day + "\n")
+		}
+		head := fmt.Sprintf("%s%-*s  ", entry.At.Format(clock), l.nameWidth, agentOf(entry))
+		text.WriteString(size.WrapAfter(head, strings.Repeat(" ", len(clock)), entry.Sentence()))
+	}
+	return text.String()
 }
 
 // onlyPausesOfAll reports whether every entry begins or ends a pause of all sessions. Such entries

@@ -18,7 +18,10 @@ func TestSentencesSayWhatHasHappenedAndWhy(t *testing.T) {
 	failure := Mail{ID: 7, Queue: "github-watch", NewsKind: "failed", Branch: "pay", Text: "me/app: test failed on pay.\nIts log:\n> FAIL:\n> TestPay"}
 	message := Mail{ID: 8, Queue: "mail:fixer", From: "ann", To: "fixer", Text: "Why?", Asks: true, Unread: true}
 	red := Event{Kind: Checks, Repo: "me/app", Branch: "pay", Commit: "0123456789", Reason: "failed", Detail: "test", Items: []int64{7}}
-	for want, entry := range map[string]Entry{
+	for want, c := range map[string]struct {
+		event Event
+		mail  []Mail
+	}{
 		`me/app: test failed on pay (mail 7): "FAIL: TestPay"`:                               {red, []Mail{failure}},
 		"me/app: checks failed on pay at 0123456: test (mail 7, since withdrawn or removed)": {red, []Mail{{ID: 7}}},
 		`asked fixer (mail 8, still unread): "Why?"`:                                         {Event{Kind: Message}, []Mail{message}},
@@ -40,7 +43,7 @@ func TestSentencesSayWhatHasHappenedAndWhy(t *testing.T) {
 
 		"wake-ups were paused for all sessions until 01:00": {Event{At: at(0), Kind: Paused, Until: at(3600_000)}, nil},
 	} {
-		if got := entry.Sentence(); got != want {
+		if got := (Entry{Event: c.event, Mail: c.mail}).Sentence(); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
@@ -52,7 +55,7 @@ func TestNoTextOfOthersBreaksALineOrSteersATerminal(t *testing.T) {
 	event := Event{Host: wild, Folder: wild, Repo: wild, Branch: wild, Commit: wild, Reason: wild, Detail: wild, Items: []int64{1}}
 	for _, event.Kind = range []Kind{Started, Pushed, Checks, Review, News, Message, Woken, Delivered, Held, TurnFailed, Notified, Failed, wild} {
 		for _, mail := range []Mail{{}, {Queue: wild, Text: wild}, {Queue: wild, From: wild, To: wild, Text: wild}, {Queue: wild, NewsKind: wild, Branch: wild}} {
-			got := Entry{event, []Mail{mail}}.Sentence()
+			got := Entry{Event: event, Mail: []Mail{mail}}.Sentence()
 			if strings.ContainsFunc(got, domain.Hidden) || strings.ContainsAny(got, "\n\t") {
 				t.Errorf("%q", got)
 			}

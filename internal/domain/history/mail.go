@@ -29,6 +29,8 @@ func (m Mail) IsGone() bool { return m.Queue == "" }
 type Entry struct {
 	Event
 	Mail []Mail
+	// WakeUps has those that the entry's mail has caused, after [JoinWakeUps].
+	WakeUps []Event
 }
 
 // The verdicts that are the Reason of Checks.

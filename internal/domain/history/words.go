@@ -25,7 +25,7 @@ const (
 // Sentence describes the entry on one line. It leaves out the entry's agent, which is often the
 // subject. Text that others wrote is quoted or escaped, so that it can neither begin a line nor
 // control a terminal (LOG-6). Times are in the zone of At.
-func (e Entry) Sentence() string { return domain.Escape(e.words()) }
+func (e Entry) Sentence() string { return domain.Escape(e.words() + e.wakeUpWords()) }
 
 func (e Entry) words() string {
 	switch e.Kind {
