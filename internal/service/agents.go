@@ -25,6 +25,12 @@ func (a Agent) Closed() bool { return len(a.Wake.Sessions) > 0 && !isOpen(a.Wake
 // Any other subscriber may be a program, such as a worker.
 func (a Agent) TakesPrompts() bool { return len(a.Wake.Sessions) > 0 || a.Wake.Elsewhere }
 
+// HasNoHooks reports whether init has removed the hooks of all the agent's sessions (WAKE-9.3).
+func (a Agent) HasNoHooks() bool {
+	hasHooks := func(one session.Session) bool { return !one.HooksRemoved }
+	return len(a.Wake.Sessions) > 0 && !slices.ContainsFunc(a.Wake.Sessions, hasHooks)
+}
+
 // IsUnknown reports whether nobody has ever used the agent's name, except to send mail to it (MSG-6.1).
 func (a Agent) IsUnknown() bool {
 	return a.Unknown && !a.TakesPrompts() && !a.Wake.Waits && !a.Wake.HasPageOpen

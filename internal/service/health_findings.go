@@ -15,11 +15,11 @@ func (s *Service) healthAlarms(ctx context.Context, now time.Time) (alarms []Fin
 		alarm.Key, alarm.Once = fmt.Sprint("waiter ", blocked.Key, " ", blocked.WorkedAt), true // once until its next turn
 		alarms = append(alarms, alarm)
 	}
-	return append(alarms, explainTroubles(s.Sessions.PollerTrouble())...)
+	return append(alarms, explainTroubles(s.Sessions, s.Sessions.PollerTrouble())...)
 }
 
 // explainTroubles returns the findings for a poller or a notifier that does not work.
-func explainTroubles(troubles []session.Trouble) (findings []Finding) {
+func explainTroubles(sessions *session.Registry, troubles []session.Trouble) (findings []Finding) {
 	for _, t := range troubles {
 		finding := Finding{About: AboutNotifier, Weight: Wrong, Command: []string{"doctor"}}
 		loss := "you may miss notifications"
@@ -40,6 +40,9 @@ func explainTroubles(troubles []session.Trouble) (findings []Finding) {
 		default:
 			finding.Text = fmt.Sprintf("%s cannot do its work, so %s: %s", t.Part, loss, t.Error)
 			finding.Remedy = "it goes on by itself once that is fixed"
+		}
+		if sessions.AreAllHooksRemoved() {
+			finding.Remedy = "init has removed the hooks that start it; to bring them back, run tundish init"
 		}
 		findings = append(findings, finding)
 	}

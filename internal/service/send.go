@@ -112,7 +112,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 		return Sent{Sent: sent, Notes: s.delayNotes(sent.To, reader)}
 	case len(reader.Sessions) > 0:
 		s.recordBlocker(sent, rules.Closed)
-		return Sent{Sent: sent, Notes: []string{closedNote(sent.To)}}
+		return Sent{Sent: sent, Notes: []string{closedNote(sent.To, reader)}}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // the user's name is valid even if unused
 		agents, _ := s.Inbox.Agents(ctx) // after an error, the note suggests no name
 		return Sent{Sent: sent, Notes: unknownRecipientNote(sent, agents), IsStray: true}
@@ -131,12 +131,13 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 		return sent, err
 	}
 	s.Sessions.RemoveQuestion(r.Message)
-	if s.IsClosed(sent.To) {
-		sent.Notes = append(sent.Notes, closedNote(sent.To))
-		s.recordBlocker(sent.Sent, rules.Closed)
-	}
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
-	sent.Notes = append(sent.Notes, s.delayNotes(sent.To, reader)...)
+	if s.IsClosed(sent.To) {
+		sent.Notes = append(sent.Notes, closedNote(sent.To, reader))
+		s.recordBlocker(sent.Sent, rules.Closed)
+	} else {
+		sent.Notes = append(sent.Notes, s.delayNotes(sent.To, reader)...)
+	}
 	return sent, nil
 }
 
@@ -156,8 +157,12 @@ func (s *Service) IsClosed(name string) bool {
 	return !hasOtherReader
 }
 
-// delayNotes returns a note if a dialog or a pause keeps all sessions of a recipient from reading a message.
+// delayNotes returns a note if a lack of hooks, a dialog or a pause keeps all sessions of a recipient from
+// reading a message.
 func (s *Service) delayNotes(name string, reader session.Agent) []string {
+	if note := removedHooksNote(name, reader); note != "" {
+		return []string{note}
+	}
 	hasNoDialog := func(one session.Session) bool { return one.Dialog == "" }
 	if len(reader.Sessions) > 0 && !slices.ContainsFunc(reader.Sessions, hasNoDialog) {
 		return []string{fmt.Sprintf("%s waits at a dialog (%s); the message waits until that is answered", name, reader.Sessions[0].Dialog)}
@@ -177,6 +182,18 @@ func (s *Service) pauseNotes(name string, reader session.Agent) []string {
 	return []string{PauseText(pause, s.options.Now().Local()) + "; until then, only a prompt delivers the message"}
 }
 
-func closedNote(name string) string {
+// removedHooksNote returns a note if no session of a recipient has hooks any more, and otherwise "".
+func removedHooksNote(name string, reader session.Agent) string {
+	if !(Agent{Wake: reader}).HasNoHooks() {
+		return ""
+	}
+	finding := explainRemovedHooks(name, reader.Sessions[0].Host)
+	return finding.Text + "; " + finding.Remedy
+}
+
+func closedNote(name string, reader session.Agent) string {
+	if note := removedHooksNote(name, reader); note != "" {
+		return note
+	}
 	return "the session of " + name + " is closed; the message waits for the next one"
 }

@@ -19,9 +19,9 @@ import (
 // background processes that fail, and the pauses (WAKE-9).
 func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (findings []Finding) {
 	for _, blocked := range sessions.BlockedSessions(ctx, all, now) {
-		findings = append(findings, withoutUselessPrompt(explainBlocker(blocked, now), blocked))
+		findings = append(findings, explainBlocker(blocked, now))
 	}
-	findings = append(findings, explainTroubles(append(sessions.PollerTrouble(), sessions.NotifierTrouble()...))...)
+	findings = append(findings, explainTroubles(sessions, append(sessions.PollerTrouble(), sessions.NotifierTrouble()...))...)
 	for _, pause := range sessions.Pauses(now) {
 		findings = append(findings, explainPause(pause, now))
 	}
@@ -54,6 +54,9 @@ func weightOf(reason rules.Reason) Weight {
 func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 	if s.Reason == rules.FolderGone {
 		return explainRemoval(s, now)
+	}
+	if s.HooksRemoved && s.Reason != rules.Dialog { // a dialog needs its answer all the same
+		return explainRemovedHooks(s.Name, s.Host)
 	}
 	finding := Finding{
 		About: AboutWaking, Agent: s.Name, Command: []string{"agents"}, Weight: weightOf(s.Reason), Topic: string(s.Reason),
@@ -98,15 +101,13 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 	return finding
 }
 
-// withoutUselessPrompt rewords a finding that advises a prompt, if no hook is left that would deliver the
-// mail (WAKE-9.3).
-func withoutUselessPrompt(finding Finding, s session.BlockedSession) Finding {
-	awaitsPrompt := s.Reason == rules.Closed || s.Reason == rules.WakingOff || s.Reason == rules.NoWaiter
-	if awaitsPrompt && s.HooksRemoved {
-		finding.Text = fmt.Sprintf("mail for %s waits, because init has removed the hooks of %s", s.Name, s.Host)
-		finding.Remedy = "to deliver it, run tundish init " + s.Host
+// explainRemovedHooks returns the finding for a session to which not even a prompt brings mail (WAKE-9.3).
+func explainRemovedHooks(name, host string) Finding {
+	return Finding{
+		About: AboutWaking, Agent: name, Command: []string{"agents"}, Weight: Transient,
+		Text:   fmt.Sprintf("no mail reaches %s, because init has removed the hooks of %s", name, host),
+		Remedy: "to connect it again, run tundish init " + host,
 	}
-	return finding
 }
 
 // explainWaiter says why a session's waiter, or its notice, brings no mail. until is the formatted time at

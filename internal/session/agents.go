@@ -58,6 +58,7 @@ type Session struct {
 	Host, Folder, Branch string
 	State                State
 	Dialog               string       // the kind of dialog that the host shows; empty if none, or unknown
+	HooksRemoved         bool         // init has removed every hook that served it
 	Upstream             Upstream     // the branch whose news it gets; zero if none
 	Pushed               []Upstream   // the branches that it has pushed, the latest first
 	LimitedUntil         time.Time    // when its usage limit resets; zero if it has none
@@ -157,7 +158,7 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 	for _, s := range append(ended, closed...) {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
-				Sessions:    []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed}},
+				Sessions:    []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed, HooksRemoved: s.HooksRemoved}},
 				FailedItems: r.failedItems(s),
 				Gone:        s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
 			}
@@ -184,7 +185,7 @@ func (r *Registry) summarize(s *Record, now time.Time) Session {
 			shown.StoppedBy = stop.Reason
 		}
 	}
-	shown.PausedUntil = r.pausedUntil(s, now)
+	shown.PausedUntil, shown.HooksRemoved = r.pausedUntil(s, now), s.HooksRemoved
 	switch {
 	case dialog != "" || r.IsAsking(s.Name):
 		shown.State = Waiting

@@ -169,3 +169,8 @@ func (r *Registry) CheckPausable(agent string) error {
 	}
 	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("no session on this machine is called %q", domain.Shorten(agent)), Remedy: remedy}
 }
+
+// AreAllHooksRemoved reports whether sessions are open, but init has removed the hooks of each.
+func (r *Registry) AreAllHooksRemoved() bool {
+	return r.AnyLiving(func(s *Record) bool { return s.HooksRemoved }) && !r.AnyLiving(func(s *Record) bool { return !s.HooksRemoved })
+}

@@ -26,6 +26,7 @@ const (
 	Notifications
 	Permissions
 	Instructions
+	NewInstructions // in place of outdated ones that the user has not edited
 )
 
 // Questions holds the choices that a request has not made, and that init may ask the user about.
@@ -96,6 +97,10 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err 
 	offer(Notifications, canNotify(deps))
 	offer(Permissions, isOpen(r.Allow, func(p *HostPlan) bool { return p.Host.CanAllow(r.Place) && !p.Host.Allowed(r.Place) }))
 	offer(Instructions, isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place) }))
+	if !slices.Contains(q.Open, Instructions) { // a yes to those also renews them
+		text := deps.InstructionsText(deps.Database.GlobalFlags())
+		offer(NewInstructions, isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.OutdatedInstructions(r.Place, text) != "" }))
+	}
 	return q, nil
 }
 
@@ -124,7 +129,7 @@ func (r *Request) TurnOn(q Questions, f Feature) {
 		r.Notify = true
 	case Permissions:
 		r.Allow = settings.On
-	case Instructions:
+	case Instructions, NewInstructions:
 		r.Instructions = settings.On
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -92,5 +93,32 @@ func TestTheTrialPrefersAHostThatCanBeStarted(t *testing.T) {
 	onlyAFolder, runnable := outcome("claude-code", "claude", true), outcome("gemini", program, false)
 	if runnable.trialEffort() >= onlyAFolder.trialEffort() {
 		t.Error("a host without a program on the PATH ranks first")
+	}
+}
+
+// Rules: SES-1.2
+func TestPlainInitOffersToRenewOnlyOutdatedInstructions(t *testing.T) {
+	m := newMachine(t)
+	m.install(t, Request{Instructions: on})
+	offersRenewal := func() bool {
+		q, err := OpenQuestions(t.Context(), m.deps, m.request(Request{}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return slices.Contains(q.Open, NewInstructions)
+	}
+	if offersRenewal() {
+		t.Error("it offers to renew current instructions")
+	}
+
+	m.deps.Person = "somebody-else" // the text names the user
+	if !offersRenewal() {
+		t.Error("it does not offer to renew outdated instructions")
+	}
+
+	var yes Request
+	yes.TurnOn(Questions{}, NewInstructions)
+	if m.install(t, yes); offersRenewal() {
+		t.Error("a yes has not renewed them")
 	}
 }

@@ -25,7 +25,9 @@ func mailCommands() []cli.Group {
 			{Name: "doctor", New: agentcmd.Doctor},
 		}},
 		{Title: "Messages", Commands: []cli.Command{
+			{Name: "show", New: inboxcmd.Show},
 			{Name: "reply", New: agentcmd.Reply},
+			{Name: "ack", New: inboxcmd.Ack},
 			{Name: "unsend", New: agentcmd.Unsend},
 			{Name: "ci", New: agentcmd.CI},
 			{Name: "agents", New: agentcmd.Agents},
@@ -43,18 +45,14 @@ func mailCommands() []cli.Group {
 			{Name: "pull", New: inboxcmd.Pull},
 			{Name: "wait", New: inboxcmd.Wait},
 			{Name: "follow", New: inboxcmd.Follow},
+			{Name: "list", New: inboxcmd.List},
 			{Name: "seek", New: inboxcmd.Seek},
 			{Name: "unsubscribe", New: inboxcmd.Unsubscribe},
 		}},
-		{Title: "Acknowledge", Commands: []cli.Command{
-			{Name: "ack", New: inboxcmd.Ack},
+		{Title: "Leases and retries", Commands: []cli.Command{
 			{Name: "nack", New: inboxcmd.Nack},
 			{Name: "extend", New: inboxcmd.Extend},
 			{Name: "unpark", New: inboxcmd.Unpark},
-		}},
-		{Title: "Inspect", Commands: []cli.Command{
-			{Name: "list", New: inboxcmd.List},
-			{Name: "show", New: inboxcmd.Show},
 		}},
 		{Title: "Integrate", Commands: []cli.Command{
 			{Name: "wake", New: inboxcmd.Wake},

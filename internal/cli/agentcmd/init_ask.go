@@ -45,6 +45,9 @@ func offerOf(f setup.Feature) offer {
 		setup.Instructions: {
 			"Instructions", "Agents fix builds, follow reviews and take tasks from mail.", "They then commit and push to their branch without asking.",
 		},
+		setup.NewInstructions: {
+			"Instructions", "Your agents' instructions are outdated; this renews them.", "The new text may let agents do more without asking.",
+		},
 	}[f]
 }
 
@@ -167,7 +170,7 @@ func (c *initCall) askAbout(q setup.Questions, f setup.Feature, byDefault bool) 
 			return nil
 		}
 		text += wrap("These go into watch.trust: "+strings.Join(setup.ReviewApps(), ", "), "")
-	case setup.Instructions:
+	case setup.Instructions, setup.NewInstructions:
 		text = c.deps.InstructionsText(c.env.GlobalFlags()) + "\nThis text goes into your own instructions for agents, where you can edit it.\n"
 	default:
 	}

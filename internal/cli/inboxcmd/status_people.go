@@ -125,6 +125,8 @@ func listeningText(a service.Agent, you string) string {
 		return "closed"
 	case a.Leased > 0 && len(a.Wake.Sessions) == 0:
 		return "working"
+	case a.HasNoHooks():
+		return "no hooks"
 	case a.TakesPrompts():
 		return "next prompt"
 	}

@@ -93,7 +93,7 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 		if why := sessions.Notifier().LastError(); why != "" {
 			d.add(about, settings.Note, "the notifier's last attempt has failed: "+why, "it is tried again, with the variables of an open session")
 		}
-		if len(sessions.Living()) > 0 && !sessions.Notifier().Runs() {
+		if len(sessions.Living()) > 0 && !sessions.AreAllHooksRemoved() && !sessions.Notifier().Runs() {
 			d.add(about, settings.Note, "notifications begin with the next prompt in any session", "")
 		}
 	}

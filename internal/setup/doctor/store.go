@@ -25,7 +25,7 @@ import (
 func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *app.Inbox) bool {
 	path := d.path
 	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
-		remedy := "the first message makes it: " + d.commandLine("publish", "ci", `"hello"`)
+		remedy := "for agents, run " + d.commandLine("init") + "; for a program, the first item makes it: " + d.commandLine("publish", "ci", `"hello"`)
 		if address.Is(path) { // if another role created the tables, the owner could not use them
 			remedy = "look at the name of the schema; if it is right, its owner must publish once: " + address.FirstPublish(path)
 		}
