@@ -37,6 +37,8 @@ type Questions struct {
 	Open []Feature
 	// Servers has those at which a forge's tool is logged in, and which the feature Servers would list.
 	Servers forges.Servers
+	// SkippedLogins has a sentence for each login that is missing from Servers because of its address.
+	SkippedLogins []string
 	// HasGitHubLogin is set only if the request may turn Watching on.
 	HasGitHubLogin bool
 	// LacksLogin is true if Watching is missing from Open only because no login was found.
@@ -108,7 +110,7 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err 
 func findLogins(ctx context.Context, deps Deps, r Request, lacksWatch bool, q *Questions) {
 	known := deps.knownServers(r)
 	if r.NamesSessions() && r.Watch != settings.Off && len(r.Servers) == 0 {
-		q.Servers = deps.unlistedLogins(ctx, known)
+		q.Servers, q.SkippedLogins = deps.unlistedLogins(ctx, known)
 	}
 	q.HasGitHubLogin = (lacksWatch || r.Watch == settings.On) && HasGitHubLogin(ctx, deps.Getenv)
 	q.LacksLogin = lacksWatch && !q.HasGitHubLogin && len(q.Servers) == 0 && !deps.hasLoginAtAny(ctx, known)

@@ -81,19 +81,23 @@ func (d Deps) OtherServers(r Request) []string {
 }
 
 // unlistedLogins returns the servers at which a forge's tool is logged in, and which init could add to known.
-func (d Deps) unlistedLogins(ctx context.Context, known forges.Servers) forges.Servers {
-	found := forges.Servers{}
+// skipped says why each of the others must get no token.
+func (d Deps) unlistedLogins(ctx context.Context, known forges.Servers) (found forges.Servers, skipped []string) {
+	found = forges.Servers{}
 	for _, forge := range forges.Listable() {
 		for name, entry := range login.Servers(ctx, forge, d.Getenv) {
 			if known.Watches(name) {
 				continue
 			}
-			if _, err := planConfiguration(d.Database, forges.Servers{name: entry}, false); err == nil {
+			if reason := config.CheckAPIAddress(entry.API); entry.API != "" && reason != "" {
+				skipped = append(skipped, "Skipped the login of "+forge.Tool+" at "+name+": "+domain.Escape(reason)+".")
+			} else if _, err := planConfiguration(d.Database, forges.Servers{name: entry}, false); err == nil {
 				found[name] = entry
 			}
 		}
 	}
-	return found
+	slices.Sort(skipped)
+	return found, skipped
 }
 
 // planConfiguration returns the one change that adds servers to watch.hosts, unless they are listed, and
@@ -167,7 +171,7 @@ func (d Deps) loginSteps(ctx context.Context, servers forges.Servers) (steps []s
 	}
 	for _, name := range servers.Names() {
 		if _, err := login.Find(ctx, servers.Server(name), d.Getenv); err != nil {
-			steps = append(steps, err.Error())
+			steps = append(steps, forges.TextForPerson(err))
 		}
 	}
 	return steps

@@ -19,31 +19,53 @@ func Servers(ctx context.Context, forge forges.Forge, getenv func(string) string
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
 	found := forges.Servers{}
-	for _, login := range append(printedLogins(ctx, forge, getenv), storedLogins(forge, getenv)...) {
+	for _, login := range toolLogins(ctx, forge, getenv) {
 		name := forges.HostOf(login.server)
 		if found.Watches(name) || !forges.IsValidServerName(name) {
 			continue
 		}
 		entry := forge.Entry(name, login.apiBase)
-		if token, _ := askTool(ctx, forges.Servers{name: entry}.Server(name), getenv); token.Value != "" { // a tool also lists servers without one
+		token, _ := askTool(ctx, forges.Servers{name: entry}.Server(name), getenv) // a tool also lists servers without a login
+		if token.Value != "" {
 			found[name] = entry
 		}
 	}
 	return found
 }
 
+// ServerOfSSHHost returns the server for which a forge's tool has a host as its ssh_host, or "" (WATCH-18.7).
+func ServerOfSSHHost(ctx context.Context, host string, getenv func(string) string) string {
+	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
+	defer cancel()
+	for _, forge := range forges.Listable() {
+		for _, login := range toolLogins(ctx, forge, getenv) {
+			if name := forges.HostOf(login.server); host != "" && forges.HostOf(login.sshHost) == host && forges.IsValidServerName(name) {
+				return name
+			}
+		}
+	}
+	return ""
+}
+
 // toolLogin is a server that a tool knows. apiBase is the address below which it has its API.
-type toolLogin struct{ server, apiBase string }
+type toolLogin struct{ server, apiBase, sshHost string }
+
+func toolLogins(ctx context.Context, forge forges.Forge, getenv func(string) string) []toolLogin {
+	return append(printedLogins(ctx, forge, getenv), storedLogins(forge, getenv)...)
+}
 
 func printedLogins(ctx context.Context, forge forges.Forge, getenv func(string) string) (logins []toolLogin) {
 	if forge.Logins.Arguments == nil {
 		return nil
 	}
-	var printed []struct{ URL string }
+	var printed []struct {
+		URL     string
+		SSHHost string `json:"ssh_host"`
+	}
 	out, _ := Tool(ctx, forge, getenv, forge.Logins.Arguments...).Output()
 	_ = json.Unmarshal(out, &printed) // a tool that fails has no login
 	for _, login := range printed {
-		logins = append(logins, toolLogin{login.URL, login.URL})
+		logins = append(logins, toolLogin{login.URL, login.URL, login.SSHHost})
 	}
 	return logins
 }
@@ -59,12 +81,13 @@ func storedLogins(forge forges.Forge, getenv func(string) string) (logins []tool
 		var host struct {
 			APIHost   string `yaml:"api_host"`
 			Protocol  string `yaml:"api_protocol"`
+			SSHHost   string `yaml:"ssh_host"`
 			Subfolder string
 		}
 		name := file.Hosts.Content[i].Value
 		_ = file.Hosts.Content[i+1].Decode(&host) // the defaults apply
 		base := cmp.Or(host.Protocol, "https") + "://" + cmp.Or(host.APIHost, name) + "/" + strings.Trim(host.Subfolder, "/")
-		logins = append(logins, toolLogin{name, base})
+		logins = append(logins, toolLogin{name, base, host.SSHHost})
 	}
 	return logins
 }
@@ -79,11 +102,16 @@ func readToolConfiguration(list forges.LoginList, getenv func(string) string) []
 			folders = append(folders, filepath.Join(base, list.Folder))
 		}
 	}
+	return readFirst(folders, "config.yml")
+}
+
+// readFirst returns the content of a file in the first of some folders that has it, or nil.
+func readFirst(folders []string, name string) []byte {
 	for _, folder := range folders {
 		if !filepath.IsAbs(folder) { // its variable is not set, and a repository's files must not count
 			continue
 		}
-		if text, err := os.ReadFile(filepath.Join(folder, "config.yml")); err == nil {
+		if text, err := os.ReadFile(filepath.Join(folder, name)); err == nil {
 			return text
 		}
 	}

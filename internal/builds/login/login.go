@@ -6,10 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
 	"os/exec"
-	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -29,11 +26,13 @@ type Token struct {
 	Value          string
 	File, Variable string
 	Login          string // the name under which the tool has it; empty if it did not come from there
+	// IsUnrenewed says that it is from a login by browser, which this version of the tool may hand out expired.
+	IsUnrenewed bool
 }
 
 // Find returns the token for a server, from the first source that has one: its token_file, the variables
 // that are meant for it, and the login of the forge's tool. An error has the code Denied if there is none,
-// and IO if the tool does not answer.
+// and IO if the tool fails, which a new login would not mend.
 func Find(ctx context.Context, server forges.Server, getenv func(string) string) (Token, error) {
 	token, err := find(ctx, server, getenv)
 	if err == nil && (!domain.Plain(token.Value) || strings.Contains(token.Value, " ")) {
@@ -62,14 +61,12 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 		}
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
-	defer cancel()
 	token, err := askTool(ctx, server, getenv)
 	switch {
 	case token.Value != "":
 		return token, nil
-	case ctx.Err() != nil:
-		missing.Code, missing.Err = domain.IO, errors.New(server.Tool+" does not answer, maybe because the keychain is locked")
+	case err != nil && !errors.Is(err, exec.ErrNotFound):
+		return Token{}, err
 	case errors.Is(err, exec.ErrNotFound) && server.TokenFile == "":
 		missing.Err = errors.New(server.Tool + " is not installed")
 	}
@@ -84,44 +81,6 @@ func find(ctx context.Context, server forges.Server, getenv func(string) string)
 	return Token{}, missing
 }
 
-// askTool returns the token with which the forge's tool is logged in at a server. Its Value is empty if
-// there is none.
-func askTool(ctx context.Context, server forges.Server, getenv func(string) string) (token Token, err error) {
-	for _, token.Login = range server.LoginNames() {
-		if token.Value, err = askToolFor(ctx, server, token.Login, getenv); token.Value != "" {
-			break
-		}
-	}
-	return token, err
-}
-
-func askToolFor(ctx context.Context, server forges.Server, loginName string, getenv func(string) string) (string, error) {
-	var arguments []string
-	for _, argument := range server.Token.Arguments {
-		arguments = append(arguments, server.FillFor(loginName, argument))
-	}
-	cmd := Tool(ctx, server.Forge, getenv, arguments...)
-	cmd.Stdin = strings.NewReader(server.Fill(server.Token.Input))
-	out, err := cmd.Output()
-	if found := regexp.MustCompile(server.Token.Pattern).FindSubmatch(out); found != nil && err == nil {
-		return strings.TrimSpace(string(found[1])), nil
-	}
-	return "", err
-}
-
-// Tool returns a command of a forge's tool that sees only the user's own logins. It runs outside any
-// repository, whose files could configure it, and without the variables that hold tokens, which it would
-// hand out for any server.
-func Tool(ctx context.Context, forge forges.Forge, getenv func(string) string, arguments ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, cmp.Or(getenv(forge.Token.PathVariable), forge.Tool), arguments...)
-	cmd.Dir, cmd.WaitDelay = string(os.PathSeparator), time.Second
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool {
-		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains(forge.Token.Variables, name) || slices.Contains(forge.Token.CloudVariables, name)
-	})
-	return cmd
-}
-
 // Renewal returns the advice for a token that a server has refused.
 func (t Token) Renewal(server forges.Server) string {
 	login := "run: " + server.FillFor(t.Login, server.LoginCommand)
@@ -130,6 +89,8 @@ func (t Token) Renewal(server forges.Server) string {
 		return "write a valid one into " + t.File
 	case t.Variable != "":
 		return "put a valid one in " + t.Variable + ", or unset that and " + login
+	case t.IsUnrenewed:
+		return "this " + server.Tool + " is too old to renew a login by browser for tundish, so update it, or log in with an access token"
 	}
 	return server.BeforeNewLogin() + login
 }

@@ -215,7 +215,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 		}
 		for _, u := range branches {
 			if backoff, failed := p.backoffs[u]; failed {
-				problems = append(problems, backoff.err.Error())
+				problems = append(problems, forges.TextForPerson(backoff.err))
 			}
 		}
 	}

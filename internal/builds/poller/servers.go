@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/builds"
+	"github.com/tundish-go/tundish/internal/builds/login"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
@@ -69,15 +70,19 @@ func (p *poller) resolve(ctx context.Context, u session.Upstream) session.Upstre
 	return u
 }
 
-// resolveServer returns the real name of the server in a git remote, which may be an ssh alias. If ssh
-// fails, the name that was recorded earlier still applies. Otherwise one failure would make the server
+// resolveServer returns the real name of the server in a git remote, which may be an ssh alias or a tool's ssh_host.
+// If ssh fails, the name that was recorded earlier still applies. Otherwise one failure would make the server
 // count as not watched, and the poller would forget the red pushes of closed sessions (WATCH-3.8).
 func (p *poller) resolveServer(ctx context.Context, server string) string {
 	if name := canonicalServer(server); p.isConfiguredServer(name) {
 		return name
 	}
 	if _, asked := p.sshAliases[server]; !asked {
-		p.sshAliases[server] = canonicalServer(cmp.Or(sshHostname(ctx, server), p.sessions.Servers().RealServers()[server], server))
+		name := canonicalServer(cmp.Or(sshHostname(ctx, server), p.sessions.Servers().RealServers()[server], server))
+		if !p.isConfiguredServer(name) {
+			name = cmp.Or(login.ServerOfSSHHost(ctx, name, p.Getenv), name)
+		}
+		p.sshAliases[server] = name
 	}
 	return p.sshAliases[server]
 }

@@ -1,9 +1,12 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/builds"
+	"github.com/tundish-go/tundish/internal/builds/login"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
@@ -15,4 +18,77 @@ func Account(ctx context.Context, server forges.Server, process builds.Process) 
 	}
 	client.BeginRound(nil)
 	return client.User(ctx)
+}
+
+// activeAccount is the name of the identity whose token [login.Find] returns.
+const activeAccount = ""
+
+// identity is one of the user's accounts at the server. All of them share one budget of requests.
+type identity struct {
+	name  string // activeAccount, or one of [login.OtherAccounts]
+	token token
+
+	// BeginRound resets these fields.
+	user     *string // the token's login; nil until it is fetched, and empty for an app
+	loginErr error   // if set, all further requests of the account fail with it
+}
+
+func (c *Client) actAs(name string) {
+	if c.identities[name] == nil {
+		c.identities[name] = &identity{name: name}
+	}
+	c.identity = c.identities[name]
+}
+
+// User returns the token's login, or "" if it has none, as for an app. It asks once in each round. After an error, the
+// server is taken to be down for the rest of the round.
+func (c *Client) User(ctx context.Context) (string, error) {
+	if c.name != activeAccount {
+		return c.name, nil
+	}
+	if c.user == nil {
+		name, err := GetOrKeep(ctx, c.SharedCache(), "user", func(u struct{ Login, Username string }) (string, bool) {
+			return cmp.Or(u.Login, u.Username), u.Login+u.Username != ""
+		})
+		if IgnoreUnavailable(err) != nil {
+			if c.loginErr == nil {
+				c.roundErr = err
+			}
+			return "", err
+		}
+		c.user = &name
+	}
+	return *c.user, nil
+}
+
+// WithAccountFor calls read as the account that has last read a repository. If access is refused, it calls read as
+// each other account of the forge's tool, until one succeeds. Later requests use that account too. A token from a
+// variable or a file is the user's choice of what tundish may see, so nothing else is tried then (WATCH-3.9).
+func (c *Client) WithAccountFor(repo string, read func() error) error {
+	if name := c.readers[repo]; name != activeAccount {
+		c.actAs(name)
+		if err := read(); domain.CodeOf(err) != domain.Denied {
+			return err
+		}
+	}
+	c.actAs(activeAccount)
+	refusal := read()
+	if refusal == nil {
+		delete(c.readers, repo)
+	}
+	if isFromTool := c.token.Login != ""; !isFromTool || domain.CodeOf(refusal) != domain.Denied {
+		return refusal
+	}
+	for _, name := range login.OtherAccounts(c.Server, c.Getenv) {
+		if name == c.readers[repo] { // it was tried first
+			continue
+		}
+		c.actAs(name)
+		if err := read(); domain.CodeOf(err) != domain.Denied {
+			c.readers[repo] = name
+			return err
+		}
+	}
+	c.actAs(activeAccount)
+	return refusal
 }

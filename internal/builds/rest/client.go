@@ -7,8 +7,6 @@
 package rest
 
 import (
-	"cmp"
-	"context"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -54,15 +52,19 @@ type Client struct {
 	dialect    Dialect
 	api        string // the base URL, ending in a slash
 	httpClient *http.Client
-	token      token
 	pace       pacer
 	memory     serverMemory
 	// processPages is the content of ProcessCache. It is not stored, because few polls need it.
 	processPages map[string]Page
+	mentioned    map[string]bool // the notes of Mention
+
+	*identity                       // the account that makes the requests now
+	identities map[string]*identity // by name
+	readers    map[string]string    // for each repository, the name of the identity that has last read it
 
 	// BeginRound resets these fields.
-	user     *string // the token's login; nil until it is fetched, and empty for an app
-	roundErr error   // if set, all further requests of the round fail with it
+	roundErr  error // if set, all further requests of the round fail with it
+	mayBeDown bool  // the last request got no response
 }
 
 // serverMemory is the part of a Client's state that is stored, and so outlives the process.
@@ -85,28 +87,17 @@ func New(transport http.RoundTripper, server forges.Server, process builds.Proce
 	}
 	// The HTTP client follows no redirects, so that send and openLog control where the token goes.
 	plain := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	return &Client{Process: process, Server: server, dialect: dialect, api: server.API + "/", httpClient: plain, processPages: map[string]Page{}}, nil
+	c := &Client{
+		Process: process, Server: server, dialect: dialect, api: server.API + "/", httpClient: plain,
+		processPages: map[string]Page{}, mentioned: map[string]bool{}, identities: map[string]*identity{}, readers: map[string]string{},
+	}
+	c.actAs(activeAccount)
+	return c, nil
 }
 
 // Refusals maps each repository whose checks the token may not read to the time of the last attempt. The
 // adapter edits it, and it is stored with the server's memory.
 func (c *Client) Refusals() map[string]int64 { return c.memory.RefusedAt }
-
-// User returns the token's login, or "" if it has none, as for an app. It asks once in each round. If that
-// request fails, the server is taken to be down for the rest of the round.
-func (c *Client) User(ctx context.Context) (string, error) {
-	if c.user == nil {
-		login, err := Get(ctx, c.SharedCache(), "user", func(u struct{ Login, Username string }) (string, bool) {
-			return cmp.Or(u.Login, u.Username), u.Login+u.Username != ""
-		})
-		if IgnoreUnavailable(err) != nil {
-			c.roundErr = err
-			return "", err
-		}
-		c.user = &login
-	}
-	return *c.user, nil
-}
 
 // BeginRound starts a round of polls. stored is an earlier result of Memory, possibly from another
 // process, or nil. It replaces the client's own memory, except that the later rate limit deadline
@@ -128,8 +119,10 @@ func (c *Client) BeginRound(stored []byte) {
 	maps.DeleteFunc(kept.RefusedAt, func(_ string, asked int64) bool { return !c.IsRecent(asked, PageLifetime) })
 	c.memory = kept
 
-	c.user = nil
-	c.roundErr = nil
+	for _, account := range c.identities {
+		account.user, account.loginErr = nil, nil
+	}
+	c.roundErr, c.mayBeDown = nil, false
 	if kept.Budget.isOverdrawn(c.dialect.Limits, c.Now()) && !kept.Limit.isActive(c.Now()) {
 		c.roundErr = &domain.Error{
 			Code:   domain.Busy,

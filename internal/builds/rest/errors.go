@@ -1,9 +1,13 @@
 package rest
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -15,7 +19,7 @@ import (
 	"github.com/tundish-go/tundish/internal/builds"
 )
 
-// The errors in this file end up in mail to agents, so they never quote the body of a response.
+// The errors in this file end up in mail to agents, so their texts never quote the body of a response.
 
 // statusError is an unexpected HTTP status code.
 type statusError int
@@ -46,18 +50,28 @@ func (c *Client) unexpectedStatusError(path string, resp *http.Response) error {
 	switch status := resp.StatusCode; {
 	case status == http.StatusUnauthorized:
 		e.Text, e.Remedy = c.Server.Name+" refuses the token", c.token.Renewal(c.Server)
-		c.roundErr = builds.LoginError{Cause: builds.LoginRefused, Err: e}
-		return c.roundErr
+		c.loginErr = builds.LoginError{Cause: builds.LoginRefused, Err: e}
+		return c.loginErr
 	case status == http.StatusForbidden && resp.Header.Get(c.dialect.SingleSignOnHeader) != "":
 		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.Fill(c.Server.LoginCommand)
 	case status == http.StatusForbidden, status == http.StatusNotFound:
 		e.Remedy = "check the repository's name, and that " + c.account() + " may " + c.dialect.Rights + c.switchAccountHint()
 	case status >= http.StatusInternalServerError:
-		e.Code, e.Text, e.Remedy = domain.IO, c.Server.Name+" fails", "try again later"
+		e.Code, e.Text, e.Remedy = domain.IO, c.Server.Name+" fails at "+withoutQuery(path), "try again later"
 	default:
 		e.Code, e.Text, e.Remedy = domain.IO, c.Server.Name+" gives an unexpected answer for "+withoutQuery(path), networkRemedy
 	}
 	return e
+}
+
+// reasonIn returns the server's own reason in the body of a refusal, or "" if that is no JSON, as from a proxy.
+func reasonIn(body io.Reader) string {
+	var refusal struct {
+		Message, Error string
+		Description    string `json:"error_description"`
+	}
+	_ = json.NewDecoder(body).Decode(&refusal) // a field of another type stays empty
+	return cmp.Or(refusal.Description, refusal.Message, refusal.Error)
 }
 
 // account names the account that makes the requests, since a tool can have several for one server.
@@ -78,7 +92,7 @@ func (c *Client) switchAccountHint() string {
 	return ""
 }
 
-const networkRemedy = "check the network, the proxy, and watch.hosts in the configuration"
+const networkRemedy = "check the network, the proxy (HTTPS_PROXY), and watch.hosts in the configuration"
 
 // BadResponseError returns the error for a response that cannot be used. why completes a sentence
 // about the response, as in "was cut off".
@@ -93,6 +107,13 @@ func (c *Client) BadResponseError(path, why string) error {
 // noResponseError returns the error for a request that got no response. It omits addresses and
 // ports, so that the text stays the same from one attempt to the next.
 func (c *Client) noResponseError(err error) error {
+	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return &domain.Error{
+			Code: domain.IO, Text: "the certificate of " + c.Server.Name + " is not trusted: " + domain.Truncate(e.Err.Error(), 200),
+			Remedy: "tundish always checks it, and does not use the certificate settings of " + c.Server.Tool +
+				"; add a private authority to the system's trust store, or on Linux start your agents with its file in SSL_CERT_FILE",
+		}
+	}
 	if e, ok := errors.AsType[*net.DNSError](err); ok {
 		err = errors.New("the name " + e.Name + " cannot be resolved")
 	} else if errors.Is(err, context.DeadlineExceeded) {

@@ -1,6 +1,8 @@
 package rest
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
 // fetch returns the header and the body for a path. The body is nil if etag still matches.
@@ -27,7 +30,7 @@ func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []b
 		return resp.Header, nil, nil
 	}
 	if resp.StatusCode != http.StatusOK {
-		return nil, nil, c.unexpectedStatusError(path, resp)
+		return nil, nil, forges.WithWords(c.unexpectedStatusError(path, resp), c.Server.Name, c.Redact(reasonIn(resp.Body)))
 	}
 
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes+1))
@@ -45,16 +48,16 @@ func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []b
 // ready returns an error if no request may be sent now. Otherwise it makes sure that the client has
 // a recent token.
 func (c *Client) ready(ctx context.Context) error {
-	if c.roundErr != nil {
-		return c.roundErr
+	if err := cmp.Or(c.roundErr, c.loginErr); err != nil {
+		return err
 	}
 	if c.memory.Limit.isActive(c.Now()) {
 		return c.rateLimitError()
 	}
 	if c.token.Value == "" || !c.IsRecent(c.token.foundAt, tokenMaxAge) {
-		c.token, c.roundErr = c.findToken(ctx)
+		c.token, c.loginErr = c.findToken(ctx)
 	}
-	return c.roundErr
+	return c.loginErr
 }
 
 // send makes a GET request. After a 401, it tries again if the token has changed. The only redirect
@@ -70,14 +73,15 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 		}
 		resp, err := c.httpClient.Do(req)
 		if err != nil {
-			c.user = nil // fetching the user again will show whether the whole server is down
-			return nil, c.noResponseError(err)
+			return nil, c.noteSilence(err)
 		}
+		c.mayBeDown = false
 
 		var failure []byte
 		if resp.StatusCode != http.StatusOK {
 			failure, _ = io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status matters most
 			_ = resp.Body.Close()
+			resp.Body = io.NopCloser(bytes.NewReader(failure))
 		}
 		c.memory.Budget.charge(c.dialect.Limits, resp, c.Now())
 		if c.memory.Limit.observe(c.dialect.Limits, resp, failure, c.Now()) {
@@ -101,6 +105,17 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 			return nil, err
 		}
 	}
+}
+
+// noteSilence returns the error for a request without a response. After two in a row, the server is taken to be down
+// for the rest of the round, because each further one could take until its time-out.
+func (c *Client) noteSilence(cause error) error {
+	err := c.noResponseError(cause)
+	if c.mayBeDown {
+		c.roundErr = err
+	}
+	c.mayBeDown, c.user = true, nil // asking for the user again keeps two silent branches from looking like that
+	return err
 }
 
 // newRequest returns an authorized GET request for an API path. It rejects a path with "..", which

@@ -72,12 +72,18 @@ type TokenSources struct {
 	// have CloudVariables in place of Variables, and their API on the host "api." before their name.
 	Cloud, CloudVariables []string
 
-	// Tool prints the token if it is run with Arguments and Input. {authority} stands for the host and the
-	// port of the API, and {login} for each of [Server.LoginNames] in turn. The first group of Pattern finds
-	// the token in its output.
+	// Query makes Tool print the token. OlderQuery is for the versions that lack it, and may be zero.
+	Query, OlderQuery TokenQuery
+	// AccountFlag makes Query print the token of an account that is not active. It is empty if Tool has none.
+	AccountFlag  string
+	PathVariable string // may name the file of Tool
+}
+
+// TokenQuery is a call of a forge's tool. {authority} stands for the host and the port of the API, and {login} for
+// each of [Server.LoginNames] in turn. The first group of Pattern finds the token in the output.
+type TokenQuery struct {
 	Arguments      []string
 	Input, Pattern string
-	PathVariable   string // may name the file of Tool
 }
 
 // All returns the rows, GitHub's first.
@@ -92,7 +98,8 @@ func All() []Forge {
 			Token: TokenSources{
 				Variables: []string{"GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"},
 				Cloud:     []string{"github.com", ".ghe.com"}, CloudVariables: []string{"GH_TOKEN", "GITHUB_TOKEN"},
-				Arguments: []string{"auth", "token", "--hostname", "{server}"}, Pattern: `(?s)(.+)`, PathVariable: "GH_PATH",
+				Query:       TokenQuery{Arguments: []string{"auth", "token", "--hostname", "{server}"}, Pattern: `(?s)(.+)`},
+				AccountFlag: "--user", PathVariable: "GH_PATH",
 			},
 		},
 		{
@@ -103,7 +110,8 @@ func All() []Forge {
 			MergeCommand: "glab mr merge {branch} -R {url}", InitFlags: "--gitlab {server}",
 			Token: TokenSources{
 				Variables: []string{"GITLAB_TOKEN", "GITLAB_ACCESS_TOKEN", "OAUTH_TOKEN"}, ServerVariable: "GITLAB_HOST",
-				Arguments: []string{"auth", "credential-helper", "--repo", "https://{login}/group/project"}, Pattern: `"token":\s*"([^"]+)"`,
+				Query:      TokenQuery{Arguments: []string{"auth", "credential-helper", "--repo", "https://{login}/group/project"}, Pattern: `"token":\s*"([^"]+)"`},
+				OlderQuery: TokenQuery{Arguments: []string{"auth", "git-credential", "get"}, Input: "protocol=https\nhost={login}\n\n", Pattern: `(?m)^password=(.+)`},
 			},
 			Logins: LoginList{Folder: "glab-cli", FolderVariable: "GLAB_CONFIG_DIR"},
 		},
@@ -115,7 +123,7 @@ func All() []Forge {
 			LogoutCommand: "tea login delete NAME",
 			Token: TokenSources{
 				Variables: []string{"GITEA_TOKEN"}, ServerVariable: "GITEA_INSTANCE_URL",
-				Arguments: []string{"login", "helper", "get"}, Input: "protocol=https\nhost={authority}\n\n", Pattern: `(?m)^password=(.+)`,
+				Query: TokenQuery{Arguments: []string{"login", "helper", "get"}, Input: "protocol=https\nhost={authority}\n\n", Pattern: `(?m)^password=(.+)`},
 			},
 			Logins: LoginList{Arguments: []string{"login", "list", "--output", "json"}},
 		},

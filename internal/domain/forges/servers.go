@@ -156,7 +156,7 @@ func (s Server) FillFor(login, command string) string {
 // LoginNames returns the names under which the forge's tool may have the server's login. With a port, that
 // depends on what the user has typed.
 func (s Server) LoginNames() []string {
-	hasChoice := strings.Contains(strings.Join(s.Token.Arguments, " "), "{login}")
+	hasChoice := strings.Contains(strings.Join(s.Token.Query.Arguments, " "), "{login}")
 	if withPort := authorityOf(s.Address()); hasChoice && withPort != s.Name {
 		return []string{s.Name, withPort}
 	}

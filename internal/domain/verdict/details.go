@@ -8,6 +8,8 @@ import "github.com/tundish-go/tundish/internal/domain/forges"
 type Details struct {
 	Forge forges.Kind // for the words of mail; the poller sets it
 
+	Gaps []Gap // see [Details.Miss]
+
 	// Hidden and Unreported are copied to the fields of [Facts] with the same names.
 	Hidden     bool
 	Unreported []string

@@ -46,9 +46,9 @@ func (d *diagnosis) tryLogin(ctx context.Context, server forges.Server) {
 	_, concernsLogin := errors.AsType[builds.LoginError](err)
 	switch {
 	case concernsLogin && domain.CodeOf(err) == domain.Denied && d.watchesBuilds():
-		d.bad(aboutLogin, err.Error(), "")
+		d.bad(aboutLogin, forges.TextForPerson(err), "")
 	case err != nil:
-		d.add(aboutLogin, settings.Unknown, err.Error(), "")
+		d.add(aboutLogin, settings.Unknown, forges.TextForPerson(err), "")
 	case account == "":
 		d.add(aboutLogin, settings.Unknown, server.Name+" does not say whose token it has got", "check the token's rights, and kind and api in watch.hosts")
 	default:

@@ -96,7 +96,7 @@ func layers() []layer {
 		{of("internal/setup"), and(service, "internal/builds/login", "internal/setup", "internal/service/...", "internal/config", "internal/routes"), offline},
 		{of("internal/session"), and(builds, xsys), offline},
 		{of("internal/builds"), builds, offline},
-		{of("internal/builds/poller"), service, offline},
+		{of("internal/builds/poller"), and(service, "internal/builds/login"), offline},
 		{of("internal/builds/login"), of("domain", "internal/domain/forges", "internal/lib/...", yaml), offline},
 		{of("internal/builds/rest"), and(forge, "internal/builds/login"), sql},
 		{of("internal/builds/github"), and(forge, "internal/builds/rest", goGitHub), sql},

@@ -1,0 +1,39 @@
+package forges
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// saidError is an error with what a server or a tool has said about it. Its text lacks those words, because the text
+// ends up in mail to agents.
+type saidError struct {
+	err            error
+	speaker, words string
+}
+
+func (e saidError) Error() string { return e.err.Error() }
+func (e saidError) Unwrap() error { return e.err }
+
+// WithWords adds to an error what a server or a tool has said. Only [TextForPerson] shows that. People paste it into
+// reports, so a word that is long enough for a token is hidden (WATCH-5.9).
+func WithWords(err error, speaker, words string) error {
+	const maxBytes = 400
+	words = regexp.MustCompile(`[\w-]{26,}`).ReplaceAllString(strings.Join(strings.Fields(words), " "), "***")
+	if words == "" {
+		return err
+	}
+	return saidError{err, speaker, domain.Truncate(words, maxBytes)}
+}
+
+// TextForPerson returns the text of an error, followed by any words that [WithWords] has added.
+func TextForPerson(err error) string {
+	if said, ok := errors.AsType[saidError](err); ok {
+		return fmt.Sprintf("%v (%s says: %q)", err, said.speaker, said.words)
+	}
+	return err.Error()
+}
