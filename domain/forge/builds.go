@@ -44,7 +44,7 @@ func (c *Change) updateBuilds(old State, look Look) {
 		b.Reported = nil
 	}
 	listed := look.Checks
-	look.Checks = slices.DeleteFunc(slices.Clone(listed), look.drops)
+	look.Checks = slices.DeleteFunc(slices.Clone(listed), func(check Check) bool { return look.drops(check) || look.restatesFailure(check, b.Reported) })
 	b.Unrefuted = stillUnrefuted(old.Builds.Unrefuted, look)
 	standing := look.withUnrefuted(b.Unrefuted)
 	b.Reported = stillRed(b.Reported, standing.Checks)
@@ -165,7 +165,8 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 			isNew = isNew || pushed || !slices.Contains(approval.Checks, check.id())
 		}
 	}
-	isStillWaiting := !isNew && len(names) > 0
+	mayWaitUnseen := !pushed && look.Details.Lacks(verdict.OfChecks)
+	isStillWaiting := !isNew && (len(names) > 0 || mayWaitUnseen)
 	if isStillWaiting {
 		return
 	}

@@ -8,14 +8,17 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // pullState is what has been reported about a pull request.
 type pullState struct {
 	Closed   bool     `json:"closed,omitempty"`
 	Conflict bool     `json:"conflict,omitempty"`
-	Unread   bool     `json:"unread,omitempty"` // its remarks were never fetched, because it was already closed at the first poll
+	Unread   bool     `json:"unread,omitempty"` // no poll has fetched all its remarks, as when it was already closed at the first
 	Seen     []string `json:"seen,omitempty"`   // the IDs of remarks, sorted
+	// Unvetted has the IDs of the posts that were announced without their text, and may yet be quoted.
+	Unvetted []string `json:"unvetted,omitempty"`
 
 	Edits map[string]debounced `json:"edits,omitempty"` // the text of trusted apps' comments, by comment ID
 	Queue debounced            `json:"queue,omitzero"`  // the time of the removal from the merge queue
@@ -66,10 +69,8 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 			continue
 		}
 
-		posts, seen := old.newPosts(p)
-		for _, post := range posts {
-			c.Mail = append(c.Mail, post.mail(look, p, trust)...)
-		}
+		seen, unvetted := c.reportPosts(old, look, p, trust)
+		isUnread := (old.Since == 0 || was.Unread) && look.Details.Lacks(verdict.OfReviews)
 		edits := c.updateEdits(was.Edits, look, p, trust)
 		queue := c.updateQueue(was.Queue, look, p)
 
@@ -82,7 +83,7 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 		case conflict && !was.Conflict:
 			c.Mail = append(c.Mail, look.pullMail("conflict", p, fmt.Sprintf("has a conflict with %s, and cannot be merged", quote.Name(p.Base))))
 		}
-		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Seen: seen, Edits: edits, Queue: queue}
+		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Unread: isUnread, Seen: seen, Unvetted: unvetted, Edits: edits, Queue: queue}
 	}
 }
 
@@ -173,12 +174,11 @@ func (p post) mail(look Look, pull Pull, trust []string) []Mail {
 		return nil
 	}
 
-	hasStanding := own || p.Member || isTrusted(trust, p.Author)
-	trusted := p.Author != "" && hasStanding
+	trusted := p.isQuoted(look, trust)
 	isOwnComment := own && p.kind == "comment"
 	text := p.text(look, pull, trusted)
 	if !trusted {
-		text += notQuotedNote(trust, p.Author)
+		text += notQuotedNote(trust, p.Remark)
 	}
 	m := look.mail(p.kind, p.URL, trusted && !isOwnComment && !look.isOthersPull(pull), text)
 	m.SHA, m.Pull, m.Author = pull.Head, pull.Number, p.Author
@@ -191,8 +191,11 @@ func isTrusted(trust []string, author string) bool {
 }
 
 // notQuotedNote returns the words that say why an author is not quoted.
-func notQuotedNote(trust []string, author string) string {
-	if quote.LacksAppSuffix(trust, author) {
+func notQuotedNote(trust []string, r Remark) string {
+	if r.Details.IsAccessUnknown {
+		return " (not quoted yet: the server has not said whether the author is a collaborator)"
+	}
+	if quote.LacksAppSuffix(trust, r.Author) {
 		return " (not quoted: to trust this app, your user must write its login with [bot] in watch.trust)"
 	}
 	return " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"

@@ -36,7 +36,7 @@ type Change struct {
 func Next(old State, look Look, trust []string) Change {
 	c := Change{state: old}
 	c.state.Head = look.Head
-	if old.Since == 0 {
+	if old.Since == 0 && !look.missesAllPulls() {
 		c.state.Since = look.Time
 	}
 	c.updateBuilds(old, look)
@@ -78,6 +78,10 @@ func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
 		return o, nil
 	}
 	o.Reported = true
-	text := "tundish cannot see builds and reviews of " + quote.Name(look.Branch) + ", and keeps trying: " + domain.Escape(reason)
+	unseen := "builds and reviews"
+	if len(look.Details.Gaps) > 0 {
+		unseen = "all of the builds and reviews"
+	}
+	text := "tundish cannot see " + unseen + " of " + quote.Name(look.Branch) + ", and keeps trying: " + domain.Escape(reason)
 	return o, []Mail{look.mail("unreachable", look.URL, false, text)}
 }

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // unrefutedSeconds is how long later commits name a failure of a check that has not run since. It is
@@ -47,15 +49,18 @@ func stillUnrefuted(old map[string]lastFailure, look Look) map[string]lastFailur
 // unless it has succeeded since or may be running again. A forge can omit a check from one response, and
 // it can replace a red check by one that was skipped or cancelled.
 func (l Look) withUnrefuted(unrefuted map[string]lastFailure) Look {
-	isRunning := map[string]bool{} // by group
+	isRunning := map[string]bool{} // by group, and by id
 	for _, check := range l.Checks {
-		isRunning[check.Group] = isRunning[check.Group] || check.Result == Undecided && (!check.Stopped || check.Held)
+		if check.Result == Undecided && (!check.Stopped || check.Held) {
+			// After a failed request, a job that is missing from a running group need not be about to run again.
+			isRunning[check.Group], isRunning[check.id()] = !l.Details.Lacks(verdict.OfChecks), true
+		}
 	}
 
 	l.Checks = slices.Clone(l.Checks)
 	for _, id := range slices.Sorted(maps.Keys(unrefuted)) {
 		group, key, _ := strings.Cut(id, "\n")
-		if unrefuted[id].Head != l.Head || isRunning[group] {
+		if unrefuted[id].Head != l.Head || isRunning[group] || isRunning[id] {
 			continue
 		}
 		red := Check{Group: group, Key: key, Name: unrefuted[id].Name, Result: Red}

@@ -19,6 +19,7 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 		return verdict.Verdict{}
 	}
 	facts := verdict.Facts{Forge: look.Details.Forge, Hidden: look.Details.Hidden, Unreported: look.Details.Unreported, NoPull: look.lacksPull()}
+	facts.Unread = look.Details.Lacks(verdict.OfChecks, verdict.OfPulls)
 	for _, p := range look.Pulls {
 		conflict := p.hasConflict(pulls[p.ID])
 		isTesting := !p.Closed && p.Mergeable == Undecided && !conflict

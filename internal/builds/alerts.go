@@ -42,6 +42,7 @@ type WatchAlert struct {
 	Cause     string      `json:"cause,omitempty"`     // one of the causes above, or empty
 	Confirmed int64       `json:"confirmed,omitempty"` // Unix seconds
 	Forge     forges.Kind `json:"forge,omitempty"`     // selects the words for a failed poll
+	IsPartial bool        `json:"partial,omitempty"`   // only some requests of a poll fail
 	// Text describes the problem, and Do is a command that helps. Both are stored for earlier
 	// releases, which print them. This release builds them from Code instead, because a sandboxed
 	// command could forge the stored values (WATCH-11). Text is empty until the problem has lasted

@@ -133,7 +133,7 @@ func (f buildFacts) serverFinding(forge forges.Forge) Finding {
 	}
 	hasCause := func(cause string) bool { return anyAlert(func(a storedAlert) bool { return a.Cause == cause }) }
 	isUnreportedOutage := func(a storedAlert) bool {
-		return a.Text == "" && a.Outage.Since != 0 && f.now.Sub(time.Unix(a.Outage.Since, 0)) >= outageGrace
+		return a.Text == "" && !a.IsPartial && a.Outage.Since != 0 && f.now.Sub(time.Unix(a.Outage.Since, 0)) >= outageGrace
 	}
 
 	const unseen = ", so no build or review is seen"
@@ -181,6 +181,9 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 			continue
 		}
 		worded := NewWatchAlert(alert.Code, alert.branch)
+		if alert.IsPartial {
+			worded.Text = alert.branch.Branch + " of " + alert.branch.Repo + " can be read only in part"
+		}
 		finding := Finding{Key: alert.name, Text: worded.Text, Command: worded.Do}
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
 			finding.IsWrong = true

@@ -21,12 +21,33 @@ type status struct {
 	TargetURL                    string `json:"target_url"` // for a job, only a path
 }
 
+func (s status) isValid() bool { return s.Status != "" }
+
+// combinedStatus has a page of the statuses of a commit. Without any, its list is null.
+type combinedStatus struct {
+	Statuses list[status]
+	Total    *int `json:"total_count"`
+}
+
+func (c combinedStatus) isValid() bool {
+	return (c.Total != nil || c.Statuses != nil) && c.Statuses.isValid()
+}
+
 // Gitea adds a status only when a job's state changes, so a job that is pending keeps its first description.
 const (
-	cancelledDescription = "Has been cancelled"             // is all that tells a cancelled job from a failed one
-	skippedDescription   = "Has been skipped"               // its state is success before Gitea 1.25, and in older Forgejo
-	blockedDescription   = "Blocked by required conditions" // it began by waiting for another job, or for approval
+	skippedDescription = "Has been skipped"               // its state is success before Gitea 1.25, and in older Forgejo
+	blockedDescription = "Blocked by required conditions" // it began by waiting for another job, or for approval
 )
+
+// cancelledDescriptions returns how the description of a cancelled job begins in each version of Gitea. Nothing else
+// tells that job from a failed one.
+func cancelledDescriptions() []string {
+	return []string{"Has been cancelled", "Cancelled after", "Canceled after"}
+}
+
+func (s status) isCancelled() bool {
+	return s.isJob() && slices.ContainsFunc(cancelledDescriptions(), func(start string) bool { return strings.HasPrefix(s.Description, start) })
+}
 
 // isJob reports whether the status is that of a job of Actions.
 func (s status) isJob() bool { return strings.Contains(s.TargetURL, "/actions/runs/") }
@@ -49,33 +70,23 @@ func splitContext(context string) (name, event string) {
 }
 
 // findChecks adds the statuses of the head to poll.look.
-func (poll *branchPoll) findChecks(ctx context.Context) error {
+func (poll *branchPoll) findChecks(ctx context.Context) {
 	if poll.look.Head == "" {
-		return nil
+		return
 	}
 	for _, repo := range poll.checkRepos {
 		path := repoPath(repo, "/commits/%s/status", rest.EscapePath(poll.look.Head))
-		statuses, err := listAll(ctx, poll.Client, path, func(a struct{ Statuses []status }) []status { return a.Statuses })
-		if err != nil {
-			return err
-		}
+		statuses, err := listAll(ctx, poll.Client, path, func(a combinedStatus) []status { return a.Statuses })
+		poll.look.Details.Miss(verdict.OfChecks, err)
 		slices.SortFunc(statuses, func(a, b status) int { return cmp.Or(strings.Compare(a.Context, b.Context), cmp.Compare(b.ID, a.ID)) })
 		statuses = slices.CompactFunc(statuses, func(a, b status) bool { return a.Context == b.Context }) // pages can shift
 
-		jobs, err := poll.findFailedJobs(ctx, repo, statuses)
-		if err != nil {
-			return err
-		}
-		heldRuns, err := poll.findHeldRuns(ctx, repo, statuses)
-		if err != nil {
-			return err
-		}
+		jobs, heldRuns := poll.findFailedJobs(ctx, repo, statuses), poll.findHeldRuns(ctx, repo, statuses)
 		for _, s := range statuses {
-			poll.addCheck(ctx, repo, s, jobs[s.ID], heldRuns[s.run()])
+			poll.addCheck(ctx, repo, s, jobs[inActions(s.TargetURL)], heldRuns[s.run()])
 		}
 	}
 	poll.look.Details.HasMissedStart = poll.hasMissedStart
-	return nil
 }
 
 // groupOf returns the forge.Check.Group of a status. It keeps the checks of a fork apart from those of its parent.
@@ -83,7 +94,7 @@ func (poll *branchPoll) groupOf(repo, context string) string {
 	return fmt.Sprint(slices.Index(poll.checkRepos, repo), " ", strings.ReplaceAll(context, "\n", " "))
 }
 
-// addCheck adds a status to poll.look. jobID is 0 unless the status is that of a failed job whose log can be read.
+// addCheck adds a status to poll.look. jobID is 0 unless the status is that of a job whose log can be read.
 func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, jobID int64, isHeld bool) {
 	check := forge.Check{Group: poll.groupOf(repo, s.Context), Attempt: fmt.Sprint(s.ID), Name: s.Context, URL: poll.absolute(s.TargetURL)}
 	switch {
@@ -93,7 +104,7 @@ func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, job
 		check.Result = forge.Green
 	case s.Status == "warning": // it lets a pull request merge
 		check.Result, check.Details.Tolerated = forge.Skipped, true
-	case isHeld, s.isJob() && s.Description == cancelledDescription:
+	case isHeld, s.isCancelled():
 		check.Stopped, check.Held = true, isHeld
 	case s.isRed():
 		check.Result = forge.Red
@@ -104,7 +115,7 @@ func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, job
 	}
 
 	check.Details.CauseIsDescription = jobID == 0
-	if jobID != 0 {
+	if jobID != 0 && s.isJob() {
 		path := repoPath(repo, "/actions/jobs/%d/logs", jobID)
 		readLog := func(limit int) string { return poll.readLog(ctx, path, s.Context, limit) }
 		check.Command, check.Details.Evidence = "tea api "+path, readLog
@@ -116,7 +127,7 @@ func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, job
 }
 
 func (s status) isRed() bool {
-	return (s.Status == "failure" || s.Status == "error") && s.Description != cancelledDescription
+	return (s.Status == "failure" || s.Status == "error") && !s.isCancelled()
 }
 
 // absolute completes a link that has only a path.
@@ -151,10 +162,12 @@ func (poll *branchPoll) baseReader(ctx context.Context) func(verdict.CheckID) *v
 	return func(id verdict.CheckID) *verdict.BaseFailure {
 		if base == nil {
 			var err error
-			if base, err = poll.newPoll(ctx, repo, name, ""); err == nil && base.findHead(ctx) == nil {
-				base.logs.AreOld = true
-				_ = base.findChecks(ctx) // without the checks, nothing is claimed
+			if base, err = poll.newPoll(ctx, repo, name, ""); err == nil {
+				err = base.findHead(ctx)
 			}
+			base.logs.AreOld = true
+			base.findChecks(ctx) // without the checks, nothing is claimed
+			poll.Mention(cmp.Or(err, base.look.Details.FirstGap()))
 		}
 		_, context, _ := strings.Cut(id.Group, " ")
 		wanted, _ := splitContext(context)

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -55,26 +56,39 @@ func (c *Client) BeginRound(memory []byte) {
 	c.recentPulls = map[string][]pull{}
 }
 
+// answer is one of Gitea's objects, or a list of them.
+type answer interface {
+	isValid() bool // it has the required fields
+}
+
+// list is an answer that is just a JSON array.
+type list[E answer] []E
+
+func (l list[E]) isValid() bool {
+	return !slices.ContainsFunc(l, func(entry E) bool { return !entry.isValid() })
+}
+
 // get returns the answer for a path, which it does not cache.
-func get[A any](ctx context.Context, c *Client, path string) (A, error) {
-	return rest.Get(ctx, c.Uncached(), path, func(answer A) (A, bool) { return answer, true })
+func get[A answer](ctx context.Context, c *Client, path string) (A, error) {
+	return rest.Get(ctx, c.Uncached(), path, func(found A) (A, bool) { return found, found.isValid() })
 }
 
 // listAll returns all entries of a list. It reads up to the first empty page, because a server can be set up to
-// send shorter pages than were asked for, and Gitea does not always link to the next one.
-func listAll[A, E any](ctx context.Context, c *Client, path string, entries func(A) []E) (all []E, err error) {
+// send shorter pages than were asked for, and Gitea does not always link to the next one. With an error, it returns
+// the pages before it.
+func listAll[A answer, E any](ctx context.Context, c *Client, path string, entries func(A) []E) (all []E, err error) {
 	for page := 1; page <= maxPages; page++ {
-		answer, err := get[A](ctx, c, fmt.Sprint(c.FirstPage(path), "&page=", page))
-		if err != nil || len(entries(answer)) == 0 {
+		found, err := get[A](ctx, c, fmt.Sprint(c.FirstPage(path), "&page=", page))
+		if err != nil || len(entries(found)) == 0 {
 			return all, err
 		}
-		all = append(all, entries(answer)...)
+		all = append(all, entries(found)...)
 	}
 	return nil, c.BadResponseError(path, fmt.Sprintf("has more than %d pages", maxPages))
 }
 
-// plainList is the entries argument of listAll for an answer that is just a JSON array.
-func plainList[E any](entries []E) []E { return entries }
+// plainList is the entries argument of listAll for a [list].
+func plainList[E answer](entries list[E]) []E { return entries }
 
 // repoPath returns an API path within a repository. A remote's path can begin with the folder in which the
 // server is installed, so only its last two parts name the repository.
@@ -88,3 +102,5 @@ func ownerAndName(repo string) string {
 }
 
 type user struct{ Login string }
+
+func (u user) isValid() bool { return u.Login != "" }

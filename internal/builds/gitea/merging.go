@@ -13,11 +13,12 @@ import (
 const maxTitleBytes = 100
 
 // findMergeFacts returns what the merge of an open pull request depends on, and adds its base to poll.targets.
-func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull, reviews []review) (*verdict.Pull, error) {
+func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull, reviews []review) *verdict.Pull {
 	base, err := poll.fetchBranch(ctx, repo, p.Base.Branch)
-	if err != nil {
-		return nil, err
+	if err == nil && base.Commit.ID == "" {
+		err = poll.BadResponseError(repoPath(repo, "/branches/%s", rest.EscapePath(p.Base.Branch)), "says that the base of an open pull request does not exist")
 	}
+	poll.look.Details.Miss(verdict.OfChecks, err) // the base says which checks are required
 	poll.targets = append(poll.targets, target{base, repo, p.Base.Branch})
 
 	facts := verdict.Pull{
@@ -30,9 +31,8 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 	approvals := 0
 	for _, r := range standing(reviews) {
 		counts, err := poll.countsForMerge(ctx, repo, r)
+		poll.look.Details.Miss(verdict.OfReviews, err)
 		switch {
-		case err != nil:
-			return nil, err
 		case r.State == stateRequested: // the pull request's own list also has those who have answered
 			facts.Requested = append(facts.Requested, r.reviewer())
 		case counts:
@@ -44,10 +44,11 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 	}
 	// Only an administrator sees the other rules. But a scheduled merge happens as soon as all of them are met.
 	facts.AutoMerge, err = poll.isMergeScheduled(ctx, repo, p)
+	poll.look.Details.Miss(verdict.OfReviews, err)
 	if approvals < base.RequiredApprovals || facts.AutoMerge {
 		facts.Obstacle = verdict.Rules
 	}
-	return &facts, err
+	return &facts
 }
 
 // standing returns the last approval, request for changes or request for a review of each reviewer, unless
@@ -80,11 +81,10 @@ func (poll *branchPoll) isMergeScheduled(ctx context.Context, repo string, p pul
 	pages := poll.memory.WithMaxAge(rareCheckInterval)
 	pages.NotBefore = poll.firstSeen("updated", p.ID, p.UpdatedAt.Unix()) + 2 // it can change again within that second
 	pages.MayBeNull = true
-	isScheduled, err := rest.Get(ctx, pages, repoPath(repo, "/issues/%d/timeline", p.Number), func(events []struct{ Type string }) (isScheduled, valid bool) {
+	return rest.Get(ctx, pages, repoPath(repo, "/issues/%d/timeline", p.Number), func(events []struct{ Type string }) (isScheduled, valid bool) {
 		for _, event := range events {
 			isScheduled = event.Type == "pull_scheduled_merge" || isScheduled && event.Type != "pull_cancel_scheduled_merge"
 		}
 		return isScheduled, true
 	})
-	return isScheduled, rest.IgnoreUnavailable(err)
 }

@@ -10,13 +10,16 @@ import (
 )
 
 type repository struct {
-	ID      int64
-	Name    string `json:"full_name"`
-	Default string `json:"default_branch"`
-	Parent  *struct {
+	ID       int64
+	Name     string `json:"full_name"`
+	Default  string `json:"default_branch"`
+	HasPulls bool   `json:"has_pull_requests,omitempty"`
+	Parent   *struct {
 		Name string `json:"full_name"`
 	} `json:",omitempty"`
 }
+
+func (r repository) isValid() bool { return r.Name != "" }
 
 type branch struct {
 	Commit struct {
@@ -60,7 +63,7 @@ func (c *Client) newPoll(ctx context.Context, repo, branch, head string) (poll *
 	if poll.look.User, err = c.User(ctx); err != nil {
 		return poll, err
 	}
-	poll.repo, err = rest.Get(ctx, c.SharedCache().WithMaxAge(rareCheckInterval), repoPath(repo, ""), func(r repository) (repository, bool) { return r, r.Name != "" })
+	poll.repo, err = rest.GetOrKeep(ctx, c.SharedCache().WithMaxAge(rareCheckInterval), repoPath(repo, ""), func(r repository) (repository, bool) { return r, r.isValid() })
 	poll.look.Default = err == nil && branch == poll.repo.Default
 	poll.checkRepos = []string{poll.repo.Name}
 	return poll, err
@@ -70,17 +73,18 @@ func (c *Client) newPoll(ctx context.Context, repo, branch, head string) (poll *
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
 	poll, err := c.newPoll(ctx, repo, branch, old.Head)
 	poll.memory, poll.state = c.BranchCache(memory), old
-	for _, step := range []func(context.Context) error{poll.findHead, poll.findPulls, poll.findChecks} {
-		if err == nil {
-			err = step(ctx)
-		}
+	if err == nil {
+		err = poll.findHead(ctx)
 	}
 	if err != nil {
 		return poll.look, nil, err
 	}
+	poll.findPulls(ctx)
+	poll.findChecks(ctx)
 	poll.findRequired()
 	poll.look.Details.OnBase = poll.baseReader(ctx)
-	memory, err = poll.memory.Save(branch)
+	poll.keepOwedComments()
+	memory, err = poll.memory.Save(poll.look)
 	return poll.look, memory, err
 }
 
@@ -95,8 +99,8 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 	if poll.repo.Parent != nil && len(head.Pulls) > 0 {
 		poll.checkRepos = append(poll.checkRepos, poll.repo.Parent.Name)
 	}
-	err = poll.findChecks(ctx)
-	return poll.look, err
+	poll.findChecks(ctx)
+	return poll.look, c.Interruption(poll.look)
 }
 
 // Head implements builds.Forge.
@@ -108,6 +112,7 @@ func (c *Client) Head(ctx context.Context, repo, name string) (string, error) {
 // HasMoved implements builds.Forge.
 func (c *Client) HasMoved(ctx context.Context, look forge.Look, _ []byte) bool {
 	head, err := c.Head(ctx, look.Repo, look.Branch)
+	c.Mention(err)
 	return err == nil && head != look.Head
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // conflictSeconds is how long a pull request must stay unmergeable before that counts as a conflict. Gitea says
@@ -32,40 +33,38 @@ type pull struct {
 	}
 }
 
-func (p pull) isOpen() bool { return p.State == "open" }
+func (p pull) isValid() bool { return p.Number != 0 }
+func (p pull) isOpen() bool  { return p.State == "open" }
 
 // findPulls finds the pull requests from the branch, both in its repository and, for a fork, in the parent.
-func (poll *branchPoll) findPulls(ctx context.Context) error {
-	if err := poll.findPullsIn(ctx, poll.repo.Name); err != nil || poll.repo.Parent == nil {
-		return err
+func (poll *branchPoll) findPulls(ctx context.Context) {
+	poll.findPullsIn(ctx, poll.repo.Name)
+	if poll.repo.Parent == nil {
+		return
 	}
 	own := len(poll.look.Pulls)
-	err := poll.findPullsIn(ctx, poll.repo.Parent.Name)
+	poll.findPullsIn(ctx, poll.repo.Parent.Name)
 	if slices.ContainsFunc(poll.look.Pulls[own:], func(p forge.Pull) bool { return !p.Closed || p.Head == poll.look.Head }) {
 		poll.checkRepos = append(poll.checkRepos, poll.repo.Parent.Name)
 	}
-	return err
 }
 
 // findPullsIn adds the branch's pull requests in one repository to poll.look, oldest first.
-func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) error {
-	numbers, err := poll.pullNumbers(ctx, repo)
-	if err != nil {
-		return err
-	}
-	for _, number := range numbers {
+func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) {
+	for _, number := range poll.pullNumbers(ctx, repo) {
 		// Only this request makes Gitea test a quiet pull request again after its base has moved.
 		p, err := get[pull](ctx, poll.Client, repoPath(repo, "/pulls/%d", number))
-		if rest.HasStatus(err, http.StatusNotFound) || err == nil && !poll.isFromBranch(p) { // it was deleted, or the memory is forged
+		listedAt := slices.IndexFunc(poll.recentPulls[repo], func(listed pull) bool { return listed.Number == number })
+		if wasDeleted := rest.HasStatus(err, http.StatusNotFound) && listedAt < 0; wasDeleted {
 			continue
-		} else if err != nil {
-			return err
 		}
-		if err := poll.addPull(ctx, repo, p); err != nil {
-			return err
+		if poll.look.Details.Miss(verdict.OfPulls, err) && listedAt >= 0 {
+			p = poll.recentPulls[repo][listedAt]
+		}
+		if poll.isFromBranch(p) { // the memory may be forged
+			poll.addPull(ctx, repo, p)
 		}
 	}
-	return nil
 }
 
 func (poll *branchPoll) isFromBranch(p pull) bool {
@@ -75,7 +74,7 @@ func (poll *branchPoll) isFromBranch(p pull) bool {
 // pullNumbers returns the numbers of the branch's pull requests in a repository, in ascending order. Gitea cannot
 // list pull requests by their branch. So the branch's memory keeps those that were found, each round adds those
 // among the most recently changed, and all open ones are searched once an hour.
-func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers []int, err error) {
+func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers []int) {
 	const maxRemembered = 5 // a branch such as dev can have had hundreds
 	key := "pulls of " + repo
 	known := poll.memory.Previous[key]
@@ -83,18 +82,19 @@ func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers [
 
 	candidates, isListed := poll.recentPulls[repo]
 	if !isListed {
-		candidates, err = get[[]pull](ctx, poll.Client, poll.FirstPage(repoPath(repo, "/pulls?state=all&sort=recentupdate")))
-		if err != nil && !rest.HasStatus(err, http.StatusNotFound) { // a repository may be empty, or have pull requests turned off
-			return nil, err
+		var err error
+		candidates, err = get[list[pull]](ctx, poll.Client, poll.FirstPage(repoPath(repo, "/pulls?state=all&sort=recentupdate")))
+		mustHaveList := repo == poll.repo.Name && poll.repo.HasPulls && poll.look.Head != "" // an empty repository has none
+		if rest.HasStatus(err, http.StatusNotFound) && !mustHaveList || !poll.look.Details.Miss(verdict.OfPulls, err) {
+			poll.recentPulls[repo] = candidates
 		}
-		poll.recentPulls[repo] = candidates
 	}
 	if len(candidates) > 0 && !poll.IsRecent(known.FetchedAt, rareCheckInterval) {
 		open, err := listAll(ctx, poll.Client, repoPath(repo, "/pulls?state=open"), plainList[pull])
-		if err != nil {
-			return nil, err
+		candidates = slices.Concat(candidates, open)
+		if !poll.look.Details.Miss(verdict.OfPulls, err) {
+			known.FetchedAt = poll.look.Time
 		}
-		candidates, known.FetchedAt = slices.Concat(candidates, open), poll.look.Time
 	}
 
 	for _, p := range candidates {
@@ -106,25 +106,21 @@ func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers [
 	numbers = slices.Compact(numbers)
 	numbers = numbers[max(0, len(numbers)-maxRemembered):]
 	poll.memory.Current[key] = rest.Page{FetchedAt: known.FetchedAt, Facts: json.RawMessage(domain.JSON(numbers))}
-	return numbers, nil
+	return numbers
 }
 
 // addPull adds a pull request to poll.look, with its remarks and what its merge depends on.
-func (poll *branchPoll) addPull(ctx context.Context, repo string, p pull) error {
+func (poll *branchPoll) addPull(ctx context.Context, repo string, p pull) {
 	found := forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head.SHA, Base: p.Base.Branch, Closed: !p.isOpen(), Merged: p.Merged}
 	found.Details.Author = p.User.Login
 	if poll.state.Follows(found) {
-		reviews, err := poll.findRemarks(ctx, repo, &found)
-		if err == nil && p.isOpen() {
+		reviews := poll.findRemarks(ctx, repo, &found)
+		if p.isOpen() {
 			found.Mergeable = poll.mergeResult(p)
-			found.Details.Open, err = poll.findMergeFacts(ctx, repo, p, reviews)
-		}
-		if err != nil {
-			return err
+			found.Details.Open = poll.findMergeFacts(ctx, repo, p, reviews)
 		}
 	}
 	poll.look.Pulls = append(poll.look.Pulls, found)
-	return nil
 }
 
 // mergeResult says whether an open pull request has a conflict. Gitea calls a draft unmergeable, and does not

@@ -4,13 +4,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // findRequired compares the checks with the patterns that the targets of the open pull requests require. A check of
 // a fork does not count for its parent (WATCH-20.3).
 func (poll *branchPoll) findRequired() {
 	details := &poll.look.Details
-	details.KnowsRequired = true
+	details.KnowsRequired = !details.Lacks(verdict.OfChecks, verdict.OfPulls)
 	for _, t := range poll.targets {
 		for _, pattern := range t.requiredPatterns() {
 			matcher, err := compileGlob(pattern)
@@ -23,7 +25,7 @@ func (poll *branchPoll) findRequired() {
 					hasReported, poll.look.Checks[i].Details.Required = true, true
 				}
 			}
-			if !hasReported && !slices.Contains(details.Unreported, pattern) {
+			if !hasReported && details.KnowsRequired && !slices.Contains(details.Unreported, pattern) {
 				details.Unreported = append(details.Unreported, pattern)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -78,30 +77,22 @@ func (poll *branchPoll) runsPath(repo string) string {
 // fetchRuns returns all workflow runs of the head in a repository, the oldest first.
 func (poll *branchPoll) fetchRuns(ctx context.Context, pages rest.Cache, repo string) ([]run, error) {
 	runs, err := rest.List(ctx, pages, poll.runsPath(repo), runEntries, runOf)
-	if err != nil && !rest.HasStatus(err, http.StatusNotFound) { // a server may have Actions turned off
-		return nil, err
-	}
-	return newestOfEach(runs, func(r run) string { return fmt.Sprint(r.ID) }, func(r run) int64 { return r.ID }), nil
+	return newestOfEach(runs, func(r run) string { return fmt.Sprint(r.ID) }, func(r run) int64 { return r.ID }), err
 }
 
 func runEntries(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }
 
 // addRuns adds the checks of the head's workflows to poll.look. all has the runs of the head, and
 // reports its check runs.
-func (poll *branchPoll) addRuns(ctx context.Context, repo string, all []run, reports []checkReport) error {
-	counting, others, err := poll.splitRuns(ctx, repo, all, reports)
-	if err != nil {
-		return err
-	}
+func (poll *branchPoll) addRuns(ctx context.Context, repo string, all []run, reports []checkReport) {
+	counting, others := poll.splitRuns(ctx, repo, all, reports)
 	byGroup := map[string][]run{}
 	for _, r := range counting {
 		byGroup[r.group()] = append(byGroup[r.group()], r)
 	}
 	runID := func(r run) int64 { return r.ID }
 	for _, newest := range newestOfEach(counting, run.group, runID) {
-		if err := poll.addWorkflow(ctx, repo, byGroup[newest.group()], reports); err != nil {
-			return err
-		}
+		poll.addWorkflow(ctx, repo, byGroup[newest.group()], reports)
 	}
 	poll.refuteAcrossEvents()
 	for _, r := range newestOfEach(others, run.group, runID) {
@@ -111,7 +102,6 @@ func (poll *branchPoll) addRuns(ctx context.Context, repo string, all []run, rep
 			poll.look.Checks = append(poll.look.Checks, check)
 		}
 	}
-	return nil
 }
 
 // refuteAcrossEvents gives a red job the result of the same job in a run for another event, if that run began
@@ -137,13 +127,11 @@ func (poll *branchPoll) refuteAcrossEvents() {
 
 // addWorkflow adds a check for a workflow to poll.look, and one for each job whose result stands. runs has
 // the workflow's runs for one kind of event.
-func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run, reports []checkReport) (err error) {
+func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run, reports []checkReport) {
 	slices.SortStableFunc(runs, func(a, b run) int { return cmp.Compare(a.Started, b.Started) }) // a rerun keeps its id
 	jobs, facts := make([][]job, len(runs)), make([]verdict.Run, len(runs))
 	for i, r := range runs {
-		if jobs[i], err = poll.jobsOf(ctx, repo, r, reports); err != nil {
-			return err
-		}
+		jobs[i] = poll.jobsOf(ctx, repo, r, reports)
 		facts[i].Outcome = outcomeOf(r.Conclusion)
 		for _, j := range jobs[i] {
 			facts[i].Jobs = append(facts[i].Jobs, verdict.Job{Key: j.key, Name: j.Name, Outcome: outcomeOf(j.Conclusion), HasBegun: j.Step != ""})
@@ -154,10 +142,7 @@ func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run
 	checks := []forge.Check{poll.runCheck(repo, runs[lead])}
 	poll.runOfCheck[idOf(checks[0])] = runOfCheck{runs[lead], repo}
 	for _, at := range standing {
-		check, err := poll.jobCheck(ctx, repo, runs[at.Run], jobs[at.Run][at.Job])
-		if err != nil {
-			return err
-		}
+		check := poll.jobCheck(ctx, repo, runs[at.Run], jobs[at.Run][at.Job])
 		checks = append(checks, check)
 		poll.runOfCheck[idOf(check)] = runOfCheck{runs[at.Run], repo}
 	}
@@ -167,8 +152,8 @@ func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run
 			slices.ContainsFunc(jobs[lead], func(j job) bool { return resultOf(j.Conclusion) == forge.Red })
 		if hasRedJob {
 			checks[0].Result = forge.Skipped // the red jobs report the failure, so the run must not report it again
-		} else if err := poll.explainRun(ctx, repo, runs[lead], len(jobs[lead]), &checks[0]); err != nil {
-			return err
+		} else {
+			poll.explainRun(ctx, repo, runs[lead], len(jobs[lead]), &checks[0])
 		}
 	}
 
@@ -179,7 +164,6 @@ func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run
 		check.Details.StartedByUser = isByUser && isOneOff
 		poll.look.Checks = append(poll.look.Checks, check)
 	}
-	return nil
 }
 
 // runCheck returns the check that stands for a whole run.
@@ -193,26 +177,27 @@ func (poll *branchPoll) runCheck(repo string, r run) forge.Check {
 }
 
 // explainRun completes the check of a run that has failed although none of its jobs has.
-func (poll *branchPoll) explainRun(ctx context.Context, repo string, r run, jobs int, check *forge.Check) (err error) {
+func (poll *branchPoll) explainRun(ctx context.Context, repo string, r run, jobs int, check *forge.Check) {
 	if r.Conclusion != "startup_failure" {
-		if check.Result, err = poll.recheckRun(ctx, repo, r); err != nil || jobs > 0 {
-			return err
+		check.Result = poll.recheckRun(ctx, repo, r)
+		if mayHaveJobs := jobs > 0 || poll.look.Details.Lacks(verdict.OfChecks); mayHaveJobs {
+			return
 		}
 	}
 	// GitHub cannot rerun this, and reports it for each push until the file is fixed.
 	check.Cause = func(int) string { return "The workflow could not start, so there is no log. Check its file." }
 	check.Details.CauseIsDescription, check.Details.OneOff = true, true
 	delete(poll.runOfCheck, idOf(*check))
-	return nil
 }
 
 // recheckRun fetches a run again after it was listed as failed although none of its jobs has
 // failed. A rerun may have begun between the request for the runs and the request for the jobs. If
 // the run has changed, the result is Undecided, and otherwise Red.
-func (poll *branchPoll) recheckRun(ctx context.Context, repo string, r run) (forge.Result, error) {
+func (poll *branchPoll) recheckRun(ctx context.Context, repo string, r run) forge.Result {
 	now, err := rest.Get(ctx, poll.Cache, repoPath(repo, "/actions/runs/%d", r.ID), runOf)
 	if err == nil && (now.Attempt != r.Attempt || now.Conclusion != r.Conclusion) {
-		return forge.Undecided, nil
+		return forge.Undecided
 	}
-	return forge.Red, rest.IgnoreUnavailable(err)
+	poll.Mention(rest.IgnoreUnavailable(err))
+	return forge.Red
 }

@@ -54,7 +54,8 @@ type baseReader struct {
 // commit is used.
 func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdict.BaseFailure {
 	if r.commits == nil {
-		facts, _ := r.poll.fetchTarget(ctx, r.base) // after an error there are no commits, and so no failure
+		facts, err := r.poll.fetchTarget(ctx, r.base) // after an error there are no commits, and so no failure
+		r.poll.Mention(rest.IgnoreUnavailable(err))
 		r.commits = append([]string{}, strings.Fields(facts.Head+" "+facts.Parent)...)
 	}
 	for _, commit := range r.commits {
@@ -90,7 +91,9 @@ func (r *baseReader) lookAt(ctx context.Context, commit string) *forge.Look {
 		repo: repository{Name: r.base.repo}, checkRepos: []string{r.base.repo}, isBase: true,
 	}
 	r.looks[commit] = nil
-	if base.findChecks(ctx) == nil {
+	base.findChecks(ctx)
+	r.poll.Mention(base.look.Details.FirstGap())
+	if !base.look.Details.Lacks(verdict.OfChecks) {
 		r.looks[commit] = &base.look
 	}
 	return r.looks[commit]

@@ -78,9 +78,9 @@ func statusOf(s *gh.RepoStatus) (checkReport, bool) {
 }
 
 // findChecks adds the head's workflow runs, jobs, check runs and commit statuses to poll.look.
-func (poll *branchPoll) findChecks(ctx context.Context) error {
+func (poll *branchPoll) findChecks(ctx context.Context) {
 	if poll.look.Head == "" {
-		return nil
+		return
 	}
 	poll.runOfCheck = map[verdict.CheckID]runOfCheck{}
 	poll.checksIn = map[string]repoChecks{}
@@ -89,22 +89,15 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 
 	for i, repo := range poll.checkRepos {
 		first, names := len(poll.look.Checks), map[string]bool{}
-		pages, err := poll.checkCache(ctx, repo)
-		if err != nil {
-			return err
-		}
+		pages := poll.checkCache(ctx, repo)
 		// Fetch the runs before the check runs, so that a finished run's check runs are final.
-		runs, err := poll.fetchRuns(ctx, pages, repo)
-		if err != nil {
-			return err
-		}
+		runs, runsErr := poll.fetchRuns(ctx, pages, repo)
 		checks, err := poll.fetchCheckRuns(ctx, pages, repo)
-		if err != nil {
-			return err
+		if hasActionsOff := rest.HasStatus(runsErr, http.StatusNotFound) && !slices.ContainsFunc(checks, poll.isJob); !hasActionsOff {
+			poll.look.Details.Miss(verdict.OfChecks, runsErr)
 		}
-		if err := poll.addRuns(ctx, repo, runs, checks); err != nil {
-			return err
-		}
+		poll.look.Details.Miss(verdict.OfChecks, err)
+		poll.addRuns(ctx, repo, runs, checks)
 		for _, r := range checks {
 			names[r.Name] = true
 		}
@@ -114,13 +107,10 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 		path := repoPath(repo, "/commits/%s/status", rest.EscapePath(poll.look.Head))
 		entries := func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }
 		statuses, err := rest.List(ctx, poll.Cache, path, entries, statusOf)
-		if err != nil {
-			return err
-		}
+		poll.look.Details.Miss(verdict.OfChecks, err)
 		poll.addReports(ctx, i, repo, slices.Concat(checks, statuses))
 		poll.checksIn[repo] = repoChecks{first: first, end: len(poll.look.Checks), runNames: names}
 	}
-	return nil
 }
 
 // addReports adds check runs and commit statuses to poll.look, keeping only the newest for each app
@@ -142,6 +132,9 @@ func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo stri
 			check.Held = verdict.WaitsForPerson(r.Summary)
 			check.Stopped = check.Held
 			check.Details.Says = r.Summary
+		}
+		if check.Unprompted {
+			poll.leaveOut(r.Name, r.Conclusion, "a run that does not count has posted it")
 		}
 		check.Details.Evidence = func(int) string { return poll.reportAnnotations(ctx, repo, r) }
 		poll.look.Checks = append(poll.look.Checks, check)
@@ -204,7 +197,8 @@ func (poll *branchPoll) reportAnnotations(ctx context.Context, repo string, r ch
 	if isCommitStatus := r.App == ""; isCommitStatus {
 		return ""
 	}
-	notes, _ := poll.fetchAnnotations(ctx, poll.Uncached(), repo, r.ID) // after an error, the mail is sent without them
+	notes, err := poll.fetchAnnotations(ctx, poll.Uncached(), repo, r.ID)
+	poll.Mention(err)
 	return notes
 }
 

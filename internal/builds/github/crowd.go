@@ -26,21 +26,23 @@ type listTop[F any] struct {
 // Scheduled runs pile up under the head of a quiet default branch. Each new one shifts all pages of both
 // lists, and each page that has changed counts against the rate limit. So the pages of such a commit are
 // reused for up to an hour, while only runs that do not count are added (WATCH-4.5).
-func (poll *branchPoll) checkCache(ctx context.Context, repo string) (rest.Cache, error) {
+func (poll *branchPoll) checkCache(ctx context.Context, repo string) rest.Cache {
 	_, firstRuns := rest.CachedPage[[]run](poll.Cache, poll.FirstPage(poll.runsPath(repo)))
 	if !poll.look.Default || len(firstRuns) < pageSize || poll.checksRefused(repo) {
-		return poll.Cache, nil
+		return poll.Cache
 	}
 
 	key, reused := "crowded "+poll.runsPath(repo), poll.WithMaxAge(rest.PageLifetime)
 	if lastReading := poll.Previous[key]; poll.IsRecent(lastReading.FetchedAt, rareCheckInterval) {
-		if isSettled, err := poll.hasOnlyUnrelatedNews(ctx, reused, repo); isSettled || err != nil {
+		isSettled, err := poll.hasOnlyUnrelatedNews(ctx, reused, repo)
+		poll.Mention(err)
+		if isSettled {
 			poll.Current[key] = lastReading
-			return reused, err
+			return reused
 		}
 	}
 	poll.Current[key] = rest.Page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
-	return poll.Cache, nil
+	return poll.Cache
 }
 
 // hasOnlyUnrelatedNews reports whether all that counts in the cached lists has ended, and all that has been

@@ -11,9 +11,12 @@ import (
 
 // Head returns the commit at the head of a branch, or "" if the token sees no such branch. The
 // response is not cached.
-func (c *Client) Head(ctx context.Context, repo, branch string) (string, error) {
-	head, err := rest.Get(ctx, c.Uncached(), repoPath(repo, "/branches/%s", rest.EscapePath(branch)), func(b *gh.Branch) (string, bool) {
-		return b.GetCommit().GetSHA(), true
+func (c *Client) Head(ctx context.Context, repo, branch string) (head string, err error) {
+	err = c.WithAccountFor(repo, func() (err error) {
+		head, err = rest.Get(ctx, c.Uncached(), repoPath(repo, "/branches/%s", rest.EscapePath(branch)), func(b *gh.Branch) (string, bool) {
+			return b.GetCommit().GetSHA(), true
+		})
+		return err
 	})
 	if rest.HasStatus(err, http.StatusNotFound) {
 		return "", nil

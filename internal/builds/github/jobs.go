@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // timeoutPhrase occurs in the annotation of a job that took too long. Nothing else distinguishes
@@ -55,7 +56,8 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 
 // fetchJobs returns the jobs of a run. GitHub's list of jobs changes with every step, so fetching
 // it would count against the rate limit at each poll. As long as all jobs are running, green or
-// skipped, they are therefore derived from checks, the commit's check runs (WATCH-4).
+// skipped, they are therefore derived from checks, the commit's check runs (WATCH-4). After an error, it returns
+// those.
 func (poll *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
 	isUneventful := func(conclusion string) bool {
 		isRunning := conclusion == "" && r.Conclusion == ""
@@ -65,7 +67,7 @@ func (poll *branchPoll) fetchJobs(ctx context.Context, repo string, r run, check
 	allUneventful := isUneventful(r.Conclusion)
 	for _, c := range checks {
 		if c.Suite != 0 && c.Suite == r.Suite {
-			derived = append(derived, job{ID: c.ID, Name: c.Name, Conclusion: c.Conclusion})
+			derived = append(derived, job{ID: c.ID, CheckRun: c.ID, Name: c.Name, Conclusion: c.Conclusion})
 			allUneventful = allUneventful && isUneventful(c.Conclusion)
 		}
 	}
@@ -76,7 +78,11 @@ func (poll *branchPoll) fetchJobs(ctx context.Context, repo string, r run, check
 	listJobs := func(pages rest.Cache) ([]job, error) {
 		path := repoPath(repo, "/actions/runs/%d/jobs", r.ID)
 		entries := func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }
-		return rest.List(ctx, pages, path, entries, jobOf)
+		listed, err := rest.List(ctx, pages, path, entries, jobOf)
+		if err != nil {
+			return derived, err
+		}
+		return listed, nil
 	}
 	if derived != nil {
 		// A cached list of any age will do if it agrees with the check runs.
@@ -96,14 +102,15 @@ func sortedJobs(jobs []job) []job {
 }
 
 // jobsOf returns the jobs of a run with their keys, sorted by id.
-func (poll *branchPoll) jobsOf(ctx context.Context, repo string, r run, reports []checkReport) ([]job, error) {
+func (poll *branchPoll) jobsOf(ctx context.Context, repo string, r run, reports []checkReport) []job {
 	if resultOf(r.Conclusion) == forge.Skipped {
-		return nil, nil
+		return nil
 	}
 	jobs, err := poll.fetchJobs(ctx, repo, r, reports)
 	if rest.HasStatus(err, http.StatusNotFound) { // the run was just deleted, which must not be reported as a refusal
-		return nil, poll.BadResponseError(repoPath(repo, "/actions/runs"), "lists a run that does not exist")
+		err = poll.BadResponseError(repoPath(repo, "/actions/runs"), "lists a run whose jobs are not found")
 	}
+	poll.look.Details.Miss(verdict.OfChecks, err)
 
 	jobs = sortedJobs(jobs)
 	countByName := map[string]int{}
@@ -116,11 +123,11 @@ func (poll *branchPoll) jobsOf(ctx context.Context, repo string, r run, reports 
 			jobs[i].Conclusion, jobs[i].Step = "cancelled", ""
 		}
 	}
-	return jobs, err
+	return jobs
 }
 
 // jobCheck returns the check for a job of a run.
-func (poll *branchPoll) jobCheck(ctx context.Context, repo string, r run, j job) (forge.Check, error) {
+func (poll *branchPoll) jobCheck(ctx context.Context, repo string, r run, j job) forge.Check {
 	endedInEarlierAttempt := r.Attempt > 1 && j.Ended != 0 && j.Ended < r.Started
 	c := forge.Check{
 		Group: r.group(), Key: j.key, Attempt: strconv.FormatInt(j.ID, 10), Copied: endedInEarlierAttempt,
@@ -129,13 +136,14 @@ func (poll *branchPoll) jobCheck(ctx context.Context, repo string, r run, j job)
 		Cause: func(limit int) string { return poll.jobCause(ctx, repo, j, limit) },
 	}
 	if j.Conclusion != "cancelled" {
-		return c, nil
+		return c
 	}
 	timedOut, err := poll.hasTimedOut(ctx, repo, j)
+	poll.look.Details.Miss(verdict.OfChecks, err)
 	if timedOut {
 		c.Result, c.TimedOut, c.Stopped = forge.Red, true, false
 	}
-	return c, err
+	return c
 }
 
 // hasTimedOut reports whether a cancelled job was cancelled because it took too long.

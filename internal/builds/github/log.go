@@ -13,8 +13,10 @@ import (
 func (poll *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int) string {
 	excerpt := func(log io.Reader) (string, error) { return forge.ExcerptSince(log, j.StepStarted, limit) }
 	text := poll.logs.Excerpt(ctx, repoPath(repo, "/actions/jobs/%d/logs", j.ID), fmt.Sprintf("job %d of %s", j.ID, repo), excerpt)
-	if text == "" {
-		text, _ = poll.fetchAnnotations(ctx, poll.Uncached(), repo, j.CheckRun) // after an error, the mail is sent without them
+	if text != "" {
+		return text
 	}
+	text, err := poll.fetchAnnotations(ctx, poll.Uncached(), repo, j.CheckRun)
+	poll.Mention(err)
 	return text
 }

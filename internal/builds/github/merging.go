@@ -81,9 +81,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, facts *
 			target, err = rest.Get(ctx, poll.SharedCache().WithMaxAge(rareCheckInterval), repoPath(repo, ""), repositoryDetailsOf)
 			return err
 		})
-		if err != nil {
-			return err
-		}
+		poll.Mention(err) // who may merge is then unknown
 	}
 	facts.MayMerge = target.MayMerge
 	facts.Reviews, err = poll.standingReviews(ctx, repo)
@@ -130,17 +128,16 @@ func (poll *branchPoll) writeAccess(ctx context.Context, repo, login string) (ac
 }
 
 func grantsPush(p *gh.RepositoryPermissionLevel) (may, valid bool) {
-	return p.GetPermission() == "admin" || p.GetPermission() == "write", true
+	return p.GetPermission() == "admin" || p.GetPermission() == "write", p.Permission != nil
 }
 
 // rememberOutcome notes whether all checks are over, and whether one is red. That changes what keeps a
 // pull request from merging, but nothing else in pullsFingerprint.
-func (poll *branchPoll) rememberOutcome(context.Context) error {
+func (poll *branchPoll) rememberOutcome() {
 	has := func(result forge.Result) bool {
 		return slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool { return c.Result == result })
 	}
 	if len(poll.targets) > 0 {
 		poll.Current[outcomeKey] = rest.Page{Facts: json.RawMessage(domain.JSON([]bool{has(forge.Undecided), has(forge.Red), len(poll.look.Details.Unreported) > 0}))}
 	}
-	return nil
 }

@@ -9,13 +9,14 @@ import (
 
 	gh "github.com/google/go-github/v93/github"
 
+	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // splitRuns returns the runs that count for the head, and the other runs on its branch. It drops the runs
 // of the same commit on other branches and in other forks. reports has the head's check runs.
-func (poll *branchPoll) splitRuns(ctx context.Context, repo string, all []run, reports []checkReport) (counting, others []run, err error) {
+func (poll *branchPoll) splitRuns(ctx context.Context, repo string, all []run, reports []checkReport) (counting, others []run) {
 	var runs []run
 	var origins []verdict.Origin
 	for _, r := range all {
@@ -24,19 +25,18 @@ func (poll *branchPoll) splitRuns(ctx context.Context, repo string, all []run, r
 			poll.look.Pusher = cmp.Or(r.Actor, poll.look.Pusher)
 		}
 		if !isOnBranch && !poll.isOnPull(repo, r) {
-			if r.isOfTag, err = poll.isRunOfTag(ctx, r, all); err != nil {
-				return nil, nil, err
-			} else if !r.isOfTag {
+			var err error
+			if r.isOfTag, err = poll.isRunOfTag(ctx, r, all); poll.look.Details.Miss(verdict.OfChecks, err) {
+				continue
+			}
+			if !r.isOfTag {
+				poll.leaveOut(r.Name, r.Conclusion, verdict.OnOtherBranch)
 				continue
 			}
 		}
 
 		origin := poll.originOf(repo, r)
-		if origin.Trigger != verdict.Push {
-			if origin.IsRequired, err = poll.hasRequiredJob(ctx, r, reports); err != nil {
-				return nil, nil, err
-			}
-		}
+		origin.IsRequired = origin.Trigger != verdict.Push && poll.hasRequiredJob(ctx, r, reports)
 		runs, origins = append(runs, r), append(origins, origin)
 	}
 
@@ -46,9 +46,15 @@ func (poll *branchPoll) splitRuns(ctx context.Context, repo string, all []run, r
 			counting, poll.counting = append(counting, runs[i]), append(poll.counting, origins[i])
 		} else {
 			others, poll.others = append(others, runs[i]), append(poll.others, origins[i])
+			poll.leaveOut(runs[i].Name, runs[i].Conclusion, origins[i].WhyLeftOut(runs[i].Event))
 		}
 	}
-	return counting, others, nil
+	return counting, others
+}
+
+func (poll *branchPoll) leaveOut(name, conclusion, why string) {
+	details := &poll.look.Details
+	details.LeftOut = append(details.LeftOut, verdict.LeftOut{Name: name, IsRed: resultOf(conclusion) == forge.Red, Why: why})
 }
 
 func (poll *branchPoll) originOf(repo string, r run) verdict.Origin {
@@ -141,9 +147,9 @@ func (poll *branchPoll) isRunOfTag(ctx context.Context, r run, all []run) (bool,
 }
 
 // hasRequiredJob reports whether an open pull request of the branch requires one of a run's jobs.
-func (poll *branchPoll) hasRequiredJob(ctx context.Context, r run, reports []checkReport) (bool, error) {
-	required, err := poll.allRequired(ctx)
+func (poll *branchPoll) hasRequiredJob(ctx context.Context, r run, reports []checkReport) bool {
+	required := poll.allRequired(ctx)
 	return len(required) > 0 && slices.ContainsFunc(reports, func(job checkReport) bool {
 		return job.Suite != 0 && job.Suite == r.Suite && slices.Contains(required, job.Name)
-	}), err
+	})
 }

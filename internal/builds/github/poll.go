@@ -25,6 +25,7 @@ type repository struct {
 	Name     string             // OWNER/NAME
 	Default  string             `json:",omitempty"` // the default branch
 	Parent   string             `json:",omitempty"` // for a fork, the name of the repository that it was forked from
+	HasPulls *bool              `json:",omitempty"` // nil if the server does not say
 	MayMerge verdict.Permission `json:",omitempty"`
 }
 
@@ -36,6 +37,7 @@ func repositoryDetailsOf(r *gh.Repository) (repository, bool) {
 	details := repositoryOf(r)
 	details.Default = r.GetDefaultBranch()
 	details.Parent = r.GetParent().GetFullName()
+	details.HasPulls = r.HasPullRequests
 	details.MayMerge = permissionOf(r)
 	return details, details.Name != ""
 }
@@ -63,7 +65,7 @@ type branchPoll struct {
 	// checkRepos are the repositories in which the head has checks: repo, and the parent of a fork
 	// if the branch has a pull request there.
 	checkRepos []string
-	pushRights map[string]bool // caches the results of mayPush
+	pushRights map[string]verdict.Permission // caches the results of pushRight
 	logs       rest.Logs
 	isBase     bool // this polls the base branch for comparison
 
@@ -79,8 +81,16 @@ type branchPoll struct {
 // branch's cached responses; pass the one that the previous call returned. The caller must store
 // the new memory in the same transaction as the forge.State that it derives from this poll. An
 // error has the code Denied if access is refused, and Busy if a rate limit is reached.
-func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
-	poll := branchPoll{adapter: c, Cache: c.BranchCache(memory), state: old, pushRights: map[string]bool{}, pullNumbers: map[string][]int{}}
+func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (look forge.Look, next []byte, err error) {
+	err = c.WithAccountFor(repo, func() (err error) {
+		look, next, err = c.pollBranch(ctx, repo, branch, old, memory)
+		return err
+	})
+	return look, next, err
+}
+
+func (c *Client) pollBranch(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
+	poll := branchPoll{adapter: c, Cache: c.BranchCache(memory), state: old, pushRights: map[string]verdict.Permission{}, pullNumbers: map[string][]int{}}
 	poll.look = forge.Look{
 		Repo:   repo,
 		Branch: branch,
@@ -89,17 +99,20 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 		URL:    "https://" + c.Server.Name + "/" + rest.EscapePath(repo),
 	}
 	poll.look.Details = verdict.Details{Rerun: poll.rerunCommand, PullsStartChecks: true}
-	steps := []func(context.Context) error{poll.findUser, poll.findHead, poll.findPulls, poll.findChecks, poll.findUnreported, poll.rememberOutcome}
-	for _, step := range steps {
+	for _, step := range []func(context.Context) error{poll.findUser, poll.findHead} {
 		if err := step(ctx); err != nil {
 			return poll.look, nil, err
 		}
 	}
+	poll.findPulls(ctx)
+	poll.findChecks(ctx)
+	poll.findUnreported(ctx)
+	poll.rememberOutcome()
 	if base, exists := poll.base(); exists {
 		reader := baseReader{poll: &poll, base: base, looks: map[string]*forge.Look{}}
 		poll.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
 	}
-	memory, err := poll.Save(branch)
+	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err
 }
 
@@ -122,8 +135,8 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 			poll.pullNumbers[repo] = append(poll.pullNumbers[repo], pull.Number)
 		}
 	}
-	err := poll.findChecks(ctx)
-	return poll.look, err
+	poll.findChecks(ctx)
+	return poll.look, c.Interruption(poll.look)
 }
 
 // HasMoved reports whether the branch's head has changed since look. It returns false if that
@@ -141,7 +154,7 @@ func (poll *branchPoll) findUser(ctx context.Context) (err error) {
 
 // findRepository finds the repository that the branch is pushed to.
 func (poll *branchPoll) findRepository(ctx context.Context) (err error) {
-	poll.repo, err = rest.Get(ctx, poll.SharedCache().WithMaxAge(rareCheckInterval), repoPath(poll.look.Repo, ""), repositoryDetailsOf)
+	poll.repo, err = rest.GetOrKeep(ctx, poll.SharedCache().WithMaxAge(rareCheckInterval), repoPath(poll.look.Repo, ""), repositoryDetailsOf)
 	poll.look.Default = err == nil && poll.look.Branch == poll.repo.Default
 	poll.checkRepos = []string{poll.repo.Name}
 	return err
@@ -154,10 +167,8 @@ func (poll *branchPoll) findHead(ctx context.Context) error {
 		return err
 	}
 	wasMissing := poll.state.Head == "" && poll.state.Since != 0
-	if wasMissing {
-		if absent, err := poll.isBranchMissing(ctx); absent || err != nil {
-			return err
-		}
+	if wasMissing && poll.isBranchMissing(ctx) {
+		return nil
 	}
 
 	head, err := rest.Get(ctx, poll.Cache, repoPath(poll.repo.Name, "/branches/%s", rest.EscapePath(poll.look.Branch)), poll.headOf)
@@ -205,12 +216,13 @@ func branchHead(ctx context.Context, c rest.Cache, repo, branch string) (string,
 }
 
 // isBranchMissing reports whether GitHub confirms that the branch does not exist.
-func (poll *branchPoll) isBranchMissing(ctx context.Context) (bool, error) {
+func (poll *branchPoll) isBranchMissing(ctx context.Context) bool {
 	head, err := branchHead(ctx, poll.Cache, poll.repo.Name, poll.look.Branch)
 	if rest.HasStatus(err, http.StatusConflict) { // the repository is empty
-		return true, nil
+		return true
 	}
-	return head == "" && err == nil, rest.IgnoreUnavailable(err)
+	poll.Mention(rest.IgnoreUnavailable(err))
+	return head == "" && err == nil
 }
 
 // repoPath returns an API path within a repository.

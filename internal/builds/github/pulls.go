@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -70,18 +71,18 @@ func (p pull) toForge() forge.Pull {
 
 // findPulls finds the pull requests from the branch, both in its repository and, for a fork, in the
 // parent.
-func (poll *branchPoll) findPulls(ctx context.Context) error {
-	if err := poll.findPullsIn(ctx, poll.repo.Name); err != nil || poll.repo.Parent == "" {
-		return err
+func (poll *branchPoll) findPulls(ctx context.Context) {
+	poll.findPullsIn(ctx, poll.repo.Name)
+	if poll.repo.Parent == "" {
+		return
 	}
 	own := len(poll.look.Pulls)
-	err := poll.findPullsIn(ctx, poll.repo.Parent)
+	poll.findPullsIn(ctx, poll.repo.Parent)
 	inParent := poll.look.Pulls[own:]
 	concernsHead := func(p forge.Pull) bool { return !p.Closed || p.Head == poll.look.Head }
 	if slices.ContainsFunc(inParent, concernsHead) {
 		poll.checkRepos = append(poll.checkRepos, poll.repo.Parent)
 	}
-	return err
 }
 
 // pullListPath returns the API path that lists the branch's pull requests in repo. state is "open"
@@ -92,14 +93,12 @@ func (poll *branchPoll) pullListPath(repo, state string) string {
 }
 
 // findPullsIn adds the branch's pull requests in one repository to poll.look, oldest first.
-func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) error {
+func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) {
 	pages, err := poll.pullCache(ctx, repo)
-	if err != nil {
-		return err
-	}
+	poll.Mention(err)
 	pulls, err := rest.List(ctx, pages, poll.pullListPath(repo, "all"), rest.PlainList, pullOf)
-	if err != nil {
-		return err
+	if isTurnedOff := rest.HasStatus(err, http.StatusNotFound) && !poll.hasPullsTurnedOn(ctx, repo); !isTurnedOff {
+		poll.look.Details.Miss(verdict.OfPulls, err)
 	}
 	for _, p := range slices.Backward(pulls) {
 		isFromBranch := poll.repo.isSame(p.From) && p.Branch == poll.look.Branch
@@ -109,9 +108,7 @@ func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 		}
 		found := p.toForge()
 		if poll.state.Follows(found) {
-			if found, err = poll.fetchPullDetails(ctx, pages, repo, p.Number); err != nil {
-				return err
-			}
+			found = poll.fetchPullDetails(ctx, pages, repo, p)
 		}
 		found.Details.Author = p.Author
 		poll.look.Pulls = append(poll.look.Pulls, found)
@@ -120,17 +117,28 @@ func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 			poll.targets = append(poll.targets, targetBranch{repo, found.Base})
 		}
 	}
-	return nil
+}
+
+// hasPullsTurnedOn reports whether a repository is known to take pull requests. If it does not, GitHub has no list of them.
+func (poll *branchPoll) hasPullsTurnedOn(ctx context.Context, repo string) bool {
+	found, _ := rest.Get(ctx, poll.SharedCache(), repoPath(repo, ""), repositoryDetailsOf) // after an error, the state decides
+	if found.HasPulls != nil {
+		return *found.HasPulls
+	}
+	return repo == poll.repo.Name && len(poll.state.Pulls) > 0
 }
 
 // fetchPullDetails returns a pull request with the facts that the list omits: whether it can be
 // merged, its remarks, and its place in the merge queue.
-func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cache, repo string, number int) (forge.Pull, error) {
-	path := repoPath(repo, "/pulls/%d", number)
+func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cache, repo string, listed pull) forge.Pull {
+	path := repoPath(repo, "/pulls/%d", listed.Number)
 	p, err := rest.Get(ctx, pullPages, path, pullOf)
+	if poll.look.Details.Miss(verdict.OfPulls, err) {
+		p = listed
+	}
 	found := p.toForge()
-	if err != nil || !poll.state.Follows(found) {
-		return found, err
+	if !poll.state.Follows(found) {
+		return found
 	}
 
 	pages := poll.Cache
@@ -138,12 +146,13 @@ func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cac
 	if json.Unmarshal(poll.Previous[path].Facts, &before) != nil || before.Activity != p.Activity {
 		pages.Previous = nil // fetch again, since a 304 would not link to a page that has just been added
 	}
-	if err = poll.findRemarks(ctx, pages, repo, &found); err != nil || found.Closed {
-		return found, err
+	poll.findRemarks(ctx, pages, repo, &found)
+	if found.Closed {
+		return found
 	}
-	if p.Open.Queued, err = poll.findQueueEvents(ctx, repo, &found); err != nil {
-		return found, err
-	}
+	p.Open.Queued, err = poll.findQueueEvents(ctx, repo, &found)
+	poll.look.Details.Miss(verdict.OfReviews, err)
 	found.Details.Open = &p.Open
-	return found, poll.findMergeFacts(ctx, repo, found.Details.Open)
+	poll.look.Details.Miss(verdict.OfReviews, poll.findMergeFacts(ctx, repo, found.Details.Open))
+	return found
 }

@@ -40,9 +40,12 @@ func (poll *branchPoll) findQueueEvents(ctx context.Context, repo string, p *for
 		return false, nil
 	}
 	events, err := rest.List(ctx, poll.Cache, path, rest.PlainList, queueEventOf)
-	if err != nil {
+	if rest.IgnoreUnavailable(err) != nil {
+		return false, err
+	} else if err != nil {
+		poll.Mention(err)
 		poll.Current[path] = rest.Page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
-		return false, rest.IgnoreUnavailable(err)
+		return false, nil
 	}
 	// Only the last merge queue event counts. Dequeued ends up as 0 unless that event is a removal
 	// by the queue itself.
@@ -76,6 +79,6 @@ func (poll *branchPoll) queueChecks(ctx context.Context, repo, prefix string, si
 		}, true
 	})
 	queue := branchPoll{adapter: poll.adapter, Cache: poll.Uncached(), look: attempt, repo: repository{Name: repo}, checkRepos: []string{repo}}
-	_ = queue.findChecks(ctx)
+	queue.findChecks(ctx)
 	return queue.look.Checks
 }

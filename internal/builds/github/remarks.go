@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,12 +13,13 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // remark is a review or a comment on a pull request. Only its exported fields are cached, so the
 // cache never holds what people wrote, and content is empty after a 304. Usually the content is not
 // needed then, because the remarks on an unchanged page were reported when the page was new. Where
-// it is needed, findRemarks and fetchComments bypass the cache.
+// it is needed, listRemarks bypasses the cache.
 type remark struct {
 	ID      string
 	Review  string  `json:",omitempty"`
@@ -64,58 +66,33 @@ func commentOf(c *gh.IssueComment) (remark, bool) {
 
 // findRemarks fills in the reviews and comments of a pull request. It fetches the reviews before
 // the line comments, so that each listed review has all its comments.
-func (poll *branchPoll) findRemarks(ctx context.Context, pages rest.Cache, repo string, p *forge.Pull) (err error) {
+func (poll *branchPoll) findRemarks(ctx context.Context, pages rest.Cache, repo string, p *forge.Pull) {
 	poll.stances = nil
-	if p.Reviews, err = listRemarks(ctx, poll, pages, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
-		return err
-	}
+	p.Reviews = listRemarks(ctx, poll, pages, *p, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf)
 	lines := pages
 	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return poll.state.IsNew(*p, r) }) {
 		lines.Previous = nil // the review's comments may be cached from when it was pending, but now their text is needed
 	}
-	if p.LineComments, err = listRemarks(ctx, poll, lines, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
-		return err
-	}
+	p.LineComments = listRemarks(ctx, poll, lines, *p, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf)
 	unifyCopilotLogin(p)
-	if p.Comments, err = poll.fetchComments(ctx, pages, repo, *p); err != nil {
-		return err
-	}
+	p.Comments = listRemarks(ctx, poll, pages, *p, repoPath(repo, "/issues/%d/comments", p.Number), commentOf)
 	poll.addCommands(repo, p)
-	return poll.findPrivateMembers(ctx, repo, p)
+	poll.findPrivateMembers(ctx, repo, p)
 }
 
 // findPrivateMembers sets Member in each new remark whose author has write access to the
 // repository, although GitHub shows the author as an outsider because the membership is private.
-func (poll *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) (err error) {
+func (poll *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) {
 	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
 		for i, r := range all {
 			looksLikeOutsider := !r.Member && r.Author != "" && r.Author != poll.look.User
 			if !looksLikeOutsider || !poll.state.IsNew(*p, r) {
 				continue
 			}
-			if all[i].Member, err = poll.mayPush(ctx, repo, r.Author); err != nil {
-				return err
-			}
+			right := poll.pushRight(ctx, repo, r.Author)
+			all[i].Member, all[i].Details.IsAccessUnknown = right == verdict.Allowed, right == ""
 		}
 	}
-	return nil
-}
-
-// fetchComments returns the comments of a pull request that belong to no review. If a cached
-// comment can still become mail, as while an edit of it is being debounced, it fetches the list
-// again without the rest.Cache, which lacks the comments' text.
-func (poll *branchPoll) fetchComments(ctx context.Context, pages rest.Cache, repo string, p forge.Pull) ([]forge.Remark, error) {
-	path := repoPath(repo, "/issues/%d/comments", p.Number)
-	all, err := listRemarks(ctx, poll, pages, path, commentOf)
-	needsText := func(r forge.Remark) bool {
-		isFromCache := r.URL == ""
-		return isFromCache && poll.state.IsNew(p, r)
-	}
-	if err == nil && slices.ContainsFunc(all, needsText) {
-		pages.Previous = nil
-		return listRemarks(ctx, poll, pages, path, commentOf)
-	}
-	return all, err
 }
 
 // addCommands gives each remark a shell command that prints it, without the remarks of other
@@ -152,9 +129,21 @@ func unifyCopilotLogin(p *forge.Pull) {
 	}
 }
 
-// listRemarks fetches a list of remarks, and adds the stances of reviews to poll.stances.
-func listRemarks[E any](ctx context.Context, poll *branchPoll, c rest.Cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
+// listRemarks fetches a list of remarks, and adds the stances of reviews to poll.stances. If a cached remark can
+// still become mail, as while an edit of it is being debounced, it fetches the list again to get the text.
+func listRemarks[E any](ctx context.Context, poll *branchPoll, c rest.Cache, p forge.Pull, path string, extract func(*E) (remark, bool)) (all []forge.Remark) {
+	needsText := func(r remark) bool {
+		isFromCache := r.content == forge.Remark{}
+		isInPendingReview := slices.ContainsFunc(p.Reviews, func(review forge.Remark) bool { return review.ID == r.Review && review.Pending })
+		return isFromCache && !isInPendingReview && poll.state.IsNew(p, forge.Remark{ID: r.ID, Pending: r.Pending, Time: poll.look.Time})
+	}
 	found, err := rest.List(ctx, c, path, rest.PlainList, extract)
+	if slices.ContainsFunc(found, needsText) {
+		c.Previous = nil
+		found, err = rest.List(ctx, c, path, rest.PlainList, extract)
+	}
+	poll.look.Details.Miss(verdict.OfReviews, err)
+
 	listed := map[string]bool{} // to drop duplicates, since pages can shift between two requests
 	for _, r := range found {
 		if listed[r.ID] {
@@ -167,20 +156,33 @@ func listRemarks[E any](ctx context.Context, poll *branchPoll, c rest.Cache, pat
 		r.content.ID, r.content.Review, r.content.Pending = r.ID, r.Review, r.Pending
 		all = append(all, r.content)
 	}
-	return all, err
+	return all
 }
 
-// mayPush reports whether a user has write access to a repository. This identifies collaborators
+// pushRight says whether a user has write access to a repository. This identifies collaborators
 // whose membership is private, whom a comment shows as outsiders.
-func (poll *branchPoll) mayPush(ctx context.Context, repo, login string) (bool, error) {
+func (poll *branchPoll) pushRight(ctx context.Context, repo, login string) verdict.Permission {
 	if strings.HasSuffix(login, "[bot]") { // an app may repeat what strangers wrote, so it is never trusted this way
-		return false, nil
+		return verdict.Forbidden
 	}
 	path := repoPath(repo, "/collaborators/%s/permission", url.PathEscape(login))
-	if may, asked := poll.pushRights[path]; asked {
-		return may, nil
+	right, wasAsked := poll.pushRights[path]
+	if wasAsked {
+		return right
 	}
 	may, err := rest.Get(ctx, poll.Uncached(), path, grantsPush)
-	poll.pushRights[path] = may
-	return may, rest.IgnoreUnavailable(err)
+	isRefused := rest.HasStatus(err, http.StatusForbidden)
+	mayAsk := repo == poll.repo.Name && poll.repo.MayMerge != verdict.Forbidden // GitHub tells only those who may push
+	switch {
+	case may:
+		right = verdict.Allowed
+	case err == nil, rest.HasStatus(err, http.StatusNotFound), isRefused && !mayAsk:
+		right = verdict.Forbidden
+	case isRefused: // that can last, and a stranger's comment must not make the wait unknown for good
+		poll.Mention(err)
+	default:
+		poll.look.Details.Miss(verdict.OfReviews, err)
+	}
+	poll.pushRights[path] = right
+	return right
 }

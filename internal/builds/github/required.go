@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // rule is one rule of a GitHub ruleset, reduced to the checks that it requires. It replaces
@@ -34,21 +35,18 @@ type repoChecks struct {
 // findUnreported finds the checks that an open pull request requires for its merge, but that have
 // not reported a status. GitHub lists nothing for a workflow that a path filter has excluded, so
 // such a commit would otherwise look green (WATCH-13.2).
-func (poll *branchPoll) findUnreported(ctx context.Context) error {
+func (poll *branchPoll) findUnreported(ctx context.Context) {
 	stillRuns := slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool {
 		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
 	})
 	if poll.look.Head == "" || stillRuns {
-		return nil
+		return
 	}
 	details := &poll.look.Details
 	details.KnowsRequired = len(poll.targets) > 0
 	for _, t := range poll.targets {
-		required, err := poll.requiredChecks(ctx, t)
-		if err != nil {
-			return err
-		}
-		details.KnowsRequired = details.KnowsRequired && !poll.wasRefused(t.protectionKey())
+		required := poll.requiredChecks(ctx, t)
+		details.KnowsRequired = details.KnowsRequired && !poll.wasRefused(t.protectionKey()) && !details.Lacks(verdict.OfChecks)
 		inTarget := poll.checksIn[t.repo] // a check of a fork does not count for its parent
 		checks := poll.look.Checks[inTarget.first:inTarget.end]
 		for _, name := range required {
@@ -58,54 +56,53 @@ func (poll *branchPoll) findUnreported(ctx context.Context) error {
 					hasReported, checks[i].Details.Required = true, true
 				}
 			}
-			if !hasReported {
+			if !hasReported && !details.Lacks(verdict.OfChecks) {
 				details.Unreported = append(details.Unreported, name)
 			}
 		}
 	}
 	slices.Sort(details.Unreported)
 	details.Unreported = slices.Compact(details.Unreported)
-	return nil
 }
 
 // allRequired returns the sorted names of the checks that the branch's open pull requests require.
-func (poll *branchPoll) allRequired(ctx context.Context) (names []string, err error) {
+func (poll *branchPoll) allRequired(ctx context.Context) (names []string) {
 	for _, t := range poll.targets {
-		required, err := poll.requiredChecks(ctx, t)
-		if err != nil {
-			return nil, err
-		}
-		names = append(names, required...)
+		names = append(names, poll.requiredChecks(ctx, t)...)
 	}
 	slices.Sort(names)
-	return slices.Compact(names), nil
+	return slices.Compact(names)
 }
 
 // requiredChecks returns the names of the checks that a branch's protection or its rulesets
 // require. It fetches them once per round. A private repository on the free plan can have neither,
-// and refuses the request for rulesets.
-func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) ([]string, error) {
+// and refuses the request for rulesets. So a refusal is a gap only while some rule blocks a pull request.
+func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []string {
 	required, isKnown := poll.adapter.required[t]
 	if isKnown {
-		return required, nil
+		return required
 	}
-	err := poll.unlessRefused(t.protectionKey(), func() error {
+	isBlocked := slices.ContainsFunc(poll.look.Pulls, func(p forge.Pull) bool { return p.Details.Open != nil && p.Details.Open.Obstacle == verdict.Rules })
+	read := func(key string, ask func() error) (isRead bool) {
+		if isBlocked {
+			return !poll.look.Details.Miss(verdict.OfChecks, ask())
+		}
+		return !poll.look.Details.Miss(verdict.OfChecks, poll.unlessRefused(key, ask))
+	}
+	hasProtection := read(t.protectionKey(), func() error {
 		facts, err := poll.fetchTarget(ctx, t)
 		required = facts.Required
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-	err = poll.unlessRefused("rules of "+t.repo+" "+t.branch, func() error {
+	hasRules := read("rules of "+t.repo+" "+t.branch, func() error {
 		lists, err := rest.List(ctx, poll.SharedCache(), repoPath(t.repo, "/rules/branches/%s", rest.EscapePath(t.branch)), rest.PlainList, requiredChecksOf)
 		required = append(required, slices.Concat(lists...)...)
 		return err
 	})
-	if err == nil {
+	if hasProtection && hasRules {
 		poll.adapter.required[t] = required
 	}
-	return required, err
+	return required
 }
 
 // unlessRefused calls ask, unless GitHub has refused the request named key with a 403 or 404 within

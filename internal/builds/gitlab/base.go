@@ -34,7 +34,12 @@ func (c *Client) baseReader(ctx context.Context, poll *branchPoll) func(verdict.
 		base := c.newPoll(c.ProcessCache(), forge.Look{Branch: name, Head: commit, Time: poll.look.Time})
 		base.logs.AreOld = true
 		var err error
-		if base.project, err = poll.fetchProject(ctx, projectID); err != nil || base.findChecks(ctx) != nil {
+		if base.project, err = poll.fetchProject(ctx, projectID); err == nil {
+			base.findChecks(ctx)
+			err = base.look.Details.FirstGap()
+		}
+		if err != nil {
+			c.Mention(err)
 			return forge.Look{}
 		}
 		return base.look
@@ -42,6 +47,7 @@ func (c *Client) baseReader(ctx context.Context, poll *branchPoll) func(verdict.
 	looks := sync.OnceValue(func() (looks []func() forge.Look) {
 		base, err := get[branch](ctx, c.Uncached(), branchPath(projectID, name))
 		if err != nil {
+			c.Mention(err)
 			return nil
 		}
 		for _, commit := range slices.Concat([]string{base.Commit.ID}, base.Commit.Parents[:min(1, len(base.Commit.Parents))]) {

@@ -20,18 +20,16 @@ const maxRetries = 3
 
 // addGroup adds the checks for the pipelines of one group to poll.look: one for the whole, one for each job whose
 // result stands, and one for each status of another service. The oldest pipeline comes first.
-func (poll *branchPoll) addGroup(ctx context.Context, group string, pipelines []pipeline) error {
+func (poll *branchPoll) addGroup(ctx context.Context, group string, pipelines []pipeline) {
 	var wholes []result
 	var jobs [][]result
 	var runs []verdict.Run
 	for _, p := range pipelines {
 		results, names, err := poll.fetchResults(ctx, p, false, 0)
-		if err != nil {
-			return poll.unlessGone(p, err)
-		}
-		statuses, err := poll.fetchStatuses(ctx, p, names)
-		if err != nil {
-			return err
+		var statuses []result
+		if !poll.look.Details.Miss(verdict.OfChecks, unlessGone(err)) { // only the jobs' names tell them from statuses
+			statuses, err = poll.fetchStatuses(ctx, p, names)
+			poll.look.Details.Miss(verdict.OfChecks, err)
 		}
 		for _, status := range statuses {
 			poll.addCheck(ctx, verdict.CheckID{Group: "status " + status.Name}, status)
@@ -47,7 +45,7 @@ func (poll *branchPoll) addGroup(ctx context.Context, group string, pipelines []
 		wholes, jobs, runs = append(wholes, resultOfWhole(p, group, false, slices.Concat(results, statuses))), append(jobs, results), append(runs, run)
 	}
 	if len(runs) == 0 {
-		return nil
+		return
 	}
 
 	lead, standing := verdict.Standing(runs)
@@ -56,7 +54,6 @@ func (poll *branchPoll) addGroup(ctx context.Context, group string, pipelines []
 		r := jobs[at.Run][at.Job]
 		poll.addCheck(ctx, verdict.CheckID{Group: group, Key: r.Name}, r)
 	}
-	return nil
 }
 
 func idOf(c forge.Check) verdict.CheckID { return verdict.CheckID{Group: c.Group, Key: c.Key} }

@@ -81,11 +81,9 @@ func (p pipeline) isRunning() bool { return outcomeOf(p.Status) == verdict.Runni
 // fetchJobs returns the newest attempts of a pipeline's jobs and of its trigger jobs. The jobs of a pipeline that has
 // ended need no request. Trigger jobs do, because a child can change without its parent (WATCH-19.7).
 func (poll *branchPoll) fetchJobs(ctx context.Context, p pipeline) (jobs, triggers []job, err error) {
-	if jobs, err = poll.listJobs(ctx, p, p.path("/jobs"), aWhile, func(j job) bool { return p.isRunning() || j.isActive() }); err != nil {
-		return nil, nil, err
-	}
+	jobs, jobsErr := poll.listJobs(ctx, p, p.path("/jobs"), aWhile, func(j job) bool { return p.isRunning() || j.isActive() })
 	triggers, err = poll.listJobs(ctx, p, p.path("/bridges"), aWhile, func(job) bool { return true })
-	return newestOfEach(jobs), newestOfEach(triggers), err
+	return newestOfEach(jobs), newestOfEach(triggers), cmp.Or(jobsErr, err)
 }
 
 // listJobs returns one of a pipeline's lists. The cached one will do for maxAge, unless the pipeline has begun or ended
@@ -116,22 +114,16 @@ func newestOfEach(jobs []job) []job {
 func (j job) isActive() bool { return outcomeOf(j.Status) == verdict.Running && j.Status != "created" }
 
 // fetchResults returns the results of a pipeline's jobs, and of those in the pipelines below it. names has the names of
-// the pipeline's own jobs.
+// the pipeline's own jobs. With an error, it returns what could be read.
 func (poll *branchPoll) fetchResults(ctx context.Context, p pipeline, isOptional bool, depth int) (results []result, names []string, err error) {
 	jobs, triggers, err := poll.fetchJobs(ctx, p)
-	if err != nil {
-		return nil, nil, err
-	}
 	for _, j := range jobs {
 		r := resultOf(j, isOptional)
 		r.project = p.Project
 		results, names = append(results, r), append(names, j.Name)
 	}
 	for _, trigger := range triggers {
-		below, err := poll.fetchTriggered(ctx, trigger, isOptional || trigger.AllowFailure, depth+1)
-		if err != nil {
-			return nil, nil, err
-		}
+		below := poll.fetchTriggered(ctx, trigger, isOptional || trigger.AllowFailure, depth+1)
 		results, names = append(results, below...), append(names, trigger.Name)
 	}
 
@@ -142,7 +134,7 @@ func (poll *branchPoll) fetchResults(ctx context.Context, p pipeline, isOptional
 			}
 		}
 	}
-	return results, names, nil
+	return results, names, err
 }
 
 // isBlocked reports whether a pipeline goes on only once a person has started a manual job. A pipeline that waits
@@ -154,17 +146,16 @@ func isBlocked(p pipeline, results []result) bool {
 
 // fetchTriggered returns the results that stand for a trigger job. By default that passes as soon as it has created
 // its child, so the child speaks for it. If the child's jobs cannot be read, its status does.
-func (poll *branchPoll) fetchTriggered(ctx context.Context, trigger job, isOptional bool, depth int) ([]result, error) {
+func (poll *branchPoll) fetchTriggered(ctx context.Context, trigger job, isOptional bool, depth int) []result {
 	child := trigger.Child
 	if !child.isValid() {
-		return []result{resultOf(trigger, isOptional)}, nil
+		return []result{resultOf(trigger, isOptional)}
 	}
 	var results []result
 	if depth <= maxDepth {
 		var err error
-		if results, _, err = poll.fetchResults(ctx, child, isOptional, depth); rest.IgnoreUnavailable(err) != nil {
-			return nil, err
-		}
+		results, _, err = poll.fetchResults(ctx, child, isOptional, depth)
+		poll.look.Details.Miss(verdict.OfChecks, rest.IgnoreUnavailable(err))
 	}
 	for i := range results {
 		results[i].Name = trigger.Name + " / " + results[i].Name
@@ -172,9 +163,9 @@ func (poll *branchPoll) fetchTriggered(ctx context.Context, trigger job, isOptio
 
 	whole := resultOfWhole(child, trigger.Name, isOptional, results)
 	if len(results) > 0 && (whole.outcome == verdict.WasSkipped || whole.outcome == verdict.Succeeded) {
-		return results, nil
+		return results
 	}
-	return append(results, whole), nil
+	return append(results, whole)
 }
 
 // resultOfWhole returns the result of a pipeline itself. It counts as skipped if its jobs explain its status.
@@ -209,7 +200,7 @@ func (poll *branchPoll) fetchStatuses(ctx context.Context, p pipeline, jobNames 
 		}
 		results = append(results, r)
 	}
-	if isGone(err) { // the temporary commit of a merged result was deleted
+	if isGone(err) && p.SHA != poll.look.Head { // the temporary commit of a merged result was deleted
 		return nil, nil
 	}
 	return results, err

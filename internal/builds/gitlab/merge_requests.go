@@ -3,7 +3,6 @@ package gitlab
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"net/url"
 	"slices"
 
@@ -99,21 +98,20 @@ func (m mergeRequest) permission() verdict.Permission {
 }
 
 // findMergeRequests finds the merge requests from the branch, both in its project and, for a fork, in the parent.
-func (poll *branchPoll) findMergeRequests(ctx context.Context) error {
-	if err := poll.findMergeRequestsIn(ctx, poll.project); err != nil || poll.project.Parent.ID == 0 {
-		return err
+func (poll *branchPoll) findMergeRequests(ctx context.Context) {
+	poll.findMergeRequestsIn(ctx, poll.project)
+	if poll.project.Parent.ID == 0 {
+		return
 	}
-	parent, err := poll.fetchProject(ctx, poll.project.Parent.ID)
-	if err != nil {
-		return err
+	if parent, err := poll.fetchProject(ctx, poll.project.Parent.ID); !poll.look.Details.Miss(verdict.OfPulls, err) {
+		poll.findMergeRequestsIn(ctx, parent)
 	}
-	return poll.findMergeRequestsIn(ctx, parent)
 }
 
 // findMergeRequestsIn adds the branch's merge requests in one project to poll.look, the oldest first.
-func (poll *branchPoll) findMergeRequestsIn(ctx context.Context, target project) error {
+func (poll *branchPoll) findMergeRequestsIn(ctx context.Context, target project) {
 	if target.MergeRequests == disabled {
-		return nil
+		return
 	}
 	path := projectPath(target.ID, "/merge_requests?state=all&source_project_id=%d&source_branch=%s", poll.project.ID, url.QueryEscape(poll.look.Branch))
 	pages := poll.Cache
@@ -121,18 +119,13 @@ func (poll *branchPoll) findMergeRequestsIn(ctx context.Context, target project)
 		pages = poll.WithMaxAge(aWhile)
 	}
 	listed, err := list[mergeRequest](ctx, pages, path)
-	if err != nil {
-		return err
-	}
+	poll.look.Details.Miss(verdict.OfPulls, err)
 	for _, request := range slices.Backward(listed) {
 		if request.Source != poll.project.ID || request.SourceBranch != poll.look.Branch {
 			continue
 		}
-		if err := poll.addMergeRequest(ctx, request); err != nil {
-			return err
-		}
+		poll.addMergeRequest(ctx, request, path)
 	}
-	return nil
 }
 
 // hadOpenRequest reports whether the previous poll found an open merge request in the list at path.
@@ -144,15 +137,16 @@ func (poll *branchPoll) hadOpenRequest(path string) bool {
 	})
 }
 
-// addMergeRequest adds a listed merge request to poll.look. While it matters, it is fetched alone, because only
+// addMergeRequest adds a merge request of the list at listPath to poll.look. While it matters, it is fetched alone, because only
 // that gives its pipeline and starts its trial merge.
-func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeRequest) (err error) {
+func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeRequest, listPath string) {
 	if poll.state.Follows(request.toForge()) || request.Head == poll.look.Head {
-		request, err = get[mergeRequest](ctx, poll.Cache, request.path(""))
-		if rest.HasStatus(err, http.StatusNotFound) { // it was deleted, and the list is from the cache
-			return nil
-		} else if err != nil {
-			return err
+		whole, err := get[mergeRequest](ctx, poll.Cache, request.path(""))
+		if isGone(err) && poll.isUnlisted(ctx, request, listPath) {
+			return
+		}
+		if !poll.look.Details.Miss(verdict.OfPulls, err) {
+			request = whole
 		}
 	}
 	if !request.isClosed() || request.Head == poll.look.Head {
@@ -162,16 +156,19 @@ func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeReques
 	pull := request.toForge()
 	var notes []note
 	if poll.state.Follows(pull) {
-		if notes, err = poll.findRemarks(ctx, request, &pull); err != nil {
-			return err
-		}
+		notes = poll.findRemarks(ctx, request, &pull)
 	}
 	pull.Details.Author = request.Author.Username
 	if !pull.Closed {
-		pull.Details.Open, err = poll.fetchMergeFacts(ctx, request, notes)
+		pull.Details.Open = poll.fetchMergeFacts(ctx, request, notes)
 	}
 	poll.look.Pulls = append(poll.look.Pulls, pull)
-	return err
+}
+
+// isUnlisted reports whether a merge request was deleted since its list was cached.
+func (poll *branchPoll) isUnlisted(ctx context.Context, request mergeRequest, listPath string) bool {
+	listed, err := list[mergeRequest](ctx, poll.Cache, listPath)
+	return err == nil && !slices.ContainsFunc(listed, func(other mergeRequest) bool { return other.ID == request.ID })
 }
 
 type approvals struct {
@@ -180,7 +177,7 @@ type approvals struct {
 	} `json:"approved_by"`
 }
 
-func (approvals) isValid() bool { return true }
+func (a approvals) isValid() bool { return a.By != nil }
 
 type reviewer struct {
 	User  account `json:"user"`
@@ -190,7 +187,7 @@ type reviewer struct {
 func (r reviewer) isValid() bool { return r.User.Username != "" }
 
 // fetchMergeFacts returns what the merge of an open merge request depends on.
-func (poll *branchPoll) fetchMergeFacts(ctx context.Context, request mergeRequest, notes []note) (*verdict.Pull, error) {
+func (poll *branchPoll) fetchMergeFacts(ctx context.Context, request mergeRequest, notes []note) *verdict.Pull {
 	facts := verdict.Pull{
 		Title: domain.Truncate(request.Title, maxTitleBytes), UpdatedAt: unixSeconds(request.UpdatedAt),
 		Draft: request.Draft, AutoMerge: request.AutoMerge, Obstacle: request.obstacle(), MayMerge: request.permission(),
@@ -207,13 +204,9 @@ func (poll *branchPoll) fetchMergeFacts(ctx context.Context, request mergeReques
 	// Each review, each request for one and each reset of the approvals leaves a note.
 	pages := whileSame(poll.Cache, request.path(""), []any{len(notes), request.Head, request.Reviewers}, aWhile)
 	approved, err := get[approvals](ctx, pages, request.path("/approvals"))
-	if rest.IgnoreUnavailable(err) != nil {
-		return nil, err
-	}
+	poll.look.Details.Miss(verdict.OfReviews, err)
 	reviewers, err := list[reviewer](ctx, pages, request.path("/reviewers"))
-	if rest.IgnoreUnavailable(err) != nil {
-		return nil, err
-	}
+	poll.look.Details.Miss(verdict.OfReviews, err)
 
 	approves := map[string]bool{}
 	for _, approval := range approved.By {
@@ -231,5 +224,5 @@ func (poll *branchPoll) fetchMergeFacts(ctx context.Context, request mergeReques
 		facts.Reviews = append(facts.Reviews, verdict.Review{By: login, Approves: isApproval, At: lastVerdictAt[login]})
 	}
 	slices.SortFunc(facts.Reviews, func(a, b verdict.Review) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.By, b.By)) })
-	return &facts, nil
+	return &facts
 }

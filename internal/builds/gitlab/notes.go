@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 const (
@@ -63,8 +64,8 @@ func notesOf(d *discussion) (notes []note, valid bool) {
 			if line := cmp.Or(at.NewLine, at.OldLine); line != 0 {
 				found.place += fmt.Sprint(":", line)
 			}
-		} else if verdict, isVerdict := verdicts[n.Body]; isVerdict {
-			found.Author, found.Verdict = n.Author, verdict
+		} else if words, isVerdict := verdicts[n.Body]; isVerdict {
+			found.Author, found.Verdict = n.Author, words
 		} else if n.Body == "unapproved this merge request" {
 			found.Author, found.Revokes = n.Author, true
 		}
@@ -98,7 +99,7 @@ func fetchNotes(ctx context.Context, pages rest.Cache, request mergeRequest) ([]
 }
 
 // findRemarks fills in the reviews and comments of a merge request, and returns all its notes.
-func (poll *branchPoll) findRemarks(ctx context.Context, request mergeRequest, pull *forge.Pull) ([]note, error) {
+func (poll *branchPoll) findRemarks(ctx context.Context, request mergeRequest, pull *forge.Pull) []note {
 	isNew := func(n note) bool { return n.isRemark() && poll.state.IsNew(*pull, n.toForge(request)) }
 	notes, err := fetchNotes(ctx, poll.Cache, request)
 	if slices.ContainsFunc(notes, func(n note) bool { return !n.hasText && isNew(n) }) {
@@ -106,9 +107,7 @@ func (poll *branchPoll) findRemarks(ctx context.Context, request mergeRequest, p
 		pages.Previous = nil
 		notes, err = fetchNotes(ctx, pages, request)
 	}
-	if err != nil {
-		return nil, err
-	}
+	poll.look.Details.Miss(verdict.OfReviews, err)
 
 	var authors []account
 	newNotes := map[account][]note{}
@@ -124,13 +123,9 @@ func (poll *branchPoll) findRemarks(ctx context.Context, request mergeRequest, p
 		}
 	}
 	for _, author := range authors {
-		isMember, err := poll.isOtherDeveloper(ctx, request.Target, author)
-		if err != nil {
-			return nil, err
-		}
-		poll.addNewNotes(request, pull, newNotes[author], isMember)
+		poll.addNewNotes(request, pull, newNotes[author], poll.standingOf(ctx, request.Target, author))
 	}
-	return notes, nil
+	return notes
 }
 
 // addRemark adds the remark for a note to the list of pull in which it belongs.
@@ -148,17 +143,19 @@ func addRemark(pull *forge.Pull, n note, remark forge.Remark) {
 // addNewNotes adds one author's new notes to pull. GitLab has no object for a review, so they become one if
 // there is a verdict or a line comment among them. The user's replies make no review, because the agent may have
 // written them (WATCH-19.5).
-func (poll *branchPoll) addNewNotes(request mergeRequest, pull *forge.Pull, notes []note, isMember bool) {
+func (poll *branchPoll) addNewNotes(request mergeRequest, pull *forge.Pull, notes []note, standing verdict.Permission) {
+	isMember, details := standing == verdict.Allowed, verdict.RemarkDetails{IsAccessUnknown: standing == ""}
 	first := notes[0].toForge(request)
 	isOwn := strings.EqualFold(first.Author, poll.look.User)
 	isReview := slices.ContainsFunc(notes, func(n note) bool { return n.IsEvent || n.IsLine && (!isOwn || !n.isReply) })
 	review := forge.Remark{
 		ID: "r" + first.ID, Author: first.Author, Member: isMember, Time: first.Time, URL: first.URL, Command: poll.printCommand(request, notes...),
+		Details: details,
 	}
 
 	for _, n := range notes {
 		remark := n.toForge(request)
-		remark.Member, remark.Command = isMember, poll.printCommand(request, n)
+		remark.Member, remark.Details, remark.Command = isMember, details, poll.printCommand(request, n)
 		switch {
 		case !isReview:
 		case n.IsLine:
@@ -203,14 +200,35 @@ type member struct {
 	Level int `json:"access_level"`
 }
 
-func (member) isValid() bool { return true }
+func (m member) isValid() bool { return m.Level != 0 }
 
-// isOtherDeveloper reports whether an author other than the user has at least that role in a project,
-// also through a group.
-func (poll *branchPoll) isOtherDeveloper(ctx context.Context, project int64, author account) (bool, error) {
+// profile is a user, as only a request for that user shows one.
+type profile struct {
+	account
+	IsBot bool `json:"bot,omitempty"`
+}
+
+func (p profile) isValid() bool { return p.ID != 0 }
+
+// standingOf says whether an author counts as a collaborator: a person other than the user, with at least the role of
+// developer, also through a group. The bot of an access token has a role too, but may repeat what strangers wrote.
+func (poll *branchPoll) standingOf(ctx context.Context, project int64, author account) verdict.Permission {
 	if author.ID == 0 || strings.EqualFold(author.Username, poll.look.User) {
-		return false, nil // the user needs no role to be quoted
+		return verdict.Forbidden // the user needs no role to be quoted
 	}
 	found, err := get[member](ctx, poll.Uncached(), projectPath(project, "/members/all/%d", author.ID))
-	return found.Level >= developerLevel, rest.IgnoreUnavailable(err)
+	if isGone(err) || err == nil && found.Level < developerLevel {
+		return verdict.Forbidden
+	}
+	var user profile
+	if err == nil {
+		user, err = get[profile](ctx, poll.SharedCache().WithMaxAge(rest.PageLifetime), fmt.Sprint("users/", author.ID))
+	}
+	switch {
+	case poll.look.Details.Miss(verdict.OfReviews, err):
+		return ""
+	case user.IsBot:
+		return verdict.Forbidden
+	}
+	return verdict.Allowed
 }

@@ -3,12 +3,14 @@ package gitlab
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
@@ -103,21 +105,22 @@ func (poll *branchPoll) fetchPipelineOf(ctx context.Context, request mergeReques
 			return p, err
 		}
 	}
-	return pipeline{}, rest.IgnoreUnavailable(err)
+	if mayLackPipelines := poll.project.Pipelines == disabled || request.Target != poll.project.ID; mayLackPipelines {
+		err = rest.IgnoreUnavailable(err)
+	}
+	return pipeline{}, err
 }
 
 // fetchPipelines returns the head's newest pipeline for each ref and source, the oldest first. GitLab's list
 // for a commit lacks merged results, and what runs in the parent of a fork. The merge requests have those.
-func (poll *branchPoll) fetchPipelines(ctx context.Context) (all []pipeline, err error) {
+func (poll *branchPoll) fetchPipelines(ctx context.Context) (all []pipeline) {
 	if poll.project.Pipelines != disabled {
-		if all, err = list[pipeline](ctx, poll.Cache, projectPath(poll.project.ID, "/pipelines?sha=%s", url.QueryEscape(poll.look.Head))); err != nil {
-			return nil, err
-		}
+		var err error
+		all, err = list[pipeline](ctx, poll.Cache, projectPath(poll.project.ID, "/pipelines?sha=%s", url.QueryEscape(poll.look.Head)))
+		poll.look.Details.Miss(verdict.OfChecks, err)
 	}
 	for _, request := range poll.requests {
-		if p, err := poll.fetchPipelineOf(ctx, request); err != nil {
-			return nil, err
-		} else if p.isValid() {
+		if p, err := poll.fetchPipelineOf(ctx, request); !poll.look.Details.Miss(verdict.OfChecks, err) && p.isValid() {
 			all = append(all, p)
 		}
 	}
@@ -130,7 +133,7 @@ func (poll *branchPoll) fetchPipelines(ctx context.Context) (all []pipeline, err
 		}
 	}
 	slices.Reverse(newest)
-	return newest, nil
+	return newest
 }
 
 // classify returns the group of one of the head's pipelines, and how it came about. The group is empty for the
@@ -165,25 +168,29 @@ func (poll *branchPoll) classify(ctx context.Context, p pipeline, all []pipeline
 }
 
 // findChecks adds the head's pipelines with their jobs to poll.look, and finds out who has pushed it (WATCH-19.1).
-func (poll *branchPoll) findChecks(ctx context.Context) error {
+func (poll *branchPoll) findChecks(ctx context.Context) {
 	if poll.look.Head == "" {
-		return nil
+		return
 	}
-	all, err := poll.fetchPipelines(ctx)
-	if err != nil {
-		return err
-	}
+	all := poll.fetchPipelines(ctx)
 	groups, origins := make([]string, len(all)), make([]verdict.Origin, len(all))
 	for i, p := range all {
-		if groups[i], origins[i], err = poll.classify(ctx, p, all); err != nil {
-			return poll.unlessGone(p, err)
-		}
+		var err error
+		groups[i], origins[i], err = poll.classify(ctx, p, all)
+		poll.look.Details.Miss(verdict.OfChecks, unlessGone(err))
 		if groups[i] == branchGroup && p.Source == fromPush {
 			poll.look.Pusher = origins[i].Actor
 		}
 	}
 
 	counts := verdict.Counting(origins, verdict.Authorship{Logins: []string{poll.look.Pusher, poll.look.User}, IsDefaultHead: poll.look.Default})
+	for i, p := range all {
+		if groups[i] == "" {
+			poll.leaveOut(p, verdict.OnOtherBranch)
+		} else if !counts[i] {
+			poll.leaveOut(p, origins[i].WhyLeftOut(p.Source))
+		}
+	}
 	for _, group := range []string{branchGroup, requestGroup, tagGroup} {
 		var counting []pipeline
 		isOneOff := true
@@ -193,16 +200,18 @@ func (poll *branchPoll) findChecks(ctx context.Context) error {
 				isOneOff = isOneOff && origins[i].Trigger != verdict.Push
 			}
 		}
-		if err := poll.addGroup(ctx, group, counting); err != nil {
-			return err
-		}
+		poll.addGroup(ctx, group, counting)
 		for i, check := range poll.look.Checks {
 			if check.Group == group { // a status of another service has a group of its own
 				poll.look.Checks[i].Details.OneOff = isOneOff
 			}
 		}
 	}
-	return nil
+}
+
+func (poll *branchPoll) leaveOut(p pipeline, why string) {
+	details := &poll.look.Details
+	details.LeftOut = append(details.LeftOut, verdict.LeftOut{Name: fmt.Sprint("pipeline ", p.ID), IsRed: outcomeOf(p.Status) == verdict.HasFailed, Why: why})
 }
 
 // hasMissedStart implements verdict.Details.HasMissedStart. GitLab creates the pipeline of a branch before that
@@ -214,9 +223,9 @@ func (poll *branchPoll) hasMissedStart(group string) bool {
 func isGone(err error) bool { return rest.HasStatus(err, http.StatusNotFound) }
 
 // unlessGone returns err, unless it says that a pipeline was just deleted, which must not be reported as a refusal.
-func (poll *branchPoll) unlessGone(p pipeline, err error) error {
-	if isGone(err) {
-		return poll.BadResponseError(projectPath(p.Project, "/pipelines"), "lists a pipeline that does not exist")
+func unlessGone(err error) error {
+	if refusal, ok := errors.AsType[*domain.Error](err); ok && isGone(err) {
+		return &domain.Error{Code: domain.IO, Text: refusal.Text, Err: refusal.Err, Remedy: "the pipeline may just have been deleted, so try again later"}
 	}
 	return err
 }

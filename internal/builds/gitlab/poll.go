@@ -66,13 +66,15 @@ func (c *Client) newPoll(pages rest.Cache, look forge.Look) *branchPoll {
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
 	poll := c.newPoll(c.BranchCache(memory), forge.Look{Repo: repo, Branch: branch, Time: c.Now().Unix(), Head: old.Head})
 	poll.state = old
-	for _, step := range []func(context.Context) error{poll.findUser, poll.findHead, poll.findMergeRequests, poll.findChecks} {
+	for _, step := range []func(context.Context) error{poll.findUser, poll.findHead} {
 		if err := step(ctx); err != nil {
 			return poll.look, nil, err
 		}
 	}
+	poll.findMergeRequests(ctx)
+	poll.findChecks(ctx)
 	poll.look.Details.OnBase = c.baseReader(ctx, poll)
-	memory, err := poll.Save(branch)
+	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err
 }
 
@@ -93,8 +95,8 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 		}
 		poll.requests = append(poll.requests, request)
 	}
-	err := poll.findChecks(ctx)
-	return poll.look, err
+	poll.findChecks(ctx)
+	return poll.look, c.Interruption(poll.look)
 }
 
 // Head implements builds.Forge.
@@ -109,6 +111,7 @@ func (c *Client) Head(ctx context.Context, repo, name string) (string, error) {
 // HasMoved implements builds.Forge.
 func (c *Client) HasMoved(ctx context.Context, look forge.Look, _ []byte) bool {
 	head, err := c.Head(ctx, look.Repo, look.Branch)
+	c.Mention(err)
 	return err == nil && head != look.Head
 }
 
@@ -122,7 +125,8 @@ func (poll *branchPoll) fetchProject(ctx context.Context, name any) (project, er
 	if name == poll.project.ID {
 		return poll.project, nil
 	}
-	return get[project](ctx, poll.SharedCache().WithMaxAge(long), "projects/"+url.PathEscape(fmt.Sprint(name)))
+	path := "projects/" + url.PathEscape(fmt.Sprint(name))
+	return rest.GetOrKeep(ctx, poll.SharedCache().WithMaxAge(long), path, func(p project) (project, bool) { return p, p.isValid() })
 }
 
 func (poll *branchPoll) findProject(ctx context.Context) (err error) {

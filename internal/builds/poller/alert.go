@@ -33,7 +33,23 @@ const alertConfirmInterval = builds.WatchAlertAge / 6
 // publish a mail about the outage.
 func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
 	p.backoffs[u] = p.backoffs[u].afterFailure(cause)
+	look.Details.Gaps = nil // nothing of it counts
+	return p.updateAlert(ctx, u, look, storedAlert, cause)
+}
 
+// recordGaps treats the gaps of a poll like an outage, but does not back off, because the rest of the poll brings news.
+// A verdict that is partly unknown neither answers tundish ci, nor outdates an answer (WATCH-5.8).
+func (p *poller) recordGaps(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert]) error {
+	key, cause := builds.BranchKey(u), look.Details.FirstGap()
+	p.backoffs[u] = backoff{err: cause}
+	if p.roundFacts[key].Verdict.Unread {
+		delete(p.roundFacts, key)
+	}
+	return p.updateAlert(ctx, u, look, storedAlert, cause)
+}
+
+// updateAlert stores the alert about a branch after a request has failed with cause.
+func (p *poller) updateAlert(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
 	// As long as polls keep failing, they renew the alert's Confirmed time. If that time is older
 	// than longestGap, nobody has polled meanwhile, as when the machine was asleep.
 	longestGap := 2*alertConfirmInterval + (maxSkippedRounds+1)*p.Every
@@ -41,7 +57,7 @@ func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look 
 
 	next, mail := storedAlert.value.afterFailure(u, look, cause, wasAsleep)
 	next.Forge = p.Servers[u.Server].Kind
-	if next.Outage.Reported && !isRateLimit(cause) {
+	if hasVerdict := p.roundFacts[builds.BranchKey(u)].Look != nil; next.Outage.Reported && !isRateLimit(cause) && !hasVerdict {
 		p.roundFacts[builds.BranchKey(u)] = ci.Facts{Outage: cause.Error()}
 	}
 	return p.saveAlert(ctx, storedAlert, report{branch: u, mail: mail}, next)
@@ -64,7 +80,8 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 	}
 	refused := domain.CodeOf(cause) == domain.Denied
 	loginCause := loginTrouble(cause)
-	if a.isAboutLogin() && !refused { // a failure of the network does not show that the login works
+	isPartial := len(look.Details.Gaps) > 0
+	if a.isAboutLogin() && !refused && !isPartial { // a failure of the network does not show that the login works
 		loginCause = a.Cause
 	}
 
@@ -77,7 +94,7 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 		}
 		a.WatchAlert = builds.NewWatchAlert(code, u)
 	}
-	a.Cause = loginCause
+	a.Cause, a.IsPartial = loginCause, isPartial
 	return a, mail
 }
 

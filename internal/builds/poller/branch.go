@@ -96,6 +96,9 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 		return err
 	}
 	p.roundFacts[builds.BranchKey(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted(), Overtaken: overtaken}
+	if len(look.Details.Gaps) > 0 {
+		return p.recordGaps(ctx, u, look, storedAlert)
+	}
 	if !state.Muted() {
 		return storedAlert.delete(ctx)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
 )
 
 const (
@@ -54,11 +55,15 @@ func (c *Client) BranchCache(memory []byte) Cache {
 	return pages
 }
 
-// Save returns the pages that a poll of a branch has used, as the memory for its next poll.
-func (c Cache) Save(branch string) ([]byte, error) {
+// Save returns the pages that a poll of a branch has used, as the memory for its next poll. It fails after an
+// [Client.Interruption].
+func (c Cache) Save(look forge.Look) ([]byte, error) {
+	if err := c.Interruption(look); err != nil {
+		return nil, err
+	}
 	memory := []byte(domain.JSON(c.Current))
 	if len(memory) > maxMemory {
-		return nil, c.BadResponseError("the branch "+branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))
+		return nil, c.BadResponseError("the branch "+look.Branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))
 	}
 	return memory, nil
 }

@@ -18,6 +18,8 @@ const maxQuietSeconds = 14 * 24 * 3600
 type OpenPull struct {
 	verdict.Pull
 	IsForeign bool `json:"foreign,omitempty"` // somebody other than the user has opened it
+	// Unread says that a request of the last poll has failed, so that these facts may be incomplete or old.
+	Unread bool `json:"unread,omitempty"`
 	// Untested says that the forge has never said whether the head can be merged. While it only tests
 	// again, its previous result stands.
 	Untested      bool  `json:"untested,omitempty"`
@@ -72,6 +74,7 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 	}
 
 	next.LastComment = lastComment(pull, look.User, last)
+	was.Unread = false
 	was.Title, was.UpdatedAt, was.LastComment, next.Since = next.Title, next.UpdatedAt, next.LastComment, was.Since
 	if was.Since == 0 || domain.JSON(was) != domain.JSON(next) {
 		next.Since = look.Time

@@ -2,6 +2,7 @@ package polls
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
@@ -67,7 +68,7 @@ func (s Summary) IsFinalFor(commit string, pushedAt int64) bool {
 	isRunning := s.Checks == string(verdict.Pending) || len(s.Verdict.Running) > 0
 	hasNoResult := s.Checks == string(verdict.None) || s.Verdict.State == verdict.Incomplete && !s.Verdict.HasResult()
 	mayPrecedeChecks := hasNoResult && !s.GetsNoChecks
-	return s.Polled && !isRunning && !mayPrecedeChecks && !s.Predates(commit, pushedAt)
+	return s.Polled && !isRunning && !s.Verdict.Unread && !mayPrecedeChecks && !s.Predates(commit, pushedAt)
 }
 
 // AfterPoll returns the summary of the next poll. isPushed says that the poller knows of a push of
@@ -88,7 +89,18 @@ func (s Summary) AfterPoll(look forge.Look, v verdict.Verdict, isPushed bool) Su
 		isTooLateToStart := look.Time-next.Since >= look.Details.StartSeconds
 		next.GetsNoChecks = v.IsFinished() && !v.HasResult() && isTooLateToStart
 	}
-	return next.withPullRequest(look, s)
+	return next.withPullRequest(look, s).withGaps(look, s)
+}
+
+// withGaps returns the summary with its pull request marked as unread, if a poll has failed to read some of that. A pull
+// request that could not be read at all stays as the previous summary, last, has it (WATCH-5.8).
+func (s Summary) withGaps(look forge.Look, last Summary) Summary {
+	isStillOpen := last.HasOpenPull() && !slices.ContainsFunc(look.Pulls, func(p forge.Pull) bool { return p.Number == last.Pull && p.Closed })
+	if look.Details.Lacks(verdict.OfPulls) && isStillOpen && s.Open.Since == 0 {
+		s.Pull, s.PullURL, s.PullState, s.Open = last.Pull, last.PullURL, last.PullState, last.Open
+	}
+	s.Open.Unread = s.HasOpenPull() && look.Details.Lacks(verdict.OfPulls, verdict.OfReviews)
+	return s
 }
 
 // withPullRequest returns the summary with the first open pull request of a poll. If none is open, it

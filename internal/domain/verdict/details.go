@@ -9,6 +9,8 @@ type Details struct {
 	Forge forges.Kind // for the words of mail; the poller sets it
 
 	Gaps []Gap // see [Details.Miss]
+	// LeftOut has the runs of the head that do not count, for a person who asks why.
+	LeftOut []LeftOut
 
 	// Hidden and Unreported are copied to the fields of [Facts] with the same names.
 	Hidden     bool
@@ -88,6 +90,8 @@ type PullDetails struct {
 // It must stay comparable, because forge.Remark is.
 type RemarkDetails struct {
 	Commit string // the commit that a review or a line comment is about; empty if unknown
+	// IsAccessUnknown says that Member is false only because the author's access could not be read.
+	IsAccessUnknown bool
 }
 
 // CheckID identifies a forge.Check by its Group and Key.

@@ -80,6 +80,9 @@ func (v Verdict) Doubts() string {
 	if v.NoPull {
 		text += " There is no " + forge.Pull + ", so any checks that need one have not run."
 	}
+	if v.Unread {
+		text += " A request to " + forge.Title + " has failed, so it is unknown whether that is all."
+	}
 	if v.Hidden {
 		text += " The token may not read the checks of other apps, so one of them may be red."
 	}
@@ -103,6 +106,8 @@ func (v Verdict) Caveat() string {
 		return "conflict"
 	case len(v.Unreported) > 0:
 		return fmt.Sprint(len(v.Unreported), " required but missing")
+	case v.Unread:
+		return "partly unknown"
 	case v.Hidden:
 		return "some hidden from the token"
 	case len(v.FailedBefore) > 0:

@@ -53,6 +53,7 @@ type Facts struct {
 	Unreported []string
 
 	Hidden       bool // the token is not allowed to read the checks of apps
+	Unread       bool // a request has failed that could have shown a further check or a conflict
 	Conflict     bool // an open pull request has a merge conflict
 	MergeUnknown bool // the forge has not yet tested whether there is a conflict
 	NoPull       bool // there is no pull request, so the checks that need one have not started
@@ -96,17 +97,18 @@ type Verdict struct {
 	Absent       []string    `json:"absent,omitempty"`
 	Unreported   []string    `json:"unreported,omitempty"`
 	Hidden       bool        `json:"hidden,omitempty"`
+	Unread       bool        `json:"unread,omitempty"`
 	Conflict     bool        `json:"conflict,omitempty"`
 	MergeUnknown bool        `json:"merge_unknown,omitempty"`
 }
 
 // Of returns the verdict for a commit. The state is Passed only if at least one check has
-// succeeded, and there is no merge conflict, and no check is red, unfinished, hidden, or required
+// succeeded, and there is no merge conflict, and no check is red, unfinished, hidden, unread, or required
 // but missing.
 func Of(facts Facts) Verdict {
 	v := Verdict{
 		Forge: facts.Forge, Absent: facts.Absent, AwaitsAbsent: facts.AwaitsAbsent, Unreported: facts.Unreported,
-		Hidden: facts.Hidden, Conflict: facts.Conflict, MergeUnknown: facts.MergeUnknown,
+		Hidden: facts.Hidden, Unread: facts.Unread, Conflict: facts.Conflict, MergeUnknown: facts.MergeUnknown,
 	}
 	for _, check := range facts.Checks {
 		list := listFor(&v, check)
@@ -197,7 +199,7 @@ func (v Verdict) state(expectsMore bool) State {
 		return Failed
 	case len(v.Running) > 0, expectsMore && !v.checksCannotStart() && !isBlocked:
 		return Pending
-	case isBlocked, v.Hidden:
+	case isBlocked, v.Hidden, v.Unread:
 		return Incomplete
 	case len(v.Succeeded) == 0:
 		return None
@@ -215,7 +217,7 @@ func (v Verdict) AllFailed() []string { return slices.Concat(v.Failed, v.FailedO
 
 // IsFinished reports whether all checks that the push started have ended, and no others are about
 // to start.
-func (v Verdict) IsFinished() bool { return v.State != Pending && len(v.Running) == 0 }
+func (v Verdict) IsFinished() bool { return v.State != Pending && len(v.Running) == 0 && !v.Unread }
 
 // LooksClean reports whether the checks that the push started have passed, as far as they can be
 // seen. That includes a verdict that is Incomplete only because the token cannot read some checks.
@@ -224,7 +226,7 @@ func (v Verdict) LooksClean() bool {
 	if v.State != Incomplete {
 		return v.State == Passed
 	}
-	hasObstacle := v.Conflict || len(v.Waiting)+len(v.Cancelled)+len(v.Unreported) > 0
+	hasObstacle := v.Unread || v.Conflict || len(v.Waiting)+len(v.Cancelled)+len(v.Unreported) > 0
 	return len(v.Succeeded) > 0 && !hasObstacle
 }
 

@@ -158,6 +158,8 @@ func (f Facts) cause() Wait {
 		return Wait{For: MergeQueue, Reason: Queued, Since: open.Since}
 	case hasWork:
 		return work
+	case f.Verdict.Unread:
+		return Wait{For: Unknown, Reason: ChecksUnseen, Since: f.Since}
 	case len(f.Verdict.Waiting) > 0:
 		return Wait{For: User, Reason: NeedsApproval, Since: f.Since}
 	case f.IsRed() && !f.FailsOnlyAsBase():
@@ -211,7 +213,7 @@ func (f Facts) causeAfterChecks() Wait {
 		return wait(Checks, Running)
 	case !isGreen:
 		return Wait{For: Agent, Reason: Stalled, Since: f.Since}
-	case open.Since == 0:
+	case open.Since == 0, open.Unread:
 		return wait(Unknown, ReviewsUnseen)
 	case len(f.objectors()) > 0, len(open.Requested) > 0 && (!isApproved || open.Obstacle == verdict.Rules):
 		return wait(Reviewer, ReviewRequested)

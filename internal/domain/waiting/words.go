@@ -109,7 +109,7 @@ func (f Facts) plainLabel() string {
 		return f.PullState
 	case f.Open.Draft:
 		return "draft"
-	case len(f.approvers()) > 0 && len(f.objectors()) == 0:
+	case len(f.approvers()) > 0 && len(f.objectors()) == 0 && !f.Open.Unread:
 		return "approved"
 	}
 	return "open"
@@ -249,7 +249,7 @@ func (f Facts) reviewWords(w Wait) string {
 	switch {
 	case w.Reason == NoReviewer || w.Reason == ReviewsUnseen:
 		return ""
-	case f.Open.Since == 0:
+	case f.Open.Since == 0, f.Open.Unread:
 		return " Its reviews are unknown."
 	case len(f.approvers()) == 0:
 		return " Nobody has approved the " + f.forge().Pull + "."

@@ -67,7 +67,7 @@ func playAll(t *testing.T, scenes map[string]scene, in theatre) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in(t, name, func(t *testing.T, p *place) {
-				r := &rig{T: t, place: p, builds: servicetest.Open(t, memory.New().Open(), ports.SystemClock()).Builds}
+				r := newRig(t, p)
 				for i, next := range steps {
 					if r.take(next); t.Failed() {
 						t.Fatalf("that was step %d", i+1)
@@ -85,6 +85,7 @@ type rig struct {
 	builds *builds.Builds
 	step   step
 	heads  []string // that the polls have seen
+	notes  string   // all that they have printed
 }
 
 func (r *rig) upstream() session.Upstream {
@@ -96,8 +97,10 @@ func (r *rig) servers() forges.Servers { return forges.Servers{r.server: r.entry
 func (r *rig) process() builds.Process {
 	variable := r.servers().Server(r.server).TokenVariables(func(string) string { return "" })[0]
 	env := map[string]string{variable: cmp.Or(r.step.token, r.token)}
-	return builds.Process{Now: r.now, Note: r.Logf, Getenv: func(name string) string { return env[name] }}
+	return builds.Process{Now: r.now, Note: r.note, Getenv: func(name string) string { return env[name] }}
 }
+
+func (r *rig) note(format string, args ...any) { r.notes += fmt.Sprintf(format, args...) + "\n" }
 
 func (r *rig) openForge(server forges.Server, process builds.Process) (builds.Forge, error) {
 	return r.open(r, server, process)
@@ -118,13 +121,25 @@ func (r *rig) RoundTrip(req *http.Request) (*http.Response, error) {
 	return r.transport.RoundTrip(req)
 }
 
-// poll polls once, and returns the text of its error.
-func (r *rig) poll() string {
-	err := poller.For(poller.Adapters{r.entry.Kind: r.openForge})(r.Context(), builds.Watch{
+func newRig(t *testing.T, p *place) *rig {
+	return &rig{T: t, place: p, builds: servicetest.Open(t, memory.New().Open(), ports.SystemClock()).Builds}
+}
+
+func (r *rig) run(watch builds.Watch) error {
+	return poller.For(poller.Adapters{r.entry.Kind: r.openForge})(r.Context(), watch)
+}
+
+func (r *rig) watch() builds.Watch {
+	return builds.Watch{
 		Builds: r.builds, Process: r.process(), User: "me", Once: true, Scope: builds.Scope{Only: []session.Upstream{r.upstream()}},
 		ReadSettings: func() builds.Settings { return builds.Settings{Every: every, Servers: r.servers()} },
 		Published:    func(int64, string) {}, RoundEnded: func() {},
-	})
+	}
+}
+
+// poll polls once, and returns the text of its error.
+func (r *rig) poll() string {
+	err := r.run(r.watch())
 	if mustFail := r.step.isDown || r.step.token != ""; mustFail != (err != nil) {
 		r.Errorf("the poll returns %v", err)
 	}
@@ -188,14 +203,20 @@ func (r *rig) checkMail(before []item) (said string) {
 	return said
 }
 
-// checkSummary checks the verdict and the wait, and returns the words for them.
-func (r *rig) checkSummary() string {
+// facts returns what the last poll has stored, with a session that is at work.
+func (r *rig) facts() waiting.Facts {
 	summary, err := r.builds.Branch(r.Context(), r.upstream())
 	r.must(err)
 	r.heads = slices.Compact(append(r.heads, summary.Head))
 	facts := waiting.Facts{Summary: summary, Now: r.now(), KnownAt: r.now().Unix(), IsWatched: true}
 	facts.Session = waiting.Session{Pushed: summary.Head, PushedAt: summary.HeadSince, IsBusy: true}
-	wait := waiting.For(facts)
+	return facts
+}
+
+// checkSummary checks the verdict and the wait, and returns the words for them.
+func (r *rig) checkSummary() string {
+	facts := r.facts()
+	summary, wait := facts.Summary, waiting.For(facts)
 	said := summary.Verdict.Text("here") + waiting.ForAgent(facts)
 	if got := fmt.Sprint(wait.For, ": ", wait.Reason); got != r.step.waits || summary.Checks != r.step.checks {
 		r.Errorf("got %q and %q, want %q and %q: %s", summary.Checks, got, r.step.checks, r.step.waits, said)

@@ -25,7 +25,7 @@ func (q request) minimalRepo(r *Repo) object {
 
 // repo changes with a push to any branch, and so does the ETag of each answer that contains it.
 func (q request) repo(r *Repo) object {
-	o := q.minimalRepo(r).and(object{"pushed_at": timestamp(r.pushed), "default_branch": defaultBranch})
+	o := q.minimalRepo(r).and(object{"pushed_at": timestamp(r.pushed), "default_branch": defaultBranch, "has_pull_requests": true})
 	if q.brief {
 		return o
 	}

@@ -23,6 +23,8 @@ func (s *Server) find(req *http.Request) any {
 		return nil
 	case path[0] == "user":
 		return s.user("me")
+	case path[0] == "users" && len(path) == 2:
+		return s.findProfile(path[1])
 	case !isInProject:
 		return nil
 	case len(path) == 2:
@@ -55,6 +57,17 @@ func (s *Server) user(login string) object {
 		s.logins = append(s.logins, login)
 	}
 	return object{"id": slices.Index(s.logins, login) + 1, "username": login, "name": login, "state": "active"}
+}
+
+// findProfile returns the user with an id. GitLab gives the user of an access token a name with _bot_.
+func (s *Server) findProfile(id string) any {
+	for _, login := range s.logins {
+		if user := s.user(login); fmt.Sprint(user["id"]) == id {
+			user["bot"] = strings.Contains(login, "_bot_")
+			return user
+		}
+	}
+	return nil
 }
 
 func (s *Server) findInRepository(kind, name, below string, query url.Values) any {
