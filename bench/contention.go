@@ -36,11 +36,15 @@ func contention(ctx context.Context, dir string, programs []program) error {
 			took[p] = append(took[p], slices.Concat(times[:publishers]...)...)
 		}
 	}
-	table := []byte("| build | publishes a second | median, ms | p99 | maximum |\n|---|---:|---:|---:|---:|\n")
+	table := []byte("| build | publishes a second | mean, ms | median | p99 | maximum |\n|---|---:|---:|---:|---:|---:|\n")
 	for _, p := range programs {
 		all := slices.Sorted(slices.Values(took[p]))
-		table = fmt.Appendf(table, "| %s | %.0f | %.0f | %.0f | %.0f |\n", p.name, float64(len(all))/rounds/length.Seconds(),
-			ms(median(all)), ms(all[len(all)*99/100]), ms(all[len(all)-1]))
+		var total time.Duration
+		for _, one := range all {
+			total += one
+		}
+		table = fmt.Appendf(table, "| %s | %.0f | %.0f | %.0f | %.0f | %.0f |\n", p.name, float64(len(all))/rounds/length.Seconds(),
+			ms(total)/float64(len(all)), ms(median(all)), ms(all[len(all)*99/100]), ms(all[len(all)-1]))
 	}
 	_, err := os.Stdout.Write(table)
 	return err

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -41,7 +42,7 @@ func install(t *testing.T) string {
 		t.Fatal(err)
 	}
 	caches := strings.Fields(string(cache))
-	fromSource, _, _ := strings.Cut(blocks(t, "../README.md", "```sh\n")[0], "\n") // the other ways need a release
+	fromSource := regexp.MustCompile(`(?m)^make install.*`).FindString(blocks(t, "../README.md", "```sh\n")[0])
 	cmd := exec.CommandContext(t.Context(), "sh", "-euc", fromSource)
 	cmd.Dir = folder
 	cmd.Env = append(os.Environ(), "HOME="+folder, "CGO_ENABLED=0", "GOCACHE="+caches[0], "GOMODCACHE="+caches[1])
@@ -74,13 +75,15 @@ func tryDemo(t *testing.T, binary string) {
 	if err := os.Symlink(t.TempDir(), linked); err != nil {
 		t.Fatal(err)
 	}
-	demo := exec.CommandContext(t.Context(), "sh", "run.sh", binary)
-	demo.Env = append(os.Environ(), "TMPDIR="+linked)
+	demo := onATerminal(t, `stty cols 80 rows 24 && sh run.sh "$PROGRAM"`)
+	demo.Env = append(os.Environ(), "TMPDIR="+linked, "PROGRAM="+binary, "SHELL=/bin/sh")
 	out, err := demo.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	story, morning, _ := strings.Cut(strings.TrimSuffix(string(out), "\n"), "\n\n")
+	screen := regexp.MustCompile(`\r|\x1b\[\dm`).ReplaceAllString(string(out), "")
+	screen = regexp.MustCompile(`"/\S*/app"`).ReplaceAllString(screen, `"/home/ann/app"`)
+	story, morning, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
 	fitsOnAScreen(t, story)
 	fitsOnAScreen(t, morning)
 	if !strings.Contains(story, "> --- FAIL: TestLogin") || !strings.Contains(story, "finished and passed") {
@@ -91,6 +94,15 @@ func tryDemo(t *testing.T, binary string) {
 	if len(shown) == 0 || !slices.Equal(shown, printed) {
 		t.Errorf("the guide shows the log\n%s\nbut the demo prints\n%s", strings.Join(shown, "\n"), strings.Join(printed, "\n"))
 	}
+}
+
+// onATerminal returns a command that runs a line of the shell on a terminal of its own.
+func onATerminal(t *testing.T, line string) *exec.Cmd {
+	t.Helper()
+	if _, err := exec.LookPath("script"); err != nil || runtime.GOOS != "linux" {
+		t.Skip("the program script of util-linux is not installed")
+	}
+	return exec.CommandContext(t.Context(), "script", "--quiet", "--return", "--command", line, os.DevNull)
 }
 
 func fitsOnAScreen(t *testing.T, text string) {

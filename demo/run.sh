@@ -100,16 +100,11 @@ fixer() {
 	sleep 2 # tundish watch ends at its next poll
 }
 
-# morning prints the history on a screen of its own. In a pipe, tundish log prints long timestamps
-# and tabs, so this keeps only the time of day, lines up the columns, and wraps the text.
+# morning prints the history on a screen of its own.
 morning() {
 	unset TUNDISH_AS CLAUDECODE CLAUDE_PID CLAUDE_CODE_SESSION_ID CLAUDE_CODE_ENTRYPOINT # you are no agent
 	printf '\n%s\n%s\n' 'In the morning, you read what happened:' '$ tundish log'
-	tundish log | while IFS=$(printf '\t') read -r time agent text; do
-		clock=$(printf %s "$time" | cut -c 12-19)
-		printf '%s\n' "$text" | sed 's|"[^" ]*/app"|~/app|' | fold -s -w 60 |
-			sed "s/ *\$//; s/^/                    /; 1s/^ \{20\}/$(printf '%s  %-10s' "$clock" "$agent")/"
-	done
+	tundish log
 }
 
 # git's command for ssh leads to the folder me/app.git.

@@ -44,7 +44,7 @@ func TestReadmeShowsWhatStatusPrints(t *testing.T) {
 	readme, err := os.ReadFile("../../README.md")
 	u.must(err)
 	age := regexp.MustCompile(`asks \(\w+\)`)
-	shown, printed := fences(string(readme))[0].body, ""
+	shown, printed := fences(string(readme))[1].body, ""
 	if !holdsWithinAMinute(func() bool {
 		printed = u.statusOnATerminal("ann")
 		return age.ReplaceAllString(printed, "") == age.ReplaceAllString(shown, "")

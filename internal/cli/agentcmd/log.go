@@ -152,7 +152,7 @@ func (l *logLayout) text(size cli.Size, entries []history.Entry) string {
 			text.WriteString(day + "\n")
 		}
 		head := fmt.Sprintf("%s%-*s  ", entry.At.Format(clock), l.nameWidth, agentOf(entry))
-		text.WriteString(size.WrapAfter(head, strings.Repeat(" ", len(clock)), entry.Sentence()))
+		text.WriteString(size.WrapAfter(head, strings.Repeat(" ", len(clock)+2), entry.Sentence()))
 	}
 	return text.String()
 }

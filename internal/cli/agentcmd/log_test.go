@@ -28,7 +28,7 @@ func TestLogWrapsAtWordsAndNamesEachDayOnce(t *testing.T) {
 
 	const want = `Friday, Jan 15
 23:00:00  anna  wrote to fixer (mail 7): "Please rename the
-          configuration."; fixer was woken
+            configuration."; fixer was woken
 23:00:00  app   closed its session
 Saturday, Jan 16
 00:00:00  app   closed its session
