@@ -139,9 +139,10 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 		return err
 	}
 	env.Database = path
+	live := config.Follow(settings, env.global.config, home.Folder)
 	s, err := service.Open(context.WithoutCancel(ctx), service.Options{
 		Mode: mode, Database: path, Sessions: env.Sessions(), Program: env.AgentCommand(host.Host{}), Exists: env.Exists, Note: env.Note,
-		WatchedServers: config.Follow(settings, env.global.config, home.Folder).Servers,
+		WatchedServers: live.Servers, HidesLastWords: live.NoLastWords,
 		Trust: func() []string {
 			now, _, _ := env.WithFlags(env.GlobalFlags()).Configuration() // a page or a notifier outlives an edit
 			return now.Watch.Trust

@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/term"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // Size is the size of a terminal in characters. Each is 0 if it is unknown, which means no limit.
@@ -164,4 +168,15 @@ func (env *Env) TableSection(t Table) (section Section) {
 		}
 	}
 	return section
+}
+
+// LineEnding returns one escaped line with a prefix and as much of the end of a text as fits.
+func (size Size) LineEnding(prefix, text string) string {
+	columns := cmp.Or(size.Columns, 80)
+	text = humanize.OneLine(text, len(text))
+	for kept := min(len(text), utf8.UTFMax*columns); ; kept-- {
+		if line := prefix + domain.Escape(humanize.Ending(text, kept)); kept == 0 || cellsOf(line) <= columns {
+			return line + "\n"
+		}
+	}
 }

@@ -43,6 +43,8 @@ type Config struct {
 	// and never from the machine that runs the container. It allows changes to a database in a
 	// folder that Docker Desktop shares with that machine (STO-5).
 	ContainerOnly bool
+	// NoLastWords says that last_words is false, so what an agent last said is neither kept nor shown (SEE-6).
+	NoLastWords bool
 	// Queues holds the retention limits of the queues that the file lists.
 	Queues map[string]inbox.Retention
 	Outbox Outbox

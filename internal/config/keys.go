@@ -81,6 +81,12 @@ func (c *Config) keys(home func() (string, error)) keys {
 		{"listen", c.Listen.keys(home)},
 		{"watch", c.Watch.keys(home)},
 		{"notify", c.Notify.keys(home)},
+		{"last_words", func(v value) error {
+			isOn := true
+			err := v.read(&isOn)
+			c.NoLastWords = !isOn
+			return err
+		}},
 	}
 }
 

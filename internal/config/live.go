@@ -59,6 +59,9 @@ func (l *Live) Configured(queue string) bool {
 // Servers returns the current value of watch.hosts.
 func (l *Live) Servers() forges.Servers { return l.current().Watch.Hosts }
 
+// NoLastWords reports whether last_words is false now.
+func (l *Live) NoLastWords() bool { return l.current().NoLastWords }
+
 // Password returns the current password of the database (SRV-3).
 func (l *Live) Password() string { return l.current().Password }
 

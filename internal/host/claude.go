@@ -39,8 +39,20 @@ func ClaudeCode() Host {
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure, ToolSteps: claudeToolSteps,
 			WakesByStderr: true, TimesOut: true, HereDocuments: true,
 		},
-		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}},
+		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}, readMember: readClaudeMember},
 	}
+}
+
+// readClaudeMember implements dialect.readMember. Any task but a command may be an agent, such as a
+// workflow. The status file then says whether it works.
+func readClaudeMember(in *Input, name string, value json.RawMessage) {
+	if name != "background_tasks" || string(value) == "[]" {
+		return
+	}
+	type task struct{ Type string }
+	var tasks []task
+	_ = json.Unmarshal(value, &tasks) // another value lists no tasks
+	in.HasBackgroundAgents = slices.ContainsFunc(tasks, func(t task) bool { return t.Type != "shell" && t.Type != "monitor" })
 }
 
 // claudeStatusFile returns the file in which a process of Claude Code keeps its status.
@@ -130,14 +142,21 @@ func claudeToolSteps(line []byte) (steps []ToolStep) {
 			Content []struct {
 				Type, ID, Name string
 				CallID         string `json:"tool_use_id"`
-				Input          struct{ Command string }
+				Input          struct {
+					Command   string
+					Questions []struct{ Question string }
+				}
 			}
 		}
 	}
 	_ = json.Unmarshal(line, &entry) // other lines have no steps
 	for _, part := range entry.Message.Content {
 		if part.Type == "tool_use" || part.Type == "tool_result" {
-			steps = append(steps, ToolStep{cmp.Or(part.CallID, part.ID), part.Type == "tool_result", part.Input.Command, part.Name})
+			step := ToolStep{ID: cmp.Or(part.CallID, part.ID), IsResult: part.Type == "tool_result", Command: part.Input.Command, Tool: part.Name}
+			for _, asked := range part.Input.Questions {
+				step.Questions += asked.Question + "\n"
+			}
+			steps = append(steps, step)
 		}
 	}
 	return steps

@@ -36,7 +36,7 @@ func Codex() Host {
 			{Name: "Stop", Form: Block, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{
-			ShortName: "codex", Resume: "codex resume", ConversationVariable: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true,
+			ShortName: "codex", Resume: "codex resume", ConversationVariable: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true, TracesSubagents: true,
 			BatchArgs:        []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 			ServerArgs:       []string{"app-server"},
 			SharedServerArgs: []string{"--managed-daemon", "unix://"},

@@ -72,6 +72,8 @@ func checkInput(t *testing.T, name, event, file, text string) {
 		want.Folder, _ = told["cwd"].(string)
 		want.Transcript, _ = told["transcript_path"].(string)
 		want.Turn, _ = told["turn_id"].(string)
+		want.LastAnswer, _ = cmp.Or(told["last_assistant_message"], told["prompt_response"]).(string)
+		want.HasBackgroundAgents = strings.Contains(text, `"type":"subagent"`)
 		prompt, prompted := told["prompt"].(string)
 		want.Typed = prompted && !strings.HasPrefix(prompt, "<task-notification>")
 	}

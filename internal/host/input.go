@@ -25,9 +25,14 @@ type Input struct {
 	Source       string // why a conversation begins or ends, such as clear
 	Typed        bool   // the event is a prompt, other than WakeNotice or the report of a finished task
 	Notice       bool   // the event is a prompt whose text is WakeNotice
+	Relayed      bool   // the prompt counts as Typed, but is mail or the report of another program
 
-	Turn     string // the host's id of the turn
-	WakeMail string // the first line of the mail with which a waiter has begun this turn
+	Turn     string     // the host's id of the turn
+	WakeMail []Headline // the mail with which a waiter has begun this turn
+
+	// These are set at the end of a turn.
+	LastAnswer          string // what the agent has said last; it can hold secrets
+	HasBackgroundAgents bool   // subagents may go on working
 
 	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
 	// They can hold secrets, and must not be stored.
@@ -156,9 +161,12 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 	case "prompt":
 		in.Notice = string(value) == `"`+WakeNotice+`"`
 		in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
+		in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || bytes.Contains(value, []byte(leadStart)))
 		if !in.Notice && !in.Typed {
-			in.WakeMail = firstLineOfMail(jsonString(value))
+			in.WakeMail = headlinesOf(jsonString(value))
 		}
+	case "last_assistant_message", "prompt_response":
+		in.LastAnswer = jsonString(value)
 	case "turn_id":
 		in.Turn = jsonString(value)
 	case "tool_name":

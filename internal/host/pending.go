@@ -30,8 +30,9 @@ func (h Host) PendingCall(transcript string) ToolStep {
 
 // ToolStep is the call of a tool in a transcript, or its result.
 type ToolStep struct {
-	ID       string // shared by a call and its result
-	IsResult bool
-	Command  string // set if a call runs a shell command
-	Tool     string // set for a call
+	ID        string // shared by a call and its result
+	IsResult  bool
+	Command   string // set if a call runs a shell command
+	Tool      string // set for a call
+	Questions string // what a call asks the user, one question on each line
 }

@@ -70,8 +70,8 @@ func TestAWakeUpShowsTheUserTheFirstLineOfItsMail(t *testing.T) {
 		"a background task is done": "",
 	} {
 		prompt := "<task-notification>\n</task-notification>\n" + WakePrefix + " " + mail
-		if in := Read(strings.NewReader(`{"prompt":` + domain.JSON(prompt) + `}`)); in.WakeMail != want {
-			t.Errorf("%q is shown as %q, want %q", mail, in.WakeMail, want)
+		if in := Read(strings.NewReader(`{"prompt":` + domain.JSON(prompt) + `}`)); append(in.WakeMail, Headline{})[0].Text != want {
+			t.Errorf("%q is shown as %+v, want %q", mail, in.WakeMail, want)
 		}
 	}
 

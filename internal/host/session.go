@@ -36,6 +36,8 @@ type Sessions struct {
 	// Activity reports whether a turn is under way, and which dialog the host shows its user, if
 	// any.
 	Activity func(trace string, now time.Time) (busy bool, dialog string)
+	// TracesSubagents says that Activity and StillAsks can also read the transcript of a subagent.
+	TracesSubagents bool
 	// DialogEvent is the event that precedes a permission prompt. It is set only if Activity cannot
 	// detect such prompts. StillAsks then reports whether the prompt that appeared at since is
 	// still unanswered.

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -81,32 +80,47 @@ const (
 	WakePrefix  = "New mail has arrived through tundish:"
 )
 
-// maxUserLineBytes is the most bytes of mail that firstLineOfMail returns.
-const maxUserLineBytes = 200
+// maxHeadlineBytes is the most bytes of mail in a Headline.
+const maxHeadlineBytes = 200
 
-// firstLineOfMail returns the first line of the first item in a text that includes delivered mail, or
-// "". For a message, that is its sender and the first line of its text.
-func firstLineOfMail(text string) string {
+// Headline is the first line of a delivered item. For a message, that is its sender and the first line of
+// its text.
+type Headline struct {
+	Item int64 // 0 if the item has no tag
+	Text string
+}
+
+// headlinesOf returns the headlines of the tagged items in a text that includes delivered mail. Without
+// any tag, the mail's first line is the only one.
+func headlinesOf(text string) (headlines []Headline) {
 	_, mail, _ := strings.Cut(text, leadStart)
-	lines := strings.Split(mail, "\n")[1:]
-	// The status line of a subscription may come before its items.
-	first := max(0, slices.IndexFunc(lines, func(line string) bool {
-		tag, _, _ := strings.Cut(line, "] ")
-		return strings.HasPrefix(tag, "[") && strings.Contains(tag, "#")
-	}))
-	lines = append(lines[first:], "", "")
-	line := lines[0]
-	if tag, rest, found := strings.Cut(line, "] "); found && strings.HasPrefix(tag, "[") {
-		line = rest
-		if strings.HasPrefix(tag, "[mail:") && strings.HasPrefix(rest, "from ") {
-			sender, _, _ := strings.Cut(rest, ";")
-			line = sender + ": " + lines[1]
+	lines := append(strings.Split(mail, "\n")[1:], "", "")
+	for i, line := range lines[:len(lines)-1] {
+		if headline := headlineOf(line, lines[i+1]); headline.Item != 0 {
+			headlines = append(headlines, headline)
 		}
 	}
-	if len(line) > maxUserLineBytes {
-		line = domain.Truncate(line, maxUserLineBytes) + "…"
+	if len(headlines) == 0 && lines[0] != "" {
+		return []Headline{headlineOf(lines[0], lines[1])}
 	}
-	return domain.Escape(line)
+	return headlines
+}
+
+func headlineOf(line, nextLine string) Headline {
+	var item int64
+	if tag, rest, found := strings.Cut(line, "] "); found && strings.HasPrefix(tag, "[") {
+		line = rest
+		id, _, _ := strings.Cut(tag[strings.LastIndexByte(tag, '#')+1:], " ")
+		item, _ = strconv.ParseInt(id, 10, 64) // the status line of a subscription has no id
+		if strings.HasPrefix(tag, "[mail:") && strings.HasPrefix(rest, "from ") {
+			sender, _, _ := strings.Cut(rest, ";")
+			line = sender + ": " + nextLine
+		}
+	}
+	if len(line) > maxHeadlineBytes {
+		line = domain.Truncate(line, maxHeadlineBytes) + "…"
+	}
+	return Headline{Item: item, Text: domain.Escape(line)}
 }
 
 // Wrap formats a text as a hook's output at the event, according to e.Form. The result is a JSON

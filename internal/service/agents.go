@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/shell"
 )
@@ -167,4 +168,19 @@ func PresenceOf(a session.Agent) (p Presence) {
 		}
 	}
 	return p
+}
+
+// LastWords returns what the agents last said, by name. It is no part of Agent or Status, so that it
+// reaches only the front ends that the person reads (SEE-6.2).
+func (s *Service) LastWords(agents []Agent) map[string]rules.LastWords {
+	if s.options.HidesLastWords != nil && s.options.HidesLastWords() {
+		return nil
+	}
+	var names []string
+	for _, a := range agents {
+		if len(a.Wake.Sessions) > 0 {
+			names = append(names, a.Name)
+		}
+	}
+	return s.Sessions.LastWords(names)
 }

@@ -163,7 +163,7 @@ func (s *Service) delayNotes(name string, reader session.Agent) []string {
 	if note := removedHooksNote(name, reader); note != "" {
 		return []string{note}
 	}
-	hasNoDialog := func(one session.Session) bool { return one.Dialog == "" }
+	hasNoDialog := func(one session.Session) bool { return one.Dialog == "" || one.SubagentAsks }
 	if len(reader.Sessions) > 0 && !slices.ContainsFunc(reader.Sessions, hasNoDialog) {
 		return []string{fmt.Sprintf("%s waits at a dialog (%s); the message waits until that is answered", name, reader.Sessions[0].Dialog)}
 	}

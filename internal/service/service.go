@@ -48,6 +48,7 @@ type Options struct {
 
 	WatchedServers func() forges.Servers // returns the setting watch.hosts as it is now
 	Trust          func() []string       // returns the setting watch.trust as it is now
+	HidesLastWords func() bool           // reports whether the setting last_words is false now; may be nil
 
 	Open   func(context.Context) (Store, error)
 	Exists func(context.Context) (bool, error) // reports whether the database was created

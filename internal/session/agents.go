@@ -59,6 +59,7 @@ type Session struct {
 	State                State
 	Dialog               string       // the kind of dialog that the host shows; empty if none, or unknown
 	HooksRemoved         bool         // init has removed every hook that served it
+	SubagentAsks         bool         // the dialog is that of a subagent
 	Upstream             Upstream     // the branch whose news it gets; zero if none
 	Pushed               []Upstream   // the branches that it has pushed, the latest first
 	LimitedUntil         time.Time    // when its usage limit resets; zero if it has none
@@ -169,15 +170,15 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 
 // summarize returns the listing's view of an open session.
 func (r *Registry) summarize(s *Record, now time.Time) Session {
-	busy, dialog := r.traces.Activity(s)
-	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: dialog}
+	activity := r.traces.Activity(s)
+	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: activity.Dialog.Kind, SubagentAsks: activity.Dialog.OfSubagent}
 	if !reconcile.MayHaveMoved(s) {
 		shown.Upstream = s.Upstream
 	}
 	for _, push := range slices.Backward(s.Pushes.Branches) {
 		shown.Pushed = append(shown.Pushed, push.Upstream)
 	}
-	if !busy && !s.EndedByHook() {
+	if !activity.InTurn && !s.EndedByHook() {
 		agentHost, _ := host.Find(s.Host)
 		if stop := rules.Stoppage(r.observeFacts(agentHost, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
 			shown.LimitedUntil = stop.Until
@@ -187,9 +188,9 @@ func (r *Registry) summarize(s *Record, now time.Time) Session {
 	}
 	shown.PausedUntil, shown.HooksRemoved = r.pausedUntil(s, now), s.HooksRemoved
 	switch {
-	case dialog != "" || r.IsAsking(s.Name):
+	case shown.Dialog != "" || r.IsAsking(s.Name):
 		shown.State = Waiting
-	case busy:
+	case activity.IsAtWork():
 		shown.State = Working
 	}
 	return shown

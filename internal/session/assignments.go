@@ -27,14 +27,15 @@ func (r *Registry) Assignments(now time.Time) []rules.Assignment {
 	return living.Assignments(closed, now.Unix())
 }
 
-// Availability reports whether an open session is in a turn, and if not, whether something keeps mail
+// Availability reports whether an open session is at work, and if not, whether something keeps mail
 // from waking it for more than a moment.
 func (r *Registry) Availability(s *Record, now time.Time) (isBusy, cannotWake bool) {
 	agentHost, _ := host.Find(s.Host)
 	f := r.observeFacts(agentHost, s, nil, r.observeWaiter(agentHost, s), now)
 	f.PausedUntil = r.pausedUntil(s, now)
 	passing := []rules.Reason{"", rules.Batched, rules.NoticeSent, rules.AwaitsRepeat}
-	return f.Busy, !f.Busy && !slices.Contains(passing, r.blockerFor(f, mailboxOf(s)).Reason)
+	isBusy = f.Busy || r.traces.Activity(s).HasBusySubagent
+	return isBusy, !isBusy && !slices.Contains(passing, r.blockerFor(f, mailboxOf(s)).Reason)
 }
 
 // ResumeCommand returns the line for a shell that resumes the conversation of a closed session, or ""

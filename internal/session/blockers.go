@@ -17,9 +17,10 @@ import (
 // ScreenUnknown, which observeScreen adds, nor PausedUntil.
 func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.KnownSessions, w rules.Waiter, now time.Time) rules.Facts {
 	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
-	f.Busy, f.Dialog = r.traces.Activity(s)
-	if f.Dialog != "" {
-		f.Dialog, f.DialogSince = r.traces.DescribeDialog(s, f.Dialog), r.traces.DialogSince(s)
+	activity := r.traces.Activity(s)
+	f.Busy, f.SubagentAsks = activity.InTurn, activity.Dialog.OfSubagent
+	if dialog := activity.Dialog; dialog.Kind != "" {
+		f.Dialog, f.DialogSince = r.traces.DescribeDialog(s, dialog), r.traces.DialogSince(s, dialog)
 	}
 	usesPlugin := agentHost.Sessions.Activity == nil
 	if usesPlugin && w.Runs { // a plugin's waiter runs only while the session is idle
@@ -56,6 +57,7 @@ func mailboxOf(s *Record) inbox.Subscription {
 type BlockedSession struct {
 	rules.WakeBlocker
 	Record
+	Dialog  rules.OpenDialog
 	Command string // the shell command for which a dialog asks, if that is known
 }
 
@@ -63,7 +65,8 @@ type BlockedSession struct {
 func (r *Registry) blockedSession(s *Record, blocker rules.WakeBlocker) BlockedSession {
 	blocked := BlockedSession{WakeBlocker: blocker, Record: *s}
 	if blocker.Reason == rules.Dialog {
-		blocked.Command = r.traces.PendingCall(s).Command
+		blocked.Dialog = r.traces.Activity(s).Dialog
+		blocked.Command = r.traces.PendingCall(s, blocked.Dialog).Command
 	}
 	return blocked
 }

@@ -119,8 +119,7 @@ func (r *Registry) MissesOutput(c Caller) bool {
 	if s == nil {
 		return true
 	}
-	busy, _ := r.traces.Activity(s)
-	return !busy
+	return !r.traces.Activity(s).InTurn
 }
 
 // RequireName returns an error if the caller is an agent without a name, which gets no mail

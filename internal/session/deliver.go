@@ -28,6 +28,9 @@ type Delivery struct {
 	Servers forges.Servers // the setting watch.hosts
 	Out     io.Writer
 	Note    func(format string, args ...any) // prints a warning for the user
+
+	NoLastWords  bool   // the setting last_words is false
+	NotifiedName string // the setting notify.as
 }
 
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
@@ -36,7 +39,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
 	if d.Host.Sessions.WakesByStderr { // such a host shows its user nothing of the mail
-		d.Event.UserLine = d.Input.WakeMail
+		d.Event.UserLine = wakingHeadline(ctx, in, d.Input.WakeMail)
 	}
 	event := d.event()
 
@@ -58,6 +61,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	}
 
 	r.refreshSession(ctx, in, d, s)
+	r.settleQuestions(ctx, in, d, s)
 	greeting := r.greeting(d, s)
 	unwatched, hint := d.unwatchedHint(s)
 	hadReplay := s.Replay // print may clear it
@@ -66,11 +70,13 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
 	}
 
+	wasWorking := s.Working
 	s.RecordHook(time.Now(), event, rules.HookResult{
 		Greeted:   greeting != "" && err == nil,
 		Delivered: pulled.Delivered > 0,
 		Replayed:  hadReplay,
 	})
+	r.updateLastWords(d, s, wasWorking)
 	r.Records.Touch(s)
 	return pulled, err
 }
@@ -79,6 +85,9 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 func (d *Delivery) event() rules.HookEvent {
 	return rules.HookEvent{SessionStart: d.isSessionStart(), UserTyped: d.Input.Typed, TurnEnd: d.Event.Continues}
 }
+
+// endsOwnTurn reports whether the hook runs at the end of the session's turn, and not of a subagent's.
+func (d *Delivery) endsOwnTurn() bool { return d.Event.Continues && !d.Input.Subagent }
 
 func (d *Delivery) isSessionStart() bool {
 	return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.StartEvent

@@ -1,8 +1,10 @@
 package session
 
 import (
+	"context"
 	"slices"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
@@ -56,4 +58,18 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 		lead = host.WithInheritedNote(lead, l.inherited)
 	}
 	return lead + text
+}
+
+// wakingHeadline returns the first line of the item that has caused a wake-up, or "" if there is no mail.
+// Older items that wake nobody may have come with it (WAKE-3.3).
+func wakingHeadline(ctx context.Context, in *app.Inbox, headlines []host.Headline) string {
+	for i, headline := range headlines {
+		if i == len(headlines)-1 {
+			return headline.Text
+		}
+		if item, err := in.Item(ctx, headline.Item); err == nil && item.Wakes() {
+			return headline.Text
+		}
+	}
+	return ""
 }

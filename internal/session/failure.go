@@ -110,7 +110,7 @@ func (r *Registry) carryFailedMail(set *rules.KnownSessions, left, s *Record) {
 // after an error, so the waiter and the notifier call this regularly. Record.FailedAt keeps an
 // error from being added twice.
 func (r *Registry) recordFailedTurn(ctx context.Context, s *Record) {
-	if busy, _ := r.traces.Activity(s); busy || s.Key == "" || s.EndedByHook() {
+	if r.traces.Activity(s).InTurn || s.Key == "" || s.EndedByHook() {
 		return
 	}
 	failure := r.traces.LastFailure(s)

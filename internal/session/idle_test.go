@@ -181,7 +181,7 @@ func TestOnlyADialogThatStaysNotifies(t *testing.T) {
 	if stopped := fmt.Sprint(d.Stopped(time.Now())); !strings.Contains(stopped, "permission prompt for Bash: curl") || strings.Contains(stopped, "SECRET") {
 		t.Errorf("the notifier gets %s", stopped)
 	}
-	shown := d.traces.DialogSince(w.record())
+	shown := d.traces.DialogSince(w.record(), d.traces.Activity(w.record()).Dialog)
 	for after, wantQuiet := range map[time.Duration]bool{0: true, 4 * time.Second: true, 5 * time.Second: false} {
 		if stopped := d.Stopped(shown.Add(after)); len(stopped) != 1 || stopped[0].Quiet != wantQuiet {
 			t.Errorf("after %v, the stopped sessions are %+v", after, stopped)

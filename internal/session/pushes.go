@@ -16,10 +16,17 @@ import (
 // gets no mail, so the inbox is opened only if it may have pushed.
 func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
-	if s == nil || !r.ownsConversation(h, s) {
+	var trackErr error
+	if s != nil && r.ownsConversation(h, s) {
+		trackErr = r.trackSubagents(ctx, h, s, false)
+	} else if len(h.Recipes) > 0 {
 		s = r.observeSession(h)
 	}
+	if len(h.Recipes) == 0 {
+		return trackErr
+	}
 	call, err := r.recordWork(ctx, h, s, true)
+	err = errors.Join(trackErr, err)
 	if call == nil {
 		return err
 	}

@@ -19,7 +19,7 @@ func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Deliver
 	if !s.HasOwnName() {
 		err = d.Host.TellShell(s.Name, d.Getenv)
 	}
-	err = errors.Join(err, r.updateRecord(ctx, d, s))
+	err = errors.Join(err, r.updateRecord(ctx, d, s), r.trackSubagents(ctx, &d.Hook, s, d.endsOwnTurn()))
 
 	recipes := s.BranchRecipes(d.Recipes)
 	if reconcile.MayHaveMoved(s) || !slices.Equal(s.Recipes, recipes) {
@@ -43,7 +43,7 @@ func (r *Registry) dropSavedMail(d *Delivery, s *Record) {
 	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
 		r.Records.DropReplay(s)
 	}
-	if d.Event.Continues && !d.Input.Subagent && s.Key != "" {
+	if d.endsOwnTurn() && s.Key != "" {
 		r.Records.DropTurnMail(s)
 	}
 }

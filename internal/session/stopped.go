@@ -17,28 +17,30 @@ func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 		agentHost, _ := host.Find(s.Host)
 		blocker := rules.Stoppage(r.observeFacts(agentHost, s, nil, rules.Waiter{}, now))
 		if blocker.Reason != "" && !s.Headless && r.Alive(s) {
-			stopped = append(stopped, BlockedSession{WakeBlocker: blocker, Record: *s}) // without Command, since notifications leave the machine
+			blocked := r.blockedSession(s, blocker)
+			blocked.Command = "" // notifications leave the machine
+			stopped = append(stopped, blocked)
 		}
 	}
 	return stopped
 }
 
 // TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a
-// turn, or shows a dialog, and when that has stayed. working reports whether any session is in a turn, and so may stop at any
+// turn, or shows a dialog, and when that has stayed. working reports whether any session is at work, and so may stop at any
 // moment. A turn that waits at a dialog also counts as working. The caller must keep checking it,
 // because two consecutive dialogs can be told apart only by seeing the gap between them.
 func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 	var text []byte
 	for _, s := range r.Records.Sessions() {
-		busy, dialog := r.traces.Activity(s)
-		text = fmt.Appendln(text, s.Key, s.DialogAt, busy, dialog)
-		if dialog != "" {
-			text = fmt.Appendln(text, rules.DialogStays(r.traces.DialogSince(s), time.Now()))
+		activity := r.traces.Activity(s)
+		text = fmt.Appendln(text, s.Key, activity)
+		if activity.Dialog.Kind != "" {
+			text = fmt.Appendln(text, rules.DialogStays(r.traces.DialogSince(s, activity.Dialog), time.Now()))
 		}
-		if !busy { // a whole turn may have passed since the last call
+		if !activity.InTurn { // a whole turn may have passed since the last call
 			text = fmt.Appendln(text, s.WorkedAt)
 		}
-		working = working || busy && r.Alive(s)
+		working = working || activity.IsAtWork() && r.Alive(s)
 	}
 	return string(text), working
 }
@@ -49,6 +51,9 @@ func (r *Registry) RecordDialog(ctx context.Context, h *Hook) error {
 	answersItself := h.Host.Sessions.AnswersItself
 	if s == nil || answersItself != nil && answersItself(h.Input) {
 		return nil
+	}
+	if h.hasSubagentTrace(s) {
+		return r.saveSubagent(ctx, h.Host, s, rules.Subagent{Trace: h.Input.Transcript, DialogAt: time.Now().UnixMicro()})
 	}
 	return r.Edit(ctx, s, func(s *Record) error { s.DialogAt = time.Now().UnixMicro(); return nil })
 }

@@ -166,7 +166,7 @@ type unreadMail struct {
 
 // findUnread returns the mail that waits for the session. The mail of a failed turn comes first.
 func (w *Waiter) findUnread(ctx context.Context) (u unreadMail, err error) {
-	if busy, _ := w.registry.traces.Activity(w.session); !busy {
+	if !w.registry.traces.Activity(w.session).InTurn {
 		if mail, failed := w.registry.failedMail(w.session); failed {
 			return unreadMail{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), fromFailedTurn: true}, nil
 		}

@@ -54,8 +54,8 @@ func (p *poller) awaited(ctx context.Context) (all polls.Awaited) {
 		for _, push := range s.Pushes.Branches {
 			add(push.Upstream, push.Commit, push.At)
 		}
-		if s.Working {
-			all.LastHooks = append(all.LastHooks, time.UnixMicro(s.WorkedAt).Unix())
+		if at, isAtWork := p.sessions.LastHookAtWork(s); isAtWork {
+			all.LastHooks = append(all.LastHooks, at.Unix())
 		}
 	}
 	requests, _ := p.loadRequests(ctx)

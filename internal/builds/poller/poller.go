@@ -45,6 +45,7 @@ type registry interface {
 	RecordNews(session.Upstream, history.Event)
 	AfterRound(context.Context, *app.Inbox, []session.Upstream)
 	DueWakeUps(context.Context, app.Overview, time.Time) []int64
+	LastHookAtWork(*session.Record) (time.Time, bool)
 	NoteStep(pause time.Duration)
 	NoteRound(err error, lacksLogin bool, workingTokens []string)
 }

@@ -124,7 +124,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
-		if why == "" && len(f.recipes) > 0 && hook.Input.Subagent {
+		if why == "" && hook.Input.Subagent {
 			ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 			defer cancel()
 			env.KeepLog = true
@@ -148,6 +148,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		return env.Sessions().Deliver(ctx, in, &session.Delivery{
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Servers: settings.Watch.Hosts, Out: env.Out, Note: env.Note,
+			NoLastWords: settings.NoLastWords, NotifiedName: settings.Notify.As,
 		})
 	})
 }

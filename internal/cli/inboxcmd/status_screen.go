@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 )
@@ -27,7 +28,8 @@ type screen struct {
 	size      cli.Size
 	now       time.Time
 	all       bool
-	isLooking bool // a look at the branches of closed sessions has just been started
+	lastWords map[string]rules.LastWords // by agent
+	isLooking bool                       // a look at the branches of closed sessions has just been started
 }
 
 // statusText returns the status for a terminal. It fits on one screen, unless all is set, which adds
@@ -39,6 +41,9 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 	}
 	view := screen{Status: status, env: env, size: env.ScreenSize(), now: env.Clock.Now().Local(), all: all}
 	view.isLooking = env.StartLook(ctx)
+	if !env.IsInAgent() { // an agent's commands can have a terminal too
+		view.lastWords = s.LastWords(status.Agents)
+	}
 	if !all {
 		return cmp.Or(view.fitted(), NoMailText(env)), nil
 	}

@@ -16,6 +16,7 @@ import (
 const (
 	rankOpenAgent = iota // the first row of an open agent
 	rankUnfinished
+	rankLastWords
 	rankOther
 )
 
@@ -34,8 +35,15 @@ func (s screen) workSection() cli.Section {
 		table.Rows = append(table.Rows, row.cells)
 	}
 	section := s.env.TableSection(table)
+	lines, hasRow := section.Entries, map[string]bool{}
+	section.Entries = nil
 	for i, row := range rows {
-		section.Entries[i] = cli.Entry{Text: section.Entries[i].Text + row.note, Rank: row.rank}
+		section.Entries = append(section.Entries, cli.Entry{Text: lines[i].Text + row.note, Rank: row.rank})
+		agent := row.cells[0]
+		if words := s.lastWords[agent].Text; words != "" && !hasRow[agent] {
+			section.Entries = append(section.Entries, cli.Entry{Text: s.size.LineEnding("  > ", words), Rank: max(row.rank, rankLastWords)})
+		}
+		hasRow[agent] = true
 	}
 
 	if age := service.StalenessText(s.Branches, s.now); age != "" {

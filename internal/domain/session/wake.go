@@ -56,6 +56,7 @@ type Facts struct {
 	Busy          bool   // the session is in a turn
 	Dialog        string // the kind of dialog that the host shows; empty for none
 	DialogSince   time.Time
+	SubagentAsks  bool      // the dialog is that of a subagent
 	Failure       Failure   // the error that ended the last turn
 	TurnMail      TurnMail  // zero unless there is a Failure
 	WakingOff     bool      // init has turned waking off
@@ -99,7 +100,7 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 		return WakeBlocker{Reason: AwaitsPoll, Until: time.Unix(s.AwaitPollUntil, 0)}
 	case failed.Reason != "":
 		return failed
-	case f.Dialog != "":
+	case f.Dialog != "" && !f.SubagentAsks:
 		return f.dialogBlocker()
 	case f.Busy:
 		return WakeBlocker{Reason: Busy}

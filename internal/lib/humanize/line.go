@@ -16,3 +16,20 @@ func OneLine(text string, size int) string {
 	}
 	return domain.Truncate(text, size) + "…"
 }
+
+// Ending returns the end of a text, without hidden characters. If the text is longer than size bytes, its
+// beginning gives way to an ellipsis. The rest then starts with a line, a sentence or a word, if that
+// loses less than half of it.
+func Ending(text string, size int) string {
+	text = strings.TrimSpace(inbox.Strip(text))
+	if len(text) <= size {
+		return text
+	}
+	text = strings.ToValidUTF8(text[len(text)-size:], "")
+	for _, boundary := range []string{"\n", ". ", " "} {
+		if lost, rest, found := strings.Cut(text, boundary); found && len(lost) < len(rest) {
+			return "… " + strings.TrimSpace(rest)
+		}
+	}
+	return "…" + text
+}

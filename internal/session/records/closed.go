@@ -100,7 +100,10 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(pushesFolder, key))
 		}
 	}
-	for folder, age := range map[string]time.Duration{pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod, scriptsFolder: session.Week, closingFolder: session.Week} {
+	for folder, age := range map[string]time.Duration{
+		pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod,
+		scriptsFolder: session.Week, closingFolder: session.Week, lastWordsFolder: session.Week,
+	} {
 		for _, file := range r.olderThan(folder, age) {
 			_ = os.Remove(r.path(folder, file))
 		}

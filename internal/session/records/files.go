@@ -18,6 +18,7 @@ const (
 	scriptsFolder       = "scripts"       // an empty file for each script that has ended a turn
 	replayFolder        = "replay"        // mail that may have gone to a conversation off the screen
 	turnFolder          = "turn"          // the mail of a turn that has not succeeded yet
+	lastWordsFolder     = "last-words"    // the end of the answer with which each agent has ended its turn
 	waitersFolder       = "waiters"       // see Registration
 	reservationsFolder  = "claims"        // the mail for which a session is being woken
 )

@@ -26,7 +26,7 @@ func fields(s *session.Session) map[string]any {
 		"recipe": &s.Recipes, "watched": &s.GitFiles, "stamp": &s.Fingerprint, "git-error": &s.GitError, "retry": &s.RetryAt,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
 		"forge": &s.Upstream.Server, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.BranchSubscriptions, "doubt": &s.AwaitPollUntil,
-		"expects-waiter": &s.ExpectsWaiter, "by-server": &s.SelectsByServer, "told-unwatched": &s.ToldUnwatched,
+		"expects-waiter": &s.ExpectsWaiter, "by-server": &s.SelectsByServer, "told-unwatched": &s.ToldUnwatched, "subagent": &s.Subagents,
 	}
 }
 
@@ -52,6 +52,10 @@ func body(s *session.Session) (text []byte) {
 			values = []string{strconv.FormatBool(*field)}
 		case *[]string:
 			values = *field
+		case *[]session.Subagent:
+			for _, subagent := range *field {
+				values = append(values, fmt.Sprintf("%d %s", subagent.DialogAt, subagent.Trace))
+			}
 		}
 		for _, value := range values {
 			text = fmt.Appendf(text, "%s %q\n", name, value)
@@ -84,6 +88,9 @@ func parse(text string) *session.Session {
 			*field = value == "true"
 		case *[]string:
 			*field = append(*field, value)
+		case *[]session.Subagent:
+			dialogAt, trace, _ := strings.Cut(value, " ")
+			*field = append(*field, session.Subagent{Trace: trace, DialogAt: number(dialogAt)})
 		}
 	}
 	if s.Key == "" {

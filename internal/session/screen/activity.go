@@ -18,7 +18,7 @@ const busyLifetime = time.Minute
 // only if it has changed (WAKE-2.7). Its zero value is ready to use, and it is safe for concurrent
 // use.
 type Traces struct {
-	activities filecache.Cache[activity]
+	activities filecache.Cache[session.Activity]
 	prompts    filecache.Cache[bool]
 	calls      filecache.Cache[host.ToolStep]
 	failures   filecache.Cache[session.Failure]
@@ -26,60 +26,85 @@ type Traces struct {
 
 const permissionPrompt = "permission prompt"
 
-type activity struct {
-	busy   bool
-	dialog string
+// Activity returns what a session and its subagents are doing. The record is not enough, because no hook
+// runs when the user interrupts a turn or answers a dialog.
+func (t *Traces) Activity(s *session.Session) session.Activity {
+	agentHost, _ := host.Find(s.Host)
+	activity := t.ownActivity(agentHost, s)
+	for _, subagent := range s.Subagents {
+		activity = activity.WithSubagent(t.SubagentActivity(agentHost, subagent))
+	}
+	return activity
 }
 
-// Activity reports whether a session is in a turn, and which dialog its host shows, if any. The
-// record is not enough, because no hook runs when the user interrupts a turn or answers a dialog.
-func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
-	agentHost, _ := host.Find(s.Host)
-	if t.stillAsks(agentHost, s) {
-		return true, permissionPrompt
+// ownActivity returns what a session is doing, apart from its subagents.
+func (t *Traces) ownActivity(agentHost host.Host, s *session.Session) session.Activity {
+	if s.DialogAt > s.WorkedAt && t.stillAsks(agentHost, s.Trace, s.DialogAt) {
+		return atPermissionPrompt(s.Transcript, s.DialogAt)
 	}
 	if s.EndedByHook() || agentHost.Sessions.Activity == nil {
-		return s.Working, ""
+		return session.Activity{InTurn: s.Working}
 	}
-
-	now := t.activities.Get(filecache.Key{Path: s.Trace}, func() (activity, time.Duration) {
-		if busy, dialog := agentHost.Sessions.Activity(s.Trace, time.Now()); busy {
-			return activity{busy, dialog}, busyLifetime
-		}
-		return activity{}, filecache.Forever
-	})
-	return now.busy, now.dialog
+	activity := t.readActivity(agentHost, s.Trace)
+	if activity.Dialog.Kind != "" {
+		activity.Dialog.Transcript = s.Transcript
+	}
+	return activity
 }
 
-// DialogSince returns when the dialog that a session shows has appeared.
-func (t *Traces) DialogSince(s *session.Session) time.Time {
-	if s.DialogAt == 0 { // the host reports dialogs in its trace
+// SubagentActivity returns what one subagent is doing.
+func (t *Traces) SubagentActivity(agentHost host.Host, subagent session.Subagent) session.Activity {
+	if agentHost.Sessions.Activity == nil {
+		return session.Activity{}
+	}
+	if subagent.DialogAt != 0 && t.stillAsks(agentHost, subagent.Trace, subagent.DialogAt) {
+		return atPermissionPrompt(subagent.Trace, subagent.DialogAt)
+	}
+	return t.readActivity(agentHost, subagent.Trace)
+}
+
+func atPermissionPrompt(transcript string, announcedAt int64) session.Activity {
+	return session.Activity{InTurn: true, Dialog: session.OpenDialog{Kind: permissionPrompt, AnnouncedAt: announcedAt, Transcript: transcript}}
+}
+
+func (t *Traces) readActivity(agentHost host.Host, trace string) session.Activity {
+	return t.activities.Get(filecache.Key{Path: trace}, func() (session.Activity, time.Duration) {
+		if busy, dialog := agentHost.Sessions.Activity(trace, time.Now()); busy {
+			return session.Activity{InTurn: true, Dialog: session.OpenDialog{Kind: dialog}}, busyLifetime
+		}
+		return session.Activity{}, filecache.Forever
+	})
+}
+
+// DialogSince returns when a dialog of a session has appeared.
+func (t *Traces) DialogSince(s *session.Session, dialog session.OpenDialog) time.Time {
+	if dialog.AnnouncedAt == 0 {
 		if info, err := os.Stat(s.Trace); err == nil {
 			return info.ModTime()
 		}
 	}
-	return time.UnixMicro(s.DialogAt)
+	return time.UnixMicro(dialog.AnnouncedAt)
 }
 
 // DescribeDialog adds the tool and the program to the kind of a dialog, if it is a permission prompt
 // and they are known.
-func (t *Traces) DescribeDialog(s *session.Session, dialog string) string {
-	if dialog != permissionPrompt {
-		return dialog
+func (t *Traces) DescribeDialog(s *session.Session, dialog session.OpenDialog) string {
+	if dialog.Kind != permissionPrompt {
+		return dialog.Kind
 	}
-	if subject := t.PendingCall(s).Subject(); subject != "" {
-		return dialog + " for " + subject
+	if subject := t.PendingCall(s, dialog).Subject(); subject != "" {
+		return dialog.Kind + " for " + subject
 	}
-	return dialog
+	return dialog.Kind
 }
 
 // stillAsks reports whether a permission prompt that a hook has announced is unanswered.
-func (t *Traces) stillAsks(agentHost host.Host, s *session.Session) bool {
-	if agentHost.Sessions.StillAsks == nil || s.DialogAt <= s.WorkedAt {
+func (t *Traces) stillAsks(agentHost host.Host, trace string, announcedAt int64) bool {
+	if agentHost.Sessions.StillAsks == nil {
 		return false
 	}
-	return t.prompts.Get(filecache.Key{Path: s.Trace, Question: strconv.FormatInt(s.DialogAt, 10)}, func() (bool, time.Duration) {
-		return agentHost.Sessions.StillAsks(s.Trace, time.UnixMicro(s.DialogAt)), filecache.Forever
+	return t.prompts.Get(filecache.Key{Path: trace, Question: strconv.FormatInt(announcedAt, 10)}, func() (bool, time.Duration) {
+		return agentHost.Sessions.StillAsks(trace, time.UnixMicro(announcedAt)), filecache.Forever
 	})
 }
 
@@ -92,9 +117,9 @@ func (t *Traces) LastFailure(s *session.Session) session.Failure {
 }
 
 // PendingCall returns the call for which a session's dialog asks, or the zero value if that is not known.
-func (t *Traces) PendingCall(s *session.Session) host.ToolStep {
-	return t.calls.Get(filecache.Key{Path: s.Transcript}, func() (host.ToolStep, time.Duration) {
+func (t *Traces) PendingCall(s *session.Session, dialog session.OpenDialog) host.ToolStep {
+	return t.calls.Get(filecache.Key{Path: dialog.Transcript}, func() (host.ToolStep, time.Duration) {
 		agentHost, _ := host.Find(s.Host)
-		return agentHost.PendingCall(s.Transcript), filecache.Forever
+		return agentHost.PendingCall(dialog.Transcript), filecache.Forever
 	})
 }

@@ -1,0 +1,73 @@
+package session
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
+)
+
+// Rules: SEE-6.1
+func TestLastWordsLastUntilTheNextTurn(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	w := d.claude(folder, "app.claude")
+	said := func() string { return d.LastWords([]string{"app.claude"})["app.claude"].Text }
+	w.fireWith("Stop", `"last_assistant_message":"`+strings.Repeat("x", 9000)+` Keep it?"`)
+	if d.has(said(), "Keep it?"); len(said()) > rules.MaxLastWordsBytes+len("… ") {
+		t.Errorf("%d bytes are kept", len(said()))
+	}
+	w.fireWith("UserPromptSubmit", `"prompt":"Yes."`)
+	d.has(said(), "")
+
+	w.fireWith("Stop", `"last_assistant_message":"I kept it."`)
+	w.kill()
+	d.Sweep(t.Context(), d.inbox)
+	d.has(said(), "I kept it.")
+	d.claude(folder, "app.claude")
+	d.has(said(), "")
+}
+
+// Rules: SEE-7.4
+func TestOnlyTheUsersPromptSettlesAQuestion(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	for _, from := range []string{"app.claude", "app.codex"} {
+		_, err := d.inbox.Send(t.Context(), app.Send{From: from, To: d.Person(), Text: "Keep it?"})
+		d.must(err)
+	}
+	for _, step := range []struct {
+		event, members string
+		open           int
+	}{
+		{"UserPromptSubmit", `"prompt":"<task-notification>"`, 2},
+		{"UserPromptSubmit", `"prompt":"<teammate-message>"`, 2},
+		{"UserPromptSubmit", `"prompt":` + domain.JSON(host.MessageLead("app.claude")), 2},
+		{"UserPromptSubmit", `"prompt":"An errand.","agent_id":"a"`, 2},
+		{"Stop", `"prompt":"Gemini repeats the prompt here."`, 2},
+		{"UserPromptSubmit", `"prompt":"Yes."`, 1},
+	} {
+		w.fireWith(step.event, step.members)
+		if _, open, err := d.inbox.OpenMail(t.Context(), app.OpenMail{To: d.Person()}); err != nil || open != step.open {
+			t.Errorf("after %s, %d messages are open, want %d (%v)", step.members, open, step.open, err)
+		}
+	}
+}
+
+// Rules: WAKE-3.3
+func TestScreenShowsTheMailThatHasWoken(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	prompt := "<task-notification>" + host.Lead("app.claude", nil)
+	for i, text := range []string{"passed", "failed", "approved"} {
+		_, err := d.inbox.Publish(t.Context(), app.Message{Queue: inbox.WatchQueue, Payload: fmt.Appendf(nil, `{"wake":%t}`, text == "failed")})
+		d.must(err)
+		prompt += fmt.Sprintf("[%s#%d] %s\n", inbox.WatchQueue, i+1, text)
+	}
+	d.has(w.fireWith("UserPromptSubmit", `"prompt":`+domain.JSON(prompt)), `"systemMessage":"failed"`)
+}
