@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/lib/urgent"
 )
 
 // After an error of the store, a consumer pauses. The pause doubles between these bounds.
@@ -93,6 +94,9 @@ func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struc
 // step refreshes the lookahead if workers are free. It then commits a turn if there are items to
 // lease, results to store or leases to renew.
 func (c *consumerRun) step(ctx, handlerCtx context.Context) error {
+	if len(c.jobs) > 0 {
+		ctx = urgent.From(ctx, c.renewAt)
+	}
 	c.collectReturned()
 	if c.wantsItems(ctx) && !c.ahead.isFresh() {
 		if err := c.refreshLookahead(ctx); err != nil && ctx.Err() == nil {

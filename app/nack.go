@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/urgent"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -143,7 +144,7 @@ func (in *Inbox) Extend(ctx context.Context, e Extend) ([]Extended, error) {
 	if err := e.check(); err != nil {
 		return nil, err
 	}
-	return replaceLeases(ctx, in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
+	return replaceLeases(urgent.Now(ctx), in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
 		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 			f.Attempt = e.Attempt
 			return inbox.DecideExtend(f, e.Lease, now)

@@ -47,7 +47,7 @@ func TestLostCommitIsResolved(t *testing.T) {
 				t.Fatal(err)
 			}
 			proxy := p.server.Proxy(t)
-			store, err := postgres.Open(proxy.Address(p.schema))
+			store, err := postgres.Open(proxy.Address(p.schema) + "&pool_max_conns=1")
 			if err != nil {
 				t.Fatal(err)
 			}

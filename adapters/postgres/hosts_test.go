@@ -77,7 +77,7 @@ func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
 	t.Parallel()
 	const readers = 12
 	p := direct(t).(place)
-	c := newClient(t, p.address)
+	c := newClient(t, p.address+"&pool_max_conns=20")
 	c.publish(t)
 	connections := func() string {
 		return p.server.Query(t, "SELECT count(*) FROM pg_stat_activity WHERE application_name = $1", p.schema)

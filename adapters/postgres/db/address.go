@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -31,6 +32,8 @@ type location struct {
 	config *pgx.ConnConfig
 	schema string
 	label  string // the address for messages, without user or password (PG-13)
+
+	maxConnections int
 
 	address    string // as it was given; parsed again to pick up a changed password
 	passfile   passfile
@@ -59,12 +62,28 @@ func parseAddress(text string) (*location, error) {
 	}
 
 	loc := &location{schema: schema, label: address.Label(text), address: text, passfile: findPassfile(query)}
+	if loc.maxConnections, err = parseMaxConnections(address.Parameter(text, "pool_max_conns")); err != nil {
+		return nil, err
+	}
 	userInAddress := u.User != nil || query.Has("user") || query.Has("service")
 	userInEnvironment := os.Getenv("PGUSER") != "" || os.Getenv("PGSERVICE") != ""
 	loc.userChosen = userInAddress || userInEnvironment
 	loc.passfile.addToQuery(query)
 	loc.config, err = parseConfig(*u, query)
 	return loc, err
+}
+
+// parseMaxConnections reads the value of pool_max_conns, which may be empty.
+func parseMaxConnections(value string) (int, error) {
+	if value == "" {
+		return defaultMaxConnections, nil
+	}
+	limit, err := strconv.Atoi(value)
+	if err != nil || limit < 1 {
+		return 0, invalidAddress(fmt.Sprintf("pool_max_conns is %q, and must be a whole number of at least 1", domain.Shorten(value)),
+			fmt.Sprintf("correct it, or take it out to allow %d connections", defaultMaxConnections))
+	}
+	return limit, nil
 }
 
 func checkSchema(name string) error {

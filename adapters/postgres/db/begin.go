@@ -23,8 +23,8 @@ const (
 	lockWaitMargin = 40 * time.Millisecond
 	// lockClass is the first key of all advisory locks of tundish.
 	lockClass = unversioned.LockClass
-	// maxBeginAttempts ends the checks of the schema's identity, in case the address leads to several
-	// servers in turn.
+	// maxBeginAttempts ends the attempts to begin, in case the address leads to several servers in
+	// turn, or the server keeps closing idle connections.
 	maxBeginAttempts = 10
 )
 

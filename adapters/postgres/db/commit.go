@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/urgent"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -69,6 +70,7 @@ func (t *Tx) commit() error {
 	case err == nil: // COMMIT of a failed transaction responds with ROLLBACK, not with an error
 		err = errors.New("the server rolled back")
 	case !isStatementError(err) && !isIdleTimeout(err): // the response is lost, so the outcome is unknown
+		t.releaseLocked() // resolveCommit needs a connection
 		ctx, cancel := context.WithTimeout(ctx, capToDeadline(t.ctx, connectTimeout))
 		defer cancel()
 		return t.db.resolveCommit(ctx, token, t.begun)
@@ -110,7 +112,7 @@ SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`
 	const lostColumn, timeColumn = 0, 1
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
 		sql := fmt.Sprintf(format, lockWait.Milliseconds(), db.Quoted(), token, serverTime, newToken(begun))
-		rows, err := db.runAlone(ctx, sql, selectStatement)
+		rows, err := db.runAlone(urgent.Now(ctx), sql, selectStatement)
 		switch {
 		case err != nil || len(rows) == 0: // try again
 		case rows[0].Int(timeColumn)-begun > (tokenLifetime - tokenMargin).Microseconds(): // the token may have been deleted

@@ -33,6 +33,7 @@ type connection struct {
 	wasIdle bool // it has been idle, so the server may have closed it meanwhile
 	broken  bool // it must not be reused, for example because a response is missing
 
+	freeSlot      func() // frees its slot of DB.connections
 	idleSince     time.Time
 	lastAsked     time.Time // whether the server can write; zero if the address has no other server
 	notReplicated bool      // the server has warned that a commit may not be on its standby
@@ -46,10 +47,13 @@ type connection struct {
 // standby. The server then reports success, with only a warning.
 var errNotReplicated = errors.New("the standby has not confirmed the commit")
 
-// connect opens a connection. It retries for up to lockWait while the server is starting or has too
-// many clients.
-func (db *DB) connect(ctx context.Context) (*connection, error) {
+// reuseOrConnect returns an idle connection, or opens one. It retries for up to lockWait while the
+// server is starting or has too many clients.
+func (db *DB) reuseOrConnect(ctx context.Context) (*connection, error) {
 	for begun, delay := time.Now(), 10*time.Millisecond; ; delay *= 2 {
+		if conn, err := db.takeIdle(ctx); conn != nil || err != nil {
+			return conn, err
+		}
 		conn, err := db.dial(ctx)
 		if err == nil {
 			if err = db.checkServer(conn); err != nil {

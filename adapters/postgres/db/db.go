@@ -36,7 +36,8 @@ type DB struct {
 	behindPooler atomic.Bool  // a connection pooler was detected, so no statements are prepared
 	canOpenFast  atomic.Bool  // the optional SQL function opening_2 can be called
 	timeline     timelineCheck
-	writerSlots  chan struct{} // a semaphore with one element for each open write transaction
+	writers      *gate // has a slot for each open write transaction
+	connections  *gate // has a slot for each connection in use
 
 	mu        sync.Mutex    // guards the fields below
 	idle      []*connection // the most recently used one last
@@ -52,7 +53,8 @@ func Open(text string, migrations []string) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{location: loc, migrations: migrations, clock: ports.NewServerClock(), writerSlots: make(chan struct{}, maxWriters)}
+	db := &DB{location: loc, migrations: migrations, clock: ports.NewServerClock(), writers: newGate(maxWriters)}
+	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
 	db.oneShotOffer = private.New[oneshot.Func](db.execOneShot)
 	return db, nil
@@ -117,32 +119,27 @@ func (db *DB) View(ctx context.Context, p Purpose, fn func(*Tx) error) error {
 	return t.failure()
 }
 
-// maxWriters limits the concurrent write transactions of a store. Each needs a connection, and by
-// default a server allows about a hundred for all its clients.
+// maxWriters limits the concurrent write transactions of a store. It is below the default limit of
+// connections, so that writers who wait for a lock leave room for a reader.
 const maxWriters = 10
 
-// acquireWriterSlot waits until fewer than maxWriters transactions write, for at most lockWait. The
-// caller frees the slot by receiving from db.writerSlots.
-func (db *DB) acquireWriterSlot(ctx context.Context, op string) error {
-	timeout := time.NewTimer(lockWait)
-	defer timeout.Stop()
-	select {
-	case db.writerSlots <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return db.deadlineError(ctx, op)
-	case <-timeout.C:
-		return db.describeError(ctx, op, &pgconn.PgError{Code: codeLockTimeout})
+// acquireWriterSlot waits until fewer than maxWriters transactions write, for at most lockWait.
+func (db *DB) acquireWriterSlot(ctx context.Context, op string) (free func(), err error) {
+	free, ok := db.writers.enter(ctx, lockWait)
+	if !ok {
+		return nil, db.describeError(ctx, op, &pgconn.PgError{Code: codeLockTimeout})
 	}
+	return free, nil
 }
 
 // Update takes the locks that p names, runs fn exactly once, and commits if fn returns nil (PG-2).
 // It creates a missing schema, unless p.Keeps is set.
 func (db *DB) Update(ctx context.Context, p Purpose, fn func(*Tx) error) error {
-	if err := db.acquireWriterSlot(ctx, p.Op); err != nil {
+	freeSlot, err := db.acquireWriterSlot(ctx, p.Op)
+	if err != nil {
 		return err
 	}
-	defer func() { <-db.writerSlots }()
+	defer freeSlot()
 
 	t, err := db.begin(ctx, p)
 	noInbox := err == nil && t == nil

@@ -21,10 +21,11 @@ type oneShotOffer = private.Offer[oneshot.Func]
 // prepare the statement. Without that, planning the statement each time would take longer than the
 // round trip that is saved.
 func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int64, tried bool, err error) {
-	if err := db.acquireWriterSlot(ctx, s.Op); err != nil {
+	freeSlot, err := db.acquireWriterSlot(ctx, s.Op)
+	if err != nil {
 		return 0, false, err
 	}
-	defer func() { <-db.writerSlots }()
+	defer freeSlot()
 	run := db.checkedRun()
 	if contextDone(ctx) || run == "" {
 		return 0, false, nil
@@ -69,7 +70,7 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int6
 }
 
 // acquireDirect returns the most recently used idle connection if that is known to bypass any
-// pooler, and otherwise nil.
+// pooler, and no other caller waits for it. Otherwise it returns nil.
 func (db *DB) acquireDirect() *connection {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -77,7 +78,12 @@ func (db *DB) acquireDirect() *connection {
 	if n == 0 || !db.idle[n-1].direct || db.behindPooler.Load() {
 		return nil
 	}
+	freeSlot, ok := db.connections.tryEnter()
+	if !ok {
+		return nil
+	}
 	conn := db.idle[n-1]
+	conn.freeSlot = freeSlot
 	db.idle = db.idle[:n-1]
 	return conn
 }

@@ -2,17 +2,19 @@ package db
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 const (
-	// A store keeps up to maxIdle idle connections, so that many consumers in one process need not
-	// open new ones all the time. A server allows only about a hundred, so all but lastingIdle are
-	// closed after surplusLifetime without use. That is less than others wait for a connection (PG-9.4).
-	maxIdle         = 32
+	// defaultMaxConnections applies if the address has no pool_max_conns (PG-9.5).
+	defaultMaxConnections = 12
+	// A server allows only about a hundred connections, so all but lastingIdle are closed after
+	// surplusLifetime without use. That is less than others wait for a connection (PG-9.4).
 	lastingIdle     = 4
 	surplusLifetime = 3 * time.Second
 	// readOnlyLifetime is the age up to which a connection to a read-only server is used again. A new
@@ -20,26 +22,51 @@ const (
 	readOnlyLifetime = 5 * time.Second
 )
 
-// acquire returns the most recently used idle connection, or opens a new one.
+// acquire waits until the limit allows the use of another connection, and returns one. The caller
+// must give it to putBack before it acquires another, since the limit may be 1.
 func (db *DB) acquire(ctx context.Context) (*connection, error) {
+	freeSlot, ok := db.connections.enter(ctx, responseTimeout)
+	if !ok {
+		return nil, db.noConnectionError(ctx)
+	}
+	conn, err := db.reuseOrConnect(ctx)
+	if err != nil {
+		freeSlot()
+		return nil, err
+	}
+	conn.freeSlot = freeSlot
+	return conn, nil
+}
+
+func (db *DB) noConnectionError(ctx context.Context) error {
+	if contextDone(ctx) {
+		return db.deadlineError(ctx, "open")
+	}
+	return &domain.Error{
+		Code: domain.Busy, Text: fmt.Sprintf("no connection to the inbox at %s became free in %v", db.location.label, responseTimeout),
+		Remedy: fmt.Sprintf("try again, or set pool_max_conns in the address to more than %d", db.location.maxConnections),
+	}
+}
+
+// takeIdle returns the most recently used idle connection, or nil if none can be used.
+func (db *DB) takeIdle(ctx context.Context) (*connection, error) {
 	db.mu.Lock()
 	if db.closed {
 		db.mu.Unlock()
 		return nil, storage.ErrClosed
 	}
+	var conn *connection
 	if n := len(db.idle); n > 0 {
-		conn := db.idle[n-1]
-		db.idle = db.idle[:n-1]
-		db.mu.Unlock()
-		if db.stillLeadsToPrimary(ctx, conn) {
-			return conn, nil
-		}
-		conn.close()
-		db.discardIdle()
-		return db.connect(ctx)
+		conn, db.idle = db.idle[n-1], db.idle[:n-1]
 	}
 	db.mu.Unlock()
-	return db.connect(ctx)
+
+	if conn == nil || db.stillLeadsToPrimary(ctx, conn) {
+		return conn, nil
+	}
+	conn.close()
+	db.discardIdle()
+	return nil, nil
 }
 
 // stillLeadsToPrimary asks one of several servers whether it can write, once in readOnlyLifetime.
@@ -57,9 +84,10 @@ func (db *DB) stillLeadsToPrimary(ctx context.Context, conn *connection) bool {
 // putBack returns a connection to the idle pool. It closes the connection instead if that cannot be
 // reused or the pool is full.
 func (db *DB) putBack(conn *connection) {
+	defer conn.freeSlot()
 	conn.wasIdle, conn.idleSince = true, time.Now()
 	db.mu.Lock()
-	keep := !db.closed && len(db.idle) < maxIdle && conn.reusable()
+	keep := !db.closed && len(db.idle) < db.location.maxConnections && conn.reusable()
 	if keep {
 		db.idle = append(db.idle, conn)
 		if conn.owesRollback {

@@ -75,14 +75,14 @@ func (db *DB) start(ctx context.Context, sql string) (conn *connection, results 
 
 // startWith is like start, but calls build to get the statements for each connection that it tries.
 func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []Question)) (conn *connection, results [][]Row, err error) {
-	for {
+	for attempt := 1; ; attempt++ {
 		if conn, err = db.acquire(ctx); err != nil {
 			return nil, nil, err
 		}
 		sql, ahead := build(conn)
 		results, err = db.run(ctx, conn, lockWait+responseTimeout, sql, ahead...)
 		closedWhileIdle := err != nil && !isStatementError(err) && conn.wasIdle
-		if !closedWhileIdle || contextDone(ctx) {
+		if !closedWhileIdle || contextDone(ctx) || attempt == maxBeginAttempts {
 			return conn, results, err
 		}
 		db.rollbackAndRelease(conn)

@@ -235,10 +235,18 @@ func (t *Tx) heartbeat() {
 // release rolls back the transaction unless it was committed, and returns the connection to the
 // pool.
 func (t *Tx) release() {
-	t.heartbeatTimer.Stop()
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.releaseLocked()
+}
+
+// releaseLocked is release for a caller that holds t.mu. A second call does nothing.
+func (t *Tx) releaseLocked() {
+	if t.released {
+		return
+	}
 	t.released = true
+	t.heartbeatTimer.Stop()
 	t.db.rollbackAndRelease(t.conn)
 }
 

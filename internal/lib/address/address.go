@@ -94,6 +94,12 @@ func cutParameter(text, parameter string) (rest, value string) {
 	return rest, value
 }
 
+// Parameter returns the decoded value of a query parameter, or "" if the address lacks it.
+func Parameter(text, name string) string {
+	_, value := cutParameter(text, name)
+	return decode(value)
+}
+
 // Label returns an address without its user, for messages. A path is returned unchanged.
 func Label(text string) string {
 	if !Is(text) {

@@ -70,14 +70,15 @@ func layers() []layer {
 		{of("internal/domain"), of("domain/...", "internal/domain/forges", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("internal/domain/waiting"), of("domain/...", "internal/domain/forges", "internal/domain/polls", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
-		{of("app"), and(core, "app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/domain/worker", "internal/domain/jobmail",
+		{of("app"), and(core, "internal/domain/evidence", "internal/lib/urgent",
+			"app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/domain/worker", "internal/domain/jobmail",
 			"internal/domain/stalebuild", "internal/domain/failover", "internal/lib/bulk", "internal/lib/private", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
-		{of("adapters/internal/sqlstore"), and(adapter, "internal/domain/restored", sqlx), nil},
+		{of("adapters/internal/sqlstore"), and(adapter, "internal/domain/evidence", "internal/domain/restored", sqlx), nil},
 		{of("adapters/sqlite_cgo"), and(adapter, mattn), nil},
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
-		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", "internal/domain/failover", "internal/lib/private", pgx), nil},
+		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", "internal/domain/evidence", "internal/domain/failover", "internal/lib/private", pgx), nil},
 
 		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/routes", "internal/sqlite", pgx), nil},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
