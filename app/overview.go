@@ -16,7 +16,7 @@ type Overview struct {
 	Queues        []QueueStatus        // by name, if they have items or scheduled messages
 	Agents        []Agent              // as Inbox.Agents returns them
 	Stopped       int64                // the number of outbox prompts that have the status error and need a person's decision
-	InDoubt       int64                // the number of outbox workspaces that are parked because of a failover
+	InDoubt       int64                // the number of outbox workspaces with prompts that are parked because of a failover
 }
 
 // SubscriptionStatus describes a subscription. Its figures are those of the subscriber
@@ -103,11 +103,18 @@ func (all *Overview) addOutbox(ctx context.Context, store storage.Outbox) error 
 			return err
 		}
 		holds, err := r.Holds()
-		for _, h := range holds {
-			if h.Reason == failover.HoldReason {
-				all.InDoubt++
-			}
+		if err != nil {
+			return err
 		}
+		holdReasons := map[string]string{}
+		for _, h := range holds {
+			holdReasons[h.Workspace] = h.Reason
+		}
+		var parked []outbox.Entry
+		if hasEntries(outbox.StatusParked) {
+			parked, err = r.Entries(storage.EntryQuery{Status: outbox.StatusParked, HeadsOnly: true})
+		}
+		all.InDoubt = int64(len(failover.Workspaces(parked, holdReasons)))
 		return err
 	})
 }

@@ -28,13 +28,13 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := t.Later("LOCK TABLE outbox_hold"); err != nil {
 			return err
 		}
-		if err := cmp.Or(t.Later(timeline.SkipNumbers), t.Later(timeline.DoubtPrompts)); err != nil {
+		if err := cmp.Or(t.Later(timeline.SkipNumbers), t.Later("DO $$ BEGIN "+timeline.DoubtPrompts+" END $$")); err != nil {
 			return err
 		}
-		// The store may have noticed the restore, and parked workspaces that a worker would unpark.
+		// The store may have noticed the restore, and parked prompts that a worker would unpark.
 		held, err = t.Exec(`
 INSERT INTO outbox_hold (workspace, since_ms, reason)
-SELECT DISTINCT workspace, $1::bigint, $2 FROM outbox_entry WHERE status NOT IN ($3, $4)
+SELECT DISTINCT workspace, $1::bigint, $2 FROM outbox_entry WHERE status NOT IN ($3, $4) OR reason = $5
 ON CONFLICT (workspace) DO UPDATE SET since_ms = excluded.since_ms, reason = excluded.reason WHERE outbox_hold.reason = $5`,
 			hold.Since.UnixMilli(), hold.Reason, outbox.StatusParked, outbox.StatusError, failover.HoldReason)
 		return err

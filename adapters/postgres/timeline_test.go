@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app/outbox"
@@ -155,7 +156,7 @@ func TestAServerThatHidesItsTimelineWorksWithAWarning(t *testing.T) {
 
 // The verifier's first answer was "absent", so a second send may be running while the backup is restored.
 // Rules: PG-14.2
-func TestAPromptThatWaitsForItsVerifierIsParkedToo(t *testing.T) {
+func TestAPromptThatWaitsForItsVerifierIsPostponedToo(t *testing.T) {
 	t.Parallel()
 	p := direct(t).(place)
 	c, checks := newClient(t, p.address), 0
@@ -174,9 +175,11 @@ func TestAPromptThatWaitsForItsVerifierIsParkedToo(t *testing.T) {
 	}
 	work()
 	dump(t, p.server, p.schema)()
+	restored := time.Now()
 	work()
-	if overview, err := c.Overview(t.Context()); checks != 0 || overview.InDoubt != 1 || err != nil {
-		t.Errorf("the verifier was asked %d times, and %d workspaces are in doubt: %v", checks, overview.InDoubt, err)
+	entries, err := c.prompts.List(t.Context(), "w", "s")
+	if checks != 0 || len(entries) != 1 || entries[0].NextAttemptAt.Before(restored.Add(time.Second)) {
+		t.Errorf("the verifier was asked %d times, and the entries are %+v: %v", checks, entries, err)
 	}
 }
 

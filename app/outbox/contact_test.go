@@ -58,7 +58,7 @@ func TestOnlyUnreachabilityStartsANewFirstContact(t *testing.T) {
 				r.accept(s, "s", "text")
 				r.once(s, "s")
 				r.peer.stays(nil)
-				r.accept(s, "s", "text")
+				r.accept(s, "s", "another text")
 				r.once(s, "s")
 				if got := len(s.takeReconnected()); got != 1 && !c.rearms || got != 2 && c.rearms {
 					r.Errorf("%d contacts were the first", got)

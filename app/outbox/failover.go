@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -9,7 +10,33 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// resumableAfterFailover returns the workspaces that the store has parked after a failover, and that
+// decideAfterFailover applies [failover.Decide] to the entries of a lane that the store has parked,
+// and updates them in heads.
+func (s *Service) decideAfterFailover(w storage.LaneWriter, lane outbox.Lane, policy outbox.Policy, heads []Entry) error {
+	if !slices.ContainsFunc(heads, failover.AwaitsWorker) {
+		return nil
+	}
+	for i, e := range heads {
+		if !failover.AwaitsWorker(e) {
+			continue
+		}
+		heads[i] = failover.Decide(policy, e)
+		if err := w.Put(heads[i]); err != nil {
+			return err
+		}
+	}
+	s.log.Warn(failoverWarning(policy), "workspace", lane.Workspace, "session", lane.Session)
+	return nil
+}
+
+func failoverWarning(policy outbox.Policy) string {
+	if failover.CanCheck(policy) {
+		return failover.HoldReason + "; waiting prompts will be checked before they are sent"
+	}
+	return failover.HoldReason + "; dismiss the waiting prompts that have arrived, and then unpark the workspace"
+}
+
+// resumableAfterFailover returns the workspaces that release 0.4.0 has parked after a failover, and that
 // this worker may unpark now (OUT-19.3). It logs each such workspace of its routes once.
 func (w *worker) resumableAfterFailover(holds []storage.WorkspaceHold, now time.Time) (workspaces []string) {
 	logged := map[string]bool{}
@@ -18,17 +45,13 @@ func (w *worker) resumableAfterFailover(holds []storage.WorkspaceHold, now time.
 		if h.Reason != failover.HoldReason || route.Deliverer == nil {
 			continue
 		}
-		policy := w.s.policyFor(route)
+		policy := w.s.policyFor(route).Policy
 		if failover.MayUnpark(policy, h.Hold, now) {
 			workspaces = append(workspaces, h.Workspace)
 		}
 		logged[h.Workspace] = true
-		switch {
-		case w.loggedFailovers[h.Workspace]:
-		case failover.CanCheck(policy):
-			w.s.log.Warn(h.Reason+"; waiting prompts will be checked before they are sent", "workspace", h.Workspace)
-		default:
-			w.s.log.Warn(h.Reason+"; dismiss the waiting prompts that have arrived, and then unpark the workspace", "workspace", h.Workspace)
+		if !w.loggedFailovers[h.Workspace] {
+			w.s.log.Warn(failoverWarning(policy), "workspace", h.Workspace)
 		}
 	}
 	w.loggedFailovers = logged

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// failOver does to a pending entry what a store does after a failover.
+// failOver does to a pending entry what release 0.4.0 did after a failover.
 func (r *rig) failOver(s *Service, e Entry) {
 	e.Unknown = true
 	r.must(r.store.UpdateLane(r.Context(), e.Lane(), func(w storage.LaneWriter) error { return w.Put(e) }))

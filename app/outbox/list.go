@@ -14,17 +14,28 @@ import (
 // List fills in the fields that say what blocks an entry (OUT-9).
 func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]Entry, error) {
 	entries, err := s.list(ctx, storage.EntryQuery{Workspace: workspaceID, Session: sessionID})
-	firstIDs := map[outbox.Lane]string{}
-	for i := range entries {
-		e := &entries[i]
-		firstID, ok := firstIDs[e.Lane()]
-		if !ok {
-			firstIDs[e.Lane()] = e.ID
-		} else if s.routeOrDefault(e.WorkspaceID).Order == OrderStrict {
-			e.BlockedBy = firstID
-		}
+	lanes := map[outbox.Lane][]Entry{}
+	for _, e := range entries {
+		lanes[e.Lane()] = append(lanes[e.Lane()], e)
+	}
+	for i, e := range entries {
+		entries[i].BlockedBy = s.blockerOf(e, lanes[e.Lane()])
 	}
 	return entries, err
+}
+
+// blockerOf returns the id of the entry of its lane for which e waits, or "".
+func (s *Service) blockerOf(e Entry, lane []Entry) string {
+	route := s.routeOrDefault(e.WorkspaceID)
+	switch {
+	case route.Order == OrderStrict && e.ID != lane[0].ID:
+		return lane[0].ID
+	case e.Status == StatusPending && !e.Unknown:
+		policy := s.policyFor(route)
+		policy.Verifiable = true // the worker may have a verifier that this process lacks
+		return policy.BlockerOf(e, lane)
+	}
+	return ""
 }
 
 // ListSome returns one page of the entries that have the given status, or of all entries if status

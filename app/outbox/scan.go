@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/failover"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -141,7 +142,8 @@ func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Ro
 		return false, nil
 	}
 	first, ok, err := firstEntry(r, lane)
-	return ok && !first.Interrupted() && !s.config.Due(first, now), err
+	needsWorker := first.Interrupted() || failover.AwaitsWorker(first) || s.config.Due(first, now)
+	return ok && !needsWorker, err
 }
 
 // workspacesOf returns the set of parked workspaces.

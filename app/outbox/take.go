@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/evidence"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -131,6 +132,9 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 		return nil, err
 	}
 	policy, now := s.policyFor(route), s.now()
+	if err := s.decideAfterFailover(w, lane, policy.Policy, heads); err != nil {
+		return nil, err
+	}
 	entry, action, err := nextAction(w, policy, route.Order, heads, now)
 	if err != nil || action == outbox.Rest {
 		return nil, err
@@ -159,7 +163,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	}
 
 	if j.action == outbox.StartSend {
-		if err := j.stageSend(w, policy, now); err != nil {
+		if err := j.stageSend(w, policy, heads, now); err != nil {
 			return nil, err
 		}
 	}
@@ -169,7 +173,10 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 // nextAction returns the next action in a lane, and the full entry to which it applies. Heads holds
 // the lane's entries without their texts, so the chosen entry may turn out to be unreadable once it
 // is read in full. It is then marked as unreadable in heads, and another entry is chosen (OUT-12).
-func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now time.Time) (Entry, outbox.Action, error) {
+func nextAction(w storage.LaneReader, p evidence.Policy, order Order, heads []Entry, now time.Time) (Entry, outbox.Action, error) {
+	if err := loadTextsToCompare(w, heads); err != nil {
+		return Entry{}, outbox.Rest, err
+	}
 	for {
 		head, action := p.Choose(heads, order, now)
 		if action == outbox.Rest {
@@ -187,9 +194,32 @@ func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entr
 	}
 }
 
+// loadTextsToCompare replaces heads with whole entries if one of several is unresolved, because a
+// send of the same text could then mislead a verifier.
+func loadTextsToCompare(w storage.LaneReader, heads []Entry) error {
+	if len(heads) < 2 || !slices.ContainsFunc(heads, evidence.IsUnresolved) {
+		return nil
+	}
+	for i, head := range heads {
+		entry, ok, err := w.Entry(head.ID)
+		if err != nil {
+			return err
+		}
+		if ok {
+			heads[i] = entry
+		}
+	}
+	return nil
+}
+
 // stageSend stores that a send is starting, before anything is sent. A new attempt gets a new
 // PeerID, and the repetition of an unresolved attempt keeps its PeerID.
-func (j *job) stageSend(w storage.LaneWriter, policy outbox.Policy, now time.Time) error {
+func (j *job) stageSend(w storage.LaneWriter, policy evidence.Policy, lane []Entry, now time.Time) error {
+	for _, other := range evidence.NotedFor(j.entry, lane) {
+		if err := w.Put(other); err != nil {
+			return err
+		}
+	}
 	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {
 		return err

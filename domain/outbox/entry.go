@@ -75,7 +75,7 @@ type Entry struct {
 	BlockedByInFlight bool          `json:"blockedByInFlight,omitempty"`
 	InFlightFor       time.Duration `json:"inFlightFor,omitempty"`
 	StaleLease        bool          `json:"staleLease,omitempty"`      // the lease of its lane has ended, and no worker has taken the lane yet
-	BlockedBy         string        `json:"blockedBy,omitempty"`       // the id of the lane's first entry, if the order is strict
+	BlockedBy         string        `json:"blockedBy,omitempty"`       // the id of the lane's first entry if the order is strict, or of an equal prompt that is verified first
 	WorkspaceParked   bool          `json:"workspaceParked,omitempty"` // the entry waits until its workspace is unparked
 
 	// These fields are for stores. SendToken is the token of the send's lease while a send runs,

@@ -161,8 +161,9 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 	}
 	if all.InDoubt > 0 {
 		status.add(Finding{
-			About: AboutFailover, Command: []string{"outbox", "status"},
-			Text: humanize.Count(all.InDoubt, "workspace") + " of the outbox parked after a failover or a restore, because prompts may have been sent",
+			About: AboutFailover, Command: []string{"outbox", "unpark", "--in-doubt"},
+			Text: "prompts of " + humanize.Count(all.InDoubt, "workspace") + " may have been sent before a failover or a restore; " +
+				"find them in the outbox's list, dismiss those that have arrived, and then release the rest",
 		})
 	}
 	return status

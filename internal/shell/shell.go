@@ -124,6 +124,9 @@ func ProgramBeside(program string) string {
 // read as a flag. If a command's first operand is such a name, it moves the operands to the end,
 // after "--". The caller must put the operands before all flags (IN-4).
 func moveDashedOperands(words []string) []string {
+	if slices.Equal(words, []string{"outbox", "unpark", "--in-doubt"}) { // this flag takes the operand's place
+		return words
+	}
 	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
 		at := strings.Count(command, " ") + 1
 		if len(words) <= at || strings.Join(words[:at], " ") != command || !strings.HasPrefix(words[at], "-") {

@@ -123,7 +123,8 @@ type OutboxReader interface {
 	// false. A waiting entry is due if its NextAttemptAt is zero or not after now. It is also due
 	// if that time is after beyond, which means that a wrong clock has set it (see
 	// [outbox.Config.Due]). An entry that is delivering or verifying is due if it has a SendToken:
-	// since the lane has no lease, that send was interrupted.
+	// since the lane has no lease, that send was interrupted. If a store parks an entry by itself,
+	// after a failover, that entry is due until it is stored again.
 	//
 	// The lanes are ordered by Since, then by the order in which their due entries were accepted
 	// (OUT-3). AcceptedAt affects only this order, and not whether an entry is due. It may be after

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/evidence"
 	"github.com/tundish-go/tundish/internal/domain/failover"
 )
 
@@ -45,9 +46,12 @@ BEGIN ` + insertIdentity + `ids || ' ' || ` + serverIdentity + `;
 EXCEPTION WHEN others THEN ` + insertIdentity + `ids;
 END $record$;`
 
+func literal(text string) string {
+	return "E'" + strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(text) + "'"
+}
+
 func tableID(schema string) string {
-	name := strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(schema)
-	return "to_regclass(E'" + name + ".tundish')::oid::text"
+	return "to_regclass(" + literal(schema+".tundish") + ")::oid::text"
 }
 
 // RunID is a value of the expression [Run]. A db.Tx offers its RunID through package private.
@@ -86,28 +90,43 @@ UPDATE counter SET commits = greatest(commits + 1000000, micros), item = greates
   pull = greatest(pull + 1000000, micros), scheduled = greatest(scheduled + 1000000, micros)
 FROM (SELECT ` + nowMicros + ` AS micros) AS clock WHERE one`
 
-// DoubtPrompts marks the pending prompts as ones that may have been sent.
+// DoubtPrompts marks the pending prompts as ones that may have been sent. A forgotten send must have
+// begun after the lane's last recorded delivery, so a verifier need not look further back (OUT-19.6).
+// An unresolved send is no evidence for them. These are several statements, for use in a block.
 const DoubtPrompts = `
-UPDATE outbox_entry SET unknown = true, verify_attempts = 0
-WHERE '` + outbox.StatusPending + `' IN (status, parked_from) AND status IN ('` + outbox.StatusPending + `', '` + outbox.StatusParked + `')`
+WITH lanes AS (SELECT workspace, session, max(delivered_ms) AS delivered_ms FROM outbox_delivered GROUP BY 1, 2)
+UPDATE outbox_entry AS e SET last_attempt_ms = delivered_ms FROM lanes
+WHERE (e.workspace, e.session) = (lanes.workspace, lanes.session) AND ` + promptIsPending + `
+  AND NOT unknown AND delivered_ms > greatest(accepted_ms, last_attempt_ms);
+UPDATE outbox_entry AS e SET last_error = '` + evidence.Note + `' WHERE ` + promptIsPending + ` AND EXISTS (
+  SELECT FROM outbox_entry AS sent WHERE (sent.workspace, sent.session, sent.prompt) = (e.workspace, e.session, e.prompt)
+    AND sent.id <> e.id AND (sent.send_token <> '' OR sent.unknown AND sent.attempt_no > sent.failed_no));
+UPDATE outbox_entry SET unknown = true, verify_attempts = 0 WHERE ` + promptIsPending + `;`
+
+const promptIsPending = `'` + outbox.StatusPending + `' IN (status, parked_from) AND status IN ('` + outbox.StatusPending + `', '` + outbox.StatusParked + `')`
 
 // promptWaits is [outbox.Entry.Waits]. A prompt that is being sent has a lease, which delays its
 // verification.
 const promptWaits = `status IN ('` + outbox.StatusPending + `', '` + outbox.StatusVerifying + `', '` + outbox.StatusDelivering + `') AND send_token = ''`
 
+// parkPrompts parks the waiting prompts as [failover.AwaitsWorker] expects, unless their workspace is
+// parked. They have a since_ms, so their lanes are due until a worker has decided about them. What an
+// earlier failover has parked begins its wait again.
+const parkPrompts = `
+UPDATE outbox_entry SET status = '` + outbox.StatusParked + `', parked_from = status, parked_error = last_error, reason = '` + failover.HoldReason + `'
+WHERE ` + promptWaits + ` AND workspace NOT IN (SELECT workspace FROM outbox_hold);
+UPDATE outbox_entry SET since_ms = accepted_ms, next_attempt_ms = (SELECT ` + nowMicros + ` / 1000) WHERE reason = '` + failover.HoldReason + `';
+UPDATE outbox_hold SET since_ms = ` + nowMicros + ` / 1000 WHERE reason = '` + failover.HoldReason + `';`
+
 // Adopt records the present identity. If another one was recorded, it also skips the numbers, and
-// parks the workspaces that have waiting prompts. A schema of an earlier release has no record, so
-// nothing says that it has gone back. The caller must hold the inbox's lock, and have the schema first
-// in the search path.
+// parks the waiting prompts. A schema of an earlier release has no record, so nothing says that it has
+// gone back. The caller must hold the inbox's lock, and have the schema first in the search path.
 func Adopt(schema string, hidden bool) string {
-	return fmt.Sprintf(`
-WITH found AS (SELECT %[1]s AS recorded),
-c AS (%[2]s AND (SELECT NOT recorded FROM found)),
-e AS (%[3]s AND (SELECT NOT recorded FROM found)),
-h AS (INSERT INTO outbox_hold (workspace, since_ms, reason) SELECT DISTINCT workspace, (SELECT %[4]s / 1000), '%[5]s' FROM outbox_entry
-  WHERE %[6]s AND (SELECT NOT recorded FROM found)
-  ON CONFLICT (workspace) DO UPDATE SET since_ms = excluded.since_ms WHERE outbox_hold.reason = excluded.reason)
-%[7]s%[8]s FROM found WHERE recorded IS NOT TRUE
-ON CONFLICT (subscription, item) DO UPDATE SET note = excluded.note`,
-		IsRecorded(schema, hidden), SkipNumbers, DoubtPrompts, nowMicros, failover.HoldReason, promptWaits, insertIdentity, identity(schema, hidden))
+	block := fmt.Sprintf(`
+DECLARE recorded boolean := %s;
+BEGIN
+  IF NOT recorded THEN %s; %s %s END IF;
+  %s%s WHERE recorded IS NOT TRUE ON CONFLICT (subscription, item) DO UPDATE SET note = excluded.note;
+END`, IsRecorded(schema, hidden), SkipNumbers, DoubtPrompts, parkPrompts, insertIdentity, identity(schema, hidden))
+	return "DO " + literal(block)
 }
