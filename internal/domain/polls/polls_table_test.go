@@ -1,0 +1,36 @@
+package polls
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+// Rules: WATCH-2.4
+func TestOnlyALeftAndQuietBranchRests(t *testing.T) {
+	const round, second = 10, 10_000
+	row := table.Of(t, Branch{IsLeft: true, LastRound: round - 1}, func(b Branch) bool { return len(Due([]Branch{b}, round, second)) == 1 })
+	row("left", false, nil)
+	row("rested", true, func(b *Branch) { b.LastRound = round - roundsOfRest })
+	row("in use", true, func(b *Branch) { b.IsLeft = false })
+	row("building", true, func(b *Branch) { b.Building = true })
+	row("checked out", true, func(b *Branch) { b.CheckedOut = true })
+	row("just pushed", true, func(b *Branch) { b.PushedAt = second })
+	if len(Due([]Branch{{IsLeft: true}}, 1, second)) != 1 {
+		t.Error("a branch rests before its first poll")
+	}
+}
+
+// Rules: WATCH-10.10
+func TestAnOvertakenCommitIsFollowedUntilItsChecksRest(t *testing.T) {
+	type commit struct {
+		sincePush, sinceChange time.Duration
+		isFinished             bool
+	}
+	row := table.Of(t, commit{time.Hour, 10 * time.Minute, false}, func(c commit) bool { return FollowsOvertaken(c.sincePush, c.sinceChange, c.isFinished) })
+	row("running", true, nil)
+	row("running for a day", false, func(c *commit) { c.sincePush = 24 * time.Hour })
+	row("finished", false, func(c *commit) { c.isFinished = true })
+	row("just finished", true, func(c *commit) { c.isFinished, c.sinceChange = true, time.Minute })
+}

@@ -1,0 +1,152 @@
+package polls
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+func TestAFailureIsRedWhileItsBranchIsInUse(t *testing.T) {
+	row := table.Of(t, Summary{Checks: "failed", Head: "head", Since: 100}, Summary.IsRed)
+	row("failed", true, nil)
+	row("passed", false, func(s *Summary) { s.Checks = "passed" })
+	row("deleted", false, func(s *Summary) { s.Head = "" })
+	row("stored by a release that kept no head", true, func(s *Summary) { s.Head, s.Since = "", 0 })
+	row("merged", false, func(s *Summary) { s.PullState = "merged" })
+	row("closed", false, func(s *Summary) { s.PullState = "closed" })
+}
+
+func TestAStoredSummaryWithoutATimeIsOfAnEarlierRelease(t *testing.T) {
+	row := table.Of(t, Summary{Polled: true}, Summary.IsFromEarlierRelease)
+	row("no time", true, nil)
+	row("a time", false, func(s *Summary) { s.Since = 100 })
+	row("never stored", false, func(s *Summary) { s.Polled = false })
+}
+
+func TestABranchFailsAsItsBaseOnlyWithoutAFailureOfItsOwn(t *testing.T) {
+	row := table.Of(t, Summary{Verdict: verdict.Verdict{FailedOnBase: []string{"audit"}}}, Summary.FailsOnlyAsBase)
+	row("the base's failure", true, nil)
+	row("its own too", false, func(s *Summary) { s.Verdict.Failed = []string{"test"} })
+	row("no failure", false, func(s *Summary) { s.Verdict.FailedOnBase = nil })
+}
+
+// Rules: WATCH-14.5
+func TestAPullRequestIsLiveWhileItIsOpenAndNotQuiet(t *testing.T) {
+	open := Summary{Pull: 7, PullState: "open", Open: OpenPull{Pull: verdict.Pull{UpdatedAt: 101}}}
+	row := table.Of(t, open, func(s Summary) bool { return s.HasLivePull(50, 100+maxQuietSeconds) })
+	row("open", true, nil)
+	row("quiet", false, func(s *Summary) { s.Open.UpdatedAt-- })
+	row("merged", false, func(s *Summary) { s.PullState = "merged" })
+	row("none", false, func(s *Summary) { s.Pull = 0 })
+}
+
+// Rules: WATCH-14.3
+func TestASummaryIsFinalOnlyWithAResultThatFollowsThePush(t *testing.T) {
+	type push struct {
+		Summary
+		commit string
+	}
+	row := table.Of(t, push{Summary{Polled: true, Checks: "failed", Head: "head", Since: 99}, "head"}, func(p push) bool { return p.IsFinalFor(p.commit, 100) })
+	row("failed", true, nil)
+	row("never polled", false, func(p *push) { p.Polled = false })
+	row("pending", false, func(p *push) { p.Checks = "pending" })
+	row("another check runs", false, func(p *push) { p.Verdict.Running = []string{"e2e"} })
+	row("of the commit before", false, func(p *push) { p.Head = "older" })
+	row("of a later push", true, func(p *push) { p.Head, p.Since = "later", 100 })
+	row("the pushed commit is unknown", true, func(p *push) { p.commit = "" })
+	row("incomplete without a result", false, func(p *push) { p.Checks, p.Verdict.State = "incomplete", verdict.Incomplete })
+	row("cancelled", true, func(p *push) {
+		p.Checks, p.Verdict = "incomplete", verdict.Verdict{State: verdict.Incomplete, Cancelled: []string{"e2e"}}
+	})
+}
+
+// repeatedPoll is a poll at second 200 of a branch with an open pull request, which a poll at second 100 found the same.
+type repeatedPoll struct {
+	last     Summary
+	look     forge.Look
+	pull     forge.Pull
+	verdict  verdict.Verdict
+	isPushed bool
+}
+
+func newRepeatedPoll() repeatedPoll {
+	p := repeatedPoll{
+		look:     forge.Look{Head: "head", User: "me", Time: 100, Details: verdict.Details{StartSeconds: 100}},
+		pull:     forge.Pull{Number: 7, Head: "head", Mergeable: forge.Green, Details: verdict.PullDetails{Author: "Me", Open: &verdict.Pull{}}},
+		isPushed: true,
+	}
+	p.last = p.summary()
+	p.look.Time = 200
+	return p
+}
+
+func (p repeatedPoll) summary() Summary {
+	p.look.Pulls = []forge.Pull{p.pull}
+	return p.last.AfterPoll(p.look, p.verdict, p.isPushed)
+}
+
+func TestEachTimeOfASummaryStaysUntilItsSubjectChanges(t *testing.T) {
+	type since struct{ checks, head, pull int64 }
+	row := table.Of(t, newRepeatedPoll(), func(p repeatedPoll) since {
+		s := p.summary()
+		return since{s.Since, s.HeadSince, s.Open.Since}
+	})
+	row("no change", since{100, 100, 100}, nil)
+	row("a new title", since{100, 100, 100}, func(p *repeatedPoll) { p.pull.Details.Open = &verdict.Pull{Title: "Fix"} })
+	row("a result", since{200, 100, 100}, func(p *repeatedPoll) { p.verdict.State = verdict.Passed })
+	row("a push", since{200, 200, 200}, func(p *repeatedPoll) { p.look.Head = "next" })
+	row("a draft", since{100, 100, 200}, func(p *repeatedPoll) { p.pull.Details.Open = &verdict.Pull{Draft: true} })
+	row("a conflict", since{100, 100, 200}, func(p *repeatedPoll) { p.verdict.Conflict = true })
+	row("a removal from the queue", since{100, 100, 200}, func(p *repeatedPoll) { p.pull.Dequeued = 150 })
+	row("another pull request", since{100, 100, 200}, func(p *repeatedPoll) { p.pull.Number++ })
+	row("the first poll of a missing branch", since{200, 200, 0}, func(p *repeatedPoll) { p.last, p.look.Head, p.pull.Closed = Summary{}, "", true })
+}
+
+func TestABranchGetsNoChecksOnceItIsTooLateForThem(t *testing.T) {
+	row := table.Of(t, newRepeatedPoll(), func(p repeatedPoll) bool { return p.summary().GetsNoChecks })
+	row("too late", true, nil)
+	row("not yet", false, func(p *repeatedPoll) { p.look.Time-- })
+	row("one runs", false, func(p *repeatedPoll) { p.verdict.Running = []string{"test"} })
+	row("one has ended", false, func(p *repeatedPoll) { p.verdict.Succeeded = []string{"test"} })
+	row("known from before", true, func(p *repeatedPoll) { p.isPushed, p.last.GetsNoChecks = false, true })
+}
+
+func TestAnEndedPullRequestIsShownUntilTheBranchMovesOn(t *testing.T) {
+	row := table.Of(t, newRepeatedPoll(), func(p repeatedPoll) string { return p.summary().PullState })
+	row("open", "open", nil)
+	row("a conflict", "conflict", func(p *repeatedPoll) { p.pull.Mergeable = forge.Red })
+	row("merged", "merged", func(p *repeatedPoll) { p.pull.Closed, p.pull.Merged = true, true })
+	row("closed and deleted", "closed", func(p *repeatedPoll) { p.pull.Closed, p.look.Head = true, "" })
+	row("closed and pushed again", "", func(p *repeatedPoll) { p.pull.Closed, p.look.Head = true, "next" })
+}
+
+func TestAPullRequestIsForeignOnlyIfBothLoginsAreKnown(t *testing.T) {
+	row := table.Of(t, newRepeatedPoll(), func(p repeatedPoll) bool { return p.summary().Open.IsForeign })
+	row("the user's", false, nil)
+	row("a colleague's", true, func(p *repeatedPoll) { p.pull.Details.Author = "ann" })
+	row("an unknown author", false, func(p *repeatedPoll) { p.pull.Details.Author = "" })
+	row("an unknown user", false, func(p *repeatedPoll) { p.look.User = "" })
+}
+
+func TestAHeadIsUntestedUntilItsFirstTrialMerge(t *testing.T) {
+	undecided := newRepeatedPoll()
+	undecided.pull.Mergeable = forge.Undecided
+	row := table.Of(t, undecided, func(p repeatedPoll) bool { return p.summary().Open.Untested })
+	row("tested before", false, nil)
+	row("a new head", true, func(p *repeatedPoll) { p.look.Head = "next" })
+	row("still untested", true, func(p *repeatedPoll) { p.last.Open.Untested = true })
+}
+
+func TestRequiredFailuresAreRedAndRequired(t *testing.T) {
+	test := forge.Check{Name: "test", Result: forge.Red, Details: verdict.CheckDetails{Required: true}}
+	row := table.Of(t, test, func(c forge.Check) string {
+		look := forge.Look{Head: "head", Checks: []forge.Check{c, c}}
+		return strings.Join(Summary{}.AfterPoll(look, verdict.Verdict{State: verdict.Failed}, true).RequiredFailures, " ")
+	})
+	row("red in two runs", "test", nil)
+	row("optional", "", func(c *forge.Check) { c.Details.Required = false })
+	row("green", "", func(c *forge.Check) { c.Result = forge.Green })
+}
