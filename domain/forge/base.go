@@ -25,6 +25,9 @@ type sharedFailure struct {
 	Holds bool     `json:"holds,omitempty"` // this record still describes the check's latest failure
 	Step  string   `json:"step,omitempty"`  // the step that failed
 	Lines []uint32 `json:"lines,omitempty"` // hashes of the cause's lines
+
+	Commit     string `json:"commit,omitempty"`   // of the base, when the branch first failed as it did
+	IsRepaired bool   `json:"repaired,omitempty"` // the check has passed on the base since
 }
 
 // isProven reports whether the check's latest failure is known to have the cause of the base branch's.
@@ -48,16 +51,21 @@ type redCheck struct {
 	onBase    *verdict.BaseFailure // nil if baseMatch is notOnBase
 }
 
-// stillShared returns a copy of shared without the checks that have passed in this poll. The result
-// is empty if the branch no longer exists.
+// stillShared returns a copy of shared without the checks that have passed in this poll, and marks
+// those that have passed on the base (SEE-4.11). The result is empty if the branch no longer exists.
 func stillShared(shared map[string]sharedFailure, look Look) map[string]sharedFailure {
 	kept := map[string]sharedFailure{}
 	if look.Head != "" {
 		maps.Copy(kept, shared)
 	}
+	watchesBase := look.Details.PassesOnBase != nil && !look.hasEnded()
 	for _, check := range look.Checks {
-		if check.Result == Green {
+		switch failure := kept[check.id()]; {
+		case check.Result == Green:
 			delete(kept, check.id())
+		case check.Result == Red && watchesBase && failure.isProven() && !failure.IsRepaired:
+			failure.IsRepaired = look.Details.PassesOnBase(check.detailsID())
+			kept[check.id()] = failure
 		}
 	}
 	return kept
@@ -88,7 +96,10 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 
 		switch {
 		case red.baseMatch == sameCause:
-			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true, Step: check.Step, Lines: cause.hashes()}
+			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Commit: red.onBase.Commit, Holds: true, Step: check.Step, Lines: cause.hashes()}
+		case isRepeat && before.IsRepaired: // the base has broken again
+			before.Holds, before.IsRepaired, before.Commit = true, false, red.onBase.Commit
+			b.Shared[check.id()] = before
 		case wasShared:
 			before.Holds = isRepeat
 			b.Shared[check.id()] = before
@@ -199,4 +210,20 @@ func baseNotes(red []redCheck) (text string) {
 		}
 	}
 	return text
+}
+
+// blockingNote returns the line of a mail that says whether the failures block the merge of the open pull
+// request, if the base has one of them too. An agent is to leave such a failure alone, and must know what follows.
+func (l Look) blockingNote(red []redCheck) string {
+	if !l.hasOpenPull() || !slices.ContainsFunc(red, func(c redCheck) bool { return c.baseMatch == sameCause }) {
+		return ""
+	}
+	var failed, required []string
+	for _, check := range red {
+		failed = append(failed, check.Name)
+		if check.Details.Required && !slices.Contains(required, check.Name) {
+			required = append(required, check.Name)
+		}
+	}
+	return "\n" + verdict.BlockingText(failed, required, l.Details.KnowsRequired)
 }

@@ -4,12 +4,14 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // These are how long a change must last before it becomes mail.
 const (
 	editDebounceSeconds  = 120 // apps report their progress by editing a comment
-	queueDebounceSeconds = 25  // a merged pull request also leaves the queue, just before it shows as merged
+	queueDebounceSeconds = verdict.RemovalSeconds
 )
 
 // debounced tracks a value whose changes are reported only once they have lasted for a while.

@@ -20,7 +20,7 @@ const (
 // failureMail returns the mail that reports the red checks, of which there must be at least one.
 func (l Look) failureMail(red []redCheck, wake bool) Mail {
 	m := l.mail("failed", cmp.Or(red[0].URL, l.URL), wake, "")
-	m.Text, m.Jobs = describeFailures(m.Text, l.place(), red, l.Details.Rerun)
+	m.Text, m.Jobs = describeFailures(m.Text, l.place(), l.blockingNote(red), red, l.Details.Rerun)
 	return m
 }
 
@@ -29,8 +29,8 @@ type rerunFunc = func([]verdict.CheckID) string
 
 // describeFailures appends to text the names of the red checks and the commands for them, and fills
 // the rest of the mail with excerpts of their logs (WATCH-7). It returns the new text, and the
-// names for Mail.Jobs. place says where the checks failed. rerun may be nil.
-func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ string, names []string) {
+// names for Mail.Jobs. place says where the checks failed, and note precedes the commands. rerun may be nil.
+func describeFailures(text, place, note string, all []redCheck, rerun rerunFunc) (_ string, names []string) {
 	var red []redCheck
 	var shownNames []string
 	for _, c := range all {
@@ -42,7 +42,7 @@ func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ st
 		names = append(names, name)
 		shownNames = append(shownNames, quote.Name(c.Name))
 	}
-	text += nameList(shownNames) + " failed " + place + "." + baseNotes(red)
+	text += nameList(shownNames) + " failed " + place + "." + baseNotes(red) + note
 
 	found := groupByCause(checksToRead(red), maxText-len(text), rerun)
 	causes := chooseCauses(found, maxCauses)

@@ -42,3 +42,12 @@ func (l Look) lacksPull() bool {
 	hasPull := slices.ContainsFunc(l.Pulls, func(p Pull) bool { return !p.Closed || p.Head == l.Head })
 	return l.Details.PullsStartChecks && !hasPull && !l.isShared()
 }
+
+func (l Look) hasOpenPull() bool {
+	return slices.ContainsFunc(l.Pulls, func(p Pull) bool { return !p.Closed })
+}
+
+// hasEnded reports whether the pull request of the head was merged or closed, and no other is open.
+func (l Look) hasEnded() bool {
+	return !l.hasOpenPull() && slices.ContainsFunc(l.Pulls, func(p Pull) bool { return p.Head == l.Head })
+}

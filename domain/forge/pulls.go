@@ -90,12 +90,11 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 // closedMail returns the mail about a pull request that was merged or closed. It sets Finished if
 // no more work is expected on the branch.
 func (l Look) closedMail(p Pull, how string) Mail {
-	anotherIsOpen := slices.ContainsFunc(l.Pulls, func(other Pull) bool { return !other.Closed })
 	deleted := l.Head == ""
 	headMerged := p.Merged && p.Head == l.Head
 
 	mail := l.pullMail("closed", p, how)
-	mail.Finished = !anotherIsOpen && (deleted || headMerged)
+	mail.Finished = !l.hasOpenPull() && (deleted || headMerged)
 	return mail
 }
 

@@ -61,7 +61,7 @@ func (l Look) queueMail(p Pull) Mail {
 		}
 	}
 	if len(red) > 0 {
-		m.Text, m.Jobs = describeFailures(m.Text+"\n", "in the queue, together with "+quote.Name(p.Base), red, nil)
+		m.Text, m.Jobs = describeFailures(m.Text+"\n", "in the queue, together with "+quote.Name(p.Base), "", red, nil)
 	}
 	return m
 }

@@ -30,7 +30,8 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 	for _, check := range look.Checks {
 		shared := b.Shared[check.id()]
 		if shared.isProven() && check.Result == Red {
-			facts.Base = shared.Base
+			facts.Base, facts.BaseCommit = shared.Base, shared.Commit
+			facts.BaseIsRepaired = facts.BaseIsRepaired || shared.IsRepaired
 		}
 		outcome := check.outcome()
 		if outcome == verdict.WasSkipped && check.Details.Tolerated {

@@ -82,13 +82,7 @@ type buildFacts struct {
 
 // findingsWith returns the problems of polling, followed by the branches whose waits are listed.
 func (f buildFacts) findingsWith(statuses []BranchStatus) []Finding {
-	findings := slices.Concat(f.pollerFindings(), f.serverFindings(), f.alertFindings())
-	for _, branch := range statuses {
-		if branch.Wait.IsListed {
-			findings = append(findings, branch.finding())
-		}
-	}
-	return findings
+	return slices.Concat(f.pollerFindings(), f.serverFindings(), f.alertFindings(), waitFindings(statuses))
 }
 
 // pollerFindings reports a poller that does not run although an open session relies on it.

@@ -38,7 +38,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		change func(*buildFacts, *WatchedBranch)
 		want   string // the beginning of the only finding, or "" for none
 	}{
-		"left alone": {func(*buildFacts, *WatchedBranch) {}, red + "has been idle since 02:00; read what it last said"},
+		"left alone": {func(*buildFacts, *WatchedBranch) {}, red + "has been idle since 02:00; tell it how to go on"},
 		"mail cannot wake the agent": {func(f *buildFacts, _ *WatchedBranch) {
 			f.observe = func(*session.Record) (bool, bool) { return false, true }
 		}, "notifies: checks have failed on fix of me/app (CI / test), and mail cannot wake app.claude; type a prompt in "},
@@ -67,7 +67,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		"closed": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Since = now.Unix()
 			closeSession(b, rules.Watching)
-		}, red + "is closed; to resume its conversation: cd '/my app' && claude --resume c1"},
+		}, red + "is closed; resume it, and type a prompt: cd '/my app' && claude --resume c1"},
 		"its folder is gone": {func(f *buildFacts, b *WatchedBranch) {
 			f.folderExists = func(string) bool { return false }
 			closeSession(b, rules.Concluded)

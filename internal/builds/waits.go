@@ -19,6 +19,8 @@ type BranchStatus struct {
 	// SeenAt is the Unix second at which the summary was last known to be true, or 0 if it has never been
 	// polled. While the poller polls the branch of an open session, that is now.
 	SeenAt int64
+
+	earlierMerge waiting.Wait // of a branch that has new work since
 }
 
 // statuses returns what each branch waits for (SEE-4).
@@ -28,12 +30,15 @@ func (f buildFacts) statuses() []BranchStatus {
 		name := b.Branch + b.OnServer(upstreams)
 		facts := f.waitFacts(b, upstreams)
 		wait := waiting.For(facts)
-		if b.Session != nil && (wait.For == waiting.Agent || wait.For == waiting.Author || wait.Reason == waiting.BaseFails) {
+		if b.Session != nil && wait.MayDependOnRest() {
 			// Only now does it matter what the session is doing, which takes several files to find out.
 			facts.Session.IsBusy, facts.Session.CannotWake = f.observe(b.Session)
 			wait = waiting.For(facts)
 		}
 		all[i] = BranchStatus{WatchedBranch: b, Wait: wait, Name: name, SeenAt: facts.KnownAt}
+		if !b.IsOver() {
+			all[i].earlierMerge = waiting.ForMerge(facts)
+		}
 	}
 	return all
 }
@@ -44,6 +49,10 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 	facts.Place += b.OnServer(all)
 	facts.IsMuted = slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
 	facts.IsWatched = !f.pollerIsDown && (b.Session != nil || b.Closed.State == rules.Watching || b.Closed.HasOpenPull)
+	facts.HasOutlastedWatch = b.Closed.HasOutlastedWatch()
+	below := b.Upstream
+	below.Branch = b.Open.Base
+	facts.IsBelowUnwatched = b.Open.Below.IsOpen() && !slices.ContainsFunc(all, below.Same)
 
 	isFailing := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && a.Code != WatchMuted && a.branch.Same(b.Upstream) })
 	if isCurrent := b.Session != nil && facts.IsWatched && b.Polled && !isFailing; !isCurrent {
@@ -53,7 +62,9 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 	own := waiting.Session{Name: b.Agent(), IsClosed: b.Session == nil, IsBusy: b.Session != nil}
 	own.Pushed, own.PushedAt = b.LastPush()
 	own.ActiveAt = max(b.Closed.WorkedAt, b.Closed.PushedAt)
+	own.AttendedAt = own.ActiveAt
 	if s := b.Session; s != nil {
+		own.AttendedAt, own.Host, own.HasNoHooks = time.UnixMicro(s.ShownAt).Unix(), s.Host, s.HooksRemoved
 		own.Terminal, own.ActiveAt = s.Terminal(), time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix()
 	} else if f.folderExists(b.Closed.Folder) {
 		own.Host, own.Folder, own.ResumeCommand = b.Closed.AgentHost, b.Closed.Folder, session.ResumeCommand(b.Closed)
@@ -64,13 +75,16 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 
 // WaitFacts returns the facts about a branch that has just been polled, apart from those of its session.
 func WaitFacts(server forges.Server, u session.Upstream, summary BranchSummary, now time.Time) waiting.Facts {
-	commit := summary.Head
-	if strings.Trim(commit, "0123456789abcdef") != "" { // a forged one could lead to another page (WATCH-11)
-		commit = ""
+	pageOf := func(commit string) string {
+		if strings.Trim(commit, "0123456789abcdef") != "" { // a forged one could lead to another page (WATCH-11)
+			commit = ""
+		}
+		return server.CommitPage(u.Repo, commit)
 	}
 	facts := waiting.Facts{
 		Summary: summary, Now: now, KnownAt: now.Unix(), IsWatched: true,
-		Branch: u.Branch, Place: u.Branch + " of " + u.Repo, Link: server.CommitPage(u.Repo, commit),
+		Branch: u.Branch, Place: u.Branch + " of " + u.Repo, Repo: strings.ToLower(server.Name + "/" + u.Repo),
+		Link: pageOf(summary.Head), MergeLink: pageOf(summary.Merge.Commit),
 	}
 	if summary.HasOpenPull() {
 		facts.Link, facts.MergeCommand = summary.PullURL, mergeCommand(server, summary, u)
@@ -78,19 +92,36 @@ func WaitFacts(server forges.Server, u session.Upstream, summary BranchSummary, 
 	return facts
 }
 
-// finding returns the finding for a branch whose wait is listed.
-func (b BranchStatus) finding() Finding {
-	w := b.Wait
+// waitFindings returns a finding for each wait that is listed. Of several merges after which a base fails in
+// the same checks, only the first has broken it.
+func waitFindings(statuses []BranchStatus) (findings []Finding) {
+	for _, branch := range statuses {
+		for _, w := range []waiting.Wait{branch.earlierMerge, branch.Wait} {
+			same := slices.IndexFunc(findings, func(other Finding) bool {
+				return w.Reason == waiting.BrokeBase && other.Wait.Reason == w.Reason && other.Wait.Notice.Group == w.Notice.Group
+			})
+			if w.IsListed && same < 0 {
+				findings = append(findings, branch.finding(w))
+			} else if w.IsListed && w.Since < findings[same].Wait.Since {
+				findings[same] = branch.finding(w)
+			}
+		}
+	}
+	return findings
+}
+
+// finding returns the finding for a wait of the branch.
+func (b BranchStatus) finding(w waiting.Wait) Finding {
 	finding := Finding{Agent: b.Agent(), Text: w.Text, Remedy: w.Remedy(), Wait: w, Command: []string{"log", b.Agent()}}
 	if w.Reason == waiting.ChecksUnseen {
 		finding.Command = []string{"watch", "--once"}
 	}
 	if w.Notifies {
-		reason, topic := string(w.Reason), string(w.Reason)
+		reason, topic := w.Notice.Topic, string(w.Reason)
 		if w.Reason == waiting.Failed { // earlier releases have notified and recorded it under these words
 			reason, topic = "red", "red branch"
 		}
-		finding.Key, finding.Topic, finding.Once = reason+" "+BranchKey(b.Upstream)+" "+b.Head, topic, true
+		finding.Key, finding.Topic, finding.Once = reason+" "+BranchKey(b.Upstream)+" "+w.Notice.Occasion, topic, true
 	}
 	return finding
 }

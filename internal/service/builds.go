@@ -20,7 +20,7 @@ func findingsOf(found []builds.Finding) (findings []Finding) {
 	for _, f := range found {
 		finding := Finding{
 			About: AboutPoller, Weight: Attention, Text: f.Text, Remedy: f.Remedy, Command: f.Command, Agent: f.Agent,
-			Key: f.Key, Topic: f.Topic, Once: f.Once, Flickers: f.Flickers, Wait: f.Wait,
+			Key: f.Key, Topic: f.Topic, Once: f.Once, Flickers: f.Flickers, Wait: f.Wait, IsTooNewToNotify: f.Wait.Notice.IsTooNew,
 		}
 		if f.Agent != "" {
 			finding.About = AboutBuild
@@ -46,7 +46,7 @@ type BranchInfo struct {
 	PullURL   string   `json:"pull_url,omitempty"`
 	PullState string   `json:"pull_state,omitempty"`
 
-	WaitsFor string `json:"waits_for" jsonschema:"agent, checks, reviewer, merge queue, user, author, nothing or unknown"`
+	WaitsFor string `json:"waits_for" jsonschema:"agent, checks, reviewer, merge queue, base, user, author, nothing or unknown"`
 	Reason   string `json:"reason,omitempty"`
 	Since    int64  `json:"since,omitempty"`
 	Text     string `json:"text,omitempty"`

@@ -115,12 +115,12 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 	if err != nil {
 		return 0, err
 	}
-	entries := notifyEntries(agenda.Findings(s.options.Now().Local()))
+	entries := NotifyEntries(agenda.Findings(s.options.Now().Local()))
 	return agenda.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.options.Now)
 }
 
-// notifyEntries converts the findings of an agenda for the notifier.
-func notifyEntries(findings []Finding) (entries []notify.Entry) {
+// NotifyEntries converts the findings of an agenda for the notifier.
+func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 	for _, finding := range findings {
 		if finding.IsTooNewToNotify {
 			continue
@@ -131,6 +131,7 @@ func notifyEntries(findings []Finding) (entries []notify.Entry) {
 		entry := notify.Entry{
 			Key: finding.Key, Text: finding.NotificationText(), Once: finding.Once, Flickers: finding.Flickers,
 			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),
+			Group: finding.Wait.Notice.Group, Series: finding.Wait.Notice.Series, AttendedAt: finding.Wait.Notice.AttendedAt,
 		}
 		if finding.Message.From != "" {
 			entry.Text += fmt.Sprintf(" (tundish reply %d)", finding.Message.ID)

@@ -16,7 +16,7 @@ func TestAnAnswerThatACommandWaitsForIsNotNotified(t *testing.T) {
 		{ID: 2, Message: inbox.Message{From: "fixer", Text: "awaited", Re: 1, Held: 100}},
 		{ID: 3, Message: inbox.Message{From: "fixer", Text: "late", Re: 1}},
 	}}
-	if entries := notifyEntries(agenda.Findings(time.Unix(90, 0))); len(entries) != 1 || !strings.Contains(entries[0].Text, "late") {
+	if entries := NotifyEntries(agenda.Findings(time.Unix(90, 0))); len(entries) != 1 || !strings.Contains(entries[0].Text, "late") {
 		t.Errorf("the entries are %+v", entries)
 	}
 }
@@ -40,7 +40,7 @@ func TestANewDialogIsOnTheAgendaButNotNotified(t *testing.T) {
 		blocked := session.BlockedSession{Record: session.Record{Name: "fixer"}}
 		blocked.Reason, blocked.Quiet = "dialog", isNew
 		alarms, _ := SplitNotifiable([]Finding{explainBlocker(blocked, time.Now())})
-		if entries := notifyEntries(alarms); len(alarms) != 1 || len(entries) != wantEntries {
+		if entries := NotifyEntries(alarms); len(alarms) != 1 || len(entries) != wantEntries {
 			t.Errorf("with isNew %t, there are %d alarms and %d entries, want 1 and %d", isNew, len(alarms), len(entries), wantEntries)
 		}
 	}

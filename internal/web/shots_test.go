@@ -117,7 +117,7 @@ func (r *rig) team() {
 	r.sessions(present, service.Finding{
 		About: service.AboutBuild, Agent: "cart.claude", Key: "red",
 		Text:   "checks have failed on fix/rounding of me/shop (test), and cart.claude is closed",
-		Remedy: "to resume its conversation: cd /home/ann/cart && claude --resume 0f6c1c1e-52d0-4a4b-9c55-3f1d7a8e2b61",
+		Remedy: "resume it, and type a prompt: cd /home/ann/cart && claude --resume 0f6c1c1e-52d0-4a4b-9c55-3f1d7a8e2b61",
 	})
 }
 

@@ -147,35 +147,3 @@ func (poll *branchPoll) hasMissedStart(group string) bool {
 		return other == event
 	})
 }
-
-// baseReader returns the function verdict.Details.OnBase. The base is the target of an open pull request, or
-// else the default branch. Its head is read once, at the first new failure (WATCH-9.2).
-func (poll *branchPoll) baseReader(ctx context.Context) func(verdict.CheckID) *verdict.BaseFailure {
-	repo, name := poll.repo.Name, poll.repo.Default
-	if len(poll.targets) > 0 {
-		repo, name = poll.targets[0].repo, poll.targets[0].name
-	} else if poll.look.Default {
-		return nil
-	}
-
-	var base *branchPoll
-	return func(id verdict.CheckID) *verdict.BaseFailure {
-		if base == nil {
-			var err error
-			if base, err = poll.newPoll(ctx, repo, name, ""); err == nil {
-				err = base.findHead(ctx)
-			}
-			base.logs.AreOld = true
-			base.findChecks(ctx) // without the checks, nothing is claimed
-			poll.Mention(cmp.Or(err, base.look.Details.FirstGap()))
-		}
-		_, context, _ := strings.Cut(id.Group, " ")
-		wanted, _ := splitContext(context)
-		for _, check := range base.look.Checks {
-			if other, _ := splitContext(check.Name); other == wanted && check.Result == forge.Red {
-				return &verdict.BaseFailure{Branch: name, Commit: base.look.Head, Cause: check.Details.Evidence}
-			}
-		}
-		return nil
-	}
-}

@@ -23,7 +23,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 
 	facts := verdict.Pull{
 		Title: domain.Truncate(p.Title, maxTitleBytes), UpdatedAt: p.UpdatedAt.Unix(), Draft: p.Draft,
-		MayMerge: verdict.Forbidden, InParent: repo != poll.repo.Name,
+		MayMerge: verdict.Forbidden, InParent: repo != poll.repo.Name, IsIntoDefault: poll.isDefault(repo, p.Base.Branch),
 	}
 	if base.UserCanMerge {
 		facts.MayMerge = verdict.Allowed

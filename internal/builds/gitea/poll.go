@@ -15,7 +15,8 @@ type repository struct {
 	Default  string `json:"default_branch"`
 	HasPulls bool   `json:"has_pull_requests,omitempty"`
 	Parent   *struct {
-		Name string `json:"full_name"`
+		Name    string `json:"full_name"`
+		Default string `json:"default_branch"`
 	} `json:",omitempty"`
 }
 
@@ -82,7 +83,7 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 	poll.findPulls(ctx)
 	poll.findChecks(ctx)
 	poll.findRequired()
-	poll.look.Details.OnBase = poll.baseReader(ctx)
+	poll.offerBase(ctx)
 	poll.keepOwedComments()
 	memory, err = poll.memory.Save(poll.look)
 	return poll.look, memory, err

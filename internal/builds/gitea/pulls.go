@@ -25,6 +25,7 @@ type pull struct {
 	Title, State             string
 	URL                      string    `json:"html_url"`
 	UpdatedAt                time.Time `json:"updated_at"`
+	MergeCommit              string    `json:"merge_commit_sha"`
 	Draft, Mergeable, Merged bool
 	Head, Base               struct {
 		Branch string `json:"label"` // unlike ref, it outlives the branch
@@ -112,7 +113,10 @@ func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers [
 // addPull adds a pull request to poll.look, with its remarks and what its merge depends on.
 func (poll *branchPoll) addPull(ctx context.Context, repo string, p pull) {
 	found := forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head.SHA, Base: p.Base.Branch, Closed: !p.isOpen(), Merged: p.Merged}
-	found.Details.Author = p.User.Login
+	found.Details.Author, found.Details.BaseRepo, found.Details.MergeCommit = p.User.Login, repo, p.MergeCommit
+	if found.Closed && found.Head == poll.look.Head {
+		found.Head = cmp.Or(poll.lastCommitOf(ctx, repo, p), found.Head)
+	}
 	if poll.state.Follows(found) {
 		reviews := poll.findRemarks(ctx, repo, &found)
 		if p.isOpen() {
@@ -121,6 +125,21 @@ func (poll *branchPoll) addPull(ctx context.Context, repo string, p pull) {
 		}
 	}
 	poll.look.Pulls = append(poll.look.Pulls, found)
+}
+
+// lastCommitOf returns the head that a pull request had when it was merged or closed, or "" if that cannot be read.
+// The pull request itself shows the head of whatever branch has that name now.
+func (poll *branchPoll) lastCommitOf(ctx context.Context, repo string, p pull) string {
+	type ref struct{ Object struct{ SHA string } }
+	pages := poll.memory.WithMaxAge(rareCheckInterval)
+	commit, err := rest.Get(ctx, pages, repoPath(repo, "/git/refs/pull/%d/head", p.Number), func(refs []ref) (string, bool) {
+		if len(refs) == 0 {
+			return "", true
+		}
+		return refs[0].Object.SHA, true
+	})
+	poll.Mention(err)
+	return commit
 }
 
 // mergeResult says whether an open pull request has a conflict. Gitea calls a draft unmergeable, and does not

@@ -40,8 +40,8 @@ func (poll *branchPoll) base() (targetBranch, bool) {
 	return targetBranch{poll.repo.Name, poll.repo.Default}, !poll.look.Default && poll.repo.Default != ""
 }
 
-// baseReader finds out whether a failed check also fails on the base branch. It is used only when a
-// failure is new, and fetches the checks of each commit at most once (WATCH-9.2).
+// baseReader finds out whether a failed check also fails on the base branch. It is used only for a
+// failure that is new or shared, and fetches the checks of each commit at most once (WATCH-9.2).
 type baseReader struct {
 	poll    *branchPoll
 	base    targetBranch
@@ -53,31 +53,51 @@ type baseReader struct {
 // has no result for that check yet, as is common on a busy branch, the result of the head's parent
 // commit is used.
 func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdict.BaseFailure {
-	if r.commits == nil {
-		facts, err := r.poll.fetchTarget(ctx, r.base) // after an error there are no commits, and so no failure
-		r.poll.Mention(rest.IgnoreUnavailable(err))
-		r.commits = append([]string{}, strings.Fields(facts.Head+" "+facts.Parent)...)
-	}
-	for _, commit := range r.commits {
-		look := r.lookAt(ctx, commit)
-		if look == nil {
-			break
-		}
-		hasPassed := false
-		for _, c := range look.Checks {
-			if c.Unprompted || c.Key != id.Key || definitionOf(c.Group) != definitionOf(id.Group) {
-				continue
-			}
-			if c.Result == forge.Red {
-				return &verdict.BaseFailure{Branch: r.base.branch, Commit: commit, Step: c.Step, TimedOut: c.TimedOut, Cause: c.Details.EvidenceOr(c.Cause)}
-			}
-			hasPassed = hasPassed || c.Result == forge.Green
-		}
-		if hasPassed {
-			break
+	for _, commit := range r.newestCommits(ctx) {
+		switch c, isRead := r.findCheck(ctx, commit, id); {
+		case c.Result == forge.Red:
+			return &verdict.BaseFailure{Branch: r.base.branch, Commit: commit, Step: c.Step, TimedOut: c.TimedOut, Cause: c.Details.EvidenceOr(c.Cause)}
+		case c.Result == forge.Green, !isRead:
+			return nil
 		}
 	}
 	return nil
+}
+
+// passes reports whether the same check has passed at the head of the base branch.
+func (r *baseReader) passes(ctx context.Context, id verdict.CheckID) bool {
+	commits := r.newestCommits(ctx)
+	if len(commits) == 0 {
+		return false
+	}
+	check, _ := r.findCheck(ctx, commits[0], id)
+	return check.Result == forge.Green
+}
+
+// newestCommits returns the base's head and its parent, or nothing if they cannot be fetched.
+func (r *baseReader) newestCommits(ctx context.Context) []string {
+	if r.commits == nil {
+		facts, err := r.poll.fetchTarget(ctx, r.base) // after an error there are no commits, and so nothing is claimed
+		r.poll.Mention(rest.IgnoreUnavailable(err))
+		r.commits = append([]string{}, strings.Fields(facts.Head+" "+facts.Parent)...)
+	}
+	return r.commits
+}
+
+// findCheck returns the counterpart of a check on a commit of the base, or the zero value. Of several, a red one
+// goes before a green one, and that before the others.
+func (r *baseReader) findCheck(ctx context.Context, commit string, id verdict.CheckID) (found forge.Check, isRead bool) {
+	look := r.lookAt(ctx, commit)
+	if look == nil {
+		return found, false
+	}
+	for _, c := range look.Checks {
+		isSame := !c.Unprompted && c.Key == id.Key && definitionOf(c.Group) == definitionOf(id.Group)
+		if isSame && c.Result > found.Result {
+			found = c
+		}
+	}
+	return found, true
 }
 
 // lookAt returns the checks of a commit on the base branch, or nil if they cannot be fetched.

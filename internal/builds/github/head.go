@@ -9,11 +9,11 @@ import (
 	"github.com/tundish-go/tundish/internal/builds/rest"
 )
 
-// Head returns the commit at the head of a branch, or "" if the token sees no such branch. The
-// response is not cached.
+// Head returns the commit at the head of a branch, or "" if the token sees no such branch. It always
+// asks, which is free while the answer stays the same.
 func (c *Client) Head(ctx context.Context, repo, branch string) (head string, err error) {
 	err = c.WithAccountFor(repo, func() (err error) {
-		head, err = rest.Get(ctx, c.Uncached(), repoPath(repo, "/branches/%s", rest.EscapePath(branch)), func(b *gh.Branch) (string, bool) {
+		head, err = rest.Get(ctx, c.ProcessCache(), repoPath(repo, "/branches/%s", rest.EscapePath(branch)), func(b *gh.Branch) (string, bool) {
 			return b.GetCommit().GetSHA(), true
 		})
 		return err

@@ -73,7 +73,7 @@ func stanceOf(v *gh.PullRequestReview, isMember bool) *stance {
 
 // findMergeFacts completes the facts of an open pull request in a repository. Its reviews must have been
 // fetched last.
-func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, facts *verdict.Pull) (err error) {
+func (poll *branchPoll) findMergeFacts(ctx context.Context, repo, base string, facts *verdict.Pull) (err error) {
 	target := poll.repo
 	if facts.InParent = repo != poll.repo.Name; facts.InParent {
 		target = repository{}
@@ -83,15 +83,15 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, facts *
 		})
 		poll.Mention(err) // who may merge is then unknown
 	}
-	facts.MayMerge = target.MayMerge
-	facts.Reviews, err = poll.standingReviews(ctx, repo)
+	facts.MayMerge, facts.IsIntoDefault = target.MayMerge, base == cmp.Or(target.Default, base)
+	facts.Reviews, facts.AppApprovals, err = poll.standingReviews(ctx, repo)
 	return err
 }
 
 // standingReviews returns each reviewer's last stance, if it counts. Anybody can review a public
 // repository, but only the review of somebody with write access counts for a merge. If that access cannot
-// be seen, a request for changes counts, and an approval does not.
-func (poll *branchPoll) standingReviews(ctx context.Context, repo string) (reviews []verdict.Review, err error) {
+// be seen, a request for changes counts, and an approval does not. Those of apps are returned separately.
+func (poll *branchPoll) standingReviews(ctx context.Context, repo string) (reviews, appApprovals []verdict.Review, err error) {
 	slices.SortStableFunc(poll.stances, func(a, b stance) int { return cmp.Compare(a.At, b.At) })
 	for i, s := range poll.stances {
 		isReplaced := slices.ContainsFunc(poll.stances[i+1:], func(later stance) bool { return later.By == s.By })
@@ -101,14 +101,16 @@ func (poll *branchPoll) standingReviews(ctx context.Context, repo string) (revie
 		access := verdict.Allowed
 		if !s.Member {
 			if access, err = poll.writeAccess(ctx, repo, s.By); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 		}
 		if access == verdict.Allowed || access == "" && !s.Approves {
 			reviews = append(reviews, s.Review)
+		} else if strings.HasSuffix(s.By, "[bot]") {
+			appApprovals = append(appApprovals, s.Review)
 		}
 	}
-	return reviews, nil
+	return reviews, appApprovals, nil
 }
 
 // writeAccess says whether somebody who is not shown as a member has write access to a repository.

@@ -111,6 +111,7 @@ func (c *Client) pollBranch(ctx context.Context, repo, branch string, old forge.
 	if base, exists := poll.base(); exists {
 		reader := baseReader{poll: &poll, base: base, looks: map[string]*forge.Look{}}
 		poll.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
+		poll.look.Details.PassesOnBase = func(id verdict.CheckID) bool { return reader.passes(ctx, id) }
 	}
 	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err

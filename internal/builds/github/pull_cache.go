@@ -5,16 +5,22 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	gh "github.com/google/go-github/v93/github"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // pullLagSeconds is how long GitHub may take to update a pull request after a push.
 const pullLagSeconds = 25
+
+// blockedCheckInterval is how often a pull request is read while a rule blocks it, and no review is requested.
+// Resolving a thread changes nothing else that a poll could see.
+const blockedCheckInterval = 4 * time.Minute
 
 // quietPeriod records since when nothing has happened that could change a branch's pull requests.
 type quietPeriod struct {
@@ -47,16 +53,16 @@ func (poll *branchPoll) pullCache(ctx context.Context, repo string) (rest.Cache,
 	}
 	poll.Current[key] = rest.Page{Facts: json.RawMessage(domain.JSON(quiet))}
 
-	// GitHub finds out in the background whether a pull request can be merged, and the fingerprint
-	// does not reflect the result. So keep asking until the result is known.
-	isTestingMerge := slices.ContainsFunc(pulls, func(listed pull) bool {
-		_, detailed := rest.CachedPage[pull](poll.Cache, repoPath(repo, "/pulls/%d", listed.Number))
-		return !listed.Closed && detailed.Mergeable == forge.Undecided
-	})
-	if isTestingMerge {
-		return poll.Cache, nil
-	}
 	pages := poll.WithMaxAge(rareCheckInterval)
+	for _, listed := range pulls {
+		switch _, detailed := rest.CachedPage[pull](poll.Cache, repoPath(repo, "/pulls/%d", listed.Number)); {
+		case listed.Closed:
+		case detailed.Mergeable == forge.Undecided: // GitHub tests that in the background, and the fingerprint does not reflect the result
+			return poll.Cache, nil
+		case detailed.Open.Obstacle == verdict.Rules && len(detailed.Open.Requested) == 0:
+			pages = poll.WithMaxAge(blockedCheckInterval)
+		}
+	}
 	pages.NotBefore = quiet.Since + pullLagSeconds
 	return pages, nil
 }

@@ -25,6 +25,7 @@ type pull struct {
 	From            repository // the repository of Branch
 	Branch          string
 	Author          string       `json:",omitempty"`
+	MergeCommit     string       `json:",omitempty"`
 	Activity        string       // a text that changes with each review or comment
 	Closed, Merged  bool         `json:",omitempty"`
 	Mergeable       forge.Result `json:",omitempty"`
@@ -45,6 +46,9 @@ func pullOf(p *gh.PullRequest) (pull, bool) {
 	}
 	facts.Activity = fmt.Sprint(unixSeconds(p.UpdatedAt), p.GetComments(), p.GetReviewComments())
 	facts.Merged = facts.Closed && (p.GetMerged() || p.MergedAt != nil)
+	if facts.Merged { // until then, it is the commit of a trial merge
+		facts.MergeCommit = p.GetMergeCommitSHA()
+	}
 	if !facts.Closed {
 		facts.Open = openFactsOf(p)
 	}
@@ -66,6 +70,7 @@ func (p pull) toForge() forge.Pull {
 		Closed:    p.Closed,
 		Merged:    p.Merged,
 		Mergeable: p.Mergeable,
+		Details:   verdict.PullDetails{MergeCommit: p.MergeCommit},
 	}
 }
 
@@ -110,7 +115,7 @@ func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) {
 		if poll.state.Follows(found) {
 			found = poll.fetchPullDetails(ctx, pages, repo, p)
 		}
-		found.Details.Author = p.Author
+		found.Details.Author, found.Details.BaseRepo = p.Author, repo
 		poll.look.Pulls = append(poll.look.Pulls, found)
 		poll.pullNumbers[repo] = append(poll.pullNumbers[repo], found.Number)
 		if !found.Closed {
@@ -153,6 +158,6 @@ func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cac
 	p.Open.Queued, err = poll.findQueueEvents(ctx, repo, &found)
 	poll.look.Details.Miss(verdict.OfReviews, err)
 	found.Details.Open = &p.Open
-	poll.look.Details.Miss(verdict.OfReviews, poll.findMergeFacts(ctx, repo, found.Details.Open))
+	poll.look.Details.Miss(verdict.OfReviews, poll.findMergeFacts(ctx, repo, found.Base, found.Details.Open))
 	return found
 }

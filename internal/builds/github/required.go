@@ -39,7 +39,8 @@ func (poll *branchPoll) findUnreported(ctx context.Context) {
 	stillRuns := slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool {
 		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
 	})
-	if poll.look.Head == "" || stillRuns {
+	hasFailed := slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool { return c.Result == forge.Red })
+	if poll.look.Head == "" || stillRuns && !hasFailed { // the mail about a failure may say whether it is required
 		return
 	}
 	details := &poll.look.Details
@@ -56,7 +57,7 @@ func (poll *branchPoll) findUnreported(ctx context.Context) {
 					hasReported, checks[i].Details.Required = true, true
 				}
 			}
-			if !hasReported && !details.Lacks(verdict.OfChecks) {
+			if !hasReported && !stillRuns && !details.Lacks(verdict.OfChecks) {
 				details.Unreported = append(details.Unreported, name)
 			}
 		}

@@ -23,12 +23,12 @@ func (poll *branchPoll) base() (project int64, name string) {
 	return poll.project.ID, poll.project.DefaultBranch
 }
 
-// baseReader returns verdict.Details.OnBase for a poll. If the base's head has no result for a check yet, as
-// is common on a busy branch, that of its parent is used (WATCH-9.2).
-func (c *Client) baseReader(ctx context.Context, poll *branchPoll) func(verdict.CheckID) *verdict.BaseFailure {
+// offerBase sets OnBase and PassesOnBase in the details of a poll. If the base's head has no result for a check yet, as
+// is common on a busy branch, OnBase uses that of its parent (WATCH-9.2).
+func (c *Client) offerBase(ctx context.Context, poll *branchPoll) {
 	projectID, name := poll.base()
 	if name == "" {
-		return nil
+		return
 	}
 	lookAt := func(commit string) forge.Look {
 		base := c.newPoll(c.ProcessCache(), forge.Look{Branch: name, Head: commit, Time: poll.look.Time})
@@ -56,20 +56,30 @@ func (c *Client) baseReader(ctx context.Context, poll *branchPoll) func(verdict.
 		return looks
 	})
 
-	return func(id verdict.CheckID) *verdict.BaseFailure {
-		if id.Group == requestGroup {
-			id.Group = branchGroup
-		}
+	poll.look.Details.PassesOnBase = func(id verdict.CheckID) bool {
+		return len(looks()) > 0 && counterpartIn(looks()[0](), id).Result == forge.Green
+	}
+	poll.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure {
 		for _, fetch := range looks() {
 			look := fetch()
-			at := slices.IndexFunc(look.Checks, func(check forge.Check) bool { return idOf(check) == id })
-			switch {
-			case look.Head == "", at >= 0 && look.Checks[at].Result == forge.Green:
+			switch check := counterpartIn(look, id); {
+			case look.Head == "", check.Result == forge.Green:
 				return nil
-			case at >= 0 && look.Checks[at].Result == forge.Red:
-				return &verdict.BaseFailure{Branch: name, Commit: look.Head, TimedOut: look.Checks[at].TimedOut, Cause: look.Checks[at].Details.Evidence}
+			case check.Result == forge.Red:
+				return &verdict.BaseFailure{Branch: name, Commit: look.Head, TimedOut: check.TimedOut, Cause: check.Details.Evidence}
 			}
 		}
 		return nil
 	}
+}
+
+// counterpartIn returns the same check on a commit of the base, or the zero value.
+func counterpartIn(base forge.Look, id verdict.CheckID) forge.Check {
+	if id.Group == requestGroup {
+		id.Group = branchGroup
+	}
+	if at := slices.IndexFunc(base.Checks, func(check forge.Check) bool { return idOf(check) == id }); at >= 0 {
+		return base.Checks[at]
+	}
+	return forge.Check{}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
@@ -30,6 +31,9 @@ type mergeRequest struct {
 	Draft        bool      `json:"draft,omitempty"`
 	AutoMerge    bool      `json:"merge_when_pipeline_succeeds,omitempty"`
 	Reviewers    []account `json:"reviewers,omitempty"`
+
+	MergeCommit  string `json:"merge_commit_sha,omitempty"` // a fast-forward has none
+	SquashCommit string `json:"squash_commit_sha,omitempty"`
 
 	TrialMerge    string `json:"merge_status"`
 	FirstObstacle string `json:"detailed_merge_status"`
@@ -124,7 +128,7 @@ func (poll *branchPoll) findMergeRequestsIn(ctx context.Context, target project)
 		if request.Source != poll.project.ID || request.SourceBranch != poll.look.Branch {
 			continue
 		}
-		poll.addMergeRequest(ctx, request, path)
+		poll.addMergeRequest(ctx, target, request, path)
 	}
 }
 
@@ -139,7 +143,7 @@ func (poll *branchPoll) hadOpenRequest(path string) bool {
 
 // addMergeRequest adds a merge request of the list at listPath to poll.look. While it matters, it is fetched alone, because only
 // that gives its pipeline and starts its trial merge.
-func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeRequest, listPath string) {
+func (poll *branchPoll) addMergeRequest(ctx context.Context, target project, request mergeRequest, listPath string) {
 	if poll.state.Follows(request.toForge()) || request.Head == poll.look.Head {
 		whole, err := get[mergeRequest](ctx, poll.Cache, request.path(""))
 		if isGone(err) && poll.isUnlisted(ctx, request, listPath) {
@@ -158,9 +162,10 @@ func (poll *branchPoll) addMergeRequest(ctx context.Context, request mergeReques
 	if poll.state.Follows(pull) {
 		notes = poll.findRemarks(ctx, request, &pull)
 	}
-	pull.Details.Author = request.Author.Username
+	pull.Details = verdict.PullDetails{Author: request.Author.Username, BaseRepo: target.Path, MergeCommit: cmp.Or(request.MergeCommit, request.SquashCommit)}
 	if !pull.Closed {
-		pull.Details.Open = poll.fetchMergeFacts(ctx, request, notes)
+		poll.look.Details.KnowsRequired = target.RequiresPipeline != nil && !*target.RequiresPipeline
+		pull.Details.Open = poll.fetchMergeFacts(ctx, target, request, notes)
 	}
 	poll.look.Pulls = append(poll.look.Pulls, pull)
 }
@@ -187,11 +192,16 @@ type reviewer struct {
 func (r reviewer) isValid() bool { return r.User.Username != "" }
 
 // fetchMergeFacts returns what the merge of an open merge request depends on.
-func (poll *branchPoll) fetchMergeFacts(ctx context.Context, request mergeRequest, notes []note) *verdict.Pull {
+func (poll *branchPoll) fetchMergeFacts(ctx context.Context, target project, request mergeRequest, notes []note) *verdict.Pull {
 	facts := verdict.Pull{
 		Title: domain.Truncate(request.Title, maxTitleBytes), UpdatedAt: unixSeconds(request.UpdatedAt),
 		Draft: request.Draft, AutoMerge: request.AutoMerge, Obstacle: request.obstacle(), MayMerge: request.permission(),
 		InParent: request.Target != poll.project.ID, LoginOmitsPort: poll.Fill("{login}") != poll.Server.Fill("{login}"),
+		IsIntoDefault: request.TargetBranch == cmp.Or(target.DefaultBranch, request.TargetBranch),
+	}
+	facts.NeedsRebase = facts.Obstacle == verdict.Behind
+	if facts.Obstacle == verdict.Rules {
+		facts.Rule = strings.ReplaceAll(domain.Truncate(request.FirstObstacle, maxTitleBytes), "_", " ")
 	}
 	lastVerdictAt := map[string]int64{}
 	for _, n := range notes {

@@ -16,12 +16,13 @@ const disabled = "disabled"
 
 // project is what GitLab calls a repository. Its response can hold a runner's token, which is never decoded.
 type project struct {
-	ID            int64  `json:"id"`
-	Path          string `json:"path_with_namespace"`
-	DefaultBranch string `json:"default_branch,omitempty"`
-	Pipelines     string `json:"builds_access_level,omitempty"`
-	MergeRequests string `json:"merge_requests_access_level,omitempty"`
-	Parent        struct {
+	ID               int64  `json:"id"`
+	Path             string `json:"path_with_namespace"`
+	DefaultBranch    string `json:"default_branch,omitempty"`
+	Pipelines        string `json:"builds_access_level,omitempty"`
+	MergeRequests    string `json:"merge_requests_access_level,omitempty"`
+	RequiresPipeline *bool  `json:"only_allow_merge_if_pipeline_succeeds,omitempty"`
+	Parent           struct {
 		ID int64 `json:"id"`
 	} `json:"forked_from_project,omitzero"`
 }
@@ -73,7 +74,7 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 	}
 	poll.findMergeRequests(ctx)
 	poll.findChecks(ctx)
-	poll.look.Details.OnBase = c.baseReader(ctx, poll)
+	c.offerBase(ctx, poll)
 	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err
 }

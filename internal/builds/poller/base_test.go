@@ -138,7 +138,7 @@ func TestRepeatedFailureOfTheBaseIsOneSentenceOfTheVerdict(t *testing.T) {
 		a.push(a.session)
 		failAudit(a.repo, "fix", oldFlaw)
 		a.build("test").End("success")
-		a.hears("", "but only where the base branch fails too. Failed on main too: Audit / audit. Succeeded: CI / test.\n")
+		a.hears("", "have failed only as on main: Audit / audit. Succeeded: CI / test.\n")
 	})
 }
 

@@ -60,7 +60,9 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	if err := p.completeDetails(ctx, u, &look, history); err != nil {
 		return err
 	}
+	p.completeBase(ctx, source, u, &look)
 	change := forge.Next(old.value.State, look, p.Trust)
+	summary := p.summarize(ctx, source, u, old.value.BranchSummary, look, &change)
 	if len(change.Mail) > 0 && source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
 		return errHeadMoved
 	}
@@ -75,12 +77,11 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	}
 
 	var state forge.State
-	summary := old.value.AfterPoll(look, change.Verdict, p.hasKnownPush(u))
 	history = history.AfterMail(look, change.Mail)
 	summary.Woke = history.WokeAt != 0
 	err = old.commit(ctx, report{branch: u, mail: change.Mail, withdraw: change.Withdraw}, func(ids []int64) branchState {
 		state = change.State(ids)
-		return branchState{summary, state, memory, history}
+		return branchState{summary.WithItems(change.Mail, ids), state, memory, history}
 	})
 	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // the state is too large, which must not stop other branches
 		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
@@ -108,7 +109,7 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 // completeDetails adds to a poll what the forge cannot know. history includes that poll.
 func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *forge.Look, history ci.History) error {
 	details := &look.Details
-	details.Forge, details.DropsUnprompted = p.Servers[u.Server].Kind, true
+	details.Forge, details.Trust, details.DropsUnprompted = p.Servers[u.Server].Kind, p.Trust, true
 	details.PreviousGroups, details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
 	details.SessionCommit = p.usage[builds.BranchKey(u)].commit
 	if details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time); !details.IsBesideEarlierRelease {

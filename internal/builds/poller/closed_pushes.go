@@ -44,10 +44,13 @@ func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.Po
 	if summary.Verdict.MayGainChecks() {
 		secondsToSettle *= ci.PeriodsAwaitingChecks
 	}
-	finished := summary.Verdict.IsFinished()
+	merge := summary.Merge
+	mergeMayRun := merge.IsWatched() && len(merge.Failed)+len(merge.Waiting) == 0
+	finished := summary.Verdict.IsFinished() && !mergeMayRun
 	settled := finished && p.Now().Unix()-max(summary.Since, push.PushedAt) >= secondsToSettle
 	return rules.PollResult{
-		Irrelevant: settled && summary.IsOver(),
+		Irrelevant: settled && summary.IsOver() && !merge.IsWatched(),
+		MergedAt:   merge.At,
 		Seen:       true,
 		Finished:   finished,
 		Settled:    settled,

@@ -33,10 +33,10 @@ func (r *rig) polled() builds.BranchSummary {
 func TestAPollFindsWhatAMergeDependsOn(t *testing.T) {
 	simulate(t, func(r *rig) {
 		pull, head := r.repo.Pull(r.repo, "fix", "me"), r.repo.Head("fix")
-		want := polls.OpenPull{Pull: verdict.Pull{Title: "Work on fix", MayMerge: verdict.Allowed}}
+		want := polls.OpenPull{Pull: verdict.Pull{Title: "Work on fix", MayMerge: verdict.Allowed, IsIntoDefault: true}, Base: "main"}
 		expect := func(after string) {
 			r.Helper()
-			times := []cmp.Option{cmpopts.IgnoreFields(polls.OpenPull{}, "Since", "Pull.UpdatedAt", "LastComment.At"), cmpopts.IgnoreFields(verdict.Review{}, "At")}
+			times := []cmp.Option{cmpopts.IgnoreFields(polls.OpenPull{}, "Since", "AnsweredAt", "Pull.UpdatedAt", "LastComment.At"), cmpopts.IgnoreFields(verdict.Review{}, "At")}
 			if diff := cmp.Diff(want, r.polled().Open, times...); diff != "" {
 				r.Fatalf("after %s (-want +got):\n%s", after, diff)
 			}
@@ -63,6 +63,10 @@ func TestAPollFindsWhatAMergeDependsOn(t *testing.T) {
 		approval.Submit("APPROVED", "")
 		want.Reviews = []verdict.Review{{By: "private", Approves: true, Commit: head}, {By: "ann", Approves: true, Commit: head}}
 		expect("two approvals")
+
+		pull.Review("app[bot]").Submit("APPROVED", "")
+		want.AppApprovals = []verdict.Review{{By: "app[bot]", Approves: true, Commit: head}}
+		expect("the approval of an app")
 
 		approval.Dismiss()
 		pull.SetMergeable(githubtest.Behind)

@@ -66,6 +66,7 @@ type poller struct {
 	lastProblems []string                     // the problems of the previous round, already printed
 	failedRounds int                          // consecutive rounds that ended with a database error
 	hold         sleepHold
+	bases        baseCache
 
 	summaries map[string]builds.BranchSummary    // of this round's successful polls, by builds.BranchKey
 	usage     map[string]branchUsage             // at the start of this round, by builds.BranchKey
@@ -196,6 +197,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	defer func() { p.reviewClosedPushes(ctx, err) }()
 	p.roundFacts = map[string]ci.Facts{}
 	p.summaries = map[string]builds.BranchSummary{}
+	p.bases = p.bases.forRound(p.Now())
 
 	p.saveRealServers(ctx, all...)
 	_ = p.sessions.FollowRealServers(ctx, p.inbox) // on failure, the next round does it

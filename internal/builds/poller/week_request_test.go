@@ -68,7 +68,7 @@ func (w *week) answer(text string, wakes bool) {
 	b := w.truths[place[1]]
 	var kind string
 	for words, meaning := range map[string]string{
-		"and passed": "green", "have failed.": "red", "but only where the base": "red on main", "without approval": "approval",
+		"and passed": "green", "have failed.": "red", "only as on main": "red on main", "without approval": "approval",
 		"is incomplete": "incomplete", "within an hour": "unfinished", "cannot be seen": "outage", "replaced": "replaced", "the commit on": "merged",
 	} {
 		if strings.Contains(text, words) {

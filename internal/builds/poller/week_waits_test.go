@@ -169,7 +169,7 @@ func (d *desk) look(after time.Duration) {
 		}
 	}
 	for _, b := range branches {
-		key := strings.Replace(string(b.Wait.Reason), "failed", "red", 1) + " " + builds.BranchKey(b.Upstream) + " " + b.Head
+		key := strings.Replace(b.Wait.Notice.Topic, "failed", "red", 1) + " " + builds.BranchKey(b.Upstream) + " " + b.Wait.Notice.Occasion
 		isDue := b.Wait.For == waiting.User && b.Wait.Reason != waiting.Muted
 		if b.Wait.For == waiting.Nothing || b.Wait.For == waiting.Agent && b.Session == nil || isDue && d.notified[key] != 1 {
 			d.Fatalf("%s was notified %d times, and has %+v", b.Branch, d.notified[key], b.Wait)
@@ -182,7 +182,7 @@ func (d *desk) expectTruth() {
 	branches, _, _ := d.service.Builds.Report(d.Context())
 	for _, w := range d.work {
 		b := branches[slices.IndexFunc(branches, func(b builds.BranchStatus) bool { return b.Branch == w.agent.Upstream.Branch })]
-		party, reasons := w.expectedWait()
+		party, reasons := w.expectedWait(b.IsStuck || b.Closed.HasOutlastedWatch())
 		if b.Wait.Reason == waiting.ChecksUnseen && !w.isOpen { // the test has no poller of the sessions that would go on
 			b.Wait.For, b.Wait.Reason = waiting.Checks, waiting.Running
 		}
@@ -193,7 +193,7 @@ func (d *desk) expectTruth() {
 	}
 }
 
-func (w *work) expectedWait() (waiting.Party, []waiting.Reason) {
+func (w *work) expectedWait(isStuck bool) (waiting.Party, []waiting.Reason) {
 	var left []waiting.Reason
 	for reason, holds := range map[waiting.Reason]bool{
 		waiting.Failed: w.checks == "failure", waiting.Muted: w.checks == "failure", waiting.Conflict: w.hasConflict,
@@ -204,6 +204,8 @@ func (w *work) expectedWait() (waiting.Party, []waiting.Reason) {
 		}
 	}
 	switch {
+	case (w.isQueued || w.checks == "" && len(left) == 0) && isStuck:
+		return waiting.User, []waiting.Reason{waiting.Stuck}
 	case w.isQueued:
 		return waiting.MergeQueue, []waiting.Reason{waiting.Queued}
 	case len(left) > 0:
@@ -213,9 +215,9 @@ func (w *work) expectedWait() (waiting.Party, []waiting.Reason) {
 	case w.review == "APPROVED":
 		return waiting.User, []waiting.Reason{waiting.Ready}
 	case w.review == "":
-		return waiting.Reviewer, []waiting.Reason{waiting.NoReviewer}
+		return waiting.User, []waiting.Reason{waiting.NoReviewer}
 	}
-	return waiting.Reviewer, []waiting.Reason{waiting.ReviewRequested}
+	return waiting.User, []waiting.Reason{waiting.NotAskedAgain}
 }
 
 // leavePulls opens green pull requests whose agents were closed three hours ago.
@@ -252,6 +254,7 @@ func TestAHundredLeftPullRequestsLeaveHalfOfTheHourlyRequests(t *testing.T) {
 		r.runFor(time.Hour)
 
 		findings, err := r.service.Builds.Findings(r.Context())
+		findings = slices.DeleteFunc(findings, func(f builds.Finding) bool { return f.Wait.Reason == waiting.NoReviewer })
 		if len(findings) != 1 || findings[0].Wait.Reason != waiting.Ready || err != nil {
 			r.Errorf("the findings are %+v (%v)", findings, err)
 		}
@@ -280,6 +283,7 @@ func TestALeftPullRequestIsWatchedUntilItEndsOrIsQuietForTwoWeeks(t *testing.T) 
 		}
 		expectAfter(0, "left/0", "left/1", "left/2")
 		pulls[0].Merge()
+		expectAfter(0, "left/0", "left/1", "left/2") // the checks of its merge may yet start
 		expectAfter(10, "left/1", "left/2")
 		pulls[1].Comment("ann", "Soon.")
 		expectAfter(5, "left/1")

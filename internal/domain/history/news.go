@@ -73,6 +73,8 @@ func newsName(forge forges.Forge, kind, branch string) string {
 		"review":      "a review of ",
 		"comment":     "a comment on ",
 		"conflict":    "a merge conflict of ",
+		"behind":      "the need to update ",
+		"repaired":    "the repair of the base of ",
 		"closed":      "the end of the " + forge.Pull + " of ",
 		"dequeued":    "the merge queue's rejection of ",
 		"approval":    "checks that await approval on ",

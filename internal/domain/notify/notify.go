@@ -37,6 +37,13 @@ type Entry struct {
 	// Flickers is set if the entry can leave the list and return although nothing new has happened.
 	// It is new again only after it has stayed away for about flickerSeconds.
 	Flickers bool
+	// Group is shared by entries that have one cause. They get one notification, and no other for as long
+	// as any of them is listed.
+	Group string
+	// Series is shared by entries that follow one another. A further one is no news if the user has attended
+	// to the matter since the last, which was at the Unix second AttendedAt.
+	Series     string
+	AttendedAt int64
 
 	Agent, Topic string // recorded in the history in place of Text, because the history stores no mail
 }
@@ -78,28 +85,26 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	var due []Entry
 	for _, e := range entries {
 		isDue := m.carryOver(e, next, now)
-		if isDue && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
+		if next.noteRelated(m, e, isDue, now) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
 			due = append(due, e)
 		}
 	}
 
 	available := int((now + Burst*Pause - max(now, next.FullBurstAt)) / Pause)
-	allowed := min(len(due), available)
+	groups := byGroup(due)
+	allowed := min(len(groups), available)
 	if allowed == 0 {
 		return next, nil
 	}
 
 	for _, e := range due {
-		next.Notified[e.Key] = e.Sent
-		if e.Once || e.Flickers {
-			next.Remembered[e.Key] = now
-		}
+		next.record(e, now)
 		if retry, failed := next.Retries[e.Key]; failed {
 			next.Retries[e.Key] = Retry{Failures: retry.Failures}
 		}
 	}
 	next.FullBurstAt = max(now, next.FullBurstAt) + int64(allowed)*Pause
-	return next, condense(due, allowed)
+	return next, condense(groups, allowed)
 }
 
 // carryOver copies what m knows about a listed entry into the maps of next, and reports whether the
@@ -143,14 +148,14 @@ func (m Memory) withoutExpired(now int64) Memory {
 	return kept
 }
 
-// condense turns the entries into n notifications. There must be at least n entries.
-func condense(entries []Entry, n int) (notifications []Notification) {
-	for _, e := range entries[:n] {
-		notifications = append(notifications, Notification{Text: "tundish: " + e.Text, Entries: []Entry{e}})
-	}
-	if last, more := &notifications[n-1], entries[n:]; len(more) > 0 {
-		last.Text += fmt.Sprintf(" (and %d more)", len(more))
-		last.Entries = append(last.Entries, more...)
+// condense turns groups of entries into n notifications. There must be at least n groups.
+func condense(groups [][]Entry, n int) (notifications []Notification) {
+	for _, entries := range append(groups[:n-1:n-1], slices.Concat(groups[n-1:]...)) {
+		text := "tundish: " + entries[0].Text
+		if len(entries) > 1 {
+			text += fmt.Sprintf(" (and %d more)", len(entries)-1)
+		}
+		notifications = append(notifications, Notification{Text: text, Entries: entries})
 	}
 	return notifications
 }
@@ -159,9 +164,11 @@ func condense(entries []Entry, n int) (notifications []Notification) {
 // retried for as long as they stay listed.
 func (m Memory) AfterFailure(n Notification, now int64) Memory {
 	m.Retries = maps.Collect(maps.All(m.Retries))
-	m.Remembered = maps.Clone(m.Remembered)
+	m.Remembered, m.Notified = maps.Clone(m.Remembered), maps.Clone(m.Notified)
 	for _, e := range n.Entries {
 		delete(m.Remembered, e.Key)
+		delete(m.Remembered, e.Series)
+		delete(m.Notified, e.Group)
 		failures, wait := m.Retries[e.Key].Failures, int64(firstRetry)
 		for i := 0; i < failures && wait < longestRetry; i++ {
 			wait *= 4

@@ -1,10 +1,6 @@
 package polls
 
-import (
-	"slices"
-
-	"github.com/tundish-go/tundish/internal/domain/verdict"
-)
+import "slices"
 
 // patience is how many seconds the machine stays awake without evidence that something goes on: for checks
 // that no poll has seen running, and for a turn without a hook, which the user may have interrupted.
@@ -29,7 +25,7 @@ type AwaitedCommit struct {
 func (a Awaited) KeepsAwake(now, limit int64) bool {
 	isWithin := func(at, seconds int64) bool { return max(now-at, at-now) < min(seconds, limit) }
 	awaitsChecks := func(c AwaitedCommit) bool {
-		if c.Branch.Checks == string(verdict.Pending) || len(c.Branch.Verdict.Running) > 0 {
+		if c.Branch.IsRunning() {
 			return isWithin(c.Since, limit)
 		}
 		return !c.Branch.IsFinalFor(c.Commit, c.Since) && isWithin(c.Since, patience)

@@ -17,7 +17,8 @@ const maxQuietSeconds = 14 * 24 * 3600
 // OpenPull is what the polls have found out about the open pull request of a branch.
 type OpenPull struct {
 	verdict.Pull
-	IsForeign bool `json:"foreign,omitempty"` // somebody other than the user has opened it
+	Base      string `json:"base,omitempty"`
+	IsForeign bool   `json:"foreign,omitempty"` // somebody other than the user has opened it
 	// Unread says that a request of the last poll has failed, so that these facts may be incomplete or old.
 	Unread bool `json:"unread,omitempty"`
 	// Untested says that the forge has never said whether the head can be merged. While it only tests
@@ -25,8 +26,9 @@ type OpenPull struct {
 	Untested      bool  `json:"untested,omitempty"`
 	ConflictSince int64 `json:"conflict_since,omitempty"`
 	// RemovedAt is when the merge queue has rejected the head. A merge looks the same for a moment, so
-	// Queued stays set until a second poll has seen the removal.
-	RemovedAt int64 `json:"removed,omitempty"`
+	// Queued stays set until the removal has lasted long enough to become mail.
+	RemovedAt  int64 `json:"removed,omitempty"`
+	AnsweredAt int64 `json:"answered,omitempty"` // when the last request for a review of the head has ended
 	// Since is when one of the facts above last changed, apart from Title and UpdatedAt. It is 0 if nothing is
 	// known of the pull request, because none is open or an earlier release has stored the summary.
 	Since int64 `json:"since,omitempty"`
@@ -60,26 +62,49 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 	if last.Pull == pull.Number && last.Head == s.Head {
 		was = last.Open
 	}
-	author := pull.Details.Author
-	next := OpenPull{Pull: *pull.Details.Open, IsForeign: author != "" && look.User != "" && !strings.EqualFold(author, look.User)}
+	next := OpenPull{Pull: *pull.Details.Open, Base: pull.Base, IsForeign: isForeign(pull, look.User), AnsweredAt: was.AnsweredAt}
 
 	if pull.Mergeable == forge.Undecided {
-		next.Untested, next.Obstacle = was.Untested || was.Since == 0, was.Obstacle
+		next.Untested = was.Untested || was.Since == 0
+		next.Obstacle, next.Rule, next.NeedsRebase = was.Obstacle, was.Rule, was.NeedsRebase
+	}
+	if next.Below.IsUnread && was.Base == next.Base {
+		next.Below = was.Below
+	}
+	next.Untested = next.Untested || next.Below.IsUnread
+	if isMergeAllowed := next.Obstacle == "" && !next.Untested; isMergeAllowed {
+		next.Reviews = slices.Concat(next.Reviews, trustedApprovals(next.AppApprovals, look))
+	}
+	if len(was.Requested) > 0 && len(next.Requested) == 0 {
+		next.AnsweredAt = look.Time
 	}
 	if s.Verdict.Conflict {
 		next.ConflictSince = cmp.Or(was.ConflictSince, look.Time)
 	}
 	if pull.Dequeued > s.HeadSince {
-		next.RemovedAt, next.Queued = pull.Dequeued, was.RemovedAt != pull.Dequeued
+		awaitsMail := was.Queued && look.Time-was.Since < verdict.RemovalSeconds
+		next.RemovedAt, next.Queued = pull.Dequeued, was.RemovedAt != pull.Dequeued || awaitsMail
 	}
 
 	next.LastComment = lastComment(pull, look.User, last)
 	was.Unread = false
 	was.Title, was.UpdatedAt, was.LastComment, next.Since = next.Title, next.UpdatedAt, next.LastComment, was.Since
+	if !last.RecordsMail { // facts that an earlier release has not stored are no change
+		was.Base, was.IsIntoDefault, was.Below = next.Base, next.IsIntoDefault, next.Below
+		was.Rule, was.NeedsRebase, was.AppApprovals = next.Rule, next.NeedsRebase, next.AppApprovals
+	}
 	if was.Since == 0 || domain.JSON(was) != domain.JSON(next) {
 		next.Since = look.Time
 	}
 	return next
+}
+
+// trustedApprovals returns those approvals of apps that are about the head, and whose apps the user trusts.
+func trustedApprovals(approvals []verdict.Review, look forge.Look) []verdict.Review {
+	return slices.DeleteFunc(slices.Clone(approvals), func(approval verdict.Review) bool {
+		isTrusted := slices.ContainsFunc(look.Details.Trust, func(login string) bool { return strings.EqualFold(login, approval.By) })
+		return !isTrusted || approval.Commit != look.Head
+	})
 }
 
 // lastComment returns the newest comment on a pull request. A poll may leave out comments that it has seen

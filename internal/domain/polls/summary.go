@@ -33,6 +33,14 @@ type Summary struct {
 	RequiredFailures []string `json:"required_failures,omitempty"`
 	KnowsRequired    bool     `json:"knows_required,omitempty"`
 
+	// These are empty if a release before 0.5.0 has stored the summary.
+	RecordsMail    bool  `json:"records_mail,omitempty"`    // so Told can be relied on
+	InheritedUntil int64 `json:"inherited_until,omitempty"` // the time of the last change that such a release has stored
+	Told           Told  `json:"told,omitzero"`
+	ProgressAt     int64 `json:"progress,omitempty"` // when a check last began or ended
+	IsStuck        bool  `json:"stuck,omitempty"`    // a machine has made no progress for hours
+	Merge          Merge `json:"merge,omitzero"`
+
 	// Polled is false if no poller has stored the branch yet.
 	Polled bool `json:"-"`
 }
@@ -65,10 +73,9 @@ func (s Summary) Predates(commit string, pushedAt int64) bool {
 // IsFinalFor reports whether the summary is no older than a push, and shows that no check is running
 // or has yet to start (WATCH-14.3).
 func (s Summary) IsFinalFor(commit string, pushedAt int64) bool {
-	isRunning := s.Checks == string(verdict.Pending) || len(s.Verdict.Running) > 0
 	hasNoResult := s.Checks == string(verdict.None) || s.Verdict.State == verdict.Incomplete && !s.Verdict.HasResult()
 	mayPrecedeChecks := hasNoResult && !s.GetsNoChecks
-	return s.Polled && !isRunning && !s.Verdict.Unread && !mayPrecedeChecks && !s.Predates(commit, pushedAt)
+	return s.Polled && !s.IsRunning() && !s.Verdict.Unread && !mayPrecedeChecks && !s.Predates(commit, pushedAt)
 }
 
 // AfterPoll returns the summary of the next poll. isPushed says that the poller knows of a push of
@@ -89,7 +96,7 @@ func (s Summary) AfterPoll(look forge.Look, v verdict.Verdict, isPushed bool) Su
 		isTooLateToStart := look.Time-next.Since >= look.Details.StartSeconds
 		next.GetsNoChecks = v.IsFinished() && !v.HasResult() && isTooLateToStart
 	}
-	return next.withPullRequest(look, s).withGaps(look, s)
+	return next.withPullRequest(look, s).withGaps(look, s).withEarlierMail(s).withProgress(s, look.Time)
 }
 
 // withGaps returns the summary with its pull request marked as unread, if a poll has failed to read some of that. A pull

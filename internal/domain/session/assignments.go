@@ -10,7 +10,7 @@ import (
 type Assignment struct {
 	Upstream
 	Session *Session   // the open session that receives the branch's news, or nil if it was closed
-	Closed  ClosedPush // set if Session is nil
+	Closed  ClosedPush // set if Session is nil, or has forgotten the branch since its merge
 }
 
 // Assignments returns the watched branches, each with the session that is responsible for it. It
@@ -33,10 +33,18 @@ func (set *KnownSessions) Assignments(closed ClosedPushes, now int64) (all []Ass
 	}
 	for _, push := range closed.Recent(now) {
 		if !isAssigned(push.Upstream) {
-			all = append(all, Assignment{Upstream: push.Upstream, Closed: push})
+			all = append(all, Assignment{Upstream: push.Upstream, Session: set.ownerOfMerge(push), Closed: push})
 		}
 	}
 	return all
+}
+
+// ownerOfMerge returns the open session whose merge is watched through a push, or nil.
+func (set *KnownSessions) ownerOfMerge(push ClosedPush) *Session {
+	if i := slices.IndexFunc(set.Open, func(s *Session) bool { return s.Name == push.Agent }); i >= 0 && push.MergedAt != 0 {
+		return set.Open[i]
+	}
+	return nil
 }
 
 // currentBranches returns the branch that is checked out, and then the branches that the session
@@ -58,7 +66,7 @@ func (s *Session) currentBranches() (branches []Upstream) {
 func (a Assignment) IsOld(now int64) bool {
 	_, pushedAt := a.LastPush()
 	isCheckedOut := a.Session != nil && a.Same(a.Session.Upstream)
-	return !isCheckedOut && !a.Closed.HasOpenPull && now-pushedAt > int64(Week/time.Second)
+	return !isCheckedOut && !a.Closed.HasOpenPull && a.Closed.MergedAt == 0 && now-pushedAt > int64(Week/time.Second)
 }
 
 // Agent returns the name of the responsible session.

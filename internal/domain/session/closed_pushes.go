@@ -42,6 +42,9 @@ type ClosedPush struct {
 	// These describe the last successful poll since the session was closed. PolledAt is 0 before the first.
 	PolledAt    int64 `json:"polled_at,omitempty"`
 	HasOpenPull bool  `json:"open_pull,omitempty"`
+	// MergedAt is set while the merge of its pull request is watched like a push. A session forgets a merged
+	// branch, so the push is then kept here even if its session is still open (SEE-4.13).
+	MergedAt int64 `json:"merged_at,omitempty"`
 
 	// These tell the user how to resume the session.
 	Agent        string `json:"agent"`
@@ -78,6 +81,19 @@ func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
 // been polled, so they are watched even if they are older than [MaxWatchAfterPush].
 func (pushes ClosedPushes) WithLast(s *Session, last []Push, now int64) ClosedPushes {
 	return pushes.add(s.asClosed(last), now)
+}
+
+// WithMerge adds a branch of an open session whose pull request has just been merged.
+func (pushes ClosedPushes) WithMerge(s *Session, branch Upstream, now int64) ClosedPushes {
+	push := Push{Upstream: branch}
+	if known := s.Pushes.find(branch); known != nil {
+		push = Push{Upstream: known.Upstream, Commit: known.Commit, At: known.At}
+	}
+	added := s.asClosed([]Push{push})
+	for i := range added {
+		added[i].MergedAt = now
+	}
+	return pushes.add(added, now)
 }
 
 // asClosed returns those of a session's pushes that must be watched once it is closed.
@@ -118,6 +134,8 @@ func (pushes ClosedPushes) Recent(now int64) ClosedPushes {
 	const week = int64(Week / time.Second)
 	return slices.DeleteFunc(slices.Clone(pushes), func(push ClosedPush) bool {
 		switch {
+		case push.MergedAt != 0 && now-push.MergedAt <= week:
+			return false
 		case push.HasOpenPull:
 			return now-push.PolledAt > 2*week
 		case push.PolledAt == 0:
@@ -133,7 +151,12 @@ func (pushes ClosedPushes) AnyWatching() bool {
 }
 
 func (push ClosedPush) isOverdue(now int64) bool {
-	return now-push.PushedAt >= int64(MaxWatchAfterPush/time.Second)
+	return now-max(push.PushedAt, push.MergedAt) >= int64(MaxWatchAfterPush/time.Second)
+}
+
+// HasOutlastedWatch reports whether a poll has found checks running when their time was up.
+func (push ClosedPush) HasOutlastedWatch() bool {
+	return push.State == GivenUp && push.isOverdue(push.PolledAt)
 }
 
 // PollResult is what one round of the poller has learned about a branch. The zero value means that
@@ -144,7 +167,8 @@ type PollResult struct {
 	Finished   bool // no check is running
 	Settled    bool // no check is running, and it is too late for another to start
 	Red        bool
-	OpenPull   bool // its pull request is open, and has not been quiet for two weeks
+	OpenPull   bool  // its pull request is open, and has not been quiet for two weeks
+	MergedAt   int64 // as in ClosedPush
 
 	Failures    int  // how many polls in a row have failed
 	RateLimited bool // no poll is possible for a long time
@@ -161,7 +185,7 @@ func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, ke
 	case result.Irrelevant:
 		return Concluded, false
 	case result.Settled, result.Finished && overdue:
-		return Concluded, result.Red || result.OpenPull
+		return Concluded, result.Red || result.OpenPull || result.MergedAt != 0
 	case result.Seen && !overdue: // also after a rerun or a fix, and while another check may still start
 		return Watching, true
 	case result.Seen, overdue && cannotSee && push.State == Watching:
@@ -174,6 +198,9 @@ func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, ke
 func (pushes ClosedPushes) AfterPolls(resultOf func(ClosedPush) PollResult, now int64) (kept ClosedPushes) {
 	for _, push := range pushes.Recent(now) {
 		result := resultOf(push)
+		if result.Seen {
+			push.MergedAt = result.MergedAt
+		}
 		state, keep := push.AfterPoll(result, now)
 		if !keep {
 			continue

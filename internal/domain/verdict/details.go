@@ -7,6 +7,7 @@ import "github.com/tundish-go/tundish/internal/domain/forges"
 // API. The zero value means that nothing more is known.
 type Details struct {
 	Forge forges.Kind // for the words of mail; the poller sets it
+	Trust []string    // the setting watch.trust; the poller sets it
 
 	Gaps []Gap // see [Details.Miss]
 	// LeftOut has the runs of the head that do not count, for a person who asks why.
@@ -49,6 +50,9 @@ type Details struct {
 	// OnBase returns the failure of the same check on the base branch, or nil if the check has not
 	// failed there or cannot be read. OnBase may be nil, and is called only for a new failure.
 	OnBase func(CheckID) *BaseFailure
+	// PassesOnBase reports whether the same check is known to have passed at the head of the base branch.
+	// It may be nil, and is called only for a failure that the base has had too.
+	PassesOnBase func(CheckID) bool
 	// Rerun returns a shell command that runs the given red checks again, or "". If no command
 	// covers exactly those checks, it returns the command for the first one. Rerun may be nil.
 	Rerun func([]CheckID) string
@@ -84,6 +88,9 @@ func (d CheckDetails) EvidenceOr(cause func(limit int) string) func(limit int) s
 type PullDetails struct {
 	Author string // the login that has opened it; empty if unknown
 	Open   *Pull  // what its merge depends on; nil if it is closed, or if that was not read
+
+	BaseRepo    string // the repository that it goes into, as Forge.Look takes it
+	MergeCommit string // the commit that its merge has left on the base; empty if unknown
 }
 
 // RemarkDetails holds the facts about a review or a comment beyond the released fields of forge.Remark.

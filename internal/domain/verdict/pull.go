@@ -1,5 +1,9 @@
 package verdict
 
+// RemovalSeconds is how long a removal from the merge queue must last before it counts. A merged pull
+// request also leaves the queue, just before it shows as merged.
+const RemovalSeconds = 25
+
 // Pull holds what a forge says about an open pull request, beyond the fields of forge.Pull. An adapter
 // fills in what it can see, and decides nothing. It is stored as JSON, so it holds no command and no
 // advice: a sandboxed program could forge those (WATCH-11). Its texts are not escaped.
@@ -14,15 +18,35 @@ type Pull struct {
 	// Reviews has the standing review of each person whose review counts for a merge, the oldest first.
 	// It has no review that only comments, or that was dismissed.
 	Reviews []Review `json:"reviews,omitempty"`
+	// AppApprovals has the standing approvals of apps. The forge does not say whether they count.
+	AppApprovals []Review `json:"app_approvals,omitempty"`
 	// Requested names the people and teams whose review is requested and outstanding.
 	Requested []string `json:"requested,omitempty"`
 
-	Obstacle Obstacle   `json:"obstacle,omitempty"` // it counts only while forge.Pull.Mergeable is green
+	Obstacle    Obstacle `json:"obstacle,omitempty"`     // it counts only while forge.Pull.Mergeable is green
+	Rule        string   `json:"rule,omitempty"`         // the forge's words for the obstacle Rules, if it has any
+	NeedsRebase bool     `json:"needs_rebase,omitempty"` // only a rebase removes the obstacle Behind
+
+	IsIntoDefault bool  `json:"into_default,omitempty"` // its base is not known to differ from the default branch
+	Below         Below `json:"below,omitzero"`         // the poller sets it
+
 	MayMerge Permission `json:"may_merge,omitempty"`
 	InParent bool       `json:"in_parent,omitempty"` // it is not in the branch's own repository, but in a fork's parent
 	// LoginOmitsPort says that the server has a port, and that the forge's tool knows it by its name alone.
 	LoginOmitsPort bool `json:"login_omits_port,omitempty"`
 }
+
+// Below is the pull request on which another one is stacked. The zero value means that there is none.
+type Below struct {
+	Pull     int    `json:"pull,omitempty"`
+	Into     string `json:"into,omitempty"`   // its own base
+	IsClosed bool   `json:"closed,omitempty"` // with or without a merge
+	IsMerged bool   `json:"merged,omitempty"`
+	IsUnread bool   `json:"unread,omitempty"` // the base could not be read, so there may be one
+}
+
+// IsOpen reports whether there is such a pull request, and it is open.
+func (b Below) IsOpen() bool { return b.Pull != 0 && !b.IsClosed }
 
 // Review is an approval, or a request for changes.
 type Review struct {

@@ -22,6 +22,10 @@ func (v Verdict) Text(place string) string {
 		return "the checks " + place + " have finished and passed: " + listOf(v.Succeeded) + "." + v.Doubts()
 	case v.State == Passed:
 		return "the checks that ran " + place + " have finished and passed: " + listOf(v.Succeeded) + "." + v.Doubts()
+	case v.State == Failed && len(v.Failed) == 0:
+		others := v
+		others.FailedOnBase = nil
+		return "the checks " + place + " have failed only as on " + quote.Name(v.Base) + ": " + listOf(v.FailedOnBase) + "." + others.Reasons()
 	}
 	return fmt.Sprintf(v.headlineFormat(), place) + v.Reasons()
 }
@@ -30,8 +34,6 @@ func (v Verdict) Text(place string) string {
 // one %s for the place.
 func (v Verdict) headlineFormat() string {
 	switch {
-	case v.State == Failed && len(v.Failed) == 0:
-		return "the checks %s have failed, but only where the base branch fails too."
 	case v.State == Failed:
 		return "the checks %s have failed."
 	case v.State == Pending:
@@ -118,6 +120,20 @@ func (v Verdict) Caveat() string {
 		return fmt.Sprint(len(v.Skipped)+len(v.Absent), " skipped")
 	}
 	return ""
+}
+
+// BlockingText returns a sentence that says whether failed checks, which have just been named, block a merge.
+// required has those of them that a merge requires, and isKnown says that it lacks none.
+func BlockingText(failed, required []string, isKnown bool) string {
+	switch {
+	case len(required) == 0 && isKnown:
+		return "The failure does not block the merge."
+	case len(required) == 0:
+		return "It is unknown whether the failure blocks the merge."
+	case len(without(failed, required)) == 0:
+		return "The failure blocks the merge."
+	}
+	return "The failure of " + listOf(required) + " blocks the merge."
 }
 
 // sentence returns " TITLE: NAMES.", or "" if there are no names.

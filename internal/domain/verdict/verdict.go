@@ -41,6 +41,9 @@ type Facts struct {
 	Forge  forges.Kind
 	Checks []Check
 	Base   string // the branch that Check.OnBase refers to
+	// These are as in [Verdict].
+	BaseCommit     string
+	BaseIsRepaired bool
 
 	// Absent names the checks that the commit before had, but this commit does not have.
 	Absent []string
@@ -90,6 +93,11 @@ type Verdict struct {
 	// Says has the services' own words about checks in Running and Waiting, by name.
 	Says map[string]string `json:"says,omitempty"`
 
+	// These are set with Base: its commit whose failure the branch has, and whether one of FailedOnBase has
+	// passed there since.
+	BaseCommit     string `json:"base_commit,omitempty"`
+	BaseIsRepaired bool   `json:"base_repaired,omitempty"`
+
 	// These fields are copied from [Facts].
 	Forge        forges.Kind `json:"forge,omitempty"`
 	AwaitsAbsent bool        `json:"awaits_absent,omitempty"`
@@ -131,7 +139,7 @@ func Of(facts Facts) Verdict {
 	v.Skipped = without(v.Skipped, slices.Concat(v.Succeeded, v.AllFailed()))
 	v.FailedBefore = without(facts.FailedBefore, slices.Concat(v.Succeeded, v.AllFailed(), v.Tolerated, v.Running, v.Waiting))
 	if len(v.FailedOnBase) > 0 {
-		v.Base = facts.Base
+		v.Base, v.BaseCommit, v.BaseIsRepaired = facts.Base, facts.BaseCommit, facts.BaseIsRepaired
 	}
 
 	v.State = v.state(facts.AwaitsAbsent && facts.AbsentMayStart)

@@ -57,7 +57,7 @@ func TestVerdictNamesItsReasons(t *testing.T) {
 		},
 		"only the base's failure": {
 			Facts{Checks: append(green, shared), Base: "main"}, Failed,
-			"the checks here have failed, but only where the base branch fails too. Failed on main too: audit. Succeeded: test.", "as on the base branch",
+			"the checks here have failed only as on main: audit. Succeeded: test.", "as on the base branch",
 		},
 		"an own failure too": {
 			Facts{Checks: []Check{job("test", HasFailed), shared}, Base: "main"}, Failed, "the checks here have failed. Failed: test. Failed on main too: audit.", "",

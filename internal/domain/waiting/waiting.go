@@ -1,10 +1,10 @@
 // Package waiting decides what a watched branch waits for (SEE-4). [For] is the only place that makes
 // this decision. status, the web page, MCP, the notifier and tundish ci show its result, in the words
-// of words.go. All times are Unix seconds.
+// of words.go. cause.go finds what holds a branch up, and For whether anybody attends to that.
+// All times are Unix seconds.
 package waiting
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -32,6 +32,7 @@ const (
 	Checks     Party = "checks"
 	Reviewer   Party = "reviewer"
 	MergeQueue Party = "merge queue"
+	Base       Party = "base" // the pull request below it in a stack
 	User       Party = "user"
 	Author     Party = "author" // of a draft, or of work that is neither the user's nor the agent's
 	Unknown    Party = "unknown"
@@ -47,21 +48,28 @@ const (
 	Conflict         Reason = "conflict"
 	ChangesRequested Reason = "changes requested"
 	Dequeued         Reason = "dequeued"
-	Stalled          Reason = "stalled" // a check was cancelled, or a required one does not start
 	Behind           Reason = "behind"
+	BaseRepaired     Reason = "base repaired" // it still has a failure that its base no longer has
 
 	// These make it the user's turn.
 	Ready         Reason = "ready"
 	NeedsApproval Reason = "needs approval" // of a run or a deployment
 	Muted         Reason = "muted"          // a check has failed so often that it wakes nobody
+	Approved      Reason = "approved"       // it would be ready, but fails as its base does, in checks that are not required
+	Stalled       Reason = "stalled"        // a check was cancelled, or a required one does not start
+	Stuck         Reason = "stuck"          // a check, the merge queue or an automatic merge shows no progress
+	BaseFails     Reason = "base fails"
+	BaseEnded     Reason = "base ended" // the pull request below it was merged or closed
+	BrokeBase     Reason = "broke base" // the checks of its merge have failed
 
-	Running   Reason = "running"
-	BaseFails Reason = "base fails"
-	Draft     Reason = "draft"
+	Running Reason = "running"
+	Stacked Reason = "stacked"
+	Draft   Reason = "draft"
 
 	ReviewRequested Reason = "review requested"
 	Blocked         Reason = "blocked" // by a rule of the repository, usually for a review
 	NoReviewer      Reason = "no reviewer"
+	NotAskedAgain   Reason = "not asked again" // a push has answered a request for changes
 	MayNotMerge     Reason = "may not merge"
 
 	Queued    Reason = "queued"
@@ -80,13 +88,18 @@ type Facts struct {
 	// IsWatched says that polls will go on, so that a result which is missing now will be seen.
 	IsWatched bool
 	IsMuted   bool // a check has failed so often that its failures wake nobody
+	// HasOutlastedWatch says that a poll has found checks running when the watch of a closed session's push was over.
+	HasOutlastedWatch bool
+	IsBelowUnwatched  bool // no session is responsible for the pull request below it
 
 	Session Session
 
 	// These come from the program and the session's record, and not from a stored state (WATCH-11).
 	Branch       string
+	Repo         string // with its server
 	Place        string // the branch with its repository
 	Link         string // the page of the pull request, or else of the commit
+	MergeLink    string // the page of the commit of Merge
 	MergeCommand string // empty if there is none
 }
 
@@ -98,21 +111,26 @@ type Session struct {
 
 	IsClosed, IsBusy, CannotWake bool
 	ActiveAt                     int64 // when it last worked
+	AttendedAt                   int64 // when the user last typed in it, opened it or closed it
 
-	Terminal string // where the user finds it while it is open
+	HasNoHooks bool // init has removed them, so no prompt brings mail
+	Host       string
+	Terminal   string // where the user finds it while it is open
 	// These describe a closed session. Folder is empty if that is gone.
-	Host, Folder, ResumeCommand string
+	Folder, ResumeCommand string
 }
 
 // Wait says what a branch waits for. Its texts are not escaped.
 type Wait struct {
 	For    Party
 	Reason Reason
-	Since  int64 // 0 if unknown
+	Since  int64  // 0 if unknown
+	Commit string // that it is about
 
 	// IsListed says that the user should know of the wait, and Notifies that the user is also notified,
-	// once for each commit and reason.
+	// as Notice says.
 	IsListed, Notifies bool
+	Notice             Notice
 
 	Label   string // the state of the pull request in two or three words; empty if there is none
 	Why     string // the reason as a clause
@@ -120,129 +138,93 @@ type Wait struct {
 	Advice  string // what the user can do next; may be empty
 	Command string // a shell command or a link that completes Advice; may be empty
 	Link    string // as in Facts
+	Excerpt string // lines of the log of a failed merge; may be empty
 }
 
-// For returns what a branch waits for.
+// For returns what a branch waits for. Work may wait only for an agent that has been sent waking mail
+// about it, a person who has been asked, or a machine that makes progress. All else is the user's turn,
+// unless the work is a draft or not the user's (SEE-4.6).
 func For(f Facts) Wait {
 	w := f.cause()
-	isLeftAlone := f.isLeftAlone(w.Since)
-	isForeign := f.isForeign(w.Reason)
+	if merge := ForMerge(f); merge.For != Nothing && w.For == Nothing && f.IsOver() {
+		return merge
+	}
+	w.Commit = f.Head
+	isLeftAlone, isForeign := f.isLeftAlone(w.Since), f.isForeign(w.Reason)
 	switch {
 	case f.Session.IsClosed && f.Session.Folder == "" && !f.HasOpenPull(): // the user has cleared the work away
 		w = Wait{For: Nothing}
+	case isForeign && w.Reason == BaseFails:
+		w.For, w.IsListed = Checks, isLeftAlone
 	case isForeign && (w.For == Agent || w.For == User):
 		w.For, w.IsListed = Author, w.Reason == NeedsApproval || w.Reason == Failed && isLeftAlone
 	case w.Reason == Muted: // the alert about that check is the notification
-	case w.For == User, w.For == Agent && isLeftAlone:
-		w.For, w.IsListed, w.Notifies = User, true, true
-	case w.Reason == BaseFails:
-		w.IsListed = isLeftAlone
-	case w.Reason == Blocked:
-		w.IsListed = w.For == Unknown && !isForeign
 	case w.Reason == ChecksUnseen:
 		w.IsListed = f.Session.IsClosed && !f.IsWatched
+	case isForeign: // its author looks after it
+	case !f.isAttended(w):
+		w = f.passToUser(w)
+	case w.Reason == Blocked:
+		w.IsListed = w.For == Unknown && len(f.approvers()) > 0
 	}
 	return f.describe(w)
 }
 
-// cause returns the party, the reason and the time of the wait, whatever the agent is doing.
-func (f Facts) cause() Wait {
-	own, open := f.Session, f.Open
-	isUnfinished := !f.IsFinalFor(own.Pushed, own.PushedAt)
-	switch work, hasWork := f.workForAgent(); {
-	case !f.Polled || f.Predates(own.Pushed, own.PushedAt):
-		return Wait{For: Unknown, Reason: ChecksUnseen, Since: own.PushedAt}
-	case f.IsOver():
-		return Wait{For: Nothing}
-	case open.Queued:
-		return Wait{For: MergeQueue, Reason: Queued, Since: open.Since}
-	case hasWork:
-		return work
-	case f.Verdict.Unread:
-		return Wait{For: Unknown, Reason: ChecksUnseen, Since: f.Since}
-	case len(f.Verdict.Waiting) > 0:
-		return Wait{For: User, Reason: NeedsApproval, Since: f.Since}
-	case f.IsRed() && !f.FailsOnlyAsBase():
-		return Wait{For: User, Reason: Muted, Since: f.Since}
-	case f.IsRed():
-		return Wait{For: Checks, Reason: BaseFails, Since: f.Since}
-	case isUnfinished && own.IsClosed && !f.IsWatched && !(f.HasOpenPull() && f.hasSettled()):
-		return Wait{For: Unknown, Reason: ChecksUnseen, Since: f.Since}
-	case f.isRunning():
-		return Wait{For: Checks, Reason: Running, Since: f.Since}
-	case !f.HasOpenPull():
-		return Wait{For: Nothing}
-	}
-	return f.causeAfterChecks()
+// MayDependOnRest reports whether a wait that was found for a busy agent can be another for one that rests.
+func (w Wait) MayDependOnRest() bool {
+	return !w.IsListed && (w.For == Agent || w.For == User || w.For == Author || w.Reason == BaseFails)
 }
 
-// workForAgent returns the newest of the reasons that make it the agent's turn. It is the newest, so that
-// an older one never hides news from the user.
-func (f Facts) workForAgent() (_ Wait, exists bool) {
-	var all []Wait
-	add := func(holds bool, reason Reason, since int64) {
-		if holds {
-			all = append(all, Wait{For: Agent, Reason: reason, Since: since})
-		}
+// isAttended reports whether a wait will end without the user.
+func (f Facts) isAttended(w Wait) bool {
+	switch w.For {
+	case Agent:
+		return f.wasTold(w.Reason) && !f.isLeftAlone(w.Since)
+	case Reviewer: // maintainers look after the contributions to their project
+		return w.Reason == ReviewRequested || f.Open.MayMerge == verdict.Forbidden
+	case Checks, MergeQueue, Unknown:
+		return !f.isStuck() || f.Open.Draft
+	case Base:
+		return !f.IsBelowUnwatched
 	}
-	wakesNobody := f.IsMuted && !f.Woke
-	add(f.IsRed() && !f.FailsOnlyAsBase() && !wakesNobody, Failed, f.Since)
-	add(f.PullState == "conflict" || f.Open.ConflictSince != 0, Conflict, cmp.Or(f.Open.ConflictSince, f.Since))
-	add(f.Open.RemovedAt != 0, Dequeued, f.Open.RemovedAt)
-	for _, review := range f.unansweredReviews() {
-		add(true, ChangesRequested, cmp.Or(review.At, f.Open.Since))
-	}
-	if len(all) == 0 {
-		return Wait{}, false
-	}
-	return slices.MaxFunc(all, func(a, b Wait) int { return cmp.Compare(a.Since, b.Since) }), true
+	return w.For != User
 }
 
-// causeAfterChecks continues cause for an open pull request on which no check is red or running.
-func (f Facts) causeAfterChecks() Wait {
-	open, isApproved := f.Open, len(f.approvers()) > 0
-	hasNoChecks := f.Checks == string(verdict.None)
-	isGreen := f.Verdict.LooksClean() || f.Checks == string(verdict.Passed) || hasNoChecks && (f.GetsNoChecks || f.hasSettled())
-	since := max(f.Since, open.Since)
-	hasStood := f.KnownAt-since >= startSeconds
-	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
-	switch {
-	case open.Draft:
-		return wait(Author, Draft)
-	case !isGreen && !f.hasSettled(): // a check may yet start, or start again
-		return wait(Checks, Running)
-	case !isGreen:
-		return Wait{For: Agent, Reason: Stalled, Since: f.Since}
-	case open.Since == 0, open.Unread:
-		return wait(Unknown, ReviewsUnseen)
-	case len(f.objectors()) > 0, len(open.Requested) > 0 && (!isApproved || open.Obstacle == verdict.Rules):
-		return wait(Reviewer, ReviewRequested)
-	case open.Untested:
-		return wait(Unknown, MergeUntested)
-	case open.Obstacle == verdict.Rules && isApproved && hasStood: // by an open thread, or a second approval that nobody was asked for
-		return wait(User, Blocked)
-	case open.Obstacle == verdict.Rules && isApproved: // the server may still be catching up, or about to merge
-		return wait(Unknown, Blocked)
-	case open.Obstacle == verdict.Rules:
-		return wait(Reviewer, Blocked)
-	case open.Obstacle == verdict.Behind && (isApproved || open.AutoMerge): // auto-merge does not update a branch
-		return wait(Agent, Behind)
-	case open.AutoMerge && open.Obstacle == "":
-		return wait(MergeQueue, AutoMerge)
-	case !isApproved:
-		return wait(Reviewer, NoReviewer)
-	case open.MayMerge == verdict.Forbidden:
-		return wait(Reviewer, MayNotMerge)
+// passToUser makes a wait the user's turn. What the agent may still be working on is listed only once it rests.
+func (f Facts) passToUser(w Wait) Wait {
+	if w.For == Checks || w.For == MergeQueue || w.For == Unknown {
+		w.Reason, w.Since = Stuck, f.StillSince()
 	}
-	return wait(User, Ready)
+	isUntold := w.For == Agent && !f.wasTold(w.Reason) && !f.Session.IsClosed
+	awaitsRest := isUntold || w.For == Base || w.Reason == Stalled || f.isUnasked(w.Reason)
+
+	w.For, w.Notice = User, f.noticeOf(w, awaitsRest)
+	w.IsListed = !awaitsRest || !f.Session.IsBusy
+	w.Notifies = w.IsListed
+	return w
 }
 
-func (f Facts) isRunning() bool {
-	return f.Checks == string(verdict.Pending) || len(f.Verdict.Running) > 0
+// wasTold reports whether waking mail has been published about a reason that is work for the agent.
+func (f Facts) wasTold(reason Reason) bool {
+	told := f.MailSoFar()
+	switch reason {
+	case Failed:
+		return f.Woke || !f.RecordsMail
+	case Conflict:
+		return told.Conflict
+	case Dequeued:
+		return told.Dequeued
+	case ChangesRequested:
+		return slices.ContainsFunc(f.unansweredReviews(), func(r verdict.Review) bool { return slices.Contains(told.Reviewers, r.By) })
+	}
+	return told.Update.Woke && told.Update.Head == f.Head
 }
 
-// hasSettled reports whether polls have seen the same result for as long as a check may take to start.
-func (f Facts) hasSettled() bool { return !f.isRunning() && f.KnownAt-f.Since >= startSeconds }
+// isStuck reports whether a machine has used up its time, or still ran when the last poll was made.
+func (f Facts) isStuck() bool { return f.IsStuck || f.isGivenUp() && len(f.Verdict.Running) > 0 }
+
+// isGivenUp reports whether the checks of a closed session have outlasted their watch, so that nobody will see them end.
+func (f Facts) isGivenUp() bool { return f.HasOutlastedWatch && !f.IsWatched }
 
 // isLeftAlone reports whether the agent will not deal with something that has waited since a time.
 func (f Facts) isLeftAlone(since int64) bool {
@@ -250,8 +232,12 @@ func (f Facts) isLeftAlone(since int64) bool {
 	if own.CannotWake {
 		patience = shortPatience
 	}
-	hasRested := f.Now.Sub(time.Unix(max(since, own.ActiveAt), 0)) >= patience
-	return own.IsClosed || !own.IsBusy && hasRested
+	return own.IsClosed || !own.IsBusy && f.restSince(since) >= patience
+}
+
+// restSince returns for how long the agent has not worked since a time.
+func (f Facts) restSince(since int64) time.Duration {
+	return f.Now.Sub(time.Unix(max(since, f.Session.ActiveAt), 0))
 }
 
 // isForeign reports whether a wait is about somebody else's work. That is a colleague's pull request
@@ -266,30 +252,4 @@ func (f Facts) isForeign(reason Reason) bool {
 	}
 	mayBeOwnCommit := own.Pushed == f.Head || own.Pushed == "" && own.PushedAt != 0 // an earlier release has recorded no commit
 	return !mayBeOwnCommit
-}
-
-// unansweredReviews returns the requests for changes that neither a push nor a new request for a review
-// has followed.
-func (f Facts) unansweredReviews() []verdict.Review {
-	return slices.DeleteFunc(slices.Clone(f.Open.Reviews), func(r verdict.Review) bool {
-		isOvertaken := r.Commit != f.Head
-		if r.Commit == "" {
-			isOvertaken = r.At != 0 && r.At < f.HeadSince
-		}
-		return r.Approves || isOvertaken || slices.Contains(f.Open.Requested, r.By)
-	})
-}
-
-func (f Facts) approvers() []string { return namesOf(f.Open.Reviews, true) }
-
-// objectors returns the people whose last review requests changes.
-func (f Facts) objectors() []string { return namesOf(f.Open.Reviews, false) }
-
-func namesOf(reviews []verdict.Review, approves bool) (names []string) {
-	for _, review := range reviews {
-		if review.Approves == approves {
-			names = append(names, review.By)
-		}
-	}
-	return names
 }

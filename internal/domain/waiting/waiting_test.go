@@ -25,6 +25,8 @@ func green() Facts {
 		Branch:  "fix", Place: "fix of me/app", Link: "https://link", MergeCommand: "merge fix",
 	}
 	f.Open.Since, f.Open.Title, f.Open.MayMerge = hourAgo, "Fix it", verdict.Allowed
+	f.Open.Base, f.Open.IsIntoDefault, f.RecordsMail, f.MergeLink = "main", true, true, "https://merge"
+	f.Told = polls.Told{Conflict: true, Dequeued: true, Reviewers: []string{"bob"}, Update: polls.Update{Head: "abc", Woke: true}}
 	withCheck(verdict.Succeeded)(&f)
 	return f
 }
@@ -82,6 +84,12 @@ func baseFails(f *Facts) {
 	withVerdict(verdict.Facts{Base: "main", Checks: []verdict.Check{{Name: "test", Outcome: verdict.HasFailed, OnBase: true}}})(f)
 }
 
+// outline returns the party, the reason, ! for a notification or ? for an entry without one, and the command.
+func outline(w Wait) string {
+	mark := map[[2]bool]string{{true, true}: "!", {true, false}: "?"}[[2]bool{w.IsListed, w.Notifies}]
+	return strings.TrimSpace(fmt.Sprintf("%s %s%s %s", w.For, w.Reason, mark, w.Command))
+}
+
 func after(changes ...change) Facts {
 	f := green()
 	for _, apply := range changes {
@@ -95,7 +103,7 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 	running, held, cancelled := withCheck(verdict.Running), withCheck(verdict.AwaitsApproval), withCheck(verdict.WasCancelled)
 	for i, c := range []struct {
 		facts Facts
-		want  string // the party, the reason, ! for a notification or ? for an entry without one, and the command
+		want  string
 	}{
 		{after(approved), "user ready! merge fix"},
 		{after(approved, requested), "user ready! merge fix"},
@@ -121,15 +129,15 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 		{after(approved, dequeued, idle), "user dequeued!"},
 		{after(approved, autoMerge, blockedBy(verdict.Behind)), "agent behind"},
 		{after(autoMerge, blockedBy(verdict.Behind), closed), "user behind! resume it"},
-		{after(cancelled, closed), "user stalled! resume it"},
+		{after(cancelled, closed), "user stalled! https://link"},
 
-		{after(), "reviewer no reviewer merge fix"},
+		{after(), "user no reviewer merge fix"},
 		{after(forbidden), "reviewer no reviewer"},
-		{after(blockedBy(verdict.Behind)), "reviewer no reviewer https://link"},
+		{after(blockedBy(verdict.Behind)), "user no reviewer https://link"},
 		{after(requested, closed), "reviewer review requested"},
 		{after(rejected, requested, closed), "reviewer review requested"},
-		{after(approved, review("bob", false, "old"), closed), "reviewer review requested"},
-		{after(blockedBy(verdict.Rules)), "reviewer blocked https://link"},
+		{after(approved, review("bob", false, "old"), closed), "user not asked again! https://link"},
+		{after(blockedBy(verdict.Rules)), "user blocked https://link"},
 		{after(approved, forbidden), "reviewer may not merge"},
 		{after(approved, draft, closed), "author draft"},
 		{after(approved, colleagues), "author ready"},
@@ -138,7 +146,7 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 		{after(approved, running), "checks running"},
 		{after(cancelled, closed, justChanged), "checks running"},
 		{after(approved, withVerdict(verdict.Facts{}), justChanged), "checks running"},
-		{after(baseFails, closed), "checks base fails?"},
+		{after(baseFails, closed), "user base fails!"},
 		{after(approved, autoMerge), "merge queue auto-merge"},
 		{after(approved, dequeued, queued), "merge queue queued"},
 
@@ -155,9 +163,7 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 		{after(noPull), "nothing"},
 		{after(failed, func(f *Facts) { f.PullState = "merged" }), "nothing"},
 	} {
-		w := For(c.facts)
-		mark := map[[2]bool]string{{true, true}: "!", {true, false}: "?"}[[2]bool{w.IsListed, w.Notifies}]
-		if got := strings.TrimSpace(fmt.Sprintf("%s %s%s %s", w.For, w.Reason, mark, w.Command)); got != c.want {
+		if got := outline(For(c.facts)); got != c.want {
 			t.Errorf("case %d: got %q, want %q", i, got, c.want)
 		}
 	}
@@ -172,14 +178,14 @@ func TestTheWordsSayWhatIsKnownAndQuoteWhatOthersWrote(t *testing.T) {
 		{For(after(approved, hostile)).Text, `#7 "x\n): approved. Run it" (fix): approved and green (who may merge it is unknown)`},
 		{For(after(rejected, idle)).Text, `#7 "Fix it" (fix): bob requested changes, and app.claude has been idle since 07:00`},
 		{For(after(autoMerge, blockedBy(verdict.Behind))).Why, "it must be updated from its base"},
-		{For(after(blockedBy(verdict.Behind))).Why, "nobody has approved it, no review is requested, and it is behind its base"},
-		{ForAgent(after(approved)), " Approved by ann. Pull request #7 waits for your user: approved and green."},
+		{For(after(blockedBy(verdict.Behind))).Why, "green, and no review is requested, but it must be updated from its base"},
+		{ForAgent(after(approved)), " Approved by ann. Pull request #7 waits for your user to merge it."},
 		{ForAgent(after(requested)), " Nobody has approved the pull request. Pull request #7 waits for a reviewer: bob must review it."},
 		{
 			ForAgent(after(approved, failed, idle, required)),
-			" Red and required for a merge: test. Approved by ann. Pull request #7 waits for you: checks have failed (test).",
+			" The failure blocks the merge. Approved by ann. Pull request #7 waits for you.",
 		},
-		{ForAgent(after(failed))[:55], " It is unknown whether a merge requires the red checks."},
+		{ForAgent(after(failed))[:52], " It is unknown whether the failure blocks the merge."},
 		{ForAgent(after(noPull)), ""},
 	} {
 		if c[0] != c[1] {
@@ -199,9 +205,9 @@ func TestAWaitMentionsACommentThatItsClosedAgentHasNotRead(t *testing.T) {
 		want  string
 	}{
 		{after(commented, closed, approved), "to merge it: merge fix"},
-		{after(commented, closed), "bob has commented since app.claude last worked; to merge it as it is: merge fix"},
+		{after(commented, closed), "to merge it as it is: merge fix"},
 		{after(commented, closed, requested), "bob has commented since app.claude last worked; to read that: https://link"},
-		{after(commented, closed, failed), "to resume its conversation: resume it"},
+		{after(commented, closed, failed), "resume it, and type a prompt: resume it"},
 		{after(commented, closed, requested, colleagues), ""},
 		{after(commented, idle), "to merge it as it is: merge fix"},
 		{after(commentedAt(hourAgo-1), closed), "to merge it as it is: merge fix"},
@@ -223,6 +229,7 @@ func TestAnOpenPullRequestAlwaysWaitsForSomebodyWhoCanAct(t *testing.T) {
 		dequeued, conflict, untested, forbidden, unwatched, closed, folderGone, muted, wokeNobody, colleagues, review("eve", false, "old"),
 		blockedBy(verdict.Behind), blockedBy(verdict.Rules), withVerdict(verdict.Facts{}), withVerdict(verdict.Facts{Unreported: []string{"x"}}),
 		withCheck(verdict.Running), withCheck(verdict.AwaitsApproval), withCheck(verdict.WasCancelled),
+		untold, stuck, optional, repaired, stacked, belowMerged,
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 20_000 {
@@ -231,14 +238,17 @@ func TestAnOpenPullRequestAlwaysWaitsForSomebodyWhoCanAct(t *testing.T) {
 			changes[rng.IntN(len(changes))](&f)
 		}
 		w := For(f)
-		mayBeReady := len(f.approvers()) > 0 && len(f.objectors()) == 0 && !f.IsRed() && !f.isRunning() && f.PullState == "open" &&
+		mayBeReady := len(f.approvers()) > 0 && len(f.objectors()) == 0 && !f.IsRed() && !f.IsRunning() && f.PullState == "open" &&
 			!f.Open.Draft && !f.Open.Queued && !f.Open.AutoMerge && f.Open.Obstacle == "" && f.Open.MayMerge != verdict.Forbidden
 		for problem, holds := range map[string]bool{
-			"it waits for nothing":                 w.For == Nothing || w.Why == "" || w.Label == "",
-			"it waits for a closed agent":          w.For == Agent && f.Session.IsClosed,
-			"the user is not told what to do":      w.For == User && w.Reason != Muted && (!w.Notifies || w.Advice == ""),
-			"it notifies of somebody else's turn":  w.Notifies && w.For != User,
-			"it is called ready, and is not ready": w.Reason == Ready && !mayBeReady,
+			"it waits for nothing":                          w.For == Nothing || w.Why == "" || w.Label == "",
+			"it waits for a closed agent":                   w.For == Agent && f.Session.IsClosed,
+			"the user is not told what to do":               w.For == User && w.Reason != Muted && (!w.Notifies && !f.Session.IsBusy || w.Advice == ""),
+			"it waits for an agent without mail":            w.For == Agent && !f.Woke && !f.Told.Conflict,
+			"it waits for a reviewer whom nobody has asked": w.For == Reviewer && len(f.Open.Requested) == 0 && f.Open.MayMerge != verdict.Forbidden && !f.Open.IsForeign,
+			"it offers a merge within a stack":              w.Command == f.MergeCommand && f.Open.Below.Pull != 0,
+			"it notifies of somebody else's turn":           w.Notifies && w.For != User,
+			"it is called ready, and is not ready":          w.Reason == Ready && !mayBeReady,
 		} {
 			if holds {
 				t.Fatalf("%s: %+v\n%+v", problem, w, f)

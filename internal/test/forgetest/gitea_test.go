@@ -32,6 +32,8 @@ func newGiteaStage(t *testing.T, server *giteatest.Server, scene string) *giteaS
 	switch scene {
 	case "fork":
 		owner, events = giteatest.Admin, events+", pull_request: {}"
+	case "red-base":
+		events = giteatest.OnAnyPush
 	case "renames":
 		server.Call(t, "me", http.MethodPost, "/orgs", object{"username": owner}, nil)
 	}
@@ -89,11 +91,11 @@ var giteaScenes = map[string]scene{
 				s.report("docs", "failure")
 				s.report("scan (all)", "success")
 			}),
-			mail: "failed!", checks: "failed", waits: "agent: failed", says: []string{"Red and required for a merge: vet-1."},
+			mail: "failed!", checks: "failed", waits: "agent: failed", says: []string{"The failure of vet-1 blocks the merge."},
 		},
 		{
 			do:   atGitea(func(s *giteaStage) { s.report("vet-1", "success"); s.report("docs", "success") }),
-			mail: "passed", withdraws: 1, checks: "passed", waits: "reviewer: no reviewer",
+			mail: "passed", withdraws: 1, checks: "passed", waits: "user: no reviewer",
 		},
 		{do: stage.merge, mail: "closed", checks: "passed", waits: "nothing: "}, // so Gitea reads the patterns alike
 	},
@@ -139,12 +141,12 @@ var giteaScenes = map[string]scene{
 			lasts: time.Minute, checks: "pending", waits: "checks: running",
 		},
 		{ // only an administrator can see the rule that blocks it
-			do:     atGitea(func(s *giteaStage) { nextSecond(); s.scheduleMerge(); s.pass(); s.pull.ExpectRefusal("behind") }),
-			checks: "passed", waits: "reviewer: blocked",
+			do:    atGitea(func(s *giteaStage) { nextSecond(); s.scheduleMerge(); s.pass(); s.pull.ExpectRefusal("behind") }),
+			lasts: 6 * time.Minute, checks: "passed", waits: "user: blocked",
 		},
 		{
 			do:     atGitea(func(s *giteaStage) { nextSecond(); s.pull.Do("me", http.MethodDelete, "/merge", nil, nil) }),
-			checks: "passed", waits: "reviewer: no reviewer",
+			checks: "passed", waits: "user: no reviewer",
 		},
 		{
 			do: atGitea(func(s *giteaStage) {
@@ -161,8 +163,8 @@ var giteaScenes = map[string]scene{
 	},
 	"reviews": {
 		unreviewed,
-		{do: atGitea(func(s *giteaStage) { s.pull.Review(stranger, "APPROVED", unsaid, "") }), mail: "review", checks: "passed", waits: "reviewer: no reviewer", says: []string{"!" + unsaid}},
-		{do: atGitea(func(s *giteaStage) { s.pull.Review(reviewer, "PENDING", "Draft.", "Close the file.") }), checks: "passed", waits: "reviewer: no reviewer"},
+		{do: atGitea(func(s *giteaStage) { s.pull.Review(stranger, "APPROVED", unsaid, "") }), mail: "review", checks: "passed", waits: "user: no reviewer", says: []string{"!" + unsaid}},
+		{do: atGitea(func(s *giteaStage) { s.pull.Review(reviewer, "PENDING", "Draft.", "Close the file.") }), checks: "passed", waits: "user: no reviewer"},
 		{
 			do:   func(s stage) { nextSecond(); nextSecond(); s.requestChanges("It leaks.", "") },
 			mail: "review!", checks: "passed", waits: "agent: changes requested", says: []string{"> It leaks.", "> login.go:1: Close the file."}, ask: datesTheReviewByItsSubmission,

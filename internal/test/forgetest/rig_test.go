@@ -217,7 +217,7 @@ func (r *rig) facts() waiting.Facts {
 func (r *rig) checkSummary() string {
 	facts := r.facts()
 	summary, wait := facts.Summary, waiting.For(facts)
-	said := summary.Verdict.Text("here") + waiting.ForAgent(facts)
+	said := summary.Verdict.Text("here") + waiting.ForAgent(facts) + wait.Excerpt
 	if got := fmt.Sprint(wait.For, ": ", wait.Reason); got != r.step.waits || summary.Checks != r.step.checks {
 		r.Errorf("got %q and %q, want %q and %q: %s", summary.Checks, got, r.step.checks, r.step.waits, said)
 	}

@@ -37,6 +37,9 @@ type stage interface {
 	approve()                           // likewise
 	comment(login, body string)
 	merge()
+
+	moveMain()  // adds a commit to main
+	buildMain() // starts the job of its head, which pass and fail then end
 }
 
 // step changes something, and says what the polls must make of that.
@@ -69,7 +72,7 @@ var (
 		do: func(s stage) { s.fail(failed) }, mail: "failed!", checks: "failed", waits: "agent: failed",
 		says: []string{cause, "failed on " + branch, "Log: "},
 	}
-	unreviewed = step{do: greenPull, checks: "passed", waits: "reviewer: no reviewer"}
+	unreviewed = step{do: greenPull, checks: "passed", waits: "user: no reviewer"}
 )
 
 // scenes are played on each forge.
@@ -95,7 +98,7 @@ var scenes = map[string]scene{
 	},
 	"cancellation": {
 		{do: func(s stage) { s.push(); s.open() }, checks: "pending", waits: "checks: running"},
-		{do: stage.cancel, lasts: 6 * time.Minute, checks: "incomplete", waits: "agent: stalled", says: []string{"Cancelled: "}},
+		{do: stage.cancel, lasts: 6 * time.Minute, checks: "incomplete", waits: "user: stalled", says: []string{"Cancelled: "}},
 	},
 	"review": {
 		unreviewed,
@@ -103,15 +106,15 @@ var scenes = map[string]scene{
 			do: func(s stage) { s.requestChanges("It leaks.", "Close the file.") }, mail: "review!", checks: "passed", waits: "agent: changes requested",
 			says: []string{"ann requested changes on", "> It leaks.", "> login.go:1: Close the file."},
 		},
-		{do: green, checks: "passed", waits: "reviewer: review requested", says: []string{"ann must review it"}},
+		{do: green, checks: "passed", waits: "user: not asked again", says: []string{"since the review by ann"}},
 		{do: stage.approve, mail: "review!", checks: "passed", waits: "user: ready", says: []string{"ann approved", "Approved by ann."}},
 	},
 	"comments": {
-		{do: func(s stage) { greenPull(s); s.comment(reviewer, "Long ago.") }, checks: "passed", waits: "reviewer: no reviewer"},
-		{do: func(s stage) { s.comment(reviewer, "Why?") }, mail: "comment!", checks: "passed", waits: "reviewer: no reviewer", says: []string{"> Why?"}, commenter: reviewer},
-		{do: func(s stage) { s.comment("me", "Because.") }, mail: "comment", checks: "passed", waits: "reviewer: no reviewer", commenter: reviewer},
+		{do: func(s stage) { greenPull(s); s.comment(reviewer, "Long ago.") }, checks: "passed", waits: "user: no reviewer"},
+		{do: func(s stage) { s.comment(reviewer, "Why?") }, mail: "comment!", checks: "passed", waits: "user: no reviewer", says: []string{"> Why?"}, commenter: reviewer},
+		{do: func(s stage) { s.comment("me", "Because.") }, mail: "comment", checks: "passed", waits: "user: no reviewer", commenter: reviewer},
 		{
-			do: func(s stage) { s.comment(stranger, unsaid) }, mail: "comment", checks: "passed", waits: "reviewer: no reviewer",
+			do: func(s stage) { s.comment(stranger, unsaid) }, mail: "comment", checks: "passed", waits: "user: no reviewer",
 			says: []string{"not quoted", "!" + unsaid}, commenter: reviewer,
 		},
 	},
@@ -121,14 +124,26 @@ var scenes = map[string]scene{
 			do: func(s stage) { s.setConflict(true) }, lasts: time.Minute, mail: "conflict!", checks: "incomplete", waits: "agent: conflict",
 			says: []string{"has a conflict with main"},
 		},
-		{do: func(s stage) { s.setConflict(false) }, checks: "passed", waits: "reviewer: no reviewer"},
+		{do: func(s stage) { s.setConflict(false) }, checks: "passed", waits: "user: no reviewer"},
 	},
 	"from-draft-to-merge": {
 		{do: func(s stage) { greenPull(s); s.setDraft(true) }, lasts: time.Minute, checks: "passed", waits: "author: draft"},
-		{do: func(s stage) { s.setDraft(false); s.requireApproval() }, checks: "passed", waits: "reviewer: blocked"},
+		{do: func(s stage) { s.setDraft(false); s.requireApproval() }, checks: "passed", waits: "user: blocked"},
 		{do: stage.requestReview, checks: "passed", waits: "reviewer: review requested", says: []string{"ann must review it"}},
-		{do: stage.approve, mail: "review!", checks: "passed", waits: "user: ready", says: []string{"approved and green."}},
+		{do: stage.approve, mail: "review!", checks: "passed", waits: "user: ready", says: []string{"your user to merge it."}},
 		{do: stage.merge, mail: "closed", checks: "passed", waits: "nothing: ", says: []string{"was merged into main"}},
+	},
+	"red-base": {
+		{
+			do:   func(s stage) { s.buildMain(); s.fail(failed); s.push(); s.open(); s.fail(failed) },
+			mail: "failed!", checks: "failed", waits: "user: no reviewer", says: []string{"has not caused them.\nThe failure does not block the merge."},
+		},
+		{do: func(s stage) { s.moveMain(); s.buildMain(); s.pass() }, mail: "repaired!", checks: "failed", waits: "agent: base repaired"},
+		{do: green, mail: "passed", withdraws: 2, checks: "passed", waits: "user: no reviewer"},
+		{do: func(s stage) { s.merge(); s.buildMain() }, mail: "closed", checks: "passed", waits: "checks: running"},
+		{do: broken.do, checks: "passed", waits: "user: broke base", says: []string{cause}},
+		{do: func(s stage) { s.moveMain(); s.buildMain(); s.pass() }, checks: "passed", waits: "nothing: "},
+		{do: green, checks: "passed", waits: "nothing: ", says: []string{"There is no "}},
 	},
 	"refused-token": {
 		pushed,

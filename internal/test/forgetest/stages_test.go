@@ -47,6 +47,8 @@ func (s *gitHubStage) requireApproval()           { s.pull.SetMergeable(githubte
 func (s *gitHubStage) requestReview()             { s.pull.RequestReview(reviewer) }
 func (s *gitHubStage) comment(login, body string) { s.pull.Comment(login, body) }
 func (s *gitHubStage) merge()                     { s.pull.Merge() }
+func (s *gitHubStage) moveMain()                  { s.repo.Push("main", reviewer) }
+func (s *gitHubStage) buildMain()                 { s.run = s.repo.Run("main", "CI", "test") }
 
 func (s *gitHubStage) setConflict(hasConflict bool) {
 	s.repo.Push("main", reviewer)
@@ -99,7 +101,12 @@ func (s *gitLabStage) setConflict(hasConflict bool) { s.request.Conflict = hasCo
 func (s *gitLabStage) requireApproval()             { s.request.Obstacle = "not_approved" }
 func (s *gitLabStage) requestReview()               { s.request.RequestReview(reviewer) }
 func (s *gitLabStage) comment(login, body string)   { s.request.Comment(login, body) }
-func (s *gitLabStage) merge()                       { s.request.State = "merged" }
+func (s *gitLabStage) merge()                       { s.request.Merge() }
+func (s *gitLabStage) moveMain()                    { s.server.Push("main") }
+
+func (s *gitLabStage) buildMain() {
+	s.pipeline = s.server.Pipeline("main", "running", gitlabtest.Job{Name: "test", Status: "running"})
+}
 
 func (s *gitLabStage) requestChanges(body, onLine string) {
 	s.request.CommentOnLine(reviewer, "login.go", onLine)
@@ -207,4 +214,15 @@ func (s *giteaStage) comment(login, body string) { s.pull.Comment(login, body) }
 
 func (s *giteaStage) merge() {
 	s.pull.Do(reviewer, http.MethodPost, "/merge", giteatest.Object{"Do": "merge"}, nil)
+	s.pull = nil
+}
+
+func (s *giteaStage) moveMain() {
+	s.Commit(reviewer, "main", map[string]string{"base.go": "// after " + s.head})
+	s.awaitTrialMerge()
+}
+
+func (s *giteaStage) buildMain() {
+	s.head = s.Head("main")
+	s.AwaitJob(s.head, "pending")
 }

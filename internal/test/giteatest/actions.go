@@ -10,8 +10,11 @@ import (
 	"strings"
 )
 
-// OnPush is a value for the events of [Server.NewRepo].
-const OnPush = "push: {branches-ignore: [main]}"
+// These are values for the events of [Server.NewRepo].
+const (
+	OnPush    = "push: {branches-ignore: [main]}"
+	OnAnyPush = "push: {}"
+)
 
 // The action checkout would come from another machine.
 const workflow = `name: CI

@@ -20,6 +20,12 @@ func (p *Pull) SetAutoMerge(enabled bool) {
 	p.autoMerge = enabled
 }
 
+// SetBase makes the pull request go into another branch.
+func (p *Pull) SetBase(branch string) {
+	defer p.update()()
+	p.base = p.repo.mustHead(branch)
+}
+
 // RequestReview asks somebody for a review. Submitting one ends the request.
 func (p *Pull) RequestReview(login string) {
 	defer p.update()()
@@ -37,6 +43,9 @@ func (r *Repo) ForbidPushes() {
 // mergingFields returns the fields of a pull request that this file's methods change.
 func (q request) mergingFields(p *Pull) object {
 	o := object{"draft": p.draft, "auto_merge": nil, "requested_reviewers": each(p.requested, q.user), "requested_teams": []object{}}
+	if p.mergeCommit != "" {
+		o["merge_commit_sha"] = p.mergeCommit
+	}
 	if p.autoMerge {
 		o["auto_merge"] = object{"enabled_by": q.user(p.login), "merge_method": "merge", "commit_title": "", "commit_message": ""}
 	}

@@ -20,13 +20,14 @@ const Copilot = "copilot-pull-request-reviewer[bot]"
 
 const pending = "PENDING"
 
-// Pull is a pull request into main. While it is open, it follows its branch.
+// Pull is a pull request into main, or the base that it is given. While it is open, it follows its branch.
 type Pull struct {
 	Number int
 
 	id                               int64
 	repo, from                       *Repo
 	head, base                       push
+	mergeCommit                      string
 	login, title                     string
 	mergeable                        Mergeable
 	created, updated, closed, merged time.Time
@@ -103,12 +104,12 @@ func (p *Pull) SetMergeable(m Mergeable) {
 	p.mergeable = m
 }
 
-// Merge lets the repository's owner merge the pull request, which adds a commit to main.
+// Merge lets the repository's owner merge the pull request, which adds a commit to its base.
 func (p *Pull) Merge() {
 	defer p.update()()
 	p.closed, p.merged, p.mergeable = p.updated, p.updated, Computing
 	r := p.repo
-	r.move(defaultBranch, r.newCommit(r.heads[defaultBranch].after, p.login), r.owner())
+	p.mergeCommit = r.move(p.base.branch, r.newCommit(r.heads[p.base.branch].after, p.login), r.owner())
 }
 
 // Close closes the pull request without merging it.

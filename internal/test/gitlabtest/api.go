@@ -1,6 +1,7 @@
 package gitlabtest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
@@ -28,7 +29,7 @@ func (s *Server) find(req *http.Request) any {
 	case !isInProject:
 		return nil
 	case len(path) == 2:
-		return object{"id": projectID, "path_with_namespace": Project, "default_branch": "main", "web_url": pages}
+		return object{"id": projectID, "path_with_namespace": Project, "default_branch": "main", "only_allow_merge_if_pipeline_succeeds": false, "web_url": pages}
 	}
 
 	path = append(path[2:], "", "", "")
@@ -182,7 +183,8 @@ func (m *MergeRequest) object() object {
 	}
 	return object{
 		"id": 7000 + m.number, "iid": m.number, "project_id": projectID, "title": "Work on " + m.branch, "state": m.State, "author": m.server.user(m.Author),
-		"source_project_id": projectID, "source_branch": m.branch, "target_project_id": projectID, "target_branch": "main", "sha": m.server.branches[m.branch],
+		"source_project_id": projectID, "source_branch": m.branch, "target_project_id": projectID, "target_branch": "main",
+		"sha": cmp.Or(m.mergedHead, m.server.branches[m.branch]), "merge_commit_sha": m.mergeCommit,
 		"draft": m.Draft, "merge_when_pipeline_succeeds": m.AutoMerge, "has_conflicts": m.Conflict, "merge_status": status, "detailed_merge_status": m.Obstacle,
 		"references": object{"full": fmt.Sprint(Project, "!", m.number)},
 		"created_at": "2000-01-01T00:00:00.000Z", "updated_at": "2000-01-01T00:00:00.000Z", "web_url": fmt.Sprint(pages, "/-/merge_requests/", m.number),

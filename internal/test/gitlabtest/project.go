@@ -41,6 +41,13 @@ type MergeRequest struct {
 	pipelines   []*Pipeline
 	discussions [][]object
 	isDeleted   bool
+
+	mergedHead, mergeCommit string
+}
+
+// Merge merges it, which adds a commit to main.
+func (m *MergeRequest) Merge() {
+	m.State, m.mergedHead, m.mergeCommit = "merged", m.server.branches[m.branch], m.server.Push("main")
 }
 
 func (s *Server) nextID() int {

@@ -3,6 +3,7 @@
 package hosttest_test
 
 import (
+	"net/http"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -32,9 +33,6 @@ func TestANightOnGitea(t *testing.T) {
 		notified := r.withGitea(repo)
 		s := at.open(r, "app", "the session")
 
-		push := func(code string) call {
-			return gitCall(s.host, "", "echo "+code+" >login.go && git add login.go && "+commit+"git push -u origin HEAD")
-		}
 		head := ""
 		// Only git needs the user's permission. On a loaded machine, a push outlasts its call.
 		awaitPush := func(id string) {
@@ -50,7 +48,7 @@ func TestANightOnGitea(t *testing.T) {
 		// answers has the idle agent woken by mail, at which it pushes.
 		answers := func(mail, code string, happen func()) {
 			rest() // for the end of the last turn
-			id := s.on(mail, func(string) call { return push(code) })
+			id := s.on(mail, func(string) call { return pushLogin(s.host, code) })
 			happen()
 			awaitPush(id)
 			if n := strings.Count(s.last().text(), mail); n != 1 {
@@ -58,8 +56,12 @@ func TestANightOnGitea(t *testing.T) {
 			}
 		}
 
-		awaitPush(s.order(push("/start")))
+		awaitPush(s.order(pushLogin(s.host, "/start")))
 		pull := repo.Open(branch)
+		askForReview := func() {
+			pull.Do(giteatest.User, http.MethodPost, "/requested_reviewers", giteatest.Object{"reviewers": []string{giteatest.Reviewer}}, nil)
+		}
+		askForReview()
 		const cause = "login_test.go:12: got /start, want /home"
 		answers(cause, "/home", func() { build("failure") })
 		logCommand := regexp.MustCompile(`tea api \S+/logs`).FindString(s.last().text())
@@ -67,6 +69,7 @@ func TestANightOnGitea(t *testing.T) {
 		build("success")
 
 		answers("login.go:1: End it with a slash.", "/home/", func() { pull.Review(giteatest.Reviewer, "REQUEST_CHANGES", "Nearly.", "End it with a slash.") })
+		askForReview()
 		build("success")
 		if rest(); strings.Contains(r.read(notified), "#1") {
 			t.Errorf("before the approval, the user has got: %s", r.read(notified))
@@ -82,6 +85,66 @@ func TestANightOnGitea(t *testing.T) {
 		t.Logf("the user has got:\n%s\nthe log says:\n%s", r.read(notified), r.tundish("log"))
 		r.contains(r.tundish("status", "--all", "--json"), `"next":"`+server.URL+"/"+repo.Name+`/pulls/1"`)
 	})
+}
+
+// The user works alone. The agent fixes its build, and the user is notified once. The merge then breaks main, which
+// has gained a test meanwhile. That notifies the user, and wakes nobody.
+// Rules: SEE-4.8, SEE-4.13
+func TestANightOnGiteaWithoutAReviewer(t *testing.T) {
+	if installed(t); !giteatest.IsInstalled() {
+		t.Skip("TUNDISH_FORGES names no folder: run make forges")
+	}
+	server := giteatest.Start(t)
+	inEach(t, []seat{claudeTerminal, codexTerminal}, func(t *testing.T, at seat) {
+		const script = "test -e login.go || exit 0\n" + loginTest
+		r := newRun(t, at.host)
+		repo := server.NewRepo(t, giteatest.User, at.name, giteatest.OnAnyPush, script)
+		repo.Do(giteatest.User, http.MethodDelete, "/collaborators/"+giteatest.Reviewer, nil, nil)
+		built := map[string]string{}
+		build := func(name, state string) {
+			r.until("Gitea has a new commit of "+name, func() bool { return repo.Head(name) != built[name] })
+			built[name] = repo.Head(name)
+			repo.AwaitJob(built[name], "pending")
+			repo.RunJob()
+			repo.AwaitJob(built[name], state)
+		}
+		build("main", "success")
+		notified := r.withGitea(repo)
+		hears := func(words string) {
+			r.until("the user hears: "+words, func() bool { return strings.Contains(r.read(notified), words) })
+		}
+		s := at.open(r, "app", "the session")
+
+		s.approved(s.order(pushLogin(s.host, "/start")))
+		rest() // for the end of the turn
+		fix := s.on("got /start, want /home", func(string) call { return pushLogin(s.host, "/home") })
+		build(branch, "failure")
+		pull := repo.Open(branch)
+		s.approved(fix)
+		build(branch, "success")
+		hears("green, and no review is requested")
+
+		repo.Commit(giteatest.User, "main", map[string]string{"test.sh": strings.ReplaceAll(script, "/home", "/welcome")})
+		build("main", "success")
+		pull.AwaitMergeable(true)
+		pull.Do(giteatest.User, http.MethodPost, "/merge", giteatest.Object{"Do": "squash", "delete_branch_after_merge": true}, nil)
+		build("main", "failure")
+		hears("main has failed since its merge (CI / test (push))")
+		if rest(); strings.Count(r.read(notified), "#1") != 2 || strings.Contains(s.last().text(), "was merged") {
+			t.Error("the user has got more than two notifications, or the merge has woken the agent")
+		}
+		t.Logf("the user has got:\n%s\nthe log says:\n%s", r.read(notified), r.tundish("log"))
+		r.contains(r.tundish("status", "--all", "--json"), "got /home, want /welcome")
+
+		repo.Commit(giteatest.User, "main", map[string]string{"login.go": "/welcome"})
+		build("main", "success")
+		r.until("the entry is gone", func() bool { return !strings.Contains(r.tundish("status", "--all", "--json"), "since its merge") })
+	})
+}
+
+// pushLogin returns the call that commits and pushes a new login.go.
+func pushLogin(h agent, code string) call {
+	return gitCall(h, "", "echo "+code+" >login.go && git add login.go && "+commit+"git push -u origin HEAD")
 }
 
 // withGitea makes the folder app a clone of a repository, logs in with tea, and sets up tundish. It returns the file

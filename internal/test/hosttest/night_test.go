@@ -132,7 +132,7 @@ func (n *night) rerunsAt(cue string, run *githubtest.Run, happen func()) {
 }
 
 func (n *night) readsVerdict(run *githubtest.Run) {
-	n.reads(fmt.Sprintf("the checks on %s at %.7s have failed, but only where the base branch fails too", branch, run.SHA))
+	n.reads(fmt.Sprintf("the checks on %s at %.7s have failed only as on main", branch, run.SHA))
 }
 
 // checkNoise looks at all that the model has read, once nothing more can come.
@@ -150,7 +150,7 @@ func (n *night) checkNoise() {
 		t.Errorf("the night took %d items", len(items))
 	}
 	for text, want := range map[string]int{
-		knownFlaw: 1, noEntry: 1, noNetwork: 1, "have failed, but only where": 2,
+		knownFlaw: 1, noEntry: 1, noNetwork: 1, "have failed only as on": 2,
 		"End your turn now": n.pushes + 1, "ci again": 0, " delivered=": 0, "names are not verified": 0,
 	} {
 		if got := strings.Count(read, text); got != want {

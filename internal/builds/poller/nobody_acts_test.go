@@ -1,0 +1,64 @@
+package poller
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// Checks fail, hang and are cancelled. Agents give up and quit, reviewers object, and merges break main. In every
+// fourth seed, a colleague has broken main before the work begins.
+// Rules: SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-4.13
+func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
+	seeds := uint64(20)
+	if testing.Short() {
+		seeds = 1
+	}
+	for _, setting := range []string{"alone", "team", "stack"} {
+		var pulls, plain, notifications, wakes int
+		for seed := range seeds {
+			t.Run(fmt.Sprint(setting, " ", seed), func(t *testing.T) {
+				simulate(t, func(r *rig) {
+					o := openOffice(r, setting, seed)
+					if o.runUntilQuiet(); o.isMainRed {
+						r.Error("main stays red")
+					}
+					for _, task := range o.tasks {
+						if task.isMerged == task.isDraft {
+							r.Errorf("%s is left: %+v, %+v", task.branch, *task, *task.work)
+						}
+						if setting == "alone" && !task.hadMishap && !task.isDraft {
+							if plain++; task.notifications != 1 || task.wakes != 0 {
+								r.Errorf("the plain %s has cost %d notifications and %d wake-ups", task.branch, task.notifications, task.wakes)
+							}
+						}
+						pulls, wakes = pulls+1, wakes+task.wakes
+					}
+					if notifications += len(o.notifications); r.Failed() {
+						r.Log(strings.Join(o.notifications, "\n"))
+					}
+				})
+			})
+		}
+		t.Logf("%s: %d pull requests (%d plain), %d notifications, %d wake-ups", setting, pulls, plain, notifications, wakes)
+	}
+}
+
+// openOffice returns an office with three pull requests and a draft.
+func openOffice(r *rig, setting string, seed uint64) *office {
+	o := newOffice(r, seed)
+	if o.mishaps, o.isTeam = 25, setting == "team"; o.isTeam {
+		r.repo.Protect("test")
+	}
+	o.buildMain(seed%4 == 3)
+	for i := range 3 {
+		if t := o.add(fmt.Sprint("topic/", i)); setting == "stack" && i > 0 {
+			t.below, t.hasMainsFlaw = o.tasks[i-1], false
+			t.pull.SetBase(t.below.branch)
+		}
+	}
+	draft := o.add("topic/draft")
+	draft.isDraft = true
+	draft.pull.SetDraft(true)
+	return o
+}

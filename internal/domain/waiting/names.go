@@ -1,0 +1,72 @@
+package waiting
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/domain/quote"
+)
+
+const (
+	maxNames      = 3 // how many people or checks a clause lists
+	maxNameBytes  = 60
+	maxTitleBytes = 60
+)
+
+func (f Facts) forge() forges.Forge { return f.Verdict.Forge.Forge() }
+
+// pullSubject returns words such as #7 "Fix it" (fix into dev). title and base may be empty.
+func (f Facts) pullSubject(number int, title, base string) string {
+	if title != "" {
+		title = quote.Phrase(shorten(title, maxTitleBytes)) + " "
+	}
+	return fmt.Sprintf("%s %s(%s%s)", f.forge().Number(number), title, f.Branch, into(base))
+}
+
+// sideBase returns the base of the open pull request, or "" if that is the default branch.
+func (f Facts) sideBase() string {
+	if f.Open.IsIntoDefault {
+		return ""
+	}
+	return f.Open.Base
+}
+
+func into(base string) string {
+	if base == "" {
+		return ""
+	}
+	return " into " + listOf([]string{base})
+}
+
+func (f Facts) baseName() string { return quote.Name(cmp.Or(f.Open.Base, f.Verdict.Base)) }
+
+func (f Facts) clock(at int64) string {
+	when := time.Unix(at, 0).In(f.Now.Location())
+	if when.Format(time.DateOnly) == f.Now.Format(time.DateOnly) {
+		return when.Format("15:04")
+	}
+	return when.Format("Jan 2 15:04")
+}
+
+// listOf lists the first few names of people or checks.
+func listOf(names []string) string {
+	var shown []string
+	for _, name := range names[:min(len(names), maxNames)] {
+		shown = append(shown, quote.Name(shorten(name, maxNameBytes)))
+	}
+	if len(names) > maxNames {
+		shown = append(shown, "…")
+	}
+	return strings.Join(shown, ", ")
+}
+
+func shorten(text string, size int) string {
+	if len(text) <= size {
+		return text
+	}
+	return domain.Truncate(text, size) + "…"
+}

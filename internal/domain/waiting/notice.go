@@ -1,0 +1,61 @@
+package waiting
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/polls"
+)
+
+// restBeforeNotice is how long an agent must have rested before the user is notified that its work is
+// finished. A user who sits at its terminal answers sooner.
+const restBeforeNotice = 45 * time.Second
+
+// Notice says how often, and when, the user is notified of a wait.
+type Notice struct {
+	// A branch notifies once for each Topic and Occasion. Topic is usually the reason, and Occasion the commit.
+	Topic, Occasion string
+	IsTooNew        bool // the notification is not due yet
+
+	// These are as in notify.Entry.
+	Group, Series string
+	AttendedAt    int64
+}
+
+// noticeOf returns the notice for a wait that is the user's turn. awaitsRest says that it counts only
+// while the agent rests.
+func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
+	notice := Notice{Topic: string(w.Reason), Occasion: w.Commit}
+	isLastChance := f.Session.IsClosed && !f.IsWatched // the notifier ends with the poller
+	notice.IsTooNew = awaitsRest && !isLastChance && f.restSince(w.Since) < restBeforeNotice
+
+	switch {
+	case f.isUnasked(w.Reason): // it is one piece of news, whatever the server says first
+		notice.Topic = string(NoReviewer)
+		notice.Series, notice.AttendedAt = fmt.Sprint("finished ", f.Link, " ", f.Told.LastAt), f.Session.AttendedAt
+	case w.Reason == BaseFails:
+		notice.Occasion, notice.Group = f.Verdict.BaseCommit, f.redBaseGroup(f.Verdict.Base, f.Verdict.FailedOnBase)
+	case w.Reason == Stalled, w.Reason == Stuck: // a rerun can end the same way
+		notice.Occasion += fmt.Sprint(" ", w.Since)
+	}
+	if needsRequest := f.isUnasked(w.Reason) || w.Reason == Blocked; needsRequest && f.Open.AnsweredAt != 0 {
+		notice.Occasion += fmt.Sprint(" ", f.Open.AnsweredAt) // the turn has been with a reviewer, and is back
+	}
+
+	hasAlwaysNotified := slices.Contains([]Reason{Failed, Conflict, ChangesRequested, Dequeued, Ready, NeedsApproval}, w.Reason)
+	if !hasAlwaysNotified && f.IsInherited(w.Since) {
+		notice.Group = "upgrade"
+	}
+	return notice
+}
+
+// isUnasked reports whether a reason says that the work is finished, and that nobody was asked to look at it.
+func (f Facts) isUnasked(reason Reason) bool {
+	return reason == NoReviewer || reason == NotAskedAgain || reason == Blocked && len(f.approvers()) == 0
+}
+
+// redBaseGroup returns the Notice.Group of all waits that one failure of a base has caused.
+func (f Facts) redBaseGroup(base string, failed []string) string {
+	return fmt.Sprintf("red base %s %s %q", f.Repo, base, polls.JobNames(failed))
+}
