@@ -45,7 +45,8 @@ export TMPDIR := /private/tmp
 endif
 
 # The packages with tests. Those that take longest start first.
-SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
+SLOWEST   := ./cmd/tundish ./internal/test/interop ./internal/session ./internal/builds/poller ./adapters/postgres \
+	./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
 WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
 	CGO_ENABLED=$(CGO) $(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
 

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Each case adds a red run called Other to a commit of the user's whose tests have passed.
@@ -279,6 +280,7 @@ func TestUserLearnsTheLoginOfAnAppThatTrustMisses(t *testing.T) {
 
 // Rules: WATCH-4.5
 func TestScheduledRunsOnAQuietCommitCostFewRequests(t *testing.T) {
+	short.Skip(t)
 	simulate(t, func(r *rig) {
 		r.watch("me/app", "main")
 		build := r.repo.Run("main", "CI", "test")

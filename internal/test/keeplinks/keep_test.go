@@ -11,9 +11,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 func TestOnlyAChangedTestIsLinkedAgain(t *testing.T) {
+	short.Skip(t)
 	script, err := filepath.Abs("keep.sh")
 	if err != nil {
 		t.Fatal(err)
