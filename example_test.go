@@ -2,7 +2,6 @@ package tundish_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log"
@@ -10,7 +9,6 @@ import (
 	"os/signal"
 	"path/filepath"
 	"syscall"
-	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -26,20 +24,12 @@ func check(err error) {
 	}
 }
 
-// openIn opens an inbox in a folder. With its own configuration, it does not depend on the user's.
-func openIn(ctx context.Context, folder string) *tundish.Inbox {
-	config := filepath.Join(folder, "tundish.yml")
-	check(os.WriteFile(config, []byte("format: 1\ndatabase: inbox.db\n"), 0o600))
-	box, err := tundish.Open(ctx, tundish.Options{Config: config})
-	check(err)
-	return box
-}
-
 // temporary returns an inbox with payloads in the queue orders.
 func temporary(ctx context.Context, payloads ...string) (box *tundish.Inbox, remove func()) {
 	folder, err := os.MkdirTemp("", "tundish")
 	check(err)
-	box = openIn(ctx, folder)
+	box, err = tundish.Open(ctx, tundish.Options{Database: filepath.Join(folder, "inbox.db"), NoConfig: true})
+	check(err)
 	for _, payload := range payloads {
 		_, err := box.Publish(ctx, tundish.Message{Queue: "orders", Payload: []byte(payload)})
 		check(err)
@@ -116,7 +106,7 @@ func ExampleInbox_PublishTx() {
 	}))
 }
 
-// A handler decodes the payload into its own type. No retry would repair a malformed one.
+// A handler takes its own type. A payload that does not fit becomes a dead letter.
 func ExampleInbox_Consume() {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -124,16 +114,19 @@ func ExampleInbox_Consume() {
 	defer remove()
 
 	shipping := tundish.Consumer{Subscription: "shipping", Queue: "orders", MaxAttempts: 25}
-	check(box.Consume(ctx, shipping, func(_ context.Context, d tundish.Delivery) error {
-		var order struct{ ID int }
-		if err := json.Unmarshal(d.Payload, &order); err != nil {
-			return tundish.Park(err)
-		}
-		fmt.Println("shipped order", order.ID)
+	type order struct{ ID int }
+	check(box.Consume(ctx, shipping, tundish.Typed(func(_ context.Context, _ tundish.Delivery, o order) error {
+		fmt.Println("shipped order", o.ID)
 		stop()
 		return nil
-	}))
-	// Output: shipped order 7
+	})))
+
+	job, err := box.Job(context.Background(), 1)
+	check(err)
+	fmt.Printf("%s is %s\n", job.Payload, job.State("shipping"))
+	// Output:
+	// shipped order 7
+	// "malformed" is dead
 }
 
 // A parked item is a dead letter. List shows it with its error, and Unpark lets it run again.
@@ -177,24 +170,4 @@ func ExampleRetryAfter() {
 	// Output:
 	// attempt 1
 	// attempt 1
-}
-
-// A test of a worker needs only a temporary folder.
-func TestWorkerNeedsOnlyATemporaryFolder(t *testing.T) {
-	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
-	defer stop()
-	box := openIn(ctx, t.TempDir())
-	defer box.Close()
-	_, err := box.Publish(ctx, tundish.Message{Queue: "orders", Payload: []byte("7")})
-	check(err)
-
-	var got string
-	check(box.Consume(ctx, tundish.Consumer{Subscription: "shipping", Queue: "orders"}, func(_ context.Context, d tundish.Delivery) error {
-		got = string(d.Payload)
-		stop()
-		return nil
-	}))
-	if got != "7" {
-		t.Errorf("the handler got %q", got)
-	}
 }

@@ -20,7 +20,7 @@ import (
 //
 // The zero value of o is valid. Drain and each field of Config override the configuration unless
 // they are zero, and Routes take precedence over the configured routes. Log defaults to
-// [slog.Default]. Store must be nil. For an invalid setting, or a token that cannot be read, the
+// the inbox's. Store must be nil. For an invalid setting, or a token that cannot be read, the
 // error has code [domain.Invalid].
 func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	if o.Store != nil {
@@ -32,7 +32,7 @@ func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	if err := routes.CheckConfig(*in.outbox); err != nil {
 		return nil, err
 	}
-	o.Log = cmp.Or(o.Log, slog.Default())
+	o.Log = cmp.Or(o.Log, in.log, slog.Default())
 	builder := routes.Builder{Receivers: receivers.New(in.publishPrompt)}
 	configured, err := builder.Routes(nil, *in.outbox)
 	if err != nil {

@@ -6,7 +6,7 @@
 // [Open] one inbox for the whole program. [Inbox.Publish] stores a JSON item in a queue, and returns
 // when it is on disk:
 //
-//	box, err := tundish.Open(ctx, tundish.Options{Database: "inbox.db"})
+//	box, err := tundish.Open(ctx, tundish.Options{Database: "inbox.db", NoConfig: true})
 //	if err != nil {
 //		return err
 //	}
@@ -34,13 +34,16 @@
 // A service needs only these names:
 //
 //   - To publish: [Inbox.Publish] with a [Message], which [After] and [At] can schedule.
-//     [Inbox.PublishTx] publishes in your PostgreSQL transaction.
+//   - To publish in your own transaction: [Inbox.PublishSQLTx], or [Inbox.PublishTx] with pgx. On
+//     SQLite, set AppDB in the [Options].
 //   - To work: [Inbox.Consume] with a [Consumer]. Its handler gets a [Delivery], and can return [Park]
-//     or [RetryAfter].
+//     or [RetryAfter]. [Typed] decodes the payload for it.
+//   - To ask what became of a job: [Inbox.Job] and [Inbox.JobByKey].
+//   - For tests: [github.com/tundish-go/tundish/tundishtest.Open].
 //   - For dead letters: [app.Inbox.List] and [app.Inbox.Unpark], as in the example of Park.
 //   - To reach agents: [app.Inbox.Send] writes to one, [app.Inbox.Subscribe] gives it the items of a
 //     queue, and [Inbox.Outbox] pushes prompts to its session.
-//   - For errors: [domain.CodeOf] says what kind an error is.
+//   - For errors: [github.com/tundish-go/tundish/domain.CodeOf] says what kind an error is.
 //
 // [Inbox] also has all other methods of [app.Inbox]. Many of those, such as Story and Lookout, exist
 // only for tundish's own programs. The documentation of package [app] says which.
@@ -59,23 +62,13 @@ package tundish
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"log/slog"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/tundish-go/tundish/adapters/jq"
-	"github.com/tundish-go/tundish/adapters/payload"
-	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/lib/address"
-	"github.com/tundish-go/tundish/internal/lib/home"
-	"github.com/tundish-go/tundish/internal/sqlite"
-	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/internal/relay"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -105,95 +98,20 @@ func Park(err error) error { return app.Park(err) }
 // indefinitely. The handler may wrap the returned error.
 func RetryAfter(d time.Duration) error { return app.RetryAfter(d) }
 
-// Options select the inbox to open. The zero value selects the one that the tundish command uses.
-type Options struct {
-	// Database is the path of a file, or an address such as postgres://user:password@host/database.
-	// The default is the database of the configuration.
-	Database string
-	// Config is the path of the configuration file, which also sets the retention limits of queues.
-	// The default is the user's configuration file, if there is one.
-	Config string
-}
-
 // Inbox is an open inbox, with all methods of [app.Inbox]. It is safe for concurrent use. Open one
 // for the whole program: its concurrent calls share commits.
 //
-//nolint:recvcheck // Publish and Consume stay in the method set of the value, like the embedded methods
+//nolint:recvcheck // some methods stay in the method set of the value, like the embedded methods
 type Inbox struct {
 	*app.Inbox
 	store  storage.Store
 	outbox *config.Outbox
+	relay  *relay.Relay // nil without Options.AppDB
+	log    *slog.Logger // nil for the default
 }
 
-// Open reads the configuration and checks that the database can be read. A database that does not
-// exist is created by the first write. ctx only limits Open itself (LIB-5).
-func Open(ctx context.Context, o Options) (*Inbox, error) {
-	settings, err := o.load()
-	if err != nil {
-		return nil, err
-	}
-	expressions := jq.New()
-	store, err := o.openStore(ctx, settings, expressions)
-	if err != nil {
-		return nil, err
-	}
-	live := config.Follow(settings, o.Config, home.Folder)
-	in, err := app.New(app.Options{
-		Store: store, Expressions: expressions, Payloads: payload.New(), Retention: live.Retention, Configured: live.Configured, Owner: live.Owner,
-	})
-	if err == nil {
-		_, err = in.Version(ctx)
-	}
-	if err != nil {
-		_ = store.Close()
-		return nil, err
-	}
-	return &Inbox{in, store, &settings.Outbox}, nil
-}
-
-// load reads the configuration. Without a home folder, as in a container, and without an explicit
-// path, it returns the defaults.
-func (o Options) load() (config.Config, error) {
-	if _, noHome := home.Folder(); noHome != nil && o.Config == "" {
-		return config.Config{}, nil
-	}
-	return config.Load(o.Config, home.Folder)
-}
-
-func (o Options) openStore(ctx context.Context, settings config.Config, expressions ports.Expressions) (storage.Store, error) {
-	database := cmp.Or(o.Database, settings.Database, config.DefaultDatabase)
-	if address.Is(database) {
-		return o.openServer(database, settings)
-	}
-	if err := address.CheckPath(database); err != nil {
-		return nil, err
-	}
-	path, err := config.UnderHome(database, home.Folder)
-	if err != nil {
-		return nil, err
-	}
-	return sqlite.Open(ctx, path, sqlite.Options{
-		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: func(line string) { slog.Warn("tundish: " + line) },
-	})
-}
-
-// openServer opens a PostgreSQL store. A password in the address takes precedence. The configured
-// password is used only for the configured database, and is read again when the configuration file
-// changes.
-func (o Options) openServer(database string, settings config.Config) (storage.Store, error) {
-	database, password, err := address.CutPassword(database)
-	switch {
-	case err != nil:
-		return nil, err
-	case password != "":
-		return postgres.OpenWithPassword(database, func() string { return password })
-	case settings.Password == "" || settings.Database != database:
-		return postgres.Open(database)
-	}
-	return postgres.OpenWithPassword(database, config.Follow(settings, o.Config, home.Folder).Password)
-}
-
-// Close closes the database. All other calls, including Consume, must have returned.
+// Close closes the inbox's database, but not Options.AppDB. All other calls, including Consume, must
+// have returned.
 func (in *Inbox) Close() error { return in.store.Close() }
 
 // Publish stores a message, and returns when it is on disk. A [Message] needs a Queue and a JSON
@@ -208,44 +126,23 @@ func (in Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 //
 // A [Consumer] needs a Subscription, and a Queue to create it. Filter, Lease, MaxAttempts, Workers,
 // Backoff, Drain, Subscriber and Log are optional. See [app.Consumer] and [app.Inbox.Consume].
-func (in Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
-	return in.Inbox.Consume(ctx, c, handle)
-}
-
-// PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL
-// database. The message is delivered if and only if tx commits, and an open tx blocks no other
-// publisher or consumer (LIB-4).
 //
-// Like a scheduled message, the message gets its item id only at the next consume, pull or publish
-// on its queue. So only the field Scheduled of the result is set. A message with a dedupe id is
-// refused.
-func (in *Inbox) PublishTx(ctx context.Context, tx pgx.Tx, m Message) (Published, error) {
-	return in.publishIn(ctx, tx.QueryRow, m)
-}
-
-// PublishSQLTx is [Inbox.PublishTx] for database/sql.
-func (in *Inbox) PublishSQLTx(ctx context.Context, tx *sql.Tx, m Message) (Published, error) {
-	return in.publishIn(ctx, func(ctx context.Context, query string, args ...any) pgx.Row {
-		return tx.QueryRowContext(ctx, query, args...)
-	}, m)
-}
-
-// publishIn stores m as a scheduled message through queryRow, which runs in the caller's
-// transaction.
-func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, string, ...any) pgx.Row, m Message) (Published, error) {
-	server, ok := in.store.(*postgres.Store)
-	if !ok {
-		return Published{}, &domain.Error{
-			Code: domain.Unsupported, Text: "an inbox in a file cannot publish in your transaction",
-			Remedy: "store the message in your own table, and publish it with Dedupe after the commit",
-		}
+// With Options.AppDB, Consume also moves the messages that were committed there to the inbox, for all
+// queues.
+func (in Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
+	if in.relay == nil {
+		return in.Inbox.Consume(ctx, c, handle)
 	}
-	draft, err := in.Prepare(ctx, m)
-	if err != nil {
-		return Published{}, err
-	}
-	number, err := server.ScheduleIn(ctx, queryRow, draft.Scheduled)
-	return Published{Scheduled: number}, err
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	relayErr := make(chan error, 1)
+	go func() {
+		defer stop()
+		relayErr <- in.relay.Run(ctx)
+	}()
+	err := in.Inbox.Consume(ctx, c, handle)
+	stop()
+	return cmp.Or(err, <-relayErr)
 }
 
 // After returns the time d after the publish, for a Message's Release or Expires. d is rounded up

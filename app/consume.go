@@ -48,7 +48,7 @@ type Consumer struct {
 	// default is 20 seconds. A negative value cancels them at once.
 	Drain time.Duration
 	// Log receives reports of failed attempts, skipped items and database outages. The default is
-	// [slog.Default].
+	// the inbox's logger.
 	Log *slog.Logger
 }
 
@@ -155,7 +155,7 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 		return c.Subscription, err
 	})
 
-	c.Log = cmp.Or(c.Log, slog.Default()).With("subscription", c.Subscription)
+	c.Log = cmp.Or(c.Log, in.log, slog.Default()).With("subscription", c.Subscription)
 	if err == nil && c.Subscription != request.Name {
 		c.Log.WarnContext(ctx, "the name was in use for another queue, so this queue has a subscription of its own", "name", request.Name, "queue", c.Queue)
 	}

@@ -14,6 +14,7 @@
 //
 //   - To publish: [Inbox.Publish] with a [Message].
 //   - To run a worker: [Inbox.Consume] with a [Consumer]. Its handler can return [Park] or [RetryAfter].
+//   - To ask what became of a job: [Inbox.Job] and [Inbox.JobByKey].
 //   - For dead letters: [Inbox.List] shows them, and [Inbox.Unpark] retries them.
 //   - To read step by step, as an agent does: [Inbox.Subscribe], [Inbox.Pull], [Inbox.Ack], [Inbox.Nack]
 //     and [Inbox.Extend].

@@ -3,10 +3,12 @@ package app
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 
 	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -35,12 +37,16 @@ type Options struct {
 	// publishers respect it (RET-5). The default is the host name and the name of the program.
 	// Owner is called at most once, when the name is first needed.
 	Owner func() string
+	// Log receives warnings, and is the default for consumers. The default is [slog.Default].
+	Log *slog.Logger
 }
 
 // Inbox provides the operations of the inbox. It is safe for concurrent use. Concurrent publishes
 // share commits, and so do concurrent acks (LIB-1). Several Inboxes can use one database, also in
 // different processes.
 type Inbox struct {
+	relayOffer
+
 	store       storage.Store
 	clock       ports.Clock
 	expressions ports.Expressions
@@ -48,6 +54,7 @@ type Inbox struct {
 	retention   func(queue string) inbox.Retention
 	configured  func(queue string) bool // see Options.Configured; may be nil
 	owner       func() string
+	log         *slog.Logger // nil for the default
 
 	publishes      group.Committer[*publishCall]
 	acks           group.Committer[*ackCall]
@@ -77,11 +84,12 @@ func New(o Options) (*Inbox, error) {
 		o.Configured = func(string) bool { return false }
 	}
 	in := &Inbox{
-		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured,
+		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured, log: o.Log,
 		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
 	}
 	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}
+	in.relayOffer = private.New[relayPort](relayTarget{in})
 	return in, nil
 }
 

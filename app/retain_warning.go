@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -16,11 +17,11 @@ func (in *Inbox) warnOfLosses(ctx context.Context, results []retentionResult) {
 	for _, r := range results {
 		w := r.warning
 		if n := len(w.DeadLetters); n > 0 {
-			warn(ctx, "the count limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or raise max_items",
+			in.warn(ctx, "the count limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or raise max_items",
 				r.queue, n, w.DeadLetters[0], w.DeadLetters[n-1])
 		}
 		if w.Unsubscribed && in.warnedQueues.add(r.queue) {
-			warn(ctx, "the queue %q has no subscription, so the default limit of %d items removes its oldest ones unread; subscribe first, or set max_items",
+			in.warn(ctx, "the queue %q has no subscription, so the default limit of %d items removes its oldest ones unread; subscribe first, or set max_items",
 				r.queue, inbox.DefaultRetention().MaxItems)
 		}
 	}
@@ -45,11 +46,11 @@ func (s *queueSet) add(queue string) (isNew bool) {
 	return isNew
 }
 
-// warn passes a warning to the function that a command has put into ctx, or else to the default logger.
-func warn(ctx context.Context, format string, args ...any) {
+// warn passes a warning to the function that a command has put into ctx, or else to the logger.
+func (in *Inbox) warn(ctx context.Context, format string, args ...any) {
 	if note, ok := ctx.Value(trouble.NoteKey{}).(func(string, ...any)); ok {
 		note(format, args...)
 		return
 	}
-	slog.WarnContext(ctx, "tundish: "+fmt.Sprintf(format, args...))
+	cmp.Or(in.log, slog.Default()).WarnContext(ctx, "tundish: "+fmt.Sprintf(format, args...))
 }

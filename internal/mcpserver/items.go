@@ -124,6 +124,11 @@ func itemOf(view app.ItemView) itemOutput {
 	return out
 }
 
+type showOutput struct {
+	itemOutput
+	States map[string]app.JobState `json:"states,omitempty" jsonschema:"by subscription: waiting, running, retrying, done, dead or skipped"`
+}
+
 func (s *server) addShow(to *sdk.Server) {
 	addTool(to, tool{
 		name:        "show",
@@ -131,13 +136,13 @@ func (s *server) addShow(to *sdk.Server) {
 		readOnly:    true,
 		idempotent:  true,
 		description: "Show one whole item with its acks, for example if a pull has cut it, or to see who has it. Nothing is marked as delivered.",
-	}, func(ctx context.Context, input showInput) (out itemOutput, err error) {
+	}, func(ctx context.Context, input showInput) (out showOutput, err error) {
 		if input.ID < 1 {
 			return out, invalid("give the number after # in the item's tag", "%d is not an item's id", input.ID)
 		}
 		err = s.withService(ctx, func(svc *service.Service) error {
-			view, err := svc.Inbox.Item(ctx, input.ID)
-			out = itemOf(view)
+			job, err := svc.Inbox.Job(ctx, input.ID)
+			out = showOutput{itemOf(job.ItemView), job.States}
 			return err
 		})
 		return out, err

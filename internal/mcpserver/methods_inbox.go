@@ -31,6 +31,7 @@ func (s *methodServer) methodTable() map[string]method {
 		"consume":      typedMethod(s.consume),
 		"finish":       typedMethod(s.finish),
 		"dead_letters": typedMethod(s.deadLetters),
+		"job":          typedMethod(s.job),
 		"unpark":       typedMethod(s.unpark),
 	}
 }

@@ -18,16 +18,17 @@ import os
 from ._box import AsyncBox, Box
 from ._errors import Error, Invalid, Leased, NotFound
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
+from ._job import Job
 from ._mail import AsyncMail, Mail
 from ._steps import Item
 
 __all__ = [
-    "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Leased", "Mail", "NotFound",
-    "Park", "RetryAfter", "open", "open_async",
+    "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
+    "NotFound", "Park", "RetryAfter", "open", "open_async",
 ]  # fmt: skip
 
 for _public in (
-    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Leased, Mail, NotFound, Park, RetryAfter,
+    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Job, Leased, Mail, NotFound, Park, RetryAfter,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 

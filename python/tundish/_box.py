@@ -8,6 +8,7 @@ from typing import Any, Literal
 
 from ._consumer import Consumer
 from ._handlers import DeadLetter, Delivery, Tasks, Threads
+from ._job import Job, find_job
 from ._mail import AsyncMail, Mail, _fields
 from ._run import _await, _run
 from ._steps import Core, Item, T
@@ -109,6 +110,14 @@ class Box:
         with Threads(handler, workers) as threads:
             _run(self._core, lambda _: consumer.run(threads))
 
+    def job(self, id: int) -> Job:
+        """Say what has become of an item. If it never existed, or retention has removed it, raise NotFound."""
+        return _run(self._core, lambda core: find_job(core, id=id))
+
+    def job_by_key(self, queue: str, key: str) -> Job:
+        """Do as job, for the newest item with a key. One that still waits for its time counts as the newest."""
+        return _run(self._core, lambda core: find_job(core, queue=queue, key=key))
+
     def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Return the newest items that are parked in a subscription, by id. A limit of None means all.
 
@@ -209,6 +218,14 @@ class AsyncBox:
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
         )  # fmt: skip
         await _await(consumer.run(Tasks(handler)))
+
+    async def job(self, id: int) -> Job:
+        """Do as Box.job."""
+        return await _await(find_job(self._core, id=id))
+
+    async def job_by_key(self, queue: str, key: str) -> Job:
+        """Do as Box.job_by_key."""
+        return await _await(find_job(self._core, queue=queue, key=key))
 
     async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Do as Box.dead_letters."""

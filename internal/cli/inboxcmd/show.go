@@ -21,7 +21,10 @@ func Show(env *cli.Env) *cobra.Command {
 		Use:   "show ID",
 		Short: "Print one item",
 		Long: `Print one item as indented JSON, with its acks. On a terminal, a message or news
-of a branch is printed as text, unless you pass --json.`,
+of a branch is printed as text, unless you pass --json.
+
+On a terminal and with --json, "states" says what became of a job in each
+subscription with --share one: waiting, running, retrying, done, dead or skipped.`,
 		Example: "  tundish show 17",
 		Args:    cli.Operands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -34,7 +37,7 @@ of a branch is printed as text, unless you pass --json.`,
 				if err := tags.Check(cmd.Context(), in); err != nil {
 					return err
 				}
-				item, err := in.Item(cmd.Context(), id)
+				item, err := in.Job(cmd.Context(), id)
 				if domain.CodeOf(err) == domain.NotFound && env.Absent(cmd.Context()) {
 					return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no item %d", id), Err: env.NoDatabase()}
 				}
@@ -47,6 +50,9 @@ of a branch is printed as text, unless you pass --json.`,
 				if mail := service.TextOf(item.Item); mail != "" && env.Tabular() && !env.IsInAgent() {
 					printMail(env, item.Item, mail)
 					return nil
+				}
+				if !env.Tabular() {
+					item.States = nil // scripts compare this output (LIB-11.3)
 				}
 				text := env.EscapeJSON(item.JSON())
 				if !json.Valid(text) {

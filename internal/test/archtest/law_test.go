@@ -80,7 +80,8 @@ func layers() []layer {
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
 		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", "internal/domain/evidence", "internal/domain/failover", "internal/lib/private", pgx), nil},
 
-		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/routes", "internal/sqlite", pgx), nil},
+		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/relay", "internal/routes", "internal/sqlite", pgx), nil},
+		{of("internal/relay"), of("domain/...", "app", "internal/lib/..."), of("net")},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
 
 		{of("docs/guides"), nil, impure},
@@ -117,7 +118,7 @@ func layers() []layer {
 func scaffolding() []string {
 	return []string{
 		"ports/porttest", "adapters/internal/sqlstore/sqltest", "adapters/internal/faultdrv", "adapters/postgres/pgtest",
-		"internal/test", "bench", "demo", "patches",
+		"tundishtest", "internal/test", "bench", "demo", "patches",
 	}
 }
 

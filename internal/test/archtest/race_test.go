@@ -18,7 +18,7 @@ func unchecked(files []source, checked *regexp.Regexp) []string {
 	}
 	for _, s := range files {
 		folder := path.Dir(s.path)
-		if s.test() || !tested[folder] || checked.MatchString("/"+folder) {
+		if s.test() || !tested[folder] || checked.MatchString(path.Join(module, folder)) {
 			continue
 		}
 		file, _, err := s.parse()

@@ -116,7 +116,8 @@ func buildGuide(t *testing.T, replacements ...string) (path string) {
 			source += string(block[1])
 		}
 	}
-	source = strings.Replace(source, "import (", `import ("database/sql"; "errors"; "fmt"; "time"; "github.com/jackc/pgx/v5"
+	source = strings.Replace(source, "import (", `import ("database/sql"; "encoding/json"; "errors"; "fmt"; "testing"; "testing/synctest"; "time"
+		"github.com/tundish-go/tundish/tundishtest"; "github.com/jackc/pgx/v5"
 		"github.com/tundish-go/tundish/app/outbox"`, 1)
 	source = strings.Replace(source, "Options{", "Options{Config: os.Args[1], ", 1) // never the user's
 	source = strings.NewReplacer(replacements...).Replace(source)
@@ -147,4 +148,15 @@ func TestWorkerOfTheGuideRunsItsJobs(t *testing.T) {
 		equal(t, "its exit", cmd.Wait(), nil)
 		equal(t, "not acked", payloads(t, box, app.List{Queue: "github", Unacked: true}), []string{"{}", "{}"})
 	})
+}
+
+// Rules: LIB-9.3
+func TestRetryTestOfTheGuidePasses(t *testing.T) {
+	short.Skip(t)
+	program := buildGuide(t, "func main() {", `func main() {
+		testing.Main(nil, []testing.InternalTest{{Name: "Guide", F: TestShippingIsRetried}}, nil, nil)`)
+	out, err := exec.CommandContext(t.Context(), program, "-test.v").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "cannot ship 7") {
+		t.Errorf("%v\n%s", err, out)
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/tundishtest"
 )
 
 // Rules: LIB-4.1, LIB-4.2
@@ -59,9 +60,28 @@ func TestPublishInATransactionCountsOnlyIfItCommits(t *testing.T) {
 		return nil
 	}))
 	equal(t, "handled", got, []string{"1", "2", "3", "4"})
+	equal(t, "the job with a key", must(box.JobByKey(ctx, "q", "last")).States["s"], tundish.JobDone)
 	check(box.Unschedule(ctx, later.Scheduled))
 	equal(t, "still scheduled", len(must(box.ListScheduled(ctx, "", -1))), 0)
 
 	_, err = open(t, filepath.Join(t.TempDir(), "t.db")).PublishTx(ctx, long, message("q", "1"))
 	equal(t, "in a file", domain.CodeOf(err), domain.Unsupported)
+}
+
+// Rules: LIB-8.1, LIB-11.2
+func TestSQLiteTransactionPublishesToEitherStore(t *testing.T) {
+	onBoth(t, func(t *testing.T, database string) {
+		db := must(sql.Open("sqlite3", filepath.Join(t.TempDir(), "app.db")))
+		defer db.Close()
+		box := tundishtest.Open(t, tundish.Options{Database: database, AppDB: db})
+		tx := must(db.Begin())
+		must(box.PublishSQLTx(t.Context(), tx, message("q", "1")))
+		must(box.PublishSQLTx(t.Context(), tx, tundish.Message{Queue: "r", Key: new("k"), Payload: []byte("2"), Release: tundish.After(time.Hour)}))
+		check(tx.Commit())
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		check(box.Relay(ended))
+		equal(t, "the scheduled job", string(must(box.JobByKey(t.Context(), "r", "k")).Payload), "2")
+		equal(t, "items", payloads(t, box, app.List{Queue: "q"}), []string{"1"})
+	})
 }

@@ -1,0 +1,77 @@
+package relay
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/trouble"
+)
+
+const (
+	// database/sql does not report a commit, so the table is polled. The pause is shortest after
+	// this process has added a row, and then doubles.
+	minPause = time.Millisecond
+	maxPause = 200 * time.Millisecond
+
+	// gatherTime lets rows collect after a move, since each move costs the application a commit.
+	gatherTime = 10 * time.Millisecond
+
+	warningInterval = time.Minute
+)
+
+// Run moves rows until ctx ends, and then returns nil. It logs temporary errors and tries again. Of
+// several concurrent calls only one polls, and another takes over when that one returns.
+func (r *Relay) Run(ctx context.Context) error {
+	select {
+	case r.polling <- struct{}{}:
+		defer func() { <-r.polling }()
+	case <-ctx.Done():
+		return nil
+	}
+
+	var warnedAt time.Time
+	for {
+		err := r.waitForRows(ctx)
+		if err == nil {
+			err = r.Flush(ctx)
+		}
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err == nil:
+			sleep(ctx, gatherTime)
+		case !trouble.Temporary(err):
+			return err
+		default:
+			if time.Since(warnedAt) >= warningInterval {
+				r.log().WarnContext(ctx, "tundish: committed messages cannot be moved to the inbox now; trying again", "error", err)
+				warnedAt = time.Now()
+			}
+			sleep(ctx, maxPause)
+		}
+	}
+}
+
+// waitForRows returns nil once the table has a row to move.
+func (r *Relay) waitForRows(ctx context.Context) error {
+	for pause := minPause; ; pause = min(2*pause, maxPause) {
+		if found, err := r.table.hasRows(ctx); found || err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pause):
+		case <-r.added:
+			pause = minPause
+			sleep(ctx, pause) // the transaction has yet to commit, and may add many more rows
+		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

@@ -1,0 +1,110 @@
+package tundish
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/adapters/postgres"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/relay"
+	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Open reads the configuration and checks that the database can be read. A database that does not
+// exist is created by the first write, or at once with AppDB. ctx only limits Open itself (LIB-5).
+func Open(ctx context.Context, o Options) (*Inbox, error) { return opener{o, home.Folder}.open(ctx) }
+
+// opener has the inputs of Open.
+type opener struct {
+	Options
+	home func() (string, error) // returns the user's home folder
+}
+
+func (o opener) open(ctx context.Context) (*Inbox, error) {
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	settings, err := o.load()
+	if err != nil {
+		return nil, err
+	}
+	database, err := o.locate(settings)
+	if err != nil {
+		return nil, err
+	}
+	expressions := jq.New()
+	store, err := o.openStore(ctx, database, settings, expressions)
+	if err != nil {
+		return nil, err
+	}
+
+	in := &Inbox{store: store, outbox: &settings.Outbox, log: o.Log}
+	in.Inbox, err = app.New(o.withRetention(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Log: o.Log}, settings))
+	if err == nil {
+		_, err = in.Version(ctx)
+	}
+	if err == nil && o.AppDB != nil {
+		in.relay, err = relay.Open(ctx, o.AppDB, in.Inbox, database, o.logger)
+	}
+	if err != nil {
+		_ = store.Close()
+		return nil, err
+	}
+	return in, nil
+}
+
+// load reads the configuration. Without a home folder, as in a container, and without an explicit
+// path, it returns the defaults.
+func (o opener) load() (config.Config, error) {
+	if o.NoConfig {
+		return config.Config{}, nil
+	}
+	if _, noHome := o.home(); noHome != nil && o.Config == "" {
+		return config.Config{}, nil
+	}
+	return config.Load(o.Config, o.home)
+}
+
+// locate returns the address of the inbox's server, or the path of its file.
+func (o opener) locate(settings config.Config) (string, error) {
+	database := cmp.Or(o.Database, settings.Database, config.DefaultDatabase)
+	if address.Is(database) {
+		return database, nil
+	}
+	if err := address.CheckPath(database); err != nil {
+		return "", err
+	}
+	return config.UnderHome(database, o.home)
+}
+
+func (o opener) openStore(ctx context.Context, database string, settings config.Config, expressions ports.Expressions) (storage.Store, error) {
+	if address.Is(database) {
+		return o.openServer(database, settings)
+	}
+	return sqlite.Open(ctx, database, sqlite.Options{
+		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: func(line string) { o.logger().Warn("tundish: " + line) },
+	})
+}
+
+// openServer opens a PostgreSQL store. A password in the address takes precedence. The configured
+// password is used only for the configured database, and is read again when the configuration file
+// changes.
+func (o opener) openServer(database string, settings config.Config) (storage.Store, error) {
+	database, password, err := address.CutPassword(database)
+	switch {
+	case err != nil:
+		return nil, err
+	case password != "":
+		return postgres.OpenWithPassword(database, func() string { return password })
+	case settings.Password == "" || settings.Database != database:
+		return postgres.Open(database)
+	}
+	return postgres.OpenWithPassword(database, config.Follow(settings, o.Config, o.home).Password)
+}

@@ -1,0 +1,116 @@
+package tundish
+
+import (
+	"cmp"
+	"database/sql"
+	"fmt"
+	"log/slog"
+	"math"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/config"
+)
+
+// Options select the inbox to open. The zero value selects the one that the tundish command uses.
+// A service usually sets Database and NoConfig.
+type Options struct {
+	// Database is the path of a file, or an address such as postgres://user:password@host/database.
+	// The default is the database of the configuration.
+	Database string
+	// Config is the path of the configuration file, which also sets the retention limits of queues.
+	// The default is the user's configuration file, if there is one.
+	Config string
+	// NoConfig makes Open read no configuration file, so that the user's limits and routes do not
+	// apply. It needs Database, and excludes Config.
+	NoConfig bool
+
+	// AppDB is your application's own SQLite database, with any driver. Set it to use
+	// [Inbox.PublishSQLTx] in its transactions. Open creates the table tundish_relay there, which your
+	// migrations must leave alone. The inbox needs a separate file. A message goes only to the
+	// inbox that has published it, and Open logs a warning if any wait for another.
+	//
+	// tundish deletes rows from that table while your program runs. As for any concurrent writer, open
+	// the database with a busy timeout and _txlock=immediate. In a single process,
+	// SetMaxOpenConns(1) will do instead.
+	AppDB *sql.DB
+
+	// Retention sets the limits of the queues that it lists, in place of those in the configuration:
+	//
+	//	Retention: &tundish.Retention{"orders": {MaxItems: 1_000_000}}
+	//
+	// It is a pointer so that Options can be compared.
+	Retention *Retention
+	// Log receives the inbox's warnings, and is the default for its consumers and its outbox. The
+	// default is [slog.Default].
+	Log *slog.Logger
+}
+
+// Retention has the limits of queues, by name. A queue that is listed neither here nor in the
+// configuration keeps 10,000 items.
+type Retention map[string]RetentionLimits
+
+// RetentionLimits say which old items a publish removes from its queue. A zero field means no limit.
+type RetentionLimits struct {
+	// MaxItems never removes an item that a worker has yet to handle. Above 10,000, it also keeps
+	// dead letters for at least a week.
+	MaxItems int64
+	// MaxAge removes older items even if they were not handled. It is rounded up to whole seconds.
+	MaxAge time.Duration
+}
+
+func (o Options) check() error {
+	switch {
+	case o.NoConfig && o.Config != "":
+		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("Options.NoConfig is set, but Config is %q", o.Config), Remedy: "set only one of them"}
+	case o.NoConfig && o.Database == "":
+		return &domain.Error{Code: domain.Invalid, Text: "Options.NoConfig is set, but Database is empty", Remedy: "name the inbox's file or server"}
+	case o.Retention == nil:
+		return nil
+	}
+	for queue, limits := range *o.Retention {
+		if err := inbox.CheckQueue(queue); err != nil {
+			return &domain.Error{Code: domain.Invalid, Text: "Options.Retention cannot be used", Err: err}
+		}
+		if limits.MaxItems < 0 || limits.MaxAge < 0 {
+			return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the queue %q has a negative limit: %+v", queue, limits), Remedy: "use 0 for no limit"}
+		}
+		if limits.MaxAge > 0 && limits.MaxAge < time.Second { // probably a number of seconds, which would empty the queue
+			return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the queue %q has a MaxAge of %s", queue, limits.MaxAge), Remedy: "use a second or more"}
+		}
+	}
+	return nil
+}
+
+func (o Options) logger() *slog.Logger { return cmp.Or(o.Log, slog.Default()) }
+
+// withRetention returns options with the limits of o.Retention, and with those of the configuration
+// for all other queues.
+func (o opener) withRetention(options app.Options, settings config.Config) app.Options {
+	otherLimits, isInFile := settings.Retention, func(string) bool { return false }
+	if !o.NoConfig {
+		live := config.Follow(settings, o.Config, o.home)
+		otherLimits, isInFile = live.Retention, live.Configured
+		options.Retention, options.Configured, options.Owner = live.Retention, live.Configured, live.Owner
+	}
+	if o.Retention == nil {
+		return options
+	}
+
+	own := map[string]*inbox.Retention{}
+	for queue, limits := range *o.Retention {
+		own[queue] = &inbox.Retention{MaxItems: limits.MaxItems, MaxAge: min(int64(math.Ceil(limits.MaxAge.Seconds())), inbox.MaxDuration)}
+	}
+	options.Retention = func(queue string) inbox.Retention {
+		if limits := own[queue]; limits != nil {
+			return *limits
+		}
+		return otherLimits(queue)
+	}
+	options.Configured = func(queue string) bool { return own[queue] != nil || isInFile(queue) }
+	// The program owns these limits. If the file did, a command that reads it would drop them (RET-5).
+	options.Owner = nil
+	return options
+}

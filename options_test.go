@@ -1,0 +1,104 @@
+package tundish_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/tundishtest"
+)
+
+// configureUser returns a new home folder, and the path of the configuration in it.
+func configureUser(t *testing.T, settings string) (home, path string) {
+	home = t.TempDir()
+	path = filepath.Join(home, ".config", "tundish", "config.yml")
+	check(os.MkdirAll(filepath.Dir(path), 0o700))
+	check(os.WriteFile(path, []byte("format: 1\n"+settings), 0o600))
+	return home, path
+}
+
+func publishAll(box *tundish.Inbox, queue string, payloads ...string) (kept string) {
+	for _, payload := range payloads {
+		must(box.Publish(context.Background(), tundish.Message{Queue: queue, Payload: []byte(payload)}))
+	}
+	return payloadsOf(box, queue)
+}
+
+// Rules: LIB-9.1
+func TestPrivateInboxHasNeitherTheUsersLimitsNorRoutes(t *testing.T) {
+	home, _ := configureUser(t, "queues: {q: {max_items: 1}}\noutbox: {routes: [{deliver: 'no receiver'}]}\n")
+	users := must(tundish.OpenWithHome(t.Context(), tundish.Options{}, home))
+	defer users.Close()
+	equal(t, "the user's queue", publishAll(users, "q", "1", "2"), "2")
+	_, err := users.Outbox(outbox.Options{})
+	equal(t, "the user's broken route", domain.CodeOf(err), domain.Invalid)
+
+	private := must(tundish.OpenWithHome(t.Context(), tundish.Options{Database: "~/service.db", NoConfig: true}, home))
+	defer private.Close()
+	equal(t, "the private queue", publishAll(private, "q", "3", "4"), "3 4")
+	must(private.Outbox(outbox.Options{}))
+}
+
+// Rules: LIB-9.1, LIB-9.2
+func TestOpenRefusesBadOptions(t *testing.T) {
+	home, config := configureUser(t, "")
+	for cause, o := range map[string]tundish.Options{
+		"Database is empty": {NoConfig: true},
+		"but Config is":     {NoConfig: true, Config: config},
+		"name is empty":     {Retention: &tundish.Retention{"": {}}},
+		"MaxItems:-1":       {Retention: &tundish.Retention{"q": {MaxItems: -1}}},
+		"MaxAge:-1s":        {Retention: &tundish.Retention{"q": {MaxAge: -time.Second}}},
+		"MaxAge of 60ns":    {Retention: &tundish.Retention{"q": {MaxAge: 60}}},
+	} {
+		if _, err := tundish.OpenWithHome(t.Context(), o, home); !errors.Is(err, domain.ErrInvalid) || !strings.Contains(err.Error(), cause) {
+			t.Errorf("%s: got %v", cause, err)
+		}
+	}
+}
+
+// Rules: LIB-9.2
+func TestLimitsInCodeComeBeforeThoseOfTheFile(t *testing.T) {
+	_, config := configureUser(t, "queues: {both: {max_items: 1}, file: {max_items: 1}}")
+	o := tundish.Options{Config: config, Database: filepath.Join(t.TempDir(), "t.db")}
+	synctest.Test(t, func(t *testing.T) {
+		command := tundishtest.Open(t, o)
+		o.Retention = &tundish.Retention{"both": {MaxItems: 2}, "aged": {MaxAge: time.Hour}}
+		service := tundishtest.Open(t, o)
+		equal(t, "listed in both", publishAll(service, "both", "1", "2", "3"), "2 3")
+		equal(t, "listed in the file", publishAll(service, "file", "1", "2"), "2")
+		for _, payload := range []string{"1", "2", "3"} {
+			time.Sleep(40 * time.Minute)
+			publishAll(service, "aged", payload)
+		}
+		equal(t, "limited by age", publishAll(command, "aged", "4"), "2 3 4")
+		equal(t, "limits remembered after the command's publish", len(must(command.HeldLimits(t.Context()))), 1)
+	})
+}
+
+// Rules: LIB-9.2
+func TestLogGetsTheWarningsOfRetentionAndOfWorkers(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var log bytes.Buffer
+	box := tundishtest.Open(t, tundish.Options{Log: slog.New(slog.NewTextHandler(&log, nil))})
+	must(box.PublishAll(ctx, "orders", slices.Repeat([]app.Draft{must(box.Prepare(ctx, order("1")))}, 10_001)))
+	check(box.Consume(ctx, tundish.Consumer{Subscription: "s", Queue: "orders"}, func(context.Context, tundish.Delivery) error {
+		stop()
+		return errors.New("out of stock")
+	}))
+	for _, warning := range []string{"has no subscription", "out of stock"} {
+		equal(t, warning, strings.Contains(log.String(), warning), true)
+	}
+}

@@ -1,0 +1,31 @@
+"""What became of a job."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from ._steps import Core, Steps
+
+
+@dataclass(frozen=True, kw_only=True)
+class Job:
+    """An item with what has become of it. id is 0 while it waits for its time.
+
+    states has its state in each worker's subscription, by name. "skipped" means that it has
+    expired, or that a filter or a seek has passed over it. errors has its last error in each
+    subscription in which it has failed and is not done.
+    """
+
+    id: int
+    queue: str
+    key: str | None
+    payload: Any
+    states: dict[str, Literal["waiting", "running", "retrying", "done", "dead", "skipped"]]
+    errors: dict[str, str]
+
+
+def find_job(core: Core, **which: int | str) -> Steps[Job]:
+    row = yield from core.call("job", True, **which)
+    errors = {failure["subscription"]: failure["error"] for failure in row.pop("failures", ())}
+    return Job(errors=errors, **row)

@@ -1,0 +1,35 @@
+// Package tundishtest opens inboxes for tests.
+package tundishtest
+
+import (
+	"log/slog"
+	"path/filepath"
+	"testing"
+
+	"github.com/tundish-go/tundish"
+)
+
+// Open returns a private inbox in a temporary file, and closes it when the test ends. It does not
+// read the user's configuration, so the test cannot reach the user's database or routes. Warnings go
+// to the test's output. Fields that are set in o take precedence, and a test of PublishSQLTx sets
+// AppDB (LIB-9).
+//
+// With [testing/synctest], call Open inside the bubble. Backoffs and delays then take no real time.
+func Open(tb testing.TB, o tundish.Options) *tundish.Inbox {
+	tb.Helper()
+	if o.Config == "" {
+		o.NoConfig = true
+	}
+	if o.Database == "" {
+		o.Database = filepath.Join(tb.TempDir(), "inbox.db")
+	}
+	if o.Log == nil {
+		o.Log = slog.New(slog.NewTextHandler(tb.Output(), nil))
+	}
+	box, err := tundish.Open(tb.Context(), o)
+	if err != nil {
+		tb.Fatalf("cannot open the inbox: %v", err)
+	}
+	tb.Cleanup(func() { _ = box.Close() }) // the code under test may have closed it
+	return box
+}
