@@ -93,6 +93,10 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 		if red.onBase != nil && !isRepeat {
 			red.baseMatch = compareCauses(check, cause, *red.onBase)
 		}
+		if red.onBase != nil && look.Details.Compared != nil {
+			recorded := look.Details.Compared(verdict.Comparison{IsRepeat: isRepeat, Match: uint8(red.baseMatch)})
+			isRepeat, red.baseMatch = recorded.IsRepeat, baseMatch(recorded.Match)
+		}
 
 		switch {
 		case red.baseMatch == sameCause:

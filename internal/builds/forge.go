@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/builds/recording"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
@@ -48,6 +49,9 @@ type Process struct {
 	Getenv  func(string) string
 	Now     func() time.Time
 	Note    func(format string, args ...any) // prints one line for a person
+	// Witness is given each answer of a server while a poll is recorded, and is otherwise nil. A forge then uses no
+	// answer from the server's memory.
+	Witness func(recording.Answer)
 }
 
 // LoginError marks an error that concerns the user's login, and not only the access to one

@@ -3,6 +3,7 @@ package builds
 import (
 	"time"
 
+	"github.com/tundish-go/tundish/internal/builds/recording"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -22,6 +23,10 @@ type Watch struct {
 	Published func(id int64, text string)
 	// RoundEnded is called after each round.
 	RoundEnded func()
+	// Polled is called with the outcome of each poll that has not failed. It may be nil.
+	Polled func(Outcome)
+	// Recorded, unless it is nil, makes the watch poll each branch once, store nothing, and call it with each recording.
+	Recorded func(recording.Poll)
 }
 
 // Settings is the part of the configuration that the poller uses.

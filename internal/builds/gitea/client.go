@@ -39,6 +39,7 @@ func Open(server forges.Server, process builds.Process) (builds.Forge, error) {
 // OpenWith is like Open, but sends all requests through a transport.
 func OpenWith(transport http.RoundTripper, server forges.Server, process builds.Process) (builds.Forge, error) {
 	client, err := rest.New(transport, server, process, rest.Dialect{
+		Recorded: recordedFields(),
 		Headers:  map[string]string{"Accept": "application/json"},
 		PageSize: pageSize, PageParameter: "limit", RepositoryPaths: []string{"repos/"},
 		Rights: "read it, with the scopes read:repository, read:issue and read:user",

@@ -37,6 +37,7 @@ func Open(server forges.Server, process builds.Process) (builds.Forge, error) {
 // OpenWith is like Open, but sends all requests through a transport.
 func OpenWith(transport http.RoundTripper, server forges.Server, process builds.Process) (builds.Forge, error) {
 	client, err := rest.New(transport, server, process, rest.Dialect{
+		Recorded: recordedFields(),
 		Headers:  map[string]string{"Accept": "application/vnd.github+json", "X-GitHub-Api-Version": "2022-11-28"},
 		PageSize: pageSize, PageParameter: "per_page", RepositoryPaths: []string{"repos/", "repositories/"},
 		Rights: "read its contents, actions, commit statuses and pull requests", SwitchCommand: "gh auth switch --hostname {server}",

@@ -125,7 +125,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 		URL: "https://" + c.Server.Name + "/" + rest.EscapePath(head.Repo) + "/commit/" + rest.EscapePath(commit),
 	}
 	poll.look.Details.Rerun = poll.rerunCommand
-	if err := poll.findRepository(ctx); err != nil {
+	if err := c.WithAccountFor(head.Repo, func() error { return poll.findRepository(ctx) }); err != nil {
 		return poll.look, err
 	}
 	if poll.repo.Parent != "" && len(head.Pulls) > 0 {
@@ -144,7 +144,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 // cannot be found out.
 func (c *Client) HasMoved(ctx context.Context, look forge.Look, memory []byte) bool {
 	poll := branchPoll{adapter: c, Cache: c.BranchCache(memory), state: forge.State{Head: look.Head}, look: look}
-	return poll.findHead(ctx) == nil && poll.look.Head != look.Head
+	return c.WithAccountFor(look.Repo, func() error { return poll.findHead(ctx) }) == nil && poll.look.Head != look.Head
 }
 
 // findUser finds the token's login.

@@ -41,6 +41,7 @@ func OpenWith(transport http.RoundTripper, server forges.Server, process builds.
 		limits.PerMinute = 80 // its free plan allows 100
 	}
 	client, err := rest.New(transport, server, process, rest.Dialect{
+		Recorded: recordedFields(),
 		PageSize: 100, PageParameter: "per_page", RepositoryPaths: []string{"projects/"}, Limits: limits,
 		Rights: "read its code, pipelines and merge requests, with the scope read_api",
 	})

@@ -19,6 +19,13 @@ const (
 	maxNotesInCommand = 20
 )
 
+// The texts of the events that matter.
+const (
+	approvedNote   = "approved this merge request"
+	unapprovedNote = "unapproved this merge request"
+	changesNote    = "requested changes"
+)
+
 // discussion is a thread, or a note that stands alone.
 type discussion struct {
 	Notes []struct {
@@ -53,7 +60,7 @@ type note struct {
 }
 
 func notesOf(d *discussion) (notes []note, valid bool) {
-	verdicts := map[string]string{"approved this merge request": "approved", "requested changes": "requested changes on"}
+	verdicts := map[string]string{approvedNote: "approved", changesNote: "requested changes on"}
 	for i, n := range d.Notes {
 		found := note{ID: n.ID, Time: unixSeconds(n.CreatedAt), IsEvent: n.System, hasText: true}
 		if !n.System {
@@ -66,7 +73,7 @@ func notesOf(d *discussion) (notes []note, valid bool) {
 			}
 		} else if words, isVerdict := verdicts[n.Body]; isVerdict {
 			found.Author, found.Verdict = n.Author, words
-		} else if n.Body == "unapproved this merge request" {
+		} else if n.Body == unapprovedNote {
 			found.Author, found.Revokes = n.Author, true
 		}
 		notes = append(notes, found)

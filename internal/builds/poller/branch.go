@@ -97,6 +97,9 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 		return err
 	}
 	p.roundFacts[builds.BranchKey(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted(), Overtaken: overtaken}
+	if p.Polled != nil {
+		p.Polled(builds.Outcome{Branch: u, Summary: summary, LeftOut: look.Details.LeftOut, IsMuted: state.Muted()})
+	}
 	if len(look.Details.Gaps) > 0 {
 		return p.recordGaps(ctx, u, look, storedAlert)
 	}
@@ -111,7 +114,7 @@ func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *
 	details := &look.Details
 	details.Forge, details.Trust, details.DropsUnprompted = p.Servers[u.Server].Kind, p.Trust, true
 	details.PreviousGroups, details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
-	details.SessionCommit = p.usage[builds.BranchKey(u)].commit
+	details.SessionCommit, details.Compared = p.usage[builds.BranchKey(u)].commit, p.compared
 	if details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time); !details.IsBesideEarlierRelease {
 		return nil
 	}

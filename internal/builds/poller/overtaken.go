@@ -119,7 +119,7 @@ func (p *poller) dropOvertaken(ctx context.Context, old record[overtakenState]) 
 		return nil
 	}
 	asIfDeleted := forge.Next(old.value.State, forge.Look{}, nil)
-	_, err := p.inbox.CommitState(ctx, app.StateChange{Name: old.stored.Name, Version: old.stored.Version, Queue: mailQueue, Withdraw: asIfDeleted.Withdraw})
+	_, err := p.states.CommitState(ctx, app.StateChange{Name: old.stored.Name, Version: old.stored.Version, Queue: mailQueue, Withdraw: asIfDeleted.Withdraw})
 	if errors.Is(err, app.ErrStateChanged) {
 		return nil
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/pushes"
@@ -31,6 +32,7 @@ const (
 	mailQueue = inbox.WatchQueue
 	// maxSkippedRounds is the most rounds in a row that a branch is skipped after failed polls.
 	maxSkippedRounds = 4
+	noBranchText     = "there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"
 )
 
 // registry is what the poller needs of the user's sessions. *session.Registry implements it.
@@ -55,6 +57,8 @@ type poller struct {
 	builds.Watch
 	builds.Settings // of the current round
 	inbox           *app.Inbox
+	states          stateStore
+	compared        func(verdict.Comparison) verdict.Comparison // nil unless the poll is a rehearsal
 	sessions        registry
 	findPushes      func(context.Context, pushes.QueryHead)
 	adapters        Adapters
@@ -106,6 +110,7 @@ func newPoller(watch builds.Watch, adapters Adapters) *poller {
 		Watch:      watch,
 		Settings:   watch.ReadSettings(),
 		inbox:      in,
+		states:     in,
 		sessions:   sessions,
 		findPushes: sessions.PushFinder(in),
 		adapters:   adapters,
@@ -191,6 +196,9 @@ func (p *poller) noteNewProblems(problems []string) {
 // round polls the branches that are due, and then answers the requests of tundish ci. problems says
 // why some branches could not be polled. err is a database error.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
+	if p.Recorded != nil {
+		return p.recordRound(ctx)
+	}
 	p.findPushes(ctx, p.confirmPush)
 	all := p.branchesInScope(ctx)
 	defer p.sessions.AfterRound(ctx, p.inbox, all)
@@ -205,7 +213,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	branchesByServer, unwatched := p.groupByServer(ctx, all)
 	switch {
 	case len(branchesByServer)+len(unwatched) == 0:
-		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, p.answerRequests(ctx)
+		return []string{noBranchText}, p.answerRequests(ctx)
 	case len(branchesByServer) > 0 && p.Once: // a session on another forge does not make --once fail
 		p.noteNewProblems(unwatched)
 	default:
@@ -258,7 +266,7 @@ func (p *poller) withForge(ctx context.Context, server string, use func(builds.F
 		p.sources[server] = opened
 	}
 	source := p.sources[server]
-	memory, err := load[json.RawMessage](ctx, p, "watch/host/"+server+" "+p.User)
+	memory, err := load[json.RawMessage](ctx, p, p.serverStateName(server))
 	if err != nil {
 		return err
 	}

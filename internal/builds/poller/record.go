@@ -26,7 +26,7 @@ type record[T any] struct {
 
 // load reads the state with a name. Its value is zero if the state is missing or cannot be decoded.
 func load[T any](ctx context.Context, p *poller, name string) (record[T], error) {
-	stored, err := p.inbox.State(ctx, name)
+	stored, err := p.states.State(ctx, name)
 	stored.Name = name
 	r := record[T]{stored: stored, p: p}
 	if stored.Version != 0 && json.Unmarshal(stored.Data, &r.value) != nil {
@@ -59,7 +59,7 @@ func (r record[T]) commit(ctx context.Context, news report, newValue func(ids []
 		change.Publish = append(change.Publish, messageOf(news.branch.Server, m))
 	}
 	began := time.Now() // taken first, because a waiter may log its wake-up before CommitState returns
-	done, err := r.p.inbox.CommitState(ctx, change)
+	done, err := r.p.states.CommitState(ctx, change)
 	if err != nil {
 		return err
 	}
@@ -85,6 +85,6 @@ func (r record[T]) delete(ctx context.Context) error {
 	if r.stored.Version == 0 {
 		return nil
 	}
-	_, err := r.p.inbox.CommitState(ctx, app.StateChange{Name: r.stored.Name, Version: r.stored.Version})
+	_, err := r.p.states.CommitState(ctx, app.StateChange{Name: r.stored.Name, Version: r.stored.Version})
 	return err
 }

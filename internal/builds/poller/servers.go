@@ -117,3 +117,6 @@ func sshHostname(ctx context.Context, alias string) string {
 	}
 	return ""
 }
+
+// serverStateName returns the name of the state that holds this user's memory of a server.
+func (p *poller) serverStateName(server string) string { return "watch/host/" + server + " " + p.User }

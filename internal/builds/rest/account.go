@@ -44,6 +44,7 @@ func (c *Client) actAs(name string) {
 // server is taken to be down for the rest of the round.
 func (c *Client) User(ctx context.Context) (string, error) {
 	if c.name != activeAccount {
+		c.witnessBody("user", []byte(domain.JSON(map[string]string{"login": c.name})), true, false) // a replay has only one account
 		return c.name, nil
 	}
 	if c.user == nil {
@@ -84,8 +85,12 @@ func (c *Client) WithAccountFor(repo string, read func() error) error {
 			continue
 		}
 		c.actAs(name)
-		if err := read(); domain.CodeOf(err) != domain.Denied {
+		err := read()
+		if err == nil {
 			c.readers[repo] = name
+			c.noteOnce("the active account of " + c.Server.Tool + " cannot read " + repo + ", so tundish uses " + name)
+		}
+		if domain.CodeOf(err) != domain.Denied && c.loginErr == nil {
 			return err
 		}
 	}

@@ -134,6 +134,7 @@ func Get[A, F any](ctx context.Context, c Cache, path string, extract func(A) (F
 
 	header, body, err := c.fetch(ctx, path, p.ETags[c.token.sign(path, p.Facts)])
 	if err != nil {
+		c.witnessStatus(path, err)
 		return none, err
 	}
 	if body != nil {
@@ -142,19 +143,22 @@ func Get[A, F any](ctx context.Context, c Cache, path string, extract func(A) (F
 		if valid {
 			facts, valid = extract(response)
 		}
+		c.witnessBody(path, body, valid, hasNextPage(header))
 		if !valid {
 			return none, c.BadResponseError(path, "is not the JSON that "+c.Server.Title+" sends")
 		}
 		p = c.newPage(path, header, []byte(domain.JSON(facts)))
 	}
 
-	p.HasNext = p.HasNext || strings.Contains(header.Get("Link"), `rel="next"`)
+	p.HasNext = p.HasNext || hasNextPage(header)
 	if c.maxAge > 0 {
 		p.FetchedAt = c.Now().Unix()
 	}
 	c.Current[path] = p
 	return facts, nil
 }
+
+func hasNextPage(header http.Header) bool { return strings.Contains(header.Get("Link"), `rel="next"`) }
 
 // List is like Get, but fetches all pages of a list. entries returns the list within a response, or
 // nil if the response lacks it.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/builds"
+	"github.com/tundish-go/tundish/internal/builds/recording"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
@@ -36,6 +37,7 @@ type Dialect struct {
 	// RepositoryPaths are the beginnings of the paths to which a renamed repository may redirect.
 	RepositoryPaths []string
 	Limits          Limits
+	Recorded        recording.Fields
 
 	// These are for the remedies of errors. Rights completes "check that the account may".
 	Rights             string
@@ -56,7 +58,7 @@ type Client struct {
 	memory     serverMemory
 	// processPages is the content of ProcessCache. It is not stored, because few polls need it.
 	processPages map[string]Page
-	mentioned    map[string]bool // the notes of Mention
+	mentioned    map[string]bool // the texts of noteOnce
 
 	*identity                       // the account that makes the requests now
 	identities map[string]*identity // by name
@@ -105,10 +107,10 @@ func (c *Client) Refusals() map[string]int64 { return c.memory.RefusedAt }
 func (c *Client) BeginRound(stored []byte) {
 	var kept serverMemory
 	_ = json.Unmarshal(stored, &kept) // whatever is missing is fetched again
-	if kept.Pages == nil {
+	if kept.Pages == nil || c.Witness != nil {
 		kept.Pages = map[string]Page{}
 	}
-	if kept.RefusedAt == nil {
+	if kept.RefusedAt == nil || c.Witness != nil {
 		kept.RefusedAt = map[string]int64{}
 	}
 	if kept.Limit.Until < c.memory.Limit.Until {

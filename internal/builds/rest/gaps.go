@@ -13,15 +13,20 @@ import (
 // Mention tells the person, once, that a request has failed which only adds words to mail. It ignores nil. For a
 // request on which a verdict or a wait depends, see [verdict.Details.Miss].
 func (c *Client) Mention(err error) {
-	const maxRemembered = 200
-	if err == nil || c.isInterruption(err) || c.mentioned[err.Error()] {
-		return
+	if err != nil && !c.isInterruption(err) {
+		c.noteOnce("the poll goes on without a detail: " + forges.TextForPerson(err))
 	}
+}
+
+func (c *Client) noteOnce(text string) {
+	const maxRemembered = 200
 	if len(c.mentioned) >= maxRemembered {
 		clear(c.mentioned)
 	}
-	c.mentioned[err.Error()] = true
-	c.Note("the poll goes on without a detail: %s", forges.TextForPerson(err))
+	if !c.mentioned[text] {
+		c.mentioned[text] = true
+		c.Note("%s", text)
+	}
 }
 
 // isInterruption reports whether an error concerns all requests, and not only the one that has met it.

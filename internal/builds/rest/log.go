@@ -42,6 +42,7 @@ func (l *Logs) Excerpt(ctx context.Context, path, name string, excerpt func(io.R
 		text, err = l.read(ctx, path, excerpt)
 	}
 
+	l.Client.witnessStatus(path, err)
 	if err == nil && text != "" {
 		l.excerpts[path] = l.Client.Redact(text)
 	}

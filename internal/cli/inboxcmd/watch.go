@@ -20,19 +20,21 @@ import (
 type watchFlags struct {
 	once, sessions bool
 	repo, branch   string
+	record         string
 }
 
 // Watch returns the command tundish watch.
 func Watch(env *cli.Env) *cobra.Command {
 	var f watchFlags
 	cmd := &cobra.Command{
-		Use:   "watch [--once] [--repo OWNER/NAME --branch BRANCH]",
+		Use:   "watch [--once [--record FILE]] [--repo OWNER/NAME --branch BRANCH]",
 		Short: "Publish failed builds, reviews and conflicts from a server",
 		Long: `Poll GitHub, and the GitLab and Gitea servers in watch.hosts, every 30 seconds
 for the current branch, the branches pushed from this folder since yesterday,
 and the branches and open pull requests of your sessions. Failed builds,
 reviews, comments, conflicts and merges are published to the queue github-watch,
-and the id and first line of each are printed.
+and the id and first line of each are printed. On a terminal, --once also shows
+each branch's verdict, who hears of it, and which runs were left out.
 
 Access is read-only, using your login of gh, glab or tea, or a token such as
 GH_TOKEN. After "tundish init --watch", sessions run this in the background for
@@ -50,6 +52,9 @@ you. See "tundish docs how-to-ci".`,
 			if err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("record") && (!f.once || f.record == "") {
+				return cli.Usage("write --once --record FILE", "--record needs --once and the name of a file")
+			}
 			ctx, stop := cli.UntilSignal(cmd.Context())
 			defer stop()
 			if f.sessions {
@@ -64,6 +69,7 @@ you. See "tundish docs how-to-ci".`,
 		},
 	}
 	cmd.Flags().BoolVar(&f.once, "once", false, "poll once, and exit 1 on failure")
+	cmd.Flags().StringVar(&f.record, "record", "", "with --once, publish nothing, and write what the poll saw to the new `FILE`, for a bug report")
 	cmd.Flags().StringVar(&f.repo, "repo", "", "watch only a branch of the repository `[HOST/]OWNER/NAME`; after HOST, OWNER may have subgroups")
 	cmd.Flags().StringVar(&f.branch, "branch", "", "the `BRANCH` of --repo, as its server names it")
 	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, until the checks of their last pushes have finished")
@@ -105,12 +111,15 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 			}
 		}
 	}
-	if (!f.sessions || f.once) && f.repo == "" {
+	if (!f.sessions || f.once) && f.repo == "" && f.record == "" {
 		// After a shutdown, nothing has closed the sessions whose hosts have ended, and until then
 		// their pushes are not polled (WATCH-14.3).
 		s.Sessions.Sweep(ctx, s.Inbox)
 	}
-	return env.Net.Watch(ctx, watch)
+	if f.record != "" {
+		return recordWatch(ctx, env, watch, f.record)
+	}
+	return explainWatch(ctx, env, watch)
 }
 
 // watchSettings returns a function that rereads the poller's settings on each call, because nobody

@@ -53,6 +53,9 @@ type Details struct {
 	// PassesOnBase reports whether the same check is known to have passed at the head of the base branch.
 	// It may be nil, and is called only for a failure that the base has had too.
 	PassesOnBase func(CheckID) bool
+	// Compared is given each comparison with a failure on the base branch, and returns the one that counts. It lets a
+	// recording do without the logs, and is nil in any other poll.
+	Compared func(Comparison) Comparison
 	// Rerun returns a shell command that runs the given red checks again, or "". If no command
 	// covers exactly those checks, it returns the command for the first one. Rerun may be nil.
 	Rerun func([]CheckID) string
@@ -108,6 +111,12 @@ type CheckID struct{ Group, Key string }
 type Attempt struct {
 	CheckID
 	Attempt string
+}
+
+// Comparison is what the logs say about a check that has failed on the base branch too.
+type Comparison struct {
+	IsRepeat bool  `json:"repeat,omitempty"` // it has the errors of a shared failure that was reported
+	Match    uint8 `json:"match,omitempty"`  // the causes differ (1), are unknown (2), or are the same (3)
 }
 
 // BaseFailure is a red check of the base branch.

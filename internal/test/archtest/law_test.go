@@ -59,9 +59,9 @@ func layers() []layer {
 
 		core    = of("domain/...", "ports/...")
 		adapter = and(core, "adapters/internal/...", "internal/lib/...")
-		builds  = and(core, "internal/domain/...", "app/...", "internal/lib/...", "internal/host", "internal/recipes", "internal/shell", "internal/session/...")
+		builds  = and(core, "internal/builds/recording", "internal/domain/...", "app/...", "internal/lib/...", "internal/host", "internal/recipes", "internal/shell", "internal/session/...")
 		service = and(builds, own, "internal/builds")
-		forge   = and(core, "internal/builds", "internal/domain/...", "internal/lib/...")
+		forge   = and(core, "internal/builds", "internal/builds/recording", "internal/domain/...", "internal/lib/...")
 		front   = and(service, "internal/service/...", "internal/netprogram")
 	)
 	return []layer{
@@ -99,6 +99,7 @@ func layers() []layer {
 		{of("internal/session"), and(builds, xsys), offline},
 		{of("internal/builds"), builds, offline},
 		{of("internal/builds/poller"), and(service, "internal/builds/login"), offline},
+		{of("internal/builds/recording"), of("domain", "internal/domain/..."), offline},
 		{of("internal/builds/login"), of("domain", "internal/domain/forges", "internal/lib/...", yaml), offline},
 		{of("internal/builds/rest"), and(forge, "internal/builds/login"), sql},
 		{of("internal/builds/github"), and(forge, "internal/builds/rest", goGitHub), sql},

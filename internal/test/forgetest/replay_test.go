@@ -33,8 +33,8 @@ type answer struct {
 	Text     string          `json:"text,omitempty"`
 }
 
-// recording has Gitea's answers in one scene. Its file begins with the time at which the scene began.
-type recording struct {
+// tape has Gitea's answers in one scene. Its file begins with the time at which the scene began.
+type tape struct {
 	t       *testing.T
 	began   time.Time
 	answers []answer
@@ -51,7 +51,7 @@ func giteaTheatre(t *testing.T) theatre {
 	}
 	server := giteatest.Start(t)
 	return func(t *testing.T, scene string, play func(*testing.T, *place)) {
-		r, skipped := &recording{t: t, began: time.Now(), server: server}, time.Duration(0)
+		r, skipped := &tape{t: t, began: time.Now(), server: server}, time.Duration(0)
 		p, act := r.place(scene, server.URL, server.ReadToken), on(newGiteaStage(t, server, scene))
 		p.begin = func(next step) { r.step++; act(next) }
 		p.now, p.pass = func() time.Time { return time.Now().Add(skipped) }, func(d time.Duration) { skipped += d }
@@ -63,7 +63,7 @@ func giteaTheatre(t *testing.T) theatre {
 
 func replay(t *testing.T, scene string, play func(*testing.T, *place)) {
 	synctest.Test(t, func(t *testing.T) {
-		r := &recording{t: t}
+		r := &tape{t: t}
 		r.load(recordingFile(scene))
 		time.Sleep(time.Until(r.began))
 		p := r.place(scene, recordedURL, "the-token-is-not-recorded")
@@ -72,7 +72,7 @@ func replay(t *testing.T, scene string, play func(*testing.T, *place)) {
 	})
 }
 
-func (r *recording) place(scene, address, token string) *place {
+func (r *tape) place(scene, address, token string) *place {
 	return &place{
 		server: "127.0.0.1", repo: giteaRepo(scene), token: token, entry: forges.Entry{Kind: forges.Gitea, API: address + "/api/v1"},
 		open: gitea.OpenWith, transport: r,
@@ -80,7 +80,7 @@ func (r *recording) place(scene, address, token string) *place {
 }
 
 // current returns the answer that holds for a path.
-func (r *recording) current(path string) (last answer) {
+func (r *tape) current(path string) (last answer) {
 	for _, a := range r.answers {
 		if a.Path == path && a.Step <= r.step {
 			last = a
@@ -90,7 +90,7 @@ func (r *recording) current(path string) (last answer) {
 }
 
 // RoundTrip implements http.RoundTripper.
-func (r *recording) RoundTrip(req *http.Request) (*http.Response, error) {
+func (r *tape) RoundTrip(req *http.Request) (*http.Response, error) {
 	path := strings.TrimPrefix(req.URL.RequestURI(), "/api/v1/")
 	if r.server != nil {
 		return r.forward(req, path)
@@ -103,7 +103,7 @@ func (r *recording) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 // forward asks the real server, and notes the answer if it is new.
-func (r *recording) forward(req *http.Request, path string) (*http.Response, error) {
+func (r *tape) forward(req *http.Request, path string) (*http.Response, error) {
 	resp, err := http.DefaultTransport.RoundTrip(req)
 	if err != nil {
 		return nil, err
@@ -153,7 +153,7 @@ func shorten(value any) any {
 	return value
 }
 
-func (r *recording) save(file string) {
+func (r *tape) save(file string) {
 	text := domain.JSON(r.began.UTC().Truncate(time.Second)) + "\n"
 	for _, a := range r.answers {
 		text += domain.JSON(a) + "\n"
@@ -163,7 +163,7 @@ func (r *recording) save(file string) {
 	}
 }
 
-func (r *recording) load(file string) {
+func (r *tape) load(file string) {
 	text, err := os.ReadFile(file)
 	lines := json.NewDecoder(bytes.NewReader(text))
 	if err == nil {
