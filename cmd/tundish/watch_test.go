@@ -73,6 +73,10 @@ func TestWatchOncePollsAndLeaksNoSecret(t *testing.T) {
 		s.run("watch --repo me/app --branch fix*", 2, "not the name of a branch")
 		s.run("subscribe --as quick --recipe github-watch", 0, "")
 
+		s.run("watch --record poll.ndjson", 2, "needs --once")
+		s.run(once+" --record poll.ndjson", 0, "it has no token")
+		s.run(once+" --record poll.ndjson", 1, "name a new file")
+
 		both := []*waiter{startWaiter(t, s.command(once)), startWaiter(t, s.command(once))}
 		both[0].end(t, 0)
 		both[1].end(t, 0)

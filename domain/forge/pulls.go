@@ -19,6 +19,8 @@ type pullState struct {
 	Seen     []string `json:"seen,omitempty"`   // the IDs of remarks, sorted
 	// Unvetted has the IDs of the posts that were announced without their text, and may yet be quoted.
 	Unvetted []string `json:"unvetted,omitempty"`
+	// IsOwed says that it is closed, but that its last remarks could not be read yet.
+	IsOwed bool `json:"owed,omitempty"`
 
 	Edits map[string]debounced `json:"edits,omitempty"` // the text of trusted apps' comments, by comment ID
 	Queue debounced            `json:"queue,omitzero"`  // the time of the removal from the merge queue
@@ -32,7 +34,7 @@ func (s State) Follows(p Pull) bool {
 		return true
 	}
 	isFirstPoll := s.Since == 0
-	return !isFirstPoll && !s.Pulls[p.ID].Closed
+	return !isFirstPoll && (!s.Pulls[p.ID].Closed || s.Pulls[p.ID].IsOwed)
 }
 
 // IsNew reports whether a review or comment can still become mail: it is new since the previous
@@ -70,12 +72,13 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 		}
 
 		seen, unvetted := c.reportPosts(old, look, p, trust)
-		isUnread := (old.Since == 0 || was.Unread) && look.Details.Lacks(verdict.OfReviews)
+		hasGap := look.Details.Lacks(verdict.OfReviews)
 		edits := c.updateEdits(was.Edits, look, p, trust)
 		queue := c.updateQueue(was.Queue, look, p)
 
 		conflict := p.hasConflict(was)
 		switch {
+		case p.Closed && was.Closed: // that was reported
 		case p.Merged:
 			c.Mail = append(c.Mail, look.closedMail(p, "was merged into "+quote.Name(p.Base)))
 		case p.Closed:
@@ -83,7 +86,10 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 		case conflict && !was.Conflict:
 			c.Mail = append(c.Mail, look.pullMail("conflict", p, fmt.Sprintf("has a conflict with %s, and cannot be merged", quote.Name(p.Base))))
 		}
-		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Unread: isUnread, Seen: seen, Unvetted: unvetted, Edits: edits, Queue: queue}
+		c.state.Pulls[p.ID] = pullState{
+			Closed: p.Closed, Conflict: conflict, Seen: seen, Edits: edits, Queue: queue,
+			Unread: hasGap && (old.Since == 0 || was.Unread), IsOwed: hasGap && p.Closed, Unvetted: unvetted,
+		}
 	}
 }
 

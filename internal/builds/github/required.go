@@ -3,11 +3,13 @@ package github
 import (
 	"context"
 	"encoding/json"
+	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/builds/rest"
+	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
@@ -98,6 +100,9 @@ func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []st
 	hasRules := read("rules of "+t.repo+" "+t.branch, func() error {
 		lists, err := rest.List(ctx, poll.SharedCache(), repoPath(t.repo, "/rules/branches/%s", rest.EscapePath(t.branch)), rest.PlainList, requiredChecksOf)
 		required = append(required, slices.Concat(lists...)...)
+		if mayPredateRulesets := poll.Server.Name != forges.PublicGitHub; isBlocked && mayPredateRulesets && rest.HasStatus(err, http.StatusNotFound) {
+			return nil
+		}
 		return err
 	})
 	if hasProtection && hasRules {

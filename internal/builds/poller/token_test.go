@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/domain/forges"
@@ -81,4 +83,45 @@ func TestRefusalNamesTheAccountAndHowToChangeIt(t *testing.T) {
 	delete(r.env, "GH_TOKEN")
 	script(t, r.env["GH_PATH"], "echo "+githubtest.Token)
 	r.fails("404", "the account me may read", "run: gh auth switch --hostname github.com")
+}
+
+// Rules: WATCH-3.9
+func TestOtherAccountsAreTriedOnlyForALoginOfGh(t *testing.T) {
+	r, folder := newRig(t), t.TempDir()
+	script(t, filepath.Join(folder, "hosts.yml"), "{github.com: {user: home, users: {home: , expired: , me: }}, other.test: {users: {elsewhere: }}}")
+	script(t, r.env["GH_PATH"], `if [ "$5" = --user=me ]; then echo `+githubtest.Token+`; else echo "token$5"; fi`)
+	var used []string
+	r.answer("", func(req *http.Request) (*http.Response, error) {
+		token := strings.TrimPrefix(req.Header.Get("Authorization"), "Bearer ")
+		if token != "" {
+			used = slices.Compact(append(used, token))
+		}
+		if token == "token" {
+			return respond(http.StatusNotFound, text("{}"))(req)
+		}
+		return r.hub.RoundTrip(req)
+	})
+	r.repo.Run("fix", "CI", "test").End("failure")
+
+	r.env["GH_CONFIG_DIR"], r.env["GH_TOKEN"] = folder, "token"
+	r.fails("404")
+	delete(r.env, "GH_TOKEN")
+	entry := r.servers["github.com"]
+	r.servers["github.com"] = forges.Entry{API: entry.API, TokenFile: filepath.Join(folder, "token")}
+	if err := os.WriteFile(filepath.Join(folder, "token"), []byte("token"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r.fails("404")
+	r.expect("unreachable")
+
+	r.servers["github.com"] = entry
+	p := r.start(true)
+	for range 2 {
+		if err := p.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if r.expect("failed!"); !slices.Equal(used, []string{"token", "token--user=expired", githubtest.Token}) {
+		t.Errorf("the tokens were %q", used)
+	}
 }

@@ -1,0 +1,33 @@
+package verdict
+
+import (
+	"io"
+	"strings"
+	"testing"
+)
+
+// Rules: WATCH-5.8
+func TestUnreadChecksAreNoPass(t *testing.T) {
+	var d Details
+	if d.Miss(OfChecks, nil) || d.FirstGap() != nil || !d.Miss(OfPulls, io.EOF) || d.Lacks(OfChecks) || d.FirstGap() == nil {
+		t.Errorf("the gaps are %v", d.Gaps)
+	}
+	v := Of(Facts{Checks: []Check{{Name: "lint", Outcome: Succeeded}}, Unread: d.Lacks(OfChecks, OfPulls)})
+	if v.State != Incomplete || v.LooksClean() || v.IsFinished() || v.Caveat() != "partly unknown" || !strings.Contains(v.Text("here"), "is unknown") {
+		t.Errorf("the verdict is %+v: %s", v, v.Text("here"))
+	}
+}
+
+// Rules: WATCH-2.5
+func TestRunThatIsLeftOutHasAReason(t *testing.T) {
+	for origin, want := range map[Origin]string{
+		{Trigger: FollowUp, Actor: "ann"}:  "it follows no run",
+		{Trigger: Unrelated, Actor: "ann"}: `the event "web" started it`,
+		{Trigger: Request}:                 `the event "web" started it`,
+		{Trigger: Request, Actor: "ann"}:   "ann started it (web)",
+	} {
+		if got := origin.WhyLeftOut("web"); !strings.HasPrefix(got, want) {
+			t.Errorf("%+v: got %q, want %q", origin, got, want)
+		}
+	}
+}
