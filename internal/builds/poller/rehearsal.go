@@ -147,6 +147,7 @@ func (r *rehearsal) play(ctx context.Context, p *poller) error {
 	r.registry, r.committed, r.Start.States, r.Start.Comparisons = p.sessions, map[string][]byte{}, map[string]json.RawMessage{}, nil
 	p.states, p.sessions, p.compared, p.Witness = r, r, r.compared, r.Add
 	p.Now = func() time.Time { return start.Time }
+	p.bases = p.bases.forRound(start.Time)
 	p.usage = map[string]branchUsage{builds.BranchKey(u): {Branch: polls.Branch{PushedAt: start.PushedAt}, commit: start.Pushed}}
 	p.Polled = func(outcome builds.Outcome) {
 		wait, c := outcome.Wait(p.Servers, start.Time), &r.Conclusion

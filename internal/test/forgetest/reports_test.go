@@ -233,3 +233,19 @@ func TestRecordingKeepsWhatLogsAndDescriptionsMean(t *testing.T) {
 		expect(`"shape":[{"id":"number","name":"string"}]`, `"unread":true`)
 	})
 }
+
+// The stored state of such a merge has an excerpt of a log.
+//
+// Rules: WATCH-2.6
+func TestRecordingOfABrokenMergeHasNoLog(t *testing.T) {
+	simulated(onGitHub)(t, "", func(t *testing.T, p *place) {
+		r, repo := newRig(t, p), p.transport.(*githubtest.Server).Repo(p.repo)
+		r.take(unreviewed)
+		r.begin(step{do: stage.merge})
+		repo.Run("main", "CI", "test").Job("test").Fail("Run tests", failed)
+		r.poll()
+		if file := r.recordAndReplay(); !strings.Contains(file, `"excerpt":"[text]"`) {
+			t.Errorf("the file is %s", file)
+		}
+	})
+}
