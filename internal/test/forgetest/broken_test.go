@@ -168,7 +168,8 @@ func (r *rig) checkNothingLooksSafe(f fault) {
 	wait := waiting.For(facts)
 	isAsBefore := f.is(showsHead) && wait.For == waiting.Checks
 	looksGreen := facts.Verdict.LooksClean() || facts.Checks == ""
-	if r.step.checks == "failed" && looksGreen || wait.For != waiting.Agent && wait.For != waiting.Unknown && !isAsBefore {
+	isTrue := wait.Reason == waiting.Failed || wait.Reason == waiting.ChangesRequested // the user has the turn if no mail could wake
+	if r.step.checks == "failed" && looksGreen || !isTrue && wait.For != waiting.Unknown && !isAsBefore {
 		r.Errorf("the checks are %q, and it waits for %s: %s", facts.Checks, wait.For, wait.Reason)
 	}
 }
