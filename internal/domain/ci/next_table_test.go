@@ -17,11 +17,12 @@ type round struct {
 	isUnpolled bool
 }
 
-func (r round) facts() Facts {
+func (r *round) facts() Facts {
+	facts := r.Facts
 	if !r.isUnpolled {
-		r.Look = &r.look
+		facts.Look = &r.look
 	}
-	return r.Facts
+	return facts
 }
 
 func passedVerdict() verdict.Verdict {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
@@ -33,4 +34,23 @@ func TestAnOvertakenCommitIsFollowedUntilItsChecksRest(t *testing.T) {
 	row("running for a day", false, func(c *commit) { c.sincePush = 24 * time.Hour })
 	row("finished", false, func(c *commit) { c.isFinished = true })
 	row("just finished", true, func(c *commit) { c.isFinished, c.sinceChange = true, time.Minute })
+}
+
+func TestTheChecksOfAMergeRestSinceTheirLastChange(t *testing.T) {
+	base := Base{Read: func(commit string) (forge.Look, bool) {
+		return forge.Look{Head: commit, Checks: []forge.Check{{Name: "test"}}}, true
+	}}
+	row := table.Of(t, Merge{Commit: "merge", At: 100, Since: 100, Running: []string{"test"}}, func(m Merge) int64 { return m.AfterPoll(base, 200).Since })
+	row("no change", 100, nil)
+	row("a check has begun", 200, func(m *Merge) { m.Running = nil })
+	row("the clock was set back", 200, func(m *Merge) { m.Since = 900 })
+}
+
+func TestTheExcerptOfAMergeComesFromARedCheck(t *testing.T) {
+	row := table.Of(t, forge.Check{Name: "test", Result: forge.Red, Cause: func(int) string { return "log" }}, func(c forge.Check) string {
+		return excerptOf(forge.Look{Checks: []forge.Check{c}}, "test")
+	})
+	row("red", "log", nil)
+	row("a green namesake", "", func(c *forge.Check) { c.Result = forge.Green })
+	row("without a log", "", func(c *forge.Check) { c.Cause = nil })
 }

@@ -52,6 +52,7 @@ func TestASummaryIsFinalOnlyWithAResultThatFollowsThePush(t *testing.T) {
 	row := table.Of(t, push{Summary{Polled: true, Checks: "failed", Head: "head", Since: 99}, "head"}, func(p push) bool { return p.IsFinalFor(p.commit, 100) })
 	row("failed", true, nil)
 	row("never polled", false, func(p *push) { p.Polled = false })
+	row("not all checks were read", false, func(p *push) { p.Verdict.Unread = true })
 	row("pending", false, func(p *push) { p.Checks = "pending" })
 	row("another check runs", false, func(p *push) { p.Verdict.Running = []string{"e2e"} })
 	row("of the commit before", false, func(p *push) { p.Head = "older" })
@@ -149,4 +150,52 @@ func TestRequiredFailuresAreRedAndRequired(t *testing.T) {
 	row("red in two runs", "test", nil)
 	row("optional", "", func(c *forge.Check) { c.Details.Required = false })
 	row("green", "", func(c *forge.Check) { c.Result = forge.Green })
+}
+
+// Rules: WATCH-5.8
+func TestAPullRequestThatCannotBeReadStaysAsItWas(t *testing.T) {
+	type shown struct {
+		number   int
+		state    string
+		isUnread bool
+	}
+	unread := newRepeatedPoll()
+	open := unread.pull
+	unread.pull, unread.look.Details.Gaps = forge.Pull{Number: 6, Closed: true}, []verdict.Gap{{Part: verdict.OfPulls}}
+	row := table.Of(t, unread, func(p repeatedPoll) shown {
+		s := p.summary()
+		return shown{s.Pull, s.PullState, s.Open.Unread}
+	})
+	row("only an older one is listed", shown{7, "open", true}, nil)
+	row("that is all there is", shown{}, func(p *repeatedPoll) { p.look.Details.Gaps = nil })
+	row("it is listed as closed", shown{}, func(p *repeatedPoll) { p.pull.Number = 7 })
+	row("it had been merged", shown{}, func(p *repeatedPoll) { p.last.PullState = "merged" })
+	row("it is listed without its facts", shown{7, "conflict", true}, func(p *repeatedPoll) { p.pull, p.last.PullState = forge.Pull{Number: 7}, "conflict" })
+	row("its facts were read", shown{7, "open", true}, func(p *repeatedPoll) { p.pull, p.last.PullState = open, "conflict" })
+	row("all was read", shown{7, "open", false}, func(p *repeatedPoll) { p.pull, p.look.Details.Gaps = open, nil })
+}
+
+func TestARemovedPullRequestCountsAsQueuedUntilItsMailIsDue(t *testing.T) {
+	removed := newRepeatedPoll()
+	removed.pull.Dequeued = 150
+	removed.last = removed.summary()
+	row := table.Of(t, removed, func(p repeatedPoll) bool { return p.summary().Open.Queued })
+	row("just removed", true, nil)
+	row("its mail is due", false, func(p *repeatedPoll) { p.look.Time += verdict.RemovalSeconds })
+	row("it no longer counted", false, func(p *repeatedPoll) { p.last.Open.Queued = false })
+}
+
+func TestAPushIsProgressAlthoughTheSameChecksRun(t *testing.T) {
+	row := table.Of(t, newRepeatedPoll(), func(p repeatedPoll) int64 { return p.summary().ProgressAt })
+	row("no change", 100, nil)
+	row("a push", 200, func(p *repeatedPoll) { p.look.Head = "next" })
+}
+
+func TestOnlyASubmittedTextIsAComment(t *testing.T) {
+	row := table.Of(t, forge.Remark{ID: "r", Author: "ann", Member: true, Body: "Why?", Time: 100}, func(r forge.Remark) string {
+		return lastComment(forge.Pull{Reviews: []forge.Remark{r}}, "me", Summary{}).By
+	})
+	row("submitted", "ann", nil)
+	row("pending", "", func(r *forge.Remark) { r.Pending = true })
+	row("empty", "", func(r *forge.Remark) { r.Body = "" })
 }

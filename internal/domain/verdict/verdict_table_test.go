@@ -112,3 +112,30 @@ func TestAFailureIsComparedByItsEvidenceOrElseByItsCause(t *testing.T) {
 	row("a log", "log", func(d *CheckDetails) { d.Evidence = func(int) string { return "log" } })
 	row("a description", "nothing", func(d *CheckDetails) { d.CauseIsDescription = true })
 }
+
+// Rules: WATCH-5.8
+func TestUnreadChecksAreNeitherFinishedNorClean(t *testing.T) {
+	if v := (Verdict{State: Incomplete, Succeeded: []string{"test"}, Unread: true}); v.IsFinished() || v.LooksClean() {
+		t.Errorf("finished: %t, clean: %t", v.IsFinished(), v.LooksClean())
+	}
+}
+
+func TestAFailureIsCalledHarmlessOnlyIfTheRequirementsAreKnown(t *testing.T) {
+	type rules struct {
+		required []string
+		isKnown  bool
+	}
+	failed := []string{"test", "lint"}
+	row := table.Of(t, rules{isKnown: true}, func(r rules) string { return BlockingText(failed, r.required, r.isKnown) })
+	row("none is required", "The failure does not block the merge.", nil)
+	row("unknown", "It is unknown whether the failure blocks the merge.", func(r *rules) { r.isKnown = false })
+	row("one is", "The failure of test blocks the merge.", func(r *rules) { r.required = failed[:1] })
+	row("both are", "The failure blocks the merge.", func(r *rules) { r.required = failed })
+}
+
+func TestAPullRequestBelowIsOpenUntilItIsClosed(t *testing.T) {
+	row := table.Of(t, Below{Pull: 6}, Below.IsOpen)
+	row("open", true, nil)
+	row("closed", false, func(b *Below) { b.IsClosed = true })
+	row("none", false, func(b *Below) { b.Pull = 0 })
+}
