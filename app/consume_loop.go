@@ -43,6 +43,7 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	defer c.in.notifier.listen(changed, queue)()
 
 	var watcher sync.WaitGroup
+	watcher.Go(func() { c.in.announceForeignPublishes(ctx) })
 	watcher.Go(func() {
 		for ctx.Err() == nil {
 			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(changed); return Rest, nil }) // a failed watch is restarted

@@ -30,6 +30,7 @@ func asOptimisticPublisher(s storage.Store) optimisticPublisher {
 }
 func asFinder(r storage.Reader) storage.Finder                { return as[storage.Finder](r) }
 func asEndedLeases(r storage.Reader) storage.EndedLeaseReader { return as[storage.EndedLeaseReader](r) }
+func asWriteReporter(s storage.Store) writeReporter           { return private.Of[writeReporter](s) }
 func asBulkTx(r storage.Reader) bulk.Tx                       { return private.Of[bulk.Tx](r) }
 
 // as returns v as the interface Port, or nil if v does not implement that interface.
@@ -108,6 +109,10 @@ type serverTx interface {
 // [optimistic.Publish] hold. id is the new item's id, or 0 if nothing was stored. tried reports
 // whether a request was sent to the server.
 type optimisticPublisher = func(context.Context, optimistic.Publish) (id int64, tried bool, err error)
+
+// writeReporter calls report soon after any process may have committed, until ctx ends. It may miss
+// commits or return early. Of concurrent calls, only one reports at a time.
+type writeReporter = func(ctx context.Context, report func())
 
 type finder interface {
 	storage.Reader

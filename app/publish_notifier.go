@@ -1,8 +1,15 @@
 package app
 
-import "sync"
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
 
-// publishNotifier wakes the consumers of an Inbox when the same Inbox publishes to their queue.
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// publishNotifier wakes the consumers of an Inbox when their queue has a new item.
 // This is faster than waiting for the store's watch to notice the change.
 type publishNotifier struct {
 	mu     sync.Mutex
@@ -33,6 +40,37 @@ func (a *publishNotifier) announce(queue string) {
 			trySignal(c)
 		}
 	}
+}
+
+// wantedQueues returns the queues that have listeners.
+func (a *publishNotifier) wantedQueues() []string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Compact(slices.Sorted(maps.Values(a.queues)))
+}
+
+// announceForeignPublishes announces the items of other processes until ctx ends, if the store reports
+// their writes. One call serves all consumers, and wakes only those whose queue has changed (LIB-2.11).
+func (in *Inbox) announceForeignPublishes(ctx context.Context) {
+	reportWrites := asWriteReporter(in.store)
+	if reportWrites == nil {
+		return
+	}
+	announced := map[string]int64{} // the newest id of each queue
+	announceChanged := func(r storage.Reader) error {
+		for _, queue := range in.notifier.wantedQueues() {
+			newest, err := r.Newest(queue)
+			if err != nil {
+				return err
+			}
+			if newest != announced[queue] {
+				announced[queue] = newest
+				in.notifier.announce(queue)
+			}
+		}
+		return nil
+	}
+	reportWrites(ctx, func() { _ = in.store.View(ctx, announceChanged) }) // consumers meet any error when they poll
 }
 
 // trySignal sends on c unless that would block.

@@ -42,12 +42,21 @@ static vfs *system_files, files;
 static const methods *system_log;
 static methods log_methods;
 
+// Whether this thread's last write to a log was that of a header. Only then does sync_log ask for the
+// size, because reading a file's attributes makes its next sync slower.
+static __thread int wrote_header;
+
+static int write_log(file *log, const void *data, int size, long long offset) {
+	wrote_header = offset == 0;
+	return system_log->write(log, data, size, offset);
+}
+
 // SQLite syncs the header of a new log separately, so that the header never precedes frames of an
 // older log. If the file contains only the header, there are no such frames, and the sync of the
 // first commit is enough (decision 3).
 static int sync_log(file *log, int flags) {
 	long long size;
-	if (system_log->size(log, &size) == OK && size == 32) return OK;
+	if (wrote_header && system_log->size(log, &size) == OK && size == 32) return OK;
 	return system_log->sync(log, flags);
 }
 
@@ -65,6 +74,7 @@ static int open_file(vfs *ours, const char *name, file *f, int flags, int *out) 
 	if (!system_log) {
 		system_log = f->methods;
 		log_methods = *system_log;
+		log_methods.write = write_log;
 		log_methods.sync = sync_log;
 		log_methods.truncate = truncate_log;
 	}

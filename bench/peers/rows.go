@@ -109,7 +109,7 @@ func handleRate(ctx context.Context, q queue, s setup) (float64, error) {
 // medianDelay publishes single jobs to an idle worker, which reports their delays. The result is
 // infinite if a job does not arrive within three seconds.
 func medianDelay(ctx context.Context, q queue, delays <-chan float64) (float64, error) {
-	time.Sleep(settleTime)
+	time.Sleep(settleTime) // no queue says when its worker has become idle
 	var samples []float64
 	for range delaySamples {
 		time.Sleep(100*time.Millisecond + rand.N(100*time.Millisecond)) // out of step with any polling
@@ -167,10 +167,10 @@ func printDelays(ctx context.Context, s setup) error {
 
 func idleCost(ctx context.Context, q queue, _ setup) (float64, error) {
 	stop := startWorkers(ctx, q, func(job) {})
-	time.Sleep(settleTime)
+	time.Sleep(settleTime) // no queue says when its worker has become idle
 	var before, after syscall.Rusage
 	err := syscall.Getrusage(syscall.RUSAGE_SELF, &before)
-	time.Sleep(idleTime)
+	time.Sleep(idleTime) // this is the measured time
 	err = errors.Join(err, syscall.Getrusage(syscall.RUSAGE_SELF, &after), stop())
 	used := time.Duration(after.Utime.Nano() + after.Stime.Nano() - before.Utime.Nano() - before.Stime.Nano())
 	return 1000 * used.Seconds() / idleTime.Seconds(), err

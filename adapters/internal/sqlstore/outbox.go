@@ -28,15 +28,9 @@ func (db outboxDB) View(ctx context.Context, fn func(sqltx.Tx) error) error {
 func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (ran bool, err error) {
 	p := writing(outboxSchema)
 	p.create = create
-	return db.s.change(ctx, p, func(t *tx) error { //nolint:contextcheck // the transaction gets its own context back
-		// Transactions that set create, such as accepting a prompt, change only single rows. Their
-		// statements run without cancellation, because a driver starts a goroutine to watch a
-		// cancelable context, which costs more than such a statement. The commit still checks the
-		// context.
-		if create {
-			original := t.ctx
-			t.ctx = context.WithoutCancel(ctx)
-			defer func() { t.ctx = original }()
+	return db.s.change(ctx, p, func(t *tx) error {
+		if create { // such a transaction changes only single rows, so not even a deadline has to interrupt it
+			t.finishesStatements = true
 		}
 		return fn(t)
 	})
