@@ -61,6 +61,7 @@ func (c Cache) Save(look forge.Look) ([]byte, error) {
 	if err := c.Interruption(look); err != nil {
 		return nil, err
 	}
+	c.Mention(c.keptAfter)
 	memory := []byte(domain.JSON(c.Current))
 	if len(memory) > maxMemory {
 		return nil, c.BadResponseError("the branch "+look.Branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))

@@ -67,6 +67,7 @@ type Client struct {
 	// BeginRound resets these fields.
 	roundErr  error // if set, all further requests of the round fail with it
 	mayBeDown bool  // the last request got no response
+	keptAfter error // the last error that GetOrKeep has passed over
 }
 
 // serverMemory is the part of a Client's state that is stored, and so outlives the process.
@@ -124,7 +125,7 @@ func (c *Client) BeginRound(stored []byte) {
 	for _, account := range c.identities {
 		account.user, account.loginErr = nil, nil
 	}
-	c.roundErr, c.mayBeDown = nil, false
+	c.roundErr, c.keptAfter, c.mayBeDown = nil, nil, false
 	if kept.Budget.isOverdrawn(c.dialect.Limits, c.Now()) && !kept.Limit.isActive(c.Now()) {
 		c.roundErr = &domain.Error{
 			Code:   domain.Busy,

@@ -46,7 +46,7 @@ func (c *Client) Interruption(look forge.Look) error {
 }
 
 // GetOrKeep is like [Get], for facts that hardly ever change. If the server is up, but fails to give them, it returns
-// those that were cached.
+// those that were cached. [Cache.Save] mentions that, because a poll that fails later has a better error to show.
 func GetOrKeep[A, F any](ctx context.Context, c Cache, path string, extract func(A) (F, bool)) (F, error) {
 	facts, err := Get(ctx, c, path, extract)
 	isDown := c.mayBeDown || HasStatus(err, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout)
@@ -54,7 +54,7 @@ func GetOrKeep[A, F any](ctx context.Context, c Cache, path string, extract func
 		return facts, err
 	}
 	if page, kept := CachedPage[F](c, path); page.Facts != nil {
-		c.Mention(err)
+		c.keptAfter = err
 		return kept, nil
 	}
 	return facts, err
