@@ -44,7 +44,8 @@ func visitPage(t *testing.T, b build, flags ...string) {
 	client := http.Client{Jar: jar}
 	see := func(address, want string) {
 		t.Helper()
-		for late := time.Now().Add(10 * time.Second); ; { // a busy server says that a page is old, and to look again
+		// A busy server shows its previous snapshot, and says so only once that is a second old.
+		for late := time.Now().Add(10 * time.Second); ; {
 			answer, err := client.Get(address)
 			if err != nil {
 				t.Fatal(err)
@@ -54,7 +55,7 @@ func visitPage(t *testing.T, b build, flags ...string) {
 			if err == nil && answer.StatusCode == http.StatusOK && strings.Contains(string(text), want) {
 				return
 			}
-			if !strings.Contains(string(text), "Look again") || time.Now().After(late) {
+			if answer.StatusCode != http.StatusOK || time.Now().After(late) {
 				t.Fatalf("%d without %q\n%s", answer.StatusCode, want, text)
 			}
 		}

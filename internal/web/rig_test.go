@@ -34,7 +34,8 @@ func (c *clock) Now() time.Time {
 }
 func (*clock) Elapsed() time.Duration { return time.Since(time.Unix(noon, 0)) }
 
-// rig is a page on the reference store, and a browser that has signed in.
+// rig is a page on the reference store, and a browser that has signed in. Its pages wait for
+// their snapshots however long that takes, unless a test resets minWait.
 type rig struct {
 	*testing.T
 	clock  *clock
@@ -70,6 +71,7 @@ func newRig(t *testing.T, change ...func(*netprogram.WebDeps)) *rig {
 	r.stop = stop
 	r.page, err = newServer(ctx, deps, []byte(strings.Repeat("k", 52)), "token")
 	r.must(err)
+	r.page.snapshots.minWait, r.page.prompts.minWait = forever, forever
 	handler := r.page.handler()
 	served := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		if asked := r.asked.Load(); asked != nil {

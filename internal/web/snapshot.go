@@ -44,6 +44,9 @@ type cache[T any] struct {
 	nextReadAt   time.Time // the earliest start of the next reading, if readings are slow
 	err          error
 	readers      sync.WaitGroup
+
+	// minWait raises each limit of get. Tests set it, so that a page does not depend on the machine's load.
+	minWait time.Duration
 }
 
 // snapshot is the state of the inbox at one moment.
@@ -67,6 +70,7 @@ type outboxSnapshot struct {
 // get returns a value that was read after the call began. If that takes longer than limit, it
 // returns the previous value, which is nil before the first reading has ended.
 func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
+	limit = max(limit, s.minWait)
 	s.mu.Lock()
 	latest, nextReadAt := s.latest, s.nextReadAt
 	tooSlowToWait := limit == pageWait && s.slowReadings >= slowStreak

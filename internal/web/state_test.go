@@ -17,6 +17,7 @@ func TestPageDoesNotWaitForALargeInbox(t *testing.T) {
 	r := newRig(t)
 	r.subscribe("s", "first-agent", inbox.DefaultRules("q"))
 	r.get("/")
+	r.page.snapshots.minWait = 0
 	read, free := r.page.snapshots.read, make(chan struct{})
 	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		<-free
@@ -39,6 +40,7 @@ func TestPageDoesNotWaitForALargeInbox(t *testing.T) {
 func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 	r := newRig(t)
 	r.send("planner", "ann", "May I merge?")
+	r.page.snapshots.minWait = 0
 	read, free := r.page.snapshots.read, make(chan struct{})
 	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		<-free
@@ -92,6 +94,7 @@ func TestPageShowsAnErrorOnlyWhileItLasts(t *testing.T) {
 	if status, text, _ := r.ask("GET", "/", ""); status != 500 || !strings.Contains(text, "no server") {
 		t.Error(status, text)
 	}
+	r.page.snapshots.minWait = 0
 	r.page.snapshots.read = func(ctx context.Context) (*snapshot, error) {
 		<-slow
 		return read(ctx)
