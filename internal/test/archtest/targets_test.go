@@ -94,3 +94,22 @@ func TestMakeTestAllRunsEachTestOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestMakeHelpListsEachTargetThatContributingNames(t *testing.T) {
+	short.Skip(t) // go test -short must not need make
+	cmd := exec.CommandContext(t.Context(), "make", "-s", "help")
+	cmd.Dir, cmd.Env = root(t), append(os.Environ(), "MAKEFLAGS=")
+	help, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("make help: %v\n%s", err, help)
+	}
+	guide, err := os.ReadFile(root(t) + "/CONTRIBUTING.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, found := range regexp.MustCompile("`(make [a-z0-9-]+)").FindAllStringSubmatch(string(guide), -1) {
+		if !strings.Contains(string(help), found[1]+" ") {
+			t.Errorf("make help does not list %s", found[1])
+		}
+	}
+}
