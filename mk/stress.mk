@@ -15,8 +15,10 @@ fuzz: ## run each fuzz target for FUZZTIME (30s)
 		done; \
 	done
 
-GREMLINS = $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0 unleash --threshold-efficacy 90
+GREMLINS = $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0 unleash --config mk/gremlins.yml
 
+# gremlins derives its time limit from a first run of the tests, which therefore must not come from the cache.
+mutate: GOFLAGS += -count=1
 mutate: ## change conditions in domain and internal/domain one by one: a test must fail for at least 90 % of them
 	$(GREMLINS) ./domain
 	$(GREMLINS) ./internal/domain
