@@ -31,7 +31,8 @@ type Finding struct {
 	Key, Topic     string // set if the user is to be notified
 	Once, Flickers bool
 
-	Wait waiting.Wait // set together with Agent
+	Wait   waiting.Wait     // set together with Agent
+	Branch session.Upstream // set if the finding is about work, which the user may set aside
 }
 
 // Findings returns why a forge cannot be polled, and which branches the user should know of (SEE-4).
@@ -179,6 +180,9 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 			worded.Text = alert.branch.Branch + " of " + alert.branch.Repo + " can be read only in part"
 		}
 		finding := Finding{Key: alert.name, Text: worded.Text, Command: worded.Do}
+		if alert.Code == WatchMuted {
+			finding.Branch = alert.branch
+		}
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
 			finding.IsWrong = true
 		}

@@ -112,7 +112,7 @@ func waitFindings(statuses []BranchStatus) (findings []Finding) {
 
 // finding returns the finding for a wait of the branch.
 func (b BranchStatus) finding(w waiting.Wait) Finding {
-	finding := Finding{Agent: b.Agent(), Text: w.Text, Remedy: w.Remedy(), Wait: w, Command: []string{"log", b.Agent()}}
+	finding := Finding{Agent: b.Agent(), Branch: b.Upstream, Text: w.Text, Remedy: w.Remedy(), Wait: w, Command: []string{"log", b.Agent()}}
 	if w.Reason == waiting.ChecksUnseen {
 		finding.Command = []string{"watch", "--once"}
 	}

@@ -10,10 +10,10 @@ import (
 )
 
 // BuildFindings returns the findings about builds: why a forge cannot be polled, and which branches
-// wait for the user (SEE-4).
+// wait for the user, unless they are set aside (SEE-4).
 func BuildFindings(ctx context.Context, watched *builds.Builds) ([]Finding, error) {
-	found, err := watched.Findings(ctx)
-	return findingsOf(found), err
+	report, err := readBuildReport(ctx, watched)
+	return report.listed, err
 }
 
 func findingsOf(found []builds.Finding) (findings []Finding) {

@@ -133,6 +133,7 @@ func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),
 			Group: finding.Wait.Notice.Group, Series: finding.Wait.Notice.Series, AttendedAt: finding.Wait.Notice.AttendedAt,
 		}
+		entry.Link = finding.Wait.Link
 		if finding.Message.From != "" {
 			entry.Text += fmt.Sprintf(" (tundish reply %d)", finding.Message.ID)
 		}

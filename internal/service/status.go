@@ -19,6 +19,7 @@ type Status struct {
 	Overview    app.Overview
 	NeedsUser   []Finding // problems and open messages, the most urgent first
 	WaitingMail []Finding // the findings with the weight Transient
+	SetAside    []Finding // those that the user has taken out of NeedsUser
 	Agents      []Agent
 	Branches    []builds.BranchStatus
 	Queues      []Queue // by name, without mailboxes, which belong to their agents
@@ -47,6 +48,7 @@ type Finding struct {
 	Flickers bool         // the finding can disappear and return although nothing new has happened
 	Message  app.Letter   // zero unless the finding is an open message
 	Wait     waiting.Wait // zero unless the finding is about a branch
+	Work     Work
 
 	IsTooNewToNotify bool // it counts on the agenda at once, but may end before the user is needed
 }
@@ -104,9 +106,9 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	}
 	now := s.options.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	branches, aboutBuilds, buildErr := s.Builds.Report(ctx)
-	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), findingsOf(aboutBuilds)...)...)
-	status.Branches = branches
+	report, buildErr := readBuildReport(ctx, s.Builds)
+	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), report.listed...)...)
+	status.Branches, status.SetAside = report.branches, report.setAside
 	err = cmp.Or(err, buildErr, s.offerUnsend(ctx, &status))
 	if err != nil || person == "" {
 		return status, err

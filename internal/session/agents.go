@@ -106,10 +106,10 @@ func (r *Registry) SoleReaders() map[string]string {
 }
 
 // Version returns a text that changes when a session opens, closes, or changes its state or
-// branches, and when a pause or the history changes. The web page uses it to detect these changes,
-// because they can happen without a write to the database.
+// branches, and when a pause, the history or what is set aside changes. The web page uses it to detect
+// these changes, because they can happen without a write to the database.
 func (r *Registry) Version(now time.Time) string {
-	return fmt.Sprint(r.agentsWithSessions(now, nil), r.Pauses(now), r.Records.EventsVersion())
+	return fmt.Sprint(r.agentsWithSessions(now, nil), r.Pauses(now), r.SetAside(), r.Records.EventsVersion())
 }
 
 func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, error) {

@@ -31,6 +31,14 @@ func (r *Registry) EditClosedPushes(ctx context.Context, edit func(rules.ClosedP
 	return r.Records.EditClosedPushes(ctx, edit)
 }
 
+// SetAside returns the entries that the user has set aside.
+func (r *Registry) SetAside() rules.SetAside { return r.Records.SetAside() }
+
+// EditSetAside replaces the result of SetAside.
+func (r *Registry) EditSetAside(ctx context.Context, edit func(rules.SetAside) rules.SetAside) error {
+	return r.Records.EditSetAside(ctx, edit)
+}
+
 // Notifier returns the means to observe the notifier, and to become it.
 func (r *Registry) Notifier() notifier.Supervisor { return notifier.For(r.Records, r.Release) }
 

@@ -176,7 +176,7 @@ func (k *Keeper) tendNotifier(ctx context.Context, key string) {
 	before, started, _ := k.killStuckAndStart(ctx, health, r.Records.NotifierFiles().Log, args, r.Home) // status says if none runs
 	if started && !k.byPrompt && before.Count == rules.MaxFailedStarts && before.KeepFailing(health) {
 		text := fmt.Sprintf("tundish: %s keeps failing, so you may miss notifications; run tundish doctor", PartNotifier)
-		_ = notifier.Run(ctx, command, r.Home, text) // status says the same
+		_ = notifier.Run(ctx, command, r.Home, text, "") // status says the same
 	}
 }
 

@@ -82,6 +82,7 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 		agent, d.Known = state.Status.Agents[at], true
 	}
 	d.agentRow = state.row(agent, blocking)
+	d.Said = state.LastWords[name]
 	for _, sub := range state.Subscriptions {
 		for _, lag := range sub.Subscribers {
 			if lag.Subscriber == name {
@@ -197,7 +198,7 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, 
 		}
 	}
 	if question.ID == 0 {
-		return &field{button: p.Button("send", "Write to "+agent.Name, "to", agent.Name), Key: agent.Name + " 0", To: agent.Name}, err
+		return p.writeTo(agent.Name), err
 	}
 	answer := p.Answer(question)
 	answer.About = service.Gist(question.Text)

@@ -14,7 +14,8 @@ import (
 
 // How many events a page shows.
 const (
-	recentEvents = 20 // on the first page, and on that of an agent
+	homeEvents   = 5
+	recentEvents = 20 // on the page of an agent
 	pageEvents   = 100
 )
 

@@ -47,8 +47,8 @@ func TestThePagesTellTheHistoryOfAClosedSession(t *testing.T) {
 	}
 	r.week()
 	for _, path := range []string{"/", "/agent?name=shop.claude", "/history"} {
-		page := r.getWhole(path)
-		if !strings.Contains(page, "was woken by the failed checks of fix/limit (mail 13)") || !strings.Contains(page, "Yesterday") || strings.Contains(page, "got <script>") {
+		page, hasOnlyLastFew := r.getWhole(path), path == "/"
+		if !strings.Contains(page, "was woken by the failed checks of fix/limit (mail 13)") || strings.Contains(page, "Yesterday") == hasOnlyLastFew || strings.Contains(page, "got <script>") {
 			t.Errorf("%s: %s", path, page)
 		}
 	}

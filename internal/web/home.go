@@ -34,7 +34,8 @@ type homeData struct {
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
 	Needs      []findingRow // the findings that cause no notification, unlike Alarms
-	Total      int          // the number of entries under "Needs you"
+	SetAside   []findingRow
+	Total      int // the number of entries under "Needs you"
 	Agents     []repository
 	Queues     []queueRow
 	More       struct{ Agents, Queues int }
@@ -66,13 +67,6 @@ type deadLetter struct {
 	Queue string
 	About string
 	Error string // the reason of its last nack
-}
-
-// findingRow is a finding with its commands formatted as command lines.
-type findingRow struct {
-	service.Finding
-	CommandLine string
-	Purge       string // the command that purges a queue that nobody reads
 }
 
 // loadSnapshot returns a recent snapshot of the inbox, and fills the page's header from it. If the
@@ -132,12 +126,13 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 			return err
 		}
 	}
-	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Limit: recentEvents}); err != nil {
+	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Limit: homeEvents}); err != nil {
 		return err
 	}
-	s.addFindings(data, state)
+	s.addFindings(data, state, p)
 	blocking, err := s.BlockingQuestions(r.Context())
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
+	addLastWords(data.Agents, state, p)
 	queues := slices.DeleteFunc(slices.Clone(state.Rows), func(q queueRow) bool { return q.QueueStatus.Queue == inbox.WatchQueue })
 	data.Queues, data.More.Queues = queues[:min(maxRows, len(queues))], max(0, len(queues)-maxRows)
 	if data.Staleness = service.StalenessText(state.Branches, s.Now()); data.Staleness != "" && s.StartLook != nil {
@@ -149,7 +144,7 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 
 // addFindings adds the snapshot's findings to the page, and counts them in d.Total. It omits what
 // the page already shows as messages, dead letters or prompts.
-func (s *server) addFindings(d *homeData, state *snapshot) {
+func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 	shown := map[string]int64{}
 	for _, dead := range d.Dead {
 		shown[dead.Subscription]++
@@ -169,8 +164,11 @@ func (s *server) addFindings(d *homeData, state *snapshot) {
 		}
 		d.Total += int(max(0, count))
 		if count > 0 && len(*list) < maxRows {
-			*list = append(*list, findingRow{finding, s.Command(finding.Command...), s.Command(finding.OtherCommand...)})
+			*list = append(*list, s.newFindingRow(finding, &state.Status, p.Button("aside", "Set aside")))
 		}
+	}
+	for _, finding := range state.SetAside {
+		d.SetAside = append(d.SetAside, s.newFindingRow(finding, &state.Status, p.Button("relist", "List again")))
 	}
 }
 

@@ -106,7 +106,7 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	alarms := []map[string]any{}
 	for _, alarm := range agenda.Alarms {
 		if !alarm.IsTooNewToNotify {
-			alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText()})
+			alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText(), "link": alarm.Wait.Link})
 		}
 	}
 	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms}), err

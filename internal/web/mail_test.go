@@ -108,7 +108,7 @@ func TestAgentsAreGroupedByRepository(t *testing.T) {
 	r.team()
 	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 	inOrder(t, r.get("/"), "<h3>me/api", ">api.codex<", "has waited 2 minutes for", ">api.claude<",
-		"<h3>me/shop", ">search.codex<", "idle", "checks incomplete (conflict)", "has conflicts", ">shop.claude<", "on fix/limit", "checks failed: test", "PR #212")
+		"<h3>me/shop", ">search.codex<", "idle", "PR #209", "has conflicts", ">shop.claude<", "on fix/limit", "PR #212", "checks failed: test")
 
 	main, linked := t.TempDir(), t.TempDir()
 	own := filepath.Join(main, ".git/worktrees/linked")

@@ -68,6 +68,11 @@ func (p page) Answer(l app.Letter) field {
 	return field{button: p.Button("reply", "Your answer to "+to, "item", l.ID), Key: fmt.Sprintf("%s %d %d", to, l.ID, l.At), To: to, Re: l.ID}
 }
 
+// writeTo returns the form for a new message to an agent.
+func (p page) writeTo(name string) *field {
+	return &field{button: p.Button("send", "Write to "+name, "to", name), Key: name + " 0", To: name}
+}
+
 // Done returns the button that marks messages to the person as done.
 func (p page) Done(label string, letters ...app.Letter) button {
 	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person)

@@ -197,6 +197,8 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"excerpt":  excerpt,
 		"markdown": markdown.Render,
 		"verbatim": markdown.Verbatim,
+		"step":     nextStepOf,
+		"age":      func(at int64) string { return humanize.Short(max(0, now().Unix()-at)) },
 		"blank":    placeholderHint,
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()

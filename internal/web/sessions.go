@@ -7,8 +7,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/builds"
-	"github.com/tundish-go/tundish/internal/domain/waiting"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
@@ -28,14 +27,14 @@ type agentRow struct {
 	Sessions []sessionRow
 	Waits    []app.Letter // its questions that block it
 	Left     []branchRow  // the branches that its closed sessions have left
+	Said     rules.LastWords
+	Answer   *field // answers Said; nil if the page has no such field
 }
 
 // sessionRow is a session with the checks of its branch.
 type sessionRow struct {
 	session.Session
-	builds.BranchSummary
-	Wait       waiting.Wait
-	News       string // the key of the poller's items about its branch
+	Own        branchRow // the branch that is checked out
 	Repository string
 	isWatched  bool        // the poller is asked to poll its branch
 	Others     []branchRow // the latest branches that it has pushed, except the one that is checked out
@@ -45,33 +44,18 @@ type sessionRow struct {
 // isUnwatched reports whether the session is open on a branch whose builds tundish has not
 // seen, or no longer watches.
 func (s sessionRow) isUnwatched() bool {
-	isSeen := s.isWatched && s.Polled
+	isSeen := s.isWatched && s.Own.Polled
 	return s.State != session.Closed && s.Branch != "" && !isSeen
-}
-
-// branchRow is a branch with its checks.
-type branchRow struct {
-	Branch, News string
-	builds.BranchSummary
-	Wait waiting.Wait
 }
 
 const maxBranches = 5
 
-// waitOf returns what a branch waits for, or the zero value if it is not watched.
-func waitOf(branch session.Upstream, watched []builds.BranchStatus) waiting.Wait {
-	if i := slices.IndexFunc(watched, func(b builds.BranchStatus) bool { return b.Same(branch) }); i >= 0 {
-		return watched[i].Wait
-	}
-	return waiting.Wait{}
-}
-
 // branchesLeft returns the branches of closed sessions, by agent.
-func branchesLeft(watched []builds.BranchStatus) map[string][]branchRow {
+func branchesLeft(status *service.Status) map[string][]branchRow {
 	left := map[string][]branchRow{}
-	for _, b := range watched {
+	for _, b := range status.Branches {
 		if b.Session == nil && service.IsWorthShowing(b) {
-			left[b.Agent()] = append(left[b.Agent()], branchRow{b.Name, newsKey(b.Upstream), b.BranchSummary, b.Wait})
+			left[b.Agent()] = append(left[b.Agent()], newBranchRow(b.Name, b.Upstream, b.BranchSummary, status))
 		}
 	}
 	return left
@@ -86,7 +70,7 @@ func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 		keys = append(keys, newsKey(branch))
 	}
 	for _, s := range a.Sessions {
-		keys = append(keys, s.News)
+		keys = append(keys, s.Own.News)
 		for _, other := range s.Others {
 			keys = append(keys, other.News)
 		}
@@ -98,19 +82,19 @@ func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
 // readSessions returns the sessions of each agent, with the checks of their branches. A repository
 // is called by its name on its server if one of its sessions knows that, and otherwise by the folder of
 // its main worktree.
-func (s *server) readSessions(ctx context.Context, agents []service.Agent, branches []builds.BranchStatus) (_ map[string][]sessionRow, err error) {
+func (s *server) readSessions(ctx context.Context, status *service.Status) (map[string][]sessionRow, error) {
 	rows, names := map[string][]sessionRow{}, map[string]string{}
 	watched := s.Sessions.BranchesToPoll()
-	for _, a := range agents {
+	for _, a := range status.Agents {
 		for _, one := range a.Wake.Sessions {
 			row := sessionRow{Session: one, Repository: git.MainWorktree(one.Folder)}
 			row.isWatched = slices.ContainsFunc(watched, one.Upstream.Same)
 			if one.Upstream.Repo != "" {
-				names[row.Repository], row.News = one.Upstream.Repo, newsKey(one.Upstream)
-				row.Wait = waitOf(one.Upstream, branches)
-				if row.BranchSummary, err = s.Builds.Branch(ctx, one.Upstream); err != nil {
+				summary, err := s.Builds.Branch(ctx, one.Upstream)
+				if err != nil {
 					return nil, err
 				}
+				names[row.Repository], row.Own = one.Upstream.Repo, newBranchRow("", one.Upstream, summary, status)
 			}
 			others := slices.DeleteFunc(slices.Clone(one.Pushed), one.Upstream.Same)
 			row.More = max(0, len(others)-maxBranches)
@@ -120,7 +104,7 @@ func (s *server) readSessions(ctx context.Context, agents []service.Agent, branc
 					return nil, err
 				}
 				name := branch.Branch + branch.OnServer(append(slices.Clip(one.Pushed), one.Upstream))
-				row.Others = append(row.Others, branchRow{name, newsKey(branch), summary, waitOf(branch, branches)})
+				row.Others = append(row.Others, newBranchRow(name, branch, summary, status))
 			}
 			rows[a.Name] = append(rows[a.Name], row)
 		}
@@ -135,7 +119,7 @@ func (s *server) readSessions(ctx context.Context, agents []service.Agent, branc
 
 func (state *snapshot) row(a service.Agent, blocking []app.Letter) agentRow {
 	questions := slices.DeleteFunc(slices.Clone(blocking), func(q app.Letter) bool { return q.From != a.Name })
-	return agentRow{a, state.Sessions[a.Name], questions, state.Left[a.Name]}
+	return agentRow{Agent: a, Sessions: state.Sessions[a.Name], Waits: questions, Left: state.Left[a.Name]}
 }
 
 // repositories groups the agents by repository. It includes every agent that has an open session,

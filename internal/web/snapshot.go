@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
@@ -53,12 +54,13 @@ type cache[T any] struct {
 type snapshot struct {
 	app.Overview
 	service.Status
-	Rows     []queueRow // ordered by the backlog of their slowest reader
-	Dead     []deadLetter
-	Alarms   []service.Finding       // the findings that are on the agenda
-	Sessions map[string][]sessionRow // by agent
-	Left     map[string][]branchRow  // by agent: the branches of its closed sessions
-	At       time.Time
+	Rows      []queueRow // ordered by the backlog of their slowest reader
+	Dead      []deadLetter
+	Alarms    []service.Finding          // the findings that are on the agenda
+	Sessions  map[string][]sessionRow    // by agent
+	Left      map[string][]branchRow     // by agent: the branches of its closed sessions
+	LastWords map[string]rules.LastWords // by agent
+	At        time.Time
 }
 
 // outboxSnapshot holds the counts of the outbox at one moment.
@@ -174,12 +176,13 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 
 func (s *server) buildSnapshot(ctx context.Context, status service.Status) (_ *snapshot, err error) {
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
-	state.Rows, state.Left = queueRows(state), branchesLeft(status.Branches)
+	state.Rows, state.Left = queueRows(state), branchesLeft(&status)
+	state.LastWords = s.LastWords(status.Agents)
 	state.Alarms, _ = service.SplitNotifiable(state.NeedsUser)
 	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closedRank(a), closedRank(b)))
 	})
-	if state.Sessions, err = s.readSessions(ctx, state.Status.Agents, status.Branches); err != nil {
+	if state.Sessions, err = s.readSessions(ctx, &state.Status); err != nil {
 		return nil, err
 	}
 	state.Dead, err = s.deadLetters(ctx, state)

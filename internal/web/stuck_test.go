@@ -214,7 +214,7 @@ func TestThePageHasTheWordsAndLinksOfEachForge(t *testing.T) {
 	r.page.snapshots.waitUntilFresh(t.Context(), nil)
 
 	page := r.get("/agent?name=app.claude")
-	inOrder(t, page, `href="https://lab.test:8443/me/app/-/merge_requests/7/pipelines"`, "MR !7", "<b>GitLab</b>", "test failed")
+	inOrder(t, page, "MR !7", `href="https://lab.test:8443/me/app/-/merge_requests/7/pipelines"`, "<b>GitLab</b>", "test failed")
 	if strings.Contains(page, "GitHub") {
 		t.Error(page)
 	}

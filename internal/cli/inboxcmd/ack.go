@@ -16,6 +16,8 @@ import (
 type ackFlags struct {
 	claimFlags
 	through, note string
+	branch        string
+	undo          bool
 }
 
 // Ack returns the command tundish ack.
@@ -23,8 +25,12 @@ func Ack(env *cli.Env) *cobra.Command {
 	var flags ackFlags
 	cmd := &cobra.Command{
 		Use:   "ack ID... --as WHO [--subscription NAME]",
-		Short: "Acknowledge items",
-		Long: `Acknowledge items, claiming them for WHO. On a terminal, WHO defaults to you.
+		Short: "Mark messages or items as done, or set a branch aside",
+		Long: `Mark messages or other items as done by WHO. On a terminal, WHO defaults to you.
+
+With --branch instead of ids, take a branch or its pull request out of "Needs
+you", until it has a new commit or needs you for another reason. It keeps its
+row in status, and its agent still gets mail. Agents cannot do this.
 
 If another subscriber has acked or leased an item, the command names them and
 exits 3: leave the item to them. Either all the items are acked or none is.
@@ -33,12 +39,16 @@ exits 3: leave the item to them. Either all the items are acked or none is.
 --share one, it acks those currently leased to WHO.
 
 Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
-		Example: `  tundish ack 17 --as reviewer
+		Example: `  tundish ack 17
+  tundish ack --branch fix/login
   tundish ack 17 18 21 --as reviewer --subscription builds
   tundish ack 17 --as reviewer --note 'fixed in 4f1c2ab'
   tundish ack --through 21 --as reviewer`,
 		Args: ackOperands,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("branch") {
+				return setAside(cmd.Context(), env, flags.branch, !flags.undo)
+			}
 			flags.subscriber = env.SubscriberOrPerson(cmd, flags.subscriber)
 			request, err := flags.buildRequest(cmd, args)
 			if err != nil {
@@ -52,11 +62,19 @@ Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 	flags.define(env, cmd, "ack")
 	cmd.Flags().StringVar(&flags.through, "through", "", "ack all items up to this `ID` that WHO was shown or holds")
 	cmd.Flags().StringVar(&flags.note, "note", "", "store this `TEXT` with the ack, up to 4 KiB; show prints it")
+	cmd.Flags().StringVar(&flags.branch, "branch", "", "set aside the branch `NAME`, or REPOSITORY:NAME")
+	cmd.Flags().BoolVar(&flags.undo, "undo", false, "with --branch: list it again")
 	return cmd
 }
 
-// ackOperands requires either ids or --through.
+// ackOperands requires either ids, --through or --branch.
 func ackOperands(cmd *cobra.Command, args []string) error {
+	if cmd.Flags().Changed("branch") {
+		return branchOperands(cmd, args)
+	}
+	if cmd.Flags().Changed("undo") {
+		return cli.Usage("add --branch NAME", "--undo was given without --branch")
+	}
 	through := cmd.Flags().Lookup("through")
 	if !through.Changed {
 		return requireIDs(cmd, args)

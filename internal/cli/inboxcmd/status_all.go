@@ -37,7 +37,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	}
 	if env.JSON {
 		for _, branch := range status.Branches {
-			env.PrintJSON(branchOverview{"branch", service.BranchInfoOf(branch)})
+			env.PrintJSON(branchOverview{"branch", service.BranchInfoOf(branch), branch.Wait.Excerpt, status.IsSetAside(branch.Upstream)})
 		}
 	}
 	return nil
@@ -105,6 +105,8 @@ type parkedItem struct {
 type branchOverview struct {
 	Kind string `json:"kind"`
 	service.BranchInfo
+	Excerpt  string `json:"excerpt,omitempty"`
+	SetAside bool   `json:"set_aside,omitempty"`
 }
 
 type queueOverview struct {

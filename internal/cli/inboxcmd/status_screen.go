@@ -59,7 +59,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 }
 
 // fitted returns what needs the user, the work, and the workers and queues that the user has made. If
-// that is too much for the screen, it first shortens the messages.
+// that is too much for the screen, it first shortens the messages and drops the hint below them.
 func (s screen) fitted() string {
 	sections := []cli.Section{s.needsSection(maxWholeMessageBytes), s.workSection(), s.findingsSection("WAITING MAIL", s.WaitingMail, 0)}
 	if !s.all {
@@ -75,6 +75,7 @@ func (s screen) fitted() string {
 	text, isWhole := s.size.Fit(sections, advice)
 	if !isWhole {
 		sections[0] = s.needsSection(0)
+		sections[0].Foot = ""
 		text, _ = s.size.Fit(sections, advice)
 	}
 	if text == "" && !s.all && len(s.Agents)+len(s.Queues) > 0 {
@@ -95,6 +96,9 @@ func (s screen) needsSection(wholeBytes int) cli.Section {
 	if i := slices.IndexFunc(s.NeedsUser, func(f service.Finding) bool { return f.About == service.AboutPoller }); i >= 0 {
 		section.Entries[i].Rank = -1
 	}
+	if slices.ContainsFunc(s.NeedsUser, func(f service.Finding) bool { return f.Work.EntryID != "" }) {
+		section.Foot = "  To set one aside: " + domain.Escape(s.env.CommandLine("ack", "--branch", "BRANCH")) + "\n"
+	}
 	return section
 }
 
@@ -107,9 +111,22 @@ func (s screen) findingsSection(title string, findings []service.Finding, wholeB
 		if letter := finding.Message; letter.From != "" {
 			text, remedy = s.messageText(letter, wholeBytes), s.messageCommands(letter)
 		}
-		section.Entries = append(section.Entries, cli.Entry{Text: s.size.Wrap("  ", domain.Escape(text)) + remedy})
+		section.Entries = append(section.Entries, cli.Entry{Text: s.size.Wrap("  ", domain.Escape(text)) + s.excerptLines(finding.Wait.Excerpt) + remedy})
 	}
 	return section
+}
+
+// excerptLines returns the lines of a failed job's log. Without --all, it returns only the first few.
+func (s screen) excerptLines(excerpt string) string {
+	const indent, few = "    | ", 3
+	lines := slices.Collect(strings.Lines(excerpt))
+	if !s.all {
+		lines = lines[:min(len(lines), few)]
+	}
+	for i, line := range lines {
+		lines[i] = indent + domain.Escape(humanize.OneLine(line, max(s.size.Columns, 80)-len(indent)-1)) + "\n"
+	}
+	return strings.Join(lines, "")
 }
 
 // remedyLines returns the lines below a finding. A command is not wrapped, so that it can be copied.

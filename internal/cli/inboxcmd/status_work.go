@@ -128,10 +128,14 @@ func (s screen) branchRow(b builds.BranchStatus, state string) workRow {
 	if b.Pull != 0 {
 		pull = b.Verdict.Forge.Forge().Number(b.Pull) + " " + w.Label
 	}
-	row.cells = []string{b.Agent(), state, domain.Escape(b.Name), pull, domain.Escape(checksText(b.BranchSummary, w))}
-	if w.For == waiting.Agent || w.For == waiting.User || w.For == waiting.Checks {
+	checks := checksText(b.BranchSummary, w)
+	if s.IsSetAside(b.Upstream) {
+		result, _, _ := strings.Cut(checks, ":")
+		checks = result + " (set aside)"
+	} else if w.For == waiting.Agent || w.For == waiting.User || w.For == waiting.Checks {
 		row.rank = rankUnfinished
 	}
+	row.cells = []string{b.Agent(), state, domain.Escape(b.Name), pull, domain.Escape(checks)}
 	switch {
 	case w.IsListed: // it is explained under NEEDS YOU
 	case w.Command != "":

@@ -32,8 +32,9 @@ const (
 type Entry struct {
 	Key  string // identifies the entry for as long as it is listed
 	Text string
-	Sent int64 // when a message was sent, in Unix seconds, if no agent is waiting on it; otherwise 0
-	Once bool  // the entry is not notified again if it returns to the list within onceSeconds
+	Link string // the page of the pull request or the commit; may be empty
+	Sent int64  // when a message was sent, in Unix seconds, if no agent is waiting on it; otherwise 0
+	Once bool   // the entry is not notified again if it returns to the list within onceSeconds
 	// Flickers is set if the entry can leave the list and return although nothing new has happened.
 	// It is new again only after it has stayed away for about flickerSeconds.
 	Flickers bool

@@ -17,11 +17,16 @@ func OneLine(text string, size int) string {
 	return domain.Truncate(text, size) + "…"
 }
 
-// Ending returns the end of a text, without hidden characters. If the text is longer than size bytes, its
-// beginning gives way to an ellipsis. The rest then starts with a line, a sentence or a word, if that
-// loses less than half of it.
+const maxEndingLines = 8
+
+// Ending returns the end of a text, without hidden characters. If the text is longer than size bytes or
+// maxEndingLines, its beginning gives way to an ellipsis. The rest then starts with a line, a sentence or a
+// word, if that loses less than half of it.
 func Ending(text string, size int) string {
 	text = strings.TrimSpace(inbox.Strip(text))
+	if lines := strings.Split(text, "\n"); len(lines) > maxEndingLines {
+		text = "… " + strings.TrimSpace(strings.Join(lines[len(lines)-maxEndingLines:], "\n"))
+	}
 	if len(text) <= size {
 		return text
 	}

@@ -12,6 +12,7 @@ func TestEndingStartsAtABoundary(t *testing.T) {
 		"It is all done, I think. Keep the id?":  "… Keep the id?",
 		"I have moved all of the handlers. Yes?": "… the handlers. Yes?",
 		strings.Repeat("語", 30):                  "…" + strings.Repeat("語", 6),
+		"a" + strings.Repeat("\n", 9) + "b":      "… b",
 	} {
 		if got := Ending(text, 20); got != want {
 			t.Errorf("the ending of %q is %q, want %q", text, got, want)

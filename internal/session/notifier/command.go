@@ -15,13 +15,14 @@ import (
 const commandTime = 10 * time.Second
 
 // Run runs a command once, without a shell. The text is on standard input and in TUNDISH_TEXT, and
-// never among the arguments. A command that takes too long is killed with its children (NOTIFY-4).
-func Run(ctx context.Context, command []string, folder, text string) error {
+// never among the arguments. The link, which may be empty, is in TUNDISH_LINK.
+// A command that takes too long is killed with its children (NOTIFY-4).
+func Run(ctx context.Context, command []string, folder, text, link string) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Dir, cmd.Env = folder, append(os.Environ(), "TUNDISH_TEXT="+text)
+	cmd.Dir, cmd.Env = folder, append(os.Environ(), "TUNDISH_TEXT="+text, "TUNDISH_LINK="+link)
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &stderr, time.Second
 	switch err := process.RunInGroup(cmd); {
 	case cmd.ProcessState != nil && cmd.ProcessState.Success(): // also if it has left a child behind

@@ -22,7 +22,7 @@ func TestAStoppedCommandLeavesNoChildren(t *testing.T) {
 	defer timeOut()
 	ended := make(chan error)
 	go func() {
-		ended <- Run(ctx, []string{"sh", "-c", "(sleep 30; echo survived) >fifo & wait"}, folder, "tundish: text")
+		ended <- Run(ctx, []string{"sh", "-c", "(sleep 30; echo survived) >fifo & wait"}, folder, "tundish: text", "")
 	}()
 	fifo, err := os.Open(filepath.Join(folder, "fifo"))
 	if err != nil {

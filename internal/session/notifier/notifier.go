@@ -136,7 +136,7 @@ func (n *Notifier) startDue(
 		n.running.Add(1)
 		n.commands.Go(func() {
 			defer n.running.Add(-1)
-			failure := Run(ctx, command, folder, notification.Text)
+			failure := Run(ctx, command, folder, notification.Text, notification.Entries[0].Link)
 			n.recordOutcome(ctx, notification, failure, now())
 		})
 	}

@@ -30,6 +30,7 @@ const (
 	draftLinkFile       = ".draft-link"      // the same for a link
 	userFile            = "user"             // see Store.User; the folder above has one too
 	pausesFile          = "pauses"           // until when mail wakes nobody, or not one name
+	setAsideFile        = "set-aside"        // the entries that the user has taken out of "Needs you"
 	closedPushesFile    = "closed-pushes"    // the pushes of closed sessions that are still watched, red, or in an open pull request
 	lookedFile          = "looked"           // its time is that of the last Store.ClaimLook that succeeded
 	realServersFile     = "hosts"            // the real name of each server in a remote

@@ -11,7 +11,7 @@ const keys = {
     const field = details?.querySelector('textarea') ?? document.querySelector('textarea')
     field?.focus()
   },
-  d: () => document.activeElement.closest('[data-row]')?.querySelector('form[action="/do/ack"]')?.requestSubmit(),
+  d: () => document.activeElement.closest('[data-row]')?.querySelector('form[action="/do/ack"], form[action="/do/aside"]')?.requestSubmit(),
   u: () => document.querySelector('.notice form')?.requestSubmit(),
 }
 const rows = () => [...document.querySelectorAll('[data-row]:not(.gone)')].filter(r => r.offsetParent && focusable(r))

@@ -52,9 +52,9 @@ const button = document.getElementById('notify')
 const wanted = () => recall('notify') === true && window.Notification?.permission === 'granted'
 
 function notify({ letters, stopped }) {
-  for (const { key, text } of takeStopped(stopped).filter(wanted)) {
+  for (const { key, text, link } of takeStopped(stopped).filter(wanted)) {
     const note = new Notification('An agent needs you', { body: text, tag: key, requireInteraction: true })
-    note.onclick = () => { open('/', 'tundish')?.focus(); note.close() }
+    note.onclick = () => { link ? open(link, '_blank', 'noreferrer') : open('/', 'tundish')?.focus(); note.close() }
   }
   for (const { id, from, asks, text } of takeNew(letters).reverse().filter(wanted)) {
     const note = new Notification(asks ? `${from} waits for your answer` : `${from} wrote`, { body: text, tag: id, requireInteraction: asks })

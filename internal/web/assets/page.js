@@ -70,7 +70,7 @@ function refresh() {
 // Mail is sent without leaving the page. A draft is dropped only once it is stored.
 addEventListener('submit', event => {
   const form = event.target, field = form.querySelector('textarea')
-  if (!/\/do\/(send|reply|ack|undo)$/.test(form.action)) return
+  if (!/\/do\/(send|reply|ack|undo|aside|relist)$/.test(form.action)) return
   event.preventDefault()
   const body = new URLSearchParams(new FormData(form)), text = field?.value
   if (!field) { // the button may have come with older messages, and may be used again after an undo

@@ -1,0 +1,91 @@
+package main_test
+
+import (
+	"html"
+	"net/http"
+	"net/url"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+func (o office) wantAll(text string, parts ...string) {
+	o.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			o.Errorf("%q is not in:\n%.9000s", part, text)
+		}
+	}
+}
+
+func (o office) wantNone(text string, parts ...string) {
+	o.Helper()
+	for _, part := range parts {
+		if strings.Contains(text, part) {
+			o.Errorf("%q is in:\n%.9000s", part, text)
+		}
+	}
+}
+
+// Rules: SEE-6.2, SEE-6.3, SEE-7.1, SEE-7.2, SEE-7.3, NOTIFY-4.3, WEB-1.4
+func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	const markup = "<img src=x>\x1b[2J\n"
+	o := newOffice(t)
+	finished, stuck, red := o.sit("login", "me/app", "login"), o.sit("cart", "me/app", "cart"), o.sit("feed", "me/blog", "feed")
+	asking, parent := o.sit("users", "me/app", "users"), o.sit("theme", "me/blog", "theme")
+	finished.openPull("Fix " + markup + strings.Repeat("x", 1<<20)).Pass()
+	finished.say("It is done.")
+	for _, s := range []seat{stuck, red} {
+		job := s.openPull("Mend the " + s.name)
+		s.say("I give up on the " + s.name + ".")
+		s.leave()
+		job.Fail("Run tests", "--- FAIL: TestIt")
+	}
+	asking.say(strings.Repeat("long ", 20_000) + markup + "Drop legacy_id?")
+	o.run(parent.inShell(`echo '{"status":"busy"}' >"$HOME/.claude/sessions/$CLAUDE_PID.json"`))
+	parent.fire("Stop", `"background_tasks":[{"type":"subagent"}]`)
+	o.await("the three pull requests need the user", func() bool {
+		return strings.Count(o.notified(), "Mend the") == 2 && strings.Contains(o.run("tundish status 2>&1"), "gh pr merge login")
+	})
+	o.wantAll(o.notified(), "\nhttps://github.com/me/blog/pull/1\n")
+
+	o.wantAll(o.run(asking.inShell("! tundish ack --branch feed 2>&1")), "only the user decides")
+	o.run("tundish ack --branch feed; tundish ack --branch cart; tundish ack --branch cart --undo")
+	status := o.onTerminal("tundish status")
+	o.wantAll(status, "> It is done.", "Mend the cart", "> I give up on the cart.", "Drop legacy_id?", "working", "failed (set aside)")
+	o.wantNone(status, "Mend the feed", "\x1b", strings.Repeat("x", 80), "with --all")
+
+	web := exec.CommandContext(t.Context(), "sh", "-c", "exec tundish web --as ann --listen 127.0.0.1:0")
+	web.Dir, web.Env = o.guide.folder, o.guide.env
+	browser, page := visitCommand(t, web), ""
+	o.await("the page has the agents", func() bool { page = browser.text("GET /"); return strings.Contains(page, "legacy_id") })
+	o.wantAll(page, "<title>(2) ", "#1 Fix &lt;img", `/pull/1" target="_blank" rel="noreferrer">merge it`, "Write to users.claude", "1 set aside")
+	o.wantNone(page, "<img", "\x1b", strings.Repeat("x", 200), strings.Repeat("long ", 60), "gh pr merge")
+	for _, entry := range regexp.MustCompile(`name="entry" value="(.*?)"`).FindAllStringSubmatch(page, -1) {
+		for id, want := range map[string]int{html.UnescapeString(entry[1]): http.StatusOK, "outdated": http.StatusConflict} {
+			response, err := browser.client.PostForm(browser.origin+"/do/aside", url.Values{"entry": {id}})
+			if err != nil || response.Body.Close() != nil || response.StatusCode != want {
+				t.Fatalf("setting %q aside: %v, %v", id, response, err)
+			}
+		}
+	}
+	o.wantNone(o.onTerminal("tundish status"), "NEEDS YOU")
+
+	forPrograms := o.run("tundish status --all --json 2>&1; tundish agents 2>&1; tundish log; cat t.db t.db-wal")
+	o.wantNone(forPrograms+o.notified()+o.onTerminal(parent.inShell("tundish status")), "legacy_id", "I give up")
+	o.run("echo 'last_words: false' >>c.yml")
+	o.wantNone(o.onTerminal("tundish status"), "legacy_id")
+	asking.say("I kept legacy_id.")
+	o.run(`! grep -rqs legacy_id "$HOME/.local"`)
+
+	for _, s := range []seat{finished, asking, parent} {
+		s.leave()
+	}
+	o.run("tundish init --remove --yes")
+	o.awaitEnd()
+}

@@ -1,0 +1,34 @@
+package web
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// homeWordsBytes is how much of an agent's last words the first page shows. The agent's own page has all.
+const homeWordsBytes = 280
+
+// addLastWords gives each resting agent its last words, and a field for the answer if mail can bring that.
+func addLastWords(groups []repository, state *snapshot, p *page) {
+	takesMail := func(s sessionRow) bool { return s.State != session.Closed && (s.Dialog == "" || s.SubagentAsks) }
+	for _, group := range groups {
+		for i := range group.Agents {
+			agent := &group.Agents[i]
+			agent.Said = state.LastWords[agent.Name]
+			agent.Said.Text = humanize.Ending(agent.Said.Text, homeWordsBytes)
+			if agent.Said.Text != "" && !p.ReadOnly && slices.ContainsFunc(agent.Sessions, takesMail) {
+				agent.Answer = p.writeTo(agent.Name)
+			}
+		}
+	}
+}
+
+// HasLastWords reports whether the page shows what an agent last said. That may be a question, so the page
+// then does not say that the agents have what they need.
+func (d *homeData) HasLastWords() bool {
+	return slices.ContainsFunc(d.Agents, func(group repository) bool {
+		return slices.ContainsFunc(group.Agents, func(agent agentRow) bool { return agent.Said.Text != "" })
+	})
+}
