@@ -63,8 +63,9 @@ func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, s
 const lastMoveTime = 5 * time.Second
 
 // Relay moves the messages that were committed in Options.AppDB to the inbox, until ctx ends.
-// [Inbox.Consume] does that too, so you need Relay only if no worker has the AppDB, for example because
-// agents or Python programs read the queue. Any number of both may run, in any process (LIB-8).
+// [Inbox.Consume] does that too. You need Relay if no worker has the AppDB, for example because agents
+// or Python programs read the queue. Also run it beside a publisher that never pauses, since that locks
+// the workers of other processes out of AppDB. Any number of both may run, in any process (LIB-8).
 //
 // Relay logs the error and tries again while a database is unreachable, locked or full. When ctx ends,
 // it moves what is left, for up to five seconds, and returns nil if that has succeeded. Messages that

@@ -25,9 +25,14 @@ import (
 const stateLifetime = 100 * 365 * 24 * time.Hour
 
 // Flush moves the rows that are committed by now.
-func (r *Relay) Flush(ctx context.Context) error {
+func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, r.table.remove) }
+
+// removeFunc is the last step of a move.
+type removeFunc func(context.Context, movedRows) error
+
+func (r *Relay) moveAll(ctx context.Context, remove removeFunc) error {
 	for {
-		if more, err := r.moveBatch(ctx); err != nil || !more {
+		if more, err := r.moveBatch(ctx, remove); err != nil || !more {
 			return err
 		}
 	}
@@ -36,7 +41,7 @@ func (r *Relay) Flush(ctx context.Context) error {
 func tokensIn(receipt inbox.State) []string { return strings.Split(string(receipt.Data), "\n") }
 
 // moveBatch makes one move. more reports that rows may be left.
-func (r *Relay) moveBatch(ctx context.Context) (more bool, err error) {
+func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, err error) {
 	receipt, err := r.inbox.State(ctx, r.receiptName)
 	if err != nil {
 		return false, err
@@ -68,7 +73,7 @@ func (r *Relay) moveBatch(ctx context.Context) (more bool, err error) {
 	case err != nil:
 		return false, err
 	}
-	return more, r.table.remove(ctx, tokens, batch[len(batch)-1].id)
+	return more, remove(ctx, movedRows{tokens: tokens, lastID: batch[len(batch)-1].id})
 }
 
 // setAsideInvalid marks and reports the rows that cannot be published, and returns the messages of

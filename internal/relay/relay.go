@@ -35,6 +35,9 @@ type Relay struct {
 
 	polling chan struct{} // a semaphore that admits one call of Run
 	added   chan struct{} // signals that a transaction of this process has added a row
+
+	deleting chan struct{}  // a semaphore that admits one delete of Run
+	handover chan movedRows // passes rows from Run to Add
 }
 
 // Open creates the table in db, unless it exists. inboxPath is the inbox's file, or the address
@@ -62,6 +65,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 		table: t, inbox: in, port: private.Of[inboxPort](in), log: log,
 		receiptName: fmt.Sprintf("tundish-relay/%.8x", sha256.Sum256([]byte(path))),
 		polling:     make(chan struct{}, 1), added: make(chan struct{}, 1),
+		deleting: make(chan struct{}, 1), handover: make(chan movedRows),
 	}
 	return r, r.warnOfOtherInbox(ctx)
 }
@@ -72,7 +76,8 @@ func isSameFile(a, b string) bool {
 	return firstErr == nil && secondErr == nil && os.SameFile(first, second)
 }
 
-// Add validates a message, and stores it in tx. It needs no other connection, and no lock of the inbox.
+// Add validates a message, and stores it in tx, where it may also delete rows that were moved. It needs
+// no other connection, and no lock of the inbox.
 func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	draft, err := r.inbox.Prepare(ctx, m)
 	if err != nil {
@@ -89,6 +94,9 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		}
 	}
 
+	if err := r.takeOverDelete(ctx, tx); err != nil {
+		return err
+	}
 	err = r.table.insert(ctx, tx, row{
 		token: fmt.Sprintf("%x-%s", now, rand.Text()), // the time keeps the inbox's index of dedupe ids in order
 		queue: m.Queue, key: prepared.Key, releaseAt: m.Release.From(now), expiresAt: prepared.ExpiresAt,

@@ -28,12 +28,13 @@ func (r *Relay) Run(ctx context.Context) error {
 	case <-ctx.Done():
 		return nil
 	}
+	defer r.waitForDelete()
 
 	var warnedAt time.Time
 	for {
 		err := r.waitForRows(ctx)
 		if err == nil {
-			err = r.Flush(ctx)
+			err = r.moveAll(ctx, r.removeOrHandOver)
 		}
 		switch {
 		case ctx.Err() != nil:

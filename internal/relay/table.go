@@ -129,15 +129,22 @@ func (t table) oldest(ctx context.Context) (batch []row, full bool, err error) {
 	return batch, full, wrapTableError("read", rows.Err())
 }
 
-// remove deletes the rows with the tokens, whose ids are at most lastID. Ids alone would not do:
-// another process may have deleted these rows, and new ones may have their ids by now.
-func (t table) remove(ctx context.Context, tokens []string, lastID int64) error {
-	args := []any{lastID}
-	for _, token := range tokens {
+func (t table) remove(ctx context.Context, rows movedRows) error { return deleteRows(ctx, t.db, rows) }
+
+// executor is a database or a transaction.
+type executor interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+}
+
+// deleteRows deletes rows by their tokens. Ids alone would not do: another process may have deleted
+// these rows, and new ones may have their ids by now.
+func deleteRows(ctx context.Context, db executor, rows movedRows) error {
+	args := []any{rows.lastID}
+	for _, token := range rows.tokens {
 		args = append(args, token)
 	}
-	placeholders := strings.TrimSuffix(strings.Repeat("?,", len(tokens)), ",")
-	_, err := t.db.ExecContext(ctx, `DELETE FROM tundish_relay WHERE id <= ? AND CAST(token AS TEXT) IN (`+placeholders+`)`, args...)
+	placeholders := strings.TrimSuffix(strings.Repeat("?,", len(rows.tokens)), ",")
+	_, err := db.ExecContext(ctx, `DELETE FROM tundish_relay WHERE id <= ? AND CAST(token AS TEXT) IN (`+placeholders+`)`, args...)
 	return wrapTableError("delete from", err)
 }
 
