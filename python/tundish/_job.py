@@ -14,7 +14,8 @@ class Job:
 
     states has its state in each worker's subscription, by name. "skipped" means that it has
     expired, or that a filter or a seek has passed over it. errors has its last error in each
-    subscription in which it has failed and is not done.
+    subscription in which it has failed and is not done. A subscription is missing from states
+    until its first worker has started.
     """
 
     id: int
