@@ -56,7 +56,7 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 
 	isFailing := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && a.Code != WatchMuted && a.branch.Same(b.Upstream) })
 	if isCurrent := b.Session != nil && facts.IsWatched && b.Polled && !isFailing; !isCurrent {
-		facts.KnownAt = max(b.Closed.PolledAt, b.Since, b.Open.Since)
+		facts.KnownAt = max(b.Closed.PolledAt, b.Since, b.Open.Since, b.LastedUntil)
 	}
 
 	own := waiting.Session{Name: b.Agent(), IsClosed: b.Session == nil, IsBusy: b.Session != nil}

@@ -22,6 +22,7 @@ type office struct {
 	tasks   []*task
 
 	isMainRed     bool
+	repairedAt    time.Time
 	notifications []string
 	isActive      bool // somebody has done something in this step
 }
@@ -190,12 +191,13 @@ func (o *office) attend(t *task) {
 	case o.isMainRed && (t.isMerged || t.hasMainsFlaw):
 		o.repo.Push("main", "me")
 		o.buildMain(false)
+		o.repairedAt = time.Now()
+	case t.hasMainsFlaw && time.Since(o.repairedAt) < time.Minute: // the user has just done what it needs
 	case t.isMerged, t.checks == "" && !t.hangs: // somebody was faster
 	case t.hangs, t.checks == "cancelled":
 		t.run.End("cancelled")
 		t.run.Rerun()
 		t.checks, t.hangs = "", false
-		o.watcher.run(o.Context())
 	case needsAgent:
 		t.agent.ShownAt = time.Now().UnixMicro()
 		o.update(t)
@@ -208,7 +210,7 @@ func (o *office) attend(t *task) {
 		t.pull.RequestReview("ann")
 		t.isAsked, t.mergesItself = true, o.rng.IntN(3) == 0
 		t.pull.SetAutoMerge(t.mergesItself)
-		o.watcher.run(o.Context())
+		o.watcher.run(o.Context()) // a review takes longer than a round
 	default:
 		o.merge(t)
 	}

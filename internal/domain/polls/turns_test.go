@@ -146,3 +146,45 @@ func TestOnlyWakingMailAboutTheHeadCountsAsTold(t *testing.T) {
 		t.Error("only what the earlier release has stored may count as inherited")
 	}
 }
+
+// Rules: SEE-4.10
+func TestAPushOrARerunBetweenTwoPollsIsProgress(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*Summary, *forge.Look)
+		want   int64
+	}{
+		"a push":             {func(_ *Summary, l *forge.Look) { l.Head = "def" }, 2},
+		"a rerun":            {func(_ *Summary, l *forge.Look) { l.Checks[0].Attempt = "2" }, 2},
+		"a finished check":   {func(_ *Summary, l *forge.Look) { l.Checks[1].Attempt = "2" }, 1},
+		"a scheduled run":    {func(_ *Summary, l *forge.Look) { l.Checks[2].Attempt = "2" }, 1},
+		"an earlier release": {func(s *Summary, _ *forge.Look) { s.RecordsMail, s.Unfinished = false, 0 }, 1},
+	} {
+		look := forge.Look{Time: 1, Head: "abc", Checks: []forge.Check{{}, {Result: forge.Green}, {Unprompted: true}}}
+		last := Summary{}.AfterPoll(look, verdict.Verdict{}, true)
+		look.Time++
+		if c.change(&last, &look); last.AfterPoll(look, verdict.Verdict{}, true).ProgressAt != c.want {
+			t.Errorf("%s: the last progress is not at %d", name, c.want)
+		}
+	}
+}
+
+// A user may poll with watch --once alone, and then nothing else says how old the summary is.
+// Rules: SEE-4.6
+func TestAPollRecordsThatAnObstacleHasLasted(t *testing.T) {
+	for i, c := range []struct {
+		checks   verdict.Verdict
+		obstacle verdict.Obstacle
+		at, want int64
+	}{
+		{checks: verdict.Verdict{Cancelled: []string{"test"}}, at: 900, want: 301},
+		{obstacle: verdict.Rules, at: 301, want: 301},
+		{obstacle: verdict.Rules, at: 300},
+		{at: 900},
+	} {
+		pull := verdict.Pull{Obstacle: c.obstacle}
+		s := Summary{}.AfterPoll(pollOfPull(1, pull), c.checks, true).AfterPoll(pollOfPull(c.at, pull), c.checks, true)
+		if s.LastedUntil != c.want {
+			t.Errorf("case %d: got %d, want %d", i, s.LastedUntil, c.want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/tundish-go/tundish/internal/domain/polls"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
@@ -26,9 +27,7 @@ func (f Facts) cause() Wait {
 		return Wait{For: User, Reason: NeedsApproval, Since: f.Since}
 	case f.IsRed() && !f.FailsOnlyAsBase():
 		return Wait{For: User, Reason: Muted, Since: f.Since}
-	case f.IsRed() && f.Verdict.BaseIsRepaired:
-		return f.waitForUpdate(BaseRepaired, f.Since)
-	case f.IsRed() && !f.mayMergeRed():
+	case f.IsRed() && !f.mayMergeRed(), f.Verdict.BaseIsRepaired:
 		return f.waitForRedBase()
 	case isUnfinished && own.IsClosed && !f.IsWatched && !f.isStuck():
 		return Wait{For: Unknown, Reason: ChecksUnseen, Since: f.Since}
@@ -72,6 +71,8 @@ func (f Facts) waitForRedBase() Wait {
 	switch {
 	case f.Open.Draft:
 		return Wait{For: Author, Reason: Draft, Since: f.Since}
+	case f.Verdict.BaseIsRepaired:
+		return f.waitForUpdate(BaseRepaired, f.Since)
 	case f.Open.Below.IsOpen(): // the failure is that pull request's
 		return Wait{For: Base, Reason: Stacked, Since: f.Since}
 	}
@@ -82,7 +83,7 @@ func (f Facts) waitForRedBase() Wait {
 func (f Facts) causeAfterChecks() Wait {
 	open, isApproved := f.Open, len(f.approvers()) > 0 && len(f.objectors()) == 0
 	since := f.StillSince()
-	hasStood := f.KnownAt-since >= startSeconds
+	hasStood := f.KnownAt-since >= polls.StartSeconds
 	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
 	switch {
 	case open.Draft:
@@ -140,7 +141,7 @@ func (f Facts) hasAllResults() bool {
 }
 
 // hasSettled reports whether polls have seen the same result for as long as a check may take to start.
-func (f Facts) hasSettled() bool { return !f.IsRunning() && f.KnownAt-f.Since >= startSeconds }
+func (f Facts) hasSettled() bool { return !f.IsRunning() && f.KnownAt-f.Since >= polls.StartSeconds }
 
 // unansweredReviews returns the requests for changes that neither a push nor a new request for a review
 // has followed.

@@ -18,8 +18,6 @@ const (
 	// shortPatience replaces Patience for an agent that mail cannot wake. It is not zero, because each
 	// wake-up begins with a moment in which the agent has no waiter.
 	shortPatience = 30 * time.Second
-	// startSeconds is how long a check or an automatic merge may take to start.
-	startSeconds = 5 * 60
 )
 
 // Party is who or what a branch waits for. The values appear in JSON output.
