@@ -25,6 +25,9 @@ func (l Look) isShared() bool {
 // isUsersWork reports whether a failure of the head is the user's to fix, and so may wake a session. On
 // a shared branch, that takes the user's own push, run or pull request (WATCH-8.3).
 func (l Look) isUsersWork(check Check) bool {
+	if l.Details.IsWatchedMerge && l.Head != l.Details.SessionCommit { // an agent that is merely on the base is not to push there
+		return false
+	}
 	hasOwnPull := slices.ContainsFunc(l.Pulls, func(p Pull) bool { return !p.Closed && l.isUser(p.Details.Author) })
 	isOwnPush := !check.Unprompted && (l.isUser(l.Pusher) || l.Head == l.Details.SessionCommit)
 	return !l.isShared() || hasOwnPull || isOwnPush || check.Details.StartedByUser

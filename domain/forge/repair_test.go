@@ -68,3 +68,14 @@ func TestARedBaseIsReadUntilItPasses(t *testing.T) {
 		state = change.State([]int64{1})
 	}
 }
+
+// Rules: SEE-4.13
+func TestAFailedMergeWakesOnlyTheAgentThatHasPushedIt(t *testing.T) {
+	for sessionCommit, wakes := range map[string]bool{"": false, "a": true} {
+		look := Look{Head: "a", Default: true, User: "me", Pusher: "me", Checks: []Check{{Result: Red}}}
+		look.Details.IsWatchedMerge, look.Details.SessionCommit = true, sessionCommit
+		if mail := Next(State{}, look, nil).Mail[0]; mail.Wake != wakes {
+			t.Errorf("after a push of %q, got %+v", sessionCommit, mail)
+		}
+	}
+}

@@ -49,6 +49,7 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 	facts.Place += b.OnServer(all)
 	facts.IsMuted = slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
 	facts.IsWatched = !f.pollerIsDown && (b.Session != nil || b.Closed.State == rules.Watching || b.Closed.HasOpenPull)
+	facts.IsBrokenMerge = b.IsRed() && slices.ContainsFunc(f.branches, func(other WatchedBranch) bool { return other.Merge.IsWatched() && other.Merge.Commit == b.Head })
 	facts.HasOutlastedWatch = b.Closed.HasOutlastedWatch()
 	below := b.Upstream
 	below.Branch = b.Open.Base

@@ -24,7 +24,7 @@ type baseCache struct {
 	passes map[baseCheck]bool
 	heads  map[session.Upstream]*forge.Look // nil if it could not be read
 
-	stacks map[session.Upstream]stackedBase
+	stacks map[string]stackedBase // by builds.BranchKey
 }
 
 type baseCheck struct {
@@ -32,7 +32,7 @@ type baseCheck struct {
 	check verdict.CheckID
 }
 
-// stackedBase is the last poll of a base other than the default branch.
+// stackedBase is the last poll of a branch on which others may be stacked.
 type stackedBase struct {
 	below      verdict.Below
 	memory     []byte
@@ -42,7 +42,7 @@ type stackedBase struct {
 // forRound returns the cache with which a round begins.
 func (c baseCache) forRound(now time.Time) baseCache {
 	stacks := maps.Collect(maps.All(c.stacks))
-	maps.DeleteFunc(stacks, func(_ session.Upstream, base stackedBase) bool { return now.Sub(base.validUntil).Abs() > time.Hour })
+	maps.DeleteFunc(stacks, func(_ string, base stackedBase) bool { return now.Sub(base.validUntil).Abs() > time.Hour })
 	return baseCache{passes: map[baseCheck]bool{}, heads: map[session.Upstream]*forge.Look{}, stacks: stacks}
 }
 
@@ -56,6 +56,12 @@ func baseOf(u session.Upstream, pull forge.Pull) session.Upstream {
 // completeBase adds to a poll which pull request its own is stacked on, and lets it share the results of its
 // base with the other polls of the round.
 func (p *poller) completeBase(ctx context.Context, source builds.Forge, u session.Upstream, look *forge.Look) {
+	if !look.Details.Lacks(verdict.OfPulls) { // it may be the base of a branch that comes before it in the next round
+		own := p.bases.stacks[builds.BranchKey(u)]
+		own.below, own.validUntil = polls.BelowOf(*look), p.Now().Add(p.Every*3/2)
+		p.bases.stacks[builds.BranchKey(u)] = own
+	}
+
 	var pull forge.Pull
 	if i := slices.IndexFunc(look.Pulls, func(pull forge.Pull) bool { return !pull.Closed }); i >= 0 {
 		pull = look.Pulls[i]
@@ -76,14 +82,12 @@ func (p *poller) completeBase(ctx context.Context, source builds.Forge, u sessio
 	}
 }
 
-// readBelow returns the pull request of a base. It polls the base, unless this round has done so.
+// readBelow returns the pull request of a base. It polls the base, unless this round or the last has done so.
 func (p *poller) readBelow(ctx context.Context, source builds.Forge, base session.Upstream) verdict.Below {
-	known := p.bases.stacks[base]
-	switch polled := p.roundFacts[builds.BranchKey(base)].Look; {
+	known := p.bases.stacks[builds.BranchKey(base)]
+	switch {
 	case polls.IsLongLived(forge.Look{Branch: base.Branch}): // by its name alone
 		return verdict.Below{}
-	case polled != nil && !polled.Details.Lacks(verdict.OfPulls):
-		return polls.BelowOf(*polled)
 	case p.Now().Before(known.validUntil):
 		return known.below
 	}
@@ -96,6 +100,6 @@ func (p *poller) readBelow(ctx context.Context, source builds.Forge, base sessio
 	if polls.IsLongLived(look) {
 		known.below, known.validUntil = verdict.Below{}, p.Now().Add(longLivedRounds*p.Every)
 	}
-	p.bases.stacks[base] = known
+	p.bases.stacks[builds.BranchKey(base)] = known
 	return known.below
 }

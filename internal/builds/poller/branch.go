@@ -114,6 +114,7 @@ func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *
 	details := &look.Details
 	details.Forge, details.Trust, details.DropsUnprompted = p.Servers[u.Server].Kind, p.Trust, true
 	details.PreviousGroups, details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
+	details.IsWatchedMerge = p.isFailedMerge(ctx, *look)
 	details.SessionCommit, details.Compared = p.usage[builds.BranchKey(u)].commit, p.compared
 	if details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time); !details.IsBesideEarlierRelease {
 		return nil

@@ -155,6 +155,24 @@ func TestAMergeThatBreaksItsBaseIsListedUntilThatPasses(t *testing.T) {
 	})
 }
 
+// Rules: SEE-4.13
+func TestABrokenMergeWakesNoAgentThatIsOnItsBase(t *testing.T) {
+	simulate(t, func(r *rig) {
+		o := newOffice(r, 0)
+		task := o.add("topic/1")
+		o.build(task)
+		o.expectNoise(1, 0)
+
+		task.pull.Merge()
+		task.agent.Upstream.Branch = "main"
+		o.edit(func() error { return r.service.Sessions.Records.Save(task.agent) })
+		o.poll(time.Minute)
+		o.buildMain(true)
+		o.expectNoise(1, 0, "since its merge")
+		r.contains(fmt.Sprint(r.stored()), "failed on main")
+	})
+}
+
 // The base moves every five minutes, and stays red. A third of the pull requests are blocked, a third fail as the
 // base does, and a third are stacked. Each busy branch is pushed twice an hour.
 // Rules: WATCH-4.4, SEE-4.11, SEE-4.12

@@ -34,6 +34,7 @@ type task struct {
 	below  *task
 
 	isDraft, isMerged, isAsked, isBehind, hangs, hasMainsFlaw, mergesItself bool
+	hasMissedRepair                                                         bool // main was repaired after it got its flaw
 
 	hadMishap            bool
 	notifications, wakes int
@@ -180,6 +181,7 @@ func (o *office) update(t *task) {
 	o.pushFix(t.work)
 	o.service.Sessions.Records.Touch(t.agent)
 	o.isActive, t.isBehind, t.hangs, t.hasMainsFlaw = true, false, false, o.isMainRed && t.below == nil
+	t.hasMissedRepair = false
 }
 
 // attend has the user look at a pull request, and do the one thing that it needs.
@@ -188,7 +190,7 @@ func (o *office) attend(t *task) {
 	o.isActive = true
 	needsAgent := t.checks == "failure" || t.review == "CHANGES_REQUESTED" && !t.isAnswered || o.isTeam && t.isBehind && t.review == "APPROVED"
 	switch {
-	case o.isMainRed && (t.isMerged || t.hasMainsFlaw):
+	case o.isMainRed && (t.isMerged || t.hasMainsFlaw && !t.hasMissedRepair):
 		o.repo.Push("main", "me")
 		o.buildMain(false)
 		o.repairedAt = time.Now()
@@ -234,6 +236,6 @@ func (o *office) buildMain(fails bool) {
 	}
 	o.isMainRed, o.isActive = fails, true
 	for _, t := range o.tasks {
-		t.isBehind = true
+		t.isBehind, t.hasMissedRepair = true, t.hasMissedRepair || !fails
 	}
 }

@@ -83,3 +83,13 @@ func (p *poller) keepWatching(ctx context.Context, u session.Upstream) {
 		p.Note("the merge of %s is watched only while that branch is checked out: %v", u.Branch, err)
 	}
 }
+
+// isFailedMerge reports whether a check has failed on a head that is watched as the merge of another branch.
+func (p *poller) isFailedMerge(ctx context.Context, look forge.Look) bool {
+	isRed := slices.ContainsFunc(look.Checks, func(check forge.Check) bool { return check.Result == forge.Red })
+	if isUsualBase := look.Default || polls.IsLongLived(look); !isRed || !isUsualBase {
+		return false
+	}
+	branches, _ := p.Builds.Branches(ctx) // after an error, it counts as a push
+	return slices.ContainsFunc(branches, func(branch builds.WatchedBranch) bool { return branch.Merge.Commit == look.Head })
+}

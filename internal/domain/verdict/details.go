@@ -32,8 +32,9 @@ type Details struct {
 	PullsStartChecks bool
 
 	// These say whose work the branch is (WATCH-8.3).
-	Protected     bool
-	SessionCommit string // the last push of the branch by a session of the user
+	Protected      bool
+	SessionCommit  string // the last push of the branch by a session of the user
+	IsWatchedMerge bool   // the head is a merge of whose failure the user is notified (SEE-4.13)
 	// IsOvertaken says that the poll is about SessionCommit, although that is no longer the head.
 	// HeadHasChecks then says that the head has checks of its own.
 	IsOvertaken, HeadHasChecks bool

@@ -27,9 +27,9 @@ func (f Facts) cause() Wait {
 		return Wait{For: User, Reason: NeedsApproval, Since: f.Since}
 	case f.IsRed() && !f.FailsOnlyAsBase():
 		return Wait{For: User, Reason: Muted, Since: f.Since}
-	case f.IsRed() && !f.mayMergeRed(), f.Verdict.BaseIsRepaired:
+	case f.IsRed() && (!f.mayMergeRed() || f.Verdict.BaseIsRepaired):
 		return f.waitForRedBase()
-	case isUnfinished && own.IsClosed && !f.IsWatched && !f.isStuck():
+	case isUnfinished && f.isLastChance() && !f.isStuck():
 		return Wait{For: Unknown, Reason: ChecksUnseen, Since: f.Since}
 	case f.IsRunning():
 		return Wait{For: Checks, Reason: Running, Since: f.Since}
@@ -83,12 +83,12 @@ func (f Facts) waitForRedBase() Wait {
 func (f Facts) causeAfterChecks() Wait {
 	open, isApproved := f.Open, len(f.approvers()) > 0 && len(f.objectors()) == 0
 	since := f.StillSince()
-	hasStood := f.KnownAt-since >= polls.StartSeconds
+	hasStood := f.KnownAt-since >= polls.StartSeconds || f.isLastChance()
 	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
 	switch {
 	case open.Draft:
 		return wait(Author, Draft)
-	case !f.hasAllResults() && !f.hasSettled(): // a check may yet start, or start again
+	case !f.hasAllResults() && !f.hasSettled() && !f.isLastChance(): // a check may yet start, or start again
 		return wait(Checks, Running)
 	case !f.hasAllResults():
 		return Wait{For: User, Reason: Stalled, Since: max(f.Since, f.ProgressAt)}

@@ -27,8 +27,7 @@ type Notice struct {
 // while the agent rests.
 func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
 	notice := Notice{Topic: string(w.Reason), Occasion: w.Commit}
-	isLastChance := f.Session.IsClosed && !f.IsWatched // the notifier ends with the poller
-	notice.IsTooNew = awaitsRest && !isLastChance && f.restSince(w.Since) < restBeforeNotice
+	notice.IsTooNew = awaitsRest && !f.isLastChance() && f.restSince(w.Since) < restBeforeNotice
 
 	switch {
 	case f.isUnasked(w.Reason): // it is one piece of news, whatever the server says first

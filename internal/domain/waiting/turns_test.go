@@ -35,6 +35,7 @@ func merged(merge polls.Merge) change {
 // Rules: SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-4.13
 func TestWhatNobodyAttendsToIsTheUsersTurn(t *testing.T) {
 	test := []string{"test"}
+	brokenMerge := func(f *Facts) { f.IsBrokenMerge = true }
 	belowUnwatched := func(f *Facts) { f.IsBelowUnwatched = true }
 	for i, c := range []struct {
 		facts      Facts
@@ -52,6 +53,10 @@ func TestWhatNobodyAttendsToIsTheUsersTurn(t *testing.T) {
 		{after(review("bob", false, "old")), "user not asked again https://link", "since the review by bob"},
 		{after(approved, review("bob", false, "old"), requested), "reviewer review requested", ""},
 		{after(withCheck(verdict.WasCancelled)), "user stalled https://link", ""},
+		{after(withCheck(verdict.WasCancelled), closed, unwatched), "user stalled! https://link", ""},
+		{after(blocked, autoMerge, closed, unwatched), "user blocked! https://link", ""},
+		{after(failed, untold, idle, brokenMerge), "user broke base", "checks have failed"},
+		{after(failed, brokenMerge), "agent failed", ""},
 
 		{after(failed, untold), "user failed", `#7 "Fix it" (fix): checks have failed (test), and no mail has woken app.claude`},
 		{after(conflict, untold, justRested), "user conflict!", ""},

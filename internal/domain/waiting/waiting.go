@@ -89,6 +89,7 @@ type Facts struct {
 	// HasOutlastedWatch says that a poll has found checks running when the watch of a closed session's push was over.
 	HasOutlastedWatch bool
 	IsBelowUnwatched  bool // no session is responsible for the pull request below it
+	IsBrokenMerge     bool // its head is the failed merge of another branch, and is listed as that
 
 	Session Session
 
@@ -152,13 +153,15 @@ func For(f Facts) Wait {
 	switch {
 	case f.Session.IsClosed && f.Session.Folder == "" && !f.HasOpenPull(): // the user has cleared the work away
 		w = Wait{For: Nothing}
+	case w.Reason == Failed && f.IsBrokenMerge && !f.Woke:
+		w.For, w.Reason = User, BrokeBase
 	case isForeign && w.Reason == BaseFails:
 		w.For, w.IsListed = Checks, isLeftAlone
 	case isForeign && (w.For == Agent || w.For == User):
 		w.For, w.IsListed = Author, w.Reason == NeedsApproval || w.Reason == Failed && isLeftAlone
 	case w.Reason == Muted: // the alert about that check is the notification
 	case w.Reason == ChecksUnseen:
-		w.IsListed = f.Session.IsClosed && !f.IsWatched
+		w.IsListed = f.isLastChance()
 	case isForeign: // its author looks after it
 	case !f.isAttended(w):
 		w = f.passToUser(w)
@@ -223,6 +226,9 @@ func (f Facts) isStuck() bool { return f.IsStuck || f.isGivenUp() && len(f.Verdi
 
 // isGivenUp reports whether the checks of a closed session have outlasted their watch, so that nobody will see them end.
 func (f Facts) isGivenUp() bool { return f.HasOutlastedWatch && !f.IsWatched }
+
+// isLastChance reports whether no further poll will come, so that nothing can be put off. The notifier ends with the poller.
+func (f Facts) isLastChance() bool { return f.Session.IsClosed && !f.IsWatched }
 
 // isLeftAlone reports whether the agent will not deal with something that has waited since a time.
 func (f Facts) isLeftAlone(since int64) bool {

@@ -67,7 +67,7 @@ func (f Facts) words(reason Reason) (label, why string) {
 // machineWords returns the Why for a reason that concerns the checks or the server.
 func (f Facts) machineWords(reason Reason) string {
 	switch reason {
-	case Failed, Muted, BaseFails:
+	case Failed, Muted, BaseFails, BrokeBase:
 		return f.failureWords(reason)
 	case BaseRepaired:
 		return "it needs the repair that " + f.baseName() + " has now"
