@@ -61,7 +61,7 @@ func (f Facts) stepToAgent() (advice, command string) {
 	case !own.IsClosed && own.CannotWake:
 		return "type a prompt in " + own.Terminal + "; its mail comes with that", ""
 	case !own.IsClosed:
-		return "tell it how to go on, in " + own.Terminal, ""
+		return guideAdvice + ", in " + own.Terminal, ""
 	case own.Folder == "":
 		return "its folder is gone; to see the " + f.forge().Pull, f.Link
 	case own.ResumeCommand == "":
@@ -69,6 +69,16 @@ func (f Facts) stepToAgent() (advice, command string) {
 	default:
 		return "resume it, and type a prompt", own.ResumeCommand
 	}
+}
+
+const guideAdvice = "tell it how to go on"
+
+// AdviceByMail returns the advice without the agent's terminal, if a message would do as well, or else "".
+func (w Wait) AdviceByMail() string {
+	if strings.HasPrefix(w.Advice, guideAdvice) {
+		return guideAdvice
+	}
+	return ""
 }
 
 // Remedy returns the advice with its command, or "" if there is none.
