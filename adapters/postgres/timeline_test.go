@@ -183,6 +183,36 @@ func TestAPromptThatWaitsForItsVerifierIsPostponedToo(t *testing.T) {
 	}
 }
 
+// The lease survives, as in a planned switchover, so the verdict reaches a prompt that is parked.
+// Rules: OUT-19.3
+func TestAVerificationThatSpansAFailoverIsRepeated(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	p := direct(t).(place)
+	c, checks, sends := newClient(t, p.address), 0, 0
+	c.prompts.SetVerifier(func(context.Context, string, string, outbox.Entry) outbox.Verdict {
+		if checks++; checks > 1 {
+			return outbox.VerdictDelivered
+		}
+		p.server.Query(t, "DO $$ BEGIN SET LOCAL search_path TO "+p.schema+
+			"; CREATE TABLE fresh AS TABLE tundish; DROP TABLE tundish; ALTER TABLE fresh RENAME TO tundish; END $$")
+		return outbox.VerdictAbsent
+	})
+	if _, err := c.prompts.Accept(t.Context(), "w", "s", "", "", "deploy", nil); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the prompt is settled without a person", func() bool {
+		done, err := c.prompts.RunOnce(t.Context(), func(context.Context, string, string, outbox.Entry) error {
+			sends++
+			return rules.Ambiguous(io.EOF)
+		})
+		return err == nil && done.Delivered == 1
+	})
+	if sends != 1 {
+		t.Errorf("the prompt was sent %d times", sends)
+	}
+}
+
 // A dump creates the keys last, and loads without an error if it ends before them.
 // Rules: PG-14.1
 func TestADumpThatWasCutOffIsNamedAsSuch(t *testing.T) {

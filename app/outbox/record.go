@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/failover"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -169,6 +170,9 @@ func (s *Service) applyEvent(w storage.LaneWriter, route Route, id string, event
 	}
 	if !ok || entry.Status == outbox.StatusUnreadable {
 		return eventResult{gone: true, stored: true}, nil
+	}
+	if failover.Outdates(entry, event) {
+		return eventResult{stored: false}, nil
 	}
 	now := s.now()
 	next, effect, err := s.policyFor(route).Next(entry, event, now)

@@ -24,6 +24,14 @@ func isParked(e outbox.Entry) bool { return e.Status == outbox.StatusParked && e
 // Until then, the entry's NextAttemptAt is the time at which the store noticed the failover.
 func AwaitsWorker(e outbox.Entry) bool { return isParked(e) && !e.NextAttemptAt.IsZero() }
 
+// Outdates reports whether event is the verdict of a verification that began before a failover parked
+// the entry. It must be dropped: a forgotten send may still be running, and storing the entry would
+// hide it from the worker that it awaits.
+func Outdates(e outbox.Entry, event outbox.Event) bool {
+	_, isVerdict := event.(outbox.Verified)
+	return isVerdict && AwaitsWorker(e)
+}
+
 // Decide returns the next state of an entry that awaits a worker. If its route cannot check it, it
 // stays parked for a person. Otherwise it is due after the length of a lease, because a send whose
 // lease was lost with the old server may run for that long, and a verifier would not find it yet

@@ -68,3 +68,20 @@ func TestWhatAPersonHasParkedIsNotCountedAsAFailover(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// Rules: OUT-19.3
+func TestAFailoverOutdatesOnlyVerdicts(t *testing.T) {
+	for name, c := range map[string]struct {
+		reason string
+		event  outbox.Event
+		want   bool
+	}{
+		"a verdict":          {HoldReason, outbox.Verified{}, true},
+		"a late success":     {HoldReason, outbox.Settled{Outcome: outbox.Delivered}, false},
+		"parked by a person": {"deploy", outbox.Verified{}, false},
+	} {
+		if got := Outdates(parked("w", c.reason), c.event); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
