@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/evidence"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -26,12 +28,16 @@ const (
 // session that exists. The first of these misses is remembered only in memory, with a monotonic
 // time, so a Verifier in another process needs two verifications of its own.
 type Verifier struct {
+	byIDOffer
+
 	client client
 	now    func() time.Time
 
 	mu          sync.Mutex // guards firstMisses
 	firstMisses map[sendKey]miss
 }
+
+type byIDOffer = private.Offer[evidence.ByID]
 
 // sendKey identifies one send of an entry.
 type sendKey struct {
@@ -55,7 +61,7 @@ func NewVerifier(address string, options Options) (*Verifier, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Verifier{client: c, now: time.Now, firstMisses: make(map[sendKey]miss)}, nil
+	return &Verifier{byIDOffer: private.New[evidence.ByID](true), client: c, now: time.Now, firstMisses: make(map[sendKey]miss)}, nil
 }
 
 // Kind is "opencode".

@@ -53,16 +53,26 @@ func NotedFor(e outbox.Entry, lane []outbox.Entry) (noted []outbox.Entry) {
 	return noted
 }
 
+// ByID says that a verifier looks for a prompt's id, so that no equal text can mislead it. Our own
+// verifiers offer it through package private. Any other may compare texts.
+type ByID bool
+
 // Policy adds the rules of this package to those of the outbox.
-type Policy struct{ outbox.Policy }
+type Policy struct {
+	outbox.Policy
+	ByID ByID // of the route's verifier
+}
+
+// mayCompareTexts reports whether the route has a verifier that an equal text could mislead.
+func (p Policy) mayCompareTexts() bool { return p.Verifiable && !bool(p.ByID) }
 
 // Next is [outbox.Policy.Next], except that an entry keeps its [Note] while it is unresolved. If a
-// verifier finds such an entry, only a ledger or a person can decide.
+// verifier that may compare texts finds such an entry, only a ledger or a person can decide.
 func (p Policy) Next(e outbox.Entry, event outbox.Event, now time.Time) (outbox.Entry, outbox.Effect, error) {
 	if !hasNote(e) {
 		return p.Policy.Next(e, event, now)
 	}
-	if verified, ok := event.(outbox.Verified); ok && verified.Verdict == outbox.VerdictDelivered {
+	if verified, ok := event.(outbox.Verified); ok && verified.Verdict == outbox.VerdictDelivered && p.mayCompareTexts() {
 		verified.Verdict = outbox.VerdictInconclusive
 		event = verified
 		e.VerifyAttempts = p.Config.MaxVerifyAttempts // asking again would not help
@@ -109,8 +119,9 @@ func (p Policy) BlockerOf(e outbox.Entry, lane []outbox.Entry) string {
 	return ""
 }
 
-// awaitsVerifier reports whether the verifier will be asked about an entry once that is due.
+// awaitsVerifier reports whether a verifier that may compare texts will be asked about an entry once
+// that is due.
 func (p Policy) awaitsVerifier(e outbox.Entry) bool {
 	_, action := p.Policy.Choose([]outbox.Entry{e}, outbox.OrderDue, e.NextAttemptAt)
-	return p.Verifiable && action == outbox.Verify
+	return p.mayCompareTexts() && action == outbox.Verify
 }

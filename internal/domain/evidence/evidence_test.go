@@ -11,7 +11,7 @@ import (
 
 var (
 	now      = time.Unix(1000, 0)
-	verifier = Policy{outbox.Policy{Config: outbox.DefaultConfig(), Verifiable: true}}
+	verifier = Policy{Policy: outbox.Policy{Config: outbox.DefaultConfig(), Verifiable: true}}
 )
 
 // lane returns an entry for each description, with the ids a, b and so on. Each is pending and says
@@ -106,5 +106,17 @@ func TestAVerifierCannotProveThatANotedPromptHasArrived(t *testing.T) {
 		if err != nil || effect != c.effect || next.Status != c.status || next.LastError != c.lastError {
 			t.Errorf("%s: effect %d, %+v, %v", name, effect, next, err)
 		}
+	}
+}
+
+// Rules: OUT-19.4, OUT-19.5
+func TestEqualTextsDoNotMatterToAVerifierOfIDs(t *testing.T) {
+	byID := verifier
+	byID.ByID = true
+	if e, _ := byID.Choose(lane("verifying later", "pending"), outbox.OrderDue, now); e.ID != "b" {
+		t.Errorf("the equal prompt waits, and %q is chosen", e.ID)
+	}
+	if _, effect, err := byID.Next(lane("unknown noted")[0], outbox.Verified{Verdict: outbox.VerdictDelivered}, now); effect != outbox.Finish {
+		t.Errorf("a prompt that was found has the effect %d: %v", effect, err)
 	}
 }
