@@ -74,6 +74,7 @@ func aboutFiles() map[string]string {
 		"backup": backup, "delete": backup, "restore": backup, "restore-damaged": backup, "restore-outbox": backup, "vacuum": backup, "wait": backup,
 		"hook-project": quotes, "init": quotes, "init-wake": quotes, "recipes": quotes, "send": quotes,
 		"plugin": quotes, "sessions": program, "shown-flags": quotes, "subscribe-again": quotes, "recipes-here": width, "status-people": width,
+		"init-allow": file, "rule-docker-desktop": file, "send_late_reply": file, "hook-off-path": program, "unsend": program,
 		"slow-default-retention": long, "counters-reported-once": quick,
 		"absent": program, "net": program, "output-closed": program, "server-address": program,
 	}
