@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // week adds seven nights in which shop.claude has pushed, was woken by a failure, and was closed.
@@ -87,6 +88,7 @@ func TestThePagesOfTheHistoryHaveEachEventOnce(t *testing.T) {
 
 // Rules: WEB-3.8
 func TestAConfirmationGoesAwayByItself(t *testing.T) {
+	short.Skip(t)
 	r := newRig(t)
 	if page := r.get("/?done=closed"); strings.Contains(page, "data-passing") {
 		t.Error("a warning goes away by itself")
