@@ -102,3 +102,23 @@ func TestLogGetsTheWarningsOfRetentionAndOfWorkers(t *testing.T) {
 		equal(t, warning, strings.Contains(log.String(), warning), true)
 	}
 }
+
+func TestWorkerNeedsOnlyATemporaryFolder(t *testing.T) {
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	box, err := tundish.Open(ctx, tundish.Options{Database: filepath.Join(t.TempDir(), "inbox.db"), NoConfig: true})
+	check(err)
+	defer box.Close()
+	_, err = box.Publish(ctx, tundish.Message{Queue: "orders", Payload: []byte("7")})
+	check(err)
+
+	var got string
+	check(box.Consume(ctx, tundish.Consumer{Subscription: "shipping", Queue: "orders"}, func(_ context.Context, d tundish.Delivery) error {
+		got = string(d.Payload)
+		stop()
+		return nil
+	}))
+	if got != "7" {
+		t.Errorf("the handler got %q", got)
+	}
+}
