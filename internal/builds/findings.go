@@ -35,13 +35,8 @@ type Finding struct {
 	Branch session.Upstream // set if the finding is about work, which the user may set aside
 }
 
-// Findings returns why a forge cannot be polled, and which branches the user should know of (SEE-4).
-func (b *Builds) Findings(ctx context.Context) ([]Finding, error) {
-	_, findings, err := b.Report(ctx)
-	return findings, err
-}
-
-// Report returns the watched branches with what each waits for, and the result of Findings.
+// Report returns the watched branches with what each waits for. Its findings say why a forge cannot be
+// polled, and which branches the user should know of (SEE-4).
 func (b *Builds) Report(ctx context.Context) (_ []BranchStatus, _ []Finding, err error) {
 	in, sessions, now := b.Inbox, b.Sessions, b.Now().Local()
 	facts := buildFacts{now: now, folderExists: folderExists}

@@ -24,7 +24,7 @@ func TestAPushWithoutChecksIsListedUntilAPollShowsThatNoneHasStarted(t *testing.
 		}
 		expectListed := func(want bool) {
 			r.Helper()
-			findings, err := r.service.Builds.Findings(r.Context())
+			_, findings, err := r.service.Builds.Report(r.Context())
 			if isListed := strings.Contains(fmt.Sprint(findings), "has not seen the checks end"); isListed != want || err != nil {
 				r.Errorf("the findings are %+v (%v)", findings, err)
 			}
@@ -60,7 +60,7 @@ func TestAPushIsNotListedIfEarlierPollsHaveShownThatItGetsNoChecks(t *testing.T)
 				r.Fatal(err)
 			}
 
-			if findings, err := r.service.Builds.Findings(r.Context()); len(findings) != wantFindings || err != nil {
+			if _, findings, err := r.service.Builds.Report(r.Context()); len(findings) != wantFindings || err != nil {
 				r.Errorf("after polls for %v, the findings are %+v (%v)", polledFor, findings, err)
 			}
 		})

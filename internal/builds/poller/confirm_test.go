@@ -35,7 +35,7 @@ func TestAPushThatCannotBeConfirmedWithoutALoginNeedsTheUser(t *testing.T) {
 		if answer := r.start(false).confirmPush(r.Context(), r.branches[0]); answer.Answered {
 			r.Fatalf("the answer is %+v", answer)
 		}
-		needs, err := r.service.Builds.Findings(r.Context())
+		_, needs, err := r.service.Builds.Report(r.Context())
 		if err != nil || len(needs) != 1 || !strings.Contains(needs[0].Text, "access is refused") {
 			r.Errorf("the user is told %v, %v", needs, err)
 		}

@@ -70,7 +70,7 @@ func TestAWorkingLoginEndsTheAlertOfABranchThatWasLeft(t *testing.T) {
 				p.User = inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
 				change(r, p)
 				_, roundErr := p.round(r.Context())
-				findings, err := r.service.Builds.Findings(r.Context())
+				_, findings, err := r.service.Builds.Report(r.Context())
 				if roundErr != nil || err != nil {
 					r.Fatal(roundErr, err)
 				}

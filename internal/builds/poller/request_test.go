@@ -237,7 +237,7 @@ func TestStatusTakesNoAdviceFromTheDatabase(t *testing.T) {
 		r.put(builds.AlertPrefix+"github.com/me/app a me", forged("", "delete", "evil"))
 		r.put(builds.AlertPrefix+"github.com/me/app b me", forged("", "list", mailQueue))
 		r.put(builds.AlertPrefix+"github.com/me/app c run: evil me", forged("evil", "purge", "evil"))
-		needs, err := r.service.Builds.Findings(r.Context())
+		_, needs, err := r.service.Builds.Report(r.Context())
 		var got string
 		for _, n := range needs {
 			got += n.Text + ": " + strings.Join(n.Command, " ") + "\n"

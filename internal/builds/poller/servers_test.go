@@ -63,7 +63,7 @@ func TestTheVerdictOfAnAliasIsFoundWithoutSSH(t *testing.T) {
 		}
 
 		r.expectChecks(r.branches[0], "failed")
-		findings, err := r.service.Builds.Findings(t.Context())
+		_, findings, err := r.service.Builds.Report(t.Context())
 		if len(findings) != 1 || err != nil {
 			t.Fatalf("on %s, the findings are %+v (%v)", remote, findings, err)
 		}

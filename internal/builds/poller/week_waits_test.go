@@ -253,7 +253,7 @@ func TestAHundredLeftPullRequestsLeaveHalfOfTheHourlyRequests(t *testing.T) {
 		}
 		r.runFor(time.Hour)
 
-		findings, err := r.service.Builds.Findings(r.Context())
+		_, findings, err := r.service.Builds.Report(r.Context())
 		findings = slices.DeleteFunc(findings, func(f builds.Finding) bool { return f.Wait.Reason == waiting.NoReviewer })
 		if len(findings) != 1 || findings[0].Wait.Reason != waiting.Ready || err != nil {
 			r.Errorf("the findings are %+v (%v)", findings, err)
