@@ -194,6 +194,7 @@ func TestAVerificationThatSpansAFailoverIsRepeated(t *testing.T) {
 		if checks++; checks > 1 {
 			return outbox.VerdictDelivered
 		}
+		//nolint:contextcheck // Query takes the test instead of a context
 		p.server.Query(t, "DO $$ BEGIN SET LOCAL search_path TO "+p.schema+
 			"; CREATE TABLE fresh AS TABLE tundish; DROP TABLE tundish; ALTER TABLE fresh RENAME TO tundish; END $$")
 		return outbox.VerdictAbsent

@@ -30,7 +30,7 @@ func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) er
 	p.create = create
 	return db.s.change(ctx, p, func(t *tx) error {
 		if create { // such a transaction changes only single rows, so not even a deadline has to interrupt it
-			t.finishesStatements = true
+			t.statementCtx = context.WithoutCancel(ctx)
 		}
 		return fn(t)
 	})

@@ -3,6 +3,7 @@ package sqltest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -79,7 +80,7 @@ func play(opener Opener, role, path string) error {
 			fmt.Println("no mount:", err)
 			return nil
 		}
-		return maintainLargeDatabase(ctx, store)
+		return errors.Join(maintainLargeDatabase(ctx, store), store.Close())
 	case "accept":
 		if err := enter(ctx, store); err != nil {
 			return err

@@ -118,5 +118,5 @@ func maintainLargeDatabase(ctx context.Context, store *sqlstore.Store) error {
 	_, backupErr := store.Backup(ctx, backup, false)
 	_, restoreErr := store.Restore(ctx, backup, held())
 	_, vacuumErr := store.Vacuum(ctx)
-	return errors.Join(backupErr, restoreErr, vacuumErr, store.Close())
+	return errors.Join(backupErr, restoreErr, vacuumErr)
 }
