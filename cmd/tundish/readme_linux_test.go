@@ -37,9 +37,9 @@ func TestReadmeShowsWhatStatusPrints(t *testing.T) {
 	push("app-cart", "feat/cart")
 	repo.Pull(repo, "feat/cart", githubtest.Login).Run("CI", "test")
 	push("app-docs", "docs/install")
-	u.startIdleAgent("app-login", "")
-	u.startIdleAgent("app-cart", "")
-	u.startIdleAgent("app-docs", "tundish send ann --wait 10m 'Should the guide cover Homebrew too?'")
+	u.startIdleAgent("app-login", "", "")
+	u.startIdleAgent("app-cart", "The totals are now rounded once. Shall I do the same for refunds?", "")
+	u.startIdleAgent("app-docs", "", "tundish send ann --wait 10m 'Should the guide cover Homebrew too?'")
 
 	readme, err := os.ReadFile("../../README.md")
 	u.must(err)
@@ -53,9 +53,9 @@ func TestReadmeShowsWhatStatusPrints(t *testing.T) {
 	}
 }
 
-// startIdleAgent starts a session of Claude Code with its waiter in a folder. The agent runs command
-// in the background.
-func (u *unattended) startIdleAgent(folder, command string) {
+// startIdleAgent starts a session of Claude Code with its waiter in a folder. The agent ends its turn
+// with lastWords, and runs command in the background.
+func (u *unattended) startIdleAgent(folder, lastWords, command string) {
 	u.Helper()
 	start := func(script string, env ...string) *exec.Cmd {
 		cmd := exec.Command("sh", "-c", script)
@@ -71,7 +71,8 @@ func (u *unattended) startIdleAgent(folder, command string) {
 	session := []string{"CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_CODE_SESSION_ID=" + folder, "CLAUDE_PID=" + strconv.Itoa(host.Process.Pid)}
 	hook := func(event string, wakes bool) *exec.Cmd {
 		line := startLine(u.T, u.path("home/.claude/settings.json"), wakes)
-		return start(fmt.Sprintf(`echo '{"session_id":%q,"cwd":%q,"hook_event_name":%q}' | %s`, folder, u.path(folder), event, line), session...)
+		input := fmt.Sprintf(`{"session_id":%q,"cwd":%q,"hook_event_name":%q,"last_assistant_message":%q}`, folder, u.path(folder), event, lastWords)
+		return start(fmt.Sprintf("echo '%s' | %s", input, line), session...)
 	}
 
 	known := len(u.sessions.BranchesToPoll())
