@@ -104,7 +104,10 @@ fixer() {
 morning() {
 	unset TUNDISH_AS CLAUDECODE CLAUDE_PID CLAUDE_CODE_SESSION_ID CLAUDE_CODE_ENTRYPOINT # you are no agent
 	printf '\n%s\n%s\n' 'In the morning, you read what happened:' '$ tundish log'
-	tundish log
+	code=0
+	tundish log 2>"$folder/notes" || code=$?
+	fold -s -w 80 "$folder/notes" # tundish leaves a note on one line, however long
+	return "$code"
 }
 
 # git's command for ssh leads to the folder me/app.git.
