@@ -45,6 +45,39 @@ func testLogIsReused(t *testing.T, opener Opener) {
 	}
 }
 
+// A service that publishes and consumes always has a writer waiting when a checkpoint is due.
+// Rules: STO-11.5
+func testLogIsReusedByConcurrentWriters(t *testing.T, opener Opener) {
+	p := NewPlace(t, opener)
+	store := p.store(t, sqlstore.Options{})
+	item := inbox.Item{Queue: "q", Payload: []byte(`"` + strings.Repeat("x", 256<<10) + `"`)}
+	var longest int64 // guarded by the write lock
+	measureAndInsert := func(w storage.Writer) error {
+		info, err := os.Stat(p.path + "-wal")
+		if err != nil {
+			return err
+		}
+		longest = max(longest, info.Size())
+		_, err = w.Insert(item)
+		return err
+	}
+	var writers sync.WaitGroup
+	for range 3 {
+		writers.Go(func() {
+			for range 16 {
+				if err := store.Update(t.Context(), measureAndInsert); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+	writers.Wait()
+	if longest>>20 > 4 {
+		t.Errorf("the log grew to %d bytes, want about 4 MiB", longest)
+	}
+	must(t, store.Close())
+}
+
 // Rules: STO-14.1
 func testCancelledChange(t *testing.T, opener Opener) {
 	store := NewPlace(t, opener).store(t, sqlstore.Options{})

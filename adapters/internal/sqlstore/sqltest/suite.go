@@ -71,6 +71,7 @@ func topics() []topic {
 		{"a deadline ends a query", testDeadlineEndsQuery},
 		{"a cancelled change ends at the next row", testCancelledChange},
 		{"a running process reuses its log", testLogIsReused},
+		{"concurrent writers of one store reuse the log", testLogIsReusedByConcurrentWriters},
 		{"the writes of others are reported", testWritesAreReported},
 		{"a swallowed failure does not commit", testSwallowed},
 		{"short processes checkpoint the log unless they have a deadline", testLeave},
