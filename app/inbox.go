@@ -87,7 +87,8 @@ func New(o Options) (*Inbox, error) {
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured, log: o.Log,
 		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
 	}
-	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically}
+	isLocal := asOptimisticPublisher(o.Store) == nil // on a server, calls can join during the round trip for the lock
+	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically, Yield: isLocal}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}
 	in.relayOffer = private.New[relayPort](relayTarget{in})
 	return in, nil
