@@ -112,7 +112,7 @@ func printFigure(ctx context.Context, r row, o options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	s := setup{name: o.queue, path: filepath.Join(dir, "queue.db"), workers: r.workers, isNew: true, isEager: r.isRate}
+	s := setup{name: o.queue, path: filepath.Join(dir, "queue.db"), workers: r.workers, isNew: true, isEager: r.isRate, hasAppDB: r.name == appDBRow}
 	q, err := open(ctx, s)
 	if err != nil {
 		return err

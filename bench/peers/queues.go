@@ -61,6 +61,7 @@ type setup struct {
 	workers    int
 	isNew      bool // the tables have to be created
 	isEager    bool // poll at the shortest interval instead of the default
+	hasAppDB   bool // for tundish; the others are in the application's database anyway
 }
 
 // queue is an open job queue. It stays open until the process ends.
@@ -76,12 +77,7 @@ func open(ctx context.Context, s setup) (queue, error) {
 	if s.name == "tundish" {
 		return openTundish(ctx, s)
 	}
-	db, err := sql.Open("sqlite3", "file:"+s.path+"?_txlock=immediate")
-	if err != nil {
-		return queue{}, err
-	}
-	db.SetMaxOpenConns(1) // as goqite and River advise; so the settings hold for every statement
-	_, err = db.ExecContext(ctx, "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON")
+	db, err := openDatabase(ctx, s.path)
 	if err != nil {
 		return queue{}, err
 	}
@@ -96,12 +92,28 @@ func open(ctx context.Context, s setup) (queue, error) {
 	return queue{}, fmt.Errorf("the queue %q is none of %s", s.name, strings.Join(queueNames(), ", "))
 }
 
-func openTundish(ctx context.Context, s setup) (queue, error) {
+func openDatabase(ctx context.Context, path string) (*sql.DB, error) {
+	db, err := sql.Open("sqlite3", "file:"+path+"?_txlock=immediate")
+	if err != nil {
+		return nil, err
+	}
+	db.SetMaxOpenConns(1) // as goqite and River advise; so the settings hold for every statement
+	_, err = db.ExecContext(ctx, "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON")
+	return db, err
+}
+
+func openTundish(ctx context.Context, s setup) (_ queue, err error) {
 	config := s.path + ".yml" // instead of the user's
 	if err := os.WriteFile(config, []byte("format: 1\n"), 0o600); err != nil {
 		return queue{}, err
 	}
-	box, err := tundish.Open(ctx, tundish.Options{Database: s.path, Config: config})
+	options := tundish.Options{Database: s.path, Config: config}
+	if s.hasAppDB {
+		if options.AppDB, err = openDatabase(ctx, s.path+".app"); err != nil {
+			return queue{}, err
+		}
+	}
+	box, err := tundish.Open(ctx, options)
 	if err != nil {
 		return queue{}, err
 	}

@@ -23,6 +23,9 @@ const (
 	idleTime     = 4 * time.Second
 )
 
+// appDBRow is the only row in which tundish also polls an application's database.
+const appDBRow = "the same, with `Options.AppDB`"
+
 // row is one line of the table.
 type row struct {
 	name    string
@@ -39,6 +42,7 @@ func rows() []row {
 		{"ms to a handler in the same process", 1, false, delayInProcess},
 		{"ms to a handler in another process", 1, false, delayAcrossProcesses},
 		{"idle worker, processor ms a second", 1, false, idleCost},
+		{appDBRow, 1, false, idleCost},
 	}
 }
 
