@@ -63,10 +63,7 @@ ORDER BY item_id`, subscription, subscriber, through)
 
 // PutAck implements [storage.ClaimWriter].
 func (w Writer) PutAck(ack inbox.Ack) error {
-	n, err := w.tx.Exec(`
-INSERT INTO ack (subscription_id, item_id, owner, at_ms) SELECT id, ?, ?, ? FROM subscription WHERE name = ?`,
-		ack.Item, ack.Owner, toMS(ack.At), ack.Subscription)
-	if err := requireSubscription(n, err, ack.Subscription); err != nil {
+	if err := w.insertAck(ack); err != nil {
 		return err
 	}
 	for _, table := range []string{"lease", "shown"} {
@@ -75,6 +72,17 @@ INSERT INTO ack (subscription_id, item_id, owner, at_ms) SELECT id, ?, ?, ? FROM
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// insertAck stores an ack with its note.
+func (w Writer) insertAck(ack inbox.Ack) error {
+	n, err := w.tx.Exec(`
+INSERT INTO ack (subscription_id, item_id, owner, at_ms) SELECT id, ?, ?, ? FROM subscription WHERE name = ?`,
+		ack.Item, ack.Owner, toMS(ack.At), ack.Subscription)
+	if err := requireSubscription(n, err, ack.Subscription); err != nil {
+		return err
 	}
 	if ack.Note == "" { // the usual case, which must not create the table note
 		return nil
