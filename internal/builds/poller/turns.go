@@ -8,7 +8,6 @@ import (
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/domain/polls"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
-	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/domain/waiting"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -55,7 +54,7 @@ func (p *poller) baseOfMerge(ctx context.Context, source builds.Forge, u session
 }
 
 // readCommit returns the checks of a commit of a branch, or of its head if commit is empty. It returns nil if
-// they cannot all be read, and the next round tries again.
+// they cannot be read, and the next round tries again.
 func readCommit(ctx context.Context, source builds.Forge, branch forge.Look, commit string) *forge.Look {
 	var err error
 	if commit == "" {
@@ -64,7 +63,7 @@ func readCommit(ctx context.Context, source builds.Forge, branch forge.Look, com
 	if err == nil && commit != "" {
 		branch, err = source.LookAt(ctx, branch, commit)
 	}
-	if err != nil || branch.Details.Lacks(verdict.OfChecks) {
+	if err != nil {
 		return nil
 	}
 	return &branch

@@ -1,6 +1,7 @@
 package polls
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,8 +11,9 @@ import (
 )
 
 const (
-	maxMergeSeconds = 7 * 24 * 3600 // how long a merge is watched at most
-	maxExcerptBytes = 600
+	maxMergeSeconds  = 7 * 24 * 3600 // how long a merge is watched at most
+	maxUnreadSeconds = 10 * 60       // how long its checks may be unreadable before the user is told
+	maxExcerptBytes  = 600
 )
 
 // Merge is the merge of the user's pull request, while its checks on the base branch have not passed
@@ -30,7 +32,9 @@ type Merge struct {
 	Failed  []string `json:"failed,omitempty"`  // and not seen to pass on the base since
 	Excerpt string   `json:"excerpt,omitempty"` // of the log of the first of Failed
 	Since   int64    `json:"since"`             // when Running last changed
-	IsStuck bool     `json:"stuck,omitempty"`
+	IsStuck bool     `json:"stuck,omitempty"`   // its checks have stood still, or been unreadable, for too long
+
+	UnreadSince int64 `json:"unread_since,omitempty"` // set while not all of its checks can be read
 }
 
 // IsWatched reports whether there is a merge whose checks have not passed.
@@ -53,8 +57,8 @@ func (s Summary) MergeAfter(look forge.Look, mail []forge.Mail) Merge {
 	if s.Pull == pull.Number {
 		merge.Title = s.Open.Title
 	}
-	if !s.Verdict.BaseIsRepaired {
-		merge.RedBefore = JobNames(s.Verdict.FailedOnBase)
+	if last := s.LastComplete().Verdict; !last.BaseIsRepaired {
+		merge.RedBefore = JobNames(last.FailedOnBase)
 	}
 	return merge
 }
@@ -71,7 +75,7 @@ func JobNames(checks []string) (names []string) {
 
 // Base gives access to the branch that a pull request was merged into.
 type Base struct {
-	// Read returns the checks of a commit, or of the head if commit is empty. ok is false if they cannot be read.
+	// Read returns the checks of a commit, or of the head if commit is empty. ok is false if none can be read.
 	Read func(commit string) (look forge.Look, ok bool)
 	// QuietSeconds is how long a result must stay the same, and StartSeconds how long the first check may take to appear.
 	QuietSeconds, StartSeconds int64
@@ -86,8 +90,8 @@ func (m Merge) AfterPoll(base Base, now int64) Merge {
 		return m.withHeadOf(base)
 	}
 	look, ok := base.Read(m.Commit)
-	if !ok {
-		return m
+	if !ok || look.Details.Lacks(verdict.OfChecks) {
+		return m.afterGap(look, now)
 	}
 
 	v := verdictOf(look)
@@ -96,7 +100,7 @@ func (m Merge) AfterPoll(base Base, now int64) Merge {
 	}
 	m.Commit, m.Running, m.Waiting = look.Head, v.Running, v.Waiting
 	m.IsStuck = len(m.Running) > 0 && now-m.Since >= maxStillSeconds
-	m.Failed = slices.DeleteFunc(v.AllFailed(), func(name string) bool { return slices.Contains(m.RedBefore, JobNames([]string{name})[0]) })
+	m.Failed, m.UnreadSince = m.newFailures(v), 0
 
 	secondsToSettle := base.StartSeconds
 	if v.HasResult() {
@@ -115,13 +119,30 @@ func (m Merge) AfterPoll(base Base, now int64) Merge {
 	return m
 }
 
+// afterGap returns the merge after a poll that has read only some of its checks, or none. A red job counts all the same.
+// A red run whose jobs are unknown does not, because no check of that name would ever be seen to pass.
+func (m Merge) afterGap(look forge.Look, now int64) Merge {
+	look.Checks = slices.DeleteFunc(slices.Clone(look.Checks), func(check forge.Check) bool { return check.Key == "" })
+	if m.Failed = m.newFailures(verdictOf(look)); len(m.Failed) > 0 {
+		m.Commit, m.Excerpt = look.Head, excerptOf(look, m.Failed[0])
+	}
+	m.UnreadSince = min(cmp.Or(m.UnreadSince, now), now) // the clock may have gone back
+	m.IsStuck = now-m.UnreadSince >= maxUnreadSeconds
+	return m
+}
+
+// newFailures returns the red checks of a verdict that are not known to have failed before the merge.
+func (m Merge) newFailures(v verdict.Verdict) []string {
+	return slices.DeleteFunc(v.AllFailed(), func(name string) bool { return slices.Contains(m.RedBefore, JobNames([]string{name})[0]) })
+}
+
 // withHeadOf returns a merge that will not pass by itself, in the light of the base's head. A failure is over
 // once its check passes there. A merge that has not failed is overtaken by a later commit, whose checks
 // speak for it if its own were cancelled.
 func (m Merge) withHeadOf(base Base) Merge {
 	head, ok := base.Read("")
 	switch {
-	case !ok:
+	case !ok, head.Details.Lacks(verdict.OfChecks):
 		return m
 	case len(m.Failed) > 0:
 		passed := verdictOf(head).Succeeded

@@ -43,8 +43,13 @@ func TestOnlyTheUsersNewMergeIsWatched(t *testing.T) {
 func TestAMergeIsWatchedUntilItsChecksHavePassed(t *testing.T) {
 	const hour = 3600
 	commit := func(head string, checks ...forge.Check) *forge.Look { return &forge.Look{Head: head, Checks: checks} }
+	inPart := func(look *forge.Look) *forge.Look {
+		look.Details.Gaps = []verdict.Gap{{Part: verdict.OfChecks}}
+		return look
+	}
 	var (
 		red       = forge.Check{Name: "test", Result: forge.Red, Cause: func(int) string { return "boom\n" }}
+		redJob    = forge.Check{Name: "test", Key: "test", Result: forge.Red, Cause: red.Cause}
 		green     = forge.Check{Name: "test", Result: forge.Green}
 		running   = forge.Check{Name: "test"}
 		cancelled = forge.Check{Name: "test", Stopped: true}
@@ -60,7 +65,12 @@ func TestAMergeIsWatchedUntilItsChecksHavePassed(t *testing.T) {
 		"passed":               {commit("m", green), nil, 60, ""},
 		"checks may start":     {commit("m"), nil, 299, "m [] false"},
 		"no checks":            {commit("m"), nil, 300, ""},
-		"unread":               {nil, nil, hour, "m [] false"},
+		"unread":               {nil, nil, 599, "m [] false"},
+		"unread for long":      {nil, nil, 600, "m [] true"},
+		"green in part":        {inPart(commit("m", green)), nil, hour, "m [] true"},
+		"a red job in part":    {inPart(commit("m", redJob)), nil, 1, "m [test]boom false"},
+		"a run without jobs":   {inPart(commit("m", red)), nil, 1, "m [] false"},
+		"repaired in part":     {commit("m", red), inPart(commit("n", green)), 1, "m [test]boom false"},
 		"running":              {commit("m", running), commit("n"), hour, "m [] false"},
 		"stuck":                {commit("m", running), commit("m"), 4 * hour, "m [] true"},
 		"stuck and overtaken":  {commit("m", running), commit("n"), 4 * hour, ""},

@@ -42,6 +42,8 @@ type Summary struct {
 	LastedUntil    int64  `json:"lasted,omitempty"`     // set once a poll has seen an obstacle last for StartSeconds
 	IsStuck        bool   `json:"stuck,omitempty"`      // a machine has made no progress for hours
 	Merge          Merge  `json:"merge,omitzero"`
+	// BeforeGaps is the summary of the last complete poll of Head, while later ones fail in part.
+	BeforeGaps *Summary `json:"before_gaps,omitempty"`
 
 	// Polled is false if no poller has stored the branch yet.
 	Polled bool `json:"-"`
@@ -81,8 +83,26 @@ func (s Summary) IsFinalFor(commit string, pushedAt int64) bool {
 }
 
 // AfterPoll returns the summary of the next poll. isPushed says that the poller knows of a push of
-// the branch.
+// the branch. A poll that fails in part is no change of the branch, so each wait keeps its age across it (SEE-4.10).
 func (s Summary) AfterPoll(look forge.Look, v verdict.Verdict, isPushed bool) Summary {
+	next, complete := s.followedBy(look, v, isPushed), s.LastComplete()
+	switch {
+	case s.Head != look.Head:
+	case len(look.Details.Gaps) > 0:
+		next.BeforeGaps = &complete
+	case s.BeforeGaps != nil && complete.Checks == next.Checks:
+		resumed := complete.followedBy(look, v, isPushed)
+		resumed.Told, resumed.Open.LastComment = next.Told, next.Open.LastComment
+		return resumed
+	}
+	return next
+}
+
+// LastComplete returns the summary of the last poll of the head that had no gaps, or else of its first poll.
+func (s Summary) LastComplete() Summary { return *cmp.Or(s.BeforeGaps, &s) }
+
+// followedBy returns the summary of a poll, in which all that differs from s has just changed.
+func (s Summary) followedBy(look forge.Look, v verdict.Verdict, isPushed bool) Summary {
 	next := Summary{Checks: string(v.State), Failed: v.AllFailed(), Verdict: v, Head: look.Head, Since: look.Time, Polled: true}
 	if s.Since != 0 && s.Head == next.Head && s.Checks == next.Checks {
 		next.Since = min(s.Since, next.Since) // the clock may have gone back

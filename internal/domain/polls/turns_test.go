@@ -188,3 +188,33 @@ func TestAPollRecordsThatAnObstacleHasLasted(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SEE-4.10
+func TestAWaitKeepsItsAgeAcrossPollsWithGaps(t *testing.T) {
+	asked := verdict.Pull{Requested: []string{"ann"}}
+	for name, c := range map[string]struct {
+		head  string
+		state verdict.State
+		since int64
+	}{
+		"nothing has changed":  {"abc", verdict.Passed, 1},
+		"a push meanwhile":     {"def", verdict.Passed, 4},
+		"a result in the gaps": {"abc", verdict.Incomplete, 2},
+	} {
+		s := Summary{}.AfterPoll(pollOfPull(1, asked), verdict.Verdict{State: verdict.Passed}, true)
+		for _, at := range []int64{2, 3} {
+			partial := pollOfPull(at, verdict.Pull{})
+			partial.Head, partial.Details.Gaps = c.head, []verdict.Gap{{Part: verdict.OfReviews}}
+			s = s.AfterPoll(partial, verdict.Verdict{State: verdict.Incomplete}, true).AfterMail([]forge.Mail{{Wake: true}}, at)
+		}
+		if head := s.LastComplete().Head; head != c.head {
+			t.Errorf("%s: a poll of %s is kept", name, head)
+		}
+		complete := pollOfPull(4, asked)
+		complete.Head = c.head
+		s = s.AfterPoll(complete, verdict.Verdict{State: c.state}, true)
+		if s.Since != c.since || (s.Open.Since == 1) != (c.since == 1) || s.Told.LastAt != 3 || s.BeforeGaps != nil {
+			t.Errorf("%s: got %+v", name, s)
+		}
+	}
+}

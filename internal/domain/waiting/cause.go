@@ -71,6 +71,8 @@ func (f Facts) waitForRedBase() Wait {
 	switch {
 	case f.Open.Draft:
 		return Wait{For: Author, Reason: Draft, Since: f.Since}
+	case f.Open.Below.IsClosed: // nobody will repair that branch
+		return Wait{For: User, Reason: BaseEnded, Since: f.StillSince()}
 	case f.Verdict.BaseIsRepaired:
 		return f.waitForUpdate(BaseRepaired, f.Since)
 	case f.Open.Below.IsOpen(): // the failure is that pull request's

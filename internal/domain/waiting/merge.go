@@ -11,9 +11,14 @@ func ForMerge(f Facts) Wait {
 	case len(merge.Failed) > 0:
 		w.Reason, w.Why = BrokeBase, base+" has failed since its merge ("+listOf(merge.Failed)+")"
 		w.Since = merge.At
-		w.Advice, w.Excerpt, w.Notice.Group = "fix or revert it", merge.Excerpt, f.redBaseGroup(merge.Base, merge.Failed)
+		w.Advice, w.Excerpt, w.Notice.Group = "if it is the cause, fix or revert it", merge.Excerpt, f.redBaseGroup(merge.Base, merge.Failed)
 	case len(merge.Waiting) > 0:
 		w.Reason, w.Why, w.Advice = NeedsApproval, "a person must approve "+listOf(merge.Waiting)+" on "+base, "to approve it"
+	case merge.UnreadSince != 0:
+		w.Reason, w.Why, w.Advice = ChecksUnseen, "tundish cannot read the checks of its merge on "+base, "to see them"
+		if !merge.IsStuck {
+			w.For, w.Advice = Unknown, ""
+		}
 	case len(merge.Running) == 0:
 		return Wait{For: Nothing}
 	case merge.IsStuck || f.isGivenUp():

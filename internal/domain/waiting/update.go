@@ -39,7 +39,7 @@ func UpdateAfter(last, s polls.Summary, look forge.Look) UpdateNews {
 	if look.Time-record.At >= updateRestSeconds {
 		record.Count = 0
 	}
-	isUpgrade := last.Head == s.Head && !last.RecordsMail // it would wake all agents at once
+	isUpgrade := last.Head == s.Head && !last.LastComplete().RecordsMail // it would wake all agents at once
 	isOthersWork := s.Open.IsForeign || !s.HasOpenPull() && polls.IsLongLived(look)
 	record.Head, record.Woke = s.Head, !isUpgrade && !isOthersWork && record.Count < maxUpdates
 	if record.Woke {
