@@ -46,12 +46,17 @@ func ClaudeCode() Host {
 // readClaudeMember implements dialect.readMember. Any task but a command may be an agent, such as a
 // workflow. The status file then says whether it works.
 func readClaudeMember(in *Input, name string, value json.RawMessage) {
-	if name != "background_tasks" || string(value) == "[]" {
+	listsTasks := name == "background_tasks" || name == "session_crons"
+	if !listsTasks || string(value) == "[]" {
 		return
 	}
 	type task struct{ Type string }
 	var tasks []task
 	_ = json.Unmarshal(value, &tasks) // another value lists no tasks
+	if name == "session_crons" {
+		in.HasScheduledPrompts = len(tasks) > 0
+		return
+	}
 	in.HasBackgroundAgents = slices.ContainsFunc(tasks, func(t task) bool { return t.Type != "shell" && t.Type != "monitor" })
 }
 

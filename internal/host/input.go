@@ -33,6 +33,7 @@ type Input struct {
 	// These are set at the end of a turn.
 	LastAnswer          string // what the agent has said last; it can hold secrets
 	HasBackgroundAgents bool   // subagents may go on working
+	HasScheduledPrompts bool   // the host will submit prompts by itself, as for /loop
 
 	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
 	// They can hold secrets, and must not be stored.

@@ -33,6 +33,23 @@ func TestLastWordsLastUntilTheNextTurn(t *testing.T) {
 	d.has(said(), "")
 }
 
+// Rules: SEE-6.1
+func TestLastWordsAreRemovedWithTheHooks(t *testing.T) {
+	d := newDesk(t)
+	for _, name := range []string{"open", "closed", "other"} {
+		w := d.claude(d.clone(name, "me/app", name), name+".claude")
+		w.fireWith("Stop", `"last_assistant_message":"A secret."`)
+		if name == "closed" {
+			w.kill()
+		}
+	}
+	d.Sweep(t.Context(), d.inbox)
+	d.must(d.SetHooksRemoved(t.Context(), true, func(s *Record) bool { return s.Name != "other.claude" }))
+	for name, want := range map[string]string{"open.claude": "", "closed.claude": "", "other.claude": "A secret."} {
+		d.has(d.LastWords([]string{name})[name].Text, want)
+	}
+}
+
 // Rules: SEE-7.4
 func TestOnlyTheUsersPromptSettlesAQuestion(t *testing.T) {
 	d := newDesk(t)
@@ -49,6 +66,9 @@ func TestOnlyTheUsersPromptSettlesAQuestion(t *testing.T) {
 		{"UserPromptSubmit", `"prompt":"<teammate-message>"`, 2},
 		{"UserPromptSubmit", `"prompt":` + domain.JSON(host.MessageLead("app.claude")), 2},
 		{"UserPromptSubmit", `"prompt":"An errand.","agent_id":"a"`, 2},
+		{"Stop", `"session_crons":[{"prompt":"Check the deploy."}]`, 2},
+		{"UserPromptSubmit", `"prompt":"Check the deploy."`, 2},
+		{"Stop", `"session_crons":[]`, 2},
 		{"Stop", `"prompt":"Gemini repeats the prompt here."`, 2},
 		{"UserPromptSubmit", `"prompt":"Yes."`, 1},
 	} {

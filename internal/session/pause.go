@@ -115,10 +115,11 @@ func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Rec
 }
 
 // SetHooksRemoved records whether init has removed the hooks of the open and closed sessions for which
-// concerns returns true (WAKE-9.3).
+// concerns returns true (WAKE-9.3). It removes their last words, which no hook would replace or sweep.
 func (r *Registry) SetHooksRemoved(ctx context.Context, removed bool, concerns func(*Record) bool) (err error) {
 	for _, s := range r.Records.Sessions() {
 		if s.HooksRemoved != removed && concerns(s) {
+			r.Records.SetLastWords(s, "")
 			err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HooksRemoved = removed; return nil }))
 		}
 	}
@@ -126,6 +127,7 @@ func (r *Registry) SetHooksRemoved(ctx context.Context, removed bool, concerns f
 		if s.HooksRemoved == removed || !concerns(s) {
 			continue
 		}
+		r.Records.SetLastWords(s, "")
 		err = errors.Join(err, r.Records.WithLock(ctx, func(context.Context) error {
 			stored := r.Records.ClosedAs(s.Name)
 			if stored == nil {

@@ -18,7 +18,7 @@ const maxSettled = 200
 // until the next prompt, and the hook still has half of its time to deliver mail.
 func (r *Registry) settleQuestions(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
 	isUsersPrompt := d.Input.Typed && !d.Input.Relayed && !d.Input.Subagent && !d.Event.Continues
-	if !isUsersPrompt || s.Headless || s.Key == "" {
+	if !isUsersPrompt || s.HasScheduledPrompts || s.Headless || s.Key == "" {
 		return
 	}
 	ctx, cancel := git.HalfTime(ctx)

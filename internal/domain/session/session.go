@@ -51,7 +51,8 @@ type Session struct {
 	HooksRemoved  bool   // init has removed every hook that served it; also set in a closed record
 	ExpectsWaiter bool   // when it began, its host had a hook that starts a waiter
 
-	Subagents []Subagent // those that may still work
+	Subagents           []Subagent // those that may still work
+	HasScheduledPrompts bool       // as of the end of its last turn; to a hook, they look like typed ones
 
 	Recipes []string // the recipes whose news it gets, such as "watch"
 	Checkout
