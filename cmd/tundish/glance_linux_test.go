@@ -55,6 +55,7 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	o.wantAll(o.notified(), "\nhttps://github.com/me/blog/pull/1\n")
 
 	o.wantAll(o.run(asking.inShell("! tundish ack --branch feed 2>&1")), "only the user decides")
+	o.wantAll(o.onTerminal("! tundish ack 1 --as ann 2>&1"), "ack --branch BRANCH")
 	o.run("tundish ack --branch feed; tundish ack --branch cart; tundish ack --branch cart --undo")
 	status := o.onTerminal("tundish status")
 	o.wantAll(status, "> It is done.", "Mend the cart", "> I give up on the cart.", "Drop legacy_id?", "working", "failed (set aside)")
@@ -64,7 +65,7 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	web.Dir, web.Env = o.guide.folder, o.guide.env
 	browser, page := visitCommand(t, web), ""
 	o.await("the page has the agents", func() bool { page = browser.text("GET /"); return strings.Contains(page, "legacy_id") })
-	o.wantAll(page, "<title>(2) ", "#1 Fix &lt;img", `/pull/1" target="_blank" rel="noreferrer">merge it`, "Write to users.claude", "1 set aside")
+	o.wantAll(page, "<title>(2) ", "#1 Fix &lt;img", `/pull/1" target="_blank" rel="noreferrer">merge it`, "Write to users.claude", "1 set aside until it changes")
 	o.wantNone(page, "<img", "\x1b", strings.Repeat("x", 200), strings.Repeat("long ", 60), "gh pr merge")
 	for _, entry := range regexp.MustCompile(`name="entry" value="(.*?)"`).FindAllStringSubmatch(page, -1) {
 		for id, want := range map[string]int{html.UnescapeString(entry[1]): http.StatusOK, "outdated": http.StatusConflict} {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/term"
@@ -130,7 +131,7 @@ func (size Size) rowsOf(text string) (rows int) {
 func cellsOf(text string) int {
 	cells := utf8.RuneCountInString(text)
 	for _, r := range text {
-		if r >= 0x2e80 {
+		if mayBeEmoji := r >= 0x231a && unicode.Is(unicode.So, r); mayBeEmoji || r >= 0x2e80 {
 			cells++
 		}
 	}

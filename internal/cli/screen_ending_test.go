@@ -15,3 +15,9 @@ func TestLineEndingIsOneHarmlessRow(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckMarksOfAgentsTakeTwoColumns(t *testing.T) {
+	if got := cellsOf("✅❌ …→°"); got != 8 {
+		t.Errorf("got %d columns, want 8", got)
+	}
+}

@@ -88,6 +88,8 @@ func (b branchRow) Awaited() string {
 		return "waits for its " + string(w.For)
 	case w.Reason == waiting.Muted:
 		return "too often to wake an agent"
+	case w.For == waiting.Checks && b.PullLabel() == "" && len(b.Verdict.Running) > 0:
+		return "still running" // the word of status; pending checks may also not have started
 	case w.For == waiting.MergeQueue, w.For == waiting.Checks && b.PullLabel() == "":
 		return ""
 	}

@@ -46,3 +46,14 @@ func TestBrokenMergeHasItsOwnTitleAndItsExcerptAsText(t *testing.T) {
 	r.must(r.page.pages.ExecuteTemplate(&html, "entry", r.page.newFindingRow(finding, &service.Status{Branches: []builds.BranchStatus{b}}, button{})))
 	inOrder(t, html.String(), ">#7 Old work<", ">main has failed<", "&lt;b&gt;FAIL", `href="`+link, "fix or revert it")
 }
+
+// Rules: WEB-1.4
+func TestPendingChecksAreCalledRunningOnlyIfOneRuns(t *testing.T) {
+	for want, running := range map[string][]string{"still running": {"test"}, "": nil} {
+		row := branchRow{Wait: waiting.Wait{For: waiting.Checks}}
+		row.Checks, row.Verdict.Running = "pending", running
+		if got := row.Awaited(); got != want {
+			t.Errorf("with %q running: got %q, want %q", running, got, want)
+		}
+	}
+}

@@ -108,6 +108,7 @@ func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) 
 		noteAcked(env, one)
 	}
 	if err != nil {
+		err = withAdviceToSetAside(ctx, env, in, request, err)
 		return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Acked: new(false)})
 	}
 	if len(done) == 0 {

@@ -2,10 +2,13 @@ package inboxcmd
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/service"
 )
@@ -36,4 +39,16 @@ func setAside(ctx context.Context, env *cli.Env, branch string, isAside bool) er
 		env.PrintResult(map[string]any{"branch": branch, "set_aside": isAside}, "%s %s\n", domain.Escape(branch), outcome)
 		return nil
 	})
+}
+
+// withAdviceToSetAside adds to the error of a person who has tried to ack an agent's news of a branch.
+func withAdviceToSetAside(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany, failure error) error {
+	isForPerson := env.Tabular() && !env.IsInAgent()
+	if !isForPerson || domain.CodeOf(failure) != domain.NotFound || len(request.Items) != 1 {
+		return failure
+	}
+	if item, err := in.Item(ctx, request.Items[0]); err == nil && item.Queue == inbox.WatchQueue {
+		return fmt.Errorf("%w; to set its branch aside instead, run %s", failure, env.CommandLine("ack", "--branch", "BRANCH"))
+	}
+	return failure
 }

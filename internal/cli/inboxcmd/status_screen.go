@@ -97,7 +97,7 @@ func (s screen) needsSection(wholeBytes int) cli.Section {
 		section.Entries[i].Rank = -1
 	}
 	if slices.ContainsFunc(s.NeedsUser, func(f service.Finding) bool { return f.Work.EntryID != "" }) {
-		section.Foot = "  To set one aside: " + domain.Escape(s.env.CommandLine("ack", "--branch", "BRANCH")) + "\n"
+		section.Foot = "  To set one aside until it changes: " + domain.Escape(s.env.CommandLine("ack", "--branch", "BRANCH")) + "\n"
 	}
 	return section
 }

@@ -61,7 +61,7 @@ func (f Facts) stepToAgent() (advice, command string) {
 	case !own.IsClosed && own.CannotWake:
 		return "type a prompt in " + own.Terminal + "; its mail comes with that", ""
 	case !own.IsClosed:
-		return guideAdvice + ", in " + own.Terminal, ""
+		return guideAdvice + ": type a prompt in " + own.Terminal, ""
 	case own.Folder == "":
 		return "its folder is gone; to see the " + f.forge().Pull, f.Link
 	case own.ResumeCommand == "":
