@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -107,6 +108,17 @@ func (c *Client) BadResponseError(path, why string) error {
 // noResponseError returns the error for a request that got no response. It omits addresses and
 // ports, so that the text stays the same from one attempt to the next.
 func (c *Client) noResponseError(err error) error {
+	if e, ok := errors.AsType[x509.CertificateInvalidError](err); ok && e.Reason == x509.Expired { // its text has the current time
+		return &domain.Error{
+			Code: domain.IO, Text: "the certificate of " + c.Server.Name + " has expired, or is not valid yet",
+			Remedy: "check this machine's clock, or have the certificate renewed",
+		}
+	}
+	if e, ok := errors.AsType[x509.HostnameError](err); ok {
+		return &domain.Error{
+			Code: domain.IO, Text: "the certificate of " + c.Server.Name + " is for another name than " + e.Host, Remedy: networkRemedy,
+		}
+	}
 	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return &domain.Error{
 			Code: domain.IO, Text: "the certificate of " + c.Server.Name + " is not trusted: " + domain.Truncate(e.Err.Error(), 200),
