@@ -70,6 +70,11 @@ func TestBadAnswerLosesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, func(r *rig) {
+				r.answer("/user", c.answer) // once the account is known, a poll can do without it
+				if r.fails(c.says); r.states("branch") != "" {
+					r.Error("a poll without an account stored a state")
+				}
+				r.transport = r.hub
 				r.survives(c.answer, c.says, "/branches/fix", "/pulls", "/pulls/1", "/reviews", "/comments", "/runs", "/jobs", "/check-runs", "/status")
 			})
 		})
@@ -89,8 +94,11 @@ func (r *rig) survives(bad transportFunc, says string, paths ...string) {
 	p.Comment("ann", "meanwhile")
 	run.Job("lint").Pass() // so the jobs are read again
 	for _, path := range paths {
+		before := r.states("branch")
 		r.answer(path, bad)
-		r.fails(says)
+		if r.fails(says); path == "/branches/fix" && r.states("branch") != before {
+			r.Error("a poll without a head changed the state")
+		}
 		r.summary("failed [CI / test] 1 ")
 	}
 	r.transport = r.hub
