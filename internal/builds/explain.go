@@ -35,14 +35,17 @@ func (b *Builds) Explain(ctx context.Context, outcomes []Outcome) (paragraphs []
 	statuses, _, err := b.Report(ctx)
 	for _, o := range outcomes {
 		wait := o.Wait(b.Servers(), b.Now())
-		hearer := "no agent; none with --watch has pushed it or checked it out"
+		hearer, isHeard := "no agent; none with --watch has pushed it or checked it out", false
 		if i := slices.IndexFunc(statuses, func(s BranchStatus) bool { return s.Same(o.Branch) }); i >= 0 {
-			hearer = b.hearerOf(statuses[i])
+			hearer, isHeard = b.hearerOf(statuses[i]), statuses[i].Session != nil
 			if isStored := statuses[i].Since == o.Summary.Since && statuses[i].Open.Since == o.Summary.Open.Since; isStored { // a recorded poll need not be
 				wait = statuses[i].Wait
 			}
 		}
-		paragraphs = append(paragraphs, o.paragraph(wait, hearer))
+		if wait.For == waiting.Agent && !isHeard {
+			wait.For = waiting.User
+		}
+		paragraphs = append(paragraphs, o.paragraph(wait, hearer, isHeard))
 	}
 	return paragraphs, err
 }
@@ -57,7 +60,7 @@ func (b *Builds) hearerOf(branch BranchStatus) string {
 	return branch.Agent()
 }
 
-func (o Outcome) paragraph(wait waiting.Wait, hearer string) string {
+func (o Outcome) paragraph(wait waiting.Wait, hearer string, isHeard bool) string {
 	var text strings.Builder
 	row := func(label, words string) { fmt.Fprintf(&text, "  %-11s%s\n", label+":", domain.Escape(words)) }
 	text.WriteString(domain.Escape(o.Branch.Branch+" of "+o.Branch.Server+"/"+o.Branch.Repo) + "\n")
@@ -67,7 +70,7 @@ func (o Outcome) paragraph(wait waiting.Wait, hearer string) string {
 		row("verdict", o.Summary.Verdict.Text(fmt.Sprintf("at %.7s", o.Summary.Head)))
 	}
 	if o.Summary.IsRed() {
-		row("failure", o.wakeWords())
+		row("failure", o.wakeWords(isHeard))
 	}
 	row("waits for", strings.TrimSuffix(string(wait.For)+"; "+wait.Why, "; "))
 	row("heard by", hearer)
@@ -86,8 +89,10 @@ func (o Outcome) paragraph(wait waiting.Wait, hearer string) string {
 }
 
 // wakeWords says whether the failure of a red branch has woken its agent, or why not.
-func (o Outcome) wakeWords() string {
+func (o Outcome) wakeWords(isHeard bool) string {
 	switch {
+	case o.Summary.Woke && !isHeard:
+		return "its mail would wake an agent, but none hears of the branch"
 	case o.Summary.Woke:
 		return "its mail wakes the agent that hears of the branch"
 	case o.Summary.FailsOnlyAsBase():

@@ -122,6 +122,9 @@ func (poll *branchPoll) refuteAcrossEvents() {
 			}
 			newest, poll.look.Checks[i].Result = later.Created, check.Result
 		}
+		if poll.look.Checks[i].Result != forge.Red {
+			poll.leaveOut(red.Name, "failure", verdict.Replaced)
+		}
 	}
 }
 
@@ -138,6 +141,9 @@ func (poll *branchPoll) addWorkflow(ctx context.Context, repo string, runs []run
 		}
 	}
 	lead, standing := verdict.Standing(facts)
+	for _, i := range verdict.ReplacedFailures(facts) {
+		poll.leaveOut(runs[i].Name, runs[i].Conclusion, verdict.Replaced)
+	}
 
 	checks := []forge.Check{poll.runCheck(repo, runs[lead])}
 	poll.runOfCheck[idOf(checks[0])] = runOfCheck{runs[lead], repo}

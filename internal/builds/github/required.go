@@ -90,7 +90,7 @@ func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []st
 		if isBlocked {
 			return !poll.look.Details.Miss(verdict.OfChecks, ask())
 		}
-		return !poll.look.Details.Miss(verdict.OfChecks, poll.unlessRefused(key, ask))
+		return !poll.look.Details.Miss(verdict.OfChecks, poll.unlessRefused(key, func() error { return poll.mentionRefusal(ask()) }))
 	}
 	hasProtection := read(t.protectionKey(), func() error {
 		facts, err := poll.fetchTarget(ctx, t)
@@ -109,6 +109,14 @@ func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []st
 		poll.adapter.required[t] = required
 	}
 	return required
+}
+
+// mentionRefusal returns err, and mentions it if it is a refusal other than that of the free plan.
+func (poll *branchPoll) mentionRefusal(err error) error {
+	if rest.HasStatus(err, http.StatusForbidden, http.StatusNotFound) && !strings.Contains(forges.TextForPerson(err), "Upgrade to GitHub") {
+		poll.Mention(err)
+	}
+	return err
 }
 
 // unlessRefused calls ask, unless GitHub has refused the request named key with a 403 or 404 within

@@ -49,6 +49,9 @@ func (poll *branchPoll) addGroup(ctx context.Context, group string, pipelines []
 	}
 
 	lead, standing := verdict.Standing(runs)
+	for _, i := range verdict.ReplacedFailures(runs) {
+		poll.leaveOut(wholes[i].whole, verdict.Replaced)
+	}
 	poll.addCheck(ctx, verdict.CheckID{Group: group}, wholes[lead])
 	for _, at := range standing {
 		r := jobs[at.Run][at.Job]

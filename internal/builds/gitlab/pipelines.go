@@ -127,9 +127,11 @@ func (poll *branchPoll) fetchPipelines(ctx context.Context) (all []pipeline) {
 
 	slices.SortStableFunc(all, func(a, b pipeline) int { return cmp.Compare(b.ID, a.ID) })
 	var newest []pipeline
-	for _, p := range all {
+	for _, p := range slices.CompactFunc(all, func(a, b pipeline) bool { return a.ID == b.ID }) {
 		if !slices.ContainsFunc(newest, func(newer pipeline) bool { return newer.Ref == p.Ref && newer.Source == p.Source }) {
 			newest = append(newest, p)
+		} else if outcomeOf(p.Status) == verdict.HasFailed {
+			poll.leaveOut(p, verdict.Replaced)
 		}
 	}
 	slices.Reverse(newest)

@@ -301,3 +301,18 @@ func TestFiveBusyBranchesLeaveRoomForGlab(t *testing.T) {
 		}
 	})
 }
+
+// Rules: WATCH-2.5
+func TestReplacedPipelineIsNamedAsLeftOut(t *testing.T) {
+	for _, source := range []string{"push", "web"} {
+		simulate(t, func(r *rig) {
+			var leftOut string
+			r.watch.Polled = func(o builds.Outcome) { leftOut = fmt.Sprint(o.LeftOut) }
+			r.Pipeline(fix, "failed", red)
+			r.Pipeline(fix, "success", green).Source = source
+			if r.look(0, "passed"); strings.Count(leftOut, "has replaced it") != 1 {
+				r.Errorf("after a pipeline from %s, it leaves out %s", source, leftOut)
+			}
+		})
+	}
+}

@@ -75,8 +75,13 @@ func TestPrivateMemberIsQuotedOnceTheAccessCanBeRead(t *testing.T) {
 // Rules: WATCH-2.5
 func TestExplanationSaysWhyARedRunWakesNobody(t *testing.T) {
 	simulate(t, func(r *rig) {
-		r.watch("me/app", "fix", "main", "unpushed")
+		r.watch("me/app", "fix", "main", "unpushed", "web")
+		r.repo.Status(r.repo.Push("web", "me"), "lint", "failure", "")
+		r.repo.Run("fix", "CI", "test").End("failure")
 		r.repo.Run("fix", "CI", "test").End("success")
+		r.repo.RunFor("push", "fix", "Docs", "links").End("failure")
+		time.Sleep(time.Minute)
+		r.repo.RunFor("workflow_dispatch", "fix", "Docs", "links").By("me").End("success")
 		r.repo.RunFor("schedule", "fix", "Nightly", "test").End("failure")
 		r.repo.RunFor("schedule", "fix", "Nightly", "test").End("failure")
 		r.repo.Status(r.repo.Push("main", "ann"), "scan", "failure", "")
@@ -92,5 +97,30 @@ func TestExplanationSaysWhyARedRunWakesNobody(t *testing.T) {
 		r.contains(paragraphs[0], "passed: CI / test", "waits for: nothing", "heard by:  no agent", `Nightly (red), 2 times, because the event "schedule"`)
 		r.contains(paragraphs[1], "Failed: scan", "wakes nobody, because others work on this branch")
 		r.contains(paragraphs[2], "no such branch")
+		r.contains(paragraphs[0], "CI (red), because a later run", "Docs / links (red), because a later run")
+		r.contains(paragraphs[3], "but none hears of the branch", "waits for: user")
+	})
+}
+
+// Rules: WATCH-5.8
+func TestEachFailedRequestIsNamedOnce(t *testing.T) {
+	simulate(t, func(r *rig) {
+		r.repo.Pull(r.repo, "fix", "me")
+		r.answer("/comments", respond(500, text("{}")))
+		r.fails("pulls/1/comments")
+		if len(r.notes) != 1 || !strings.Contains(r.notes[0], "issues/1/comments") {
+			r.Errorf("the notes are %q", r.notes)
+		}
+	})
+}
+
+// Rules: WATCH-13.2
+func TestFreePlansRefusalOfRulesIsNoTrouble(t *testing.T) {
+	simulate(t, func(r *rig) {
+		r.repo.Pull(r.repo, "fix", "me")
+		r.answer("/rules/branches/main", respond(403, text(`{"message":"Upgrade to GitHub Pro to enable this feature."}`)))
+		if r.look(""); len(r.notes) > 0 {
+			r.Errorf("the notes are %q", r.notes)
+		}
 	})
 }

@@ -62,6 +62,11 @@ func (c Cache) Save(look forge.Look) ([]byte, error) {
 		return nil, err
 	}
 	c.Mention(c.keptAfter)
+	for _, gap := range look.Details.Gaps {
+		if gap.Cause.Error() != look.Details.FirstGap().Error() { // the poller reports the first
+			c.Mention(gap.Cause)
+		}
+	}
 	memory := []byte(domain.JSON(c.Current))
 	if len(memory) > maxMemory {
 		return nil, c.BadResponseError("the branch "+look.Branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))

@@ -120,14 +120,13 @@ func TestBrokenRequestWithholdsOnlyItsOwnNews(t *testing.T) {
 func (r *rig) survives(f fault) {
 	hasFailed := r.step.checks == "failed"
 	_, told := r.pollWith(f)
-	meansNoRules := f.status/100 == 4 && f.is(`^/repos/.*/branches/main$`) // as on GitHub's free plan
 	name := path.Base(f.path)
 	if f.is(showsLog) {
 		name = "the log of"
 	} else if f.is(`/check-runs$`) && f.status == http.StatusForbidden {
 		name = "may not read the checks"
 	}
-	if !strings.Contains(told, name) && !meansNoRules {
+	if !strings.Contains(told, name) {
 		r.Errorf("the trouble is not named in %q", told)
 	}
 	if hasFailed && r.texts("failed", true) == "" && !f.is(showsFailure) {
@@ -168,7 +167,8 @@ func (r *rig) checkNothingLooksSafe(f fault) {
 	wait := waiting.For(facts)
 	isAsBefore := f.is(showsHead) && wait.For == waiting.Checks
 	looksGreen := facts.Verdict.LooksClean() || facts.Checks == ""
-	isTrue := wait.Reason == waiting.Failed || wait.Reason == waiting.ChangesRequested // the user has the turn if no mail could wake
+	isUntoldObjection := wait.For == waiting.User && wait.Reason == waiting.ChangesRequested && r.texts("review", true) == ""
+	isTrue := wait.For == waiting.Agent || isUntoldObjection
 	if r.step.checks == "failed" && looksGreen || !isTrue && wait.For != waiting.Unknown && !isAsBefore {
 		r.Errorf("the checks are %q, and it waits for %s: %s", facts.Checks, wait.For, wait.Reason)
 	}
