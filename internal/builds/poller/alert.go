@@ -37,6 +37,18 @@ func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look 
 	return p.updateAlert(ctx, u, look, storedAlert, cause)
 }
 
+// recordStoredPoll ends the backoff from a branch whose poll was stored, and updates or deletes its alert.
+func (p *poller) recordStoredPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], isMuted bool) error {
+	delete(p.backoffs, u)
+	if len(look.Details.Gaps) > 0 {
+		return p.recordGaps(ctx, u, look, storedAlert)
+	}
+	if !isMuted {
+		return storedAlert.delete(ctx)
+	}
+	return p.saveAlert(ctx, storedAlert, report{}, alert{WatchAlert: builds.NewWatchAlert(builds.WatchMuted, u)})
+}
+
 // recordGaps treats the gaps of a poll like an outage, but does not back off, because the rest of the poll brings news.
 // A verdict that is partly unknown neither answers tundish ci, nor outdates an answer (WATCH-5.8).
 func (p *poller) recordGaps(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert]) error {

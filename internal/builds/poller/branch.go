@@ -90,7 +90,6 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	}
 
 	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
-	delete(p.backoffs, u)
 	p.summaries[builds.BranchKey(u)] = summary
 	overtaken, err := p.pollOvertaken(ctx, source, u, look, old.value)
 	if err = errors.Join(err, p.saveReported(ctx, u, look, change.Mail), p.recordUnquotedApps(ctx, change.Mail)); err != nil {
@@ -100,13 +99,7 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	if p.Polled != nil {
 		p.Polled(builds.Outcome{Branch: u, Summary: summary, LeftOut: look.Details.LeftOut, IsMuted: state.Muted()})
 	}
-	if len(look.Details.Gaps) > 0 {
-		return p.recordGaps(ctx, u, look, storedAlert)
-	}
-	if !state.Muted() {
-		return storedAlert.delete(ctx)
-	}
-	return p.saveAlert(ctx, storedAlert, report{}, alert{WatchAlert: builds.NewWatchAlert(builds.WatchMuted, u)})
+	return p.recordStoredPoll(ctx, u, look, storedAlert, state.Muted())
 }
 
 // completeDetails adds to a poll what the forge cannot know. history includes that poll.
