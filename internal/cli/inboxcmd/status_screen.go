@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
@@ -116,13 +117,13 @@ func (s screen) findingsSection(title string, findings []service.Finding, wholeB
 	return section
 }
 
-// excerptLines returns the lines of a failed job's log. Without --all, it returns only the first few.
+// excerptLines returns the lines of a failed job's log. Without --all, it returns only the most informative ones.
 func (s screen) excerptLines(excerpt string) string {
-	const indent, few = "    | ", 3
-	lines := slices.Collect(strings.Lines(excerpt))
+	const indent, briefBytes = "    | ", 180
 	if !s.all {
-		lines = lines[:min(len(lines), few)]
+		excerpt, _ = forge.ExcerptSince(strings.NewReader(excerpt), 0, briefBytes) // reading a string never fails
 	}
+	lines := slices.Compact(slices.Collect(strings.Lines(excerpt))) // an old gap may adjoin a new one
 	for i, line := range lines {
 		lines[i] = indent + domain.Escape(humanize.OneLine(line, max(s.size.Columns, 80)-len(indent)-1)) + "\n"
 	}
