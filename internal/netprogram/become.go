@@ -16,7 +16,7 @@ import (
 const callerVersionVariable = "TUNDISH_CALLER_VERSION"
 
 // howToInstall is the remedy where tundish-net is missing or has another version.
-const howToInstall = "install both programs of one version: from a package, or with go install github.com/tundish-go/tundish/cmd/...@latest"
+const howToInstall = "install both programs of one version: from a package, or with go install ./cmd/... in a clone"
 
 // Become replaces this process with tundish-net. version is the version of this program, which
 // tundish-net compares with its own. Become returns only on failure, or with the child's exit code
