@@ -35,6 +35,9 @@ func (p place) Open(t testing.TB) storage.Store {
 	if p.opened.Add(1)%2 == 0 && p.other != "" {
 		address = p.other
 	}
+	if strings.HasSuffix(t.Name(), "/many_views_keep_their_snapshots_at_once") {
+		address += "&pool_max_conns=18" // it nests 16 views and a write, and one connection is reserved for leases
+	}
 	store, err := open(address)
 	if err != nil {
 		t.Fatal(err)
