@@ -85,7 +85,6 @@ func (f Facts) waitForRedBase() Wait {
 func (f Facts) causeAfterChecks() Wait {
 	open, isApproved := f.Open, len(f.approvers()) > 0 && len(f.objectors()) == 0
 	since := f.StillSince()
-	hasStood := f.KnownAt-since >= polls.StartSeconds || f.isLastChance()
 	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
 	switch {
 	case open.Draft:
@@ -104,6 +103,16 @@ func (f Facts) causeAfterChecks() Wait {
 		return wait(Reviewer, NotAskedAgain)
 	case open.Below.IsOpen():
 		return wait(Base, Stacked)
+	}
+	return f.causeAtMerge(isApproved)
+}
+
+// causeAtMerge continues causeAfterChecks for a pull request that waits for no requested review and no other pull request.
+func (f Facts) causeAtMerge(isApproved bool) Wait {
+	open, since := f.Open, f.StillSince()
+	hasStood := f.KnownAt-since >= polls.StartSeconds || f.isLastChance()
+	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
+	switch {
 	case open.Untested:
 		return wait(Unknown, MergeUntested)
 	case open.Obstacle == verdict.Rules && (isApproved || open.AutoMerge) && !hasStood: // the server may still be catching up, or about to merge
