@@ -16,6 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // evening is a session of Claude Code that has just pushed a commit, whose build runs. The test plays
@@ -114,6 +115,7 @@ func (e *evening) notified() string {
 
 // Rules: WATCH-14.1, WATCH-14.3, NOTIFY-3.1, SES-8.12
 func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, b build) {
 		t.Parallel()
@@ -142,6 +144,7 @@ func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
 
 // Rules: WATCH-14.3
 func TestOnePollAfterAShutdownSeesThePushOfAnEndedSession(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	e := newEvening(t, builds[0])
 	e.await("the poller has found the push", func() bool { return strings.Contains(e.run("tundish agents"), "pushed=fix") })
@@ -189,6 +192,7 @@ func TestTheWatchAfterQuittingEndsWithoutAWord(t *testing.T) {
 
 // Rules: SEE-4.3
 func TestARefusedLoginNotifiesOnceAndFailsDoctor(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	eachDriver(t, func(t *testing.T, b build) {
 		t.Parallel()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // namesake is a session of Claude Code in a clone of me/app, with the branch fix. The test plays the
@@ -114,6 +115,7 @@ func (n *namesake) awaitMail(text string) (mail string) {
 
 // Rules: SES-9.14
 func TestASessionHearsOnlyOfTheBranchOnItsOwnServer(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	public, company := newNamesakes(t)
 	publicJob, companyJob := public.push(), company.push()

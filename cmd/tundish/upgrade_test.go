@@ -113,6 +113,7 @@ func TestReleasedServerSchemasOpenWhole(t *testing.T) {
 }
 
 func TestProgramsWrittenForReleasesStillWork(t *testing.T) {
+	short.Skip(t)
 	eachFixture(t, "main.go", func(t *testing.T, f fixture) {
 		if err := compile(filepath.Join(f.dir, "program"), f.path); err != nil {
 			t.Fatal(err)

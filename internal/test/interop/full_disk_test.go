@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -37,7 +38,7 @@ func newSmallDisk(t *testing.T) *smallDisk {
 	if os.Getenv(nestedVariable) != "" {
 		t.Skipf("no disk can be mounted even in a name space: %v; only the limit on the size of files was tried", err)
 	}
-	nested := exec.Command(os.Args[0], "-test.run=^"+regexp.QuoteMeta(t.Name())+"$", "-test.v")
+	nested := exec.Command(os.Args[0], "-test.run=^"+regexp.QuoteMeta(t.Name())+"$", "-test.v", "-test.short="+strconv.FormatBool(testing.Short()))
 	nested.Env = append(os.Environ(), nestedVariable+"=1")
 	nested.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNS,
