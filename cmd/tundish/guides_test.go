@@ -212,8 +212,10 @@ func (g guide) program(t *testing.T, source string) {
 		t.Fatal(err)
 	}
 	binary := filepath.Join(g.folder, "program")
-	if err := compile(binary, path); err != nil {
-		t.Fatalf("%s\n%v", source, err)
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s", "-o", binary, path)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s\n%v\n%s", source, err, out)
 	}
 	g.must(t, binary)
 }
