@@ -32,7 +32,7 @@ type Token struct {
 
 // Find returns the token for a server, from the first source that has one: its token_file, the variables
 // that are meant for it, and the login of the forge's tool. An error has the code Denied if there is none,
-// and IO if the tool fails, which a new login would not mend.
+// and IO if the tool fails, which a new login would not fix.
 func Find(ctx context.Context, server forges.Server, getenv func(string) string) (Token, error) {
 	token, err := find(ctx, server, getenv)
 	if err == nil && (!domain.Plain(token.Value) || strings.Contains(token.Value, " ")) {

@@ -27,7 +27,7 @@ type stateStore interface {
 	CommitState(context.Context, app.StateChange) (app.StateCommitted, error)
 }
 
-// rehearsal is a poll that changes nothing. It stands in for the inbox and the sessions, and records what the poll
+// rehearsal is a poll that changes nothing. It replaces the inbox and the sessions, and records what the poll
 // reads and would publish (WATCH-2.6).
 type rehearsal struct {
 	registry

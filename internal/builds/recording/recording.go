@@ -43,7 +43,7 @@ type Start struct {
 	PushedAt int64  `json:"pushed_at,omitempty"`
 
 	States map[string]json.RawMessage `json:"states,omitempty"` // that the poll has read, by name
-	// Comparisons stand in for the logs. They are in the order in which the poll has made them.
+	// Comparisons are recorded instead of the logs, in the order in which the poll has made them.
 	Comparisons []verdict.Comparison `json:"comparisons,omitempty"`
 }
 
