@@ -4,6 +4,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -28,6 +29,7 @@ type inboxPort = interface {
 // Relay connects an application's database to an inbox. It is safe for concurrent use.
 type Relay struct {
 	table       table
+	path        string // of the application's database; empty if that is in memory
 	inbox       *app.Inbox
 	port        inboxPort
 	receiptName string
@@ -62,7 +64,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 	}
 
 	r := &Relay{
-		table: t, inbox: in, port: private.Of[inboxPort](in), log: log,
+		table: t, path: path, inbox: in, port: private.Of[inboxPort](in), log: log,
 		receiptName: fmt.Sprintf("tundish-relay/%.8x", sha256.Sum256([]byte(path))),
 		polling:     make(chan struct{}, 1), added: make(chan struct{}, 1),
 		deleting: make(chan struct{}, 1), handover: make(chan movedRows),
@@ -94,6 +96,9 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		}
 	}
 
+	if err := r.checkDatabase(ctx, tx); err != nil {
+		return err
+	}
 	if err := r.takeOverDelete(ctx, tx); err != nil {
 		return err
 	}
@@ -110,6 +115,20 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	default:
 	}
 	return nil
+}
+
+// checkDatabase refuses a transaction of another database. That may have the table too, but nobody
+// would move a row from there to this inbox. Two databases in memory look alike (LIB-8.7).
+func (r *Relay) checkDatabase(ctx context.Context, tx *sql.Tx) error {
+	path, err := databaseOf(ctx, tx)
+	if err != nil || path == r.path || isSameFile(path, r.path) {
+		return err
+	}
+	return &domain.Error{
+		Code:   domain.Invalid,
+		Text:   fmt.Sprintf("your transaction is in %s, but Options.AppDB is in %s", cmp.Or(path, "memory"), cmp.Or(r.path, "memory")),
+		Remedy: "publish with an Inbox whose AppDB is the transaction's database",
+	}
 }
 
 // JobByKey is [app.Inbox.JobByKey], but also finds a message that has not been moved yet. It writes

@@ -70,12 +70,16 @@ func (t table) insert(ctx context.Context, tx *sql.Tx, r row) error {
 	if r.key != nil {
 		key = *r.key
 	}
-	if _, err := tx.ExecContext(ctx, query, t.inbox, r.token, r.queue, key, r.releaseAt, r.expiresAt, r.payload); err != nil {
-		return &domain.Error{
-			Code: domain.IO, Text: "cannot publish in your transaction", Err: err, Remedy: "it must be open, belong to Options.AppDB, and be able to write",
-		}
-	}
-	return nil
+	_, err := tx.ExecContext(ctx, query, t.inbox, r.token, r.queue, key, r.releaseAt, r.expiresAt, r.payload)
+	return wrapTransactionError(err)
+}
+
+// databaseOf returns the path of the main database of tx, which is empty if it is in memory. Unlike a
+// SELECT, the PRAGMA takes no snapshot, after which a deferred transaction could not wait for the lock.
+func databaseOf(ctx context.Context, tx *sql.Tx) (path string, err error) {
+	var number, name any
+	err = tx.QueryRowContext(ctx, `PRAGMA database_list`).Scan(&number, &name, &path)
+	return path, wrapTransactionError(err)
 }
 
 func (t table) hasRows(ctx context.Context) (found bool, err error) {
@@ -161,4 +165,14 @@ func wrapTableError(verb string, err error) error {
 		return nil
 	}
 	return &domain.Error{Code: domain.IO, Text: "cannot " + verb + " the table tundish_relay in Options.AppDB", Err: err}
+}
+
+// wrapTransactionError is wrapTableError for a statement in the application's transaction.
+func wrapTransactionError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &domain.Error{
+		Code: domain.IO, Text: "cannot publish in your transaction", Err: err, Remedy: "it must be open, belong to Options.AppDB, and be able to write",
+	}
 }
