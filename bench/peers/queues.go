@@ -103,11 +103,7 @@ func openDatabase(ctx context.Context, path string) (*sql.DB, error) {
 }
 
 func openTundish(ctx context.Context, s setup) (_ queue, err error) {
-	config := s.path + ".yml" // instead of the user's
-	if err := os.WriteFile(config, []byte("format: 1\n"), 0o600); err != nil {
-		return queue{}, err
-	}
-	options := tundish.Options{Database: s.path, Config: config}
+	options := tundish.Options{Database: s.path, NoConfig: true}
 	if s.hasAppDB {
 		if options.AppDB, err = openDatabase(ctx, s.path+".app"); err != nil {
 			return queue{}, err
