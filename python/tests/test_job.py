@@ -40,3 +40,18 @@ def test_scheduled_job_is_found_by_its_key(path: pathlib.Path) -> None:
             return await box.job_by_key("q", "k")
 
     assert asyncio.run(ask()) == tundish.Job(id=0, queue="q", key="k", payload=7, states={"s": "waiting"}, errors={})
+
+
+# Rules: PY-7.5
+@pytest.mark.parametrize("name", ["billing", "billing.eu"])
+def test_job_is_listed_under_a_name_that_also_reads_another_queue(path: pathlib.Path, name: str) -> None:
+    def park(delivery: tundish.Delivery) -> None:
+        box.close()
+        raise tundish.Park("malformed")
+
+    with tundish.open(path) as box:
+        for queue in ["orders", "refunds.late"]:
+            item = box.publish(queue, 7)
+            box.consume(name, park, queue=queue)
+            job = box.job(item.id)
+            assert (job.states, job.errors) == ({name: "dead"}, {name: "tundish.Park: malformed"})
