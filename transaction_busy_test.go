@@ -1,6 +1,12 @@
 package tundish_test
 
 import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,4 +42,47 @@ func TestMessagesMoveWhileAPublisherKeepsTheLock(t *testing.T) {
 		return isEmpty
 	})
 	equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4")
+}
+
+// beginDeferred begins a transaction in a second pool on the shop's file, without taking the lock.
+func beginDeferred(t *testing.T, folder string) *sql.Tx {
+	pool := must(sql.Open("sqlite3", "file:"+filepath.ToSlash(filepath.Join(folder, "shop.db"))+"?_txlock=deferred"))
+	t.Cleanup(func() { pool.Close() })
+	return must(pool.Begin())
+}
+
+// Rules: LIB-8.8
+func TestDeadlineDuringAPublishLeavesTheTransactionWhole(t *testing.T) {
+	folder := t.TempDir()
+	s := openShop(t, folder)
+	tx, lockHolder := beginDeferred(t, folder), s.begin(order("1"))
+	time.AfterFunc(200*time.Millisecond, func() { check(lockHolder.Commit()) })
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+
+	_, _ = s.PublishSQLTx(ctx, tx, order("2")) // on a slow machine, the deadline comes first
+	<-ctx.Done()
+	_, err := s.PublishSQLTx(ctx, tx, order("3"))
+	equal(t, "a call after the deadline is refused", errors.Is(err, context.DeadlineExceeded), true)
+	must(s.PublishSQLTx(t.Context(), tx, order("4")))
+	equal(t, "the rollback's error", tx.Rollback(), nil)
+	check(s.move())
+
+	equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1")
+}
+
+func TestTransactionThatAMoveHasOvertakenIsToldToBeImmediate(t *testing.T) {
+	folder := t.TempDir()
+	s := openShop(t, folder)
+	s.commit(order("1"))
+	tx := beginDeferred(t, folder)
+	defer tx.Rollback()
+	check(tx.QueryRow("SELECT count(*) FROM sqlite_schema").Scan(new(int)))
+	check(s.move())
+
+	_, err := s.PublishSQLTx(t.Context(), tx, order("2"))
+
+	if !strings.Contains(fmt.Sprint(err), "_txlock=immediate") {
+		t.Errorf("the error lacks the remedy: %v", err)
+	}
 }

@@ -96,6 +96,13 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		}
 	}
 
+	// If a write is interrupted, SQLite rolls back all of tx, and each later statement commits by itself.
+	// A driver may also report the cancellation after it has stored the row (LIB-8.8).
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	ctx = context.WithoutCancel(ctx)
+
 	if err := r.checkDatabase(ctx, tx); err != nil {
 		return err
 	}

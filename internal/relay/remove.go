@@ -39,7 +39,7 @@ func (r *Relay) removeOrHandOver(ctx context.Context, rows movedRows) error {
 func (r *Relay) takeOverDelete(ctx context.Context, tx *sql.Tx) error {
 	select {
 	case rows := <-r.handover:
-		return deleteRows(ctx, tx, rows)
+		return wrapTransactionError(deleteRows(ctx, tx, rows))
 	default:
 		return nil
 	}

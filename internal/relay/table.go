@@ -133,7 +133,9 @@ func (t table) oldest(ctx context.Context) (batch []row, full bool, err error) {
 	return batch, full, wrapTableError("read", rows.Err())
 }
 
-func (t table) remove(ctx context.Context, rows movedRows) error { return deleteRows(ctx, t.db, rows) }
+func (t table) remove(ctx context.Context, rows movedRows) error {
+	return wrapTableError("delete from", deleteRows(ctx, t.db, rows))
+}
 
 // executor is a database or a transaction.
 type executor interface {
@@ -149,7 +151,7 @@ func deleteRows(ctx context.Context, db executor, rows movedRows) error {
 	}
 	placeholders := strings.TrimSuffix(strings.Repeat("?,", len(rows.tokens)), ",")
 	_, err := db.ExecContext(ctx, `DELETE FROM tundish_relay WHERE id <= ? AND CAST(token AS TEXT) IN (`+placeholders+`)`, args...)
-	return wrapTableError("delete from", err)
+	return err
 }
 
 // setAside keeps a row out of all later batches, and stores the reason in it.
@@ -173,6 +175,7 @@ func wrapTransactionError(err error) error {
 		return nil
 	}
 	return &domain.Error{
-		Code: domain.IO, Text: "cannot publish in your transaction", Err: err, Remedy: "it must be open, belong to Options.AppDB, and be able to write",
+		Code: domain.IO, Text: "cannot publish in your transaction", Err: err,
+		Remedy: "it must be open and able to write; if the database is locked, open it with a busy timeout and _txlock=immediate",
 	}
 }
