@@ -168,8 +168,8 @@ const minBulk = 6
 
 // putAll stores records in bulk if the store can, and else one by one.
 func putAll[T any](tx storage.Writer, records []T, one func(T) error, all func(storage.BulkWriter, []T) error) error {
-	if server, ok := tx.(storage.BulkWriter); ok && len(records) >= minBulk {
-		return all(server, records)
+	if bulk, ok := tx.(storage.BulkWriter); ok && len(records) >= minBulk {
+		return all(bulk, records)
 	}
 	for _, record := range records {
 		if err := one(record); err != nil {

@@ -5,7 +5,6 @@ package group
 import (
 	"context"
 	"errors"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -51,6 +50,8 @@ type Group[T any] struct {
 	// Otherwise the callers would split into two groups that commit alternately. A call without
 	// concurrent calls does not yield, because yielding is slow in a busy process.
 	Yield bool
+
+	yielder yielder // used only by the leader
 
 	mu            sync.Mutex      // guards the following fields
 	queue         []*groupCall[T] // the calls that are not yet in a transaction
@@ -160,7 +161,7 @@ func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err err
 	}()
 	rolledBack, err := g.Commit(txCtx, sync.OnceValue(func() (requests []T) {
 		if g.Yield {
-			runtime.Gosched()
+			g.yielder.yield()
 		}
 		if detach() { // false if waitCtx has already ended
 			calls = g.take()
