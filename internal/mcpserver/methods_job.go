@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
@@ -40,5 +41,19 @@ func (s *methodServer) job(ctx context.Context, input jobInput) (jobStatesRow, e
 		}
 		return err
 	})
-	return jobStatesRow{ID: job.ID, Queue: job.Queue, Key: job.Key, Payload: job.Payload, Failures: job.Failures, States: job.States}, err
+	return newJobStatesRow(job), err
+}
+
+// newJobStatesRow lists a job's states and failures under the names that its consumers use (PY-7.5).
+func newJobStatesRow(job app.Job) jobStatesRow {
+	row := jobStatesRow{ID: job.ID, Queue: job.Queue, Key: job.Key, Payload: job.Payload, States: map[string]app.JobState{}}
+	for subscription := range job.States {
+		name := worker.ConsumerName(subscription, job.Queue)
+		row.States[name] = job.State(name)
+	}
+	for _, failure := range job.Failures {
+		failure.Subscription = worker.ConsumerName(failure.Subscription, job.Queue)
+		row.Failures = append(row.Failures, failure)
+	}
+	return row
 }

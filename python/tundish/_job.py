@@ -28,27 +28,5 @@ class Job:
 
 def find_job(core: Core, **which: int | str) -> Steps[Job]:
     row = yield from core.call("job", True, **which)
-    queue = row["queue"]
-    states = {_consumer_name(name, queue): state for name, state in row.pop("states").items()}
-    errors = {_consumer_name(failure["subscription"], queue): failure["error"] for failure in row.pop("failures", ())}
-    return Job(states=states, errors=errors, **row)
-
-
-def _consumer_name(subscription: str, queue: str) -> str:
-    """Return the name that was passed to consume.
-
-    If that already read another queue, the subscription is NAME.QUEUE-HASH (LIB-2.7). Both parts can
-    have dots, so the hash says where the name ends.
-    """
-    name = subscription
-    while name := name.rpartition(".")[0]:
-        if subscription.endswith("-" + _fnv1a(f"{name} {queue}")):
-            return name
-    return subscription
-
-
-def _fnv1a(text: str) -> str:
-    value = 0x811C9DC5
-    for byte in text.encode():
-        value = (value ^ byte) * 0x01000193 % 2**32
-    return f"{value:08x}"
+    errors = {failure["subscription"]: failure["error"] for failure in row.pop("failures", ())}
+    return Job(errors=errors, **row)

@@ -80,6 +80,17 @@ func QueueSubscription(name, queue string) string {
 	return inbox.FitName(name+"."+queue, inbox.MaxNameBytes-len(suffix)) + suffix
 }
 
+// ConsumerName undoes [QueueSubscription]. It returns subscription itself if that is a plain name, or
+// if the consumers' name was so long that it was cut.
+func ConsumerName(subscription, queue string) string {
+	for end := range subscription {
+		if name := subscription[:end]; QueueSubscription(name, queue) == subscription {
+			return name
+		}
+	}
+	return subscription
+}
+
 // MadeFor reports whether subscription, which reads queue, belongs to the consumers with the given
 // name.
 func MadeFor(name, subscription, queue string) bool {

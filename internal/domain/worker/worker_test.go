@@ -3,6 +3,7 @@ package worker_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -110,6 +111,25 @@ func TestASubscriptionIsMadeForANameOnlyWithItsHash(t *testing.T) {
 	}{{"billing", "invoices", true}, {own, "refunds", true}, {own, "moved", false}, {"billing.refunds", "refunds", false}} {
 		if got := worker.MadeFor("billing", c.subscription, c.queue); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+// Rules: PY-7.5
+func TestConsumerNameUndoesQueueSubscription(t *testing.T) {
+	const queue = "refunds.late"
+	longest := strings.Repeat("n", 55)
+	cut, ofOtherQueue := worker.QueueSubscription(longest+"n", queue), worker.QueueSubscription("billing", "orders")
+	for _, c := range []struct{ subscription, want string }{
+		{"billing.eu", "billing.eu"},
+		{worker.QueueSubscription("billing", queue), "billing"},
+		{worker.QueueSubscription("billing.eu", queue), "billing.eu"},
+		{worker.QueueSubscription(longest, queue), longest},
+		{cut, cut},
+		{ofOtherQueue, ofOtherQueue},
+	} {
+		if got := worker.ConsumerName(c.subscription, queue); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.subscription, got, c.want)
 		}
 	}
 }
