@@ -45,7 +45,7 @@ type Options struct {
 // share commits, and so do concurrent acks (LIB-1). Several Inboxes can use one database, also in
 // different processes.
 type Inbox struct {
-	relayOffer
+	privateOffer
 
 	store       storage.Store
 	clock       ports.Clock
@@ -90,7 +90,7 @@ func New(o Options) (*Inbox, error) {
 	isLocal := asOptimisticPublisher(o.Store) == nil // on a server, calls can join during the round trip for the lock
 	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically, Yield: isLocal}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}
-	in.relayOffer = private.New[relayPort](relayTarget{in})
+	in.privateOffer = private.New[any](privateAPI{in})
 	return in, nil
 }
 

@@ -18,6 +18,7 @@ type desk struct {
 	flags             string // of init
 	closed            int    // sessions that were open in other folders before
 	pushes            int    // branches that the session has pushed; the last one is checked out
+	userMail          int    // open messages of another agent to the user
 }
 
 // open installs the program and begins the session.
@@ -44,6 +45,11 @@ func (d desk) open(ctx context.Context) error {
 			err = d.fire("app", afterCommand(line, string(out)))
 		}
 		if err != nil {
+			return err
+		}
+	}
+	for range d.userMail {
+		if _, err := d.shell(ctx, `~/tundish --db "$1" send "$(id -un)" 'The build is fixed.' --as other`); err != nil {
 			return err
 		}
 	}

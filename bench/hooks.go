@@ -36,6 +36,7 @@ func hookCases() []hookCase {
 		{"with 100 pushed branches", desk{flags: "--github", pushes: 100}, tool},
 		{"Stop, 100 pushed branches", desk{flags: "--github", pushes: 100}, event{Name: "Stop"}},
 		{"UserPromptSubmit, 100 pushed branches", desk{flags: "--github", pushes: 100}, prompt()},
+		{"UserPromptSubmit, 300 messages to the user", desk{flags: ciRecipe, userMail: 300}, prompt()},
 		{"publish", desk{flags: ciRecipe}, event{}},
 	}
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
-// inboxPort is what an inbox offers only to a relay. app/relay_port.go documents it.
-type inboxPort = interface {
+// inboxPort is what an inbox offers only to a relay. app/private_api.go documents it.
+type inboxPort interface {
 	Publish(ctx context.Context, receipt app.StateChange, messages []inbox.Scheduled) error
 	JobOf(ctx context.Context, message inbox.Scheduled) (app.Job, error)
 }
@@ -64,7 +64,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 	}
 
 	r := &Relay{
-		table: t, path: path, inbox: in, port: private.Of[inboxPort](in), log: log,
+		table: t, path: path, inbox: in, port: private.As[inboxPort](in), log: log,
 		receiptName: fmt.Sprintf("tundish-relay/%.8x", sha256.Sum256([]byte(path))),
 		polling:     make(chan struct{}, 1), added: make(chan struct{}, 1),
 		deleting: make(chan struct{}, 1), handover: make(chan movedRows),

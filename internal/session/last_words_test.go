@@ -79,6 +79,32 @@ func TestOnlyTheUsersPromptSettlesAQuestion(t *testing.T) {
 	}
 }
 
+// Rules: SEE-7.4
+func TestPromptSearchesAgainOnlyAfterNewMail(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	ask := func() int64 {
+		sent, err := d.inbox.Send(t.Context(), app.Send{From: "app.claude", To: d.Person(), Text: "Keep it?"})
+		d.must(err)
+		return sent.ID
+	}
+	promptLeavesOpen := func(want int) {
+		t.Helper()
+		w.fireWith("UserPromptSubmit", `"prompt":"Yes."`)
+		if _, open, err := d.inbox.OpenMail(t.Context(), app.OpenMail{To: d.Person()}); err != nil || open != want {
+			t.Errorf("%d messages are open, want %d (%v)", open, want, err)
+		}
+	}
+
+	first := ask()
+	promptLeavesOpen(0)
+	promptLeavesOpen(0) // this search finds nothing
+	d.must(d.inbox.Reopen(t.Context(), d.Person(), []int64{first}))
+	promptLeavesOpen(1)
+	ask()
+	promptLeavesOpen(0)
+}
+
 // Rules: WAKE-3.3
 func TestScreenShowsTheMailThatHasWoken(t *testing.T) {
 	d := newDesk(t)

@@ -7,15 +7,23 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // maxSettled is how many of the user's open messages a prompt looks at.
 const maxSettled = 200
 
+// mailPort is what an inbox offers only to hooks. app/private_api.go documents it.
+type mailPort interface {
+	NewestMail(ctx context.Context, names []string) (int64, error)
+}
+
 // settleQuestions acks the session's messages to its user, if the user has just typed in it. A question
 // that blocks its sender stays listed despite the ack (SEE-7.4). After an error, the messages stay open
 // until the next prompt, and the hook still has half of its time to deliver mail.
+//
+// The search takes longer the more mail the user has, so a fruitless one is repeated only after new mail.
 func (r *Registry) settleQuestions(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
 	isUsersPrompt := d.Input.Typed && !d.Input.Relayed && !d.Input.Subagent && !d.Event.Continues
 	if !isUsersPrompt || s.HasScheduledPrompts || s.Headless || s.Key == "" {
@@ -24,19 +32,35 @@ func (r *Registry) settleQuestions(ctx context.Context, in *app.Inbox, d *Delive
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
 	person := r.Person()
-	for _, name := range slices.Compact([]string{person, cmp.Or(d.NotifiedName, person)}) {
-		open, _, _ := in.OpenMail(ctx, app.OpenMail{To: name, Limit: maxSettled})
-		var settled []int64
-		for _, letter := range open {
-			if s.IsSettledByPrompt(letter.Message, letter.At) {
-				settled = append(settled, letter.ID)
-			}
-		}
-		if len(settled) > 0 && !r.mayShareName(s) {
+	names := slices.Compact([]string{person, cmp.Or(d.NotifiedName, person)})
+	newest, err := private.As[mailPort](in).NewestMail(ctx, names)
+	if err != nil || newest == s.SettledThrough {
+		return
+	}
+
+	foundNothing := true
+	for _, name := range names {
+		questions, err := questionsToSettle(ctx, in, s, name)
+		foundNothing = foundNothing && err == nil && len(questions) == 0
+		if len(questions) > 0 && !r.mayShareName(s) {
 			mailbox, _ := inbox.Mailbox(name) // it has messages
-			_, _ = in.AckMany(ctx, app.AckMany{Items: settled, Subscriber: name, Subscription: mailbox, Note: "the user has typed in " + s.Name})
+			_, _ = in.AckMany(ctx, app.AckMany{Items: questions, Subscriber: name, Subscription: mailbox, Note: "the user has typed in " + s.Name})
 		}
 	}
+	if foundNothing {
+		_ = r.Edit(ctx, s, func(s *Record) error { s.SettledThrough = newest; return nil }) // on failure, the next prompt searches again
+	}
+}
+
+// questionsToSettle returns the ids of the open messages to a name that a prompt in the session settles.
+func questionsToSettle(ctx context.Context, in *app.Inbox, s *Record, name string) (ids []int64, _ error) {
+	open, _, err := in.OpenMail(ctx, app.OpenMail{To: name, Limit: maxSettled})
+	for _, letter := range open {
+		if s.IsSettledByPrompt(letter.Message, letter.At) {
+			ids = append(ids, letter.ID)
+		}
+	}
+	return ids, err
 }
 
 // mayShareName reports whether another session may send under the name of this one.

@@ -53,6 +53,7 @@ type Session struct {
 
 	Subagents           []Subagent // those that may still work
 	HasScheduledPrompts bool       // as of the end of its last turn; to a hook, they look like typed ones
+	SettledThrough      int64      // the id of the user's newest message when a prompt last found nothing to settle
 
 	Recipes []string // the recipes whose news it gets, such as "watch"
 	Checkout

@@ -19,3 +19,10 @@ func Of[T any](v any) (value T) {
 	}
 	return value
 }
+
+// As is [Of] for an Offer[any], whose value several packages use through interfaces of their own. It
+// returns nil if the value does not implement the interface.
+func As[Interface any](v any) Interface {
+	value, _ := Of[any](v).(Interface)
+	return value
+}

@@ -8,27 +8,41 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// relayPort is what the package internal/relay needs beyond the public API. That package declares
-// the same interface.
-type relayPort = interface {
-	Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error
-	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
+// privateAPI has what our own packages need of an inbox beyond the public API. Each of them declares
+// an interface with the methods that it calls.
+type privateAPI struct{ in *Inbox }
+
+// privateOffer carries a privateAPI.
+type privateOffer = private.Offer[any]
+
+// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
+func (p privateAPI) NewestMail(ctx context.Context, names []string) (newest int64, err error) {
+	err = p.in.store.View(ctx, func(r storage.Reader) error {
+		for _, name := range names {
+			box, noMailbox := inbox.Mailbox(name)
+			if noMailbox != nil {
+				continue
+			}
+			id, err := r.Newest(box)
+			if err != nil {
+				return err
+			}
+			newest = max(newest, id)
+		}
+		return nil
+	})
+	return newest, err
 }
 
-type relayOffer = private.Offer[relayPort]
-
-// relayTarget implements relayPort.
-type relayTarget struct{ in *Inbox }
-
 // JobOf describes a message that has not reached the inbox yet.
-func (t relayTarget) JobOf(ctx context.Context, message inbox.Scheduled) (Job, error) {
-	return t.in.readJob(ctx, func(storage.Reader) (inbox.Item, error) { return message.Released(0), nil })
+func (p privateAPI) JobOf(ctx context.Context, message inbox.Scheduled) (Job, error) {
+	return p.in.readJob(ctx, func(storage.Reader) (inbox.Item, error) { return message.Released(0), nil })
 }
 
 // Publish commits a state together with at least one message, as [Inbox.CommitState] does.
 // But the messages may be for several queues, may be scheduled, and may have expired since their
 // publisher committed them. The caller has validated them. An At of 0 means at once (LIB-8).
-func (t relayTarget) Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error {
+func (p privateAPI) Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error {
 	var parts []insertion
 	drafts := map[string][]Draft{}
 	for i, m := range messages {
@@ -47,11 +61,11 @@ func (t relayTarget) Publish(ctx context.Context, receipt StateChange, messages 
 		})
 	}
 
-	if err := t.in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {
+	if err := p.in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {
 		return err
 	}
 	for queue := range drafts {
-		t.in.notifier.announce(queue)
+		p.in.notifier.announce(queue)
 	}
 	return nil
 }
