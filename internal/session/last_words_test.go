@@ -105,6 +105,24 @@ func TestPromptSearchesAgainOnlyAfterNewMail(t *testing.T) {
 	promptLeavesOpen(0)
 }
 
+// Rules: SEE-7.4
+func TestPromptSearchesAgainAfterARestore(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	sent, err := d.inbox.Send(t.Context(), app.Send{From: "app.claude", To: d.Person(), Text: "Keep it?"})
+	d.must(err)
+	w.fireWith("UserPromptSubmit", `"prompt":"Yes."`)
+	w.fireWith("UserPromptSubmit", `"prompt":"Go on."`)
+	d.must(d.inbox.Reopen(t.Context(), d.Person(), []int64{sent.ID})) // the backup is older than the ack
+	d.must(d.AfterRestore(t.Context(), d.inbox))
+
+	w.fireWith("UserPromptSubmit", `"prompt":"Yes."`)
+
+	if _, open, err := d.inbox.OpenMail(t.Context(), app.OpenMail{To: d.Person()}); err != nil || open != 0 {
+		t.Errorf("%d messages are open, want none (%v)", open, err)
+	}
+}
+
 // Rules: WAKE-3.3
 func TestScreenShowsTheMailThatHasWoken(t *testing.T) {
 	d := newDesk(t)

@@ -87,6 +87,9 @@ func (set *KnownSessions) Reconcile(user string) Plan {
 	wanted := map[string]SubscriptionPlan{}
 	for _, s := range set.Open {
 		s.Rebind = s.Rebind || s.Polled() && !s.SelectsByServer
+		if s.Rebind {
+			s.SettledThrough = 0 // a restored or new database may have other open mail up to the same id
+		}
 		var names []string
 		forName := wanted[s.Name]
 		for _, subscription := range set.wantedSubscriptions(s) {
