@@ -64,6 +64,10 @@ func (h oldHome) sh(script string, args ...string) string {
 	return string(out)
 }
 
+func (h oldHome) isFrom(releases ...string) bool {
+	return slices.ContainsFunc(releases, func(release string) bool { return strings.Contains(h.Name(), "/"+release+"/") })
+}
+
 // clone makes a repository on the branch that the release has seen, and returns its folder.
 func (h oldHome) clone(name string) string {
 	h.sh(`git init -qb topic "$1"; git -C "$1" remote add origin "git@example.com:me/$1.git"`, name)
@@ -184,7 +188,7 @@ func TestUpgradeKeepsHistoryPausesWorkAndClosedPushes(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !strings.Contains(h.Name(), "/0.4.0/") { // earlier releases stored none
+		if !h.isFrom("0.4.0", "0.5.0") { // earlier releases stored none
 			return
 		}
 		pushes := h.store.ClosedPushes()
@@ -196,6 +200,23 @@ func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 			if !strings.Contains(branches, want) {
 				h.Errorf("status lacks %s:\n%s", want, branches)
 			}
+		}
+	})
+}
+
+// Rules: STO-6.7
+func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		if !h.isFrom("0.5.0") { // earlier releases stored none
+			return
+		}
+		if words := h.store.LastWords(h.store.ClosedAs("shop.claude")); words.Text != "Shall I add a checkout too?" {
+			h.Errorf("the last words are %+v", words)
+		}
+		polledAt := strconv.FormatInt(h.store.ClosedPushes()[0].PolledAt, 10)
+		isAside := h.sh(`tundish --db "$1" --now "$2" status --all --jq 'select(.kind == "branch").set_aside' 2>/dev/null`, h.path+recordedDatabase, polledAt)
+		if isAside != "true\n" {
+			h.Errorf("set_aside is %q", isAside)
 		}
 	})
 }

@@ -23,6 +23,7 @@ t() { tundish --db "$HOME/.local/state/tundish/tundish.db" --now 1800000000 "$@"
 hook() {
 	line=$(jq -r ".hooks.$1[${2:-0}].hooks[0].command" .claude/settings.json) more=
 	[ "$1" != UserPromptSubmit ] || more=',"prompt":"Go on."'
+	[ "$1" != Stop ] || more=',"last_assistant_message":"Shall I add a checkout too?"'
 	printf '{"hook_event_name":"%s","session_id":"%s","cwd":"%s"%s}' "$1" "$folder" "$HOME/$folder" "$more" |
 		CLAUDE_CODE_ENTRYPOINT=cli CLAUDE_CODE_SESSION_ID=$folder CLAUDE_PID=$host CLAUDE_PROJECT_DIR=$HOME/$folder \
 			TUNDISH_AS=$role sh -c "$line --now 1800000000"
@@ -55,7 +56,7 @@ leave() {
 	mail "$1" unread
 }
 
-# push_and_pause leaves a journal of work, a closed session's push, a pause, and their history.
+# push_and_pause leaves a journal of work, last words, a closed session's push, a pause, and their history.
 push_and_pause() {
 	begin shop
 	git -C shop remote set-url origin git@github.com:me/shop.git
@@ -117,7 +118,8 @@ leave docs.claude
 hook SessionEnd
 case $2 in
 c245ae9 | 1d0d1505) ;;
-*) push_and_pause ;;
+0.3.0 | 0.4.0) push_and_pause ;;
+*) push_and_pause && until tundish ack --branch topic; do sleep 2; done ;; # on the poller's clock, the entry comes
 esac
 t agents
 tar -c --owner=0 --group=0 --numeric-owner --sort=name --exclude='*-shm' .claude/settings.json .local | gzip -9n >&3
