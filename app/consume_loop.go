@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
-	"github.com/tundish-go/tundish/internal/lib/urgent"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // After an error of the store, a consumer pauses. The pause doubles between these bounds.
@@ -96,7 +96,7 @@ func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struc
 // lease, results to store or leases to renew.
 func (c *consumerRun) step(ctx, handlerCtx context.Context) error {
 	if len(c.jobs) > 0 {
-		ctx = urgent.From(ctx, c.renewAt)
+		ctx = private.WithUrgency(ctx, c.renewAt)
 	}
 	c.collectReturned()
 	if c.wantsItems(ctx) && !c.ahead.isFresh() {

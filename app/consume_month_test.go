@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
@@ -95,7 +95,7 @@ func (m *month) publishJobs(queue string, n int) {
 }
 
 func (m *month) publishKinds(queue string, kinds []string) {
-	ctx := context.WithValue(m.Context(), trouble.NoteKey{}, m.note)
+	ctx := private.WithNotePrinter(m.Context(), m.note)
 	for batch := range slices.Chunk(kinds, 100) {
 		drafts := make([]app.Draft, len(batch))
 		for i := range batch {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -68,7 +69,7 @@ func statesNamed(r storage.Reader, names []string) (_ map[string]inbox.State, er
 		return nil, nil
 	}
 	byName := make(map[string]inbox.State, len(names))
-	if server := asBulkTx(r); server != nil {
+	if server := private.TxOf(r); server != nil {
 		found, err := server.StatesNamed(names)
 		for _, state := range found {
 			byName[state.Name] = state
@@ -103,7 +104,7 @@ func forgetFailures(tx storage.Writer, leases ...inbox.Lease) error {
 	if states == nil {
 		return nil
 	}
-	if server := asBulkTx(tx); server != nil && len(names) > 1 {
+	if server := private.TxOf(tx); server != nil && len(names) > 1 {
 		return server.RemoveStates(names)
 	}
 	for _, name := range names {
@@ -121,7 +122,7 @@ func forgetAllFailures(tx storage.Writer, subscription string) error {
 	if states == nil {
 		return nil
 	}
-	if server := asBulkTx(tx); server != nil {
+	if server := private.TxOf(tx); server != nil {
 		return server.RemoveStatesUnder(failurePrefix(subscription))
 	}
 	all, err := states.States(failurePrefix(subscription))

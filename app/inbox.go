@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -87,10 +87,10 @@ func New(o Options) (*Inbox, error) {
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured, log: o.Log,
 		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
 	}
-	isLocal := asOptimisticPublisher(o.Store) == nil // on a server, calls can join during the round trip for the lock
+	isLocal := private.StoreOf(o.Store).Publish == nil // on a server, calls can join during the round trip for the lock
 	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically, Yield: isLocal}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}
-	in.privateOffer = private.New[any](privateAPI{in})
+	in.privateOffer = private.New[private.Inbox[StateChange, Job]](privateAPI{in})
 	return in, nil
 }
 

@@ -3,10 +3,11 @@ package app
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/urgent"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -144,7 +145,7 @@ func (in *Inbox) Extend(ctx context.Context, e Extend) ([]Extended, error) {
 	if err := e.check(); err != nil {
 		return nil, err
 	}
-	return replaceLeases(urgent.Now(ctx), in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
+	return replaceLeases(private.WithUrgency(ctx, time.Now()), in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
 		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 			f.Attempt = e.Attempt
 			return inbox.DecideExtend(f, e.Lease, now)

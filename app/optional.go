@@ -5,33 +5,29 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/optimistic"
-	"github.com/tundish-go/tundish/internal/lib/bulk"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // This file has all type assertions for optional ports, which are the interfaces that a store may
 // implement in addition to [storage.Store]. The functions whose names begin with "as" return nil if
 // the store or transaction lacks the port. The comment of [storage.Store] lists the ports for
-// authors of wrappers.
+// authors of wrappers. The ports that are not released are in package private.
 
-func asStateReader(r storage.Reader) storage.StateReader     { return as[storage.StateReader](r) }
-func asStateWriter(w storage.Writer) storage.StateWriter     { return as[storage.StateWriter](w) }
-func asBulkReader(r storage.Reader) storage.BulkReader       { return as[storage.BulkReader](r) }
-func asSubscribed(r storage.Reader) storage.SubscribedReader { return as[storage.SubscribedReader](r) }
-func asAckRemover(w storage.Writer) storage.AckRemover       { return as[storage.AckRemover](w) }
-func asServerTx(w storage.Writer) serverTx                   { return as[serverTx](w) }
-func asContentIdentifier(r storage.Reader) contentIdentifier { return as[contentIdentifier](r) }
-func asOutbox(s storage.Store) storage.Outbox                { return as[storage.Outbox](s) }
-func asWatched(s storage.Store) storage.Watched              { return as[storage.Watched](s) }
-func asOptimisticPublisher(s storage.Store) optimisticPublisher {
-	return private.Of[optimisticPublisher](s)
-}
+func asStateReader(r storage.Reader) storage.StateReader      { return as[storage.StateReader](r) }
+func asStateWriter(w storage.Writer) storage.StateWriter      { return as[storage.StateWriter](w) }
+func asBulkReader(r storage.Reader) storage.BulkReader        { return as[storage.BulkReader](r) }
+func asSubscribed(r storage.Reader) storage.SubscribedReader  { return as[storage.SubscribedReader](r) }
+func asAckRemover(w storage.Writer) storage.AckRemover        { return as[storage.AckRemover](w) }
+func asServerTx(w storage.Writer) serverTx                    { return as[serverTx](w) }
+func asOutbox(s storage.Store) storage.Outbox                 { return as[storage.Outbox](s) }
+func asWatched(s storage.Store) storage.Watched               { return as[storage.Watched](s) }
 func asFinder(r storage.Reader) storage.Finder                { return as[storage.Finder](r) }
 func asEndedLeases(r storage.Reader) storage.EndedLeaseReader { return as[storage.EndedLeaseReader](r) }
-func asWriteReporter(s storage.Store) writeReporter           { return private.Of[writeReporter](s) }
-func asBulkTx(r storage.Reader) bulk.Tx                       { return private.Of[bulk.Tx](r) }
+
+func asContentIdentifier(r storage.Reader) private.ContentIdentifier {
+	return as[private.ContentIdentifier](r)
+}
 
 // as returns v as the interface Port, or nil if v does not implement that interface.
 func as[Port any](v any) Port {
@@ -81,11 +77,10 @@ func viewAs[Port any](ctx context.Context, store storage.Store, fn func(Port) er
 
 // updateWithStates runs the transaction of a publish, which needs the states to respect the
 // remembered limits of other owners (RET-5). A user's wrapper around one of this module's stores
-// may hide the states. The context therefore carries a pointer, which the store sets to its
-// StateWriter.
+// may hide the states.
 func (in *Inbox) updateWithStates(ctx context.Context, fn func(storage.Writer) error) error {
 	var states storage.StateWriter
-	return in.store.Update(context.WithValue(ctx, (*storage.StateWriter)(nil), &states), func(tx storage.Writer) error {
+	return in.store.Update(private.WithStates(ctx, &states), func(tx storage.Writer) error {
 		if states != nil && asStateWriter(tx) == nil {
 			tx = writerWithStates{tx, states}
 		}
@@ -105,30 +100,14 @@ type serverTx interface {
 	storage.BulkReader
 }
 
-// optimisticPublisher stores an item in one round trip, if the conditions of the
-// [optimistic.Publish] hold. id is the new item's id, or 0 if nothing was stored. tried reports
-// whether a request was sent to the server.
-type optimisticPublisher = func(context.Context, optimistic.Publish) (id int64, tried bool, err error)
-
-// writeReporter calls report soon after any process may have committed, until ctx ends. It may miss
-// commits or return early. Of concurrent calls, only one reports at a time.
-type writeReporter = func(ctx context.Context, report func())
-
 type finder interface {
 	storage.Reader
 	storage.Finder
 }
 
-// versioned is a transaction that can identify the version of its database. If two versions are
-// equal (==), nothing was committed between them. If they differ, something may have changed.
-// Version must be called before the transaction's first write.
-type versioned interface {
-	Version() (any, error)
-}
-
 // versionOf returns nil if the store has no versions.
 func versionOf(r storage.Reader) (any, error) {
-	if r, ok := r.(versioned); ok {
+	if r, ok := r.(private.Versioned); ok {
 		return r.Version()
 	}
 	return nil, nil
@@ -138,12 +117,6 @@ func versionOf(r storage.Reader) (any, error) {
 func isOnServer(store storage.Store) bool {
 	_, ok := store.(storage.Operated)
 	return ok
-}
-
-// contentIdentifier is a transaction that can detect a restore. While the result of Content stays
-// equal (==), an id refers to the same item.
-type contentIdentifier interface {
-	Content() (any, error)
 }
 
 // boundByEach returns the bindings of all the subscribers. For two subscribers, it needs only one

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -122,7 +123,7 @@ func mayBeExhausted(r storage.Reader, readers []inbox.QueueReader, now int64) (_
 		}
 	}
 	names := slices.Collect(maps.Keys(attempts))
-	if server := asBulkTx(r); server != nil && len(names) > 0 {
+	if server := private.TxOf(r); server != nil && len(names) > 0 {
 		names, err = server.Exhausted(attempts, ended)
 	}
 	found := make(map[string]bool, len(names))

@@ -4,18 +4,17 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// privateAPI has what our own packages need of an inbox beyond the public API. Each of them declares
-// an interface with the methods that it calls.
+// privateAPI implements [private.Inbox].
 type privateAPI struct{ in *Inbox }
 
 // privateOffer carries a privateAPI.
-type privateOffer = private.Offer[any]
+type privateOffer = private.Offer[private.Inbox[StateChange, Job]]
 
-// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
+// NewestMail implements [private.Inbox].
 func (p privateAPI) NewestMail(ctx context.Context, names []string) (newest int64, err error) {
 	err = p.in.store.View(ctx, func(r storage.Reader) error {
 		for _, name := range names {
@@ -34,14 +33,12 @@ func (p privateAPI) NewestMail(ctx context.Context, names []string) (newest int6
 	return newest, err
 }
 
-// JobOf describes a message that has not reached the inbox yet.
+// JobOf implements [private.Inbox].
 func (p privateAPI) JobOf(ctx context.Context, message inbox.Scheduled) (Job, error) {
 	return p.in.readJob(ctx, func(storage.Reader) (inbox.Item, error) { return message.Released(0), nil })
 }
 
-// Publish commits a state together with at least one message, as [Inbox.CommitState] does.
-// But the messages may be for several queues, may be scheduled, and may have expired since their
-// publisher committed them. The caller has validated them. An At of 0 means at once (LIB-8).
+// Publish implements [private.Inbox].
 func (p privateAPI) Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error {
 	var parts []insertion
 	drafts := map[string][]Draft{}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -52,7 +53,7 @@ func (a *publishNotifier) wantedQueues() []string {
 // announceForeignPublishes announces the items of other processes until ctx ends, if the store reports
 // their writes. One call serves all consumers, and wakes only those whose queue has changed (LIB-2.11).
 func (in *Inbox) announceForeignPublishes(ctx context.Context) {
-	reportWrites := asWriteReporter(in.store)
+	reportWrites := private.StoreOf(in.store).ReportWrites
 	if reportWrites == nil {
 		return
 	}

@@ -12,14 +12,14 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // reportingStore offers to report writes, and counts its snapshots.
 type reportingStore struct {
 	storage.Store
-	private.Offer[func(context.Context, func())]
+	private.Offer[private.Store]
 	views atomic.Int64
 }
 
@@ -33,7 +33,8 @@ func (s *reportingStore) View(ctx context.Context, fn func(storage.Reader) error
 func TestAReportedWriteWakesOnlyTheConsumersOfItsQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var report func()
-		store := &reportingStore{Store: memory.New().Open(), Offer: private.New(func(_ context.Context, r func()) { report = r })}
+		offer := private.New(private.Store{ReportWrites: func(_ context.Context, r func()) { report = r }})
+		store := &reportingStore{Store: memory.New().Open(), Offer: offer}
 		in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 		if err != nil {
 			t.Fatal(err)

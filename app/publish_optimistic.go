@@ -5,19 +5,20 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/optimistic"
 	"github.com/tundish-go/tundish/internal/domain/retention"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // publishOptimistically tries to store a single message in one round trip to a server. It relies on
 // what retention found in the queue earlier in the same second. The server stores the message only
-// if those facts still hold and the publish has no other work to do: see [optimistic.Publish]. If
-// stored is false and err is nil, the caller falls back to a full transaction (PG-6.6).
+// if those facts still hold and the publish has no other work to do: see
+// [private.OptimisticPublish]. If stored is false and err is nil, the caller falls back to a full
+// transaction (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
-	publish := asOptimisticPublisher(in.store)
+	publish := private.StoreOf(in.store).Publish
 	draft := call.drafts[0]
 	singleItem := call.allowsSteps && draft.release == (inbox.When{})
-	if publish == nil || !singleItem {
+	if publish == nil || private.Wraps(in.store) || !singleItem {
 		return false, nil
 	}
 	if in.retentionCache.optimisticMisses.Load() >= maxOptimisticMisses {
@@ -33,8 +34,8 @@ func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (
 		return false, nil
 	}
 
-	p := optimistic.Publish{
-		Store: in.store, Item: draft.item(now), Dedupe: draft.dedupe, Room: retention.Room(last.limits, last.remembered, last.step),
+	p := private.OptimisticPublish{
+		Item: draft.item(now), Dedupe: draft.dedupe, Room: retention.Room(last.limits, last.remembered, last.step),
 	}
 	if len(last.remembered) > 0 {
 		p.Limits = domain.JSON(last.remembered)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -78,7 +79,7 @@ func (p Purge) plan(r storage.Reader, now int64) (plan PurgePlan, err error) {
 
 // readersOf returns the subscriptions of a queue with their bindings.
 func readersOf(r storage.Reader, queue string) (readers []inbox.QueueReader, err error) {
-	if server := asBulkTx(r); server != nil {
+	if server := private.TxOf(r); server != nil {
 		return server.Readers(queue)
 	}
 	subs, err := r.SubscriptionsOn(queue)

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // warnOfLosses logs the retention warnings of a committed transaction. The warning that a queue
@@ -48,7 +48,7 @@ func (s *queueSet) add(queue string) (isNew bool) {
 
 // warn passes a warning to the function that a command has put into ctx, or else to the logger.
 func (in *Inbox) warn(ctx context.Context, format string, args ...any) {
-	if note, ok := ctx.Value(trouble.NoteKey{}).(func(string, ...any)); ok {
+	if note := private.NotePrinter(ctx); note != nil {
 		note(format, args...)
 		return
 	}

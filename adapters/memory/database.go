@@ -13,10 +13,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/internal/unwrapped"
 	"github.com/tundish-go/tundish/adapters/memory/outbox"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -41,7 +40,7 @@ func New() *Database {
 func (db *Database) Open() *Store {
 	s := &Store{db: db}
 	s.outboxStore = outbox.New(outboxDB{s})
-	s.identity = private.NewSelf(s)
+	s.privateOffer = private.New(private.Store{Self: s})
 	return s
 }
 
@@ -110,10 +109,13 @@ func misuse(format string, args ...any) error {
 // use.
 type Store struct {
 	outboxStore
-	identity
+	privateOffer
 	db     *Database
 	closed atomic.Bool
 }
+
+// privateOffer gives packages app and app/outbox the ports that are not released.
+type privateOffer = private.Offer[private.Store]
 
 // View implements [storage.Store].
 func (s *Store) View(ctx context.Context, fn func(storage.Reader) error) error {
@@ -128,7 +130,7 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
-	return s.db.update(ctx, func(next *snapshot) error { return fn(unwrapped.Offer(ctx, writer{reader{next}})) })
+	return s.db.update(ctx, func(next *snapshot) error { return fn(private.ShareStates(ctx, writer{reader{next}})) })
 }
 
 // Check implements [storage.Store]. It reports the subscriptions that Break has made unusable.

@@ -4,16 +4,10 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/memory/outbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
 // outboxStore is embedded in Store to provide the methods of [storage.Outbox].
 type outboxStore = outbox.Store
-
-// identity is embedded in Store so that app/outbox can tell a Store from a user's type that embeds
-// one. For such a type, app/outbox does not batch accepts, because that would bypass the type's own
-// methods (OUT-1.9).
-type identity = private.Self
 
 // outboxDB runs the outbox's transactions on a Store.
 type outboxDB struct{ s *Store }

@@ -4,6 +4,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/memory/outbox"
 	"github.com/tundish-go/tundish/adapters/memory/table"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // snapshot is the content of the whole database. Once committed, it is never modified.
@@ -65,6 +66,8 @@ type (
 
 // Version returns the snapshot's address, since each commit creates a new snapshot.
 func (r reader) Version() (any, error) { return r.snapshot, nil }
+
+var _ private.Versioned = reader{}
 
 func idSet(ids []int64) map[int64]bool {
 	in := make(map[int64]bool, len(ids))

@@ -8,18 +8,14 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/optimistic"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
-// optimisticOffer gives package app access to publishOptimistically without an exported name.
-type optimisticOffer = private.Offer[func(context.Context, optimistic.Publish) (id int64, tried bool, err error)]
-
 // optimisticInsert is the statement that publishes one item, provided that the conditions of
-// [optimistic.Publish] are met. It does the work of the SQL functions insert_items and finish. It
-// runs after the statement that takes the lock, so it sees all earlier commits. It reads the
-// queue's remembered limits from the table ack, where states are stored as rows whose subscription
-// begins with a space.
+// [private.OptimisticPublish] are met. It does the work of the SQL functions insert_items and
+// finish. It runs after the statement that takes the lock, so it sees all earlier commits. It reads
+// the queue's remembered limits from the table ack, where states are stored as rows whose
+// subscription begins with a space.
 //
 // The format's arguments are the schema, dedupeCondition and dedupeInsert. The last two are empty
 // if there is no dedupe id. $1 and $2 come from [oneshot.Statement], and the other parameters from
@@ -51,10 +47,9 @@ const maxOptimisticBytes = 32 << 10
 // publishOptimistically tries to store an item in one round trip (PG-6.6). If id is 0 and err is
 // nil, nothing was stored, and the caller must publish in the normal way. tried reports whether the
 // statement was sent to the server.
-func (s *Store) publishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
+func (s *Store) publishOptimistically(ctx context.Context, p private.OptimisticPublish) (id int64, tried bool, err error) {
 	item, schema := p.Item, s.db.Quoted()
-	wrapped := p.Store != any(s) // a user's wrapper around the store expects to see each change
-	if wrapped || len(item.Payload) > maxOptimisticBytes {
+	if len(item.Payload) > maxOptimisticBytes {
 		return 0, false, nil
 	}
 	args := []any{

@@ -9,13 +9,12 @@ import (
 	"context"
 	"sync/atomic"
 
-	"github.com/tundish-go/tundish/adapters/internal/unwrapped"
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -23,13 +22,16 @@ import (
 // Store implements [storage.Store] and [storage.Outbox].
 type Store struct {
 	outbox.Store
-	optimisticOffer
+	privateOffer
 	db         *db.DB
 	lastLookup atomic.Pointer[inbox.Lookup] // the bindings that the last View read, which the next one prefetches
 	limits     inbox.LimitsCache
 
 	tablesExist atomic.Bool // ScheduleIn has made sure that the tables exist
 }
+
+// privateOffer gives package app the ports that are not released.
+type privateOffer = private.Offer[private.Store]
 
 var (
 	_ storage.Store   = (*Store)(nil)
@@ -45,7 +47,7 @@ func Open(address string) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{Store: outbox.New(d), db: d}
-	s.optimisticOffer = private.New(s.publishOptimistically)
+	s.privateOffer = private.New(private.Store{Self: s, Publish: s.publishOptimistically})
 	return s, nil
 }
 
@@ -102,5 +104,5 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return inbox.Update(ctx, s.db, s.lastLookup.Load(), &s.limits, func(w inbox.Writer) error { return fn(unwrapped.Offer(ctx, w)) })
+	return inbox.Update(ctx, s.db, s.lastLookup.Load(), &s.limits, func(w inbox.Writer) error { return fn(private.ShareStates(ctx, w)) })
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"

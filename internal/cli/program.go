@@ -22,9 +22,9 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
-	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -131,7 +131,7 @@ func (p Program) Run() (code int) {
 func (env *Env) execute() error {
 	root := env.Root()
 	root.SetArgs(protectHyphenOperands(env.Args, root))
-	err := root.ExecuteContext(context.WithValue(context.Background(), trouble.NoteKey{}, env.Note))
+	err := root.ExecuteContext(private.WithNotePrinter(context.Background(), env.Note))
 	switch {
 	case errors.Is(err, errVersion):
 		return env.printVersion()

@@ -16,22 +16,15 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 )
-
-// inboxPort is what an inbox offers only to a relay. app/private_api.go documents it.
-type inboxPort interface {
-	Publish(ctx context.Context, receipt app.StateChange, messages []inbox.Scheduled) error
-	JobOf(ctx context.Context, message inbox.Scheduled) (app.Job, error)
-}
 
 // Relay connects an application's database to an inbox. It is safe for concurrent use.
 type Relay struct {
 	table       table
 	path        string // of the application's database; empty if that is in memory
 	inbox       *app.Inbox
-	port        inboxPort
+	port        private.Inbox[app.StateChange, app.Job]
 	receiptName string
 	log         func() *slog.Logger
 
@@ -64,7 +57,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 	}
 
 	r := &Relay{
-		table: t, path: path, inbox: in, port: private.As[inboxPort](in), log: log,
+		table: t, path: path, inbox: in, port: private.InboxOf(in), log: log,
 		receiptName: fmt.Sprintf("tundish-relay/%.8x", sha256.Sum256([]byte(path))),
 		polling:     make(chan struct{}, 1), added: make(chan struct{}, 1),
 		deleting: make(chan struct{}, 1), handover: make(chan movedRows),

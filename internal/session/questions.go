@@ -7,17 +7,12 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // maxSettled is how many of the user's open messages a prompt looks at.
 const maxSettled = 200
-
-// mailPort is what an inbox offers only to hooks. app/private_api.go documents it.
-type mailPort interface {
-	NewestMail(ctx context.Context, names []string) (int64, error)
-}
 
 // settleQuestions acks the session's messages to its user, if the user has just typed in it. A question
 // that blocks its sender stays listed despite the ack (SEE-7.4). After an error, the messages stay open
@@ -33,7 +28,7 @@ func (r *Registry) settleQuestions(ctx context.Context, in *app.Inbox, d *Delive
 	defer cancel()
 	person := r.Person()
 	names := slices.Compact([]string{person, cmp.Or(d.NotifiedName, person)})
-	newest, err := private.As[mailPort](in).NewestMail(ctx, names)
+	newest, err := private.InboxOf(in).NewestMail(ctx, names)
 	if err != nil || newest == s.SettledThrough {
 		return
 	}

@@ -16,9 +16,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
-	"github.com/tundish-go/tundish/internal/lib/private"
-	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -26,8 +25,7 @@ import (
 // concurrent use, except for Close and Leave.
 type Store struct {
 	outboxStore
-	identity
-	writeReporter
+	privateOffer
 	driver   Driver
 	opts     Options
 	path     string           // absolute, with links resolved
@@ -53,6 +51,9 @@ type Store struct {
 	file *dbFile    // the file that was last found at the path
 	idle []*connection
 }
+
+// privateOffer gives packages app and app/outbox the ports that are not released.
+type privateOffer = private.Offer[private.Store]
 
 var _ storage.Store = (*Store)(nil)
 
@@ -86,15 +87,14 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 	if err := checkPathLength(abs); err != nil {
 		return nil, err
 	}
-	opts.handler, _ = ctx.Value(trouble.HandlerKey{}).(func(warning))
+	opts.handler = private.WarningHandler(ctx)
 	return newStore(driver, opts, abs), nil
 }
 
 func newStore(driver Driver, opts Options, path string) *Store {
 	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1), reporterSlot: make(chan struct{}, 1)}
 	s.outboxStore = outbox.New(outboxDB{s})
-	s.identity = private.NewSelf(s)
-	s.writeReporter = private.New(s.reportWrites)
+	s.privateOffer = private.New(private.Store{Self: s, ReportWrites: s.reportWrites})
 	return s
 }
 

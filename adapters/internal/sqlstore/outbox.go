@@ -5,16 +5,10 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
-	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
 // outboxStore is embedded in Store to provide the methods of [storage.Outbox].
 type outboxStore = outbox.Store
-
-// identity is embedded in Store so that app/outbox can tell the store itself from a user's type
-// that embeds it. app/outbox does not batch accepted prompts for such a type, because that would
-// bypass the type's methods (OUT-1.9).
-type identity = private.Self
 
 // outboxDB runs the outbox's transactions on a Store.
 type outboxDB struct{ s *Store }

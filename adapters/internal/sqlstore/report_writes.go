@@ -7,11 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
-	"github.com/tundish-go/tundish/internal/lib/private"
 )
-
-// writeReporter is embedded in Store to offer reportWrites to the consumers of package app.
-type writeReporter = private.Offer[func(ctx context.Context, report func())]
 
 // A commit becomes visible only when the log is synced, some time after the write. So each write is
 // reported several times, after pauses that triple between these bounds. Writes during those pauses

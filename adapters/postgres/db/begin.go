@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 const (

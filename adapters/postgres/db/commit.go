@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/urgent"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -112,7 +112,7 @@ SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`
 	const lostColumn, timeColumn = 0, 1
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
 		sql := fmt.Sprintf(format, lockWait.Milliseconds(), db.Quoted(), token, serverTime, newToken(begun))
-		rows, err := db.runAlone(urgent.Now(ctx), sql, selectStatement)
+		rows, err := db.runAlone(private.WithUrgency(ctx, time.Now()), sql, selectStatement)
 		switch {
 		case err != nil || len(rows) == 0: // try again
 		case rows[0].Int(timeColumn)-begun > (tokenLifetime - tokenMargin).Microseconds(): // the token may have been deleted

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/lib/urgent"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // reserveDelay is how long an urgent caller waits for an ordinary slot before it takes the reserve.
@@ -42,7 +42,7 @@ func (g *gate) enter(ctx context.Context, limit time.Duration) (leave func(), ok
 	defer cancel()
 
 	var becomesUrgent, mayUseReserve <-chan time.Time
-	if start, ok := urgent.Start(ctx); ok {
+	if start, ok := private.Urgency(ctx); ok {
 		becomesUrgent, mayUseReserve = time.After(time.Until(start)), time.After(time.Until(start)+reserveDelay)
 	}
 	var handover, reserve chan struct{} // nil until this caller may use them

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/lib/urgent"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Rules: PG-9.5, PG-9.6
@@ -23,9 +23,9 @@ func TestUrgentCallersGoFirstAndOnlyTheyGetTheReserve(t *testing.T) {
 		}
 		leave, _ := g.tryEnter()
 		expect(t.Context(), "an ordinary caller", false, time.Minute)
-		expect(urgent.From(t.Context(), begun.Add(time.Second)), "urgent later", true, time.Second+reserveDelay)
-		expect(urgent.From(t.Context(), begun.Add(2*time.Second)), "after the reserve is taken", false, time.Minute)
-		expect(urgent.Now(t.Context()), "urgent now", true, 0)
+		expect(private.WithUrgency(t.Context(), begun.Add(time.Second)), "urgent later", true, time.Second+reserveDelay)
+		expect(private.WithUrgency(t.Context(), begun.Add(2*time.Second)), "after the reserve is taken", false, time.Minute)
+		expect(private.WithUrgency(t.Context(), time.Now()), "urgent now", true, 0)
 		leave()
 		<-time.After(time.Hour)
 	})

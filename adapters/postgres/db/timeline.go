@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // runOffer gives package inbox access to a transaction's [timeline.RunID] without an exported name.

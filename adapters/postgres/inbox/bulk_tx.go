@@ -5,14 +5,13 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/bulk"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
-// bulkOffer gives package app access to [bulk.Tx] without an exported name.
-type bulkOffer = private.Offer[bulk.Tx]
+// bulkOffer gives package app access to [private.Tx] without an exported name.
+type bulkOffer = private.Offer[private.Tx]
 
-// bulkTx implements [bulk.Tx].
+// bulkTx implements [private.Tx].
 type bulkTx struct{ r Reader }
 
 func stateKeys(names []string) []string {
@@ -23,22 +22,22 @@ func stateKeys(names []string) []string {
 	return keys
 }
 
-// StatesNamed implements [bulk.Tx].
+// StatesNamed implements [private.Tx].
 func (b bulkTx) StatesNamed(names []string) ([]inbox.State, error) {
 	return db.Collect(b.r.tx, stateDest, stateQuery+"subscription = ANY($1)", stateKeys(names))
 }
 
-// RemoveStates implements [bulk.Tx].
+// RemoveStates implements [private.Tx].
 func (b bulkTx) RemoveStates(names []string) error {
 	return Writer{b.r}.changeStates("DELETE FROM ack WHERE subscription = ANY($1)", stateKeys(names))
 }
 
-// RemoveStatesUnder implements [bulk.Tx].
+// RemoveStatesUnder implements [private.Tx].
 func (b bulkTx) RemoveStatesUnder(prefix string) error {
 	return Writer{b.r}.changeStates("DELETE FROM ack WHERE "+statesUnder, stateRange(prefix)...)
 }
 
-// Readers implements [bulk.Tx].
+// Readers implements [private.Tx].
 func (b bulkTx) Readers(queue string) (readers []inbox.QueueReader, err error) {
 	var sub subscriptionRow
 	var bound boundRow
@@ -58,7 +57,7 @@ func (b bulkTx) Readers(queue string) (readers []inbox.QueueReader, err error) {
 	return readers, err
 }
 
-// Exhausted implements [bulk.Tx].
+// Exhausted implements [private.Tx].
 func (b bulkTx) Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([]string, error) {
 	var names []string
 	var numbers []int64

@@ -10,8 +10,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
-	"github.com/tundish-go/tundish/internal/lib/bulk"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -30,6 +29,8 @@ var (
 	_ storage.BindingPairReader = Reader{}
 	_ storage.ArchiveReader     = Reader{}
 	_ storage.ArchiveWriter     = Writer{}
+	_ private.Versioned         = Reader{}
+	_ private.ContentIdentifier = Reader{}
 )
 
 // Reading returns the [db.Purpose] for a transaction that only reads the inbox.
@@ -107,7 +108,7 @@ const Commits = "SELECT commits FROM SCHEMA.counter"
 // NewReader returns a reader for a transaction.
 func NewReader(t *db.Tx) Reader {
 	r := Reader{tx: t, facts: newFacts(t.Facts())}
-	r.bulkOffer = private.New[bulk.Tx](bulkTx{r})
+	r.bulkOffer = private.New[private.Tx](bulkTx{r})
 	return r
 }
 

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
-	"github.com/tundish-go/tundish/internal/lib/urgent"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Renew implements [storage.OutboxUpkeep].
 func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (kept bool, err error) {
-	err = s.withLane(urgent.Now(ctx), lease.Lane, skipWithoutSchema, func(w *laneWriter) error {
+	err = s.withLane(private.WithUrgency(ctx, time.Now()), lease.Lane, skipWithoutSchema, func(w *laneWriter) error {
 		kept = w.lease != nil && w.lease.Token == lease.Token
 		if !kept {
 			return nil
@@ -36,7 +36,7 @@ func (s Store) ClaimHook(
 	ctx context.Context, seen storage.DeliveredRecord, owner string, until time.Time,
 ) (record storage.DeliveredRecord, ok bool, err error) {
 	var row deliveredRow
-	err = s.update(urgent.Now(ctx), skipWithoutSchema, func(t *db.Tx) (err error) {
+	err = s.update(private.WithUrgency(ctx, time.Now()), skipWithoutSchema, func(t *db.Tx) (err error) {
 		ok, err = t.Returning(deliveredDest(&row), `
 UPDATE outbox_delivered SET hook_owner = $2, hook_until_ms = $3, hook_runs = hook_runs + (hook_owner <> $2)::int
 WHERE id = $1 AND NOT hook_done AND (hook_owner = $2 OR hook_owner = $4 AND hook_until_ms = $5)

@@ -28,11 +28,3 @@ type Warning struct {
 	Mode             fs.FileMode // of a file or folder that is open to others
 	Fix, Path        string      // a command that carries out the remedy, and its operand
 }
-
-// HandlerKey is the context key for a func(Warning). A store that is opened with the context passes
-// its warnings to that function, because the stores' public options can report only lines of text.
-type HandlerKey struct{}
-
-// NoteKey is the context key for a func(format string, args ...any). A publish with the context
-// passes its warnings to that function instead of the default logger.
-type NoteKey struct{}

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/setup"
@@ -153,7 +154,7 @@ func (d *diagnosis) checkInbox(ctx context.Context) {
 		d.bad("webhooks", err.Error(), "")
 	}
 	var warnings []trouble.Warning
-	ctx = context.WithValue(ctx, trouble.HandlerKey{}, func(w trouble.Warning) { warnings = append(warnings, w) })
+	ctx = private.WithWarningHandler(ctx, func(w trouble.Warning) { warnings = append(warnings, w) })
 	since := len(d.findings)
 	err = d.deps.Database.WithStore(ctx, path, nil, func(store service.Store) error {
 		return d.checkStore(ctx, store, configuration)

@@ -57,7 +57,7 @@ func layers() []layer {
 		sql     = of("database")
 		offline = of("database", "net")
 
-		core    = of("domain/...", "ports/...")
+		core    = of("domain/...", "ports/...", "internal/private")
 		adapter = and(core, "adapters/internal/...", "internal/lib/...")
 		builds  = and(core, "internal/builds/recording", "internal/domain/...", "app/...", "internal/lib/...", "internal/host", "internal/recipes", "internal/shell", "internal/session/...")
 		service = and(builds, own, "internal/builds")
@@ -70,19 +70,19 @@ func layers() []layer {
 		{of("internal/domain"), of("domain/...", "internal/domain/forges", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("internal/domain/waiting"), of("domain/...", "internal/domain/forges", "internal/domain/polls", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
-		{of("app"), and(core, "internal/domain/evidence", "internal/lib/urgent",
-			"app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/domain/worker", "internal/domain/jobmail",
-			"internal/domain/stalebuild", "internal/domain/failover", "internal/lib/bulk", "internal/lib/private", "internal/lib/trouble"), offline},
+		{of("internal/private"), of("domain/...", "ports/storage", "internal/lib/trouble"), offline},
+		{of("app"), and(core, "app/internal/group", "internal/domain/evidence", "internal/domain/failover", "internal/domain/jobmail",
+			"internal/domain/retention", "internal/domain/stalebuild", "internal/domain/worker", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
 		{of("adapters/internal/sqlstore"), and(adapter, "internal/domain/evidence", "internal/domain/restored", sqlx), nil},
 		{of("adapters/deliver_opencode"), and(adapter, "internal/domain/evidence"), nil},
 		{of("adapters/sqlite_cgo"), and(adapter, mattn), nil},
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
-		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", "internal/domain/evidence", "internal/domain/failover", "internal/lib/private", pgx), nil},
+		{of("adapters/postgres"), and(adapter, own, "internal/domain/evidence", "internal/domain/failover", pgx), nil},
 
 		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/relay", "internal/routes", "internal/sqlite", pgx), nil},
-		{of("internal/relay"), of("domain/...", "app", "internal/lib/..."), of("net")},
+		{of("internal/relay"), of("domain/...", "app", "internal/lib/...", "internal/private"), of("net")},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
 
 		{of("docs/guides"), nil, impure},

@@ -10,6 +10,7 @@ package inbox
 import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -34,8 +35,10 @@ type Reader struct{ tx Tx }
 type Writer struct{ Reader }
 
 var (
-	_ storage.ArchiveReader = Reader{}
-	_ storage.ArchiveWriter = Writer{}
+	_ storage.ArchiveReader     = Reader{}
+	_ storage.ArchiveWriter     = Writer{}
+	_ private.Versioned         = Reader{}
+	_ private.ContentIdentifier = Reader{}
 )
 
 // NewReader returns a reader for a transaction.

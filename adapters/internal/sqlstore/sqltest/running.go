@@ -13,7 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -110,7 +110,7 @@ func testWritesAreReported(t *testing.T, opener Opener) {
 	defer store.Close()
 	defer other.Close()
 	publishN(t, store, 1)
-	reportWrites := private.Of[func(context.Context, func())](store)
+	reportWrites := private.StoreOf(store).ReportWrites
 	synctest.Test(t, func(t *testing.T) { reportWrites(t.Context(), nil) }) // it must return at once
 	if runtime.GOOS != "linux" {
 		return

@@ -5,15 +5,13 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// versioned is what app asks of a reader that can tell of commits.
-type versioned interface{ Version() (any, error) }
-
 func version(t *testing.T, r storage.Reader) any {
 	t.Helper()
-	told, ok := r.(versioned)
+	told, ok := r.(private.Versioned)
 	if !ok {
 		t.Fatal("the store does not tell of commits")
 	}

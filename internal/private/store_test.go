@@ -3,10 +3,10 @@ package private_test
 import (
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/lib/private"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
-type store struct{ private.Self }
+type store struct{ private.Offer[private.Store] }
 
 type incomparableWrapper struct {
 	*store
@@ -15,7 +15,7 @@ type incomparableWrapper struct {
 
 func TestOnlyATypeThatEmbedsAStoreWrapsIt(t *testing.T) {
 	ours := &store{}
-	ours.Self = private.NewSelf(ours)
+	ours.Offer = private.New(private.Store{Self: ours})
 	for name, c := range map[string]struct {
 		value any
 		want  bool

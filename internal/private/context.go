@@ -1,0 +1,68 @@
+package private
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+type (
+	urgentKey   struct{}
+	statesKey   struct{}
+	warningsKey struct{}
+	notesKey    struct{}
+)
+
+// WithUrgency tells a store that a lease depends on the calls with the returned context, from start
+// on, by this machine's clock. A store with a limit of connections serves such calls first (PG-9.6).
+func WithUrgency(ctx context.Context, start time.Time) context.Context {
+	return context.WithValue(ctx, urgentKey{}, start)
+}
+
+// Urgency returns when a call with ctx becomes urgent. Ok is false if it never does.
+func Urgency(ctx context.Context) (start time.Time, ok bool) {
+	start, ok = ctx.Value(urgentKey{}).(time.Time)
+	return start, ok
+}
+
+// WithStates returns a context for a store's Update, which then sets *states to its own transaction.
+// A user's wrapper around the store may hide [storage.StateWriter], but it passes the context on
+// (RET-5). *states must be nil.
+func WithStates(ctx context.Context, states *storage.StateWriter) context.Context {
+	return context.WithValue(ctx, statesKey{}, states)
+}
+
+// ShareStates hands tx to the caller of [WithStates], if there is one and no earlier transaction has
+// been handed to it. It returns tx.
+func ShareStates[Writer storage.StateWriter](ctx context.Context, tx Writer) Writer {
+	if states, ok := ctx.Value(statesKey{}).(*storage.StateWriter); ok && *states == nil {
+		*states = tx
+	}
+	return tx
+}
+
+// WithWarningHandler makes a store that is opened with the returned context pass its warnings to
+// handle. The stores' public options can report only lines of text.
+func WithWarningHandler(ctx context.Context, handle func(trouble.Warning)) context.Context {
+	return context.WithValue(ctx, warningsKey{}, handle)
+}
+
+// WarningHandler returns the function that was given to [WithWarningHandler], or nil.
+func WarningHandler(ctx context.Context) func(trouble.Warning) {
+	handle, _ := ctx.Value(warningsKey{}).(func(trouble.Warning))
+	return handle
+}
+
+// WithNotePrinter makes a publish with the returned context pass its warnings to note instead of the
+// logger.
+func WithNotePrinter(ctx context.Context, note func(format string, args ...any)) context.Context {
+	return context.WithValue(ctx, notesKey{}, note)
+}
+
+// NotePrinter returns the function that was given to [WithNotePrinter], or nil.
+func NotePrinter(ctx context.Context) func(format string, args ...any) {
+	note, _ := ctx.Value(notesKey{}).(func(string, ...any))
+	return note
+}

@@ -1,0 +1,27 @@
+package private
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Inbox is what an app.Inbox offers to our other packages. The type parameters stand for the types
+// of the same names in package app, which imports this one.
+type Inbox[StateChange, Job any] interface {
+	// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
+	NewestMail(ctx context.Context, names []string) (int64, error)
+
+	// JobOf describes a message that has not reached the inbox yet.
+	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
+
+	// Publish commits a state together with at least one message, as app.Inbox.CommitState does.
+	// But the messages may be for several queues, may be scheduled, and may have expired since their
+	// publisher committed them. The caller has validated them. An At of 0 means at once (LIB-8).
+	Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error
+}
+
+// InboxOf returns what an *app.Inbox offers. A call with any other type does not compile.
+func InboxOf[StateChange, Job any](in offerer[Inbox[StateChange, Job]]) Inbox[StateChange, Job] {
+	return *in.offered()
+}
