@@ -3,18 +3,18 @@ package app
 import (
 	"context"
 
-	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/stalebuild"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // skipStaleBuild changes the cached result of an item that reports a failed build to NotMatched, if
 // a later item in the queue has made that failure stale. It does so only for filters that opt in:
-// see [forge.WithdrawsFixed]. If the time runs out during the search, the item stays matched and is
+// see [stalebuild.WithdrawsFixed]. If the time runs out during the search, the item stays matched and is
 // delivered (REC-5).
 func (e *evaluator) skipStaleBuild(ctx context.Context, r storage.Reader, item inbox.Item) (err error) {
 	matched := e.evaluations[item.ID].result == inbox.Matched
-	if !matched || !forge.WithdrawsFixed(e.rules.Filter) {
+	if !matched || !stalebuild.WithdrawsFixed(e.rules.Filter) {
 		return nil
 	}
 

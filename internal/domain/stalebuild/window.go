@@ -1,12 +1,11 @@
 // Package stalebuild decides whether a failed build is stale because of a later item in its queue,
-// such as a run that has passed (REC-5). [Window] is the only type. The comparison of two webhooks is
-// in domain/forge.
+// such as a run that has passed (REC-5). [Webhook.Overtakes] compares two items, and a [Window]
+// holds the items that a failure is compared with.
 package stalebuild
 
 import (
 	"slices"
 
-	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -22,7 +21,7 @@ type Window struct {
 
 type event struct {
 	id      int64
-	webhook forge.Webhook
+	webhook Webhook
 }
 
 // From returns a window that begins at failure. It keeps the items after failure that w already has.
@@ -52,7 +51,7 @@ func (w Window) With(next inbox.Item) (extended Window, stale bool) {
 }
 
 func (w Window) add(item inbox.Item) Window {
-	return Window{append(w.events, event{item.ID, forge.ParseWebhook(item.Payload)})}
+	return Window{append(w.events, event{item.ID, ParseWebhook(item.Payload)})}
 }
 
 func (w Window) isMadeStaleBy(later event) bool { return later.webhook.Overtakes(w.events[0].webhook) }

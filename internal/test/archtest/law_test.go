@@ -66,7 +66,7 @@ func layers() []layer {
 	)
 	return []layer{
 		{of("domain"), of("domain", "ports"), impure},
-		{of("domain/forge"), of("domain", "internal/domain/forges", "internal/domain/quote", "internal/domain/verdict"), impure},
+		{of("domain/forge"), of("domain", "internal/domain/forges", "internal/domain/quote", "internal/domain/stalebuild", "internal/domain/verdict"), impure},
 		{of("internal/domain"), of("domain/...", "internal/domain/forges", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("internal/domain/waiting"), of("domain/...", "internal/domain/forges", "internal/domain/polls", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},

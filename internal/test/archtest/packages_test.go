@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -80,7 +81,7 @@ func list(t *testing.T, b build) []listed {
 func dependencies(t *testing.T, b build, folder string) []string {
 	t.Helper()
 	all := list(t, b)
-	i := slices.IndexFunc(all, func(l listed) bool { return l.ImportPath == module+"/"+folder })
+	i := slices.IndexFunc(all, func(l listed) bool { return l.ImportPath == path.Join(module, folder) })
 	if i < 0 {
 		t.Fatalf("go list did not find %s", folder)
 	}
@@ -220,5 +221,16 @@ func TestShortProcessesLinkNoPostgreSQL(t *testing.T) {
 	deps := dependencies(t, builds()[0], "cmd/tundish")
 	if slices.ContainsFunc(deps, func(dep string) bool { return below(dep, []string{pgx}) }) {
 		t.Errorf("cmd/tundish contains %s", pgx)
+	}
+}
+
+func TestTheLibraryLinksNoRulesOfBuilds(t *testing.T) {
+	for _, b := range builds() {
+		deps := dependencies(t, b, ".")
+		for _, rules := range []string{"domain/forge", "internal/domain/verdict"} {
+			if slices.Contains(deps, path.Join(module, rules)) {
+				t.Errorf("%s: package tundish imports %s, which only the programs need", b.name, rules)
+			}
+		}
 	}
 }

@@ -1,4 +1,4 @@
-package forge
+package stalebuild
 
 import (
 	"fmt"
