@@ -54,7 +54,7 @@ copying the file.`,
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
 				if flags.dryRun {
-					return planPurge(cmd.Context(), env, in, request)
+					return printPurgePlan(cmd.Context(), env, in, request)
 				}
 				return purge(cmd.Context(), env, in, request, flags.yes)
 			})
@@ -95,8 +95,8 @@ type purgedJSON struct {
 	Unread    *[]app.Unread `json:"unread,omitempty"`
 }
 
-// planPurge prints what a purge would delete, for --dry-run.
-func planPurge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge) error {
+// printPurgePlan prints what a purge would delete, for --dry-run.
+func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge) error {
 	plan, err := in.PlanPurge(ctx, request)
 	if err != nil {
 		return err

@@ -41,7 +41,7 @@ func textWithPushes(s *session.Session) []byte {
 // readWithPushes returns the record in a file that textWithPushes has encoded, or nil.
 func (r *Store) readWithPushes(path string) *session.Session {
 	text := readText(path)
-	s := r.resolveRecord(parse(text))
+	s := r.withRealServer(parse(text))
 	if s != nil {
 		s.Pushes = r.resolvePushes(parsePushes(text))
 	}

@@ -64,7 +64,7 @@ func (r *Store) cachedText(path string) string {
 
 // readOpen returns the record of an open session with its pushes, or nil.
 func (r *Store) readOpen(path string) *session.Session {
-	s := r.resolveRecord(parse(r.cachedText(path)))
+	s := r.withRealServer(parse(r.cachedText(path)))
 	if s != nil {
 		s.Pushes = r.Pushes(s)
 	}
@@ -98,7 +98,7 @@ func (r *Store) ByConversation(host, id string) *session.Session {
 	if id == "" {
 		return nil
 	}
-	return r.resolveRecord(readRecord(followLink(r.path(conversationsFolder, conversationFile(host, id)))))
+	return r.withRealServer(readRecord(followLink(r.path(conversationsFolder, conversationFile(host, id)))))
 }
 
 // Link lets ByConversation find a session. If that fails, hooks find the session by its process. An

@@ -52,8 +52,8 @@ func (r *Store) Resolve(u session.Upstream) session.Upstream {
 	return r.RealServers().Resolve(u)
 }
 
-// resolveRecord sets the real name of the server of a record's branch. s may be nil.
-func (r *Store) resolveRecord(s *session.Session) *session.Session {
+// withRealServer sets the real name of the server of a record's branch, and returns s, which may be nil.
+func (r *Store) withRealServer(s *session.Session) *session.Session {
 	if s != nil {
 		s.Upstream = r.Resolve(s.Upstream)
 	}
