@@ -49,6 +49,9 @@ func repeated(rules []rule) []string {
 	return found
 }
 
+// skippedInCI lists the suites that need real hosts. CI skips them, so a rule needs a test elsewhere.
+func skippedInCI() []string { return []string{"internal/test/hosttest", "internal/test/opencodetest"} }
+
 // untested lists the rules that no test names. A Go test names its rules in the
 // last lines of its comment, one in Python right above it, a script in the comment
 // at its head. The page names those of the recorded scripts.
@@ -72,6 +75,9 @@ func untested(rules []rule, files []source) []string {
 		if len(lists) != len(begins.FindAllString(s.text, -1)) {
 			found = append(found, s.path+`: write "Rules: PULL-9.3, OBJ-5.1" right above a test, with the full number of each rule`)
 		}
+		if below(s.path, skippedInCI()) {
+			continue
+		}
 		for _, list := range lists {
 			for _, r := range single.FindAllString(list[1], -1) {
 				named[r] = true
@@ -80,7 +86,7 @@ func untested(rules []rule, files []source) []string {
 	}
 	for _, r := range rules {
 		if !named[r.String()] {
-			found = append(found, fmt.Sprintf(`no test names %s; write "// Rules: %s" right above the test that proves it`, r, r))
+			found = append(found, fmt.Sprintf(`no test names %s in a suite that CI runs; write "// Rules: %s" right above the test that proves it`, r, r))
 		}
 	}
 	return found
@@ -214,6 +220,8 @@ func TestRuleLawsCatch(t *testing.T) {
 	caught(t, repeated(book("AB-1.1", "AB-1.3", "AB-1.1")), "AB-1.1")
 
 	caught(t, untested(good, files[1:]), "no test names AB-0.1", "no test names AB-1.1")
+	needsHost := source{"internal/test/hosttest/a_test.go", files[0].text}
+	caught(t, untested(good, append(files[1:], needsHost)), "no test names AB-0.1", "no test names AB-1.1")
 	caught(t, untested(good, files[:4]), "no test names AB-1.2", "no test names AB-1.3")
 	for _, text := range []string{
 		"// Rules: AB-1\nfunc TestA(t *testing.T) {}", "// Rules: AB-1.1\n\nfunc TestA(t *testing.T) {}",
