@@ -184,7 +184,7 @@ func TestAPromptThatWaitsForItsVerifierIsPostponedToo(t *testing.T) {
 }
 
 // The lease survives, as in a planned switchover, so the verdict reaches a prompt that is parked.
-// Rules: OUT-19.3
+// Rules: OUT-19.3, OUT-19.7
 func TestAVerificationThatSpansAFailoverIsRepeated(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()

@@ -37,7 +37,7 @@ func failoverWarning(policy outbox.Policy) string {
 }
 
 // resumableAfterFailover returns the workspaces that release 0.4.0 has parked after a failover, and that
-// this worker may unpark now (OUT-19.3). It logs each such workspace of its routes once.
+// this worker may unpark now (OUT-19.8). It logs each such workspace of its routes once.
 func (w *worker) resumableAfterFailover(holds []storage.WorkspaceHold, now time.Time) (workspaces []string) {
 	logged := map[string]bool{}
 	for _, h := range holds {

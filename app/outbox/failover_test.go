@@ -19,7 +19,7 @@ func (r *rig) failOver(s *Service, e Entry) {
 	r.must(r.store.Hold(r.Context(), "w", outbox.Hold{Reason: failover.HoldReason, Since: s.now()}))
 }
 
-// Rules: OUT-19.3
+// Rules: OUT-19.3, OUT-19.8
 func TestAfterAFailoverPromptsAreVerifiedOrStayParked(t *testing.T) {
 	for name, c := range map[string]struct {
 		verifier   bool

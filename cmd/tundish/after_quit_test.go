@@ -142,7 +142,7 @@ func TestAFailureAfterQuittingNotifiesOnceAndSaysHowToResume(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-14.3
+// Rules: WATCH-14.3, WATCH-14.9
 func TestOnePollAfterAShutdownSeesThePushOfAnEndedSession(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()

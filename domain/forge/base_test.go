@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.3
 func TestCausesAreComparedWithoutTheirNoise(t *testing.T) {
 	filler := ""
 	for _, word := range strings.Fields("a b c d e f g h i j k l") {
@@ -41,7 +41,7 @@ func TestCausesAreComparedWithoutTheirNoise(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.3
 func TestOnlyAKnownCauseOfARedBaseIsSilent(t *testing.T) {
 	heads := 0
 	push := func(cause string, baseIsRed bool) Look {

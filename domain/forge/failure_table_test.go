@@ -11,7 +11,7 @@ import (
 
 func fixedLog(text string) func(int) string { return func(int) string { return text } }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.2, WATCH-9.4
 func TestAFailureIsTheBasesOnlyWithEvidenceOfTheSameCause(t *testing.T) {
 	const cause = "cart.go:12: error: no total"
 	onBase := func(verdict.CheckID) *verdict.BaseFailure {

@@ -14,7 +14,7 @@ import (
 )
 
 // Each case changes a desk on which one session has been idle beside its red branch for an hour.
-// Rules: SEE-4.1, SEE-4.2, SEE-4.3, SEE-4.4, WATCH-14.3
+// Rules: SEE-4.1, SEE-4.2, SEE-4.3, SEE-4.4, WATCH-14.3, WATCH-14.9
 func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 	now := time.Date(2026, 12, 16, 3, 0, 0, 0, time.UTC)
 	ago := func(d time.Duration) time.Time { return now.Add(-d) }

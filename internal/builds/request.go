@@ -138,7 +138,7 @@ func nextStep(blocker rules.WakeBlocker, isPushLogged bool, advice serverAdvice,
 
 // storeRequest stores a session's request for a branch, replacing any earlier request. If the
 // answer to the earlier request is still unread, it withdraws that answer, which the next hook
-// would otherwise deliver (WATCH-10.4).
+// would otherwise deliver (WATCH-10.12).
 func (b *Builds) storeRequest(ctx context.Context, requester *session.Record, request ci.Request) error {
 	for {
 		old, err := b.Inbox.State(ctx, RequestName(requester, RequestedBranch(request)))

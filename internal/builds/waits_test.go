@@ -8,7 +8,7 @@ import (
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 )
 
-// Rules: SES-9.14
+// Rules: SES-9.21
 func TestStatusNamesTheServersOfBranchesWithTheSameName(t *testing.T) {
 	on := func(host, name string) WatchedBranch {
 		upstream := rules.Upstream{Server: host, RealServer: host, Repo: "me/app", Branch: name}

@@ -68,7 +68,7 @@ func (d desk) hasPayOnceInHistory() {
 	}
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestAnUnseenPushIsWatchedWhateverClosesItsSession(t *testing.T) {
 	for name, closeSession := range map[string]func(*window){
 		"a sweep":            func(w *window) { w.kill(); w.Sweep(w.Context(), w.inbox) },
@@ -87,7 +87,7 @@ func TestAnUnseenPushIsWatchedWhateverClosesItsSession(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestAnUnseenPushIsWatchedAfterItsHostResumesAnotherConversation(t *testing.T) {
 	d := newDesk(t)
 	w, folder := d.shipping()
@@ -103,7 +103,7 @@ func TestAnUnseenPushIsWatchedAfterItsHostResumesAnotherConversation(t *testing.
 	d.watchesPayFor(pusher)
 }
 
-// Rules: WATCH-14.1, WATCH-3.6
+// Rules: WATCH-14.7, WATCH-3.6
 func TestAPushToAForkIsWatchedAfterQuittingOnlyIfTheServerConfirmsIt(t *testing.T) {
 	d := newDesk(t)
 	w, folder := d.shipping()
@@ -121,7 +121,7 @@ func TestAPushToAForkIsWatchedAfterQuittingOnlyIfTheServerConfirmsIt(t *testing.
 	d.watchesPayFor(w.hook.Input.Conversation)
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestTheSearchForALastPushIsRepeatedAfterGitHasFailed(t *testing.T) {
 	d := newDesk(t)
 	w, _ := d.shipping()
@@ -140,7 +140,7 @@ func TestTheSearchForALastPushIsRepeatedAfterGitHasFailed(t *testing.T) {
 	d.watchesPayFor(w.hook.Input.Conversation)
 }
 
-// Rules: WATCH-14.1, SES-9.8
+// Rules: WATCH-14.7, SES-9.8
 func TestASessionThatIsKilledWithThePusherDoesNotTakeItsPush(t *testing.T) {
 	d := newDesk(t)
 	bystander, folder := d.shipping()
@@ -154,7 +154,7 @@ func TestASessionThatIsKilledWithThePusherDoesNotTakeItsPush(t *testing.T) {
 	d.watchesPayFor(pusher.hook.Input.Conversation)
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestAClosingSessionDoesNotTakeAPushFromAfterItsEnd(t *testing.T) {
 	d := newDesk(t)
 	w, folder := d.shipping()
@@ -169,7 +169,7 @@ func TestAClosingSessionDoesNotTakeAPushFromAfterItsEnd(t *testing.T) {
 }
 
 // The poller has listed the session, and another process closes it before the push is stored.
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestAPushIsFoundAgainIfItsSessionIsClosedDuringTheSearch(t *testing.T) {
 	d := newDesk(t)
 	w, _ := d.shipping()
@@ -186,7 +186,7 @@ func TestAPushIsFoundAgainIfItsSessionIsClosedDuringTheSearch(t *testing.T) {
 	d.watchesPayFor(w.hook.Input.Conversation)
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
 	for name, isFoundBefore := range map[string]bool{"before the next round": false, "after a round": true} {
 		t.Run(name, func(t *testing.T) {
@@ -209,7 +209,7 @@ func TestAResumedSessionGetsTheUnseenPushOfItsConversation(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestDroppingAClosingSessionKeepsALaterOneOfItsConversation(t *testing.T) {
 	d := newDesk(t)
 	w, folder := d.shipping()

@@ -108,7 +108,7 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
 		return nil
 	}
-	if s.Polled() { // a poller in another container could not find the last push (WATCH-14.1)
+	if s.Polled() { // a poller in another container could not find the last push (WATCH-14.7)
 		search, cancel := git.HalfTime(ctx)
 		defer cancel()
 		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case

@@ -37,7 +37,7 @@ func (d desk) resolve(hosts rules.RealServers) {
 	d.AfterRound(d.Context(), d.inbox, d.BranchesToPoll())
 }
 
-// Rules: SES-9.14
+// Rules: SES-9.20
 func TestNewsFollowsTheRealNameOfAnAlias(t *testing.T) {
 	d := newDesk(t)
 	home, work := d.watchingOn("a", "home"), d.watchingOn("b", "work")
@@ -55,7 +55,7 @@ func TestNewsFollowsTheRealNameOfAnAlias(t *testing.T) {
 	d.has(work.fire("Stop"), "MOVED")
 }
 
-// Rules: SES-9.14
+// Rules: SES-9.20
 func TestAnAliasAndItsRealNameShareTheirNews(t *testing.T) {
 	d := newDesk(t)
 	alias, plain := d.watchingOn("a", "work"), d.watchingOn("b", "ghe.test")
@@ -80,7 +80,7 @@ func TestNewsOfAnEarlierReleaseReachesAnEnterpriseBranchOnce(t *testing.T) {
 	d.has(w.fire("Stop"), "LATER")
 }
 
-// Rules: SES-9.14
+// Rules: SES-9.20
 func TestTheFirstSessionOnAServerLeavesTheUnreadNewsOfItsNamesake(t *testing.T) {
 	d := newDesk(t)
 	d.newsFrom("github.com", "fix", "PUBLIC")
@@ -96,7 +96,7 @@ func TestTheFirstSessionOnAServerLeavesTheUnreadNewsOfItsNamesake(t *testing.T) 
 	d.has(public.fire("SessionStart")+public.fire("Stop"), "PUBLIC")
 }
 
-// Rules: SES-9.15
+// Rules: SES-9.22
 func TestASessionOfAnEarlierReleaseGetsAFilterForItsServer(t *testing.T) {
 	d := newDesk(t)
 	public := d.watchingOn("app", "github.com")

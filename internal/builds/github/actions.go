@@ -105,7 +105,7 @@ func (poll *branchPoll) addRuns(ctx context.Context, repo string, all []run, rep
 }
 
 // refuteAcrossEvents gives a red job the result of the same job in a run for another event, if that run began
-// after the failure (WATCH-5.2). Each check stays in the group of its own run, so a rerun changes no id.
+// after the failure (WATCH-5.10). Each check stays in the group of its own run, so a rerun changes no id.
 func (poll *branchPoll) refuteAcrossEvents() {
 	listed := slices.Clone(poll.look.Checks)
 	for i, red := range listed {

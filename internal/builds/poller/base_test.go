@@ -67,7 +67,7 @@ func TestFailureSaysWhetherTheBaseHasItToo(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.3
 func TestFailureOfTheBaseIsToldOncePerCause(t *testing.T) {
 	simulate(t, func(r *rig) {
 		failAudit(r.repo, "main", oldFlaw+"\ndone in 1.5s")
@@ -102,7 +102,7 @@ func TestFailureOfTheBaseIsToldOncePerCause(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.4
 func TestCauseThatCouldNotBeComparedIsComparedAtItsRepeat(t *testing.T) {
 	simulate(t, func(r *rig) {
 		onMain := r.repo.Run("main", "Audit", "audit").Job("audit")
@@ -117,7 +117,7 @@ func TestCauseThatCouldNotBeComparedIsComparedAtItsRepeat(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.3
 func TestErrorOfTheBaseInAFurtherPlaceIsTheBranchsOwn(t *testing.T) {
 	const finding = "cart.go:%d:2: Error return value is not checked (errcheck)\n"
 	simulate(t, func(r *rig) {
@@ -129,7 +129,7 @@ func TestErrorOfTheBaseInAFurtherPlaceIsTheBranchsOwn(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-9.2, WATCH-10.4
+// Rules: WATCH-9.3, WATCH-10.4
 func TestRepeatedFailureOfTheBaseIsOneSentenceOfTheVerdict(t *testing.T) {
 	withAsker(t, func(a asker) {
 		failAudit(a.repo, "main", oldFlaw)

@@ -21,7 +21,7 @@ func TestJobsThatAreFoundRedTogetherMakeOneItem(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-5.2, WATCH-7.1
+// Rules: WATCH-5.2, WATCH-7.1, WATCH-5.11
 func TestEachKindOfResultGivesItsNews(t *testing.T) {
 	for name, c := range map[string]struct {
 		do          func(*rig)

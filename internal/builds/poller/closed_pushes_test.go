@@ -14,7 +14,7 @@ import (
 )
 
 // No poller of the sessions runs, as after a shutdown.
-// Rules: WATCH-14.3
+// Rules: WATCH-14.8
 func TestAPushWithoutChecksIsListedUntilAPollShowsThatNoneHasStarted(t *testing.T) {
 	simulate(t, func(r *rig) {
 		push := rules.ClosedPush{Upstream: r.branches[0], PushedAt: time.Now().Unix(), State: rules.Watching, Agent: "app.claude", Folder: r.TempDir()}
@@ -46,7 +46,7 @@ func TestAPushWithoutChecksIsListedUntilAPollShowsThatNoneHasStarted(t *testing.
 }
 
 // The session stays open until a shutdown, so no poll ever sees its push as a closed one.
-// Rules: WATCH-14.3
+// Rules: WATCH-14.8
 func TestAPushIsNotListedIfEarlierPollsHaveShownThatItGetsNoChecks(t *testing.T) {
 	for polledFor, wantFindings := range map[time.Duration]int{4 * time.Minute: 1, 6 * time.Minute: 0} {
 		simulate(t, func(r *rig) {

@@ -22,7 +22,7 @@ func TestServersReasonReachesOnlyThePerson(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-5.8
+// Rules: WATCH-5.16
 func TestRepositoryWithoutPullRequestsIsWatched(t *testing.T) {
 	simulate(t, func(r *rig) {
 		r.hub.Intercept(func(w http.ResponseWriter, req *http.Request) bool {
@@ -102,7 +102,7 @@ func TestExplanationSaysWhyARedRunWakesNobody(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-5.8
+// Rules: WATCH-5.8, WATCH-5.15
 func TestEachFailedRequestIsNamedOnce(t *testing.T) {
 	simulate(t, func(r *rig) {
 		r.repo.Pull(r.repo, "fix", "me")

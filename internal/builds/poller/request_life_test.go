@@ -77,7 +77,7 @@ func TestRequestOutlivesAFailure(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-10.4
+// Rules: WATCH-10.12
 func TestVerdictDoesNotRepeatTheWakeUpOfAFailure(t *testing.T) {
 	withAsker(t, func(a asker) {
 		other := a.open("other", "fix")
@@ -116,7 +116,7 @@ func TestRequestFollowsPushesAndRerunsUntilAPass(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-10.4
+// Rules: WATCH-10.12
 func TestUnreadVerdictIsWithdrawnByAPush(t *testing.T) {
 	for pusher, want := range map[string]string{"the session": "have finished and passed: CI / second", "a colleague": "A later push has made"} {
 		t.Run(pusher, func(t *testing.T) {

@@ -118,7 +118,7 @@ func TestAnEarlierReleasesVerdictCountsUntilTheHostIsResolved(t *testing.T) {
 	r.expectChecks(r.branches[0], "")
 }
 
-// Rules: SES-9.16
+// Rules: SES-9.23
 func TestAskingAboutAnUnwatchedMirrorNamesItsServerAtOnce(t *testing.T) {
 	r, _ := aliasRig(t, "gitlab.test")
 	mirror := r.branches[0]

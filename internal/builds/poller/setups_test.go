@@ -13,7 +13,7 @@ import (
 )
 
 // Each case adds a red run called Other to a commit of the user's whose tests have passed.
-// Rules: WATCH-5.7
+// Rules: WATCH-5.7, WATCH-5.12
 func TestARunCountsOnlyIfThePushOrItsAuthorStartedIt(t *testing.T) {
 	type run = githubtest.Run
 	event := func(name, actor string) func(*rig, string) *run {
@@ -224,7 +224,7 @@ func TestOnOneCommitOnlyASuccessRefutesAFailure(t *testing.T) {
 	})
 }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.4
 func TestADescriptionShowsNoCommonCause(t *testing.T) {
 	const sentence = "Your tests have failed"
 	for name, fail := range map[string]func(r *rig, commit string){

@@ -229,7 +229,7 @@ func addUnrelatedRun(r *rig, rng *rand.Rand, pull *githubtest.Pull) {
 }
 
 // Each seed is played twice: without such runs, and with them.
-// Rules: WATCH-5.7
+// Rules: WATCH-5.14
 func TestUnrelatedRunsChangeNeitherVerdictNorMail(t *testing.T) {
 	short.Skip(t)
 	identifiers := regexp.MustCompile(`\b[0-9a-f]{7,}\b`) // they depend on how many objects there are

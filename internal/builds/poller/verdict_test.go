@@ -225,7 +225,7 @@ func (r *rig) storedVerdict() verdict.Verdict {
 	return summary.Verdict
 }
 
-// Rules: WATCH-13.1, WATCH-13.2, WATCH-13.3, WATCH-5.2
+// Rules: WATCH-13.1, WATCH-13.2, WATCH-13.3, WATCH-5.2, WATCH-5.10, WATCH-5.11
 func TestEachKindOfCommitGetsItsVerdict(t *testing.T) {
 	for name, c := range commitCases() {
 		t.Run(name, func(t *testing.T) {

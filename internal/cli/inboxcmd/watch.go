@@ -113,7 +113,7 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 	}
 	if (!f.sessions || f.once) && f.repo == "" && f.record == "" {
 		// After a shutdown, nothing has closed the sessions whose hosts have ended, and until then
-		// their pushes are not polled (WATCH-14.3).
+		// their pushes are not polled (WATCH-14.9).
 		s.Sessions.Sweep(ctx, s.Inbox)
 	}
 	if f.record != "" {

@@ -162,7 +162,7 @@ func TestAPollRepairsTheTimesOfARequest(t *testing.T) {
 	row("the clock was set back", times{900, 900}, func(r *round) { r.look.Time = 900 })
 }
 
-// Rules: WATCH-10.4
+// Rules: WATCH-10.12
 func TestAnAnswerIsOutdatedOnceItIsNoLongerTrue(t *testing.T) {
 	answered := settledRound()
 	answered.request, _ = answered.request.Next(answered.facts())

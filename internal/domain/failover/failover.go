@@ -35,7 +35,7 @@ func Outdates(e outbox.Entry, event outbox.Event) bool {
 // Decide returns the next state of an entry that awaits a worker. If its route cannot check it, it
 // stays parked for a person. Otherwise it is due after the length of a lease, because a send whose
 // lease was lost with the old server may run for that long, and a verifier would not find it yet
-// (OUT-19.3).
+// (OUT-19.7).
 func Decide(p outbox.Policy, e outbox.Entry) outbox.Entry {
 	if !CanCheck(p) {
 		e.NextAttemptAt = time.Time{}

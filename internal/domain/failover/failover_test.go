@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Rules: OUT-19.3
+// Rules: OUT-19.8
 func TestOnlyAWorkspaceThatCanBeCheckedIsUnparked(t *testing.T) {
 	for name, c := range map[string]struct {
 		policy outbox.Policy
@@ -37,7 +37,7 @@ func parked(workspace, reason string) outbox.Entry {
 	}
 }
 
-// Rules: OUT-19.3
+// Rules: OUT-19.7
 func TestAWorkerDecidesOnceAboutAParkedPrompt(t *testing.T) {
 	e, pending := parked("w", HoldReason), parked("w", HoldReason)
 	pending.Status = outbox.StatusPending
@@ -61,7 +61,7 @@ func TestAWorkerDecidesOnceAboutAParkedPrompt(t *testing.T) {
 	}
 }
 
-// Rules: OUT-19.3
+// Rules: OUT-19.7
 func TestWhatAPersonHasParkedIsNotCountedAsAFailover(t *testing.T) {
 	entries := []outbox.Entry{parked("a", HoldReason), parked("a", HoldReason), parked("held", HoldReason), parked("other", "deploy")}
 	if got := Workspaces(entries, map[string]string{"held": "deploy", "old": HoldReason}); !slices.Equal(got, []string{"a", "old"}) {

@@ -43,7 +43,7 @@ func TestAPullRequestIsLiveWhileItIsOpenAndNotQuiet(t *testing.T) {
 	row("none", false, func(s *Summary) { s.Pull = 0 })
 }
 
-// Rules: WATCH-14.3
+// Rules: WATCH-14.8
 func TestASummaryIsFinalOnlyWithAResultThatFollowsThePush(t *testing.T) {
 	type push struct {
 		Summary

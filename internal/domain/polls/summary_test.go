@@ -8,7 +8,7 @@ import (
 )
 
 // The session has pushed the commit "pushed" at second 100. Checks may start for 60 seconds.
-// Rules: WATCH-14.3
+// Rules: WATCH-14.8
 func TestASummaryIsFinalOnceTheChecksOfAPushHaveEndedOrCannotStart(t *testing.T) {
 	type poll struct {
 		at     int64

@@ -15,7 +15,7 @@ func pusherOf(name string, pushes ...Push) *Session {
 	return &Session{Name: name, Recipes: []string{inbox.WatchQueue}, HasPushes: true, Pushes: Pushes{Branches: pushes}}
 }
 
-// Rules: WATCH-14.1, WATCH-14.2
+// Rules: WATCH-14.1, WATCH-14.2, WATCH-14.9
 func TestOnlyAPollEndsTheWatchOfAClosedPush(t *testing.T) {
 	const soon, overdue = time.Minute, MaxWatchAfterPush
 	running, finished := PollResult{Seen: true}, PollResult{Seen: true, Finished: true}
@@ -118,7 +118,7 @@ func TestEachBranchIsAssignedToOneSession(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestASessionStaysClosingWhileItsPushesAreUnknown(t *testing.T) {
 	closedAt := time.Unix(pushTime, 0)
 	for name, c := range map[string]struct {
@@ -140,7 +140,7 @@ func TestASessionStaysClosingWhileItsPushesAreUnknown(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-14.1
+// Rules: WATCH-14.7
 func TestOnlyAnotherSessionOfItsConversationResumesAClosingSession(t *testing.T) {
 	closing := Session{Key: "codex-1", Host: "codex", Conversation: "one"}
 	for name, c := range map[string]struct {
@@ -158,7 +158,7 @@ func TestOnlyAnotherSessionOfItsConversationResumesAClosingSession(t *testing.T)
 	}
 }
 
-// Rules: WATCH-14.1, WATCH-14.2
+// Rules: WATCH-14.7, WATCH-14.2
 func TestAnOldPushThatIsFoundAfterItsSessionWasClosedGetsAPoll(t *testing.T) {
 	const night = 8 * 3600
 	pushes := ClosedPushes{}.WithLast(pusherOf("first"), []Push{{Upstream: branch(0), At: pushTime - night}}, pushTime)

@@ -214,7 +214,7 @@ func newsOf(item inbox.Item) (n news) {
 // A branch is not polled while no session works on it, so an unread failure may have been fixed
 // since. When a session takes up such a branch, the branch's news is held back until the next poll,
 // which may withdraw the failure (WATCH-6). The same wait lets the poller find out whether unread
-// news is from the branch's own server (SES-9.14).
+// news is from the branch's own server (SES-9.20).
 const (
 	staleFailureAge = 30 // the age in seconds from which a failure may be stale
 	pollWait        = 90 // the most seconds to wait for the poller

@@ -71,7 +71,7 @@ func TestAScanStartsLaterOnceItReachesTooFarBack(t *testing.T) {
 	row("an old start", 1000-lookBack, func(s *scan) { s.since = 800 })
 }
 
-// Rules: SES-9.14
+// Rules: SES-9.20
 func TestNewsThatMayBeStaleOrANamesakesAwaitsThePoller(t *testing.T) {
 	type news struct {
 		branch Upstream

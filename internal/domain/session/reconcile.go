@@ -41,7 +41,7 @@ type BranchSubscription struct {
 // NewsServer returns the server whose news the subscription selects. It is empty for the recipes of
 // webhooks, which select by repository and branch alone. A server counts as github.com until the
 // poller has found its real name, because most ssh aliases stand for that. Meanwhile,
-// [Session.NoteUnreadNews] holds back the news (SES-9.14).
+// [Session.NoteUnreadNews] holds back the news (SES-9.20).
 func (r BranchSubscription) NewsServer() string {
 	if r.Recipe != inbox.WatchQueue {
 		return ""

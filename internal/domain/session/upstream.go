@@ -61,7 +61,7 @@ func (u Upstream) OnServer(list []Upstream) string {
 // BranchToAskAbout returns the branch for which tundish ci requests the verdict of a commit. pushedTo
 // lists where the commit was pushed, the latest first, and target is the branch that git push would
 // write to. The latest push counts, unless it went to a mirror: a watched server goes before one that
-// is not, and among those that are watched, the target's goes first (SES-9.16).
+// is not, and among those that are watched, the target's goes first (SES-9.23).
 func BranchToAskAbout(pushedTo []Upstream, target Upstream, configured forges.Servers) Upstream {
 	serverOf := func(branch Upstream) string { return cmp.Or(branch.KnownServer(), branch.Server) }
 	isWatched := func(branch Upstream) bool { return configured.Watches(serverOf(branch)) }

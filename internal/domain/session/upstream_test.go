@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/forges"
 )
 
-// Rules: SES-9.14
+// Rules: SES-9.14, SES-9.20
 func TestBranchesDifferOnlyIfTheirServersAreKnownToDiffer(t *testing.T) {
 	hosts := RealServers{"home": "github.com", "work": "ghe.test", "ghe.test": "ghe.test"}
 	on := func(host string) Upstream {
@@ -56,7 +56,7 @@ func TestOnlyThePollersNewsFromAnotherServerHasANewSubscription(t *testing.T) {
 
 // Each branch is written as HOST:NAME. ghe.test is watched, and work is an alias of it. The poller has
 // not recorded the real name of ghe.test itself yet.
-// Rules: SES-9.16
+// Rules: SES-9.23
 func TestTheChecksAreRequestedFromTheOriginalAndNotFromAMirror(t *testing.T) {
 	hosts := RealServers{"work": "ghe.test", "gitlab.test": "gitlab.test"}
 	parse := func(text string) Upstream {

@@ -39,7 +39,7 @@ type Details struct {
 	// HeadHasChecks then says that the head has checks of its own.
 	IsOvertaken, HeadHasChecks bool
 
-	// DropsUnprompted says that the checks that are marked as Unprompted count for nothing (WATCH-5.7).
+	// DropsUnprompted says that the checks that are marked as Unprompted count for nothing (WATCH-5.14).
 	DropsUnprompted bool
 
 	// IsBesideEarlierRelease says that the poller of an earlier release has lately stored the state. It counts
@@ -75,7 +75,7 @@ type CheckDetails struct {
 	// Evidence returns about limit bytes of its log or annotations. It may be nil.
 	Evidence func(limit int) string
 	// CauseIsDescription says that its Cause only describes the failure, and so cannot show that two
-	// failures have a common cause (WATCH-9.2).
+	// failures have a common cause (WATCH-9.4).
 	CauseIsDescription bool
 }
 

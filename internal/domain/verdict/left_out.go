@@ -8,7 +8,7 @@ const OnOtherBranch = "it ran for another branch or fork"
 // Replaced is the LeftOut.Why of a failure that no longer stands.
 const Replaced = "a later run of the same commit has replaced it"
 
-// LeftOut is a run of a commit that changes neither the verdict nor any mail (WATCH-5.7).
+// LeftOut is a run of a commit that changes neither the verdict nor any mail (WATCH-5.14).
 type LeftOut struct {
 	Name  string `json:"name"`
 	IsRed bool   `json:"red,omitempty"`

@@ -82,7 +82,7 @@ func (o Origin) runsAt(moment, seconds int64) bool {
 }
 
 // IsPostedByOther reports whether a check that a step has posted, such as a report of tests, comes from a run
-// that does not count. A forge does not say which run has posted it, so it goes by the time (WATCH-5.7).
+// that does not count. A forge does not say which run has posted it, so it goes by the time (WATCH-5.14).
 func IsPostedByOther(postedAt int64, counting, others []Origin) bool {
 	wasRunning := func(run Origin) bool { return run.runsAt(postedAt, 0) }
 	return slices.ContainsFunc(others, wasRunning) && !slices.ContainsFunc(counting, wasRunning)

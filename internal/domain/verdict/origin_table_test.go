@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
-// Rules: WATCH-5.7
+// Rules: WATCH-5.7, WATCH-5.12, WATCH-5.13
 func TestARunCountsIfThePushOrItsAuthorHasStartedIt(t *testing.T) {
 	type runs struct {
 		first, second Origin
@@ -48,7 +48,7 @@ func TestARunCountsIfThePushOrItsAuthorHasStartedIt(t *testing.T) {
 	row("a colleague's follow-up", false, func(r *runs) { r.second.Actor = "ann" })
 }
 
-// Rules: WATCH-5.7
+// Rules: WATCH-5.14
 func TestAPostedCheckBelongsToTheRunOfItsTime(t *testing.T) {
 	counting, others := []Origin{{Created: 10, Ended: 30}}, []Origin{{Created: 20, Ended: 40}}
 	for postedAt, want := range map[int64]bool{5: false, 15: false, 25: false, 35: true, 45: false} {

@@ -100,7 +100,7 @@ func TestADescriptionShowsWhetherACheckWaitsForAPerson(t *testing.T) {
 	}
 }
 
-// Rules: WATCH-9.2
+// Rules: WATCH-9.4
 func TestAFailureIsComparedByItsEvidenceOrElseByItsCause(t *testing.T) {
 	row := table.Of(t, CheckDetails{}, func(d CheckDetails) string {
 		if read := d.EvidenceOr(func(int) string { return "cause" }); read != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// Rules: WATCH-5.8
+// Rules: WATCH-5.15
 func TestWhatWasNotReadMakesTheWaitUnknown(t *testing.T) {
 	f := Facts{Now: time.Unix(1000, 0), KnownAt: 1000, IsWatched: true}
 	f.Polled, f.Head, f.Since, f.Pull, f.PullState = true, "a", 1, 7, "open"

@@ -12,7 +12,7 @@ import (
 )
 
 // FindLastPushes finds and confirms the pushes of the closing sessions, so that their checks are
-// watched (WATCH-14.1). The poller does this, because a hook that closes a session has no time.
+// watched (WATCH-14.7). The poller does this, because a hook that closes a session has no time.
 // Whatever FindLastPushes cannot finish is left for its next call.
 func (f *Finder) FindLastPushes(ctx context.Context, in *app.Inbox, query QueryHead) error {
 	closing := f.sessions.Records.ClosingSessions()

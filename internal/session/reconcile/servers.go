@@ -36,7 +36,7 @@ func deliveredWithoutServer(ctx context.Context, in *app.Inbox, user string, wan
 	return earlier.Scan, err
 }
 
-// FollowRealServers moves sessions to the subscriptions for the real names of their servers (SES-9.14). It
+// FollowRealServers moves sessions to the subscriptions for the real names of their servers (SES-9.20). It
 // first reconciles the records in memory, and takes no lock if no binding would change. It does not
 // even do that for a user whose remotes have all been on github.com.
 func (r *Reconciler) FollowRealServers(ctx context.Context, in *app.Inbox) error {

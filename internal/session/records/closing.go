@@ -9,7 +9,7 @@ import (
 )
 
 // ClosingSessions returns the closing sessions, with their pushes. They are closed, but the poller has yet
-// to find or confirm their last pushes (WATCH-14.1).
+// to find or confirm their last pushes (WATCH-14.7).
 func (r *Store) ClosingSessions() []*session.Session { return r.list(closingFolder, r.readWithPushes) }
 
 // ClosingRecord returns the stored record of a closing session's conversation, or nil.

@@ -88,7 +88,7 @@ func (r *rig) texts(kind string, mustWake bool) (text string) {
 	return text
 }
 
-// Rules: WATCH-5.8, WATCH-8.8
+// Rules: WATCH-5.8, WATCH-8.8, WATCH-5.16
 func TestBrokenRequestWithholdsOnlyItsOwnNews(t *testing.T) {
 	short.Skip(t)
 	for forge, in := range map[string]theatre{"github": simulated(onGitHub), "gitlab": simulated(onGitLab), "gitea": replay} {
