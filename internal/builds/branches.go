@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/ci"
 	"github.com/tundish-go/tundish/internal/domain/polls"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -83,6 +84,7 @@ func (b *Builds) readSummary(ctx context.Context, u session.Upstream) (summary B
 type WatchedBranch struct {
 	rules.Assignment
 	BranchSummary
+	AwaitsVerdict bool // its open session has run tundish ci, and the answer is still to come
 }
 
 // UpstreamsOf returns the branches without their sessions and summaries.
@@ -104,6 +106,7 @@ type summaryCache struct {
 	mu       sync.Mutex
 	version  any // the inbox's version before the first cached summary was read
 	byBranch map[session.Upstream]BranchSummary
+	isOpen   map[string]bool // by the name of a request of tundish ci
 }
 
 // read returns the branches that are assigned to sessions, with their summaries. An old push counts only
@@ -121,7 +124,7 @@ func (c *summaryCache) read(ctx context.Context, b *Builds) ([]WatchedBranch, er
 		return nil, err
 	}
 	if version == nil || version != c.version {
-		c.version, c.byBranch = version, map[session.Upstream]BranchSummary{}
+		c.version, c.byBranch, c.isOpen = version, map[session.Upstream]BranchSummary{}, map[string]bool{}
 	}
 
 	var branches []WatchedBranch
@@ -133,9 +136,31 @@ func (c *summaryCache) read(ctx context.Context, b *Builds) ([]WatchedBranch, er
 			}
 			c.byBranch[assignment.Upstream] = summary
 		}
-		if _, pushedAt := assignment.LastPush(); !assignment.IsOld(now.Unix()) || summary.HasLivePull(pushedAt, now.Unix()) {
-			branches = append(branches, WatchedBranch{assignment, summary})
+		if _, pushedAt := assignment.LastPush(); assignment.IsOld(now.Unix()) && !summary.HasLivePull(pushedAt, now.Unix()) {
+			continue
 		}
+		awaitsVerdict, err := c.hasOpenRequest(ctx, b, assignment)
+		if err != nil {
+			return nil, err
+		}
+		branches = append(branches, WatchedBranch{assignment, summary, awaitsVerdict})
 	}
 	return branches, nil
+}
+
+// hasOpenRequest returns WatchedBranch.AwaitsVerdict. The caller must hold c.mu.
+func (c *summaryCache) hasOpenRequest(ctx context.Context, b *Builds, assignment rules.Assignment) (bool, error) {
+	if assignment.Session == nil {
+		return false, nil
+	}
+	name := RequestName(assignment.Session, assignment.Upstream)
+	if _, cached := c.isOpen[name]; !cached {
+		state, err := b.Inbox.State(ctx, name)
+		if err != nil {
+			return false, err
+		}
+		request, exists := ci.Decode(state.Data)
+		c.isOpen[name] = exists && request.AnswerKey == ""
+	}
+	return c.isOpen[name], nil
 }

@@ -37,7 +37,7 @@ func (b *Builds) Explain(ctx context.Context, outcomes []Outcome) (paragraphs []
 		wait := o.Wait(b.Servers(), b.Now())
 		hearer, isHeard := "no agent; none with --watch has pushed it or checked it out", false
 		if i := slices.IndexFunc(statuses, func(s BranchStatus) bool { return s.Same(o.Branch) }); i >= 0 {
-			hearer, isHeard = b.hearerOf(statuses[i]), statuses[i].Session != nil
+			hearer, isHeard = b.hearerOf(ctx, statuses[i]), statuses[i].Session != nil
 			if isStored := statuses[i].Since == o.Summary.Since && statuses[i].Open.Since == o.Summary.Open.Since; isStored { // a recorded poll need not be
 				wait = statuses[i].Wait
 			}
@@ -50,11 +50,11 @@ func (b *Builds) Explain(ctx context.Context, outcomes []Outcome) (paragraphs []
 	return paragraphs, err
 }
 
-func (b *Builds) hearerOf(branch BranchStatus) string {
+func (b *Builds) hearerOf(ctx context.Context, branch BranchStatus) string {
 	if branch.Session == nil {
 		return "no agent; " + branch.Agent() + " is closed"
 	}
-	if _, cannotWake := b.Sessions.Availability(branch.Session, b.Now()); cannotWake {
+	if b.Sessions.Availability(ctx, b.Inbox, branch.Session, b.Now()).CannotWake {
 		return branch.Agent() + ", which mail cannot wake now; " + b.Program + " status says why"
 	}
 	return branch.Agent()

@@ -40,7 +40,7 @@ type Finding struct {
 func (b *Builds) Report(ctx context.Context) (_ []BranchStatus, _ []Finding, err error) {
 	in, sessions, now := b.Inbox, b.Sessions, b.Now().Local()
 	facts := buildFacts{now: now, folderExists: folderExists}
-	facts.observe = func(s *session.Record) (isBusy, cannotWake bool) { return sessions.Availability(s, now) }
+	facts.observe = func(s *session.Record) session.Availability { return sessions.Availability(ctx, in, s, now) }
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, nil, err
 	}
@@ -72,7 +72,7 @@ type buildFacts struct {
 	pollerIsDown bool
 	pollerError  string // why the poller has ended, if it said so
 
-	observe      func(*session.Record) (isBusy, cannotWake bool)
+	observe      func(*session.Record) session.Availability
 	folderExists func(string) bool
 }
 

@@ -40,15 +40,15 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 	}{
 		"left alone": {func(*buildFacts, *WatchedBranch) {}, red + "has been idle since 02:00; tell it how to go on"},
 		"mail cannot wake the agent": {func(f *buildFacts, _ *WatchedBranch) {
-			f.observe = func(*session.Record) (bool, bool) { return false, true }
+			f.observe = func(*session.Record) session.Availability { return session.Availability{CannotWake: true} }
 		}, "notifies: checks have failed on fix of me/app (CI / test), and mail cannot wake app.claude; type a prompt in "},
 		"the agent is busy": {func(f *buildFacts, _ *WatchedBranch) {
-			f.observe = func(*session.Record) (bool, bool) { return true, false }
+			f.observe = func(*session.Record) session.Availability { return session.Availability{IsBusy: true} }
 		}, ""},
 		"it has just worked": {func(_ *buildFacts, b *WatchedBranch) {
-			b.Session.WorkedAt = ago(waiting.Patience - time.Second).UnixMicro()
+			b.Session.WorkedAt = ago(waiting.Rest - time.Second).UnixMicro()
 		}, ""},
-		"it has just failed": {func(_ *buildFacts, b *WatchedBranch) { b.Since = ago(waiting.Patience - time.Second).Unix() }, ""},
+		"it has just failed": {func(_ *buildFacts, b *WatchedBranch) { b.Since = ago(waiting.Rest - time.Second).Unix() }, ""},
 		"merged":             {func(_ *buildFacts, b *WatchedBranch) { b.PullState = "merged" }, ""},
 		"the base fails too": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Verdict = verdict.Verdict{FailedOnBase: b.Failed, Base: "main"}
@@ -172,8 +172,9 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		branch := WatchedBranch{
 			rules.Assignment{Upstream: fix, Session: &session.Record{Name: "app.claude", WorkedAt: ago(time.Hour).UnixMicro()}},
 			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Woke: true, Polled: true, Since: ago(time.Hour).Unix()},
+			false,
 		}
-		facts := buildFacts{now: now, observe: func(*session.Record) (bool, bool) { return false, false }, folderExists: func(string) bool { return true }}
+		facts := buildFacts{now: now, observe: func(*session.Record) session.Availability { return session.Availability{} }, folderExists: func(string) bool { return true }}
 		c.change(&facts, &branch)
 		facts.branches = []WatchedBranch{branch}
 

@@ -32,7 +32,9 @@ func (f buildFacts) statuses() []BranchStatus {
 		wait := waiting.For(facts)
 		if b.Session != nil && wait.MayDependOnRest() {
 			// Only now does it matter what the session is doing, which takes several files to find out.
-			facts.Session.IsBusy, facts.Session.CannotWake = f.observe(b.Session)
+			state := f.observe(b.Session)
+			facts.Session.IsBusy, facts.Session.CannotWake = state.IsBusy, state.CannotWake
+			facts.Session.ExpectsMail = state.ExpectsMail || b.AwaitsVerdict && facts.IsWatched
 			wait = waiting.For(facts)
 		}
 		all[i] = BranchStatus{WatchedBranch: b, Wait: wait, Name: name, SeenAt: facts.KnownAt}
@@ -63,9 +65,8 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 	own := waiting.Session{Name: b.Agent(), IsClosed: b.Session == nil, IsBusy: b.Session != nil}
 	own.Pushed, own.PushedAt = b.LastPush()
 	own.ActiveAt = max(b.Closed.WorkedAt, b.Closed.PushedAt)
-	own.AttendedAt = own.ActiveAt
 	if s := b.Session; s != nil {
-		own.AttendedAt, own.Host, own.HasNoHooks = time.UnixMicro(s.ShownAt).Unix(), s.Host, s.HooksRemoved
+		own.IsOnBranch, own.Host, own.HasNoHooks = b.Same(s.Upstream), s.Host, s.HooksRemoved
 		own.Terminal, own.ActiveAt = s.Terminal(), time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix()
 	} else if f.folderExists(b.Closed.Folder) {
 		own.Host, own.Folder, own.ResumeCommand = b.Closed.AgentHost, b.Closed.Folder, session.ResumeCommand(b.Closed)
@@ -84,7 +85,7 @@ func WaitFacts(server forges.Server, u session.Upstream, summary BranchSummary, 
 	}
 	facts := waiting.Facts{
 		Summary: summary, Now: now, KnownAt: now.Unix(), IsWatched: true,
-		Branch: u.Branch, Place: u.Branch + " of " + u.Repo, Repo: strings.ToLower(server.Name + "/" + u.Repo),
+		Branch: u.Branch, RepoName: u.Repo, Place: u.Branch + " of " + u.Repo, Repo: strings.ToLower(server.Name + "/" + u.Repo),
 		Link: pageOf(summary.Head), MergeLink: pageOf(summary.Merge.Commit),
 	}
 	if summary.HasOpenPull() {

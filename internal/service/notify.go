@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/domain/notify"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/notifier"
 )
@@ -131,7 +132,7 @@ func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 		entry := notify.Entry{
 			Key: finding.Key, Text: finding.NotificationText(), Once: finding.Once, Flickers: finding.Flickers,
 			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),
-			Group: finding.Wait.Notice.Group, Series: finding.Wait.Notice.Series, AttendedAt: finding.Wait.Notice.AttendedAt,
+			Group: finding.Wait.Notice.Group, HoldsAgent: finding.Topic == string(rules.Dialog),
 		}
 		entry.Link = finding.Wait.Link
 		if finding.Message.From != "" {

@@ -61,8 +61,11 @@ func (f Finding) NotificationText() string {
 	case l.ID != 0:
 		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
 	}
-	return humanize.OneLine(f.Text, 2*maxGistBytes)
+	return humanize.OneLine(f.EntryText(), 3*maxGistBytes)
 }
+
+// EntryText returns Text as a person reads it (SEE-4.15).
+func (f Finding) EntryText() string { return cmp.Or(f.Wait.Entry, f.Text) }
 
 // The values of Finding.About. doctor prints them as the subjects of its lines.
 const (

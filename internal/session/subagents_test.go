@@ -24,7 +24,7 @@ func (w *window) isIn(want State) {
 	w.Helper()
 	s, now := w.record(), time.Now()
 	state := w.summarize(s, now).State
-	isBusy, _ := w.Availability(s, now)
+	isBusy := w.Availability(w.Context(), w.inbox, s, now).IsBusy
 	_, keepsAwake := w.LastHookAtWork(s)
 	needsUser := len(w.Stopped(now)) > 0
 	if state != want || isBusy != (want != Idle) || keepsAwake != isBusy || needsUser != (want == Waiting) {

@@ -26,7 +26,7 @@ func (p *poller) summarize(ctx context.Context, source builds.Forge, u session.U
 	if summary.Merge.IsWatched() && summary.Merge.At != last.Merge.At {
 		p.keepWatching(ctx, u)
 	}
-	return summary.AfterMail(change.Mail, look.Time)
+	return summary.AfterMail(change.Mail)
 }
 
 // baseOfMerge returns the branch that a pull request was merged into. It comes from the poll, and not from the stored

@@ -108,7 +108,7 @@ func (s screen) needsSection(wholeBytes int) cli.Section {
 func (s screen) findingsSection(title string, findings []service.Finding, wholeBytes int) cli.Section {
 	section := cli.Section{Head: s.env.Bold(title) + "\n"}
 	for _, finding := range findings {
-		text, remedy := finding.Text, s.remedyLines(finding)
+		text, remedy := finding.EntryText(), s.remedyLines(finding)
 		if letter := finding.Message; letter.From != "" {
 			text, remedy = s.messageText(letter, wholeBytes), s.messageCommands(letter)
 		}

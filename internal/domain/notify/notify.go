@@ -41,10 +41,11 @@ type Entry struct {
 	// Group is shared by entries that have one cause. They get one notification, and no other for as long
 	// as any of them is listed.
 	Group string
-	// Series is shared by entries that follow one another. A further one is no news if the user has attended
-	// to the matter since the last, which was at the Unix second AttendedAt.
-	Series     string
-	AttendedAt int64
+	// ToldSince is set for a plain stop. It is no news if the user has been called to Agent for something
+	// else since that Unix second (SEE-8.4).
+	ToldSince int64
+	// HoldsAgent is set for a dialog, which calls the user to Agent for as long as it is listed.
+	HoldsAgent bool
 
 	Agent, Topic string // recorded in the history in place of Text, because the history stores no mail
 }
@@ -67,7 +68,7 @@ type Memory struct {
 	Notified    map[string]int64 `json:"told"`                 // by key: Entry.Sent of each notified entry
 	FullBurstAt int64            `json:"rested"`               // Unix second from which a whole Burst is allowed again
 	Retries     map[string]Retry `json:"retries,omitempty"`    // by key
-	Remembered  map[string]int64 `json:"remembered,omitempty"` // by key: when an entry with Once was notified, or one with Flickers was listed
+	Remembered  map[string]int64 `json:"remembered,omitempty"` // by key: when an entry with Once was notified, one with Flickers was listed, or the user was called to an agent
 }
 
 // Equal reports whether two memories are the same.
@@ -86,7 +87,7 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	var due []Entry
 	for _, e := range entries {
 		isDue := m.carryOver(e, next, now)
-		if next.noteRelated(m, e, isDue, now) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
+		if next.noteRelated(m, e, isDue, now) && !next.isCovered(e, due, now) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
 			due = append(due, e)
 		}
 	}
@@ -168,7 +169,6 @@ func (m Memory) AfterFailure(n Notification, now int64) Memory {
 	m.Remembered, m.Notified = maps.Clone(m.Remembered), maps.Clone(m.Notified)
 	for _, e := range n.Entries {
 		delete(m.Remembered, e.Key)
-		delete(m.Remembered, e.Series)
 		delete(m.Notified, e.Group)
 		failures, wait := m.Retries[e.Key].Failures, int64(firstRetry)
 		for i := 0; i < failures && wait < longestRetry; i++ {

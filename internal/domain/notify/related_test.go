@@ -6,28 +6,34 @@ import (
 )
 
 // Each list of entries is read a hundred seconds after the one before, beginning at start+100.
-// Rules: SEE-4.8, SEE-4.11
+// Rules: SEE-4.11, SEE-8.4
 func TestRelatedEntriesShareANotification(t *testing.T) {
 	const start = 1_800_000_000
 	grouped := func(key, group string) Entry { return Entry{Key: key, Text: key, Once: true, Group: group} }
-	following := func(key, series string, attendedAt int64) Entry {
-		return Entry{Key: key, Text: key, Once: true, Series: series, AttendedAt: start + attendedAt}
+	stop := func(key string, since int64) Entry {
+		return Entry{Key: key, Text: key, Once: true, Agent: "app", ToldSince: start + since}
 	}
-	a, b, first := grouped("a", "g"), grouped("b", "g"), following("a", "s", 50)
+	a, b := grouped("a", "g"), grouped("b", "g")
+	red, dialog := Entry{Key: "red", Text: "red", Agent: "app"}, Entry{Key: "dialog", Text: "dialog", Agent: "app", HoldsAgent: true}
 	for name, c := range map[string]struct {
 		lists      [][]Entry
 		firstFails bool
 		want       string
 	}{
-		"at once":                {lists: [][]Entry{{a, grouped("x", "h"), b}}, want: "a (and 1 more), x"},
-		"while one is listed":    {lists: [][]Entry{{a}, {a}, {a, b}, {b}}, want: "a"},
-		"after none was listed":  {lists: [][]Entry{{a}, {}, {b}}, want: "a, b"},
-		"after a failure":        {lists: [][]Entry{{a}, {b}}, firstFails: true, want: "a, b"},
-		"the user has attended":  {lists: [][]Entry{{first}, {first}, {following("b", "s", 150)}}, want: "a"},
-		"but only to the first":  {lists: [][]Entry{{first}, {following("b", "s", 150)}, {following("c", "s", 150)}}, want: "a, c"},
-		"another series":         {lists: [][]Entry{{first}, {following("b", "t", 150)}}, want: "a, b"},
-		"the first has moved on": {lists: [][]Entry{{first}, {following("a", "t", 50)}, {following("b", "t", 250)}}, want: "a"},
-		"the first never came":   {lists: [][]Entry{{first}, {following("b", "s", 150)}}, firstFails: true, want: "a, b"},
+		"at once":               {lists: [][]Entry{{a, grouped("x", "h"), b}}, want: "a (and 1 more), x"},
+		"while one is listed":   {lists: [][]Entry{{a}, {a}, {a, b}, {b}}, want: "a"},
+		"after none was listed": {lists: [][]Entry{{a}, {}, {b}}, want: "a, b"},
+		"after a failure":       {lists: [][]Entry{{a}, {b}}, firstFails: true, want: "a, b"},
+
+		"a stop with its reason":       {lists: [][]Entry{{red, stop("s", 50)}, {stop("s", 150)}}, want: "red"},
+		"a stop after its reason":      {lists: [][]Entry{{red}, {stop("s", 100)}}, want: "red"},
+		"a stop after an old reason":   {lists: [][]Entry{{red}, {red}, {red, stop("s", 101)}}, want: "red, s"},
+		"a stop of another agent":      {lists: [][]Entry{{{Key: "x", Text: "x", Agent: "blog"}, stop("s", 50)}}, want: "x, s"},
+		"a new reason after a stop":    {lists: [][]Entry{{stop("s", 50)}, {red}}, want: "s, red"},
+		"stops that share a name":      {lists: [][]Entry{{stop("s", 50), stop("t", 50)}, {stop("u", 50)}}, want: "s, t, u"},
+		"a stop right after a dialog":  {lists: [][]Entry{{dialog}, {dialog}, {stop("s", 200)}}, want: "dialog"},
+		"a stop long after a dialog":   {lists: [][]Entry{{dialog}, {}, {stop("s", 200)}}, want: "dialog, s"},
+		"a stop that has failed to go": {lists: [][]Entry{{stop("s", 50)}, {red, stop("s", 50)}}, firstFails: true, want: "s, red, s"},
 	} {
 		var memory Memory
 		var got []string

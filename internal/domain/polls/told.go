@@ -13,7 +13,6 @@ type Told struct {
 	Dequeued  bool     `json:"dequeued,omitempty"`  // the removal of the head from the merge queue
 	Reviewers []string `json:"reviewers,omitempty"` // those who have reviewed the head
 	Update    Update   `json:"update,omitzero"`
-	LastAt    int64    `json:"last,omitempty"` // when any mail of the branch last woke an agent
 }
 
 // Update records the last time that a branch needed the newest commits of its base.
@@ -54,13 +53,12 @@ func (s Summary) MailSoFar() Told {
 	return told
 }
 
-// AfterMail returns the summary with the mail that its poll publishes at a time.
-func (s Summary) AfterMail(mail []forge.Mail, now int64) Summary {
+// AfterMail returns the summary with the mail that its poll publishes.
+func (s Summary) AfterMail(mail []forge.Mail) Summary {
 	for _, m := range mail {
 		if !m.Wake {
 			continue
 		}
-		s.Told.LastAt = now
 		switch {
 		case m.Kind == "conflict":
 			s.Told.Conflict = true

@@ -1,7 +1,9 @@
 package polls
 
 import (
+	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/forge"
@@ -125,14 +127,14 @@ func TestOnlyWakingMailAboutTheHeadCountsAsTold(t *testing.T) {
 	untold := Summary{}.AfterPoll(forge.Look{Head: "abc", Time: 1}, conflict, true)
 	told := untold.AfterMail([]forge.Mail{
 		{Kind: "conflict", Wake: true}, {Kind: "dequeued", Wake: true}, ann, ann, {Kind: "review", Author: "eve"}, {Kind: "comment", Author: "bob", Wake: true},
-	}, 1)
+	})
 	earlier := Summary{Head: "abc", Since: 1, Verdict: conflict}
 	upgraded := earlier.AfterPoll(forge.Look{Head: "abc", Time: 2}, conflict, true)
 	for i, c := range [][2]Told{
 		{untold.Told, {}},
-		{told.AfterPoll(forge.Look{Head: "abc"}, verdict.Verdict{}, true).Told, {Dequeued: true, Reviewers: []string{"ann"}, LastAt: 1}},
-		{told.AfterPoll(forge.Look{Head: "def"}, conflict, true).Told, {Conflict: true, LastAt: 1}},
-		{Summary{Open: OpenPull{Unread: true}}.withEarlierMail(told).Told, {Conflict: true, LastAt: 1}},
+		{told.AfterPoll(forge.Look{Head: "abc"}, verdict.Verdict{}, true).Told, {Dequeued: true, Reviewers: []string{"ann"}}},
+		{told.AfterPoll(forge.Look{Head: "def"}, conflict, true).Told, {Conflict: true}},
+		{Summary{Open: OpenPull{Unread: true}}.withEarlierMail(told).Told, {Conflict: true}},
 		{upgraded.Told, {Conflict: true}},
 		{Summary{PullState: "conflict"}.MailSoFar(), {Conflict: true}},
 		{untold.WithItems([]forge.Mail{ann, {Kind: "behind"}}, []int64{4, 5}).Told, {Update: Update{Item: 5}}},
@@ -205,7 +207,7 @@ func TestAWaitKeepsItsAgeAcrossPollsWithGaps(t *testing.T) {
 		for _, at := range []int64{2, 3} {
 			partial := pollOfPull(at, verdict.Pull{})
 			partial.Head, partial.Details.Gaps = c.head, []verdict.Gap{{Part: verdict.OfReviews}}
-			s = s.AfterPoll(partial, verdict.Verdict{State: verdict.Incomplete}, true).AfterMail([]forge.Mail{{Wake: true}}, at)
+			s = s.AfterPoll(partial, verdict.Verdict{State: verdict.Incomplete}, true).AfterMail([]forge.Mail{{Kind: "review", Author: fmt.Sprint(at), Wake: true}})
 		}
 		if head := s.LastComplete().Head; head != c.head {
 			t.Errorf("%s: a poll of %s is kept", name, head)
@@ -213,7 +215,7 @@ func TestAWaitKeepsItsAgeAcrossPollsWithGaps(t *testing.T) {
 		complete := pollOfPull(4, asked)
 		complete.Head = c.head
 		s = s.AfterPoll(complete, verdict.Verdict{State: c.state}, true)
-		if s.Since != c.since || (s.Open.Since == 1) != (c.since == 1) || s.Told.LastAt != 3 || s.BeforeGaps != nil {
+		if s.Since != c.since || (s.Open.Since == 1) != (c.since == 1) || !slices.Contains(s.Told.Reviewers, "3") || s.BeforeGaps != nil {
 			t.Errorf("%s: got %+v", name, s)
 		}
 	}

@@ -28,6 +28,7 @@ func ForMerge(f Facts) Wait {
 	}
 
 	w.Text = f.pullSubject(merge.Pull, merge.Title, "") + ": " + w.Why
+	w.Entry, w.IsUnderWay = f.entryOf(w.Text, merge.Title), f.isUnderWay(w)
 	if w.For == User {
 		w.IsListed, w.Notifies, w.Command = true, true, w.Link
 		w.Notice.Topic, w.Notice.Occasion = string(w.Reason), w.Commit

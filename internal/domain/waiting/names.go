@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
@@ -14,7 +15,7 @@ import (
 const (
 	maxNames      = 3 // how many people or checks a clause lists
 	maxNameBytes  = 60
-	maxTitleBytes = 60
+	maxTitleRunes = 60
 )
 
 func (f Facts) forge() forges.Forge { return f.Verdict.Forge.Forge() }
@@ -22,9 +23,29 @@ func (f Facts) forge() forges.Forge { return f.Verdict.Forge.Forge() }
 // pullSubject returns words such as #7 "Fix it" (fix into dev). title and base may be empty.
 func (f Facts) pullSubject(number int, title, base string) string {
 	if title != "" {
-		title = quote.Phrase(shorten(title, maxTitleBytes)) + " "
+		title = quote.Phrase(shortTitle(title)) + " "
 	}
 	return fmt.Sprintf("%s %s(%s%s)", f.forge().Number(number), title, f.Branch, into(base))
+}
+
+// entryOf returns Wait.Entry for a text that may quote a title. A person needs no escapes to see where a title ends.
+func (f Facts) entryOf(text, title string) string {
+	title = shortTitle(title)
+	asWritten := strings.Join(strings.Fields(inbox.Strip(title)), " ")
+	text = strings.Replace(text, quote.Phrase(title), `"`+asWritten+`"`, 1)
+
+	namesBoth := strings.Contains(text, f.Place) && strings.Contains(text, f.Session.Name)
+	if namesBoth {
+		return text
+	}
+	return f.Session.Name + " in " + f.RepoName + ": " + text
+}
+
+func shortTitle(title string) string {
+	if runes := []rune(title); len(runes) > maxTitleRunes {
+		return string(runes[:maxTitleRunes]) + "…"
+	}
+	return title
 }
 
 // sideBase returns the base of the open pull request, or "" if that is the default branch.

@@ -3,36 +3,28 @@ package waiting
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/polls"
 )
-
-// restBeforeNotice is how long an agent must have rested before the user is notified that its work is
-// finished. A user who sits at its terminal answers sooner.
-const restBeforeNotice = 45 * time.Second
 
 // Notice says how often, and when, the user is notified of a wait.
 type Notice struct {
 	// A branch notifies once for each Topic and Occasion. Topic is usually the reason, and Occasion the commit.
 	Topic, Occasion string
-	IsTooNew        bool // the notification is not due yet
-
-	// These are as in notify.Entry.
-	Group, Series string
-	AttendedAt    int64
+	IsTooNew        bool   // the notification is not due yet
+	Group           string // as in notify.Entry
 }
 
 // noticeOf returns the notice for a wait that is the user's turn. awaitsRest says that it counts only
-// while the agent rests.
+// while the agent rests. So does the notice of a pull request that can be merged, if the agent is still on its branch.
 func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
 	notice := Notice{Topic: string(w.Reason), Occasion: w.Commit}
-	notice.IsTooNew = awaitsRest && !f.isLastChance() && f.restSince(w.Since) < restBeforeNotice
+	mayStillChange := (w.Reason == Ready || w.Reason == Approved) && f.Session.IsOnBranch
+	notice.IsTooNew = (awaitsRest || mayStillChange) && !f.isLastChance() && !f.hasRested(w.Since)
 
 	switch {
 	case f.isUnasked(w.Reason): // it is one piece of news, whatever the server says first
 		notice.Topic = string(NoReviewer)
-		notice.Series, notice.AttendedAt = fmt.Sprint("finished ", f.Link, " ", f.Told.LastAt), f.Session.AttendedAt
 	case w.Reason == BaseFails:
 		notice.Occasion, notice.Group = f.Verdict.BaseCommit, f.redBaseGroup(f.Verdict.Base, f.Verdict.FailedOnBase)
 	case w.Reason == Stalled, w.Reason == Stuck: // a rerun can end the same way

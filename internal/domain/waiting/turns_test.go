@@ -20,6 +20,8 @@ func stillRuns(f *Facts)   { withCheck(verdict.Running)(f) }
 func behind(f *Facts)      { f.Open.Obstacle = verdict.Behind }
 func blocked(f *Facts)     { f.Open.Obstacle = verdict.Rules }
 func answered(f *Facts)    { f.Open.AnsweredAt = 5 }
+func onBranch(f *Facts)    { f.Session.IsOnBranch = true }
+func expectsMail(f *Facts) { f.Session.ExpectsMail = true }
 func justRested(f *Facts)  { f.Session.IsBusy, f.Session.ActiveAt = false, now-44 }
 func belowMerged(f *Facts) { stacked(f); f.Open.Below.IsClosed, f.Open.Below.IsMerged = true, true }
 
@@ -64,7 +66,7 @@ func TestWhatNobodyAttendsToIsTheUsersTurn(t *testing.T) {
 		{after(review("app[bot]", false, "abc")), "user changes requested", ""},
 		{after(approved, behind, func(f *Facts) { f.Told.Update.Woke = false }), "user behind", ""},
 		{after(approved, behind, func(f *Facts) { f.Told.Update.Head = "old" }), "user behind", ""},
-		{after(approved, behind, idle, func(f *Facts) { f.Told.Update.At = now - 60 }), "agent behind", ""},
+		{after(approved, behind, idle, func(f *Facts) { f.Told.Update.At = now - 44 }), "agent behind", ""},
 		{after(failed, inherited), "agent failed", ""},
 		{after(rejected, inherited), "agent changes requested", ""},
 		{after(failed, idle, func(f *Facts) { f.Session.HasNoHooks, f.Session.Host = true, "codex" }), "user failed! tundish init codex", ""},
@@ -128,6 +130,10 @@ func TestANoticeSaysWhenAndHowOftenTheUserHearsOfAWait(t *testing.T) {
 		{after(justRested, failed, untold), "failed abc", false},
 		{after(justRested, failed, untold, closed), "failed abc", true},
 		{after(justRested, approved, answered), "ready abc", true},
+		{after(justRested, approved, onBranch), "ready abc", false},
+		{after(approved, onBranch), "ready abc", false},
+		{after(idle, approved, onBranch), "ready abc", true},
+		{after(idle, justWorked, expectsMail), "no reviewer abc", false},
 		{after(idle, blocked), "no reviewer abc", true},
 		{after(idle, answered), "no reviewer abc 5", true},
 		{after(approved, blocked, answered), "blocked abc 5", true},

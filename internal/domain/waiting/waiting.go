@@ -1,6 +1,7 @@
 // Package waiting decides what a watched branch waits for (SEE-4). [For] is the only place that makes
 // this decision. status, the web page, MCP, the notifier and tundish ci show its result, in the words
-// of words.go. cause.go finds what holds a branch up, and For whether anybody attends to that.
+// of words.go. cause.go finds what holds a branch up, and For whether anybody attends to that. rest.go
+// says when an agent has come to rest.
 // All times are Unix seconds.
 package waiting
 
@@ -10,14 +11,6 @@ import (
 
 	"github.com/tundish-go/tundish/internal/domain/polls"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
-)
-
-const (
-	// Patience is how long an agent may rest while it is its turn, before the turn passes to the user.
-	Patience = 10 * time.Minute
-	// shortPatience replaces Patience for an agent that mail cannot wake. It is not zero, because each
-	// wake-up begins with a moment in which the agent has no waiter.
-	shortPatience = 30 * time.Second
 )
 
 // Party is who or what a branch waits for. The values appear in JSON output.
@@ -96,6 +89,7 @@ type Facts struct {
 	// These come from the program and the session's record, and not from a stored state (WATCH-11).
 	Branch       string
 	Repo         string // with its server
+	RepoName     string // without it
 	Place        string // the branch with its repository
 	Link         string // the page of the pull request, or else of the commit
 	MergeLink    string // the page of the commit of Merge
@@ -110,7 +104,8 @@ type Session struct {
 
 	IsClosed, IsBusy, CannotWake bool
 	ActiveAt                     int64 // when it last worked
-	AttendedAt                   int64 // when the user last typed in it, opened it or closed it
+	IsOnBranch                   bool  // it has the branch checked out
+	ExpectsMail                  bool  // waking mail is held back for it, or it has asked for a verdict that is still to come
 
 	HasNoHooks bool // init has removed them, so no prompt brings mail
 	Host       string
@@ -130,10 +125,14 @@ type Wait struct {
 	// as Notice says.
 	IsListed, Notifies bool
 	Notice             Notice
+	// IsUnderWay says that the agent's work on the branch goes on without the user, so that its stop is not
+	// the user's turn yet (SEE-8.3).
+	IsUnderWay bool
 
 	Label   string // the state of the pull request in two or three words; empty if there is none
 	Why     string // the reason as a clause
 	Text    string // a sentence that names the branch and the reason
+	Entry   string // Text for a person: it names the agent and the repository, and has the title as it was written
 	Advice  string // what the user can do next; may be empty
 	Command string // a shell command or a link that completes Advice; may be empty
 	Link    string // as in Facts
@@ -168,12 +167,13 @@ func For(f Facts) Wait {
 	case w.Reason == Blocked:
 		w.IsListed = w.For == Unknown && len(f.approvers()) > 0
 	}
+	w.IsUnderWay = f.isUnderWay(w)
 	return f.describe(w)
 }
 
 // MayDependOnRest reports whether a wait that was found for a busy agent can be another for one that rests.
 func (w Wait) MayDependOnRest() bool {
-	return !w.IsListed && (w.For == Agent || w.For == User || w.For == Author || w.Reason == BaseFails)
+	return w.For == User || !w.IsListed && (w.For == Agent || w.For == Author || w.Reason == BaseFails)
 }
 
 // isAttended reports whether a wait will end without the user.
@@ -229,20 +229,6 @@ func (f Facts) isGivenUp() bool { return f.HasOutlastedWatch && !f.IsWatched }
 
 // isLastChance reports whether no further poll will come, so that nothing can be put off. The notifier ends with the poller.
 func (f Facts) isLastChance() bool { return f.Session.IsClosed && !f.IsWatched }
-
-// isLeftAlone reports whether the agent will not deal with something that has waited since a time.
-func (f Facts) isLeftAlone(since int64) bool {
-	own, patience := f.Session, Patience
-	if own.CannotWake {
-		patience = shortPatience
-	}
-	return own.IsClosed || !own.IsBusy && f.restSince(since) >= patience
-}
-
-// restSince returns for how long the agent has not worked since a time.
-func (f Facts) restSince(since int64) time.Duration {
-	return f.Now.Sub(time.Unix(max(since, f.Session.ActiveAt), 0))
-}
 
 // isForeign reports whether a wait is about somebody else's work. That is a colleague's pull request
 // which the session has only checked out, or a colleague's commit on a branch without a pull request.

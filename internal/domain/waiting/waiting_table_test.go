@@ -63,10 +63,11 @@ func TestAColleaguesWorkIsListedOnlyForAnApprovalOrAFailureThatIsLeftAlone(t *te
 	row("an approval", shown{true, true}, func(f *Facts) { withCheck(verdict.AwaitsApproval)(f) })
 }
 
-func TestOnlyAnUnlistedTurnCanDependOnTheAgentsRest(t *testing.T) {
+func TestOnlySomebodysTurnCanDependOnTheAgentsRest(t *testing.T) {
 	row := table.Of(t, Wait{For: User}, Wait.MayDependOnRest)
 	row("the user's", true, nil)
-	row("listed", false, func(w *Wait) { w.IsListed = true })
+	row("listed, whose notice may be too new", true, func(w *Wait) { w.IsListed = true })
+	row("the author's, and listed", false, func(w *Wait) { w.For, w.IsListed = Author, true })
 	row("the author's", true, func(w *Wait) { w.For = Author })
 	row("running checks", false, func(w *Wait) { w.For = Checks })
 	row("a red base", true, func(w *Wait) { w.For, w.Reason = Checks, BaseFails })
@@ -108,8 +109,8 @@ func TestAnAnswerSpeaksOfMissingReviewsOnlyOnce(t *testing.T) {
 }
 
 func TestOnlyWorkThatTheAgentNeverHeardOfAwaitsItsRest(t *testing.T) {
-	row := table.Of(t, after(failed, asleep, justRested), func(f Facts) bool { return For(f).Notice.IsTooNew })
+	row := table.Of(t, after(failed, asleep, justRested, closed), func(f Facts) bool { return For(f).Notice.IsTooNew })
 	row("it was told", false, nil)
-	row("it was not", true, func(f *Facts) { untold(f) })
-	row("it is no work for the agent", false, func(f *Facts) { untold(f); withCheck(verdict.AwaitsApproval)(f) })
+	row("it was not", true, func(f *Facts) { untold(f); f.Session.IsClosed = false })
+	row("it is no work for the agent", false, func(f *Facts) { untold(f); f.Session.IsClosed = false; withCheck(verdict.AwaitsApproval)(f) })
 }

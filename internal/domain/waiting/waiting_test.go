@@ -114,8 +114,8 @@ func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 		{after(held, noPull), "user needs approval! https://link"},
 
 		{after(failed), "agent failed"},
-		{after(failed, idle, justWorked), "agent failed"},
-		{after(failed, idle, justChanged), "agent failed"},
+		{after(failed, justRested), "agent failed"},
+		{after(failed, idle, justWorked), "user failed!"},
 		{after(failed, idle), "user failed!"},
 		{after(failed, idle, justWorked, asleep), "user failed!"},
 		{after(failed, closed, justChanged), "user failed! resume it"},

@@ -20,7 +20,9 @@ func (f Facts) describe(w Wait) Wait {
 	}
 	w.Text, w.Link = f.text(w), f.Link
 	w.Advice, w.Command = f.nextStep(w)
-	return f.withUnreadComment(w)
+	w = f.withUnreadComment(w)
+	w.Entry = f.entryOf(w.Text, f.Open.Title)
+	return w
 }
 
 // words returns the Label and the Why for a reason.

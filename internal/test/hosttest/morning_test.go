@@ -37,6 +37,9 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 		job.Fail("Run tests", "--- FAIL: TestLogin")
 		givesUp.reads("--- FAIL: TestLogin")
 		gaveUp := time.Now()
+		if strings.Contains(notified(), branch) {
+			t.Errorf("the user was notified too early:\n%s", notified())
+		}
 
 		job = push(quits, "tree", "feat/search")
 		rest()
@@ -49,11 +52,7 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 		r.tundish("send", expires.name, "Please update the changelog.")
 		r.until("the expired login is notified", func() bool { return strings.Contains(notified(), "login has expired") })
 
-		<-time.After(time.Until(gaveUp.Add(waiting.Patience - 30*time.Second))) // the rule counts real minutes
-		if strings.Contains(notified(), branch) {
-			t.Errorf("the user was notified too early:\n%s", notified())
-		}
-		<-time.After(30 * time.Second) // the rest of them
+		<-time.After(time.Until(gaveUp.Add(waiting.Rest))) // the rule counts real seconds
 		r.until("the red branch is notified", func() bool { return strings.Contains(notified(), branch) })
 		rest()
 
@@ -62,7 +61,6 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 		}
 		r.contains(screen(), "has been idle since")
 
-		// An earlier pause would have passed the turn to the user before the ten minutes were over.
 		r.tundish("pause", "1h", givesUp.name)
 		r.tundish("send", givesUp.name, "When you can, look at the docs too.")
 		rest()
