@@ -185,7 +185,6 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	)
 	p := d.Pull
 	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), d.Event.Continues
-	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-mail.leadBytes()-len(greeting))
 	p.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
 		return readsSubscription(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
@@ -198,19 +197,18 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 			mail.noteItem(item)
 		}
 	}
-	p.Form = func(plan inbox.Plan) ([]byte, error) {
+
+	pulled, err := mail.pull(ctx, in, p, p.MaxBytes-len(greeting), d.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
 		if err := r.checkPlan(d, s, plan, anyWakes); err != nil {
 			return nil, err
 		}
-		text = mail.render(plan)
+		text = rendered
 		if text == "" {
 			return nil, nil
 		}
 		items = itemsOf(plan)
 		return d.Event.Wrap(greeting + text), nil
-	}
-
-	pulled, err := in.Pull(ctx, p, d.Out)
+	})
 	hasNoSubscription := p.Due && domain.CodeOf(err) == domain.NotFound
 	if hasNoSubscription || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
 		err = nil // there is no mail for this session

@@ -1,7 +1,10 @@
 package session
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"io"
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
@@ -14,8 +17,9 @@ import (
 // deliveryText builds the text of one delivery.
 type deliveryText struct {
 	session   *Record
-	inherited int64 // the id of the last message that was sent before the session began
-	hasData   bool  // some item is not a message, such as the answer to tundish ci
+	inherited int64  // the id of the last message that was sent before the session began
+	program   string // how the command for an ack begins; empty if there is no room for it
+	hasData   bool   // some item is not a message, such as the answer to tundish ci
 }
 
 // leadBytes returns the most bytes that render puts before the items.
@@ -25,6 +29,43 @@ func (l *deliveryText) leadBytes() int {
 	}
 	return host.LeadBytes(l.session.Name)
 }
+
+// errNoRoom rolls back a pull whose text is too long, because of the lines that say how to ack.
+var errNoRoom = errors.New("the mail leaves no room to say how to ack it")
+
+// pull runs p, whose whole text may have maxBytes. form turns that text into the output, as
+// app.Pull.Form does.
+//
+// Only a plan shows how much room the lines about acks need. If they do not fit, pull tries again
+// with less room for items. It omits them only if the smallest pull leaves no room (HOOK-8.2).
+func (l *deliveryText) pull(
+	ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form func(plan inbox.Plan, text string) ([]byte, error),
+) (app.Pulled, error) {
+	l.program = cmp.Or(p.Program, inbox.Program)
+	p.MaxBytes = max(inbox.MinMaxBytes, maxBytes-l.leadBytes())
+	maxBytes = p.MaxBytes + l.leadBytes()
+	excess := 0
+	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		text := l.render(plan)
+		if excess = len(text) - maxBytes; excess > 0 && l.program != "" {
+			return nil, errNoRoom
+		}
+		return form(plan, text)
+	}
+	for {
+		pulled, err := in.Pull(ctx, p, out)
+		if !errors.Is(err, errNoRoom) {
+			return pulled, err
+		}
+		if p.MaxBytes == inbox.MinMaxBytes {
+			l.program = ""
+		}
+		p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-max(excess, minShrinkBytes))
+	}
+}
+
+// minShrinkBytes is the least by which a pull that was too long is shortened, so that few tries are needed.
+const minShrinkBytes = 256
 
 // noteItem implements app.Pull.Whole. It must see each item before render is called.
 func (l *deliveryText) noteItem(item inbox.Item) {
@@ -40,7 +81,7 @@ func (l *deliveryText) noteItem(item inbox.Item) {
 // render returns the output for a plan, or "" if there is none. The first line tells the agent what
 // kind of text follows (HOOK-6).
 func (l *deliveryText) render(plan inbox.Plan) string {
-	text := rules.HookOutput(plan)
+	text := rules.HookOutput(plan, l.program)
 	if text == "" {
 		return ""
 	}

@@ -136,15 +136,14 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 		})
 	}
 	p, mail, text := wakingPull(s, w.wants), deliveryText{session: s}, ""
-	p.MaxBytes, p.Program, p.Whole = host.MaxBytes-mail.leadBytes(), w.hook.Program, mail.noteItem
-	p.Form = func(plan inbox.Plan) ([]byte, error) {
-		text = mail.render(plan)
+	p.Program, p.Whole = w.hook.Program, mail.noteItem
+	pulled, err := mail.pull(ctx, in, p, host.MaxBytes, w.hook.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
+		text = rendered
 		if anyNew := w.written.add(plan); !anyNew {
 			return nil, nil
 		}
 		return []byte(text), nil
-	}
-	pulled, err := in.Pull(ctx, p, w.hook.Out)
+	})
 	if err == nil && pulled.Delivered > 0 {
 		r.saveTurnMail(host, s, text, pulled.Delivered)
 	}

@@ -1,14 +1,16 @@
 package session
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // HookOutput returns the text that a hook prints for a plan. It is the output of a pull without the
-// status lines that are of no use to an agent (HOOK-5.2).
-func HookOutput(plan inbox.Plan) string {
+// status lines that are of no use to an agent (HOOK-5.2), and with a line before each batch that needs
+// acks (HOOK-8). program is how that line's command begins. If it is empty, there is no such line.
+func HookOutput(plan inbox.Plan, program string) string {
 	var out strings.Builder
 	for _, batch := range plan.Batches {
 		if !batch.Printed {
@@ -16,6 +18,9 @@ func HookOutput(plan inbox.Plan) string {
 		}
 		if needsStatusLine(batch) {
 			out.WriteString(batch.Status.String() + "\n")
+		}
+		if program != "" {
+			out.WriteString(ackAdvice(batch, program))
 		}
 		for _, text := range batch.Texts {
 			out.WriteString(text + "\n")
@@ -32,4 +37,22 @@ func needsStatusLine(batch inbox.Batch) bool {
 	status := batch.Status
 	needsAck := status.Unacked > 0 || status.Lease > 0
 	return status.More || needsAck || status.Counts != inbox.Counts{}
+}
+
+// ackAdvice returns the line that tells an agent how to ack the items of a batch, or "" if they need
+// no ack. It stands before the items, where it cannot be taken for a part of one.
+func ackAdvice(batch inbox.Batch, program string) string {
+	rules := batch.Subscription.Rules
+	if rules.Consume != inbox.OnAck || len(batch.Items) == 0 {
+		return ""
+	}
+	item, id := "an item below", "ID"
+	if len(batch.Items) == 1 {
+		item, id = "the item below", strconv.FormatInt(batch.Items[0], 10)
+	}
+	command := program + " ack " + id + " --as " + batch.Binding.Subscriber + " --subscription " + batch.Subscription.Name
+	if rules.Share == inbox.One {
+		return "When " + item + " is done, ack it, or it comes again: " + command + "\n"
+	}
+	return "Ack " + item + " before you act on it, and leave it if another agent has it (exit code 3): " + command + "\n"
 }

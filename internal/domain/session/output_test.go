@@ -1,6 +1,8 @@
 package session
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -39,8 +41,34 @@ func TestHooksPrintCountersOfOwnMailOnlyIfTheyCallForAction(t *testing.T) {
 		if c.hasLine {
 			want = string(plan.Output())
 		}
-		if got := HookOutput(plan); got != want {
+		if got := HookOutput(plan, "tundish"); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+// Rules: HOOK-8.1
+func TestHooksSayHowToAckOnceForABatch(t *testing.T) {
+	const flags = " --as fixer --subscription work\n"
+	for _, c := range []struct {
+		share   inbox.Share
+		consume inbox.Consume
+		items   []int64
+		want    string
+	}{
+		{inbox.One, inbox.OnAck, []int64{7}, "When the item below is done, ack it, or it comes again: t ack 7" + flags},
+		{inbox.One, inbox.OnAck, []int64{7, 8}, "When an item below is done, ack it, or it comes again: t ack ID" + flags},
+		{inbox.All, inbox.OnAck, []int64{7}, "Ack the item below before you act on it, and leave it if another agent has it (exit code 3): t ack 7" + flags},
+		{inbox.All, inbox.OnAck, nil, ""},
+		{inbox.One, inbox.OnRead, []int64{7}, ""},
+	} {
+		batch := inbox.Batch{
+			Printed: true, Items: c.items, Texts: slices.Repeat([]string{"text"}, len(c.items)), Binding: inbox.Binding{Subscriber: "fixer"},
+			Subscription: inbox.Subscription{Name: "work", Rules: inbox.Rules{Share: c.share, Consume: c.consume}},
+		}
+		want := batch.Status.String() + "\n" + c.want + strings.Repeat("text\n", len(c.items))
+		if got := HookOutput(inbox.Plan{Batches: []inbox.Batch{batch}}, "t"); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
