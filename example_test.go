@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -54,6 +55,30 @@ func Example() {
 	// Output:
 	// shipped {"id":7}
 	// stopped: <nil>
+}
+
+// The outbox passes a prompt to an agent as a message. A service calls Run in place of RunOnce.
+func ExampleInbox_MailRoute() {
+	ctx := context.Background()
+	box, remove := temporary(ctx)
+	defer remove()
+	check(box.OpenMailbox(ctx, "app.claude")) // as the agent's first hook does
+
+	route, err := box.MailRoute("chatbot")
+	check(err)
+	prompts, err := box.Outbox(outbox.Options{Routes: []outbox.Route{route}})
+	check(err)
+	_, err = prompts.Accept(ctx, "web", "app.claude", "ann", "chat-17", "Run the tests again.", nil)
+	check(err)
+	_, err = prompts.RunOnce(ctx, nil)
+	check(err)
+
+	_, err = box.Pull(ctx, app.Pull{Due: true, Subscriber: "app.claude"}, os.Stdout)
+	check(err)
+	// Output:
+	// tundish: subscription=mail:app.claude subscriber=app.claude delivered=1 more=0 unacked=0 parked=0 errors=0 dropped=0 lease=0
+	// [mail:app.claude#1] from chatbot; to answer: tundish reply 1 '…'
+	// Run the tests again.
 }
 
 // A program writes to an agent by its name. If the agent is idle, the message wakes it.

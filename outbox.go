@@ -2,13 +2,16 @@ package tundish
 
 import (
 	"cmp"
-	"context"
 	"log/slog"
+	"os"
 	"reflect"
 	"slices"
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/receivers"
 	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -33,7 +36,7 @@ func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 		return nil, err
 	}
 	o.Log = cmp.Or(o.Log, in.log, slog.Default())
-	builder := routes.Builder{Receivers: receivers.New(in.publishPrompt)}
+	builder := routes.Builder{Receivers: receivers.New(routes.Local{Inbox: in.Inbox, Sender: defaultSender()})}
 	configured, err := builder.Routes(nil, *in.outbox)
 	if err != nil {
 		return nil, err
@@ -48,10 +51,28 @@ func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	return outbox.New(o)
 }
 
-// publishPrompt publishes a prompt as an item, for routes that deliver to a queue.
-func (in *Inbox) publishPrompt(ctx context.Context, queue, key, dedupe string, payload []byte) error {
-	_, err := in.Publish(ctx, Message{Queue: queue, Key: &key, Payload: payload, Dedupe: dedupe})
-	return err
+// MailRoute returns a route with the receiver mail:, for the Routes of [Inbox.Outbox]. It passes each
+// prompt on as a message, which wakes the agent whose name is the prompt's session. The message
+// arrives once, even if the worker is killed. A prompt for a name that nobody has used fails (OUT-21).
+//
+// sender is the name to which the agent replies. If it is not valid, the error has code
+// [domain.Invalid]. The route matches all workspaces until you set its Workspace.
+func (in *Inbox) MailRoute(sender string) (outbox.Route, error) {
+	if _, err := inbox.Mailbox(sender); err != nil {
+		return outbox.Route{}, &domain.Error{Code: domain.Invalid, Text: "the sender of a mail route", Err: err}
+	}
+	builder := routes.Builder{Receivers: receivers.New(routes.Local{Inbox: in.Inbox, Sender: sender})}
+	built, err := builder.Routes([]string{routes.FormMail + ":"}, config.Outbox{})
+	if err != nil {
+		return outbox.Route{}, err
+	}
+	return built[0], nil
+}
+
+// defaultSender returns the name from which a configured route with the receiver mail: sends. Like the
+// command, it prefers TUNDISH_AS to the login name.
+func defaultSender() string {
+	return cmp.Or(os.Getenv("TUNDISH_AS"), inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes))
 }
 
 // withDefaults returns c with its zero fields taken from defaults.

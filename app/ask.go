@@ -21,7 +21,11 @@ const maxQuestions = 1000
 // timeout. sole maps each role (a shared subscriber name) that only one session reads to that
 // session, as in [inbox.Ring]. It may be nil.
 func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(inbox.Question) bool) (sent Sent, ring []inbox.Question, err error) {
-	sent, err = in.storeMessage(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
+	envelope, err := in.envelopeOf(ctx, s)
+	if err != nil {
+		return Sent{}, nil, err
+	}
+	sent, err = in.storeMessage(ctx, s.To, envelope, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
 		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
 		if ring == nil {
 			m.Until = s.until(now)

@@ -8,6 +8,8 @@
 //		Store: memory.New().Open(), Expressions: jq.New(), Payloads: payload.New(),
 //	})
 //
+// The example of package sqlite_wasm does that with a file.
+//
 // # What a service needs
 //
 // These are methods of [Inbox]. Most take a struct of the same name.

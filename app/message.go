@@ -3,7 +3,6 @@ package app
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -20,6 +19,8 @@ type Send struct {
 	// Dedupe is the sender's own id for the message, or empty. Sending the same id to the same
 	// agent again stores nothing, and returns the item id of the first message (PUB-3).
 	Dedupe string
+	// Release and Expires are as in [Message]. A message with a Release cannot have a Wait (MSG-10).
+	Release, Expires inbox.When
 }
 
 // Reply is the request for [Inbox.Reply]: the answer to a message.
@@ -37,8 +38,11 @@ type Reply struct {
 
 // Sent describes a message that was stored.
 type Sent struct {
-	ID       int64
+	ID       int64 // 0 for a scheduled message
 	From, To string
+	// Scheduled and Duplicate are as in [Published].
+	Scheduled int64
+	Duplicate bool
 	// Unknown is set if nobody has ever read mail as To (MSG-6).
 	Unknown bool
 	// Asked is set only for a reply that was written by somebody other than the recipient of the
@@ -49,10 +53,34 @@ type Sent struct {
 // Send stores a message in the mailbox of an agent. If the agent has no mailbox, Send
 // creates it (MSG-1, MSG-2).
 func (in *Inbox) Send(ctx context.Context, s Send) (Sent, error) {
-	return in.storeMessage(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
+	sent, err := in.SendEach(ctx, s, []string{s.To})
+	if err != nil {
+		return Sent{}, err
+	}
+	return sent[0], nil
+}
+
+// SendEach is like [Inbox.Send] for each of the agents in to, and ignores s.To. It uses one
+// transaction, so that all of them get the message or none does (SES-14).
+func (in *Inbox) SendEach(ctx context.Context, s Send, to []string) ([]Sent, error) {
+	envelope, err := in.envelopeOf(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return in.storeMessages(ctx, to, envelope, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
 		m.Until = s.until(now)
 		return nil
 	})
+}
+
+// envelopeOf checks the times of a message, and returns a draft with them and with its dedupe id.
+func (in *Inbox) envelopeOf(ctx context.Context, s Send) (Draft, error) {
+	if s.Wait > 0 && s.Release != (inbox.When{}) {
+		return Draft{}, &domain.Error{
+			Code: domain.Invalid, Text: "a sender cannot wait for the answer to a scheduled message", Remedy: "send it now, or get the answer as mail",
+		}
+	}
+	return Draft{dedupe: s.Dedupe, release: s.Release, expires: s.Expires}, in.checkExpiry(ctx, s.Release, s.Expires)
 }
 
 // until returns the Unix second at which the sender stops waiting, or 0 if it does not wait.
@@ -63,10 +91,9 @@ func (s Send) until(now int64) int64 {
 	return now + s.Wait + 1 // add a second, because now is rounded down
 }
 
-// SendAll sends one text to several agents in one transaction: all of them get the message, or none
-// does (SES-14).
+// SendAll is [Inbox.SendEach] for a message that has only a sender and a text.
 func (in *Inbox) SendAll(ctx context.Context, from string, to []string, text string) ([]Sent, error) {
-	return in.storeMessages(ctx, to, Draft{}, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
+	return in.SendEach(ctx, Send{From: from, Text: text}, to)
 }
 
 // Reply stores the answer to a message in the mailbox of its sender. A reply to one's own
@@ -123,8 +150,8 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 // messageFinisher completes a message under the write lock, just before it is stored.
 type messageFinisher func(tx storage.Writer, m *inbox.Message, now int64) error
 
-// storeMessage stores a message in the mailbox of an agent. envelope supplies only the item's key
-// and dedupe id.
+// storeMessage stores a message in the mailbox of an agent. envelope supplies the item's key,
+// dedupe id and times.
 func (in *Inbox) storeMessage(ctx context.Context, to string, envelope Draft, m inbox.Message, complete messageFinisher) (Sent, error) {
 	sent, err := in.storeMessages(ctx, []string{to}, envelope, m, complete)
 	if err != nil {
@@ -146,7 +173,7 @@ func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelop
 			message, draft := m, envelope
 			draft.queue = box
 			if earlier, found, err := draft.findDuplicate(tx, now); err != nil || found {
-				sent[i].ID = earlier.ID
+				sent[i].ID, sent[i].Scheduled, sent[i].Duplicate = earlier.ID, earlier.Scheduled, found
 				return 0, err
 			}
 			if sent[i].Unknown, err = isUnknownReader(tx, to); err != nil {
@@ -160,7 +187,10 @@ func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelop
 			}
 			draft.payload = message.JSON()
 			stored, err := draft.store(tx, now)
-			sent[i].ID = stored.ID
+			sent[i].ID, sent[i].Scheduled, sent[i].Duplicate = stored.ID, stored.Scheduled, false
+			if stored.Scheduled != 0 {
+				return 0, err
+			}
 			return 1, err
 		}}
 	}
@@ -175,76 +205,4 @@ func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelop
 		return nil, err
 	}
 	return sent, nil
-}
-
-// OpenMailbox creates the mailbox of an agent if it does not exist. From then on, senders no longer
-// see the agent as [Sent.Unknown] (MSG-1, MSG-6).
-func (in *Inbox) OpenMailbox(ctx context.Context, name string) error {
-	mailbox, err := inbox.Mailbox(name)
-	if err != nil {
-		return err
-	}
-	known := false
-	err = in.store.View(ctx, func(r storage.Reader) error {
-		b, bound, err := r.Bound(mailbox, name)
-		known = bound && b.Subscription.Rules.Queue == mailbox && !b.ByMessage()
-		return err
-	})
-	if err != nil || known {
-		return err
-	}
-	return in.store.Update(ctx, func(tx storage.Writer) error { return openMailbox(tx, name, inbox.StartAll) })
-}
-
-// openMailbox subscribes an agent to its mailbox, unless it is already bound. A new binding always
-// begins after the newest message, because older messages may have been read under a subscription
-// that was since removed. So start does not affect the position. It is stored only to record how
-// the mailbox was created: StartAll if it was opened explicitly, and StartNew if a message created
-// it. See [inbox.BoundSubscription.ByMessage].
-func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
-	box, err := inbox.Mailbox(name)
-	if err != nil {
-		return err
-	}
-	sub, exists, err := tx.Subscription(box)
-	if err != nil {
-		return err
-	}
-	if exists && sub.Rules.Queue != box {
-		return &domain.Error{
-			Code: domain.Invalid, Text: fmt.Sprintf("%s has no mailbox: the subscription %s reads the queue %q", name, box, domain.Shorten(sub.Rules.Queue)),
-			Remedy: "remove that subscription with tundish delete " + box,
-		}
-	}
-
-	if !exists {
-		sub = inbox.Subscription{Name: box, Rules: inbox.DefaultRules(box)}
-	}
-	becomesKnown := start == inbox.StartAll && sub.Broken == "" && sub.Rules.Start != start
-	if !exists || becomesKnown {
-		sub.Rules.Start = start
-		if err := tx.PutSubscription(sub); err != nil {
-			return err
-		}
-	}
-
-	if _, bound, err := tx.Bound(box, name); err != nil || bound {
-		return err
-	}
-	newest, err := tx.Newest(box)
-	if err != nil {
-		return err
-	}
-	return tx.PutBinding(inbox.Binding{Subscription: box, Subscriber: name, Position: newest})
-}
-
-// isUnknownReader reports whether nobody has ever read mail under a name. Such a name has never
-// received an item, and has no subscription except a mailbox that a message created (MSG-6).
-func isUnknownReader(r storage.Reader, name string) (bool, error) {
-	last, err := r.LastDelivery(name)
-	if err != nil || last != 0 {
-		return false, err
-	}
-	bound, err := r.BoundBy(name)
-	return !slices.ContainsFunc(bound, func(b inbox.BoundSubscription) bool { return !b.ByMessage() }), err
 }

@@ -22,7 +22,7 @@ type OpenMail struct {
 const untilField = `"until":`
 
 // OpenMail returns one page of the messages that an agent has neither answered nor acked, however
-// old they are, and their total number (WEB-2). The order is:
+// old they are, and their total number (WEB-2). It leaves out those that have expired. The order is:
 //
 //   - questions whose senders are waiting, the oldest first;
 //   - questions whose senders no longer wait, the newest first;
@@ -38,6 +38,9 @@ func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total
 	}
 	err = in.viewFinder(ctx, func(r finder) error {
 		ids, err := r.ItemIDs(storage.ItemQuery{FirstQueue: box, LastQueue: box, Subscription: box, UnackedBy: o.To})
+		if err == nil {
+			ids, err = withoutExpired(r, box, ids, in.now())
+		}
 		total = len(ids)
 		if err != nil || o.Limit <= 0 {
 			return err
@@ -48,6 +51,18 @@ func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total
 		return setReadStatus(r, page)
 	})
 	return page, total, err
+}
+
+// withoutExpired removes the expired items from ids, which are items of one queue.
+func withoutExpired(r storage.Reader, queue string, ids []int64, now int64) ([]int64, error) {
+	if len(ids) == 0 {
+		return ids, nil
+	}
+	expired, err := r.Expired(queue, now, inbox.MaxRemoval)
+	return slices.DeleteFunc(ids, func(id int64) bool {
+		_, found := slices.BinarySearch(expired, id)
+		return found
+	}), err
 }
 
 // readPage returns the requested page. ids has all open messages, the newest first.

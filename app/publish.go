@@ -141,16 +141,8 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 	if err := m.check(); err != nil {
 		return Draft{}, err
 	}
-	// An expiry that is a duration is always in the future, so it can conflict only with a release.
-	relativeAndScheduled := m.Expires.In != 0 && m.Release != (inbox.When{})
-	if m.Expires.At != 0 || relativeAndScheduled {
-		now, err := in.Now(ctx)
-		if err != nil {
-			return Draft{}, err
-		}
-		if err := inbox.CheckExpiry(m.Expires.From(now), m.Release.From(now), now); err != nil {
-			return Draft{}, err
-		}
+	if err := in.checkExpiry(ctx, m.Release, m.Expires); err != nil {
+		return Draft{}, err
 	}
 
 	payload, err := in.payloads.Canonical(domain.TrimBOM(m.Payload), MaxPayloadDepth)
@@ -174,6 +166,20 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 		queue: m.Queue, key: key, payload: payload, dedupe: m.Dedupe, renewsDedupe: m.DedupeSelector != "",
 		release: m.Release, expires: m.Expires,
 	}, nil
+}
+
+// checkExpiry returns an error if a message would have expired by now, or by its release (TIME-6).
+func (in *Inbox) checkExpiry(ctx context.Context, release, expires inbox.When) error {
+	// An expiry that is a duration is always in the future, so it can conflict only with a release.
+	relativeAndScheduled := expires.In != 0 && release != (inbox.When{})
+	if expires.At == 0 && !relativeAndScheduled {
+		return nil
+	}
+	now, err := in.Now(ctx)
+	if err != nil {
+		return err
+	}
+	return inbox.CheckExpiry(expires.From(now), release.From(now), now)
 }
 
 func (m Message) check() error {

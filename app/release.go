@@ -92,7 +92,7 @@ func (p *pullRun) releaseQueues(ctx context.Context) error {
 		defer cancel()
 	}
 	for _, queue := range p.queuesToRelease {
-		err := p.in.insert(releaseCtx, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
+		err := p.in.releaseQueue(releaseCtx, queue)
 		if err == nil {
 			continue
 		}
@@ -104,23 +104,37 @@ func (p *pullRun) releaseQueues(ctx context.Context) error {
 	return nil
 }
 
+// releaseQueue turns the due messages of a queue into items, and publishes nothing else.
+func (in *Inbox) releaseQueue(ctx context.Context, queue string) error {
+	return in.insert(ctx, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
+}
+
 // queuesWithDueMessages returns the queues of the bindings in which scheduled messages are due.
 func queuesWithDueMessages(r storage.Reader, bound []inbox.BoundSubscription, now int64) ([]string, error) {
-	dueBy := inbox.DueAt(now)
 	var queues []string
 	for _, b := range bound {
 		queue := b.Subscription.Rules.Queue
 		if slices.Contains(queues, queue) {
 			continue
 		}
-		query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: 1, HeadsOnly: true} //nolint:staticcheck // older wrappers of a store read Ripe
-		err := r.Scheduled(query, func(inbox.Scheduled) (bool, error) {
-			queues = append(queues, queue)
-			return false, nil
-		})
+		isDue, err := hasDueMessage(r, queue, now)
 		if err != nil {
 			return nil, err
 		}
+		if isDue {
+			queues = append(queues, queue)
+		}
 	}
 	return queues, nil
+}
+
+// hasDueMessage reports whether a scheduled message of a queue is due.
+func hasDueMessage(r storage.Reader, queue string, now int64) (found bool, err error) {
+	dueBy := inbox.DueAt(now)
+	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: 1, HeadsOnly: true} //nolint:staticcheck // older wrappers of a store read Ripe
+	err = r.Scheduled(query, func(inbox.Scheduled) (bool, error) {
+		found = true
+		return false, nil
+	})
+	return found, err
 }

@@ -197,11 +197,14 @@ func (in *Inbox) ForgetSessions(ctx context.Context, names []string) (forgotten 
 }
 
 // forgetSession removes a session's mailbox and bindings. It changes nothing and returns false if
-// the mailbox has unread messages.
+// the mailbox has unread or scheduled messages.
 func forgetSession(tx storage.Writer, name string) (gone bool, err error) {
 	bound, err := tx.BoundBy(name)
 	hasUnreadMail := func(b inbox.BoundSubscription) bool { return b.OwnMailbox() && b.Newest > b.Position() }
 	if err != nil || slices.ContainsFunc(bound, hasUnreadMail) {
+		return false, err
+	}
+	if scheduled, err := hasScheduledMail(tx, name); err != nil || scheduled {
 		return false, err
 	}
 	for _, b := range bound {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/overdue"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -15,7 +16,7 @@ const (
 	figureRearmed       = "sweep.rearmed"
 	figureUnchanged     = "sweep.unchanged"
 	figureIndeterminate = "sweep.indeterminate"
-	figureLastLoop      = "loop_ms" // Unix milliseconds
+	figureLastLoop      = overdue.HeartbeatFigure
 )
 
 // Sweep counts the results of a sweep, which rechecks the entries in error.

@@ -55,28 +55,33 @@ func (s *server) publish(ctx context.Context, input publishInput) (out publishOu
 	return out, err
 }
 
-// message converts the input into the message to publish. It parses delay, at and expires as
-// tundish publish does (TIME-1, TIME-6).
+// message converts the input into the message to publish.
 func (p publishInput) message() (message app.Message, err error) {
 	message = app.Message{Queue: p.Queue, Payload: p.Payload, Dedupe: p.Dedupe}
 	if p.Key != "" {
 		message.Key = &p.Key
 	}
+	message.Release, message.Expires, err = parseTimes(p.Delay, p.At, p.Expires)
+	return message, err
+}
+
+// parseTimes parses the arguments delay, at and expires as tundish publish does (TIME-1, TIME-6).
+func parseTimes(delay, at, expires string) (release, expiry inbox.When, err error) {
 	switch {
-	case p.Delay != "" && p.At != "":
-		return message, invalid("give one of them", "delay and at were both given")
-	case p.Delay != "":
-		message.Release.In, err = inbox.ParseDuration(p.Delay)
+	case delay != "" && at != "":
+		return release, expiry, invalid("give one of them", "delay and at were both given")
+	case delay != "":
+		release.In, err = inbox.ParseDuration(delay)
 		err = argumentError("delay", err)
-	case p.At != "":
-		message.Release.At, err = inbox.ParseTimeIn(p.At, time.Local)
+	case at != "":
+		release.At, err = inbox.ParseTimeIn(at, time.Local)
 		err = argumentError("at", err)
 	}
-	if err == nil && p.Expires != "" {
-		message.Expires, err = inbox.ParseWhenIn(p.Expires, time.Local)
+	if err == nil && expires != "" {
+		expiry, err = inbox.ParseWhenIn(expires, time.Local)
 		err = argumentError("expires", err)
 	}
-	return message, err
+	return release, expiry, err
 }
 
 type showInput struct {

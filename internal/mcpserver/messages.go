@@ -1,6 +1,7 @@
 package mcpserver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -18,13 +19,21 @@ type sendInput struct {
 	Text string `json:"text" jsonschema:"plain text of at most 100 KiB"`
 	As   string `json:"as,omitempty" jsonschema:"you, the sender"`
 	Wait int64  `json:"wait,omitempty" jsonschema:"wait for the answer for so many seconds, at most 600, and return it"`
+
+	Delay   string `json:"delay,omitempty" jsonschema:"send it after this duration, such as 20m; you may send it to yourself"`
+	At      string `json:"at,omitempty" jsonschema:"instead of delay: send it at this time, in RFC 3339"`
+	Expires string `json:"expires,omitempty" jsonschema:"do not deliver it after this duration from now, or after this time"`
+	Dedupe  string `json:"dedupe,omitempty" jsonschema:"your own id for it: nothing is sent if the agent was sent a message with it within 24 hours"`
 }
 
 type sentOutput struct {
-	ID    int64    `json:"id" jsonschema:"the message's id"`
+	ID    int64    `json:"id" jsonschema:"the message's id; 0 while it is scheduled"`
 	To    string   `json:"to" jsonschema:"the agent who gets it"`
-	IDs   []int64  `json:"ids,omitempty" jsonschema:"with several agents in to: the id for each"`
+	IDs   []int64  `json:"ids,omitempty" jsonschema:"with several agents in to: the id for each, or its number if it is scheduled"`
 	Notes []string `json:"notes,omitempty" jsonschema:"what you should know, such as that nobody has read mail under this name"`
+	// These are as in the result of publish.
+	Scheduled int64 `json:"scheduled,omitempty" jsonschema:"the number of a scheduled message; tundish unschedule cancels it"`
+	Duplicate bool  `json:"duplicate,omitempty" jsonschema:"it was sent before, under this id or number"`
 	// These are set only if the call waited, and an answer came.
 	Answer string `json:"answer,omitempty" jsonschema:"the text of the answer that you waited for"`
 	From   string `json:"from,omitempty" jsonschema:"the agent who answered"`
@@ -50,7 +59,10 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	if input.Wait < 0 || input.Wait > longest {
 		return out, invalid(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
 	}
-	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait}
+	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait, Dedupe: input.Dedupe}
+	if request.Release, request.Expires, err = parseTimes(input.Delay, input.At, input.Expires); err != nil {
+		return out, err
+	}
 	if input.Wait > 0 {
 		return s.ask(ctx, request)
 	}
@@ -67,10 +79,10 @@ func sentOf(all ...service.Sent) (out sentOutput) {
 	readers := make([]string, len(all))
 	for i, sent := range all {
 		readers[i] = sent.To
-		out.ID = all[0].ID
+		out.ID, out.Scheduled, out.Duplicate = all[0].ID, all[0].Scheduled, all[0].Duplicate
 		out.Notes = append(out.Notes, sent.Notes...)
 		if len(all) > 1 {
-			out.IDs = append(out.IDs, sent.ID)
+			out.IDs = append(out.IDs, cmp.Or(sent.ID, sent.Scheduled))
 		}
 	}
 	out.To = strings.Join(readers, ",")

@@ -122,3 +122,16 @@ func TestHostThatLeavesEndsAWait(t *testing.T) {
 	}
 	<-r.over
 }
+
+// Rules: MSG-10.1, MSG-10.2
+func TestTheToolSendSchedulesAMessage(t *testing.T) {
+	h := newHouse(t, "planner").connect()
+	later := args{"to": "planner", "text": "look at the deploy", "delay": "20m", "dedupe": "deploy"}
+	if got := h.good("send", later); !strings.Contains(got, `"scheduled":1`) || strings.Contains(got, "duplicate") {
+		t.Error(got)
+	}
+	if got := h.good("send", later); !strings.Contains(got, `"scheduled":1`) || !strings.Contains(got, `"duplicate":true`) {
+		t.Error(got)
+	}
+	h.bad("send", args{"to": "a", "text": "x", "delay": "1m", "wait": 5}, "wait cannot be used with delay", "leave it out")
+}

@@ -20,7 +20,7 @@ import (
 // Parts holds the entry points that only tundish-net links.
 type Parts struct {
 	// Receivers returns the constructors for the deliverers that the outbox's routes name.
-	Receivers func(routes.Publish) routes.Receivers
+	Receivers func(routes.Local) routes.Receivers
 	// Serve runs the MCP server until the input or ctx ends.
 	Serve func(ctx context.Context, deps ServerDeps) error
 	// ServeMethods is like Serve, but offers plain JSON-RPC methods for programs instead of MCP

@@ -12,6 +12,14 @@ type Inbox[StateChange, Job any] interface {
 	// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
 	NewestMail(ctx context.Context, names []string) (int64, error)
 
+	// SendPrompt stores the outbox's entry with the given id as a message, unless the mailbox has got it
+	// before. If nobody has ever used the name to, the error has code NotFound (OUT-21).
+	SendPrompt(ctx context.Context, id, to string, m inbox.Message) error
+
+	// ReleaseMail turns the due scheduled messages to a name into items, as its pull would. If none is due,
+	// it takes no lock.
+	ReleaseMail(ctx context.Context, name string) error
+
 	// JobOf describes a message that has not reached the inbox yet.
 	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
 

@@ -15,6 +15,7 @@ import (
 	deliverhttp "github.com/tundish-go/tundish/adapters/deliver_http"
 	deliverinbox "github.com/tundish-go/tundish/adapters/deliver_inbox"
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/win"
@@ -34,13 +35,12 @@ const (
 // receivers implements [routes.Receivers] with the adapters.
 type receivers struct {
 	lookupEnv func(name string) (value string, found bool)
-	publish   routes.Publish
+	local     routes.Local
 }
 
-// New returns the receivers of this process. Routes of the form inbox:QUEUE deliver through
-// publish.
-func New(publish routes.Publish) routes.Receivers {
-	return receivers{lookupEnv: os.LookupEnv, publish: publish}
+// New returns the receivers of this process.
+func New(local routes.Local) routes.Receivers {
+	return receivers{lookupEnv: os.LookupEnv, local: local}
 }
 
 // Check implements [routes.Receivers].
@@ -52,6 +52,8 @@ func (r receivers) Check(form, rest string) (warning string, err error) {
 		_, err = r.token()
 	case routes.FormOpencode:
 		_, _, err = r.login()
+	case routes.FormMail:
+		err = checkSender(r.local.Sender)
 	}
 	return "", err
 }
@@ -92,13 +94,16 @@ func (r receivers) Deliverer(form, rest string) (delivery.Deliverer, error) {
 		return made, nil
 	case routes.FormInbox:
 		publish := func(ctx context.Context, m deliverinbox.Message) error {
-			return r.publish(ctx, m.Queue, m.Key, m.Dedupe, m.Payload)
+			_, err := r.local.Inbox.Publish(ctx, app.Message{Queue: m.Queue, Key: &m.Key, Payload: m.Payload, Dedupe: m.Dedupe})
+			return err
 		}
 		made, err := deliverinbox.New(rest, publish)
 		if err != nil {
 			return nil, err
 		}
 		return made, nil
+	case routes.FormMail:
+		return mailDeliverer{r.local}, nil
 	}
 	return nil, fmt.Errorf("nothing delivers by %q", form)
 }

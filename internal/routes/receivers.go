@@ -8,8 +8,7 @@
 package routes
 
 import (
-	"context"
-
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -19,6 +18,7 @@ const (
 	FormHTTP     = "http" // also for https; the rest is the whole URL
 	FormOpencode = "opencode"
 	FormInbox    = "inbox"
+	FormMail     = "mail" // it has no rest
 )
 
 // Receivers builds the adapter that a SPEC, such as exec:PROGRAM, describes. Its errors have code
@@ -37,6 +37,8 @@ type Receivers interface {
 	Check(form, rest string) (warning string, err error)
 }
 
-// Publish publishes a payload to a queue of the inbox, unless one with the same dedupe id was
-// published before.
-type Publish func(ctx context.Context, queue, key, dedupe string, payload []byte) error
+// Local is what the forms inbox and mail need, which deliver to the outbox's own database.
+type Local struct {
+	Inbox  *app.Inbox
+	Sender string // the name from which the form mail sends its messages
+}

@@ -74,7 +74,7 @@ func (m *Builder) CheckReady(warn func(string)) error {
 }
 
 // buildRoute builds one route. An opencode server is its own verifier by default, and a route to
-// the inbox is always idempotent. An error is a keyError.
+// a queue or a mailbox is always idempotent. An error is a keyError.
 func (m *Builder) buildRoute(r config.Route) (route outbox.Route, err error) {
 	route = outbox.Route{Workspace: r.Workspace, Receiver: r.Deliver, Idempotent: r.Idempotent, Order: r.Order}
 	receiver, err := m.parseAndRecord("receiver", r.Deliver, delivererForms()...)
@@ -84,7 +84,7 @@ func (m *Builder) buildRoute(r config.Route) (route outbox.Route, err error) {
 	if err != nil {
 		return route, keyError{"deliver", err}
 	}
-	route.Idempotent = route.Idempotent || receiver.form == FormInbox
+	route.Idempotent = route.Idempotent || receiver.form == FormInbox || receiver.form == FormMail
 
 	verifier := receiver
 	if r.Verify != "" {

@@ -22,7 +22,13 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 		if !ok || form == FormHTTP {
 			continue
 		}
-		if strings.TrimSpace(rest) == "" {
+		if form == FormMail && rest != "" {
+			return spec{}, &domain.Error{
+				Code: domain.Invalid, Text: fmt.Sprintf("%q has something after mail:", redact(text)),
+				Remedy: "write only mail:, and give the agent's name as the prompt's session",
+			}
+		}
+		if form != FormMail && strings.TrimSpace(rest) == "" {
 			return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("nothing follows %s:", form), Remedy: "use " + listForms(forms)}
 		}
 		if form == FormInbox {
@@ -81,6 +87,7 @@ func safePrefix(text string) string {
 func listForms(forms []string) string {
 	known := map[string]string{
 		FormExec: "exec:PROGRAM", FormHTTP: "http://… or https://…", FormOpencode: "opencode:URL", FormInbox: "inbox:QUEUE",
+		FormMail: "mail:",
 	}
 	texts := make([]string, len(forms))
 	for i, form := range forms {
@@ -90,7 +97,7 @@ func listForms(forms []string) string {
 }
 
 func delivererForms() []string {
-	return []string{FormExec, FormHTTP, FormOpencode, FormInbox}
+	return []string{FormExec, FormHTTP, FormOpencode, FormInbox, FormMail}
 }
 
 func verifierForms() []string { return []string{FormExec, FormOpencode} }
@@ -99,7 +106,7 @@ func verifierForms() []string { return []string{FormExec, FormOpencode} }
 // an equals sign, so the split is at the first one that a known form follows.
 func splitDeliver(text string) (glob, rest string) {
 	startsWithForm := func(text string) bool {
-		for _, form := range []string{"exec:", "http://", "https://", "opencode:", "inbox:"} {
+		for _, form := range []string{"exec:", "http://", "https://", "opencode:", "inbox:", "mail:"} {
 			if strings.HasPrefix(text, form) {
 				return true
 			}

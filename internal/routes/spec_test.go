@@ -11,7 +11,7 @@ import (
 func TestSpecIsParsedOrRefused(t *testing.T) {
 	for text, want := range map[string]spec{
 		"exec:a b": {FormExec, "a b"}, "http://h/": {FormHTTP, "http://h/"}, "https://h": {FormHTTP, "https://h"},
-		"opencode:http://h": {FormOpencode, "http://h"}, "inbox:q": {FormInbox, "q"},
+		"opencode:http://h": {FormOpencode, "http://h"}, "inbox:q": {FormInbox, "q"}, "mail:": {FormMail, ""},
 	} {
 		if got, err := parseSpec("receiver", text, delivererForms()...); err != nil || got != want {
 			t.Errorf("%q is %+v, %v", text, got, err)
@@ -27,7 +27,7 @@ func TestSpecIsParsedOrRefused(t *testing.T) {
 	}
 	for text, want := range map[string][2]string{
 		"exec:a=b": {"", "exec:a=b"}, "web-*=exec:a=inbox:b": {"web-*", "exec:a=inbox:b"}, "a=b=https://h/?x=y": {"a=b", "https://h/?x=y"},
-		"web=smtp:x": {"web", "smtp:x"}, "smtp:x=y": {"", "smtp:x=y"}, "=exec:a": {"", "exec:a"},
+		"web=smtp:x": {"web", "smtp:x"}, "smtp:x=y": {"", "smtp:x=y"}, "=exec:a": {"", "exec:a"}, "a:b=mail:": {"a:b", "mail:"},
 	} {
 		if glob, rest := splitDeliver(text); glob != want[0] || rest != want[1] {
 			t.Errorf("%q is split into %q and %q", text, glob, rest)

@@ -25,6 +25,7 @@ const (
 // total number. A question is included for as long as it blocks its sender, even if it was acked
 // (WEB-2).
 func (s *Service) WaitingMessages(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
+	s.releaseMail(ctx, o.To)
 	o.Waits = s.Sessions.MayWaitFor
 	page, total, err := s.Inbox.OpenMail(ctx, o)
 	if err != nil {

@@ -71,7 +71,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		}
 		pollerReturns := hasInbox && s.Sessions.IsPollerNeeded() && s.Sessions.PollerTrouble() == nil
 		unfinished := pollerRuns || pollerReturns || n.Unfinished()
-		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() {
+		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() && !s.hasScheduledMail(ctx, cmp.Or(person(), s.Sessions.Person())) {
 			return app.Done, nil // nobody depends on the reading, even if it has failed
 		}
 		n.Retire(ctx)

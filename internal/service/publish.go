@@ -31,12 +31,15 @@ func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, e
 // PublishNotes returns the notes that Publish would return, for a message that the caller has
 // stored itself.
 func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Published) (notes []string) {
-	isScheduledForTime := done.Scheduled != 0 && !done.Duplicate && m.Release.At != 0
-	if isScheduledForTime && m.Release.At <= s.options.Now().Unix() {
+	if done.Scheduled != 0 && !done.Duplicate && s.isScheduledForThePast(m.Release) {
 		notes = []string{fmt.Sprintf(
 			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flagName("at"), m.Queue)}
 	}
 	return slices.Concat(notes, s.DurationNotes(m), s.QueueNameNotes(ctx, m.Queue))
+}
+
+func (s *Service) isScheduledForThePast(release inbox.When) bool {
+	return release.At != 0 && release.At <= s.options.Now().Unix()
 }
 
 // DurationNotes returns a note for each duration that was probably meant as a Unix time (IN-3).

@@ -28,12 +28,19 @@ type Sent struct {
 }
 
 // Recipients returns the names to which a message goes. m.To is one name, a comma-separated list,
-// or Everybody. A question must have a single recipient (SES-14).
+// or Everybody. A question must have a single recipient (SES-14), and be sent at once (MSG-10).
 func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	if m.Wait > 0 && (m.To == Everybody || strings.Contains(m.To, ",")) {
 		return nil, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("%s takes one agent, not %q", s.flagName("wait"), domain.Shorten(m.To)),
 			Remedy: "ask each agent separately, or leave it out and get the answers as mail",
+		}
+	}
+	if m.Wait > 0 && (m.Release != inbox.When{} || m.Dedupe != "") { // the answer to a duplicate may have been taken already
+		return nil, &domain.Error{
+			Code:   domain.Invalid,
+			Text:   fmt.Sprintf("%s cannot be used with %s, %s or %s", s.flagName("wait"), s.flagName("delay"), s.flagName("at"), s.flagName("dedupe")),
+			Remedy: "leave it out, and get the answer as mail",
 		}
 	}
 	if m.To == Everybody {
@@ -74,21 +81,13 @@ func isOpen(a session.Agent) bool {
 	return hasOpenSession || a.CanWake || a.Elsewhere
 }
 
-// Send stores a message for all of its recipients, or for none. m.Dedupe applies only if there is a
-// single recipient.
+// Send stores a message for all of its recipients, or for none.
 func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	readers, err := s.Recipients(m)
 	if err != nil {
 		return nil, err
 	}
-	if len(readers) == 1 {
-		one, err := s.Inbox.Send(ctx, app.Send{From: m.From, To: readers[0], Text: m.Text, Dedupe: m.Dedupe})
-		if err != nil {
-			return nil, err
-		}
-		return []Sent{s.withNotes(ctx, one)}, nil
-	}
-	stored, err := s.Inbox.SendAll(ctx, m.From, readers, m.Text)
+	stored, err := s.Inbox.SendEach(ctx, m, readers)
 	if err != nil {
 		return nil, err
 	}
@@ -96,15 +95,25 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	for i, one := range stored {
 		sent[i] = s.withNotes(ctx, one)
 	}
+	sent[0].Notes = append(sent[0].Notes, s.DurationNotes(app.Message{Release: m.Release, Expires: m.Expires})...)
+	if s.isScheduledForThePast(m.Release) && !sent[0].Duplicate {
+		sent[0].Notes = append(sent[0].Notes, "the time of "+s.flagName("at")+" has passed, so the message is due at once")
+	}
 	return sent, nil
 }
 
 // withNotes adds a note if the recipient is paused, closed or unknown, and records in the history
 // why the message will wake nobody (MSG-6, SES-12).
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
+	if sent.Duplicate {
+		return Sent{Sent: sent, Notes: []string{"duplicate: " + sent.To + " was sent a message with this " + s.flagName("dedupe") + " before"}}
+	}
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
+	isPresent := isOpen(reader) || reader.HasPageOpen || s.Sessions.IsRoleShared(sent.To)
 	switch {
-	case isOpen(reader) || reader.HasPageOpen || s.Sessions.IsRoleShared(sent.To):
+	case isPresent && sent.Scheduled != 0: // a dialog or a pause may be over by then
+		return Sent{Sent: sent}
+	case isPresent:
 		isIdle := len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle
 		if isIdle && !reader.CanWake && !reader.Waits {
 			s.recordBlocker(sent, rules.NoWaiter)
@@ -144,6 +153,9 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 // recordBlocker records in the history why a message wakes nobody. Normally the recipient's waiter
 // records that, so call it only if the recipient has no waiter (LOG-1).
 func (s *Service) recordBlocker(sent app.Sent, reason rules.Reason) {
+	if sent.Scheduled != 0 {
+		return
+	}
 	s.Sessions.RecordEvent(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
 }
 

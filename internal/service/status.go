@@ -71,6 +71,7 @@ func (f Finding) EntryText() string { return cmp.Or(f.Wait.Entry, f.Text) }
 const (
 	AboutQueue       = "queues"
 	AboutOutbox      = "outbox"
+	AboutOverdue     = "overdue"
 	AboutFailover    = "failover"
 	AboutDeadLetters = "parked"
 	AboutBacklog     = "subscribers"
@@ -103,14 +104,19 @@ const backlogAge = 3600
 // Status reads the whole inbox, and collects all findings. If person is not empty, the open
 // messages to that name come first (SEE-1).
 func (s *Service) Status(ctx context.Context, person string) (Status, error) {
+	s.releaseMail(ctx, cmp.Or(person, s.Sessions.Person()))
 	all, err := s.Inbox.FilteredOverview(ctx)
 	if err != nil {
 		return Status{}, err
 	}
 	now := s.options.Now().Local()
+	overdue, err := OverdueFindings(ctx, s.db, all, now)
+	if err != nil {
+		return Status{}, err
+	}
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
-	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), report.listed...)...)
+	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue)...)
 	status.Branches, status.SetAside = report.branches, report.setAside
 	err = cmp.Or(err, buildErr, s.offerUnsend(ctx, &status))
 	if err != nil || person == "" {

@@ -54,7 +54,7 @@ func (s *Service) removeUnusedMailbox(ctx context.Context, mailbox string) error
 		return err
 	}
 	rest, err := s.Inbox.Browse(ctx, app.Browse{Queue: mailbox, Limit: 1})
-	if err != nil || len(rest.Items) > 0 {
+	if err != nil || len(rest.Items) > 0 || s.hasScheduledMail(ctx, inbox.MailboxOwner(mailbox)) {
 		return err
 	}
 	_, err = s.Inbox.Delete(ctx, mailbox)

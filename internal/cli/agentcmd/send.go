@@ -19,11 +19,16 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
+type sendFlags struct {
+	as, wait, dedupe string
+	times            inboxcmd.TimeFlags
+}
+
 // Send returns the command tundish send.
 func Send(env *cli.Env) *cobra.Command {
-	var as, wait string
+	var flags sendFlags
 	cmd := &cobra.Command{
-		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION]",
+		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION | --delay DURATION]",
 		Short: "Send a message to an agent or a person",
 		Long: `Send a message to an agent or a person, and print its id. Without TEXT, or with
 -, read it from standard input. Put TEXT in single quotes, so that the shell
@@ -40,22 +45,19 @@ your login name.
 --wait blocks until a reply arrives and prints only the reply. If that is not
 from WHO, standard error names the sender. On timeout the command exits 1, and a
 late reply arrives as ordinary mail. If WHO is waiting for you, directly or
-through others, the command exits 1 at once and names the message to answer first.`,
+through others, the command exits 1 at once and names the message to answer first.
+
+With --delay or --at, the message is sent later and the command prints
+"scheduled N"; "unschedule N" takes it back. WHO may be your own name. --wait
+cannot be used with these two flags, or with --dedupe.`,
 		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
+  tundish send reviewer 'look at the deploy' --delay 20m --expires 2h
   verdict=$(tundish send reviewer --wait 10m 'may I merge feat/x?')`,
 		Args: textOperands("WHO"),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			request := app.Send{From: cli.Person(as), To: args[0]}
-			if request.From == "" {
-				return cli.Missing(cmd, "--as ME")
-			}
-			if cmd.Flags().Changed("wait") {
-				if request.Wait, err = inbox.ParseDuration(wait); err != nil {
-					return &domain.Error{Code: domain.Invalid, Text: "--wait", Err: err}
-				}
-			}
-			if _, err := inbox.Mailbox(request.From); err != nil {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			request, err := flags.buildRequest(cmd, args[0])
+			if err != nil {
 				return err
 			}
 			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
@@ -66,7 +68,7 @@ through others, the command exits 1 at once and names the message to answer firs
 					return err
 				}
 				if request.Wait > 0 {
-					return ask(cmd.Context(), env, s, request, wait)
+					return ask(cmd.Context(), env, s, request, flags.wait)
 				}
 				sent, err := s.Send(cmd.Context(), request)
 				if err != nil {
@@ -77,9 +79,31 @@ through others, the command exits 1 at once and names the message to answer firs
 			})
 		},
 	}
-	cmd.Flags().StringVar(&as, "as", "", "the sender `ME`")
-	cmd.Flags().StringVar(&wait, "wait", "", "wait up to this `DURATION`, such as 10m, and print the reply")
+	cmd.Flags().StringVar(&flags.as, "as", "", "the sender `ME`")
+	cmd.Flags().StringVar(&flags.wait, "wait", "", "wait up to this `DURATION`, such as 10m, and print the reply")
+	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "send nothing to a recipient who was sent a message with this `ID` in the last 24 hours")
+	flags.times.Define(cmd, "send", "message")
 	return cmd
+}
+
+// buildRequest returns the message that the flags describe, without its text.
+func (f *sendFlags) buildRequest(cmd *cobra.Command, to string) (request app.Send, err error) {
+	request = app.Send{From: cli.Person(f.as), To: to, Dedupe: f.dedupe}
+	if request.From == "" {
+		return request, cli.Missing(cmd, "--as ME")
+	}
+	if cmd.Flags().Changed("wait") {
+		if request.Wait, err = inbox.ParseDuration(f.wait); err != nil {
+			return request, &domain.Error{Code: domain.Invalid, Text: "--wait", Err: err}
+		}
+	}
+	if request.Release, request.Expires, err = f.times.Parse(cmd); err != nil {
+		return request, err
+	}
+	if _, err = inbox.Mailbox(request.From); err == nil && cmd.Flags().Changed("dedupe") {
+		err = inbox.CheckDedupe(f.dedupe)
+	}
+	return request, err
 }
 
 // confirmRecipients checks the recipients of a message, and returns its To. A person at a terminal is
@@ -119,53 +143,6 @@ func startNotifierFor(ctx context.Context, env *cli.Env, to string) {
 	if to == cmp.Or(settings.As, env.Sessions().Person()) {
 		env.Sessions().StartNotifier(ctx, env.Launch(env.Notifications))
 	}
-}
-
-// Reply returns the command tundish reply.
-func Reply(env *cli.Env) *cobra.Command {
-	var as string
-	cmd := &cobra.Command{
-		Use:   "reply ID [TEXT] [--as ME]",
-		Short: "Reply to a message",
-		Long: `Reply to the sender of message ID and print the reply's id. Without TEXT, or
-with -, read it from standard input. On a terminal, it also says who got it.
-
-ME defaults to TUNDISH_AS, then the calling session, then the message's
-recipient.`,
-		Example: `  tundish reply 17 'yes, merge it'
-  tundish reply 17 - <review.md`,
-		Args:              textOperands("ID"),
-		ValidArgsFunction: completeOpenMessages(env),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var tags inboxcmd.Tags
-			id, err := tags.ID(args[0])
-			if err != nil {
-				return err
-			}
-			request := app.Reply{Message: id, From: as}
-			if request.Text, err = messageText(env, args[1:]); err != nil {
-				return err
-			}
-			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
-				if err := env.RequireDatabase(cmd.Context()); err != nil {
-					return err
-				}
-				if err := tags.Check(cmd.Context(), s.Inbox); err != nil {
-					return err
-				}
-				sent, err := s.Reply(cmd.Context(), request)
-				if err != nil {
-					return err
-				}
-				if you := env.SubscriberOrPerson(cmd, as); you != "" && you != sent.From { // MSG-4
-					env.Note("message %d is to %s, and the answer went out as %[2]s, not as you (%s)", id, sent.From, you)
-				}
-				return printSent(env, sent)
-			})
-		},
-	}
-	cmd.Flags().StringVar(&as, "as", "", "reply as `ME`")
-	return cmd
 }
 
 // textOperands checks the arguments of a command that takes a text. If there are too many, the text
@@ -208,21 +185,29 @@ func escapeInvalid(text string) string {
 	return b.String()
 }
 
+// printSent prints a line for each recipient of a message (MSG-9.1, MSG-10.1).
 func printSent(env *cli.Env, all ...service.Sent) error {
-	ids := make([]string, len(all))
+	results := make([]string, len(all))
 	for i, sent := range all {
-		ids[i] = strconv.FormatInt(sent.ID, 10)
+		number, undo := strconv.FormatInt(sent.ID, 10), "unsend"
+		result, forPeople := number, "sent to "+sent.To+" as mail "+number
+		if sent.Scheduled != 0 {
+			number, undo = strconv.FormatInt(sent.Scheduled, 10), "unschedule"
+			result = "scheduled " + number
+			forPeople = result + " for " + sent.To
+		}
+		results[i] = result
 		env.Notes(sent.Notes)
-		if env.Tabular() {
-			env.Print("sent to %s as mail %d\n", sent.To, sent.ID)
-			if sent.IsStray {
-				env.Print("to take it back: %s\n", env.CommandLine("unsend", ids[i]))
-			}
-		} else {
-			env.Print("%d\n", sent.ID)
+		if !env.Tabular() {
+			env.Print("%s\n", result)
+			continue
+		}
+		env.Print("%s\n", forPeople)
+		if sent.IsStray || sent.Scheduled != 0 {
+			env.Print("to take it back: %s\n", env.CommandLine(undo, number))
 		}
 	}
-	return env.FlushStored("the message is sent as "+strings.Join(ids, ", "), "send")
+	return env.FlushStored("the message is sent as "+strings.Join(results, ", "), "send")
 }
 
 // ask sends a question, waits for the answer and prints it (MSG-5).

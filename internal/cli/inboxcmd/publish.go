@@ -30,7 +30,7 @@ import (
 type publishFlags struct {
 	key, keySelector       string
 	dedupe, dedupeSelector string
-	delay, at, expires     string
+	times                  TimeFlags
 	lines                  bool
 }
 
@@ -79,9 +79,7 @@ counted in dropped=.`,
 	cmd.Flags().StringVar(&flags.keySelector, "key-jq", "", "take the key from the payload with this jq `EXPRESSION`")
 	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "store nothing if the queue got an item with this `ID` in the last 24 hours")
 	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "take the ID for --dedupe from the payload with this jq `EXPRESSION`; a duplicate restarts the 24 hours")
-	cmd.Flags().StringVar(&flags.delay, "delay", "", "publish the item after this `DURATION`, such as 90s or 2h")
-	cmd.Flags().StringVar(&flags.at, "at", "", "publish the item at this `TIME`: RFC 3339, a local time such as '2026-01-31 09:30', or @ and Unix seconds")
-	cmd.Flags().StringVar(&flags.expires, "expires", "", "do not deliver the item after this `DURATION`, or after this time")
+	flags.times.Define(cmd, "publish", "item")
 	cmd.Flags().BoolVar(&flags.lines, "lines", false, "read one JSON document per line from standard input")
 	env.AddJSON(cmd)
 	return cmd
@@ -109,16 +107,18 @@ func publishOperands(cmd *cobra.Command, args []string) error {
 
 // buildMessage returns the message that the flags describe, without its payload. It checks
 // everything that needs neither the input nor the database.
-func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue string) (app.Message, error) {
-	message := app.Message{Queue: queue, KeySelector: f.keySelector, Dedupe: f.dedupe, DedupeSelector: f.dedupeSelector}
+func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue string) (message app.Message, err error) {
+	message = app.Message{Queue: queue, KeySelector: f.keySelector, Dedupe: f.dedupe, DedupeSelector: f.dedupeSelector}
 	if err := inbox.CheckQueue(queue); err != nil {
 		return message, err
 	}
 	given := func(name string) bool { return cmd.Flags().Changed(name) }
-	if err := f.parseTimes(given, &message); err != nil {
+	if message.Release, message.Expires, err = f.times.Parse(cmd); err != nil {
 		return message, err
 	}
 	switch {
+	case (given("delay") || given("at")) && f.lines:
+		return message, cli.Usage("publish such items one at a time", "--delay and --at are not for --lines")
 	case given("key") && given("key-jq"):
 		return message, cli.Usage("give one of them", "--key and --key-jq were both given")
 	case given("dedupe") && given("dedupe-jq"):

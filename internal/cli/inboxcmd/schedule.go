@@ -14,25 +14,34 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// parseTimes sets when a message becomes an item of its queue and when it expires, from --delay,
-// --at and --expires. given reports whether a flag was set.
-func (f publishFlags) parseTimes(given func(string) bool, message *app.Message) (err error) {
+// TimeFlags holds the flags --delay, --at and --expires, which publish and send share.
+type TimeFlags struct{ delay, at, expires string }
+
+// Define adds the flags to a command. verb and noun say what it does, such as "publish" and "item".
+func (f *TimeFlags) Define(cmd *cobra.Command, verb, noun string) {
+	action := verb + " the " + noun
+	cmd.Flags().StringVar(&f.delay, "delay", "", action+" after this `DURATION`, such as 90s or 2h")
+	cmd.Flags().StringVar(&f.at, "at", "", action+" at this `TIME`: RFC 3339, a local time such as '2026-01-31 09:30', or @ and Unix seconds")
+	cmd.Flags().StringVar(&f.expires, "expires", "", "do not deliver the "+noun+" after this `DURATION`, or after this time")
+}
+
+// Parse returns when a message becomes an item of its queue, and when it expires.
+func (f *TimeFlags) Parse(cmd *cobra.Command) (release, expires inbox.When, err error) {
+	given := cmd.Flags().Changed
 	switch {
 	case given("delay") && given("at"):
-		return cli.Usage("give one of them", "--delay and --at were both given")
-	case (given("delay") || given("at")) && f.lines:
-		return cli.Usage("publish such items one at a time", "--delay and --at are not for --lines")
+		return release, expires, cli.Usage("give one of them", "--delay and --at were both given")
 	case given("delay"):
-		message.Release.In, err = parseDurationFlag("delay", f.delay)
+		release.In, err = parseDurationFlag("delay", f.delay)
 	case given("at"):
-		message.Release.At, err = inbox.ParseTimeIn(f.at, time.Local)
+		release.At, err = inbox.ParseTimeIn(f.at, time.Local)
 		err = withFlagName("at", err)
 	}
 	if err == nil && given("expires") {
-		message.Expires, err = inbox.ParseWhenIn(f.expires, time.Local)
+		expires, err = inbox.ParseWhenIn(f.expires, time.Local)
 		err = withFlagName("expires", err)
 	}
-	return err
+	return release, expires, err
 }
 
 type scheduledJSON struct {
@@ -57,8 +66,8 @@ func Unschedule(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unschedule NUMBER",
 		Short: "Cancel a scheduled item",
-		Long: `Cancel an item scheduled with publish --delay or --at, and free its --dedupe id.
-An item that has already been published is unaffected.`,
+		Long: `Cancel an item or a message that was scheduled with --delay or --at, and free its
+--dedupe id. An item that has already been published is unaffected.`,
 		Example: "  tundish unschedule 3",
 		Args:    cli.Operands("NUMBER"),
 		RunE: func(cmd *cobra.Command, args []string) error {

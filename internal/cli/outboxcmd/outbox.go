@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
@@ -30,8 +29,8 @@ func Outbox(*cli.Env) *cobra.Command {
 delivers it. After an interrupted send, the worker checks whether the prompt
 arrived before resending it. Each session gets one prompt at a time,
 independently of the others.`,
-		Example: `  tundish outbox accept web ses_1 'run the tests again' --id chat-17
-  tundish outbox run --deliver exec:/usr/local/bin/to-agent
+		Example: `  tundish outbox accept web app.claude 'run the tests again' --id chat-17
+  tundish outbox run --deliver mail:
   tundish outbox list web`,
 	})
 }
@@ -130,21 +129,18 @@ func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ w
 // receivers. If o.needsRoute is set, it also checks that there is a route, and that the receivers
 // are ready.
 func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, o workerOptions) ([]outbox.Route, error) {
-	publish := func(ctx context.Context, queue, key, dedupe string, payload []byte) error {
-		in, err := env.Inbox(store, settings)
-		if err != nil {
-			return err
-		}
-		_, err = in.Publish(ctx, app.Message{Queue: queue, Key: &key, Payload: payload, Dedupe: dedupe})
-		return err
+	in, err := env.Inbox(store, settings)
+	if err != nil {
+		return nil, err
 	}
-	builder := &routes.Builder{Receivers: env.Net.Receivers(publish)}
+	sender := cli.Person(cmp.Or(env.Role(), env.Caller().Sender)) // as for tundish send
+	builder := &routes.Builder{Receivers: env.Net.Receivers(routes.Local{Inbox: in, Sender: sender})}
 	all, err := builder.Routes(o.delivers, settings.Outbox)
 	if err != nil || !o.needsRoute {
 		return all, err
 	}
 	if len(all) == 0 {
-		return nil, cli.Usage("give --deliver, such as --deliver exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
+		return nil, cli.Usage("give --deliver, such as --deliver mail: or exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
 	}
 	return all, builder.CheckReady(func(warning string) { env.Note("%s", warning) })
 }

@@ -32,11 +32,12 @@ func run(env *cli.Env) *cobra.Command {
 		Short: "Run the worker that delivers prompts",
 		Long: `Run the worker that delivers prompts, until interrupted.
 
-A route's SPEC is exec:PROGRAM, an http:// or https:// URL, opencode:URL or
-inbox:QUEUE. GLOB limits it to matching workspaces. PROGRAM's arguments are
-split at spaces; only on Windows can double quotes join them. The first matching
-route wins, and --deliver takes precedence over the configuration. Prompts
-without a route wait.
+A route's SPEC is mail:, exec:PROGRAM, an http:// or https:// URL, opencode:URL
+or inbox:QUEUE. mail: sends each prompt as a message to the agent whose name is
+the prompt's session. GLOB limits a route to matching workspaces. PROGRAM's
+arguments are split at spaces; only on Windows can double quotes join them. The
+first matching route wins, and --deliver takes precedence over the
+configuration. Prompts without a route wait.
 
 --once prints four counts. "sent" and "verified" count sends and verifications,
 including those that have failed. "delivered" counts the prompts that are known
@@ -47,6 +48,7 @@ to finish, and then cancels them, leaving their outcome unknown. A second signal
 cancels them immediately, unless it comes within 250 ms: programs such as
 timeout send each signal twice.`,
 		Example: `  tundish outbox run
+  tundish outbox run --deliver mail:
   tundish outbox run --deliver exec:/usr/local/bin/to-agent
   tundish outbox run --deliver 'web-*=https://agents.example.com/prompts' --deliver inbox:prompts
   tundish outbox run --once`,

@@ -198,5 +198,5 @@ func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configu
 	if err := d.checkClock(ctx, in); err != nil {
 		return err
 	}
-	return d.checkMail(ctx, in, configuration.Retention)
+	return d.checkMail(ctx, store, in, configuration.Retention)
 }

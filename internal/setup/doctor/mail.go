@@ -23,7 +23,7 @@ import (
 )
 
 // checkMail checks all subscriptions and their subscribers.
-func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	since := len(d.findings)
 	all, err := in.FilteredOverview(ctx)
 	if err != nil {
@@ -59,7 +59,11 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 	if d.contacts, err = watched.Contacts(ctx); err != nil {
 		return err
 	}
-	status := service.StatusOf(all, nil, append(service.WakeFindings(ctx, sessions, all, now), aboutBuilds...)...)
+	overdue, err := service.OverdueFindings(ctx, store, all, now)
+	if err != nil {
+		return err
+	}
+	status := service.StatusOf(all, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, overdue)...)
 	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
 		if need.About == service.AboutWaking && need.Weight == service.Wrong {

@@ -72,7 +72,7 @@ func layers() []layer {
 		{of("ports"), of("domain/...", "ports"), sql},
 		{of("internal/private"), of("domain/...", "ports/storage", "internal/lib/trouble"), offline},
 		{of("app"), and(core, "app/internal/group", "internal/domain/evidence", "internal/domain/failover", "internal/domain/jobmail",
-			"internal/domain/retention", "internal/domain/stalebuild", "internal/domain/worker", "internal/lib/trouble"), offline},
+			"internal/domain/overdue", "internal/domain/retention", "internal/domain/stalebuild", "internal/domain/worker", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
 		{of("adapters/internal/sqlstore"), and(adapter, "internal/domain/evidence", "internal/domain/restored", sqlx), nil},
@@ -106,7 +106,7 @@ func layers() []layer {
 		{of("internal/builds/github"), and(forge, "internal/builds/rest", goGitHub), sql},
 		{of("internal/builds/gitea", "internal/builds/gitlab"), and(forge, "internal/builds/rest"), sql},
 		{of("internal/service"), service, offline},
-		{of("internal/routes"), and(core, "app/outbox", "internal/config"), offline},
+		{of("internal/routes"), and(core, "app", "app/outbox", "internal/config"), offline},
 		{of("internal/netprogram"), and(front, "internal/routes"), offline},
 		{of("internal/cli"), and(front, "internal/config", "internal/routes", "internal/setup", "internal/setup/...", "docs/guides", cobra, pflag, xterm), sql},
 		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 )
 
 // guideLines returns the lines of a guide that begin with a text, without their indentation.
@@ -42,19 +43,50 @@ func TestTheGuidesRulesLetClaudeCodePushUnattended(t *testing.T) {
 	r.contains(s.unattended(s.order(s.host.shell(line))), "End your turn")
 }
 
-func TestTheGuidesScriptWakesAnAgentWithAPromptOfTheOutbox(t *testing.T) {
+// Rules: OUT-21.1, MSG-10.3
+func TestAPromptAndADelayedMessageEachWakeAnIdleAgentOnce(t *testing.T) {
 	inEach(t, []seat{claudeTerminal, codexTerminal}, func(t *testing.T, at seat) {
 		r := newRun(t, at.host).setUp()
 		s := at.open(r, "app", "the session")
 		name := "app." + strings.TrimSuffix(at.host.name(), "-code")
-		script := regexp.MustCompile(`# to-agent.sh .*\n( {4}.*\n)+`).FindString(r.read("../../../docs/guides/outbox.md"))
-		r.write(filepath.Join(r.work, "to-agent.sh"), script)
 		rest() // for the end of the last turn
 		r.wakes([]*session{s}, func() string {
 			r.tundish("outbox", "accept", "app", name, "MAIL-run the tests")
-			r.tundish("outbox", "run", "--once", "--deliver", "exec:sh to-agent.sh")
+			r.tundish("outbox", "run", "--once", "--deliver", "mail:")
 			return "MAIL-run the tests"
 		})
 		r.stored(person, name, "MAIL-run the tests")
+
+		rest()
+		const delay = 10 * time.Second
+		_, took := r.wakes([]*session{s}, func() string {
+			r.contains(r.tundish("send", name, "MAIL-look at the deploy", "--delay", delay.String()), "scheduled 1")
+			return "MAIL-look at the deploy"
+		})
+		if took < delay-time.Second { // times are whole seconds
+			t.Errorf("a message with a delay of %s woke the agent after %s", delay, took)
+		}
+		t.Logf("a message with a delay of %s woke the agent after %s", delay, took)
+	})
+}
+
+// The agent runs the command that its mail names, in its sandbox and without a dialog.
+// Rules: HOOK-8.1
+func TestAWokenAgentCanAckAsItsMailSays(t *testing.T) {
+	inEach(t, []seat{claudeTerminal, codexTerminal}, func(t *testing.T, at seat) {
+		r := newRun(t, at.host).setUp()
+		s := at.open(r, "app", "the session")
+		name := "app." + strings.TrimSuffix(at.host.name(), "-code")
+		r.tundish("subscribe", "work", "--as", name, "--queue", "jobs", "--share", "one", "--consume", "on-ack")
+		rest() // for the end of the last turn
+		r.wakes([]*session{s}, func() string {
+			r.tundish("publish", "jobs", `"MAIL-review the invoice job"`)
+			return "MAIL-review the invoice job"
+		})
+		advice := regexp.MustCompile(`comes again: (\S*tundish ack \d+ --as \S+ --subscription work)`).FindStringSubmatch(s.last().text())
+		if advice == nil {
+			t.Fatal("the mail does not say how to ack")
+		}
+		r.contains(s.unattended(s.order(s.host.shell(advice[1]))), "acked ")
 	})
 }

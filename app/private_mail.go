@@ -1,0 +1,55 @@
+package app
+
+import (
+	"context"
+	"errors"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// errAlreadySent rolls back the transaction for a prompt that is in its mailbox.
+var errAlreadySent = errors.New("app: the prompt is in the mailbox")
+
+// SendPrompt implements [private.Inbox].
+func (p privateAPI) SendPrompt(ctx context.Context, id, to string, m inbox.Message) error {
+	mailbox, err := inbox.Mailbox(to)
+	if err != nil {
+		return err
+	}
+	// The dedupe id outlasts a purge of the message, but only for a day. The key outlasts a worker
+	// that stays dead for longer.
+	_, err = p.in.storeMessage(ctx, to, Draft{key: &id, dedupe: id}, m, func(tx storage.Writer, _ *inbox.Message, _ int64) error {
+		err := tx.Scan(storage.Scan{Queue: mailbox, Key: &id, Limit: 1}, func(inbox.Item) (bool, error) { return false, errAlreadySent })
+		if err != nil {
+			return err
+		}
+		isUnknown, err := isUnknownReader(tx, to)
+		if err == nil && isUnknown {
+			return &domain.Error{Code: domain.NotFound, Text: "no agent is called " + to, Remedy: "tundish agents lists the names"}
+		}
+		return err
+	})
+	if errors.Is(err, errAlreadySent) {
+		return nil
+	}
+	return err
+}
+
+// ReleaseMail implements [private.Inbox].
+func (p privateAPI) ReleaseMail(ctx context.Context, name string) error {
+	mailbox, noMailbox := inbox.Mailbox(name)
+	if noMailbox != nil {
+		return nil
+	}
+	isDue := false
+	err := p.in.store.View(ctx, func(r storage.Reader) (err error) {
+		isDue, err = hasDueMessage(r, mailbox, p.in.now())
+		return err
+	})
+	if err != nil || !isDue {
+		return err
+	}
+	return p.in.releaseQueue(ctx, mailbox)
+}

@@ -1,0 +1,48 @@
+package receivers
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/internal/routes"
+	"github.com/tundish-go/tundish/ports/delivery"
+)
+
+// mailDeliverer sends each prompt as a message to the agent whose name is the prompt's session (OUT-21).
+type mailDeliverer struct{ routes.Local }
+
+// Kind implements [delivery.Deliverer].
+func (mailDeliverer) Kind() string { return routes.FormMail }
+
+// PeerID is empty, because the mailbox knows a prompt by the entry's id.
+func (mailDeliverer) PeerID(outbox.Entry, time.Time) string { return "" }
+
+// Deliver stores the message. A failure is never ambiguous, because sending the same entry again
+// stores nothing. An unknown name is an ordinary failure, since its agent may be about to start.
+func (d mailDeliverer) Deliver(ctx context.Context, send delivery.Send) error {
+	if err := send.Held(ctx); err != nil {
+		return outbox.Transient(fmt.Errorf("nothing was sent: %w", err))
+	}
+	entry := send.Entry
+	err := private.InboxOf(d.Inbox).SendPrompt(ctx, entry.ID, entry.SessionID, inbox.Message{From: d.Sender, Text: entry.Text})
+	switch domain.CodeOf(err) {
+	case domain.NotFound:
+		return err
+	case domain.Invalid, domain.Payload:
+		return outbox.Pointless(err)
+	}
+	return outbox.Transient(err) // nil stays nil
+}
+
+// checkSender returns an error if messages cannot be sent under a name.
+func checkSender(name string) error {
+	if _, err := inbox.Mailbox(name); err != nil {
+		return &domain.Error{Code: domain.Invalid, Text: "the receiver mail: has no valid sender, which is TUNDISH_AS or the login name", Err: err}
+	}
+	return nil
+}

@@ -1,0 +1,43 @@
+package service
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// releaseMail turns the due messages to a person into items. An agent's pull does that, but a person
+// never pulls (MSG-10.4).
+func (s *Service) releaseMail(ctx context.Context, person string) {
+	_ = private.InboxOf(s.Inbox).ReleaseMail(ctx, person) // the other messages can still be read, and the next reading tries again
+}
+
+// hasScheduledMail reports whether a message to a name waits for its time. It returns false after an
+// error.
+func (s *Service) hasScheduledMail(ctx context.Context, name string) bool {
+	mailbox, err := inbox.Mailbox(name)
+	if err != nil {
+		return false
+	}
+	next, _ := s.Inbox.ListScheduled(ctx, mailbox, 1)
+	return len(next) > 0
+}
+
+// overdueMailFindings reports the mailboxes in which a scheduled message has been due for backlogAge.
+// Nobody has pulled since then, so it is no item yet, and no backlog counts it (MSG-10.3).
+func overdueMailFindings(queues []app.QueueStatus, now int64) (findings []Finding) {
+	for _, q := range queues {
+		owner, age := inbox.MailboxOwner(q.Queue), now-q.NextAt
+		if owner != "" && q.Scheduled > 0 && age >= backlogAge {
+			findings = append(findings, Finding{
+				About: AboutOverdue, Agent: owner, Command: []string{"list", q.Queue, "--scheduled"},
+				Text: fmt.Sprintf("%s has not read a scheduled message that has been due for %s", owner, humanize.Span(age)),
+			})
+		}
+	}
+	return findings
+}
