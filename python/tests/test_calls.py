@@ -154,3 +154,21 @@ def test_another_program_is_refused(tmp_path: pathlib.Path) -> None:
     other.write_text(f"#!/bin/sh\nread line\necho '{answer}'\ncat\n")
     with pytest.raises(tundish.Error, match=f"has version 99.0, and tundish-go has {metadata.version('tundish-go')}"):
         tundish.open(program=str(other)).publish("q", 1)
+
+
+# Rules: PY-10.1
+def test_publish_needs_no_box(path: pathlib.Path, command: Command) -> None:
+    item = tundish.publish("q", {"text": "hello"}, key="chat:7", db=path)
+    assert type(item) is int
+    assert command("show", str(item), "--jq", '"\\(.key) \\(.payload.text)"') == "chat:7 hello\n"
+    with pytest.raises(ValueError, match=r"none\.yml: no such config file"):
+        tundish.publish("q", 1, db=path, config=path.with_name("none.yml"))
+    with pytest.raises(ValueError, match="queue"):
+        tundish.publish("", 1, db=path)
+
+
+# Rules: MSG-10.1
+def test_send_for_later(path: pathlib.Path) -> None:
+    with tundish.open(path, name="w") as box:
+        assert box.send("v", "later", delay=datetime.timedelta(minutes=20), dedupe="a") == tundish.Item(0, 1)
+        assert box.send("v", "later", delay=60, dedupe="a") == tundish.Item(0, 1, duplicate=True)

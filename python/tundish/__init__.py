@@ -14,6 +14,7 @@ All work is done by the program tundish, of which a box keeps one child, and one
 from __future__ import annotations
 
 import os
+from typing import Any
 
 from ._box import AsyncBox, Box
 from ._errors import Error, Invalid, Leased, NotFound
@@ -24,7 +25,7 @@ from ._steps import Item
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
-    "NotFound", "Park", "RetryAfter", "open", "open_async",
+    "NotFound", "Park", "RetryAfter", "open", "open_async", "publish",
 ]  # fmt: skip
 
 for _public in (
@@ -54,3 +55,17 @@ def open_async(
 ) -> AsyncBox:  # fmt: skip
     """Return the same as open does, with methods for asyncio."""
     return AsyncBox(database, name, program, config)
+
+
+def publish(
+    queue: str, payload: Any, key: str | None = None, db: str | os.PathLike[str] | None = None,
+    config: str | os.PathLike[str] | None = None,
+) -> int:  # fmt: skip
+    """Publish one JSON value, and return its id once it is on the disk. db and config are as in open.
+
+    Each call starts the program tundish, so a box is faster for many items.
+    """
+    if config is not None and not os.path.exists(config):
+        raise Invalid(f"{os.fspath(config)}: no such config file; create it, or leave config out", "invalid")
+    with open(db, config=config) as box:
+        return box.publish(queue, payload, key=key).id

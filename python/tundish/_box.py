@@ -48,12 +48,17 @@ class Box:
         times = {"delay": delay, "at": at, "expires": expires}
         return _run(self._core, lambda core: core.publish_many(queue, payloads, key, dedupe, **times))
 
-    def send(self, to: str, text: str, *, sender: str | None = None) -> Item:
+    def send(
+        self, to: str, text: str, *, sender: str | None = None, dedupe: str | None = None,
+        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
+    ) -> Item:  # fmt: skip
         """Send a message to an agent. Its id is what the agent answers to.
 
         to can also be "a,b" or "@all". The result is then the first agent's message.
+        dedupe, delay, at and expires are as in publish.
         """
-        return _run(self._core, lambda core: core.write("send", to=to, text=text, **{"as": sender}))
+        options = {"as": sender, "dedupe": dedupe, "delay": delay, "at": at, "expires": expires}
+        return _run(self._core, lambda core: core.write("send", to=to, text=text, **options))
 
     def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
         """Send a message to an agent, and return the text of its answer.
@@ -177,9 +182,13 @@ class AsyncBox:
         """Do as Box.publish_many."""
         return await _await(self._core.publish_many(queue, payloads, key, dedupe, delay=delay, at=at, expires=expires))
 
-    async def send(self, to: str, text: str, *, sender: str | None = None) -> Item:
+    async def send(
+        self, to: str, text: str, *, sender: str | None = None, dedupe: str | None = None,
+        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
+    ) -> Item:  # fmt: skip
         """Do as Box.send."""
-        return await _await(self._core.write("send", to=to, text=text, **{"as": sender}))
+        options = {"as": sender, "dedupe": dedupe, "delay": delay, "at": at, "expires": expires}
+        return await _await(self._core.write("send", to=to, text=text, **options))
 
     async def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
         """Do as Box.ask."""

@@ -11,7 +11,7 @@ class Error(Exception):
         self.code = code
 
 
-class Invalid(Error):
+class Invalid(Error, ValueError):
     """An argument or a payload is not valid."""
 
 

@@ -243,7 +243,7 @@ class Core:
 
     def write(self, method: str, **params: Any) -> Steps[Item]:
         done = yield from self.call(method, False, **params)
-        return Item(done["id"])
+        return Item(done["id"], done.get("scheduled", 0), done.get("duplicate", False))
 
 
 def new_id() -> str:
