@@ -29,7 +29,7 @@ install: build ## build, and copy the programs to PREFIX/bin (~/.local/bin), and
 	@sh dist/completions.sh "$(PREFIX)"
 	@case ":$$PATH:" in *":$(PREFIX)/bin:"*) ;; *) echo "Add $(PREFIX)/bin to the PATH in your shell's profile." ;; esac
 
-demo: build ## show how a failed build wakes an agent, and how two agents talk
+demo: build ## show a lease, a prompt of the outbox, and how a failed build wakes an agent
 	@sh demo/run.sh $(BIN)/tundish
 
 quick: export TMPDIR ?= $(MEMORY)

@@ -68,8 +68,8 @@ func TestReadmeCommandsWork(t *testing.T) {
 	t.Run("worker", func(t *testing.T) { tryWorker(t, database) })
 }
 
-// tryDemo demands that the demo's story and its log each fit on a screen, and that the guide
-// shows exactly that log, apart from the times.
+// tryDemo demands that the demo's tour, its story and its log each fit on a screen, and that the
+// guide shows exactly that log, apart from the times.
 func tryDemo(t *testing.T, binary string) {
 	linked := filepath.Join(t.TempDir(), "var") // as on a Mac
 	if err := os.Symlink(t.TempDir(), linked); err != nil {
@@ -83,7 +83,12 @@ func tryDemo(t *testing.T, binary string) {
 	}
 	screen := regexp.MustCompile(`\r|\x1b\[\dm`).ReplaceAllString(string(out), "")
 	screen = regexp.MustCompile(`"/\S*/app"`).ReplaceAllString(screen, `"/home/ann/app"`)
-	story, morning, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
+	tour, rest, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
+	story, morning, _ := strings.Cut(rest, "\n\n")
+	fitsOnAScreen(t, tour)
+	if strings.Count(tour, "[jobs#1] Renew") != 2 || !strings.Contains(tour, "acked 1") || !strings.HasSuffix(tour, " Now restart the server.") {
+		t.Errorf("the demo lacks the retry, the ack or the prompt:\n%s", tour)
+	}
 	fitsOnAScreen(t, story)
 	fitsOnAScreen(t, morning)
 	if !strings.Contains(story, "> --- FAIL: TestLogin") || !strings.Contains(story, "finished and passed") {
@@ -248,7 +253,7 @@ type step struct{ command, output string }
 func tour(blocks []string) []step {
 	var steps []step
 	for _, block := range blocks {
-		for _, part := range strings.Split("\n"+block, "\n$ ")[1:] {
+		for _, part := range strings.Split("\n"+strings.ReplaceAll(block, "\\\n", ""), "\n$ ")[1:] {
 			command, output, _ := strings.Cut(part, "\n")
 			if output != "" && !strings.HasSuffix(output, "\n") {
 				output += "\n"

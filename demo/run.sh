@@ -1,7 +1,7 @@
 #!/bin/sh
-# run.sh BINARY: a build fails, two agents get it green, and tundish log tells the story. The
-# commands and their output are real. A test server plays GitHub, and functions play the agents,
-# in a temporary folder.
+# run.sh BINARY: a job outlives a crashed agent, and a prompt goes through the outbox. Then a build
+# fails, two agents get it green, and tundish log tells the story. The commands and their output are
+# real. A test server plays GitHub, and functions play the agents, in a temporary folder.
 set -eu
 
 if [ $# -ne 1 ]; then
@@ -50,6 +50,35 @@ types() {
 	shows "\$ $1"
 	out=$(eval "$1")
 }
+
+# runs is types, and shows the output without the status lines of pulls.
+runs() {
+	types "$1"
+	shows "$(printf '%s\n' "$out" | sed '/^tundish: /d; s| --config [^ ]*/tour.yml||')"
+}
+
+# tour shows the inbox and the outbox. It has a database of its own, and runs in a subshell.
+tour() (
+	printf 'format: 1\ndatabase: tour.db\n' >tour.yml
+	tundish() { "$binary" --config "$folder/tour.yml" "$@"; }
+	export TUNDISH_AS=program
+	scene program 'A program publishes a job, for two agents that share a subscription:'
+	types "tundish publish jobs '{\"task\":\"Renew the certificate.\"}'"
+	types 'tundish subscribe work --as builder --queue jobs --share one --consume on-ack --lease 2s --template .payload.task'
+	types 'tundish subscribe work --as deployer'
+	scene builder 'The builder pulls the job, which leases it, and then crashes:'
+	runs 'tundish pull work --as builder'
+	sleep 3
+	scene deployer 'The lease ends, so the job comes again. The deployer does it, and acks it:'
+	runs 'tundish pull work --as deployer'
+	runs 'tundish ack 1 --as deployer'
+	scene program 'The outbox keeps a prompt until its worker has delivered it, once:'
+	types "tundish outbox accept web deployer 'Now restart the server.'"
+	runs 'tundish outbox run --once --log-level warn --deliver mail:'
+	who=deployer
+	runs 'tundish pull --due --as deployer'
+	echo
+)
 
 # idle waits for mail as the hook of an idle session does. The text of a hook begins with
 # two lines about the mail as a whole, which are left out here. So is --config in commands:
@@ -109,6 +138,8 @@ morning() {
 	fold -s -w 80 "$folder/notes" # tundish leaves a note on one line, however long
 	return "$code"
 }
+
+tour
 
 # git's command for ssh leads to the folder me/app.git.
 export GIT_SSH_COMMAND="sh $folder/ssh" GIT_SSH_VARIANT=simple

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
-// The README opens with the morning's status. This test plays the three agents on that screen, and
+// The README shows the morning's status. This test plays the three agents on that screen, and
 // compares it with what status prints on a terminal, apart from the age of the question.
 func TestReadmeShowsWhatStatusPrints(t *testing.T) {
 	t.Parallel()
@@ -44,7 +44,7 @@ func TestReadmeShowsWhatStatusPrints(t *testing.T) {
 	readme, err := os.ReadFile("../../README.md")
 	u.must(err)
 	age := regexp.MustCompile(`asks \(\w+\)`)
-	shown, printed := fences(string(readme))[1].body, ""
+	shown, printed := fences(string(readme))[2].body, ""
 	if !holdsWithinAMinute(func() bool {
 		printed = u.statusOnATerminal("ann")
 		return age.ReplaceAllString(printed, "") == age.ReplaceAllString(shown, "")
