@@ -28,6 +28,8 @@ type options struct {
 	outbox     int
 	server     string
 	load       bool
+	fleet      int
+	beside     string
 	soak       time.Duration
 	web        string
 	history    string
@@ -51,6 +53,8 @@ func main() {
 	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
+	flag.IntVar(&o.fleet, "fleet", 0, "with -server: so many rounds of up to 16 replicas at a distance, beside River")
+	flag.StringVar(&o.beside, "beside", "", "with -fleet: also measure the library of this commit")
 	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, then let River do the same, and print the rate of each tenth")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.history, "history", "", "time tundish log and the first page with so many events, as in 1000,100000")
@@ -59,7 +63,7 @@ func main() {
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")
 	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
-	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -load and -piles also take embedded-cgo, embedded-wasm and river from it")
+	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -load, -piles and -fleet also take embedded-cgo, embedded-wasm, replica and river from it")
 	flag.Parse()
 	// The folder of the databases may be large, and in memory: it must go.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -81,6 +85,9 @@ func bench(ctx context.Context, o options) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if o.load {
 		return underLoad(ctx, dir, o)
+	}
+	if o.fleet > 0 {
+		return fleet(ctx, dir, o)
 	}
 	if o.prompts != "" {
 		return prompts(ctx, dir, o.prompts, o.only)

@@ -31,9 +31,8 @@ func promptFigures() []promptFigure {
 // prompts makes a table of the outbox's figures, in turn with those of an earlier commit.
 func prompts(ctx context.Context, dir, commit, only string) error {
 	earlier := filepath.Join(dir, "earlier")
-	const unpack = `mkdir "$2" && git archive -o "$2.tar" "$1" && tar -xf "$2.tar" -C "$2" && cp -R bench/prompts "$2/bench"`
-	if out, err := exec.CommandContext(ctx, "sh", "-c", unpack, "sh", commit, earlier).CombinedOutput(); err != nil {
-		return fmt.Errorf("-prompts %q cannot be unpacked; give a commit of this repository: %w\n%s", commit, err, out)
+	if err := unpackCommit(ctx, commit, earlier, "bench/prompts"); err != nil {
+		return err
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n\n| what | build | now | %s | aim |\n|---|---|---:|---:|---|\n", machine(), commit)

@@ -20,7 +20,7 @@ trap stop EXIT
 trap 'exit 1' INT TERM
 
 as "$bin/initdb" -D "$dir/data" -U tundish -E UTF8 --locale=C --auth=trust >/dev/null
-as "$bin/pg_ctl" start -s -w -D "$dir/data" -l "$dir/log" -o "-k $dir -c listen_addresses= -c max_connections=200"
+as "$bin/pg_ctl" start -s -w -D "$dir/data" -l "$dir/log" -o "-k $dir -c listen_addresses= -c max_connections=300"
 printf '"tundish" ""\n' >"$dir/users"
 cat >"$dir/pooler.ini" <<END
 [databases]

@@ -5,6 +5,8 @@
 // "soak-workers", the number of clients, and for how many milliseconds they publish or how many jobs
 // are there. It prints how many were done in a second, and the median and the 99th percentile in
 // milliseconds. A soak prints the rate of each tenth instead.
+//
+// If the second argument begins with "replica ", it is the twin of bench/replica.
 package main
 
 import (
@@ -56,6 +58,9 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	if words, ok := strings.CutPrefix(args[1], "replica "); ok {
+		return replica(ctx, args[0], words, clients, n)
+	}
 	config, err := pgxpool.ParseConfig(args[0])
 	if err != nil {
 		return err
@@ -69,14 +74,7 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	defer pool.Close()
-	migrator, err := rivermigrate.New(riverpgxv5.New(pool), &rivermigrate.Config{Logger: quiet()})
-	if err != nil {
-		return err
-	}
-	if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
-		return err
-	}
-	if _, err := pool.Exec(ctx, "TRUNCATE river_job"); err != nil {
+	if err := emptyTables(ctx, pool); err != nil {
 		return err
 	}
 	if queues := map[string]int{"publish": 1, "queues": 8}[args[1]]; queues > 0 {
@@ -86,6 +84,18 @@ func run(ctx context.Context, args []string) error {
 		return soak(ctx, pool, clients, time.Duration(n)*time.Millisecond, args[1] == "soak-workers")
 	}
 	return deliver(ctx, pool, clients, n, args[1] == "lease")
+}
+
+func emptyTables(ctx context.Context, pool *pgxpool.Pool) error {
+	migrator, err := rivermigrate.New(riverpgxv5.New(pool), &rivermigrate.Config{Logger: quiet()})
+	if err != nil {
+		return err
+	}
+	if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
+		return err
+	}
+	_, err = pool.Exec(ctx, "TRUNCATE river_job")
+	return err
 }
 
 // awaitStart lets several processes begin together, when their input ends.

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"net"
+	"sync/atomic"
+	"time"
+)
+
+// delayProxy is a port on loopback at which a server seems far away. It delays only the answers,
+// by the whole round trip, because Go cannot sleep for half a millisecond.
+type delayProxy struct {
+	net.Listener
+	socket string
+	trip   time.Duration
+	trips  atomic.Int64 // the writes of clients
+}
+
+// startDelayProxy serves a Unix socket until ctx ends.
+func startDelayProxy(ctx context.Context, socket string, trip time.Duration) (*delayProxy, error) {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { _ = listener.Close() })
+	p := &delayProxy{Listener: listener, socket: socket, trip: trip}
+	go func() {
+		for client, err := p.Accept(); err == nil; client, err = p.Accept() {
+			go p.serve(ctx, client)
+		}
+	}()
+	return p, nil
+}
+
+func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
+	defer client.Close()
+	server, err := new(net.Dialer).DialContext(ctx, "unix", p.socket)
+	if err != nil {
+		return
+	}
+	type answer struct {
+		data []byte
+		due  time.Time
+	}
+	answers := make(chan answer, 256)
+	go func() {
+		defer close(answers)
+		readEach(server, func(data []byte) { answers <- answer{bytes.Clone(data), time.Now().Add(p.trip)} })
+	}()
+	go func() {
+		defer server.Close()
+		readEach(client, func(data []byte) {
+			p.trips.Add(1)
+			_, _ = server.Write(data)
+		})
+	}()
+	for a := range answers {
+		time.Sleep(time.Until(a.due))
+		_, _ = client.Write(a.data)
+	}
+}
+
+// readEach calls use with the result of each read, until the connection ends.
+func readEach(conn net.Conn, use func([]byte)) {
+	buffer := make([]byte, 1<<16)
+	for n, err := conn.Read(buffer); err == nil; n, err = conn.Read(buffer) {
+		use(buffer[:n])
+	}
+}

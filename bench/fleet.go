@@ -1,0 +1,139 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"time"
+)
+
+// fleetRow is a row of the table of replicas.
+type fleetRow struct {
+	name     string
+	words    string // see bench/replica
+	replicas int
+	trip     time.Duration
+	pooled   bool
+	river    bool
+}
+
+func fleetRows() (rows []fleetRow) {
+	for _, trip := range []time.Duration{time.Millisecond, 5 * time.Millisecond} {
+		for _, row := range []fleetRow{
+			{name: "all publish and work", words: "publish", replicas: 16, river: true},
+			{name: "one full queue", words: "drain", replicas: 16, river: true},
+			{name: "published in transactions", words: "publish tx", replicas: 16, river: true},
+			{name: "with a filter", words: "publish filter", replicas: 16},
+			{name: "one job in twenty fails once", words: "publish fail", replicas: 16},
+		} {
+			row.name, row.trip = fmt.Sprintf("%d ms, %s", trip.Milliseconds(), row.name), trip
+			rows = append(rows, row)
+		}
+	}
+	const far = 5 * time.Millisecond
+	return append(rows,
+		fleetRow{name: "5 ms, through pgbouncer", words: "publish", replicas: 16, trip: far, pooled: true},
+		fleetRow{name: "5 ms, four replicas", words: "publish", replicas: 4, trip: far, river: true},
+		fleetRow{name: "5 ms, one replica", words: "publish", replicas: 1, trip: far, river: true},
+	)
+}
+
+// fleetPrograms are the paths of the replicas. earlier is empty without -beside.
+type fleetPrograms struct{ ours, earlier, river string }
+
+// fleet makes the table of replicas that share a distant server, beside River.
+func fleet(ctx context.Context, dir string, o options) error {
+	only, err := regexp.Compile(o.only)
+	if err != nil {
+		return err
+	}
+	programs, err := buildReplicas(ctx, dir, o)
+	if err != nil {
+		return err
+	}
+	const head = "| jobs a second | tundish | River | tundish ÷ River | round trips a job | %s |\n|---|---:|---:|---:|---:|---:|\n"
+	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn\n\n"+head, machine(), o.fleet, cmp.Or(o.beside, "-beside")); err != nil {
+		return err
+	}
+	for _, row := range fleetRows() {
+		if !only.MatchString(row.name) {
+			continue
+		}
+		if err := row.measure(ctx, dir, programs, o); err != nil {
+			return fmt.Errorf("%s: %w", row.name, err)
+		}
+	}
+	return nil
+}
+
+func buildReplicas(ctx context.Context, dir string, o options) (programs fleetPrograms, err error) {
+	if programs.river, err = riverProgram(ctx, dir, o); err != nil {
+		return programs, err
+	}
+	var found bool
+	if programs.ours, found = o.prebuilt("replica"); !found {
+		programs.ours = filepath.Join(dir, "replica")
+		err = buildGo(ctx, true, programs.ours, "./bench/replica")
+	}
+	if err != nil || o.beside == "" {
+		return programs, err
+	}
+	if programs.earlier, found = o.prebuilt("replica-" + o.beside); found {
+		return programs, nil
+	}
+	source := filepath.Join(dir, "earlier")
+	programs.earlier = filepath.Join(dir, "replica-earlier")
+	if err := unpackCommit(ctx, o.beside, source, "bench/replica"); err != nil {
+		return programs, err
+	}
+	return programs, buildGoIn(ctx, source, true, programs.earlier, "./bench/replica")
+}
+
+// unpackCommit puts the files of a commit into a new folder, with today's version of one benchmark.
+func unpackCommit(ctx context.Context, commit, folder, benchmark string) error {
+	const unpack = `mkdir "$2" && git archive -o "$2.tar" "$1" && tar -xf "$2.tar" -C "$2" && cp -R "$3" "$2/bench"`
+	if out, err := exec.CommandContext(ctx, "sh", "-c", unpack, "sh", commit, folder, benchmark).CombinedOutput(); err != nil {
+		return fmt.Errorf("%q cannot be unpacked; give a commit of this repository: %w\n%s", commit, err, out)
+	}
+	return nil
+}
+
+// measure prints the row, and the rates of its rounds on standard error.
+func (r fleetRow) measure(ctx context.Context, dir string, programs fleetPrograms, o options) error {
+	const ours, river, earlier = 0, 1, 2
+	var rates [3][]float64
+	var ratios, trips []float64
+	for range o.fleet {
+		for i, program := range []string{ours: programs.ours, river: programs.river, earlier: programs.earlier} {
+			if program == "" || i == river && !r.river {
+				continue
+			}
+			run := &fleetRun{fleetRow: r, program: program, isRiver: i == river}
+			rate, tripsPerJob, err := run.run(ctx, dir, o.server)
+			if err != nil {
+				return fmt.Errorf("%s: %w", filepath.Base(program), err)
+			}
+			rates[i] = append(rates[i], rate)
+			if i == ours {
+				trips = append(trips, tripsPerJob)
+			}
+		}
+	}
+	for round, rate := range rates[river] {
+		ratios = append(ratios, rates[ours][round]/rate)
+	}
+	besideRiver, besideEarlier := "|", ""
+	if r.river {
+		besideRiver = fmt.Sprintf("%s | %.2f", rounded(rates[river]), median(ratios))
+	}
+	if programs.earlier != "" {
+		besideEarlier = rounded(rates[earlier])
+	}
+	fmt.Fprintf(os.Stderr, "bench: %s: %.0f, at a load of %s\n", r.name, rates, load())
+	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %.1f | %s |\n", r.name, rounded(rates[ours]), besideRiver, median(trips), besideEarlier)
+	return err
+}

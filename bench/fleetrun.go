@@ -1,0 +1,189 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	fleetLength    = 3 * time.Second // how long replicas publish
+	fleetWarmUp    = time.Second     // the part of that which is not counted
+	fleetPatience  = time.Minute     // after this, a job counts as lost
+	fullQueue      = 10_000
+	jobsPerReplica = 1_000_000
+)
+
+// fleetRun is one run of a row with one program. Its processes append their events to one file.
+type fleetRun struct {
+	fleetRow
+	program string
+	isRiver bool
+	events  *os.File
+}
+
+// run returns the jobs that were handled in a second, and the round trips for each. It fails if a job
+// is lost or handled twice.
+func (r *fleetRun) run(ctx context.Context, dir, server string) (rate, tripsPerJob float64, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	name := fmt.Sprint("fleet", time.Now().UnixMicro())
+	if r.events, err = os.OpenFile(filepath.Join(dir, name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err != nil {
+		return 0, 0, err
+	}
+	defer r.events.Close()
+	parsed, err := url.Parse(server)
+	if err != nil {
+		return 0, 0, err
+	}
+	socket, schema := filepath.Join(parsed.Query().Get("host"), ".s.PGSQL.5432"), "&schema="+name
+	if r.pooled {
+		socket = strings.TrimSuffix(socket, "5432") + "6432"
+	}
+	if r.isRiver {
+		schema = ""
+	}
+	if err := r.command(ctx, server+schema, "fill "+r.words, 0, fullQueue).Run(); err != nil {
+		return 0, 0, err
+	}
+	proxy, err := startDelayProxy(ctx, socket, r.trip)
+	if err != nil {
+		return 0, 0, err
+	}
+
+	distant := fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable", parsed.User, proxy.Addr())
+	began, err := r.runReplicas(ctx, distant+schema)
+	if err != nil {
+		return 0, 0, err
+	}
+	log, err := r.readEvents()
+	if err != nil {
+		return 0, 0, err
+	}
+	if log.repeated > 0 {
+		return 0, 0, fmt.Errorf("%d jobs were handled twice", log.repeated)
+	}
+	return r.rate(log, began), float64(proxy.trips.Load()) / float64(len(log.handled)), nil
+}
+
+func (r *fleetRun) command(ctx context.Context, address, words string, firstJob, amount int) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, r.program, address, "replica "+words, strconv.Itoa(firstJob), strconv.Itoa(amount))
+	cmd.Stdout, cmd.Stderr = r.events, os.Stderr
+	return cmd
+}
+
+// runReplicas lets all replicas begin together, and stops them when each job has been handled.
+func (r *fleetRun) runReplicas(ctx context.Context, address string) (began time.Time, err error) {
+	inputs := map[*exec.Cmd]io.WriteCloser{}
+	defer func() {
+		for _, input := range inputs {
+			_ = input.Close()
+		}
+		for cmd := range inputs {
+			err = errors.Join(err, cmd.Wait())
+		}
+	}()
+	for i := range r.replicas {
+		cmd := r.command(ctx, address, r.words, (i+1)*jobsPerReplica, int(fleetLength.Milliseconds()))
+		input, err := cmd.StdinPipe()
+		if err == nil {
+			err = cmd.Start()
+		}
+		if err != nil {
+			return began, err
+		}
+		inputs[cmd] = input
+	}
+	if err := r.await(ctx, func(log fleetLog) bool { return log.ready == r.replicas }); err != nil {
+		return began, err
+	}
+
+	began = time.Now()
+	for _, input := range inputs {
+		if _, err := input.Write([]byte("\n")); err != nil {
+			return began, err
+		}
+	}
+	if r.publishes() {
+		time.Sleep(fleetLength) // reading the events meanwhile would take processor time
+	}
+	return began, r.await(ctx, func(log fleetLog) bool { return log.done == r.replicas && log.unhandled() == 0 })
+}
+
+func (r *fleetRun) publishes() bool { return strings.Contains(r.words, "publish") }
+
+func (r *fleetRun) await(ctx context.Context, holds func(fleetLog) bool) error {
+	for end := time.Now().Add(fleetPatience); ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
+		log, err := r.readEvents()
+		if err != nil || holds(log) {
+			return err
+		}
+		if time.Now().After(end) {
+			return fmt.Errorf("%d jobs were lost, and %d of %d replicas came to an end", log.unhandled(), log.done, r.replicas)
+		}
+	}
+	return ctx.Err()
+}
+
+// rate leaves out the start, in which replicas connect. For a full queue, it also leaves out the end.
+func (r *fleetRun) rate(log fleetLog, began time.Time) float64 {
+	times := slices.Sorted(maps.Values(log.handled))
+	from, to := began.Add(fleetWarmUp).UnixMicro(), began.Add(fleetLength).UnixMicro()
+	if !r.publishes() {
+		from, to = times[len(times)/5], times[len(times)*19/20]
+	}
+	first, _ := slices.BinarySearch(times, from)
+	last, _ := slices.BinarySearch(times, to)
+	return float64(last-first) / float64(to-from) * 1e6
+}
+
+// fleetLog sums up the events of a run.
+type fleetLog struct {
+	ready, done int // replicas
+	published   []string
+	handled     map[string]int64 // when each job was handled, in Unix microseconds
+	repeated    int
+}
+
+func (log fleetLog) unhandled() (jobs int) {
+	for _, job := range log.published {
+		if log.handled[job] == 0 {
+			jobs++
+		}
+	}
+	return jobs
+}
+
+func (r *fleetRun) readEvents() (fleetLog, error) {
+	log := fleetLog{handled: map[string]int64{}}
+	text, err := os.ReadFile(r.events.Name())
+	for line := range strings.Lines(string(text)) {
+		if !strings.HasSuffix(line, "\n") {
+			break
+		}
+		switch words := strings.Fields(line); words[0] {
+		case "ready":
+			log.ready++
+		case "done":
+			log.done++
+		case "published":
+			log.published = append(log.published, words[1])
+		case "handled":
+			if log.handled[words[1]] != 0 {
+				log.repeated++
+			}
+			log.handled[words[1]], _ = strconv.ParseInt(words[2], 10, 64)
+		}
+	}
+	return log, err
+}

@@ -1,0 +1,168 @@
+// Command replica is one process of the fleet that bench measures, and that a test disturbs. It uses
+// only the released API, so it also builds against earlier commits. bench/river has its twin.
+//
+// Its arguments are an address, what it does, the number of its first job, and for how many
+// milliseconds it publishes, or with "fill" how many jobs. It prints "ready", begins at the first byte
+// of its input, and stops at the input's end. Its other lines are events, with times in Unix
+// microseconds:
+//
+//	published JOB TIME ID
+//	handled JOB TIME ID ATTEMPT BEGUN
+//	failed JOB TIME ID ATTEMPT BEGUN
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+const (
+	queue   = "jobs"
+	workers = 16
+)
+
+// replica is a process with workers. Its words say what else it does: fill, publish, tx, filter, fail and faults.
+type replica struct {
+	*tundish.Inbox
+	words string
+	conn  *pgx.Conn // for tx
+}
+
+func (r replica) does(word string) bool { return strings.Contains(r.words, word) }
+
+func main() {
+	if err := run(context.Background(), os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, "replica:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, args []string) (err error) {
+	var first, amount int
+	if _, err := fmt.Sscan(strings.Join(args[min(2, len(args)):], " "), &first, &amount); err != nil {
+		return errors.New("give an address, what to do, the first job, and the milliseconds or jobs")
+	}
+	r := replica{words: args[1]}
+	if r.Inbox, err = tundish.Open(ctx, tundish.Options{Database: args[0], NoConfig: true, Log: slog.New(slog.DiscardHandler)}); err != nil {
+		return err
+	}
+	defer r.Close()
+	if r.does("fill") {
+		return r.fill(ctx, first, amount)
+	}
+	if r.does("tx") {
+		server, _, _ := strings.Cut(args[0], "&schema=")
+		if r.conn, err = pgx.Connect(ctx, server); err != nil {
+			return err
+		}
+		defer r.conn.Close(ctx)
+	}
+
+	report("ready")
+	_, _ = os.Stdin.Read(make([]byte, 1))
+	running, stop := context.WithCancel(ctx)
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		stop()
+	}()
+	published := make(chan error, 1)
+	go func() { published <- r.publish(ctx, first, time.Duration(amount)*time.Millisecond) }()
+	return errors.Join(r.Consume(running, r.consumer(), r.handle), <-published)
+}
+
+func report(words ...any) { _, _ = fmt.Fprintln(os.Stdout, words...) }
+
+func message(job int) tundish.Message {
+	return tundish.Message{Queue: queue, Payload: fmt.Appendf(nil, `{"action":"opened","number":%d,"text":"%0160d"}`, job, 0)}
+}
+
+// fill stores jobs in one batch. For replicas that publish, these only bring the queue to its limit,
+// and the subscription begins after them.
+func (r replica) fill(ctx context.Context, first, jobs int) (err error) {
+	drafts := make([]app.Draft, jobs)
+	for i := range drafts {
+		if drafts[i], err = r.Prepare(ctx, message(first+i)); err != nil {
+			return err
+		}
+	}
+	done, err := r.PublishAll(ctx, queue, drafts)
+	if err == nil && r.does("publish") {
+		rules := inbox.DefaultRules(queue)
+		rules.Share, rules.Consume, rules.Start = inbox.One, inbox.OnAck, inbox.StartNew
+		_, err = r.Subscribe(ctx, app.Subscribe{Name: r.consumer().Subscription, Subscriber: "worker", Rules: &rules})
+		return err
+	}
+	for i, p := range done {
+		report("published", first+i, time.Now().UnixMicro(), p.ID)
+	}
+	return err
+}
+
+// publish stores one job after the other. Among faults it pauses, and goes on after an error.
+func (r replica) publish(ctx context.Context, job int, length time.Duration) error {
+	for end := time.Now().Add(length); r.does("publish") && time.Now().Before(end); job++ {
+		done, err := r.publishOne(ctx, message(job))
+		if err == nil {
+			report("published", job, time.Now().UnixMicro(), done.ID)
+		}
+		if r.does("faults") {
+			time.Sleep(50 * time.Millisecond)
+		} else if err != nil {
+			return err
+		}
+	}
+	report("done")
+	return nil
+}
+
+func (r replica) publishOne(ctx context.Context, m tundish.Message) (done tundish.Published, err error) {
+	if r.conn == nil {
+		return r.Publish(ctx, m)
+	}
+	return done, pgx.BeginFunc(ctx, r.conn, func(tx pgx.Tx) error {
+		_, err := r.PublishTx(ctx, tx, m)
+		return err
+	})
+}
+
+func (r replica) consumer() tundish.Consumer {
+	c := tundish.Consumer{Subscription: "work", Queue: queue, Workers: workers, Backoff: func(int) time.Duration { return time.Second }}
+	if r.does("filter") {
+		c.Subscription, c.Filter = "filtered", `.payload.action == "opened"`
+	}
+	if r.does("faults") {
+		c.Lease, c.MaxAttempts = 5*time.Second, 100
+	}
+	return c
+}
+
+func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
+	begun, event := time.Now().UnixMicro(), "handled"
+	_, rest, _ := strings.Cut(string(d.Payload), `"number":`)
+	number, _, _ := strings.Cut(rest, ",")
+	job, err := strconv.Atoi(number)
+	if r.does("faults") && job%10 == 1 { // long enough to be renewed
+		select {
+		case <-ctx.Done():
+		case <-time.After(1500 * time.Millisecond):
+		}
+	}
+	if r.does("fail") && job%20 == 0 && d.Attempt == 1 {
+		event, err = "failed", errors.New("the first attempt fails")
+	}
+	report(event, job, time.Now().UnixMicro(), d.ID, d.Attempt, begun)
+	return err
+}
