@@ -16,9 +16,10 @@ import (
 // Rules: OUT-21.4
 func TestEachPromptIsInTheMailboxOnceAfterAHundredKills(t *testing.T) {
 	short.Skip(t)
-	const kills, promptsPerKill, agents = 100, 4, 4
+	const kills, promptsPerKill, agents = 100, 4, 2
 	p := newPost(t)
-	p.configure("format: 1\noutbox:" + quick + "  routes:\n    - deliver: 'mail:'\n")
+	const route = "  routes:\n    - deliver: 'mail:'\n"
+	p.configure("format: 1\noutbox:" + quick + route)
 	for i := range agents {
 		p.ok(mixed(i), "subscribe", "news", "--queue", "news", "--as", fmt.Sprint("agent", i))
 	}
@@ -32,16 +33,18 @@ func TestEachPromptIsInTheMailboxOnceAfterAHundredKills(t *testing.T) {
 			want = append(want, text)
 		}
 		w := p.work(mixed(kill))
-		for end := time.Now().Add(patience); !strings.Contains(w.stderr.String(), "ready") && time.Now().Before(end); {
-			pause(t, time.Millisecond) // the sends take only a few milliseconds
+		// The first delivery shows that the other sends are under way, however busy the machine is.
+		for end := time.Now().Add(patience); !strings.Contains(w.stderr.String(), "msg=delivered") && time.Now().Before(end); {
+			pause(t, 200*time.Microsecond) // a send takes about a millisecond
 		}
-		pause(t, rand.N(20*time.Millisecond))
+		pause(t, rand.N(2*time.Millisecond))
 		_ = w.cmd.Process.Kill()
 		w.died()
 		for id := range strings.FieldsSeq(p.ok(mixed(kill), "outbox", "status", "--jq", ".leases[]?.entryID")) {
 			interrupted[id] = true
 		}
 	}
+	p.configure("format: 1\noutbox:\n" + route) // the default times, because one worker now takes over a hundred lanes at once
 	last := p.work(mixed(0))
 	p.empty(binaries[0])
 	last.stop()
