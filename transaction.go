@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL
@@ -56,6 +57,7 @@ func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, s
 	if err != nil {
 		return Published{}, err
 	}
+	private.InboxOf(in.Inbox).LeaveLimits(ctx, m.Queue)
 	number, err := server.ScheduleIn(ctx, queryRow, draft.Scheduled)
 	return Published{Scheduled: number}, err
 }

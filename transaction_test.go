@@ -6,7 +6,6 @@ import (
 	"database/sql"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -53,7 +52,39 @@ func payloadsOf(box *tundish.Inbox, queue string) string {
 type shop struct {
 	*tundish.Inbox
 	db  *sql.DB
-	log bytes.Buffer
+	log sharedLog
+}
+
+// sharedLog is a log that a test can read while the inbox's watchdog may write to it.
+type sharedLog struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (l *sharedLog) Write(line []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(line)
+}
+
+func (l *sharedLog) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
+func (l *sharedLog) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
+
+// warnings counts the lines of the log that have a text.
+func (s *shop) warnings(text string) int { return strings.Count(s.log.String(), text) }
+
+// beside opens another process with the same database, and the inbox at a path.
+func (s *shop) beside(t *testing.T, inbox string) *shop { return s.besideWith(t, inbox, nil) }
+
+func (s *shop) besideWith(t *testing.T, inbox string, limits *tundish.Retention) *shop {
+	other := &shop{db: s.db}
+	other.Inbox = tundishtest.Open(t, tundish.Options{Database: inbox, AppDB: s.db, Retention: limits, Log: other.log.logger()})
+	return other
 }
 
 func openShop(t *testing.T, folder string) *shop {
@@ -61,7 +92,7 @@ func openShop(t *testing.T, folder string) *shop {
 	t.Cleanup(func() { s.db.Close() })
 	s.db.SetMaxOpenConns(1)
 	must(s.db.Exec("PRAGMA journal_mode = WAL"))
-	s.Inbox = tundishtest.Open(t, tundish.Options{Database: filepath.Join(folder, "inbox.db"), AppDB: s.db, Log: slog.New(slog.NewTextHandler(&s.log, nil))})
+	s.Inbox = tundishtest.Open(t, tundish.Options{Database: filepath.Join(folder, "inbox.db"), AppDB: s.db, Log: s.log.logger()})
 	return s
 }
 
@@ -224,25 +255,6 @@ func TestRestoredDatabaseDropsAndRepeatsNothing(t *testing.T) {
 	s.commit(order("4")) // its row gets the id that order 2 had
 	check(s.move())
 	equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4")
-}
-
-// Rules: LIB-8.5
-func TestMessagesGoOnlyToTheirOwnInbox(t *testing.T) {
-	folder := t.TempDir()
-	s := openShop(t, folder)
-	moveTo := func(file string) string {
-		s.Inbox = tundishtest.Open(t, tundish.Options{Database: filepath.Join(folder, file), AppDB: s.db, Log: slog.New(slog.NewTextHandler(&s.log, nil))})
-		check(s.move())
-		return payloadsOf(s.Inbox, "orders")
-	}
-	s.commit(order("1"))
-	check(s.Close())
-	equal(t, "a mistyped path", moveTo("typo.db"), "")
-	check(os.Rename(filepath.Join(folder, "inbox.db"), filepath.Join(folder, "moved.db")))
-	equal(t, "the moved inbox", moveTo("moved.db"), "1")
-	s.commit(order("2"))
-	equal(t, "a new inbox in the first place", moveTo("inbox.db"), "2")
-	equal(t, "warnings", strings.Count(s.log.String(), "wait for another inbox"), 1)
 }
 
 // Rules: LIB-8.4

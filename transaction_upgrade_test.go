@@ -3,6 +3,7 @@
 package tundish_test
 
 import (
+	"database/sql"
 	"os/exec"
 	"path/filepath"
 	"testing"
@@ -10,7 +11,11 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/tundishtest"
 )
+
+// longAfterTheRecording is a time at which the dedupe ids of the recorded rows have ended.
+var longAfterTheRecording = time.Date(2027, 6, 1, 0, 0, 0, 0, time.UTC)
 
 // releasedShop unpacks the data folder that cmd/tundish/testdata/released/record-relay.go has recorded.
 func releasedShop(t *testing.T) (folder string) {
@@ -26,7 +31,7 @@ func releasedShop(t *testing.T) (folder string) {
 func TestRowsOfAReleaseAreMovedOnce(t *testing.T) {
 	folder := releasedShop(t)
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(time.Date(2026, 12, 30, 0, 0, 0, 0, time.UTC)))
+		time.Sleep(time.Until(longAfterTheRecording))
 		s := openShop(t, folder)
 		s.commit(order("7"))
 		check(s.move())
@@ -35,4 +40,52 @@ func TestRowsOfAReleaseAreMovedOnce(t *testing.T) {
 		equal(t, "rows left", s.rows(), 0)
 		equal(t, "the log", s.log.String(), "")
 	})
+}
+
+// Rules: LIB-8.5
+func TestTwoInboxesThatAReleaseHasNamedAlikeAreToldApart(t *testing.T) {
+	shopFolder, billingFolder := releasedShop(t), releasedShop(t)
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(longAfterTheRecording))
+		s := openShop(t, shopFolder)
+		check(s.move())
+		billing := s.beside(t, filepath.Join(billingFolder, "inbox.db"))
+		s.commit(order("7"))
+		billing.commit(order("8"))
+
+		check(billing.move())
+		check(s.move())
+
+		equal(t, "the shop's orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4 5 7")
+		equal(t, "the other's orders", payloadsOf(billing.Inbox, "orders"), "1 2 3 8")
+		equal(t, "the shop's log", s.log.String(), "")
+		equal(t, "the other's warnings", billing.warnings("takes a new name"), 1)
+	})
+}
+
+// Rules: LIB-8.5
+func TestBackupOfAReleaseGetsTheRowsThatWaitAfterTheUpgrade(t *testing.T) {
+	folder, backup := releasedShop(t), releasedShop(t)
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(longAfterTheRecording))
+		s := openShop(t, folder)
+		s.commit(order("7"))
+		check(s.Close())
+
+		restored := s.beside(t, filepath.Join(backup, "inbox.db"))
+		check(restored.move())
+
+		equal(t, "orders", payloadsOf(restored.Inbox, "orders"), "1 2 3 4 5 7")
+	})
+}
+
+// Rules: LIB-8.10
+func TestProgramStartsWhileItCannotWriteToTheDatabaseOfARelease(t *testing.T) {
+	folder := releasedShop(t)
+	readOnly := must(sql.Open("sqlite3", "file:"+filepath.Join(folder, "shop.db")+"?mode=ro"))
+	defer readOnly.Close()
+
+	box := tundishtest.Open(t, tundish.Options{Database: filepath.Join(folder, "inbox.db"), AppDB: readOnly})
+
+	equal(t, "a waiting order", string(must(box.JobByKey(t.Context(), "orders", "5")).Payload), "5")
 }

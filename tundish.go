@@ -112,7 +112,12 @@ type Inbox struct {
 
 // Close closes the inbox's database, but not Options.AppDB. All other calls, including Consume, must
 // have returned.
-func (in *Inbox) Close() error { return in.store.Close() }
+func (in *Inbox) Close() error {
+	if in.relay != nil {
+		in.relay.Close()
+	}
+	return in.store.Close()
+}
 
 // Publish stores a message, and returns when it is on disk. A [Message] needs a Queue and a JSON
 // Payload. Key, Dedupe, Release and Expires are optional. See [app.Inbox.Publish].

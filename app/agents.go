@@ -22,11 +22,8 @@ type Agent struct {
 
 // Agents lists all subscribers, by name. It changes nothing.
 func (in *Inbox) Agents(ctx context.Context) (agents []Agent, err error) {
-	err = in.store.View(ctx, func(r storage.Reader) error {
-		stats, err := loadSnapshotStats(r, in.now())
-		if err == nil {
-			_, agents, err = stats.overview()
-		}
+	err = in.viewStats(ctx, func(stats *snapshotStats) (err error) {
+		_, agents, err = stats.overview()
 		return err
 	})
 	return agents, err

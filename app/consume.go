@@ -17,7 +17,8 @@ import (
 // Consumer configures [Inbox.Consume]. Only Subscription is required.
 type Consumer struct {
 	// Subscription is the name of the subscription to read. All consumers with this name divide its
-	// items among them, also across processes.
+	// items among them, also across processes. A new name begins with the oldest item of the queue,
+	// even if a worker has finished that under another name.
 	Subscription string
 	// Subscriber owns the leases and acks. Consumers can share it. The default is "worker".
 	Subscriber string
@@ -31,6 +32,7 @@ type Consumer struct {
 	// this queue and logs its name (LIB-2).
 	Queue string
 	// Filter is a jq expression such as `.payload.ok == false`. The default is every item.
+	// Each filter needs a Subscription of its own.
 	Filter string
 	// Lease is how long it takes until the items of a crashed consumer are delivered again. It does
 	// not limit how long a handler may run. The default is a minute, and the minimum 3 seconds.
@@ -103,6 +105,12 @@ func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error 
 		c.Backoff = defaultBackoff
 	}
 
+	remove, err := in.consumers.add(ctx, c)
+	if err != nil {
+		return err
+	}
+	defer remove()
+
 	queue, err := in.subscribeConsumer(ctx, &c)
 	if err != nil && ctx.Err() == nil {
 		return err
@@ -158,6 +166,9 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	c.Log = cmp.Or(c.Log, in.log, slog.Default()).With("subscription", c.Subscription)
 	if err == nil && c.Subscription != request.Name {
 		c.Log.WarnContext(ctx, "the name was in use for another queue, so this queue has a subscription of its own", "name", request.Name, "queue", c.Queue)
+	}
+	if done.Created {
+		in.warnOfFinishedItems(ctx, c)
 	}
 	if done.Replaced && !done.Same {
 		c.Log.WarnContext(ctx, "replaced the rules for all consumers of the subscription; tundish seek goes back to items that an earlier filter skipped",

@@ -71,6 +71,15 @@ func (in *Inbox) rememberLimits(tx storage.Writer, queue string, own inbox.Reten
 	return remembered, err
 }
 
+// loadRemembered returns the remembered limits of all owners of a queue.
+func (in *Inbox) loadRemembered(states storage.StateReader, queue string) (inbox.HeldLimits, error) {
+	state, err := states.State(inbox.LimitsPrefix + queue)
+	if err != nil || state.Version == 0 {
+		return nil, err
+	}
+	return in.limitsDecoder.decode(state)
+}
+
 // rememberAllLimits calls rememberLimits for each queue that has items.
 func (in *Inbox) rememberAllLimits(tx storage.Writer) error {
 	queues, err := tx.Queues()

@@ -47,21 +47,28 @@ type Options struct {
 type Inbox struct {
 	privateOffer
 
-	store       storage.Store
-	clock       ports.Clock
-	expressions ports.Expressions
-	payloads    ports.Payloads
-	retention   func(queue string) inbox.Retention
-	configured  func(queue string) bool // see Options.Configured; may be nil
-	owner       func() string
-	log         *slog.Logger // nil for the default
+	store         storage.Store
+	clock         ports.Clock
+	expressions   ports.Expressions
+	payloads      ports.Payloads
+	retention     func(queue string) inbox.Retention
+	configured    func(queue string) bool // see Options.Configured; may be nil
+	owner         func() string
+	ownerIsConfig bool          // Options.Owner was set, so all processes with this owner have the same limits
+	program       func() string // the default of Options.Owner
+	log           *slog.Logger  // nil for the default
 
-	publishes      group.Committer[*publishCall]
-	acks           group.Committer[*ackCall]
-	notifier       *publishNotifier
-	limitsDecoder  *limitsDecoder
-	retentionCache *retentionCache
-	warnedQueues   *queueSet // the queues that were reported as losing items without a subscription
+	countOutside private.DueCounter // nil without a database of the application
+
+	publishes       group.Committer[*publishCall]
+	acks            group.Committer[*ackCall]
+	notifier        *publishNotifier
+	limitsDecoder   *limitsDecoder
+	retentionCache  *retentionCache
+	warnedQueues    *queueSet // the queues that were reported as losing items without a subscription
+	overruledQueues *queueSet // the queues that were reported as keeping an earlier container's limit
+	leftLimits      *leftLimitsCache
+	consumers       *runningConsumers
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -72,8 +79,9 @@ func New(o Options) (*Inbox, error) {
 	if o.Clock == nil {
 		o.Clock = storage.ClockOf(o.Store)
 	}
+	ownerIsConfig := o.Owner != nil
 	switch {
-	case o.Owner != nil:
+	case ownerIsConfig:
 	case o.Retention != nil:
 		o.Owner = programName
 	default: // a nameless owner cannot remove the remembered limits of another Inbox in this program
@@ -86,6 +94,7 @@ func New(o Options) (*Inbox, error) {
 	in := &Inbox{
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured, log: o.Log,
 		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
+		ownerIsConfig: ownerIsConfig, program: sync.OnceValue(programName), overruledQueues: new(queueSet), leftLimits: new(leftLimitsCache), consumers: new(runningConsumers),
 	}
 	isLocal := private.StoreOf(o.Store).Publish == nil // on a server, calls can join during the round trip for the lock
 	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically, Yield: isLocal}

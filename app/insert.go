@@ -17,6 +17,8 @@ type insertion struct {
 	// Retention may then let the queue grow slightly past the default limit, and remove the excess
 	// later in one step (RET-7).
 	allowsSteps bool
+	// isRelayed says that put stores the messages of other publishers, whose limits then apply (RET-8).
+	isRelayed bool
 }
 
 // insert turns the due scheduled messages of a queue into items, runs put and applies retention, in
@@ -92,12 +94,20 @@ func (in *Inbox) insertPart(tx storage.Writer, releaseBytes int, part insertion,
 		return retentionResult{}, err
 	}
 
-	trim, err := in.loadTrim(tx, part.queue, now, released, inbox.Removal(added))
+	isForOthers := part.isRelayed || stored == 0
+	trim, result, err := in.loadLimits(tx, part.queue, now, isForOthers)
+	if err == nil {
+		trim, err = loadTrim(tx, trim, released, inbox.Removal(added))
+	}
 	if err != nil {
 		return retentionResult{}, err
 	}
+	if !isForOthers {
+		result.earlierOwners = in.earlierOwners(trim)
+	}
+
 	step, postponed := trim.Schedule(part.allowsSteps, in.retentionCache.previous(part.queue, now))
-	result := retentionResult{queue: part.queue, now: now, limits: trim.Limits, remembered: trim.Remembered, step: step}
+	result.step = step
 	if !postponed {
 		result.warning, result.step, err = in.retain(tx, trim, step, filters)
 	}

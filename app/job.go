@@ -56,43 +56,13 @@ func (in *Inbox) Job(ctx context.Context, id int64) (Job, error) {
 	return in.readJob(ctx, func(r storage.Reader) (inbox.Item, error) { return requireItem(r, id) })
 }
 
-// JobByKey is [Inbox.Job] for the newest message with a key in a queue. A message that is still
-// scheduled counts as newer than all items, and has the ID 0. An index finds the items, but the
-// queue's scheduled messages are searched one by one.
+// JobByKey is [Inbox.Job] for the message with a key that was published last to a queue. If that is
+// still scheduled, it has the ID 0. An index finds it.
 func (in *Inbox) JobByKey(ctx context.Context, queue, key string) (Job, error) {
 	if err := cmp.Or(inbox.CheckQueue(queue), inbox.CheckKey(key)); err != nil {
 		return Job{}, err
 	}
 	return in.readJob(ctx, func(r storage.Reader) (inbox.Item, error) { return newestWithKey(r, queue, key) })
-}
-
-func newestWithKey(r storage.Reader, queue, key string) (newest inbox.Item, err error) {
-	var number int64
-	err = r.Scheduled(storage.ScheduleQuery{Queue: queue, HeadsOnly: true}, func(s inbox.Scheduled) (bool, error) {
-		if s.Key != nil && *s.Key == key {
-			number = s.Number
-		}
-		return true, nil
-	})
-	if err != nil {
-		return newest, err
-	}
-	if number != 0 {
-		message, err := scheduledByNumber(r, number)
-		return message.Released(0), err
-	}
-
-	err = r.Scan(storage.Scan{Queue: queue, Key: &key, Descending: true, Limit: 1}, func(item inbox.Item) (bool, error) {
-		newest = item
-		return false, nil
-	})
-	if err == nil && newest.ID == 0 {
-		err = &domain.Error{
-			Code: domain.NotFound, Text: fmt.Sprintf("the queue %q has no item with the key %q", queue, key),
-			Remedy: "it was never published, or retention has removed it",
-		}
-	}
-	return newest, err
 }
 
 // readJob finds an item and reads its states, on one snapshot.

@@ -118,7 +118,7 @@ func TestOverviewCountsUnreadLeasedAndScheduled(t *testing.T) {
 	h.at(1070)
 	got, err = h.Overview(context.Background())
 	h.must(err)
-	if jobs := got.Subscriptions[1]; jobs.Unread != 1 || jobs.Parked != 1 {
+	if jobs := got.Subscriptions[1]; jobs.Unread != 2 || jobs.Parked != 1 { // item 2, and the message that is due by now
 		t.Errorf("after the last lease: %+v", jobs)
 	}
 }

@@ -41,8 +41,8 @@ type SubscriptionStatus struct {
 // (share one), they all have the same backlog.
 type Lag struct {
 	Subscriber string `json:"subscriber"`
-	Unread     int64  `json:"unread"`  // items after its position, without Rejected
-	Age        int64  `json:"age"`     // seconds since the oldest of them was published; 0 if there is none
+	Unread     int64  `json:"unread"`  // items after its position and due messages, without Rejected
+	Age        int64  `json:"age"`     // seconds since the oldest of them was published or became due; 0 if there is none
 	NextAt     int64  `json:"next_at"` // the Unix second from which a pull with Due includes the subscription
 	LastError  string `json:"-"`       // of the filter, or empty
 	Rejected   int64  `json:"-"`       // items after its position that FilteredOverview has left out
@@ -60,7 +60,8 @@ type QueueStatus struct {
 const maxListedLeases = 1000
 
 // Overview describes all subscriptions, queues and agents from one snapshot, and changes nothing.
-// It runs no filter, so every item after a position counts as unread.
+// It runs no filter, so every item after a position counts as unread, and so does every scheduled
+// message that is due.
 func (in *Inbox) Overview(ctx context.Context) (Overview, error) { return in.overview(ctx, false) }
 
 // FilteredOverview is like [Inbox.Overview], but does not count items as unread if a filter rejects
@@ -71,10 +72,9 @@ func (in *Inbox) FilteredOverview(ctx context.Context) (Overview, error) {
 }
 
 func (in *Inbox) overview(ctx context.Context, filtered bool) (all Overview, err error) {
-	err = in.store.View(ctx, func(r storage.Reader) error {
+	err = in.viewStats(ctx, func(stats *snapshotStats) (err error) {
 		all = Overview{}
-		stats, err := loadSnapshotStats(r, in.now())
-		if err == nil && filtered {
+		if filtered {
 			err = stats.applyFilters(ctx, in)
 		}
 		if err != nil {
@@ -83,7 +83,7 @@ func (in *Inbox) overview(ctx context.Context, filtered bool) (all Overview, err
 		if all.Subscriptions, all.Agents, err = stats.overview(); err != nil {
 			return err
 		}
-		all.Queues, err = queueStatus(r)
+		all.Queues, err = queueStatus(stats.reader)
 		return err
 	})
 	if prompts := asOutbox(in.store); prompts != nil && err == nil {

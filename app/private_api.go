@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
@@ -38,16 +39,42 @@ func (p privateAPI) JobOf(ctx context.Context, message inbox.Scheduled) (Job, er
 	return p.in.readJob(ctx, func(storage.Reader) (inbox.Item, error) { return message.Released(0), nil })
 }
 
+// CountOutside implements [private.Inbox].
+func (p privateAPI) CountOutside(count private.DueCounter) { p.in.countOutside = count }
+
+// leaveLimitsTime limits how long the application's transaction waits for the inbox, once a minute.
+const leaveLimitsTime = 2 * time.Second
+
+// LeaveLimits implements [private.Inbox].
+func (p privateAPI) LeaveLimits(ctx context.Context, queue string) {
+	own := p.in.limitsOf(queue)
+	if p.in.leftLimits.has(queue, own, p.in.now()) { // this saves the timer
+		return
+	}
+	limited, cancel := context.WithTimeout(ctx, leaveLimitsTime)
+	defer cancel()
+	err := p.in.leaveLimits(limited, queue)
+	if err == nil || ctx.Err() != nil {
+		return
+	}
+	p.in.leftLimits.add(queue, own, p.in.now())
+	if !own.ByDefault {
+		p.in.warn(ctx, "the limits of the queue %q cannot be recorded now, so those of a worker may apply; trying again within a minute: %v", queue, err)
+	}
+}
+
 // Publish implements [private.Inbox].
-func (p privateAPI) Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error {
+func (p privateAPI) Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled) error {
 	var parts []insertion
 	drafts := map[string][]Draft{}
 	for i, m := range messages {
 		if drafts[m.Queue] == nil {
-			parts = append(parts, insertion{queue: m.Queue, allowsSteps: true, put: func(tx storage.Writer, now int64) (int, error) {
+			parts = append(parts, insertion{queue: m.Queue, allowsSteps: true, isRelayed: true, put: func(tx storage.Writer, now int64) (int, error) {
 				if i == 0 {
-					if _, err := receipt.commit(tx, nil, withdrawal{}, now); err != nil {
-						return 0, err
+					for _, receipt := range receipts {
+						if _, err := receipt.commit(tx, nil, withdrawal{}, now); err != nil {
+							return 0, err
+						}
 					}
 				}
 				return storeCalls(tx, []*publishCall{{drafts: drafts[m.Queue]}}, now)

@@ -62,10 +62,15 @@ func storeCalls(tx storage.Writer, calls []*publishCall, now int64) (stored int,
 
 // storeDrafts stores drafts of one queue.
 func storeDrafts(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
+	store := storeTogether
 	if len(drafts) < 2 {
-		return storeEach(tx, drafts, now)
+		store = storeEach
 	}
-	return storeTogether(tx, drafts, now)
+	done, err := store(tx, drafts, now)
+	if err != nil {
+		return nil, err
+	}
+	return done, overtakeByPublish(tx, drafts, done)
 }
 
 // storeTogether has the same effect as storeEach, but needs only one lookup of dedupe ids and one

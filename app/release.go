@@ -42,7 +42,10 @@ func releaseScheduled(tx storage.Writer, queue string, maxBytes int, now int64) 
 		numbers = append(numbers, s.Number)
 		ids = append(ids, id)
 	}
-	return ids, tx.Unschedule(numbers)
+	if err := tx.Unschedule(numbers); err != nil {
+		return nil, err
+	}
+	return ids, overtakeByRelease(tx, queue, due)
 }
 
 // dueMessages returns the due messages of a queue, until their payloads reach the given number of

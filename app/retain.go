@@ -13,18 +13,33 @@ func (in *Inbox) limitsOf(queue string) retention.Limits {
 	return retention.NewLimits(in.retention(queue), queue, in.configured)
 }
 
-// loadTrim reads the facts from which retention decides what to remove from a queue, up to
-// maxRemoval items (RET-1, RET-2, RET-4, TIME-8). It also stores this publisher's limits, so that
-// other publishers respect them.
+// loadLimits returns a Trim with only the limits for a queue, and the result as far as it is known by
+// then. If this publisher has stored items of its own, it also stores its limits, so that other publishers
+// respect them.
+func (in *Inbox) loadLimits(tx storage.Writer, queue string, now int64, isForOthers bool) (t retention.Trim, result retentionResult, err error) {
+	t = retention.Trim{Queue: queue, Limits: in.limitsOf(queue), Now: now}
+	if isForOthers {
+		var left retention.Publisher
+		left, err = in.limitsForOthers(tx, &t)
+		result.publisher = &left
+	} else {
+		t.Remembered, err = in.rememberLimits(tx, queue, t.Limits.Retention)
+		last, _ := in.retentionCache.lookup(queue, now)
+		result.publisher = last.publisher
+	}
+	result.queue, result.now, result.limits, result.remembered = queue, now, t.Limits, t.Remembered
+	return t, result, err
+}
+
+// loadTrim adds to t the facts from which retention decides what to remove from its queue, up to
+// maxRemoval items (RET-1, RET-2, RET-4, TIME-8).
 //
 // released has the ids of the items that this transaction has made from scheduled messages. They
 // are kept even if they have expired. Removing them would require running filters on them, but
 // filters run on a snapshot, which cannot see uncommitted items.
-func (in *Inbox) loadTrim(tx storage.Writer, queue string, now int64, released []int64, maxRemoval int) (t retention.Trim, err error) {
-	t = retention.Trim{Queue: queue, Limits: in.limitsOf(queue), Now: now, MaxRemoval: maxRemoval}
-	if t.Remembered, err = in.rememberLimits(tx, queue, t.Limits.Retention); err != nil {
-		return t, err
-	}
+func loadTrim(tx storage.Writer, t retention.Trim, released []int64, maxRemoval int) (retention.Trim, error) {
+	queue, now := t.Queue, t.Now
+	t.MaxRemoval = maxRemoval
 	expired, err := expiredItems(tx, queue, now, released, maxRemoval)
 	if err != nil {
 		return t, err

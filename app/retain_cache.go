@@ -14,8 +14,11 @@ type retentionResult struct {
 	now        int64
 	limits     retention.Limits
 	remembered inbox.HeldLimits
+	publisher  *retention.Publisher // nil unless a transaction of this second has read it
 	warning    retention.Warning
 	step       retention.Step
+
+	earlierOwners []string // see [retention.Trim.EarlierOwners]
 }
 
 // retentionCache has the last retentionResult of each queue, for the current second only. A result

@@ -5,9 +5,12 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -15,6 +18,7 @@ import (
 // without a subscription loses items is logged only once for each queue (RET-6.2).
 func (in *Inbox) warnOfLosses(ctx context.Context, results []retentionResult) {
 	for _, r := range results {
+		in.warnOfEarlierOwners(ctx, r.queue, r.earlierOwners)
 		w := r.warning
 		if n := len(w.DeadLetters); n > 0 {
 			in.warn(ctx, "the count limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or raise max_items",
@@ -24,6 +28,22 @@ func (in *Inbox) warnOfLosses(ctx context.Context, results []retentionResult) {
 			in.warn(ctx, "the queue %q has no subscription, so the default limit of %d items removes its oldest ones unread; subscribe first, or set max_items",
 				r.queue, inbox.DefaultRetention().MaxItems)
 		}
+	}
+}
+
+// earlierOwners applies [retention.Trim.EarlierOwners] to this publisher.
+func (in *Inbox) earlierOwners(t retention.Trim) []string {
+	if len(t.Remembered) == 0 {
+		return nil
+	}
+	return t.EarlierOwners(domain.Escape(cmp.Or(in.owner(), in.program())))
+}
+
+// warnOfEarlierOwners warns once for each queue (RET-5.7).
+func (in *Inbox) warnOfEarlierOwners(ctx context.Context, queue string, owners []string) {
+	if len(owners) > 0 && in.overruledQueues.add(queue) {
+		in.warn(ctx, "the queue %q keeps more items than its limit here, because a higher limit from another host name still applies; "+
+			"if that host is gone, run tundish retention QUEUE --forget OWNER for %s", queue, strings.Join(owners, ", "))
 	}
 }
 

@@ -1,9 +1,11 @@
 package app
 
 import (
+	"context"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -17,8 +19,31 @@ type snapshotStats struct {
 	bindings map[string][]inbox.Binding // by subscription
 	claims   map[string]storage.Claims  // by subscription
 	backlogs map[storage.QueuePosition]storage.Backlog
+	due      map[string]private.DueTotal // the scheduled messages that are due, by queue
+	outside  map[string]private.DueTotal // the due messages in the application's database, by queue
 
-	rejections map[readerPosition]rejection // empty unless applyFilters has run
+	// These are empty unless applyFilters has run.
+	rejections    map[readerPosition]rejection
+	dueRejections map[string]rejection // by subscription
+}
+
+// viewStats runs fn on the facts of a snapshot. It counts the messages in the application's database
+// first, so that a move in between cannot hide one.
+func (in *Inbox) viewStats(ctx context.Context, fn func(*snapshotStats) error) (err error) {
+	var outside []private.DueTotal
+	if in.countOutside != nil {
+		if outside, err = in.countOutside(ctx); err != nil {
+			return err
+		}
+	}
+	return in.store.View(ctx, func(r storage.Reader) error {
+		stats, err := loadSnapshotStats(r, in.now())
+		if err != nil {
+			return err
+		}
+		stats.outside = totalsByQueue(outside)
+		return fn(stats)
+	})
 }
 
 func loadSnapshotStats(r storage.Reader, now int64) (*snapshotStats, error) {
@@ -37,6 +62,9 @@ func loadSnapshotStats(r storage.Reader, now int64) (*snapshotStats, error) {
 		s.bindings[b.Subscription] = append(s.bindings[b.Subscription], b)
 	}
 	if s.claims, err = r.Claims(); err != nil {
+		return nil, err
+	}
+	if err := s.loadDue(); err != nil {
 		return nil, err
 	}
 	return s, s.loadBacklogs()
@@ -97,7 +125,7 @@ func (s *snapshotStats) age(b storage.Backlog) int64 {
 func (s *snapshotStats) lags(sub inbox.Subscription) (lags []lag, shared lag, err error) {
 	if sub.Rules.Share == inbox.One {
 		shared, err = s.sharedLag(sub)
-		shared = s.withoutRejected(sub, sub.Scan, shared)
+		shared = s.withDue(sub, s.withoutRejected(sub, sub.Scan, shared))
 	}
 	for _, b := range s.bindings[sub.Name] {
 		if sub.Rules.Share == inbox.One {
@@ -111,7 +139,7 @@ func (s *snapshotStats) lags(sub inbox.Subscription) (lags []lag, shared lag, er
 				return nil, lag{}, err
 			}
 		}
-		lags = append(lags, s.withoutRejected(sub, b.Position, own))
+		lags = append(lags, s.withDue(sub, s.withoutRejected(sub, b.Position, own)))
 	}
 	return lags, shared, err
 }

@@ -52,6 +52,9 @@ func (s *snapshotStats) applyFilters(ctx context.Context, in *Inbox) error {
 	defer stop()
 	s.rejections = map[readerPosition]rejection{}
 	filters := map[string]*evaluator{} // readers with the same filter share its results
+	if err := s.rejectDue(ctx, in); err != nil {
+		return err
+	}
 	for _, w := range all {
 		if timedOut(ctx) {
 			break

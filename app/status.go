@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // BindingStatus describes a binding (CMD-1).
@@ -13,7 +12,7 @@ type BindingStatus struct {
 	Subscriber   string `json:"subscriber"`
 	Queue        string `json:"queue"`
 	Cursor       int64  `json:"cursor" jsonschema:"its position: the id up to which everything was delivered or skipped"`
-	Unread       int64  `json:"unread" jsonschema:"items after the position, before filtering"`
+	Unread       int64  `json:"unread" jsonschema:"items after the position and due messages, before filtering"`
 	NextAt       int64  `json:"next_at" jsonschema:"Unix seconds when a pull of what is due delivers again"`
 	// In Counts, Dropped and Errors count only the items that no pull has reported yet. Parked
 	// counts all items that are parked now, whether or not a pull has reported them.
@@ -24,12 +23,8 @@ type BindingStatus struct {
 
 // Status returns all bindings, by subscription, then subscriber. It changes nothing.
 func (in *Inbox) Status(ctx context.Context) (lines []BindingStatus, err error) {
-	err = in.store.View(ctx, func(r storage.Reader) error {
+	err = in.viewStats(ctx, func(stats *snapshotStats) error {
 		lines = nil
-		stats, err := loadSnapshotStats(r, in.now())
-		if err != nil {
-			return err
-		}
 		for _, sub := range stats.subs {
 			statuses, err := stats.bindingStatuses(sub)
 			if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -48,6 +49,44 @@ func (r reader) ScheduledCounts() ([]inbox.QueueCount, error) {
 		list = append(list, inbox.QueueCount{Queue: queue, Count: counts[queue]})
 	}
 	return list, nil
+}
+
+var _ private.Schedule = writer{}
+
+func (r reader) DueTotals(by inbox.DueBy) ([]private.DueTotal, error) {
+	totals := map[string]private.DueTotal{}
+	for _, s := range r.scheduled.Rows {
+		if total := totals[s.Queue]; by.Has(s) {
+			totals[s.Queue] = private.DueTotal{Queue: s.Queue, Count: total.Count + 1, Since: min(cmp.Or(total.Since, s.At), s.At)}
+		}
+	}
+	return slices.Collect(maps.Values(totals)), nil
+}
+
+func (r reader) withKey(queue, key string) []inbox.Scheduled {
+	hasKey := func(s inbox.Scheduled) bool { return s.Queue == queue && s.Key != nil && *s.Key == key }
+	return r.scheduled.Pick(hasKey, func(a, b inbox.Scheduled) int { return cmp.Compare(b.Number, a.Number) })
+}
+
+func (r reader) LastScheduled(queue, key string) (int64, error) {
+	highestFirst := r.withKey(queue, key)
+	if len(highestFirst) == 0 {
+		return 0, nil
+	}
+	notOvertaken := slices.IndexFunc(highestFirst, func(s inbox.Scheduled) bool { return !private.IsOvertaken(s) })
+	return highestFirst[max(0, notOvertaken)].Number, nil
+}
+
+func (r reader) Overtake(queue string, selected []private.Earlier) error {
+	for _, earlier := range selected {
+		for _, s := range r.withKey(queue, earlier.Key) {
+			if s.Number < earlier.Below && s.Number != earlier.Except {
+				s.Delayed, s.MadeAt = true, private.OvertakenMadeAt
+				r.scheduled.Put(s.Number, s)
+			}
+		}
+	}
+	return nil
 }
 
 func (w writer) Schedule(s inbox.Scheduled) (int64, error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 )
@@ -17,8 +18,8 @@ import (
 // the queue's remembered limits from the table ack, where states are stored as rows whose
 // subscription begins with a space.
 //
-// The format's arguments are the schema, dedupeCondition and dedupeInsert. The last two are empty
-// if there is no dedupe id. $1 and $2 come from [oneshot.Statement], and the other parameters from
+// The format's arguments are the schema, the conditions for a dedupe id and a key, and dedupeInsert.
+// The last two may be empty. $1 and $2 come from [oneshot.Statement], and the other parameters from
 // publishOptimistically.
 const optimisticInsert = `
 WITH c AS (
@@ -37,6 +38,8 @@ SELECT newest, $3, next_seq, $5, NULLIF($9::bigint, 0), $10, $11 FROM q RETURNIN
 const (
 	dedupeCondition = `AND NOT EXISTS (SELECT FROM %[1]s.dedupe WHERE queue = $3 AND id = $12)
     AND ((SELECT at FROM %[1]s.dedupe ORDER BY at LIMIT 1) < $13) IS NOT TRUE`
+	keyCondition = `
+    AND NOT EXISTS (SELECT FROM %[1]s.scheduled WHERE to_regclass(%[2]s) IS NOT NULL AND queue = $3 AND key = $10 AND ` + unversioned.NotOvertaken + ` = true)`
 	dedupeInsert = ", d AS (INSERT INTO %s.dedupe (queue, id, item, scheduled, at) SELECT $3, $12, item, 0, $5 FROM c)"
 )
 
@@ -60,6 +63,9 @@ func (s *Store) publishOptimistically(ctx context.Context, p private.OptimisticP
 	if p.Dedupe != "" {
 		condition, write = fmt.Sprintf(dedupeCondition, schema), fmt.Sprintf(dedupeInsert, schema)
 		args = append(args, p.Dedupe, item.CreatedAt-inbox.DedupeTTL)
+	}
+	if item.Key != nil {
+		condition += fmt.Sprintf(keyCondition, schema, db.Quote(schema+"."+unversioned.KeyIndex))
 	}
 	return private.Of[oneshot.Func](s.db)(ctx, oneshot.Statement{
 		Op: "write to", SQL: fmt.Sprintf(optimisticInsert, schema, condition, write), Args: args,

@@ -6,7 +6,9 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
+	"fmt"
 	"net/url"
+	"os"
 	"strings"
 
 	sqlite3 "github.com/mattn/go-sqlite3"
@@ -71,14 +73,30 @@ func withMode(path, mode string) (driver.Connector, error) {
 }
 
 // newDriver returns a driver whose connections have a folder for temporary files. SQLite has only one
-// such setting for the whole process, so it is changed only if the usual folder is of no use.
+// such setting for the whole process, and asks not to change it while other threads run. So it is set only
+// if the usual folder is of no use, and not again while the chosen one exists.
 func newDriver(path string) *sqlite3.SQLiteDriver {
 	return &sqlite3.SQLiteDriver{ConnectHook: func(conn *sqlite3.SQLiteConn) (err error) {
-		if folder := sqlstore.FallbackTempFolder(path); folder != "" {
+		if folder := sqlstore.FallbackTempFolder(path); folder != "" && !hasTempFolder(conn) {
 			_, err = conn.Exec("PRAGMA temp_store_directory = '"+strings.ReplaceAll(folder, "'", "''")+"'", nil)
 		}
 		return err
 	}}
+}
+
+// hasTempFolder reports whether temp_store_directory names a folder that exists.
+func hasTempFolder(conn *sqlite3.SQLiteConn) bool {
+	rows, err := conn.Query("PRAGMA temp_store_directory", nil)
+	if err != nil {
+		return false
+	}
+	defer rows.Close()
+	folder := make([]driver.Value, 1)
+	if rows.Next(folder) != nil {
+		return false
+	}
+	_, err = os.Stat(fmt.Sprintf("%s", folder[0]))
+	return err == nil
 }
 
 // Connect implements [driver.Connector].

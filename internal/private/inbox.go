@@ -23,11 +23,20 @@ type Inbox[StateChange, Job any] interface {
 	// JobOf describes a message that has not reached the inbox yet.
 	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
 
-	// Publish commits a state together with at least one message, as app.Inbox.CommitState does.
+	// CountOutside makes the inbox's figures include the messages that count reports. Call it before the
+	// inbox is used.
+	CountOutside(count DueCounter)
+	// LeaveLimits records the publisher's retention limits for a message that it is about to store in the
+	// application's transaction (RET-8). It waits for the inbox only briefly, and logs a failure.
+	LeaveLimits(ctx context.Context, queue string)
+	// Publish commits states together with at least one message, as app.Inbox.CommitState does.
 	// But the messages may be for several queues, may be scheduled, and may have expired since their
 	// publisher committed them. The caller has validated them. An At of 0 means at once (LIB-8).
-	Publish(ctx context.Context, receipt StateChange, messages []inbox.Scheduled) error
+	Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled) error
 }
+
+// DueCounter counts the due messages that have not reached the inbox yet.
+type DueCounter func(context.Context) ([]DueTotal, error)
 
 // InboxOf returns what an *app.Inbox offers. A call with any other type does not compile.
 func InboxOf[StateChange, Job any](in offerer[Inbox[StateChange, Job]]) Inbox[StateChange, Job] {

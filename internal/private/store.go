@@ -38,6 +38,7 @@ func Wraps(v any) bool {
 // inserts Item checks that all of this is true at its CreatedAt:
 //   - its queue has had items before, and now has fewer than Room;
 //   - no scheduled message is due, and no item has expired;
+//   - no scheduled message would be overtaken by it (see [Schedule]);
 //   - the state with the queue's remembered limits has the data Limits, or does not exist if Limits
 //     is empty;
 //   - if there is a Dedupe id, it has no record, and no other record is old enough to be deleted.

@@ -8,6 +8,8 @@ import (
 // Tx is what a PostgreSQL transaction does in one round trip, where the released ports would need one
 // for each record. The Remove methods need a write transaction.
 type Tx interface {
+	Schedule
+
 	// StatesNamed returns the states with these names, in any order. Missing ones are left out.
 	StatesNamed(names []string) ([]inbox.State, error)
 	// RemoveStates deletes the states with these names. Missing ones are ignored.

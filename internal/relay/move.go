@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -22,8 +21,6 @@ import (
 // A row's token is also its dedupe id. For a day, that covers the rows of earlier batches, which a
 // restore of the application's database brings back.
 
-const stateLifetime = 100 * 365 * 24 * time.Hour
-
 // Flush moves the rows that are committed by now.
 func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, r.table.remove) }
 
@@ -31,6 +28,10 @@ func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, r.table
 type removeFunc func(context.Context, movedRows) error
 
 func (r *Relay) moveAll(ctx context.Context, remove removeFunc) error {
+	if err := r.prepare(ctx); err != nil {
+		return err
+	}
+	r.watchdog.arm(otherRowsInterval)
 	for {
 		if more, err := r.moveBatch(ctx, remove); err != nil || !more {
 			return err
@@ -38,15 +39,14 @@ func (r *Relay) moveAll(ctx context.Context, remove removeFunc) error {
 	}
 }
 
-func tokensIn(receipt inbox.State) []string { return strings.Split(string(receipt.Data), "\n") }
-
 // moveBatch makes one move. more reports that rows may be left.
 func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, err error) {
-	receipt, err := r.inbox.State(ctx, r.receiptName)
+	receipts, err := r.receipts(ctx)
 	if err != nil {
 		return false, err
 	}
-	batch, more, err := r.table.oldest(ctx)
+	name := r.member.Load().name
+	batch, more, err := r.table.oldest(ctx, name)
 	if err != nil {
 		return false, err
 	}
@@ -59,13 +59,17 @@ func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, er
 	for i, m := range messages {
 		tokens[i] = m.Dedupe
 	}
-	published := tokensIn(receipt)
-	messages = slices.DeleteFunc(messages, func(m inbox.Scheduled) bool { return slices.Contains(published, m.Dedupe) })
+	published, err := r.publishedTokens(ctx, receipts, batch[0])
+	if err != nil {
+		return false, err
+	}
+	messages = slices.DeleteFunc(messages, func(m inbox.Scheduled) bool { return published[m.Dedupe] })
 	if len(messages) > 0 {
-		err = r.port.Publish(ctx, app.StateChange{
-			Name: r.receiptName, Version: receipt.Version, Keep: stateLifetime,
-			Data: func([]int64) ([]byte, error) { return []byte(strings.Join(tokens, "\n")), nil },
-		}, messages)
+		var changes []app.StateChange
+		for _, receipt := range receipts {
+			changes = append(changes, changeOf(receipt, strings.Join(tokens, "\n")))
+		}
+		err = r.port.Publish(ctx, changes, messages)
 	}
 	switch {
 	case errors.Is(err, app.ErrStateChanged): // another move came first
@@ -73,7 +77,7 @@ func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, er
 	case err != nil:
 		return false, err
 	}
-	return more, remove(ctx, movedRows{tokens: tokens, lastID: batch[len(batch)-1].id})
+	return more, remove(ctx, movedRows{name: name, tokens: tokens, lastID: batch[len(batch)-1].id})
 }
 
 // setAsideInvalid marks and reports the rows that cannot be published, and returns the messages of

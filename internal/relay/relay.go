@@ -1,32 +1,41 @@
 // Package relay lets an application publish in a transaction of its own SQLite database. A message
 // becomes a row of one table there, and is moved to the inbox after the commit (LIB-8). move.go
-// explains why each row is published once.
+// explains why each row is published once, and identity.go how it finds its own inbox.
 package relay
 
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"crypto/sha256"
 	"database/sql"
 	"fmt"
 	"log/slog"
 	"os"
-	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/adoption"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Relay connects an application's database to an inbox. It is safe for concurrent use.
 type Relay struct {
-	table       table
-	path        string // of the application's database; empty if that is in memory
-	inbox       *app.Inbox
-	port        private.Inbox[app.StateChange, app.Job]
-	receiptName string
-	log         func() *slog.Logger
+	table table
+	path  string // of the application's database; empty if that is in memory
+	inbox *app.Inbox
+	port  private.Inbox[app.StateChange, app.Job]
+	log   func() *slog.Logger
+
+	self   adoption.Identity
+	member atomic.Pointer[member] // has only a name until register has succeeded
+
+	preparing  chan struct{} // a semaphore that admits one call of prepare, and guards isPrepared
+	isPrepared bool
+
+	openedAt time.Time
+	watchdog *watchdog
+	warnings warningTimes
 
 	polling chan struct{} // a semaphore that admits one call of Run
 	added   chan struct{} // signals that a transaction of this process has added a row
@@ -35,34 +44,63 @@ type Relay struct {
 	handover chan movedRows // passes rows from Run to Add
 }
 
-// Open creates the table in db, unless it exists. inboxPath is the inbox's file, or the address
-// of its server. log returns the current logger.
+// registerTime is how long Open waits for the application's write lock, if it needs that.
+const registerTime = 5 * time.Second
+
+// Open creates the tables in db, unless they exist. inboxPath is the inbox's file, or the address
+// of its server. log returns the current logger. The caller must call Close before it closes the inbox.
 func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log func() *slog.Logger) (*Relay, error) {
-	t := table{db: db}
-	path, busyTimeout, err := t.describe(ctx)
+	t := table{db}
+	s, err := t.describe(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if isSameFile(path, inboxPath) {
-		return nil, &domain.Error{Code: domain.Invalid, Text: "Options.AppDB and the inbox are both in " + path, Remedy: "give the inbox a file of its own"}
+	if isSameFile(s.path, inboxPath) {
+		return nil, &domain.Error{Code: domain.Invalid, Text: "Options.AppDB and the inbox are both in " + s.path, Remedy: "give the inbox a file of its own"}
 	}
-	if busyTimeout == 0 && db.Stats().MaxOpenConnections != 1 {
-		log().WarnContext(ctx, "tundish: Options.AppDB has no busy timeout, so your writes can fail while messages are moved; set one, or call SetMaxOpenConns(1)")
+	if db.Stats().MaxOpenConnections != 1 {
+		s.warnOfSecondConnection(ctx, log())
 	}
 	if err := t.create(ctx); err != nil {
 		return nil, err
 	}
-	if t.inbox, err = ensureInboxName(ctx, in, inboxPath); err != nil {
+	self, name, err := ensureIdentity(ctx, in, inboxPath)
+	if err != nil {
 		return nil, err
 	}
 
 	r := &Relay{
-		table: t, path: path, inbox: in, port: private.InboxOf(in), log: log,
-		receiptName: fmt.Sprintf("tundish-relay/%.8x", sha256.Sum256([]byte(path))),
-		polling:     make(chan struct{}, 1), added: make(chan struct{}, 1),
+		table: t, path: s.path, inbox: in, port: private.InboxOf(in), log: log, self: self, openedAt: time.Now(),
+		preparing: make(chan struct{}, 1), warnings: warningTimes{byName: map[string]int64{}},
+		polling: make(chan struct{}, 1), added: make(chan struct{}, 1),
 		deleting: make(chan struct{}, 1), handover: make(chan movedRows),
 	}
-	return r, r.warnOfOtherInbox(ctx)
+	r.member.Store(&member{name: name})
+	r.port.CountOutside(r.countDue)
+	r.watchdog = newWatchdog(ctx, r.checkBacklogs)
+
+	ctx, cancel := context.WithTimeout(ctx, registerTime)
+	defer cancel()
+	_ = r.register(ctx) // a program can publish and read without that, and the first move tries again
+	r.watchdog.arm(r.checkBacklogs(ctx))
+	return r, nil
+}
+
+// Close ends the checks that run in the background.
+func (r *Relay) Close() { r.watchdog.close() }
+
+// warnOfSecondConnection names what goes wrong once the relay uses a connection beside the
+// application's (LIB-8.12).
+func (s settings) warnOfSecondConnection(ctx context.Context, log *slog.Logger) {
+	switch {
+	case s.path == "":
+		log.WarnContext(ctx, "tundish: Options.AppDB is in memory, so a second connection finds your tables missing or locked; call SetMaxOpenConns(1), or use a file")
+	case s.busyTimeoutMillis == 0:
+		log.WarnContext(ctx, "tundish: Options.AppDB has no busy timeout, so your writes can fail while messages are moved; set one, or call SetMaxOpenConns(1)")
+	}
+	if s.readsUncommitted {
+		log.WarnContext(ctx, "tundish: Options.AppDB has read_uncommitted, so with cache=shared, messages that you roll back are delivered; turn one of them off")
+	}
 }
 
 func isSameFile(a, b string) bool {
@@ -72,7 +110,7 @@ func isSameFile(a, b string) bool {
 }
 
 // Add validates a message, and stores it in tx, where it may also delete rows that were moved. It needs
-// no other connection, and no lock of the inbox.
+// no other connection of the application's database, and succeeds without the inbox's lock.
 func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	draft, err := r.inbox.Prepare(ctx, m)
 	if err != nil {
@@ -89,6 +127,8 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		}
 	}
 
+	r.port.LeaveLimits(ctx, m.Queue)
+
 	// If a write is interrupted, SQLite rolls back all of tx, and each later statement commits by itself.
 	// A driver may also report the cancellation after it has stored the row (LIB-8.8).
 	if err := ctx.Err(); err != nil {
@@ -102,14 +142,14 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	if err := r.takeOverDelete(ctx, tx); err != nil {
 		return err
 	}
-	err = r.table.insert(ctx, tx, row{
-		token: fmt.Sprintf("%x-%s", now, rand.Text()), // the time keeps the inbox's index of dedupe ids in order
-		queue: m.Queue, key: prepared.Key, releaseAt: m.Release.From(now), expiresAt: prepared.ExpiresAt,
+	err = insertRow(ctx, tx, r.member.Load().name, row{
+		token: newToken(now), queue: m.Queue, key: prepared.Key, releaseAt: m.Release.From(now), expiresAt: prepared.ExpiresAt,
 		payload: m.Payload, // as it was given, since its canonical form may exceed the limit that the move checks again
 	})
 	if err != nil {
 		return err
 	}
+	r.watchdog.arm(ownRowsInterval)
 	select {
 	case r.added <- struct{}{}:
 	default:
@@ -129,25 +169,4 @@ func (r *Relay) checkDatabase(ctx context.Context, tx *sql.Tx) error {
 		Text:   fmt.Sprintf("your transaction is in %s, but Options.AppDB is in %s", cmp.Or(path, "memory"), cmp.Or(r.path, "memory")),
 		Remedy: "publish with an Inbox whose AppDB is the transaction's database",
 	}
-}
-
-// JobByKey is [app.Inbox.JobByKey], but also finds a message that has not been moved yet. It writes
-// nothing. It reads the table before the inbox's items, so that a concurrent move cannot hide the message.
-func (r *Relay) JobByKey(ctx context.Context, queue, key string) (app.Job, error) {
-	receipt, err := r.inbox.State(ctx, r.receiptName)
-	if err != nil {
-		return app.Job{}, err
-	}
-	newest, found, err := r.table.newestWithKey(ctx, queue, key)
-	if err != nil {
-		return app.Job{}, err
-	}
-	if !found || slices.Contains(tokensIn(receipt), newest.token) {
-		return r.inbox.JobByKey(ctx, queue, key)
-	}
-	message, err := r.messageOf(ctx, newest)
-	if err != nil {
-		return app.Job{}, err
-	}
-	return r.port.JobOf(ctx, message)
 }

@@ -7,6 +7,7 @@ import (
 
 // movedRows are published, and only need to be deleted. It is harmless to delete them twice, or late.
 type movedRows struct {
+	name   string // of their inbox
 	tokens []string
 	lastID int64 // none of them has a higher id
 }
@@ -39,7 +40,9 @@ func (r *Relay) removeOrHandOver(ctx context.Context, rows movedRows) error {
 func (r *Relay) takeOverDelete(ctx context.Context, tx *sql.Tx) error {
 	select {
 	case rows := <-r.handover:
-		return wrapTransactionError(deleteRows(ctx, tx, rows))
+		query, args := deleteStatement(rows)
+		_, err := tx.ExecContext(ctx, query, args...)
+		return wrapTransactionError(err)
 	default:
 		return nil
 	}

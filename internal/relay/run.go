@@ -30,6 +30,8 @@ func (r *Relay) Run(ctx context.Context) error {
 	}
 	defer r.waitForDelete()
 
+	_ = r.prepare(ctx) // adopted rows must not wait for new ones; the first move tries again, and reports the error
+
 	var warnedAt time.Time
 	for {
 		err := r.waitForRows(ctx)
@@ -56,7 +58,7 @@ func (r *Relay) Run(ctx context.Context) error {
 // waitForRows returns nil once the table has a row to move.
 func (r *Relay) waitForRows(ctx context.Context) error {
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
-		if found, err := r.table.hasRows(ctx); found || err != nil {
+		if found, err := r.table.hasRows(ctx, r.member.Load().name); found || err != nil {
 			return err
 		}
 		select {

@@ -3,6 +3,7 @@ package db
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -103,13 +104,14 @@ func (db *DB) checkNotForeign(contents schemaContents) error {
 // last, so some are missing.
 func (t *Tx) CheckIndexes() error {
 	want, found := 0, 0
+	optional := regexp.MustCompile(unversioned.IndexNames)
 	for _, script := range slices.Concat([]string{ownTables}, t.db.migrations) {
 		for _, index := range []string{"PRIMARY KEY", "CREATE INDEX", "CREATE UNIQUE INDEX"} {
 			want += strings.Count(script, index)
 		}
-		want -= strings.Count(script, unversioned.IndexPrefix) // these indexes are optional
+		want -= len(optional.FindAllString(script, -1))
 	}
-	_, err := t.Row([]any{&found}, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND NOT starts_with(indexname, $2)", t.db.location.schema, unversioned.IndexPrefix)
+	_, err := t.Row([]any{&found}, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname !~ $2", t.db.location.schema, unversioned.IndexNames)
 	if err != nil || found >= want {
 		return err
 	}

@@ -63,7 +63,7 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 
 // PutLeases implements [storage.BulkWriter].
 func (w Writer) PutLeases(leases []inbox.Lease) error {
-	w.facts.wantsWorkerIndexes = true
+	w.facts.wantsIndexes = true
 	return w.queueCallOrStatement("put_leases", unversioned.PutLeases, transpose(leases, leaseDest))
 }
 

@@ -26,8 +26,8 @@ type facts struct {
 	// the state that stores them. It is nil if they are unknown.
 	limits map[string]inbox.State
 
-	wantsWorkerIndexes bool // the transaction has stored a lease, or a subscription that grants them
-	hasFunctions       bool // the functions of package unversioned are known to exist
+	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
+	hasFunctions bool // the functions of package unversioned are known to exist
 
 	lastLookup     *Lookup             // the most recent request for bindings
 	prefetched     *prefetchedBindings // the bindings that were read last

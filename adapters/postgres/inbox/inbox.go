@@ -73,7 +73,7 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 		err := fn(w)
 		hasFunctions = w.facts.hasFunctions
 
-		if err == nil && w.facts.wantsWorkerIndexes && cache.creationDue() {
+		if err == nil && w.facts.wantsIndexes && cache.creationDue() {
 			err = t.Later(unversioned.CreateIfPossible)
 		}
 		// next is valid for the commit count that this transaction will produce. If the transaction

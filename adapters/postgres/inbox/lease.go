@@ -149,7 +149,7 @@ func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
 
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(l inbox.Lease) error {
-	w.facts.wantsWorkerIndexes = true
+	w.facts.wantsIndexes = true
 	return w.tx.Call("put_lease",
 		l.Subscription, l.Item, l.Owner, l.Granted, l.Until, l.Attempts, l.Parked)
 }

@@ -71,7 +71,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	}
 	w.names.add(sub.Name)
 	if sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck {
-		w.facts.wantsWorkerIndexes = true
+		w.facts.wantsIndexes = true
 	}
 	return w.tx.Later(`
 INSERT INTO subscription (name, queue, rules, scan, dropped, errors, parked, last_error) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)

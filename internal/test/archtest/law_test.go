@@ -82,7 +82,7 @@ func layers() []layer {
 		{of("adapters/postgres"), and(adapter, own, "internal/domain/evidence", "internal/domain/failover", pgx), nil},
 
 		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/relay", "internal/routes", "internal/sqlite", pgx), nil},
-		{of("internal/relay"), of("domain/...", "app", "internal/lib/...", "internal/private"), of("net")},
+		{of("internal/relay"), of("domain/...", "app", "internal/domain/adoption", "internal/lib/...", "internal/private"), of("net")},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
 
 		{of("docs/guides"), nil, impure},

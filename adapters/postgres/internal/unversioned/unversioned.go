@@ -9,8 +9,18 @@ import (
 	"strings"
 )
 
-// IndexPrefix starts the name of each index of this package. No other index has this prefix.
-const IndexPrefix = "open_lease_"
+// IndexNames is a regular expression for the names of this package's indexes.
+const IndexNames = "open_lease_|" + KeyIndex
+
+// KeyIndex finds the scheduled messages with a key. Its column NotOvertaken tests for
+// private.OvertakenMadeAt, so that a publish passes over the messages that are marked already.
+const (
+	KeyIndex     = "scheduled_key"
+	NotOvertaken = "(made <> 1)"
+
+	createKeyIndex = `
+CREATE INDEX IF NOT EXISTS ` + KeyIndex + ` ON scheduled (queue, key, ` + NotOvertaken + `, number) WHERE key IS NOT NULL;`
+)
 
 // indexes let a worker skip dead letters, postponed jobs and other ended leases. The second and
 // third index have conditions that only their own queries imply, so the planner chooses them for no
@@ -76,7 +86,7 @@ BEGIN ` + PutAcks + `; END $$;
 const plannedOnce = " LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan AS $$"
 
 // Create creates the indexes and functions. The tables must exist.
-const Create = indexes + functions
+const Create = indexes + functions + createKeyIndex
 
 // HasFunctions selects whether the functions exist and the current role may call them. It tests
 // only one, since they are created together. Some servers grant EXECUTE only to the owner.
@@ -90,12 +100,16 @@ func MentionsFunction(message string) bool {
 
 // CreateIfPossible is the SQL that adds the indexes and functions to a schema from an earlier
 // release. It does nothing if the role does not own the tables. It also does nothing if it would
-// have to wait for a vacuum, because it runs under the inbox's write lock, and would delay all
-// writers.
+// have to wait for a vacuum or a publisher's transaction, because it runs under the inbox's write
+// lock, and would delay all writers.
 const CreateIfPossible = `
 DO $create$ BEGIN
   IF to_regclass('open_lease_attempts') IS NULL OR to_regproc('put_acks') IS NULL THEN
-    LOCK TABLE lease IN SHARE MODE NOWAIT;` + Create + `
+    LOCK TABLE lease IN SHARE MODE NOWAIT;` + indexes + functions + `
   END IF;
+  IF to_regclass('` + KeyIndex + `') IS NULL THEN BEGIN
+    LOCK TABLE scheduled IN SHARE MODE NOWAIT;` + createKeyIndex + `
+  EXCEPTION WHEN lock_not_available THEN NULL;
+  END; END IF;
 EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
 END $create$`

@@ -1,0 +1,93 @@
+package app
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Scheduled messages and items are numbered apart, and their times have whole seconds, so neither says
+// which of two was published later. Therefore a publish with a key marks the scheduled messages with
+// that key as overtaken. One without the mark is newer than all items (LIB-11.2).
+
+// newestWithKey returns the message with a key that was published last. If that is still scheduled, its
+// ID is 0.
+func newestWithKey(r storage.Reader, queue, key string) (newest inbox.Item, err error) {
+	scheduled, err := lastScheduled(r, queue, key)
+	if err != nil {
+		return newest, err
+	}
+	if scheduled.Number != 0 && !private.IsOvertaken(scheduled) {
+		return scheduled.Released(0), nil
+	}
+
+	err = r.Scan(storage.Scan{Queue: queue, Key: &key, Descending: true, Limit: 1}, func(item inbox.Item) (bool, error) {
+		newest = item
+		return false, nil
+	})
+	switch {
+	case err != nil || newest.ID != 0:
+		return newest, err
+	case scheduled.Number != 0: // the later messages are gone
+		return scheduled.Released(0), nil
+	}
+	return newest, &domain.Error{
+		Code: domain.NotFound, Text: fmt.Sprintf("the queue %q has no item with the key %q", queue, key),
+		Remedy: "it was never published, or retention has removed it",
+	}
+}
+
+// lastScheduled returns the scheduled message with a key that was published last, or the zero value.
+func lastScheduled(r storage.Reader, queue, key string) (_ inbox.Scheduled, err error) {
+	var number int64
+	if schedule := private.ScheduleOf(r); schedule != nil {
+		number, err = schedule.LastScheduled(queue, key)
+	} else {
+		err = r.Scheduled(storage.ScheduleQuery{Queue: queue, HeadsOnly: true}, func(s inbox.Scheduled) (bool, error) {
+			if s.Key != nil && *s.Key == key {
+				number = max(number, s.Number)
+			}
+			return true, nil
+		})
+	}
+	if err != nil || number == 0 {
+		return inbox.Scheduled{}, err
+	}
+	return scheduledByNumber(r, number)
+}
+
+// overtakeByPublish marks the scheduled messages that were published before a stored draft with their
+// key. done has the results of the drafts, which are for one queue.
+func overtakeByPublish(tx storage.Writer, drafts []Draft, done []Published) error {
+	var selected []private.Earlier
+	isSelected := map[string]bool{}
+	for i := len(drafts) - 1; i >= 0; i-- {
+		if key := drafts[i].key; key != nil && !done[i].Duplicate && !isSelected[*key] {
+			isSelected[*key] = true
+			selected = append(selected, private.Earlier{Key: *key, Below: math.MaxInt64, Except: done[i].Scheduled})
+		}
+	}
+	if schedule := private.ScheduleOf(tx); schedule != nil && len(selected) > 0 {
+		return schedule.Overtake(drafts[0].queue, selected)
+	}
+	return nil
+}
+
+// overtakeByRelease catches up on that for messages that have just become items. A publish in the
+// caller's transaction has marked nothing, because it must lock no row (LIB-4.2).
+func overtakeByRelease(tx storage.Writer, queue string, released []inbox.Scheduled) error {
+	var selected []private.Earlier
+	for _, s := range released {
+		if s.Key != nil && !private.IsOvertaken(s) {
+			selected = append(selected, private.Earlier{Key: *s.Key, Below: s.Number})
+		}
+	}
+	if schedule := private.ScheduleOf(tx); schedule != nil && len(selected) > 0 {
+		return schedule.Overtake(queue, selected)
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package app
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"sync"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// publisherStateName names the state with a queue's [retention.Publisher]. sparedStateName explains
+// the prefix.
+func publisherStateName(queue string) string { return inbox.FailurePrefix + "publisher/" + queue }
+
+// loadPublisher returns the limits that a publisher has left for a queue. Damaged ones count as none.
+func loadPublisher(states storage.StateReader, queue string, now int64) (p retention.Publisher, _ error) {
+	state, err := currentState(states, publisherStateName(queue), now)
+	if state.Version != 0 && json.Unmarshal(state.Data, &p) == nil {
+		p.Until = state.ExpiresAt
+	}
+	return p, err
+}
+
+// leaveLimits records this publisher's limits for the process that will turn its next messages into
+// items (RET-8). It uses the store at most once a minute for each queue, unless the limits change, and
+// it takes the write lock only if there is something to write.
+func (in *Inbox) leaveLimits(ctx context.Context, queue string) error {
+	own := in.limitsOf(queue)
+	if in.leftLimits.has(queue, own, in.now()) {
+		return nil
+	}
+	var remembered inbox.HeldLimits
+	isStored := false
+	err := in.store.View(ctx, func(r storage.Reader) (err error) {
+		if states := asStateReader(r); states != nil {
+			remembered, isStored, err = in.areLimitsLeft(states, queue, own)
+		}
+		return err
+	})
+	if err == nil && !isStored {
+		err = in.updateWithStates(ctx, func(tx storage.Writer) (err error) {
+			remembered, err = in.storeLeftLimits(tx, queue, own)
+			return err
+		})
+	}
+	if err == nil {
+		in.leftLimits.add(queue, own, in.now())
+		in.warnOfEarlierOwners(ctx, queue, in.earlierOwners(retention.Trim{Limits: own, Remembered: remembered}))
+	}
+	return err
+}
+
+// areLimitsLeft reports whether storeLeftLimits would change nothing.
+func (in *Inbox) areLimitsLeft(states storage.StateReader, queue string, own retention.Limits) (inbox.HeldLimits, bool, error) {
+	remembered, err := in.loadRemembered(states, queue)
+	if err != nil {
+		return nil, false, err
+	}
+	owner, now := domain.Escape(in.owner()), in.now()
+	left, err := loadPublisher(states, queue, now)
+	return remembered, left.After(owner, own, now) == left && slices.Equal(remembered.With(owner, own.Retention), remembered), err
+}
+
+func (in *Inbox) storeLeftLimits(tx storage.Writer, queue string, own retention.Limits) (inbox.HeldLimits, error) {
+	states := asStateWriter(tx)
+	if states == nil {
+		return nil, nil
+	}
+	before, err := loadPublisher(states, queue, in.now())
+	if err != nil {
+		return nil, err
+	}
+	remembered, err := in.rememberLimits(tx, queue, own.Retention)
+	left := before.After(domain.Escape(in.owner()), own, in.now())
+	switch {
+	case err != nil || left == before:
+		return remembered, err
+	case !left.Exists():
+		return remembered, states.RemoveState(publisherStateName(queue))
+	}
+	return remembered, states.PutState(inbox.State{Name: publisherStateName(queue), Version: 1, Data: []byte(domain.JSON(left)), ExpiresAt: left.Until})
+}
+
+// limitsForOthers sets the limits of t for a transaction that only stores the messages of other
+// publishers. It changes no remembered limit, because the publisher may be the same program, started with
+// other options.
+func (in *Inbox) limitsForOthers(tx storage.Writer, t *retention.Trim) (left retention.Publisher, err error) {
+	states := asStateWriter(tx)
+	if states == nil {
+		return left, nil
+	}
+	if last, _ := in.retentionCache.lookup(t.Queue, t.Now); last.publisher != nil {
+		left = *last.publisher
+	} else if left, err = loadPublisher(states, t.Queue, t.Now); err != nil {
+		return left, err
+	}
+	if in.ownerIsConfig && left.Exists() && left.Owner == domain.Escape(in.owner()) {
+		left = retention.Publisher{} // this process reads the same configuration, and knows its present limits
+	}
+
+	t.Remembered, err = in.loadRemembered(states, t.Queue)
+	isOwn := func(limit inbox.HeldLimit) bool { return limit.Owner == domain.Escape(in.owner()) }
+	if err == nil && !left.Exists() && t.Limits.KeepsMore() && !slices.ContainsFunc(t.Remembered, isOwn) {
+		t.Remembered, err = in.rememberLimits(tx, t.Queue, t.Limits.Retention)
+	}
+	t.Limits = left.LimitsFor(t.Limits, t.Remembered)
+	return left, err
+}
+
+// leftLimitsCache has the limits that this Inbox has left in the current minute. It is safe for
+// concurrent use.
+type leftLimitsCache struct {
+	mu      sync.Mutex
+	minute  int64
+	byQueue map[string]retention.Limits
+}
+
+func (c *leftLimitsCache) has(queue string, limits retention.Limits, now int64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	left, found := c.byQueue[queue]
+	return found && left == limits && c.minute == now/60
+}
+
+func (c *leftLimitsCache) add(queue string, limits retention.Limits, now int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.byQueue == nil || c.minute != now/60 {
+		c.minute, c.byQueue = now/60, map[string]retention.Limits{}
+	}
+	c.byQueue[queue] = limits
+}

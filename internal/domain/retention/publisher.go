@@ -1,0 +1,82 @@
+package retention
+
+import (
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// A message that is scheduled, or published in the application's transaction, becomes an item in
+// whichever process comes next. Its publisher leaves its limits in the store for that process (RET-8).
+
+// PublisherSeconds is how long the limits that a publisher has left stay valid. They must end, or a
+// release of the program that is long gone would still remove items.
+const PublisherSeconds = 60 * 60
+
+// Publisher has the limits that a publisher has left for a queue. The zero value means that none has.
+type Publisher struct {
+	inbox.HeldLimit
+	Until int64 `json:"-"` // the Unix second at which they end
+}
+
+// Exists reports whether a publisher has left limits.
+func (p Publisher) Exists() bool { return p.Until != 0 }
+
+// After returns what must be stored once owner has published with the limits own. That is p itself if
+// nothing needs to be written. The default limits are not left, so that those of a worker apply then.
+func (p Publisher) After(owner string, own Limits, now int64) Publisher {
+	const renewAfter = PublisherSeconds / 6
+	isCurrent := p.Retention() == own.Retention && p.Until > now+PublisherSeconds-renewAfter
+	switch {
+	case own.ByDefault && p.Owner == owner:
+		return Publisher{}
+	case own.ByDefault, isCurrent:
+		return p
+	}
+	return Publisher{inbox.HeldLimit{Owner: owner, MaxItems: own.MaxItems, MaxAge: own.MaxAge}, now + PublisherSeconds}
+}
+
+// LimitsFor returns the limits of a process that only stores the messages of others. own are its own
+// limits. They apply only if the publisher's are unknown, and even then they remove nothing that a
+// remembered limit keeps.
+func (p Publisher) LimitsFor(own Limits, remembered inbox.HeldLimits) Limits {
+	if p.Exists() {
+		return explicitLimits(p.Retention())
+	}
+	relaxed := own.Retention
+	for _, limit := range remembered {
+		if relaxed.MaxItems != 0 {
+			relaxed.MaxItems = max(relaxed.MaxItems, inbox.DefaultRetention().MaxItems) // from here on, the remembered count applies
+		}
+		if relaxed.MaxAge != 0 && (limit.MaxAge == 0 || limit.MaxAge > relaxed.MaxAge) {
+			relaxed.MaxAge = limit.MaxAge
+		}
+	}
+	if relaxed == own.Retention {
+		return own
+	}
+	return explicitLimits(relaxed)
+}
+
+func explicitLimits(limits inbox.Retention) Limits {
+	return Limits{Retention: limits, Sparing: limits.KeepsMore()}
+}
+
+// EarlierOwners returns the owners whose higher count limits apply in place of the publisher's own, and
+// that differ from owner only in the name of the machine, as its earlier containers do. A publisher
+// without a limit of its own may mean to leave that to others, so it hears of them only once they keep
+// more items than it would (RET-5.7).
+func (t Trim) EarlierOwners(owner string) (earlier []string) {
+	if t.Limits.ByDefault && t.Limits.Excess(t.Count) == 0 {
+		return nil
+	}
+	machine, program, _ := strings.Cut(owner, ":")
+	for _, limit := range t.overriding() {
+		itsMachine, itsProgram, hasMachine := strings.Cut(limit.Owner, ":")
+		keepsMore := limit.MaxItems == 0 || limit.MaxItems > t.Limits.MaxItems
+		if keepsMore && hasMachine && itsProgram == program && itsMachine != machine {
+			earlier = append(earlier, limit.Owner)
+		}
+	}
+	return earlier
+}

@@ -1,0 +1,148 @@
+package relay
+
+import (
+	"cmp"
+	"context"
+	"sync"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/adoption"
+)
+
+// While rows wait, the table is checked at these intervals. Without rows, nothing runs.
+const (
+	ownRowsInterval   = time.Second
+	otherRowsInterval = time.Minute
+	stalledInterval   = time.Hour // this is also the time between two warnings of one backlog
+)
+
+// startTime is how long a program has to move its rows after Open, before it warns of them. They may have
+// waited through an outage.
+const startTime = time.Minute
+
+// watchdog calls a function in the background, for as long as that asks for it. It is safe for
+// concurrent use.
+type watchdog struct {
+	check  func() (next time.Duration) // 0 ends the calls until the next arm
+	cancel context.CancelFunc          // makes check return
+
+	checking sync.Mutex // held during check
+
+	mu       sync.Mutex // guards the rest
+	timer    *time.Timer
+	dueAt    time.Time // zero unless the timer is set
+	isClosed bool
+}
+
+func newWatchdog(ctx context.Context, check func(context.Context) time.Duration) *watchdog {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	return &watchdog{check: func() time.Duration { return check(ctx) }, cancel: cancel}
+}
+
+// arm makes sure that a check begins within d. It does nothing for 0.
+func (w *watchdog) arm(d time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	dueAt := time.Now().Add(d)
+	comesSooner := !w.dueAt.IsZero() && !w.dueAt.After(dueAt)
+	if d == 0 || comesSooner || w.isClosed {
+		return
+	}
+	if w.timer != nil {
+		w.timer.Stop()
+	}
+	w.dueAt, w.timer = dueAt, time.AfterFunc(d, w.fire)
+}
+
+func (w *watchdog) fire() {
+	isFree := w.checking.TryLock() // the last check may still wait for a connection
+	if isFree {
+		defer w.checking.Unlock()
+	}
+	w.mu.Lock()
+	w.dueAt = time.Time{}
+	isClosed := w.isClosed
+	w.mu.Unlock()
+	if isFree && !isClosed {
+		w.arm(w.check())
+	} else {
+		w.arm(ownRowsInterval)
+	}
+}
+
+// close returns when no check runs, and none will.
+func (w *watchdog) close() {
+	w.mu.Lock()
+	w.isClosed = true
+	if w.timer != nil {
+		w.timer.Stop()
+	}
+	w.mu.Unlock()
+	w.cancel()
+	w.checking.Lock()
+	defer w.checking.Unlock()
+}
+
+// checkBacklogs warns of rows that nobody moves, and keeps newcomers from adopting those of this inbox
+// (LIB-8.9). It returns the time until the next check, or 0 if no row waits.
+func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
+	s, now, err := r.survey(ctx)
+	if err != nil { // the database may be locked; a mover reports what lasts
+		return otherRowsInterval
+	}
+	r.warnOfOtherInboxes(ctx, s, now)
+	isStarting := time.Since(r.openedAt) < startTime
+	if isStarting && len(s.backlogs) > 0 {
+		next = startTime
+	}
+	for _, b := range s.backlogs {
+		isOwn := b.Name == r.member.Load().name
+		awaitsOurMove := isOwn || r.decide(b, now) == adoption.Adopt
+		if !isStarting && awaitsOurMove && b.IsStalled(now) && r.warnings.isDue(b.Name, now) {
+			r.log().WarnContext(ctx, "tundish: committed messages wait in Options.AppDB, and are not moved to the inbox; "+
+				"start a worker that has the same AppDB, or call Relay", "waiting", time.Duration(now-b.OldestAt)*time.Second)
+		}
+		if isOwn {
+			_ = r.answerNewcomers(ctx, s, b, now) // the next check tries again
+		}
+		next = min(cmp.Or(next, stalledInterval), intervalFor(b, isOwn, now))
+	}
+	return next
+}
+
+func intervalFor(b adoption.Backlog, isOwn bool, now int64) time.Duration {
+	switch {
+	case b.IsStalled(now):
+		return stalledInterval
+	case isOwn:
+		return ownRowsInterval
+	}
+	return otherRowsInterval
+}
+
+// warnOfOtherInboxes reports rows that this relay will not move, and that their own inbox may not either.
+func (r *Relay) warnOfOtherInboxes(ctx context.Context, s survey, now int64) {
+	for _, b := range s.backlogs {
+		if r.decide(b, now) == adoption.Warn && r.warnings.isDue(b.Name, now) {
+			r.log().WarnContext(ctx, "tundish: messages in Options.AppDB wait for another inbox; open that one, or set the column inbox of tundish_relay to this one",
+				"other", b.Name, "this", r.member.Load().name)
+		}
+	}
+}
+
+// warningTimes has the Unix second of the last warning of each backlog. It is safe for concurrent use.
+type warningTimes struct {
+	mu     sync.Mutex
+	byName map[string]int64
+}
+
+// isDue reports whether to warn of a backlog now, and notes the time if so.
+func (w *warningTimes) isDue(name string, now int64) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if last, found := w.byName[name]; found && time.Duration(now-last)*time.Second < stalledInterval {
+		return false
+	}
+	w.byName[name] = now
+	return true
+}
