@@ -30,7 +30,7 @@ func (o office) wantNone(text string, parts ...string) {
 	}
 }
 
-// Rules: SEE-6.2, SEE-6.3, SEE-7.1, SEE-7.2, SEE-7.3, NOTIFY-4.3, WEB-1.4
+// Rules: SEE-6.2, SEE-6.3, SEE-7.1, SEE-7.2, SEE-7.3, SEE-8.6, NOTIFY-4.3, WEB-1.4
 func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
@@ -65,7 +65,7 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	web.Dir, web.Env = o.guide.folder, o.guide.env
 	browser, page := visitCommand(t, web), ""
 	o.await("the page has the agents", func() bool { page = browser.text("GET /"); return strings.Contains(page, "legacy_id") })
-	o.wantAll(page, "<title>(2) ", "#1 Fix &lt;img", `/pull/1" target="_blank" rel="noreferrer">merge it`, "Write to users.claude", "1 set aside until it changes")
+	o.wantAll(page, "<title>(3) ", "users.claude in me/app has waited for you", "#1 Fix &lt;img", `/pull/1" target="_blank" rel="noreferrer">merge it`, "Write to users.claude", "1 set aside until it changes")
 	o.wantNone(page, "<img", "\x1b", strings.Repeat("x", 200), strings.Repeat("long ", 60), "gh pr merge")
 	for _, entry := range regexp.MustCompile(`name="entry" value="(.*?)"`).FindAllStringSubmatch(page, -1) {
 		for id, want := range map[string]int{html.UnescapeString(entry[1]): http.StatusOK, "outdated": http.StatusConflict} {
@@ -75,6 +75,12 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 			}
 		}
 	}
+	status = o.onTerminal("tundish status")
+	o.wantAll(status, "NEEDS YOU\n  users.claude in me/app has waited for you")
+	if strings.Count(status, "has waited") != 1 {
+		t.Errorf("what was set aside has come back as a plain stop:\n%s", status)
+	}
+	o.run(`echo '{format: 1, notify: {plain_stops: false}}' >"$HOME/.config/tundish/config.yml"`)
 	o.wantNone(o.onTerminal("tundish status"), "NEEDS YOU")
 
 	forPrograms := o.run("tundish status --all --json 2>&1; tundish agents 2>&1; tundish log; cat t.db t.db-wal")
@@ -87,6 +93,37 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	for _, s := range []seat{finished, asking, parent} {
 		s.leave()
 	}
+	o.run("tundish init --remove --yes")
+	o.awaitEnd()
+}
+
+// Rules: SEE-8.1, SEE-8.7
+func TestMailFromATerminalGivesWorkButThatOfAScriptDoesNot(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	const stop = "users.claude in me/app has waited for you"
+	o := newOffice(t)
+	s := o.sit("users", "me/app", "users")
+	wakeAndStop := func() {
+		s.fire("UserPromptSubmit", `"prompt":"<task-notification>"`)
+		s.say("It is done.")
+	}
+	s.say("Drop legacy_id?")
+	o.wantAll(o.onTerminal("tundish status"), stop)
+
+	o.onTerminal("tundish send users.claude 'Keep it.'")
+	o.wantNone(o.onTerminal("tundish status"), stop)
+	wakeAndStop()
+	o.wantAll(o.onTerminal("tundish status"), stop)
+
+	s.leave()
+	o.wantNone(o.onTerminal("tundish status"), stop)
+	s = o.sit("cart", "me/app", "cart")
+	s.say("Hello.")
+	o.run("tundish send cart.claude 'The nightly report is due.'")
+	o.wantAll(o.onTerminal("tundish status"), "cart.claude in me/app has waited for you") // that was no answer
+
+	s.leave()
 	o.run("tundish init --remove --yes")
 	o.awaitEnd()
 }

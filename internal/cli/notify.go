@@ -3,12 +3,14 @@ package cli
 import (
 	"cmp"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -56,6 +58,18 @@ func (env *Env) FollowNotifications() func() config.Notify {
 			}
 			return last, filecache.Forever
 		})
+	}
+}
+
+// followStopSettings returns service.Options.Notify, which is safe for concurrent use.
+func (env *Env) followStopSettings() func() service.NotifySettings {
+	var mu sync.Mutex
+	follow := sync.OnceValue(env.FollowNotifications)
+	return func() service.NotifySettings {
+		mu.Lock()
+		defer mu.Unlock()
+		settings := follow()()
+		return service.NotifySettings{As: settings.As, NoPlainStops: settings.NoPlainStops}
 	}
 }
 

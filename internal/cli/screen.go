@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/term"
@@ -31,34 +30,38 @@ type Section struct {
 	Head, Foot string
 	Entries    []Entry
 	IsUrgent   bool // it may keep twice as many rows as another section
+
+	omitted int // how many entries Fit has left out
 }
 
 // Entry is a part of a section that is shown whole or not at all. Those with the highest Rank are left
 // out first.
 type Entry struct {
-	Text string
-	Rank int
+	Text    string
+	Rank    int
+	IsVital bool // the caller would rather shorten other entries than lose this one
 }
 
 // Fit joins the sections that have entries, with an empty line between them. If they would not leave a
 // row for the shell's prompt, it leaves out entries of the tallest sections. A line in their place
-// counts them, and ends with advice. isWhole says that nothing was left out.
-func (size Size) Fit(sections []Section, advice string) (text string, isWhole bool) {
+// counts them, and ends with advice. dropped has those entries.
+func (size Size) Fit(sections []Section, advice string) (text string, dropped []Entry) {
 	sections = slices.DeleteFunc(slices.Clone(sections), func(s Section) bool { return len(s.Entries) == 0 })
-	heights, omitted, total := make([]int, len(sections)), make([]int, len(sections)), len(sections)-1
+	heights, total := make([]int, len(sections)), len(sections)-1
 	for i, s := range sections {
 		sections[i].Entries = slices.Clone(s.Entries)
-		heights[i] = size.rowsOf(s.text(0, ""))
+		heights[i] = size.rowsOf(s.text(advice))
 		total += heights[i]
 	}
-	isWhole = size.Rows == 0 || total < size.Rows
 	for size.Rows > 0 && total >= size.Rows {
 		i := tallestReducible(sections, heights)
 		if i < 0 {
 			break
 		}
-		saved := size.rowsOf(sections[i].dropEntry().Text)
-		if omitted[i]++; omitted[i] == 1 {
+		entry := sections[i].dropEntry()
+		dropped = append(dropped, entry)
+		saved := size.rowsOf(entry.Text)
+		if sections[i].omitted == 1 {
 			saved -= size.rowsOf(omissionLine(len(sections[i].Entries), advice))
 		}
 		heights[i], total = heights[i]-saved, total-saved
@@ -66,9 +69,9 @@ func (size Size) Fit(sections []Section, advice string) (text string, isWhole bo
 
 	parts := make([]string, len(sections))
 	for i, s := range sections {
-		parts[i] = s.text(omitted[i], advice)
+		parts[i] = s.text(advice)
 	}
-	return strings.Join(parts, "\n"), isWhole
+	return strings.Join(parts, "\n"), dropped
 }
 
 // tallestReducible returns the index of the section that must give up an entry next, or -1 if each has
@@ -97,17 +100,18 @@ func (s *Section) dropEntry() Entry {
 	}
 	dropped := s.Entries[last]
 	s.Entries = slices.Delete(s.Entries, last, last+1)
+	s.omitted++
 	return dropped
 }
 
-func (s *Section) text(omitted int, advice string) string {
+func (s *Section) text(advice string) string {
 	var b strings.Builder
 	b.WriteString(s.Head)
 	for _, entry := range s.Entries {
 		b.WriteString(entry.Text)
 	}
-	if omitted > 0 {
-		b.WriteString(omissionLine(omitted, advice))
+	if s.omitted > 0 {
+		b.WriteString(omissionLine(s.omitted, advice))
 	}
 	return b.String() + s.Foot
 }
@@ -125,17 +129,6 @@ func (size Size) rowsOf(text string) (rows int) {
 		}
 	}
 	return rows
-}
-
-// cellsOf estimates how many columns a text takes. East Asian characters and emoji take two.
-func cellsOf(text string) int {
-	cells := utf8.RuneCountInString(text)
-	for _, r := range text {
-		if mayBeEmoji := r >= 0x231a && unicode.Is(unicode.So, r); mayBeEmoji || r >= 0x2e80 {
-			cells++
-		}
-	}
-	return cells
 }
 
 // Wrap returns a text as lines that begin with indent. It breaks them at spaces.

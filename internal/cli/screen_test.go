@@ -14,8 +14,8 @@ func TestAReportKeepsItsMostImportantRowsOnTheScreen(t *testing.T) {
 		work.Entries = append(work.Entries, Entry{Text: fmt.Sprintf("row %d\n", i), Rank: min(1, 99-i)})
 	}
 	size := Size{Columns: 80, Rows: 24}
-	text, isWhole := size.Fit([]Section{needs, {Head: "EMPTY\n"}, work}, "with --all")
-	if rows := size.rowsOf(text); isWhole || rows > 23 || rows < 21 || strings.Contains(text, "EMPTY") {
+	text, dropped := size.Fit([]Section{needs, {Head: "EMPTY\n"}, work}, "with --all")
+	if rows := size.rowsOf(text); dropped == nil || rows > 23 || rows < 21 || strings.Contains(text, "EMPTY") {
 		t.Errorf("it takes %d rows:\n%s", rows, text)
 	}
 	for _, part := range []string{"NEEDS YOU\nneed 0 ", "need 3 ", "… 96 more with --all\n\nAGENT\nrow 0\n", "row 99\n… ", "foot\n"} {
@@ -23,7 +23,7 @@ func TestAReportKeepsItsMostImportantRowsOnTheScreen(t *testing.T) {
 			t.Errorf("%q is missing in:\n%s", part, text)
 		}
 	}
-	if text, isWhole := (Size{}).Fit([]Section{needs, work}, ""); !isWhole || !strings.Contains(text, "need 99 ") {
+	if text, dropped := (Size{}).Fit([]Section{needs, work}, ""); dropped != nil || !strings.Contains(text, "need 99 ") {
 		t.Error("entries are left out although the size is unknown")
 	}
 }

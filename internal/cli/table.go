@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 )
 
 // Table is a list for a person at a terminal. Its columns are fitted to the terminal's width
@@ -18,7 +17,7 @@ type Table struct {
 	Uncut        []int    // the indexes of further columns that are never cut
 }
 
-// These sizes are in characters.
+// These sizes are in columns of the terminal.
 const (
 	fallbackWidth  = 80
 	minColumnWidth = 8 // no column is cut to less than this
@@ -98,7 +97,7 @@ func (t Table) widths() []int {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], utf8.RuneCountInString(text))
+			widths[i] = max(widths[i], cellsOf(text))
 		}
 	}
 	return widths
@@ -116,25 +115,13 @@ func lineWidth(widths []int) int {
 func formatRow(row []string, widths []int) string {
 	var b strings.Builder
 	for i, text := range row {
-		length := utf8.RuneCountInString(text)
-		if length > widths[i] {
-			text, length = truncateRunes(text, widths[i]-1)+"…", widths[i]
+		if cellsOf(text) > widths[i] {
+			text = truncateCells(text, widths[i]-1) + "…"
 		}
 		b.WriteString(text)
 		if i < len(row)-1 {
-			b.WriteString(strings.Repeat(" ", widths[i]-length+columnGap))
+			b.WriteString(strings.Repeat(" ", widths[i]-cellsOf(text)+columnGap))
 		}
 	}
 	return strings.TrimRight(b.String(), " ")
-}
-
-// truncateRunes returns at most the first runes characters of a text.
-func truncateRunes(text string, runes int) string {
-	for i := range text {
-		if runes == 0 {
-			return text[:i]
-		}
-		runes--
-	}
-	return text
 }

@@ -48,9 +48,9 @@ func TestTableFitsTheTerminal(t *testing.T) {
 			at := 0
 			for i, cell := range row {
 				if utf8.RuneCountInString(cell) > widths[i] {
-					cell = truncateRunes(cell, widths[i]-1) + "…"
+					cell = truncateCells(cell, widths[i]-1) + "…"
 				}
-				if rest := strings.TrimPrefix(text, truncateRunes(text, at)); !strings.HasPrefix(rest, strings.TrimRight(cell, " ")) {
+				if rest := strings.TrimPrefix(text, truncateCells(text, at)); !strings.HasPrefix(rest, strings.TrimRight(cell, " ")) {
 					t.Fatalf("column %d is not %q in %q", i, cell, text)
 				}
 				at += widths[i] + columnGap
@@ -64,4 +64,21 @@ func sum(numbers []int) (total int) {
 		total += n
 	}
 	return total
+}
+
+// Rules: SEE-4.15
+func TestColumnsStayAlignedWithWideCharacters(t *testing.T) {
+	for cell, want := range map[string]string{
+		"日本":                         "日本    x",
+		"日本語です":                      "日本…   x",
+		"e\u0301":                    "e\u0301       x",
+		"\u0645\u200c\u0631":         "\u0645\u200c\u0631      x",
+		"\U0001f9d1\u200d\U0001f4bb": "\U0001f9d1\u200d\U0001f4bb      x",
+		"\u2705\u2713":               "\u2705\u2713     x",
+		"\u2764\ufe0f":               "\u2764\ufe0f      x",
+	} {
+		if got := formatRow([]string{cell, "x"}, []int{6, 1}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
 }

@@ -12,11 +12,19 @@ import (
 type Notify struct {
 	Command []string // the program and its arguments; nil for none
 	As      string   // the name whose mail causes notifications; empty for the user whom agents are told to ask
+	// NoPlainStops says that plain_stops is false, so a stop without a reason is neither listed nor notified (SEE-8.6).
+	NoPlainStops bool
 }
 
 func (n *Notify) keys(home func() (string, error)) keys {
 	return keys{
 		{"command", func(v value) error { return n.readCommand(v, home) }},
+		{"plain_stops", func(v value) error {
+			isOn := true
+			err := v.read(&isOn)
+			n.NoPlainStops = !isOn
+			return err
+		}},
 		{"as", func(v value) error {
 			if err := v.read(&n.As); err != nil {
 				return err

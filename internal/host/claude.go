@@ -37,7 +37,7 @@ func ClaudeCode() Host {
 			ScriptArgs: []string{"--input-format"},
 			StartEvent: "SessionStart", EndEvent: EndEvent,
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure, ToolSteps: claudeToolSteps,
-			WakesByStderr: true, TimesOut: true, HereDocuments: true,
+			WakesByStderr: true, TimesOut: true, HereDocuments: true, MaxContinuations: 8,
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}, readMember: readClaudeMember},
 	}

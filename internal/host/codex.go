@@ -40,7 +40,7 @@ func Codex() Host {
 			BatchArgs:        []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 			ServerArgs:       []string{"app-server"},
 			SharedServerArgs: []string{"--managed-daemon", "unix://"},
-			StartEvent:       "SessionStart", EndEvent: EndEvent, DialogEvent: "PermissionRequest",
+			StartEvent:       "SessionStart", EndEvent: EndEvent, DialogEvent: "PermissionRequest", RunsGrantedCommand: true,
 			Trace:    func(_ string, _ func(string) string, _ int, in Input) string { return in.Transcript },
 			Activity: codexActivity, StillAsks: codexStillAsks, AnswersItself: codexReviewsItself, Failure: codexFailure, ToolSteps: codexToolSteps,
 			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, Notify: notifyCodex,
@@ -73,8 +73,8 @@ func codexActivity(transcript string, now time.Time) (busy bool, dialog string) 
 
 // codexStillAsks reports whether a permission prompt that appeared at since is still unanswered.
 // Codex logs neither the prompt nor its answer. So the prompt counts as unanswered while the turn
-// is running and no tool has returned output after since. That is enough, because even a long
-// command returns its first output within seconds.
+// is running and no tool has returned output after since. A long command returns none until it
+// ends; see Sessions.RunsGrantedCommand.
 func codexStillAsks(transcript string, since time.Time) bool {
 	text, _ := transcriptTail(transcript, 64<<10)
 	for line := range bytes.Lines(text) {

@@ -73,9 +73,11 @@ func checkInput(t *testing.T, name, event, file, text string) {
 		want.Transcript, _ = told["transcript_path"].(string)
 		want.Turn, _ = told["turn_id"].(string)
 		want.LastAnswer, _ = cmp.Or(told["last_assistant_message"], told["prompt_response"]).(string)
+		want.WasContinued, _ = told["stop_hook_active"].(bool)
 		want.HasBackgroundAgents = strings.Contains(text, `"type":"subagent"`)
 		prompt, prompted := told["prompt"].(string)
 		want.Typed = prompted && !strings.HasPrefix(prompt, "<task-notification>")
+		want.HoldsMail = strings.Contains(prompt, "Mail from the tundish inbox")
 	}
 	if !reflect.DeepEqual(in, want) {
 		t.Errorf("read %+v, want %+v", in, want)

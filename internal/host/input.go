@@ -26,12 +26,14 @@ type Input struct {
 	Typed        bool   // the event is a prompt, other than WakeNotice or the report of a finished task
 	Notice       bool   // the event is a prompt whose text is WakeNotice
 	Relayed      bool   // the prompt counts as Typed, but is mail or the report of another program
+	HoldsMail    bool   // the prompt has mail that tundish has delivered
 
 	Turn     string     // the host's id of the turn
 	WakeMail []Headline // the mail with which a waiter has begun this turn
 
 	// These are set at the end of a turn.
 	LastAnswer          string // what the agent has said last; it can hold secrets
+	WasContinued        bool   // a hook has kept this turn from ending before
 	HasBackgroundAgents bool   // subagents may go on working
 	HasScheduledPrompts bool   // the host will submit prompts by itself, as for /loop
 
@@ -162,12 +164,15 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 	case "prompt":
 		in.Notice = string(value) == `"`+WakeNotice+`"`
 		in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
-		in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || bytes.Contains(value, []byte(leadStart)))
+		in.HoldsMail = bytes.Contains(value, []byte(leadStart))
+		in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || in.HoldsMail)
 		if !in.Notice && !in.Typed {
 			in.WakeMail = headlinesOf(jsonString(value))
 		}
 	case "last_assistant_message", "prompt_response":
 		in.LastAnswer = jsonString(value)
+	case "stop_hook_active":
+		in.WasContinued = string(value) == "true"
 	case "turn_id":
 		in.Turn = jsonString(value)
 	case "tool_name":

@@ -43,6 +43,9 @@ type Sessions struct {
 	// still unanswered.
 	DialogEvent string
 	StillAsks   func(trace string, since time.Time) bool
+	// RunsGrantedCommand says that the command of a granted prompt appears as a child of the host's process,
+	// with ConversationVariable set to an id that is part of the name of its trace.
+	RunsGrantedCommand bool
 	// AnswersItself reports whether the host decides the request of a DialogEvent without its user.
 	AnswersItself func(Input) bool
 	// Failure returns the error that ended the last turn in the lines of a transcript. changed is the
@@ -66,6 +69,9 @@ type Sessions struct {
 	IgnoresLateOutput bool
 	// TimesOut says that the host ends a hook that has waited too long for mail.
 	TimesOut bool
+	// MaxContinuations is how often in a row the host lets hooks continue a turn. It drops the text of a
+	// further one. 0 means no limit.
+	MaxContinuations int64
 	// HereDocuments says that the permission rules that init --allow installs also cover a command
 	// with a here-document, so the greeting may suggest one.
 	HereDocuments bool

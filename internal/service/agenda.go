@@ -14,12 +14,16 @@ type Agenda struct {
 	Messages     []app.Letter // one page of the messages that wait for the person
 	OpenMessages int          // the total, including other pages
 	Alarms       []Finding    // dialogs, usage limits, errors, branches that wait for the person, and trouble with a server
+	Stops        []PlainStop
 }
 
 // Agenda returns the agenda of the person o.To. Unlike Status, it does not read the whole inbox.
 func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, err error) {
-	aboutBuilds, err := BuildFindings(ctx, s.Builds)
+	report, err := readBuildReport(ctx, s.Builds)
 	if err != nil {
+		return agenda, err
+	}
+	if agenda.Stops, err = s.plainStops(ctx, report.branches); err != nil {
 		return agenda, err
 	}
 	now := s.options.Now().Local()
@@ -27,7 +31,7 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 		agenda.Alarms = append(agenda.Alarms, explainBlocker(blocked, now))
 	}
 	agenda.Alarms = append(agenda.Alarms, s.healthAlarms(ctx, now)...)
-	notifiable, _ := SplitNotifiable(aboutBuilds)
+	notifiable, _ := SplitNotifiable(report.listed)
 	agenda.Alarms = append(agenda.Alarms, notifiable...)
 	agenda.Messages, agenda.OpenMessages, err = s.WaitingMessages(ctx, o)
 	return agenda, err
@@ -46,7 +50,7 @@ func SplitNotifiable(findings []Finding) (notifiable, rest []Finding) {
 }
 
 // Count returns the number of entries, including the messages on other pages.
-func (a Agenda) Count() int { return a.OpenMessages + len(a.Alarms) }
+func (a Agenda) Count() int { return a.OpenMessages + len(a.Alarms) + len(ListedStops(a.Stops)) }
 
 // BlockingCount returns how many of Messages block their senders. Those are at the front of
 // Messages.
@@ -60,10 +64,13 @@ func (a Agenda) BlockingCount() int {
 }
 
 // Findings returns the entries by urgency: blocking questions, then Alarms, then the other
-// messages. now is in the user's time zone.
+// messages, and last all Stops. now is in the user's time zone.
 func (a Agenda) Findings(now time.Time) (findings []Finding) {
 	for _, l := range a.Messages {
 		findings = append(findings, messageFinding(l, now))
+	}
+	for _, stop := range a.Stops {
+		findings = append(findings, stop.Finding)
 	}
 	return slices.Insert(findings, a.BlockingCount(), a.Alarms...)
 }

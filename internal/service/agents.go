@@ -182,5 +182,5 @@ func (s *Service) LastWords(agents []Agent) map[string]rules.LastWords {
 			names = append(names, a.Name)
 		}
 	}
-	return s.Sessions.LastWords(names)
+	return s.Sessions.Turns.LastWords(names)
 }

@@ -73,7 +73,7 @@ func (status *Status) prependMessages(letters []app.Letter, total int, now time.
 	to := letters[0].To
 	mailbox, _ := inbox.Mailbox(to) // a message's recipient always has a mailbox
 	alarms, rest := SplitNotifiable(slices.DeleteFunc(status.NeedsUser, func(f Finding) bool { return f.Agent == to && slices.Contains(f.Command, mailbox) }))
-	status.NeedsUser = Agenda{letters, total, alarms}.Findings(now)
+	status.NeedsUser = Agenda{Messages: letters, OpenMessages: total, Alarms: alarms}.Findings(now)
 	if more := total - len(letters); more > 0 {
 		status.add(Finding{Text: humanize.Count(int64(more), "more message") + " to " + to, Command: []string{"web", "--open"}})
 	}

@@ -123,7 +123,7 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 // NotifyEntries converts the findings of an agenda for the notifier.
 func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 	for _, finding := range findings {
-		if finding.IsTooNewToNotify {
+		if finding.IsTooNewToNotify && finding.About != AboutStop {
 			continue
 		}
 		if finding.Message.Held != 0 { // the command that waits for this answer prints it, or else it comes again as mail
@@ -132,7 +132,7 @@ func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 		entry := notify.Entry{
 			Key: finding.Key, Text: finding.NotificationText(), Once: finding.Once, Flickers: finding.Flickers,
 			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),
-			Group: finding.Wait.Notice.Group, HoldsAgent: finding.Topic == string(rules.Dialog),
+			Group: finding.Wait.Notice.Group, HoldsAgent: finding.Topic == string(rules.Dialog), ToldSince: finding.ToldSince, IsEarly: finding.IsTooNewToNotify,
 		}
 		entry.Link = finding.Wait.Link
 		if finding.Message.From != "" {

@@ -49,12 +49,19 @@ type Options struct {
 	WatchedServers func() forges.Servers // returns the setting watch.hosts as it is now
 	Trust          func() []string       // returns the setting watch.trust as it is now
 	HidesLastWords func() bool           // reports whether the setting last_words is false now; may be nil
+	Notify         func() NotifySettings // returns the settings under notify as they are now; may be nil
 
 	Open   func(context.Context) (Store, error)
 	Exists func(context.Context) (bool, error) // reports whether the database was created
 	Inbox  func(storage.Store) (*app.Inbox, error)
 	Now    func() time.Time
 	Note   func(format string, args ...any) // prints a message for the user during a call
+}
+
+// NotifySettings holds the settings that decide of which stops the user is told.
+type NotifySettings struct {
+	As           string
+	NoPlainStops bool
 }
 
 // Service combines an open database with the sessions that use it. In the mode Server, it is safe
@@ -70,6 +77,7 @@ type Service struct {
 
 	// questionFreeVersion is the last version of the inbox that was found to have no open question.
 	questionFreeVersion atomic.Pointer[any]
+	recentMail          recentMail
 
 	// mu guards the fields below.
 	mu            sync.Mutex

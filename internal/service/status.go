@@ -20,6 +20,7 @@ type Status struct {
 	NeedsUser   []Finding // problems and open messages, the most urgent first
 	WaitingMail []Finding // the findings with the weight Transient
 	SetAside    []Finding // those that the user has taken out of NeedsUser
+	Stops       []Finding // the plain stops, which a person sees after NeedsUser
 	Agents      []Agent
 	Branches    []builds.BranchStatus
 	Queues      []Queue // by name, without mailboxes, which belong to their agents
@@ -50,7 +51,8 @@ type Finding struct {
 	Wait     waiting.Wait // zero unless the finding is about a branch
 	Work     Work
 
-	IsTooNewToNotify bool // it counts on the agenda at once, but may end before the user is needed
+	IsTooNewToNotify bool  // it counts on the agenda at once, but may end before the user is needed
+	ToldSince        int64 // as in notify.Entry
 }
 
 // NotificationText returns the text with which the user is notified of the finding.
@@ -76,6 +78,7 @@ const (
 	AboutDeadLetters = "parked"
 	AboutBacklog     = "subscribers"
 	AboutSession     = "sessions"
+	AboutStop        = "stops"
 	AboutWaking      = "wake"
 	AboutPoller      = "watch"
 	AboutNotifier    = "notify"
@@ -118,7 +121,9 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue)...)
 	status.Branches, status.SetAside = report.branches, report.setAside
-	err = cmp.Or(err, buildErr, s.offerUnsend(ctx, &status))
+	stopped, stopErr := s.plainStops(ctx, report.branches)
+	status.Stops = ListedStops(stopped)
+	err = cmp.Or(err, buildErr, stopErr, s.offerUnsend(ctx, &status))
 	if err != nil || person == "" {
 		return status, err
 	}

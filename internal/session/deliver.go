@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/records"
@@ -31,6 +32,8 @@ type Delivery struct {
 
 	NoLastWords  bool   // the setting last_words is false
 	NotifiedName string // the setting notify.as
+
+	origin stops.Origin // of the mail that the hook has delivered
 }
 
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
@@ -61,22 +64,28 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	}
 
 	r.refreshSession(ctx, in, d, s)
-	r.settleQuestions(ctx, in, d, s)
+	turn := d.ForTurns()
+	turn.EndsTurn, turn.NoLastWords, turn.NotifiedName = event.TurnEnd, d.NoLastWords, d.NotifiedName
+	showsMail, turnErr := r.Turns.BeforeMail(ctx, in, turn, s)
+	r.warn(d, s, turnErr)
+
 	greeting := r.greeting(d, s)
 	unwatched, hint := d.unwatchedHint(s)
-	hadReplay := s.Replay // print may clear it
-	pulled, err = r.print(ctx, in, d, s, greeting+hint)
+	hadReplay := s.Replay && showsMail // print may clear it
+	if showsMail {
+		pulled, err = r.print(ctx, in, d, s, greeting+hint)
+	}
 	if hint != "" && err == nil {
 		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
 	}
 
-	wasWorking := s.Working
+	before := *s
 	s.RecordHook(time.Now(), event, rules.HookResult{
 		Greeted:   greeting != "" && err == nil,
 		Delivered: pulled.Delivered > 0,
 		Replayed:  hadReplay,
 	})
-	r.updateLastWords(d, s, wasWorking)
+	r.Turns.AfterMail(turn, &before, s, d.origin)
 	r.Records.Touch(s)
 	return pulled, err
 }
@@ -177,11 +186,10 @@ var (
 // mail that would also wake the session.
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	var (
-		mail     = deliveryText{session: s}
-		bound    = map[string]bool{} // the subscriptions that the session is bound to
-		anyWakes bool                // one of the items would wake an idle session
-		text     string              // the printed mail
-		items    []int64             // the ids in text
+		mail  = deliveryText{session: s}
+		bound = map[string]bool{} // the subscriptions that the session is bound to
+		text  string              // the printed mail
+		items []int64             // the ids in text
 	)
 	p := d.Pull
 	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), d.Event.Continues
@@ -189,17 +197,10 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		bound[sub.Name] = true
 		return readsSubscription(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
 	}
-	if d.Event.Continues || s.HasOwnName() {
-		p.Whole = func(item inbox.Item) {
-			if d.Event.Continues && !anyWakes {
-				anyWakes = item.Wakes()
-			}
-			mail.noteItem(item)
-		}
-	}
+	p.Whole = mail.noteItem
 
 	pulled, err := mail.pull(ctx, in, p, p.MaxBytes-len(greeting), d.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
-		if err := r.checkPlan(d, s, plan, anyWakes); err != nil {
+		if err := r.checkPlan(d, s, plan, mail.anyWakes()); err != nil {
 			return nil, err
 		}
 		text = rendered
@@ -229,6 +230,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	if d.mayNeedReplay(s) && !d.Input.Typed {
 		_ = r.Records.SaveForReplay(ctx, s, text) // an error would make the host drop the delivered mail
 	}
+	d.origin = mail.origin(r.Turns)
 	r.saveTurnMail(d.Host, s, text, pulled.Delivered)
 	r.recordDelivery(d, s, items)
 	return pulled, nil

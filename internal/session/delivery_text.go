@@ -11,7 +11,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/session/turns"
 )
 
 // deliveryText builds the text of one delivery.
@@ -20,6 +22,9 @@ type deliveryText struct {
 	inherited int64  // the id of the last message that was sent before the session began
 	program   string // how the command for an ack begins; empty if there is no room for it
 	hasData   bool   // some item is not a message, such as the answer to tundish ci
+
+	items   []inbox.Item  // of each try of the pull
+	batches []inbox.Batch // of the last
 }
 
 // leadBytes returns the most bytes that render puts before the items.
@@ -69,6 +74,7 @@ const minShrinkBytes = 256
 
 // noteItem implements app.Pull.Whole. It must see each item before render is called.
 func (l *deliveryText) noteItem(item inbox.Item) {
+	l.items = append(l.items, item)
 	if !l.hasData {
 		_, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
 		l.hasData = !isMessage
@@ -78,6 +84,21 @@ func (l *deliveryText) noteItem(item inbox.Item) {
 	}
 }
 
+// anyWakes reports whether one of the items would wake an idle session.
+func (l *deliveryText) anyWakes() bool { return slices.ContainsFunc(l.items, inbox.Item.Wakes) }
+
+// origin returns who puts the agent to work with this mail. It must be called after render.
+func (l *deliveryText) origin(tracker turns.Tracker) (highest stops.Origin) {
+	for _, item := range l.items {
+		for _, batch := range l.batches {
+			if slices.Contains(batch.Items, item.ID) {
+				highest = max(highest, tracker.OriginOf(item, batch.Subscription.IsRoute()))
+			}
+		}
+	}
+	return highest
+}
+
 // render returns the output for a plan, or "" if there is none. The first line tells the agent what
 // kind of text follows (HOOK-6).
 func (l *deliveryText) render(plan inbox.Plan) string {
@@ -85,6 +106,7 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 	if text == "" {
 		return ""
 	}
+	l.batches = plan.Batches
 	var queues []string
 	for _, b := range plan.Batches {
 		if queue := domain.Escape(b.Subscription.Rules.Queue); b.Printed && !slices.Contains(queues, queue) {

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
@@ -77,3 +78,8 @@ func (r *Registry) SweepIfDue(ctx context.Context, in *app.Inbox) {
 
 // HistoryVersion returns a number that changes when an event is recorded.
 func (r *Registry) HistoryVersion() int64 { return r.Records.EventsVersion() }
+
+// LastHookAtWork returns when a session or one of its subagents last ran a hook, and whether their work goes on.
+func (r *Registry) LastHookAtWork(s *Record) (at time.Time, isAtWork bool) {
+	return r.Turns.LastHookAtWork(s)
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/turns"
 )
 
 // Hook is one call of tundish by a host's hook or plugin.
@@ -34,6 +35,9 @@ type Hook struct {
 
 	roles rules.Roles // the roles of the hook's session; set by Identify
 }
+
+// ForTurns describes the hook for [Registry.Turns], as one that ends no turn.
+func (h *Hook) ForTurns() turns.Hook { return turns.Hook{Host: h.Host, Input: &h.Input} }
 
 // LeadBytes returns the size of the longest first line of the hook's text.
 func (h *Hook) LeadBytes() int {

@@ -17,7 +17,7 @@ func TestLastWordsLastUntilTheNextTurn(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	w := d.claude(folder, "app.claude")
-	said := func() string { return d.LastWords([]string{"app.claude"})["app.claude"].Text }
+	said := func() string { return d.Turns.LastWords([]string{"app.claude"})["app.claude"].Text }
 	w.fireWith("Stop", `"last_assistant_message":"`+strings.Repeat("x", 9000)+` Keep it?"`)
 	if d.has(said(), "Keep it?"); len(said()) > rules.MaxLastWordsBytes+len("… ") {
 		t.Errorf("%d bytes are kept", len(said()))
@@ -46,7 +46,7 @@ func TestLastWordsAreRemovedWithTheHooks(t *testing.T) {
 	d.Sweep(t.Context(), d.inbox)
 	d.must(d.SetHooksRemoved(t.Context(), true, func(s *Record) bool { return s.Name != "other.claude" }))
 	for name, want := range map[string]string{"open.claude": "", "closed.claude": "", "other.claude": "A secret."} {
-		d.has(d.LastWords([]string{name})[name].Text, want)
+		d.has(d.Turns.LastWords([]string{name})[name].Text, want)
 	}
 }
 

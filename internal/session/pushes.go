@@ -18,7 +18,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
 	var trackErr error
 	if s != nil && r.ownsConversation(h, s) {
-		trackErr = r.trackSubagents(ctx, h, s, false)
+		trackErr = r.Turns.TrackSubagents(ctx, h.ForTurns(), s)
 	} else if len(h.Recipes) > 0 {
 		s = r.observeSession(h)
 	}

@@ -19,7 +19,7 @@ func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Deliver
 	if !s.HasOwnName() {
 		err = d.Host.TellShell(s.Name, d.Getenv)
 	}
-	err = errors.Join(err, r.updateRecord(ctx, d, s), r.trackSubagents(ctx, &d.Hook, s, d.endsOwnTurn()))
+	err = errors.Join(err, r.updateRecord(ctx, d, s))
 
 	recipes := s.BranchRecipes(d.Recipes)
 	if reconcile.MayHaveMoved(s) || !slices.Equal(s.Recipes, recipes) {

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/screen"
+	"github.com/tundish-go/tundish/internal/session/turns"
 )
 
 type (
@@ -27,9 +28,10 @@ type (
 type Registry struct {
 	*reconcile.Reconciler
 	polling.Supervisor
+	Turns turns.Tracker
 
 	blockerFor func(rules.Facts, inbox.Subscription) rules.WakeBlocker // rules.WakeBlockerFor, for both the waiter and status
-	traces     screen.Traces
+	traces     *screen.Traces
 	resumedAt  atomic.Pointer[time.Time] // when this process last found that it had been suspended
 }
 
@@ -40,5 +42,6 @@ func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
 	r := &reconcile.Reconciler{LockFiles: lockfiles.Beside(local, server), Records: records.Open(home, database), Home: home, Database: database, Server: server}
-	return &Registry{Reconciler: r, Supervisor: polling.For(r), blockerFor: rules.WakeBlockerFor}
+	traces := new(screen.Traces)
+	return &Registry{Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), blockerFor: rules.WakeBlockerFor, traces: traces}
 }

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -43,17 +42,4 @@ func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 		working = working || activity.IsAtWork() && r.Alive(s)
 	}
 	return string(text), working
-}
-
-// RecordDialog records that the host of a hook is about to ask its user for a permission (SEE-3).
-func (r *Registry) RecordDialog(ctx context.Context, h *Hook) error {
-	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
-	answersItself := h.Host.Sessions.AnswersItself
-	if s == nil || answersItself != nil && answersItself(h.Input) {
-		return nil
-	}
-	if h.hasSubagentTrace(s) {
-		return r.saveSubagent(ctx, h.Host, s, rules.Subagent{Trace: h.Input.Transcript, DialogAt: time.Now().UnixMicro()})
-	}
-	return r.Edit(ctx, s, func(s *Record) error { s.DialogAt = time.Now().UnixMicro(); return nil })
 }

@@ -67,8 +67,8 @@ func TestCodexWaitsUntilEachSubagentHasItsAnswer(t *testing.T) {
 	w.fire("Stop")
 	w.isIn(Working)
 
-	d.must(d.RecordDialog(t.Context(), first))
-	d.must(d.RecordDialog(t.Context(), second))
+	d.must(d.Turns.RecordDialog(t.Context(), first.ForTurns()))
+	d.must(d.Turns.RecordDialog(t.Context(), second.ForTurns()))
 	d.must(d.RecordSubagentWork(t.Context(), second))
 	w.fire("Stop")
 	w.isIn(Waiting)

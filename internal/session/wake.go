@@ -146,6 +146,7 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	})
 	if err == nil && pulled.Delivered > 0 {
 		r.saveTurnMail(host, s, text, pulled.Delivered)
+		r.Turns.AfterWakeUp(s, mail.origin(r.Turns))
 	}
 	return pulled.Delivered > 0, err
 }

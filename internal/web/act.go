@@ -147,7 +147,7 @@ func (s *server) sendTo(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // otherwise agents are told that nobody reads the person's mail
 		return err
 	}
-	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: normalizeNewlines(f.Get("text")), Dedupe: f.dedupeID("send")})
+	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: s.usersText(f), Dedupe: f.dedupeID("send")})
 	return err
 }
 
@@ -155,8 +155,15 @@ func (s *server) reply(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil {
 		return err
 	}
-	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: normalizeNewlines(f.Get("text")), Dedupe: f.dedupeID("reply")})
+	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: s.usersText(f), Dedupe: f.dedupeID("reply")})
 	return err
+}
+
+// usersText returns the message of a form, after marking it as the user's own (SEE-8.1).
+func (s *server) usersText(f form) string {
+	text := normalizeNewlines(f.Get("text"))
+	s.MarkAsUsers(text)
+	return text
 }
 
 // normalizeNewlines undoes the conversion to CRLF that browsers apply to forms.

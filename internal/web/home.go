@@ -34,6 +34,7 @@ type homeData struct {
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
 	Needs      []findingRow // the findings that cause no notification, unlike Alarms
+	Stops      []stopRow
 	SetAside   []findingRow
 	Total      int // the number of entries under "Needs you"
 	Agents     []repository
@@ -59,7 +60,7 @@ func (d *homeData) SeesAllBuilds() bool {
 
 // Problems returns how many entries of the section "Needs you" are neither messages nor alarms:
 // dead letters, prompts in error and other findings.
-func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Alarms) }
+func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Alarms) - len(d.Stops) }
 
 // deadLetter is an item on which every attempt failed.
 type deadLetter struct {
@@ -97,7 +98,7 @@ func fillHeader(p *page, state *snapshot) *snapshot {
 	if p.IsStarting {
 		return &snapshot{}
 	}
-	p.Stopped, p.Alarms = state.Stopped, state.Alarms
+	p.Stopped, p.Alarms, p.PlainStops = state.Stopped, state.Alarms, len(state.Stops)
 	return state
 }
 
@@ -167,6 +168,8 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 			*list = append(*list, s.newFindingRow(finding, &state.Status, p.Button("aside", "Set aside")))
 		}
 	}
+	d.Stops = stopRows(state)
+	d.Total += len(d.Stops)
 	for _, finding := range state.SetAside {
 		d.SetAside = append(d.SetAside, s.newFindingRow(finding, &state.Status, p.Button("relist", "List again")))
 	}

@@ -10,6 +10,9 @@ import (
 // homeWordsBytes is how much of an agent's last words the first page shows. The agent's own page has all.
 const homeWordsBytes = 280
 
+// stopWordsBytes is how much of them the entry of a plain stop repeats.
+const stopWordsBytes = 100
+
 // addLastWords gives each resting agent its last words, and a field for the answer if mail can bring that.
 func addLastWords(groups []repository, state *snapshot, p *page) {
 	takesMail := func(s sessionRow) bool { return s.State != session.Closed && (s.Dialog == "" || s.SubagentAsks) }
@@ -23,6 +26,16 @@ func addLastWords(groups []repository, state *snapshot, p *page) {
 			}
 		}
 	}
+}
+
+// stopRow is a plain stop, with the end of what its agent has said.
+type stopRow struct{ Agent, Text, Said string }
+
+func stopRows(state *snapshot) (rows []stopRow) {
+	for _, stop := range state.Stops {
+		rows = append(rows, stopRow{stop.Agent, stop.Text, humanize.Ending(state.LastWords[stop.Agent].Text, stopWordsBytes)})
+	}
+	return rows
 }
 
 // HasLastWords reports whether the page shows what an agent last said. That may be a question, so the page

@@ -109,5 +109,10 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 			alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText(), "link": alarm.Wait.Link})
 		}
 	}
+	for _, stop := range agenda.Stops {
+		if !stop.IsTooNewToNotify || stop.IsNewReason { // the browser remembers a quiet one, and so does not notify of it later
+			alarms = append(alarms, map[string]any{"key": stop.Key, "text": stop.NotificationText(), "link": "", "quiet": stop.IsNewReason})
+		}
+	}
 	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms}), err
 }

@@ -31,9 +31,10 @@ type page struct {
 	Undo        *button           // undoes that action; nil if that is impossible
 	Open        int               // the number of messages that wait for the person
 	Alarms      []service.Finding // the findings that wait for the person and cause a notification
-	IsStarting  bool              // the server has just started, and has no snapshot yet
-	Command     string            // a command line that the page suggests
-	Find        string            // the search term
+	PlainStops  int
+	IsStarting  bool   // the server has just started, and has no snapshot yet
+	Command     string // a command line that the page suggests
+	Find        string // the search term
 	Database    string
 	Version     string
 	Zone        string
@@ -46,7 +47,9 @@ type page struct {
 
 // AgendaSize returns how many messages and alarms wait for the person. The page's title and badge
 // show this number.
-func (p page) AgendaSize() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Alarms}.Count() }
+func (p page) AgendaSize() int {
+	return service.Agenda{OpenMessages: p.Open, Alarms: p.Alarms}.Count() + p.PlainStops
+}
 
 // snapshotWait returns how long the request may wait for a fresh snapshot.
 func (p page) snapshotWait() time.Duration {

@@ -7,8 +7,9 @@ import (
 )
 
 // Checks fail, hang and are cancelled. Agents give up and quit, reviewers object, and merges break main. In every
-// fourth seed, a colleague has broken main before the work begins.
-// Rules: SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-4.13
+// fourth seed, a colleague has broken main before the work begins. Other agents have tasks without a pull request, and
+// ask in their terminals.
+// Rules: SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-4.13
 func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 	seeds := uint64(20)
 	if testing.Short() {
@@ -32,7 +33,15 @@ func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 								r.Errorf("the plain %s has cost %d notifications and %d wake-ups", task.branch, task.notifications, task.wakes)
 							}
 						}
+						if task.notifications == 0 && task.isOpen {
+							r.Errorf("the user has never heard of %s", task.branch)
+						}
 						pulls, wakes = pulls+1, wakes+task.wakes
+					}
+					for _, c := range o.chores {
+						if !c.isDone || c.notifications != c.stops {
+							r.Errorf("%s has stopped %d times, for %d notifications; the user knows that it is done: %t", c.agent.Name, c.stops, c.notifications, c.isDone)
+						}
 					}
 					if notifications += len(o.notifications); r.Failed() {
 						r.Log(strings.Join(o.notifications, "\n"))
@@ -44,7 +53,7 @@ func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 	}
 }
 
-// openOffice returns an office with three pull requests and a draft.
+// openOffice returns an office with three pull requests, a draft, and three tasks without either.
 func openOffice(r *rig, setting string, seed uint64) *office {
 	o := newOffice(r, seed)
 	if o.mishaps, o.isTeam = 25, setting == "team"; o.isTeam {
@@ -60,5 +69,10 @@ func openOffice(r *rig, setting string, seed uint64) *office {
 	draft := o.add("topic/draft")
 	draft.isDraft = true
 	draft.pull.SetDraft(true)
+	for questions := range 3 {
+		c := &chore{agent: o.openAgent(fmt.Sprint("chore", questions)), questions: questions}
+		o.chores = append(o.chores, c)
+		o.give(c)
+	}
 	return o
 }

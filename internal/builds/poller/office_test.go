@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/notify"
-	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
@@ -20,6 +20,7 @@ type office struct {
 	isTeam  bool // a merge requires the check, an approval, and a branch that is up to date
 	mishaps int  // how often in a hundred each thing goes wrong
 	tasks   []*task
+	chores  []*chore
 
 	isMainRed     bool
 	repairedAt    time.Time
@@ -49,6 +50,9 @@ func newOffice(r *rig, seed uint64) *office {
 func (o *office) add(branch string) *task {
 	t := &task{work: o.begin(branch), branch: branch, hasMainsFlaw: o.isMainRed}
 	o.tasks = append(o.tasks, t)
+	o.prompt(t.agent)
+	time.Sleep(time.Minute) // on the fake clock
+	o.endTurn(t.agent)
 	return t
 }
 
@@ -64,12 +68,7 @@ func (o *office) poll(after time.Duration) (mail []forge.Mail, sent []notify.Not
 	if err := o.watcher.run(o.Context()); err != nil && !strings.Contains(err.Error(), "no branch to watch") {
 		o.Fatal(err)
 	}
-	findings, err := service.BuildFindings(o.Context(), o.service.Builds)
-	if err != nil {
-		o.Fatal(err)
-	}
-	findings = slices.DeleteFunc(findings, func(f service.Finding) bool { return f.Key == "" })
-	o.memory, sent = o.memory.Next(service.NotifyEntries(findings), time.Now().Unix())
+	sent = o.notify()
 	for _, notification := range sent {
 		o.notifications = append(o.notifications, notification.Text)
 	}
@@ -84,12 +83,24 @@ func (o *office) runUntilQuiet() {
 		for _, t := range o.tasks {
 			o.serve(t)
 		}
+		for _, c := range o.chores {
+			o.work(c)
+		}
 		mail, sent := o.poll(pause)
+		for _, c := range o.chores {
+			for _, notification := range sent {
+				if slices.ContainsFunc(notification.Entries, func(e notify.Entry) bool { return e.Agent == c.agent.Name }) {
+					o.attendChore(c)
+				}
+			}
+		}
 		for _, t := range o.tasks {
 			o.wake(t, slices.DeleteFunc(slices.Clone(mail), func(m forge.Mail) bool { return !m.Wake || m.Branch != t.branch }))
 			for _, notification := range sent {
 				if slices.ContainsFunc(notification.Entries, t.isSubjectOf) {
 					o.attend(t)
+				} else if slices.ContainsFunc(notification.Entries, func(e notify.Entry) bool { return e.Agent == t.agent.Name }) {
+					t.notifications++ // of a plain stop, at which the user finds nothing to do
 				}
 			}
 		}
@@ -162,9 +173,10 @@ func (o *office) wake(t *task, mail []forge.Mail) {
 	asksForWork := slices.ContainsFunc(mail, func(m forge.Mail) bool {
 		return strings.Contains(m.Text, "requested changes") || m.Kind != "review" && !strings.Contains(m.Text, "has not caused")
 	})
-	if asksForWork && !o.goesWrong(t) {
+	if o.wakeFor(t.agent, stops.Sequel); asksForWork && !o.goesWrong(t) {
 		o.update(t)
 	}
+	o.endTurn(t.agent)
 	if o.goesWrong(t) {
 		o.quit(t)
 	}
@@ -201,8 +213,9 @@ func (o *office) attend(t *task) {
 		t.run.Rerun()
 		t.checks, t.hangs = "", false
 	case needsAgent:
-		t.agent.ShownAt = time.Now().UnixMicro()
+		o.prompt(t.agent)
 		o.update(t)
+		o.endTurn(t.agent)
 	case t.isDraft, t.below != nil && !t.below.isMerged:
 		o.Errorf("the user can do nothing about %s: %q", t.branch, o.notifications)
 	case t.below != nil:

@@ -41,6 +41,7 @@ recipient.`,
 				if err := tags.Check(cmd.Context(), s.Inbox); err != nil {
 					return err
 				}
+				markIfTyped(env, s, request.Text)
 				sent, err := s.Reply(cmd.Context(), request)
 				if err != nil {
 					return err

@@ -67,6 +67,7 @@ cannot be used with these two flags, or with --dedupe.`,
 				if request.Text, err = messageText(env, args[1:]); err != nil {
 					return err
 				}
+				markIfTyped(env, s, request.Text)
 				if request.Wait > 0 {
 					return ask(cmd.Context(), env, s, request, flags.wait)
 				}
@@ -130,6 +131,13 @@ func confirmRecipients(ctx context.Context, env *cli.Env, s *service.Service, re
 		}
 	}
 	return strings.Join(names, ","), nil
+}
+
+// markIfTyped marks a text as the user's own, if a person at a terminal sends it (SEE-8.1).
+func markIfTyped(env *cli.Env, s *service.Service, text string) {
+	if hasTerminal := cli.IsTerminal(env.Stdout) || cli.IsTerminal(env.Stderr); hasTerminal && !env.IsInAgent() {
+		s.MarkAsUsers(text)
+	}
 }
 
 // startNotifierFor starts the notifier if the message is for the user, so that a script's message

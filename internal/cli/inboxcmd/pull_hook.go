@@ -119,7 +119,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.DialogEvent {
 		ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 		defer cancel()
-		return env.Sessions().RecordDialog(ctx, &hook)
+		return env.Sessions().Turns.RecordDialog(ctx, hook.ForTurns())
 	}
 
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)

@@ -22,6 +22,16 @@ import (
 // maxWholeMessageBytes is the size of the longest message that status shows whole, if there is room.
 const maxWholeMessageBytes = 400
 
+// brevity says how much the entries are shortened. Each value includes those before it.
+type brevity int
+
+const (
+	inFull     brevity = iota
+	gists              // long messages shrink to their gist, and the hint below the entries goes
+	noDetails          // lines of logs go, and so does advice that has no command
+	noCommands         // only messages keep theirs, since those have their ids
+)
+
 // screen is the status as a person reads it on a terminal (SEE-1).
 type screen struct {
 	service.Status
@@ -60,9 +70,10 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 }
 
 // fitted returns what needs the user, the work, and the workers and queues that the user has made. If
-// that is too much for the screen, it first shortens the messages and drops the hint below them.
+// that is too much for the screen, the plain stops give way first, and then long messages. The entries are
+// shortened further, the last first, only to keep an agent or its words (SEE-1.12).
 func (s screen) fitted() string {
-	sections := []cli.Section{s.needsSection(maxWholeMessageBytes), s.workSection(), s.findingsSection("WAITING MAIL", s.WaitingMail, 0)}
+	sections := []cli.Section{{}, s.workSection(), s.findingsSection("WAITING MAIL", s.WaitingMail, gists)}
 	if !s.all {
 		person := personName(s.env)
 		workers := slices.DeleteFunc(slices.Clone(s.Agents), func(a service.Agent) bool {
@@ -72,12 +83,25 @@ func (s screen) fitted() string {
 		sections = append(sections, s.env.TableSection(agentTable(s.env, workers, s.now)), s.env.TableSection(queueTable(queues, s.now.Unix())))
 	}
 
-	const advice = "with --all"
-	text, isWhole := s.size.Fit(sections, advice)
-	if !isWhole {
-		sections[0] = s.needsSection(0)
-		sections[0].Foot = ""
-		text, _ = s.size.Fit(sections, advice)
+	fit := func(needs cli.Section) (string, []cli.Entry) {
+		sections[0] = needs
+		return s.size.Fit(sections, "with --all")
+	}
+	text, dropped := fit(s.needsSection(inFull, len(s.Stops)))
+	for stops := len(s.Stops) - 1; stops >= 0 && dropped != nil; stops-- {
+		text, dropped = fit(s.needsSection(inFull, stops))
+	}
+	needs := s.needsSection(gists, 0)
+	if dropped != nil {
+		text, dropped = fit(needs)
+	}
+	isVital := func(entry cli.Entry) bool { return entry.IsVital }
+	for level := noDetails; level <= noCommands; level++ {
+		shorter := s.needsSection(level, 0).Entries
+		for i := len(shorter) - 1; i >= 0 && slices.ContainsFunc(dropped, isVital); i-- {
+			needs.Entries[i] = shorter[i]
+			text, dropped = fit(needs)
+		}
 	}
 	if text == "" && !s.all && len(s.Agents)+len(s.Queues) > 0 {
 		return "Nothing needs you, and no agent is open. " + s.env.CommandLine("status", "--all") + " shows the rest.\n"
@@ -90,29 +114,38 @@ func (s screen) isRole(name string) bool {
 	return slices.ContainsFunc(s.Agents, func(a service.Agent) bool { return len(a.Wake.Sessions) > 0 && a.Wake.Sessions[0].Host == name })
 }
 
-func (s screen) needsSection(wholeBytes int) cli.Section {
-	section := s.findingsSection("NEEDS YOU", s.NeedsUser, wholeBytes)
+// needsSection lists what needs the user, and then the first few plain stops.
+func (s screen) needsSection(level brevity, stops int) cli.Section {
+	section := s.findingsSection("NEEDS YOU", s.NeedsUser, level)
+	for _, stop := range s.Stops[:stops] { // the agent's row says the rest
+		section.Entries = append(section.Entries, cli.Entry{Text: s.size.Wrap("  ", domain.Escape(stop.Text))})
+	}
 	section.IsUrgent = true
 	// Trouble with polling means that the rest of the screen may be out of date, so it is left out last.
 	if i := slices.IndexFunc(s.NeedsUser, func(f service.Finding) bool { return f.About == service.AboutPoller }); i >= 0 {
 		section.Entries[i].Rank = -1
 	}
-	if slices.ContainsFunc(s.NeedsUser, func(f service.Finding) bool { return f.Work.EntryID != "" }) {
+	if level == inFull && slices.ContainsFunc(s.NeedsUser, func(f service.Finding) bool { return f.Work.EntryID != "" }) {
 		section.Foot = "  To set one aside until it changes: " + domain.Escape(s.env.CommandLine("ack", "--branch", "BRANCH")) + "\n"
 	}
 	return section
 }
 
-// findingsSection lists findings with their remedies. It shows a message whole if that has at most
-// wholeBytes, and otherwise its gist.
-func (s screen) findingsSection(title string, findings []service.Finding, wholeBytes int) cli.Section {
+// findingsSection lists findings with their remedies.
+func (s screen) findingsSection(title string, findings []service.Finding, level brevity) cli.Section {
 	section := cli.Section{Head: s.env.Bold(title) + "\n"}
 	for _, finding := range findings {
-		text, remedy := finding.EntryText(), s.remedyLines(finding)
-		if letter := finding.Message; letter.From != "" {
-			text, remedy = s.messageText(letter, wholeBytes), s.messageCommands(letter)
+		text, below := finding.EntryText(), ""
+		hasCommand := finding.Wait.Command != "" || finding.Remedy == ""
+		switch letter := finding.Message; {
+		case letter.From != "":
+			text, below = s.messageText(letter, level), s.messageCommands(letter)
+		case level < noDetails:
+			below = s.excerptLines(finding.Wait.Excerpt) + s.remedyLines(finding)
+		case level < noCommands && hasCommand:
+			below = s.remedyLines(finding)
 		}
-		section.Entries = append(section.Entries, cli.Entry{Text: s.size.Wrap("  ", domain.Escape(text)) + s.excerptLines(finding.Wait.Excerpt) + remedy})
+		section.Entries = append(section.Entries, cli.Entry{Text: s.size.Wrap("  ", domain.Escape(text)) + below})
 	}
 	return section
 }
@@ -158,13 +191,13 @@ func (s screen) commandLines(words, command string) string {
 	return s.size.Wrap(indent, words) + indent + command + "\n"
 }
 
-func (s screen) messageText(l app.Letter, wholeBytes int) string {
+func (s screen) messageText(l app.Letter, level brevity) string {
 	verb, text := "wrote", service.Gist(l.Text)
 	if l.Blocks {
 		verb = "asks"
 	}
-	if len(l.Text) <= wholeBytes {
-		text = humanize.OneLine(l.Text, wholeBytes)
+	if level == inFull && len(l.Text) <= maxWholeMessageBytes {
+		text = humanize.OneLine(l.Text, maxWholeMessageBytes)
 	}
 	return fmt.Sprintf("%s %s (%s): %s", l.From, verb, humanize.Short(max(0, s.now.Unix()-l.At)), text)
 }

@@ -3,6 +3,7 @@ package inboxcmd
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/builds"
@@ -19,6 +20,9 @@ const (
 	rankLastWords
 	rankOther
 )
+
+// freshWords is for how long the entries are shortened to keep the last words of a closed agent.
+const freshWords = 24 * time.Hour
 
 // workRow is one row of the table of agents and pull requests.
 type workRow struct {
@@ -38,10 +42,16 @@ func (s screen) workSection() cli.Section {
 	lines, hasRow := section.Entries, map[string]bool{}
 	section.Entries = nil
 	for i, row := range rows {
-		section.Entries = append(section.Entries, cli.Entry{Text: lines[i].Text + row.note, Rank: row.rank})
 		agent := row.cells[0]
-		if words := s.lastWords[agent].Text; words != "" && !hasRow[agent] {
-			section.Entries = append(section.Entries, cli.Entry{Text: s.size.LineEnding("  > ", words), Rank: max(row.rank, rankLastWords)})
+		words := s.lastWords[agent]
+		hasWords := words.Text != "" && !hasRow[agent]
+		isVital := row.rank == rankOpenAgent || hasWords && s.now.Sub(words.At) < freshWords
+		if isVital {
+			row.rank = min(row.rank, rankLastWords)
+		}
+		section.Entries = append(section.Entries, cli.Entry{Text: lines[i].Text + row.note, Rank: row.rank, IsVital: isVital})
+		if hasWords {
+			section.Entries = append(section.Entries, cli.Entry{Text: s.size.LineEnding("  > ", words.Text), Rank: max(row.rank, rankLastWords), IsVital: isVital})
 		}
 		hasRow[agent] = true
 	}
@@ -77,7 +87,7 @@ func pullWord(branches []builds.BranchStatus) string {
 }
 
 // workRows returns the rows of the open agents, and then those of closed ones. resting names the closed
-// agents that have no row.
+// agents that have no row, because they have left neither work nor words.
 func (s screen) workRows() (rows []workRow, resting []string) {
 	ofOpen, hasClosedRow := map[string][]builds.BranchStatus{}, map[string]bool{}
 	var ofClosed []workRow
@@ -90,7 +100,11 @@ func (s screen) workRows() (rows []workRow, resting []string) {
 	}
 
 	for _, a := range s.Agents {
-		if a.Closed() && !hasClosedRow[a.Name] {
+		switch {
+		case !a.Closed(), hasClosedRow[a.Name]:
+		case s.lastWords[a.Name].Text != "":
+			ofClosed = append(ofClosed, workRow{cells: []string{a.Name, "closed", domain.Escape(a.Wake.Sessions[0].Branch), "", ""}, rank: rankOther})
+		default:
 			resting = append(resting, a.Name)
 		}
 		if a.Closed() || !a.TakesPrompts() {

@@ -5,18 +5,26 @@ import (
 	"strings"
 )
 
-// HasUnexpandedVariable reports whether a command uses $TUNDISH_TEXT where nothing expands it. The
-// variable is expanded only inside a script, as after sh -c. An argument that consists of the
+// The variables that the command gets (NOTIFY-4).
+const (
+	TextVariable = "TUNDISH_TEXT"
+	LinkVariable = "TUNDISH_LINK"
+)
+
+// UnexpandedVariable returns $TUNDISH_TEXT or $TUNDISH_LINK if a command uses it where nothing expands it, and
+// otherwise "". A variable is expanded only inside a script, as after sh -c. An argument that consists of the
 // variable alone is not a script, and a shell passes it on unchanged (NOTIFY-5).
-func HasUnexpandedVariable(command []string) bool {
+func UnexpandedVariable(command []string) string {
 	for i, word := range command {
-		for _, variable := range []string{"$TUNDISH_TEXT", "${TUNDISH_TEXT}"} {
-			if strings.Contains(word, variable) && (!hasScript(command[:i+1]) || strings.Trim(word, `"`) == variable) {
-				return true
+		for _, name := range []string{TextVariable, LinkVariable} {
+			for _, variable := range []string{"$" + name, "${" + name + "}"} {
+				if strings.Contains(word, variable) && (!hasScript(command[:i+1]) || strings.Trim(word, `"`) == variable) {
+					return "$" + name
+				}
 			}
 		}
 	}
-	return false
+	return ""
 }
 
 // hasScript reports whether the words run a shell with the option -c, or env with -S. Both expand

@@ -44,6 +44,8 @@ type Entry struct {
 	// ToldSince is set for a plain stop. It is no news if the user has been called to Agent for something
 	// else since that Unix second (SEE-8.4).
 	ToldSince int64
+	// IsEarly is set for a plain stop that is not due yet, but that another notification may tell of meanwhile.
+	IsEarly bool
 	// HoldsAgent is set for a dialog, which calls the user to Agent for as long as it is listed.
 	HoldsAgent bool
 
@@ -87,7 +89,8 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	var due []Entry
 	for _, e := range entries {
 		isDue := m.carryOver(e, next, now)
-		if next.noteRelated(m, e, isDue, now) && !next.isCovered(e, due, now) && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
+		isDue = next.noteRelated(m, e, isDue, now) && !next.isCovered(e, due, now)
+		if isDue && !e.IsEarly && !slices.ContainsFunc(due, func(other Entry) bool { return other.Key == e.Key }) {
 			due = append(due, e)
 		}
 	}

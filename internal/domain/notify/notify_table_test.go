@@ -60,7 +60,7 @@ func TestTheWaitForARetryDoesNotOverflow(t *testing.T) {
 
 func TestAShellExpandsTheTextOnlyInItsScript(t *testing.T) {
 	for _, command := range [][]string{{"sh", "-c", `say "$0"`, "$TUNDISH_TEXT"}, {"sh", "-e", "tell.sh", "news: $TUNDISH_TEXT"}} {
-		if !HasUnexpandedVariable(command) {
+		if UnexpandedVariable(command) != "$TUNDISH_TEXT" {
 			t.Errorf("%q is taken to expand it", command)
 		}
 	}
@@ -70,6 +70,15 @@ func TestOnlyAppleScriptsNotificationsComeFromScriptEditor(t *testing.T) {
 	for line, want := range map[string]bool{"osascript -e display notification": true, "osascript -e beep": false, "echo display notification": false} {
 		if got := UsesScriptEditor(strings.Fields(line)); got != want {
 			t.Errorf("%s: got %t", line, got)
+		}
+	}
+}
+
+// Rules: NOTIFY-5.2
+func TestTheLinkNeedsAShellAsTheTextDoes(t *testing.T) {
+	for line, want := range map[string]string{"curl|-H|Click: ${TUNDISH_LINK}": "$TUNDISH_LINK", `sh|-c|curl -H "Click: $TUNDISH_LINK"`: ""} {
+		if got := UnexpandedVariable(strings.Split(line, "|")); got != want {
+			t.Errorf("%s: got %q", line, got)
 		}
 	}
 }

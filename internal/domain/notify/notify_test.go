@@ -136,7 +136,7 @@ func TestAVariableWithoutAShellIsFound(t *testing.T) {
 		`pwsh|-Command|msg $env:TUNDISH_TEXT`:            false,
 		`curl|--data-binary|@-|https://example.com`:      false,
 	} {
-		if HasUnexpandedVariable(strings.Split(line, "|")) != bare {
+		if (UnexpandedVariable(strings.Split(line, "|")) != "") != bare {
 			t.Errorf("%s: want %t", line, bare)
 		}
 	}

@@ -14,6 +14,8 @@ func TestRelatedEntriesShareANotification(t *testing.T) {
 		return Entry{Key: key, Text: key, Once: true, Agent: "app", ToldSince: start + since}
 	}
 	a, b := grouped("a", "g"), grouped("b", "g")
+	early := stop("s", 50)
+	early.IsEarly = true
 	red, dialog := Entry{Key: "red", Text: "red", Agent: "app"}, Entry{Key: "dialog", Text: "dialog", Agent: "app", HoldsAgent: true}
 	for name, c := range map[string]struct {
 		lists      [][]Entry
@@ -28,6 +30,8 @@ func TestRelatedEntriesShareANotification(t *testing.T) {
 		"a stop with its reason":       {lists: [][]Entry{{red, stop("s", 50)}, {stop("s", 150)}}, want: "red"},
 		"a stop after its reason":      {lists: [][]Entry{{red}, {stop("s", 100)}}, want: "red"},
 		"a stop after an old reason":   {lists: [][]Entry{{red}, {red}, {red, stop("s", 101)}}, want: "red, s"},
+		"a stop that is not due":       {lists: [][]Entry{{early}}, want: ""},
+		"that with its reason":         {lists: [][]Entry{{red, early}, {}, {stop("s", 250)}}, want: "red"},
 		"a stop of another agent":      {lists: [][]Entry{{{Key: "x", Text: "x", Agent: "blog"}, stop("s", 50)}}, want: "x, s"},
 		"a new reason after a stop":    {lists: [][]Entry{{stop("s", 50)}, {red}}, want: "s, red"},
 		"stops that share a name":      {lists: [][]Entry{{stop("s", 50), stop("t", 50)}, {stop("u", 50)}}, want: "s, t, u"},

@@ -48,7 +48,7 @@ func TestPromptSettlesOnlyWhatTheSessionHasAsked(t *testing.T) {
 		"its question":         {inbox.Message{From: "app.claude"}, 100, true},
 		"another agent's":      {inbox.Message{From: "app.codex"}, 100, false},
 		"an earlier session's": {inbox.Message{From: "app.claude"}, 99, false},
-		"its reply":            {inbox.Message{From: "app.claude", Re: 7}, 100, false},
+		"its reply":            {inbox.Message{From: "app.claude", Re: 7}, 100, true},
 	} {
 		if got := s.IsSettledByPrompt(c.message, c.sentAt); got != c.want {
 			t.Errorf("%s: settled is %t", name, got)

@@ -17,9 +17,7 @@ type LastWords struct {
 }
 
 // IsSettledByPrompt reports whether a message to the user stops needing them once they have typed in the
-// session. A reply does not, because the user has asked by mail, and expects the answer there. sentAt is
-// in Unix seconds (SEE-7.4).
+// session. sentAt is in Unix seconds (SEE-7.4).
 func (s *Session) IsSettledByPrompt(message inbox.Message, sentAt int64) bool {
-	isFromThisSession := message.From == s.Name && sentAt >= s.Began
-	return isFromThisSession && message.Re == 0
+	return message.From == s.Name && sentAt >= s.Began
 }

@@ -30,6 +30,14 @@ func (v Verdict) Text(place string) string {
 	return fmt.Sprintf(v.headlineFormat(), place) + v.Reasons()
 }
 
+// SaysNothingFailed reports whether the first sentence of a text is that of [Verdict.Text] for a pass, or for
+// a commit without a red check or anything to wait for.
+func SaysNothingFailed(text string) bool {
+	first, _, _ := strings.Cut(text, ". ")
+	return strings.Contains(first, " have finished and passed: ") || strings.Contains(first, "no check has run ") ||
+		strings.Contains(first, "nothing has failed ")
+}
+
 // headlineFormat returns the first sentence for any verdict but a pass. It is a format string with
 // one %s for the place.
 func (v Verdict) headlineFormat() string {

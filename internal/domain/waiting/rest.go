@@ -14,29 +14,32 @@ const (
 	Patience = 10 * time.Minute
 )
 
-// hasRested reports whether the agent has come to rest after something that has waited since a time (SEE-4.16).
+// HasRested reports whether an agent that has been idle for some time has come to rest (SEE-4.16).
+func HasRested(idle time.Duration, mayBeWoken bool) bool {
+	return idle >= Patience || idle >= Rest && !mayBeWoken
+}
+
+// hasRested reports whether the agent has come to rest after something that has waited since a time.
 func (f Facts) hasRested(since int64) bool {
-	own, needed := f.Session, Rest
-	mayBeWoken := !own.IsClosed && !own.CannotWake
-	if mayBeWoken && (own.ExpectsMail || f.IsRunning()) {
-		needed = Patience
-	}
-	return !own.IsBusy && f.Now.Sub(time.Unix(max(since, own.ActiveAt), 0)) >= needed
+	own := f.Session
+	mayBeWoken := !own.IsClosed && !own.CannotWake && (own.ExpectsMail || f.IsRunning())
+	return !own.IsBusy && HasRested(f.Now.Sub(time.Unix(max(since, own.ActiveAt), 0)), mayBeWoken)
 }
 
 // isLeftAlone reports whether the agent will not deal with something that has waited since a time.
 func (f Facts) isLeftAlone(since int64) bool { return f.Session.IsClosed || f.hasRested(since) }
 
 // isUnderWay returns Wait.IsUnderWay. What tundish has not seen, or the server is about to do, counts only
-// for as long as a check may take to start, so that it silences no stop for good.
+// for a few minutes, so that it silences no stop for good.
 func (f Facts) isUnderWay(w Wait) bool {
+	isKnown := f.Now.Sub(time.Unix(f.KnownAt, 0)) < Patience
 	switch {
 	case w.For == Agent:
 		return true
-	case f.Session.PushedAt == 0, !f.IsWatched, f.IsStuck:
+	case f.Session.PushedAt == 0, f.IsStuck:
 		return false
 	case w.Reason == Running, w.Reason == Queued:
-		return true
+		return isKnown
 	}
 	isRecent := f.Now.Unix()-max(w.Since, f.Session.PushedAt) < polls.StartSeconds
 	return isRecent && (w.For == Unknown || w.Reason == AutoMerge)

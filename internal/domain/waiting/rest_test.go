@@ -29,7 +29,7 @@ func TestWorkIsUnderWayWhileItsChecksRunOrItsAgentIsWoken(t *testing.T) {
 	row := table.Of(t, after(stillRuns, idle), isUnderWay)
 	row("a check runs", true, nil)
 	row("of a branch that it has not pushed", false, func(f *Facts) { f.Session.Pushed, f.Session.PushedAt = "", 0 })
-	row("no poll will see its end", false, func(f *Facts) { f.IsWatched = false })
+	row("no poll has seen it for ten minutes", false, func(f *Facts) { f.KnownAt = now - 600 })
 	row("it is stuck in a draft", false, func(f *Facts) { stuck(f); draft(f) })
 	row("it has passed", false, withCheck(verdict.Succeeded))
 	row("a reviewer is asked", false, func(f *Facts) { withCheck(verdict.Succeeded)(f); requested(f) })

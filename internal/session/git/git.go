@@ -81,16 +81,30 @@ func commonFolder(worktree string) string {
 	return absoluteFrom(own, firstLine(filepath.Join(own, "commondir")))
 }
 
-// CheckedOut returns the branch of a worktree without running git, or "" if HEAD names none.
+// CheckedOut returns the branch of a worktree without running git, or "" if it is on none.
 func CheckedOut(worktree string) string { return branchOf(gitFolder(worktree)) }
 
 // branchOf is like CheckedOut, but takes the folder in which git keeps the worktree's HEAD.
 func branchOf(folder string) string {
 	branch, ok := strings.CutPrefix(firstLine(filepath.Join(folder, "HEAD")), "ref: refs/heads/")
 	if !ok || branch == ".invalid" { // the references are in a reftable
-		return ""
+		return branchToReturnTo(folder)
 	}
 	return branch
+}
+
+// branchToReturnTo returns the branch from which a rebase or a bisect has detached HEAD for a while, or "" (SES-9.24).
+func branchToReturnTo(folder string) string {
+	for _, state := range []string{"rebase-merge", "rebase-apply"} {
+		if branch, ok := strings.CutPrefix(firstLine(filepath.Join(folder, state, "head-name")), heads); ok {
+			return branch
+		}
+	}
+	start := firstLine(filepath.Join(folder, "BISECT_START"))
+	if isCommit := len(start) >= 40 && strings.Trim(start, "0123456789abcdef") == ""; isCommit {
+		return ""
+	}
+	return start
 }
 
 // UpstreamFiles returns the files on which the result of UpstreamOf depends.
@@ -117,6 +131,9 @@ func Fingerprint(paths []string) string {
 func UpstreamOf(ctx context.Context, folder string) (session.Upstream, error) {
 	head, err := run(ctx, folder, "symbolic-ref", "HEAD")
 	if err != nil {
+		head = branchToReturnTo(gitFolder(ProjectRoot(folder)))
+	}
+	if head == "" {
 		return session.Upstream{}, &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
 	}
 	settings, err := readSettings(ctx, folder)

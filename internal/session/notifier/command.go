@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/notify"
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
@@ -22,7 +23,7 @@ func Run(ctx context.Context, command []string, folder, text, link string) error
 	defer cancel()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Dir, cmd.Env = folder, append(os.Environ(), "TUNDISH_TEXT="+text, "TUNDISH_LINK="+link)
+	cmd.Dir, cmd.Env = folder, append(os.Environ(), notify.TextVariable+"="+text, notify.LinkVariable+"="+link)
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &stderr, time.Second
 	switch err := process.RunInGroup(cmd); {
 	case cmd.ProcessState != nil && cmd.ProcessState.Success(): // also if it has left a child behind

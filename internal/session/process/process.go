@@ -106,11 +106,14 @@ func (p Process) IsInteractive(agentHost host.Host) bool {
 
 // Role returns the TUNDISH_AS of a process. known is false if the system does not expose its
 // environment.
-func (p Process) Role() (name string, known bool) {
+func (p Process) Role() (name string, known bool) { return p.Variable(host.NameVariable) }
+
+// Variable is like Role, for any variable with which the process was started.
+func (p Process) Variable(name string) (value string, known bool) {
 	entries := environment(p.ID)
 	for _, entry := range entries {
-		if name, ok := strings.CutPrefix(entry, host.NameVariable+"="); ok {
-			return name, true
+		if value, ok := strings.CutPrefix(entry, name+"="); ok {
+			return value, true
 		}
 	}
 	return "", len(entries) > 0

@@ -19,6 +19,8 @@ const (
 	replayFolder        = "replay"        // mail that may have gone to a conversation off the screen
 	turnFolder          = "turn"          // the mail of a turn that has not succeeded yet
 	lastWordsFolder     = "last-words"    // the end of the answer with which each agent has ended its turn
+	tasksFolder         = "tasks"         // the work that the user has last given each session
+	fromUserFolder      = "from-user"     // when the user has sent each text from the page or a terminal, by its hash
 	waitersFolder       = "waiters"       // see Registration
 	reservationsFolder  = "claims"        // the mail for which a session is being woken
 )
@@ -29,6 +31,7 @@ const (
 	draftFile           = ".draft"           // the next text of a file that is being replaced
 	draftLinkFile       = ".draft-link"      // the same for a link
 	userFile            = "user"             // see Store.User; the folder above has one too
+	userAtFile          = "user-at"          // when the user last gave work to any session
 	pausesFile          = "pauses"           // until when mail wakes nobody, or not one name
 	setAsideFile        = "set-aside"        // the entries that the user has taken out of "Needs you"
 	closedPushesFile    = "closed-pushes"    // the pushes of closed sessions that are still watched, red, or in an open pull request

@@ -2,12 +2,17 @@ package screen
 
 import (
 	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/filecache"
+	"github.com/tundish-go/tundish/internal/session/process"
 )
 
 // busyLifetime is how long the result "busy" is cached for an unchanged file. The result must
@@ -22,6 +27,8 @@ type Traces struct {
 	prompts    filecache.Cache[bool]
 	calls      filecache.Cache[host.ToolStep]
 	failures   filecache.Cache[session.Failure]
+	// grants has the time of the last granted prompt of each trace. Its command ends before the trace says so.
+	grants sync.Map
 }
 
 const permissionPrompt = "permission prompt"
@@ -100,11 +107,38 @@ func (t *Traces) DescribeDialog(s *session.Session, dialog session.OpenDialog) s
 
 // stillAsks reports whether a permission prompt that a hook has announced is unanswered.
 func (t *Traces) stillAsks(agentHost host.Host, trace string, announcedAt int64) bool {
-	if agentHost.Sessions.StillAsks == nil {
+	if granted, _ := t.grants.Load(trace); agentHost.Sessions.StillAsks == nil || granted == announcedAt {
 		return false
 	}
 	return t.prompts.Get(filecache.Key{Path: trace, Question: strconv.FormatInt(announcedAt, 10)}, func() (bool, time.Duration) {
-		return agentHost.Sessions.StillAsks(trace, time.UnixMicro(announcedAt)), filecache.Forever
+		since := time.UnixMicro(announcedAt)
+		if !agentHost.Sessions.StillAsks(trace, since) {
+			return false, filecache.Forever
+		}
+		if runsGrantedCommand(agentHost, trace, since) {
+			t.grants.Store(trace, announcedAt)
+			return false, filecache.Forever
+		}
+		return true, min(time.Since(since)/5, maxGrantDelay) // a grant changes no file
+	})
+}
+
+// maxGrantDelay is the longest time between two searches for a granted command, which read all processes.
+const maxGrantDelay = 30 * time.Second
+
+// runsGrantedCommand reports whether the host has started the command for which it asked at a time. If
+// several calls are pending, a new process may be that of another, so the prompt counts as open (SEE-3.2).
+func runsGrantedCommand(agentHost host.Host, trace string, askedAt time.Time) bool {
+	if !agentHost.Sessions.RunsGrantedCommand || agentHost.PendingCall(trace).Command == "" {
+		return false
+	}
+	return slices.ContainsFunc(process.All(), func(p process.Process) bool {
+		if !p.Started.After(askedAt) {
+			return false
+		}
+		conversation, _ := p.Variable(agentHost.Sessions.ConversationVariable)
+		parent, _ := process.Of(p.Parent)
+		return conversation != "" && strings.Contains(filepath.Base(trace), conversation) && parent.Is(agentHost)
 	})
 }
 

@@ -69,16 +69,16 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 	given, _, configErr := d.deps.Database.Configuration()
 	wanted, err := d.deps.Database.NotifySettings()
 	sessions := d.deps.Database.Sessions()
-	switch {
+	switch variable := notify.UnexpandedVariable(wanted.Command); {
 	case configErr != nil: // checkInbox has reported it
 	case err != nil:
 		d.bad(about, err.Error(), "")
 	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, wanted.Command):
 		d.bad(about, "notify.command does not count in the file of --config, which a sandbox might write", "move it to ~/.config/tundish/config.yml")
 	case wanted.Command == nil:
-	case notify.HasUnexpandedVariable(wanted.Command):
-		d.bad(about, "notify.command has $TUNDISH_TEXT in an argument, but no shell replaces it, so notifications show the variable's name",
-			`write [sh, -c, 'PROGRAM "$TUNDISH_TEXT"'], or let the program read standard input`)
+	case variable != "":
+		d.bad(about, "notify.command has "+variable+" in an argument, but no shell replaces it, so the program gets the variable's name",
+			`write [sh, -c, 'PROGRAM "`+variable+`"']; the text is also on standard input`)
 	case len(host.Enclosing(d.deps.Getenv)) > 0:
 		d.add(about, settings.Unknown, "the notification command is not tried in an agent's shell", "run tundish doctor in a terminal")
 	default:

@@ -69,6 +69,7 @@ func layers() []layer {
 		{of("domain/forge"), of("domain", "internal/domain/forges", "internal/domain/quote", "internal/domain/stalebuild", "internal/domain/verdict"), impure},
 		{of("internal/domain"), of("domain/...", "internal/domain/forges", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("internal/domain/waiting"), of("domain/...", "internal/domain/forges", "internal/domain/polls", "internal/domain/quote", "internal/domain/verdict"), impure},
+		{of("internal/domain/stops"), of("domain/...", "internal/domain/verdict", "internal/domain/waiting"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
 		{of("internal/private"), of("domain/...", "ports/storage", "internal/lib/trouble"), offline},
 		{of("app"), and(core, "app/internal/group", "internal/domain/evidence", "internal/domain/failover", "internal/domain/jobmail",

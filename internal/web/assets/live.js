@@ -33,11 +33,13 @@ function call({ open, letters, stopped }) {
   takeStopped(stopped)
 }
 
-// takeStopped is takeNew for dialogs, usage limits and builds.
+// takeStopped is takeNew for dialogs, usage limits, builds and stops. A stop returns to the list after each further
+// turn of its agent, so the latest are remembered.
 function takeStopped(stopped) {
   const told = recall('stopped') ?? []
-  remember('stopped', stopped.map(({ key }) => key))
-  return stopped.filter(({ key }) => !told.includes(key))
+  const keys = stopped.map(({ key }) => key)
+  remember('stopped', [...keys, ...told.filter((key) => key.startsWith('stop ') && !keys.includes(key)).slice(0, 100)])
+  return stopped.filter(({ key, quiet }) => !quiet && !told.includes(key))
 }
 
 // takeNew returns the messages of which no tab has told the person yet.

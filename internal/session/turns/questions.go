@@ -1,4 +1,4 @@
-package session
+package turns
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/session/git"
 )
@@ -14,20 +15,16 @@ import (
 // maxSettled is how many of the user's open messages a prompt looks at.
 const maxSettled = 200
 
-// settleQuestions acks the session's messages to its user, if the user has just typed in it. A question
+// settleMessages acks the session's messages to its user, who has just typed in it. A question
 // that blocks its sender stays listed despite the ack (SEE-7.4). After an error, the messages stay open
 // until the next prompt, and the hook still has half of its time to deliver mail.
 //
 // The search takes longer the more mail the user has, so a fruitless one is repeated only after new mail.
-func (r *Registry) settleQuestions(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
-	isUsersPrompt := d.Input.Typed && !d.Input.Relayed && !d.Input.Subagent && !d.Event.Continues
-	if !isUsersPrompt || s.HasScheduledPrompts || s.Headless || s.Key == "" {
-		return
-	}
+func (t Tracker) settleMessages(ctx context.Context, in *app.Inbox, h Hook, s *rules.Session) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
-	person := r.Person()
-	names := slices.Compact([]string{person, cmp.Or(d.NotifiedName, person)})
+	person := t.sessions.Person()
+	names := slices.Compact([]string{person, cmp.Or(h.NotifiedName, person)})
 	newest, err := private.InboxOf(in).NewestMail(ctx, names)
 	if err != nil || newest == s.SettledThrough {
 		return
@@ -37,18 +34,18 @@ func (r *Registry) settleQuestions(ctx context.Context, in *app.Inbox, d *Delive
 	for _, name := range names {
 		questions, err := questionsToSettle(ctx, in, s, name)
 		foundNothing = foundNothing && err == nil && len(questions) == 0
-		if len(questions) > 0 && !r.mayShareName(s) {
+		if len(questions) > 0 && !t.mayShareName(s) {
 			mailbox, _ := inbox.Mailbox(name) // it has messages
 			_, _ = in.AckMany(ctx, app.AckMany{Items: questions, Subscriber: name, Subscription: mailbox, Note: "the user has typed in " + s.Name})
 		}
 	}
 	if foundNothing {
-		_ = r.Edit(ctx, s, func(s *Record) error { s.SettledThrough = newest; return nil }) // on failure, the next prompt searches again
+		_ = t.sessions.Edit(ctx, s, func(s *rules.Session) error { s.SettledThrough = newest; return nil }) // on failure, the next prompt searches again
 	}
 }
 
 // questionsToSettle returns the ids of the open messages to a name that a prompt in the session settles.
-func questionsToSettle(ctx context.Context, in *app.Inbox, s *Record, name string) (ids []int64, _ error) {
+func questionsToSettle(ctx context.Context, in *app.Inbox, s *rules.Session, name string) (ids []int64, _ error) {
 	open, _, err := in.OpenMail(ctx, app.OpenMail{To: name, Limit: maxSettled})
 	for _, letter := range open {
 		if s.IsSettledByPrompt(letter.Message, letter.At) {
@@ -59,7 +56,7 @@ func questionsToSettle(ctx context.Context, in *app.Inbox, s *Record, name strin
 }
 
 // mayShareName reports whether another session may send under the name of this one.
-func (r *Registry) mayShareName(s *Record) bool {
-	isNamesake := func(other *Record) bool { return other.Name == s.Name && other.Key != s.Key }
-	return !s.HasOwnName() && (r.Server || r.AnyLiving(isNamesake))
+func (t Tracker) mayShareName(s *rules.Session) bool {
+	isNamesake := func(other *rules.Session) bool { return other.Name == s.Name && other.Key != s.Key }
+	return !s.HasOwnName() && (t.sessions.Server || t.sessions.AnyLiving(isNamesake))
 }

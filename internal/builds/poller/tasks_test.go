@@ -1,0 +1,278 @@
+package poller
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/domain/notify"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/turns"
+)
+
+// chore is the truth about a task without a pull request.
+type chore struct {
+	agent     *session.Record
+	questions int       // how often its agent will still stop to ask in its terminal
+	endsAt    time.Time // of the turn that is under way; zero while the agent rests
+	isDone    bool      // and the user knows
+
+	stops, notifications int
+}
+
+// openAgent returns a session that has pushed nothing. Only hooks say whether its host works.
+func (d *desk) openAgent(name string) *session.Record {
+	s := &session.Record{
+		Key: name, Name: name, Host: "gemini", Conversation: name, Folder: d.TempDir(),
+		Process: os.Getpid(), StartTime: process.StartTime(os.Getpid()), PIDNamespace: process.PIDNamespace(),
+	}
+	d.edit(func() error { return d.service.Sessions.Records.Save(s) })
+	return s
+}
+
+// hook plays what a hook records of a turn, with mail of some origin.
+func (d *desk) hook(s *session.Record, input host.Input, mail stops.Origin) {
+	time.Sleep(time.Millisecond) // on the fake clock
+	before, endsTurn := *s, input.Event == "Stop"
+	s.RecordHook(time.Now(), rules.HookEvent{UserTyped: input.Typed, TurnEnd: endsTurn}, rules.HookResult{})
+	d.service.Sessions.Turns.AfterMail(turns.Hook{Input: &input, EndsTurn: endsTurn}, &before, s, mail)
+	d.service.Sessions.Records.Touch(s)
+}
+
+func (d *desk) prompt(s *session.Record)  { d.hook(s, host.Input{Typed: true}, stops.Nobody) }
+func (d *desk) endTurn(s *session.Record) { d.hook(s, host.Input{Event: "Stop"}, stops.Nobody) }
+func (d *desk) wakeFor(s *session.Record, mail stops.Origin) {
+	d.hook(s, host.Input{Notice: true}, mail)
+}
+
+// notify returns what the notifier would send now.
+func (d *desk) notify() (sent []notify.Notification) {
+	agenda, err := d.service.Agenda(d.Context(), app.OpenMail{To: d.service.Sessions.Person(), Limit: 50})
+	if err != nil {
+		d.Fatal(err)
+	}
+	d.memory, sent = d.memory.Next(service.NotifyEntries(agenda.Findings(time.Now())), time.Now().Unix())
+	return sent
+}
+
+// give has the user type a task, or the answer to a question, and turn away.
+func (o *office) give(c *chore) {
+	o.prompt(c.agent)
+	c.endsAt, o.isActive = time.Now().Add(time.Minute+time.Duration(o.rng.IntN(20))*time.Minute), true
+}
+
+// work lets the agent of a chore stop, if its time has come.
+func (o *office) work(c *chore) {
+	if c.endsAt.IsZero() {
+		return
+	}
+	if o.isActive = true; time.Now().After(c.endsAt) {
+		o.endTurn(c.agent)
+		c.endsAt, c.stops = time.Time{}, c.stops+1
+	}
+}
+
+// attendChore has the user look at an agent's terminal.
+func (o *office) attendChore(c *chore) {
+	switch c.notifications++; {
+	case !c.endsAt.IsZero():
+		o.Errorf("the user is called to %s, which works", c.agent.Name)
+	case c.questions > 0:
+		c.questions--
+		o.give(c)
+	default:
+		c.isDone = true
+	}
+}
+
+// Rules: SEE-8.2, SEE-8.3, SEE-8.4, SEE-8.5
+func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*scene)
+		want []string // a part of each notification
+	}{
+		"an hour of quick exchanges": {func(s *scene) {
+			for end := time.Now().Add(time.Hour); time.Now().Before(end); s.pass(time.Duration(5+s.rng.IntN(280)) * time.Second) {
+				s.turn(time.Duration(1+s.rng.IntN(55)) * time.Second)
+			}
+		}, []string{"app in "}},
+		"a night of a queue's items": {func(s *scene) {
+			s.turn(5 * time.Second)
+			s.prompt(s.openAgent("blog"))
+			for range 16 {
+				s.wakeFor(s.agent, stops.Others)
+				s.pass(5 * time.Minute)
+				s.endTurn(s.agent)
+				s.pass(25 * time.Minute)
+			}
+		}, nil},
+		"a night of a loop": {func(s *scene) {
+			s.prompt(s.agent)
+			for i := range 16 {
+				s.pass(2 * time.Minute)
+				s.agent.HasScheduledPrompts = i < 15
+				s.edit(func() error { return s.service.Sessions.Records.Save(s.agent) })
+				s.endTurn(s.agent)
+				if s.pass(28 * time.Minute); s.agent.HasScheduledPrompts {
+					s.prompt(s.agent)
+				}
+			}
+		}, nil},
+		"a question that is mailed too, and acked later": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(time.Minute)
+			id := s.send("app", s.service.Sessions.Person())
+			s.pass(5 * time.Minute)
+			s.endTurn(s.agent)
+			s.pass(5 * time.Minute)
+			s.ack(id)
+			s.wakeFor(s.agent, stops.Sequel)
+			s.pass(5 * time.Minute)
+			s.endTurn(s.agent)
+		}, []string{"app wrote"}},
+		"a note that is acked long before the stop": {func(s *scene) {
+			s.prompt(s.agent)
+			id := s.send("app", s.service.Sessions.Person())
+			s.pass(time.Minute)
+			s.ack(id)
+			s.pass(5 * time.Minute)
+			s.endTurn(s.agent)
+		}, []string{"app wrote", "app in "}},
+		"a question to another agent": {func(s *scene) {
+			blog := s.openAgent("blog")
+			s.prompt(s.agent)
+			s.send("app", "blog")
+			s.wakeFor(blog, stops.Others)
+			s.pass(2 * time.Minute)
+			s.endTurn(s.agent)
+			s.pass(30 * time.Minute)
+			s.expectNone()
+			s.send("blog", "app")
+			s.endTurn(blog)
+			s.pass(time.Minute)
+			s.expectSome()
+		}, []string{"app in "}},
+		"a note to another agent that needs no answer": {func(s *scene) {
+			s.openAgent("blog")
+			s.send("app", "blog")
+			s.turn(2 * time.Minute)
+			s.expectNone()
+		}, []string{"app in "}},
+		"a pull request that waits for a reviewer": {func(s *scene) {
+			w := s.pushPull()
+			w.pull.RequestReview("ann")
+			s.pass(8 * time.Minute)
+			s.expectNone()
+			w.run.End("success")
+			s.pass(2 * time.Minute)
+			s.expectSome()
+			s.wakeFor(w.agent, stops.Sequel)
+			s.pass(2 * time.Minute)
+			s.endTurn(w.agent)
+		}, []string{"topic-0 in me/app has waited"}},
+		"a failure that the agent answers with a question": {func(s *scene) {
+			w := s.pushPull()
+			w.run.End("failure")
+			s.pass(30 * time.Second)
+			s.wakeFor(w.agent, stops.Sequel)
+			s.endTurn(w.agent)
+			s.pass(time.Minute)
+			s.expectSome()
+		}, []string{"checks have failed"}},
+		"a second round, and then a question without a push": {func(s *scene) {
+			w := s.pushPull()
+			w.run.End("success")
+			w.checks = "success"
+			s.pass(5 * time.Minute)
+			s.prompt(w.agent)
+			s.pushFix(w)
+			s.endTurn(w.agent)
+			w.run.End("success")
+			s.pass(5 * time.Minute)
+			s.agent = w.agent
+			s.turn(2 * time.Minute)
+			if status, _ := s.service.Status(s.Context(), ""); len(status.Stops) > 0 {
+				s.Errorf("the stop has a second entry: %+v", status.Stops)
+			}
+		}, []string{"green", "green", "has waited"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(r *rig) {
+				s := &scene{office: newOffice(r, 1)}
+				s.agent, s.rng = s.openAgent("app"), rand.New(rand.NewPCG(8, 6))
+				c.play(s)
+				s.pass(20 * time.Minute)
+				if !slices.EqualFunc(s.notifications, c.want, strings.Contains) {
+					r.Errorf("the user is notified of %q, want %q", s.notifications, c.want)
+				}
+			})
+		})
+	}
+}
+
+// scene is an office in which a test says what happens.
+type scene struct {
+	*office
+	agent *session.Record
+}
+
+// pass lets time pass, in which the poller and the notifier do their work.
+func (s *scene) pass(length time.Duration) {
+	for step := every; length > 0; length, step = length-step, step*3/2 { // longer steps keep the test fast
+		s.poll(min(length, step))
+	}
+}
+
+// turn plays a turn that the user has typed.
+func (s *scene) turn(length time.Duration) {
+	s.prompt(s.agent)
+	s.pass(length)
+	s.endTurn(s.agent)
+}
+
+// pushPull plays a long turn that ends with a new pull request, whose checks still run.
+func (s *scene) pushPull() *work {
+	w := s.begin("topic/0")
+	s.prompt(w.agent)
+	s.pass(2 * time.Minute)
+	s.pushFix(w)
+	s.endTurn(w.agent)
+	return w
+}
+
+func (s *scene) send(from, to string) int64 {
+	sent, err := s.service.Inbox.Send(s.Context(), app.Send{From: from, To: to, Text: "Keep it?"})
+	if err != nil {
+		s.Fatal(err)
+	}
+	return sent.ID
+}
+
+func (s *scene) ack(id int64) {
+	person := s.service.Sessions.Person()
+	if _, err := s.service.Inbox.AckMany(s.Context(), app.AckMany{Items: []int64{id}, Subscriber: person, Subscription: fmt.Sprint("mail:", person)}); err != nil {
+		s.Fatal(err)
+	}
+}
+
+func (s *scene) expectNone() {
+	if s.Helper(); len(s.notifications) > 0 {
+		s.Errorf("the user is notified too early: %q", s.notifications)
+	}
+}
+
+func (s *scene) expectSome() {
+	if s.Helper(); len(s.notifications) == 0 {
+		s.Error("the user is notified too late")
+	}
+}

@@ -1,0 +1,83 @@
+package stops
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/waiting"
+)
+
+const (
+	// shortTurn is how long a user may watch an agent work.
+	shortTurn = time.Minute
+	// absence is how long a user must give no work to any agent to count as away.
+	absence = 5 * time.Minute
+)
+
+// Facts is everything that the stop of an open, attended session depends on.
+type Facts struct {
+	Task
+	Now    int64
+	UserAt int64 // when the user last gave work to any session
+
+	IsIdle         bool  // a hook has ended its last turn, and no subagent works
+	ActiveAt       int64 // when it last worked, or the checks of its pushes last changed
+	IsUnderWay     bool  // as in waiting.Wait, for any of its branches
+	ExpectsMail    bool  // as in waiting.Session
+	HasEarlyReason bool  // an entry about its work is listed, and its notification is not due yet
+
+	// CalledUntil is when the user dealt with the last message that the agent has sent them in this task. It is
+	// Now while that message is open, and 0 if there is none.
+	CalledUntil int64
+	IsAnswered  bool       // the user has written to it since its turn ended
+	Questions   []Question // its unanswered messages to other agents in this task
+}
+
+// Question is a message to another agent.
+type Question struct {
+	SentAt   int64
+	IsFutile bool  // its reader is closed
+	ActiveAt int64 // when its reader last worked, unless the user has given it other work since; else 0
+}
+
+// Stop says what the user is told about an agent that has stopped. The zero value means nothing.
+type Stop struct {
+	IsUsersTurn bool
+	IsMailed    bool  // the agent's message to the user stands for the stop
+	IsDue       bool  // the user is to be notified
+	ToldSince   int64 // another notification about the agent from this time on has told of the stop
+}
+
+// Of returns the stop of a session: when an agent has come to rest after work that the user gave it, and no
+// check of its work is running, it is the user's turn (SEE-8.2).
+func Of(f Facts) Stop {
+	hasStopped := f.IsIdle && f.EndedAt != 0
+	waitsForOthers := f.IsUnderWay || slices.ContainsFunc(f.Questions, f.mayBeAnswered)
+	if !hasStopped || waitsForOthers || f.IsAnswered {
+		return Stop{}
+	}
+
+	afterPrompt := f.GivenAt + time.Second.Microseconds() // messages and notifications have whole seconds
+	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
+	if f.CalledUntil >= toldSince {
+		return Stop{IsUsersTurn: true, IsMailed: true, ToldSince: afterPrompt}
+	}
+	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.ExpectsMail)
+	return Stop{IsUsersTurn: true, IsDue: hasRested && !f.HasEarlyReason && f.mayBeUnseen(), ToldSince: toldSince}
+}
+
+// mayBeAnswered reports whether the agent still waits for the answer. Many messages need none, so it
+// stops waiting once the reader has rested for a while (SEE-8.3).
+func (f Facts) mayBeAnswered(q Question) bool {
+	return !q.IsFutile && f.since(max(q.SentAt, q.ActiveAt)) < waiting.Patience
+}
+
+// mayBeUnseen reports whether the user may have missed the end of the work. After a short turn, a user who
+// was still there and then goes on elsewhere has seen it (SEE-8.5).
+func (f Facts) mayBeUnseen() bool {
+	isShort := f.EndedAt-f.GivenAt < shortTurn.Microseconds()
+	isAway := f.UserAt <= f.EndedAt && f.since(f.EndedAt) >= absence
+	return !isShort || f.WasLeft || isAway
+}
+
+func (f Facts) since(at int64) time.Duration { return time.Duration(f.Now-at) * time.Microsecond }

@@ -1,0 +1,139 @@
+package stops
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+const now = 1_800_000_000_000_000
+
+func ago(seconds int64) int64 { return now - seconds*time.Second.Microseconds() }
+
+// stopped returns the facts of an agent that has worked for some seconds, and has then rested for some.
+func stopped(worked, rested int64) Facts {
+	task := Task{GivenAt: ago(worked + rested), EndedAt: ago(rested)}
+	return Facts{Task: task, Now: now, UserAt: task.GivenAt, IsIdle: true, ActiveAt: task.EndedAt}
+}
+
+func outcome(f Facts) string {
+	switch stop := Of(f); {
+	case stop.IsDue:
+		return "notified"
+	case stop.IsMailed:
+		return "mailed"
+	case stop.IsUsersTurn:
+		return "listed"
+	}
+	return ""
+}
+
+// Rules: SEE-8.2, SEE-8.3, SEE-8.4
+func TestAStopAfterTheUsersWorkIsTheirTurn(t *testing.T) {
+	asked := func(q Question) func(*Facts) { return func(f *Facts) { f.Questions = []Question{q} } }
+	row := table.Of(t, stopped(3600, 45), outcome)
+	row("it has come to rest", "notified", nil)
+	row("not quite", "listed", func(f *Facts) { f.ActiveAt = ago(44) })
+	row("mail is due", "listed", func(f *Facts) { f.ExpectsMail = true })
+	row("for ten minutes", "notified", func(f *Facts) { f.ExpectsMail, f.ActiveAt = true, ago(600) })
+	row("its reason is about to be notified", "listed", func(f *Facts) { f.HasEarlyReason = true })
+	row("it works, or was interrupted", "", func(f *Facts) { f.IsIdle = false })
+	row("no work of the user's has ended", "", func(f *Facts) { f.Task = Task{} })
+	row("its checks run", "", func(f *Facts) { f.IsUnderWay = true })
+	row("the user has answered", "", func(f *Facts) { f.IsAnswered = true })
+	row("its message to the user is open", "mailed", func(f *Facts) { f.CalledUntil = now })
+	row("that was answered just before the stop", "mailed", func(f *Facts) { f.CalledUntil = ago(105) })
+	row("or over a minute before", "notified", func(f *Facts) { f.CalledUntil = ago(106) })
+	row("it has asked another agent", "", asked(Question{SentAt: ago(599)}))
+	row("which has let that lie", "notified", asked(Question{SentAt: ago(600)}))
+	row("which works on it", "", asked(Question{SentAt: ago(3000), ActiveAt: now}))
+	row("which is closed", "notified", asked(Question{SentAt: ago(50), IsFutile: true}))
+}
+
+// Rules: SEE-8.5
+func TestAShortTurnNotifiesOnlyAUserWhoHasLeft(t *testing.T) {
+	row := table.Of(t, stopped(59, 299), outcome)
+	row("the user may be reading", "listed", nil)
+	row("it took a minute", "notified", func(f *Facts) { *f = stopped(60, 299) })
+	row("the user had typed elsewhere", "notified", func(f *Facts) { f.WasLeft = true })
+	row("the user types nowhere", "notified", func(f *Facts) { *f = stopped(59, 300) })
+	row("the user has gone on elsewhere", "listed", func(f *Facts) { *f = stopped(59, 3000); f.UserAt = ago(2900) })
+	row("its prompt has settled an older message", "notified", func(f *Facts) { *f = stopped(5, 300); f.CalledUntil = f.GivenAt })
+}
+
+// Rules: SEE-8.1
+func TestATaskHasTheTurnsThatContinueIt(t *testing.T) {
+	given := Task{}.After(User, true, 10)
+	ended := given.AfterEnd(20, 10, false)
+	for name, c := range map[string][2]Task{
+		"the user has stayed":    {ended, {GivenAt: 10, EndedAt: 20}},
+		"the user has left":      {given.AfterEnd(20, 11, false), {GivenAt: 10, EndedAt: 20, WasLeft: true}},
+		"a build's mail":         {ended.After(Sequel, true, 30).AfterEnd(40, 10, false), {GivenAt: 10, EndedAt: 40}},
+		"a queue's item":         {ended.After(Others, true, 30).AfterEnd(40, 35, false), {GivenAt: 10, EndedAt: 20, IsOvertaken: true}},
+		"what follows that item": {ended.After(Others, true, 30).After(Sequel, true, 35).AfterEnd(40, 10, false), {GivenAt: 10, EndedAt: 20, IsOvertaken: true}},
+		"an item within a turn":  {given.After(Others, false, 15).AfterEnd(20, 10, false), ended},
+		"new work":               {ended.After(Others, true, 30).After(User, false, 35), {GivenAt: 35}},
+		"no work of the user's":  {Task{}.After(Sequel, true, 30).AfterEnd(40, 0, false), {}},
+		"a loop":                 {given.WithTimer().AfterEnd(20, 10, false), {}},
+		"continued twice":        {ended.AfterEnd(20, 10, true).AfterEnd(20, 10, true), {GivenAt: 10, EndedAt: 20, Continuations: 2}},
+		"and then not":           {ended.AfterEnd(20, 10, true).AfterEnd(20, 10, false), ended},
+	} {
+		if c[0] != c[1] {
+			t.Errorf("%s: got %+v, want %+v", name, c[0], c[1])
+		}
+	}
+}
+
+// Rules: SEE-6.4
+func TestATurnAcknowledgesAPassIfNothingElseHappensInIt(t *testing.T) {
+	passed := Task{BeganAt: 10}.After(Pass, true, 10)
+	row := table.Of(t, passed, func(task Task) bool { return task.OnlyAcknowledgesPass(10) })
+	row("a pass", true, nil)
+	row("with mail that wakes nobody", true, func(task *Task) { *task = task.After(Nobody, true, 10) })
+	row("a tool has run", false, func(task *Task) { task.BeganAt = 9 })
+	row("other mail has come", false, func(task *Task) { *task = task.After(Sequel, false, 10) })
+	row("the pass has come within a turn", false, func(task *Task) { *task = task.After(Pass, false, 10) })
+	row("the turn has ended", false, func(task *Task) { *task = task.AfterEnd(10, 0, false) })
+}
+
+// Rules: SEE-8.1
+func TestMailHasTheOriginOfItsSender(t *testing.T) {
+	message := func(m inbox.Message) inbox.Item {
+		m.Text = "Hello."
+		return inbox.Item{Queue: "mail:app", Payload: m.JSON()}
+	}
+	answer := func(outcomes ...verdict.Outcome) inbox.Item {
+		var facts verdict.Facts
+		for _, outcome := range outcomes {
+			facts.Checks = append(facts.Checks, verdict.Check{Name: "test", Outcome: outcome})
+		}
+		return inbox.Item{Queue: "mail:app", Payload: []byte(domain.JSON("me/app: " + verdict.Of(facts).Text("on v1.2 at abc")))}
+	}
+	news := func(payload string) inbox.Item { return inbox.Item{Queue: inbox.WatchQueue, Payload: []byte(payload)} }
+	for i, c := range []struct {
+		item         inbox.Item
+		isBranchNews bool
+		want         Origin
+	}{
+		{message(inbox.Message{From: "ann"}), false, User},
+		{message(inbox.Message{From: "cron"}), false, Others},
+		{message(inbox.Message{From: "blog", Re: 3}), false, Sequel},
+		{message(inbox.Message{From: "app"}), false, Sequel},
+		{answer(verdict.Succeeded), false, Pass},
+		{answer(), false, Pass},
+		{answer(verdict.HasFailed), false, Sequel},
+		{answer(verdict.AwaitsApproval), false, Sequel},
+		{news(`{"kind":"answer","wake":true,"text":"me/app: no check has run on fix at abc."}`), true, Pass},
+		{news(`{"kind":"failed","wake":true}`), true, Sequel},
+		{news(`{"kind":"passed","wake":false}`), true, Nobody},
+		{inbox.Item{Queue: "jobs", Payload: []byte(`"Resize it."`)}, false, Others},
+	} {
+		if got := OriginOf(c.item, c.isBranchNews, func(m inbox.Message) bool { return m.From == "ann" }); got != c.want {
+			t.Errorf("case %d: got %d, want %d", i, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,152 @@
+// Package turns follows the turns of each session for its user: who has begun them, which subagents go on
+// working, what the agent said last, and which of its messages a prompt has settled (SEE-5 to SEE-8).
+// A hook calls [Tracker.BeforeMail] and [Tracker.AfterMail].
+package turns
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/screen"
+)
+
+// Tracker stores and reads what is known about turns. It is safe for concurrent use.
+type Tracker struct {
+	sessions *reconcile.Reconciler
+	traces   *screen.Traces
+}
+
+// For returns the Tracker of some sessions.
+func For(sessions *reconcile.Reconciler, traces *screen.Traces) Tracker {
+	return Tracker{sessions, traces}
+}
+
+// Hook is one call of a hook.
+type Hook struct {
+	Host     host.Host
+	Input    *host.Input
+	EndsTurn bool // the turn of the session or its subagent ends, unless the hook prints something
+
+	NoLastWords  bool   // the setting last_words is false
+	NotifiedName string // the setting notify.as
+}
+
+func (h Hook) endsOwnTurn() bool { return h.EndsTurn && !h.Input.Subagent }
+
+func (h Hook) isOwnPrompt() bool { return h.Input.IsPrompt() && !h.Input.Subagent && !h.EndsTurn }
+
+// promptOrigin returns the origin of the hook's prompt. Mail has got its own when it was delivered (SEE-7.4).
+func (h Hook) promptOrigin(s *rules.Session) stops.Origin {
+	switch in := h.Input; {
+	case !h.isOwnPrompt(), in.Notice, in.HoldsMail:
+		return stops.Nobody
+	case !in.Typed: // a task of the host has ended
+		return stops.Sequel
+	case in.Relayed, s.HasScheduledPrompts, s.Headless:
+		return stops.Others
+	}
+	return stops.User
+}
+
+// BeforeMail records the session's subagents, and settles its messages if the user has typed. It reports
+// whether the host would show mail that the hook prints (HOOK-5.3).
+func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules.Session) (showsMail bool, err error) {
+	if s.Key == "" {
+		return true, nil
+	}
+	err = t.TrackSubagents(ctx, h, s)
+	if h.promptOrigin(s) == stops.User {
+		t.settleMessages(ctx, in, h, s)
+	}
+	limit := h.Host.Sessions.MaxContinuations
+	mayBeAtLimit := limit > 0 && h.endsOwnTurn() && h.Input.WasContinued
+	return !mayBeAtLimit || t.sessions.Records.Task(s).Continuations+1 < limit, err
+}
+
+// AfterMail updates the task and the last words of a session. before and s are its record before and after
+// the hook, and mail is the origin of what that has delivered. A hook within a turn that has delivered nothing
+// touches no file here.
+func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) {
+	beginsTurn := s.Working && (!before.Working || h.isOwnPrompt() || h.EndsTurn)
+	if s.Key == "" || h.Input.Subagent || !beginsTurn && !h.EndsTurn && mail == stops.Nobody {
+		return
+	}
+	records, now := t.sessions.Records, time.Now().UnixMicro()
+	task := records.Task(s)
+	if h.EndsTurn {
+		t.saveLastWords(h, s, task.OnlyAcknowledgesPass(before.WorkedAt))
+		task = task.AfterEnd(now, records.UserAt(), h.Input.WasContinued)
+	}
+	if s.HasScheduledPrompts && h.EndsTurn {
+		task = task.WithTimer()
+	}
+
+	prompt := h.promptOrigin(s)
+	if prompt == stops.User {
+		records.SetUserAt(now)
+	}
+	task = task.After(max(prompt, mail), beginsTurn, now)
+	if beginsTurn {
+		task.BeganAt = s.WorkedAt
+	}
+	if beginsTurn && !task.FollowsPass {
+		records.SetLastWords(s, "")
+	}
+	records.SetTask(s, task)
+}
+
+// AfterWakeUp records the origin of the mail with which a waiter has woken a session.
+func (t Tracker) AfterWakeUp(s *rules.Session, mail stops.Origin) {
+	if records := t.sessions.Records; s.Key != "" {
+		records.SetTask(s, records.Task(s).After(mail, true, time.Now().UnixMicro()))
+	}
+}
+
+// OriginOf returns the origin of an item that a session has received. isBranchNews says that a branch
+// subscription has brought it.
+func (t Tracker) OriginOf(item inbox.Item, isBranchNews bool) stops.Origin {
+	return stops.OriginOf(item, isBranchNews, func(m inbox.Message) bool { return t.IsUsers(m, item.CreatedAt) })
+}
+
+// MarkAsUsers must be called before the user sends a text from the page or a terminal. now is the inbox's time.
+func (t Tracker) MarkAsUsers(text string, now time.Time) {
+	if records := t.sessions.Records; records.Used() {
+		records.MarkAsUsers(text, now.Unix())
+		records.SetUserAt(time.Now().UnixMicro())
+	}
+}
+
+// IsUsers reports whether the user has sent a message, which was stored at a Unix second.
+func (t Tracker) IsUsers(message inbox.Message, sentAt int64) bool {
+	return t.sessions.Records.IsUsers(message, sentAt)
+}
+
+// Observed is an open session with the facts about its stop that its own files have.
+type Observed struct {
+	Session *rules.Session
+	stops.Facts
+	IsAtWork bool
+}
+
+// Observe returns the open sessions that a person attends.
+func (t Tracker) Observe(now time.Time) (all []Observed) {
+	records := t.sessions.Records
+	userAt := records.UserAt()
+	for _, s := range records.Sessions() {
+		if s.Headless || s.Script || s.HooksRemoved || !t.sessions.Alive(s) {
+			continue
+		}
+		isAtWork := t.traces.Activity(s).IsAtWork()
+		all = append(all, Observed{Session: s, IsAtWork: isAtWork, Facts: stops.Facts{
+			Task: records.Task(s), Now: now.UnixMicro(), UserAt: userAt, ActiveAt: s.WorkedAt,
+			IsIdle: s.EndedByHook() && !isAtWork,
+		}})
+	}
+	return all
+}

@@ -1,0 +1,188 @@
+package session
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/session/git"
+)
+
+// wakeUp plays the beginning of the turn that waiting mail starts.
+func (w *window) wakeUp() {
+	w.Helper()
+	mail := w.woken()
+	w.has(mail, "tundish inbox")
+	w.fireWith("UserPromptSubmit", `"prompt":`+domain.JSON("<task-notification>"+mail))
+}
+
+// Rules: SEE-8.1, SEE-8.2, SEE-8.7
+func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
+	prompt := func(text string) func(*window) {
+		return func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"`+text+`"`) }
+	}
+	stop := func(w *window) { w.fire("Stop") }
+	mark := func(w *window) { w.Turns.MarkAsUsers("Migrate it.", w.clock.Now()) }
+	mail := func(w *window) { w.send("app.claude", "Migrate it."); w.wakeUp() }
+	typed := prompt("Migrate it.")
+	for name, c := range map[string]struct {
+		steps []func(*window)
+		want  bool
+	}{
+		"a typed prompt":        {[]func(*window){typed, stop}, true},
+		"the user's mail":       {[]func(*window){mark, mail, stop}, true},
+		"a script's mail":       {[]func(*window){mail, stop}, false},
+		"that with an old text": {[]func(*window){mark, func(w *window) { w.clock.sleep(time.Hour) }, mail, stop}, false},
+		"a teammate's prompt":   {[]func(*window){prompt("<teammate-message>"), stop}, false},
+		"a background task":     {[]func(*window){typed, stop, prompt("<task-notification>"), stop}, true},
+		"an interrupted turn":   {[]func(*window){typed, func(w *window) { w.status(`{"status":"idle"}`) }}, false},
+		"a subagent's prompt":   {[]func(*window){func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"Look.","agent_id":"a"`) }, stop}, false},
+		"the end of a loop":     {[]func(*window){func(w *window) { w.fireWith("Stop", `"session_crons":[{}]`) }, typed, stop}, false},
+		"the user types again":  {[]func(*window){typed, stop, typed}, false},
+		"a new conversation":    {[]func(*window){typed, stop, func(w *window) { w.show("next"); w.fire("SessionStart") }, mail, stop}, false},
+		"the user has quit":     {[]func(*window){typed, stop, (*window).kill}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+			for _, step := range c.steps {
+				step(w)
+			}
+			open := d.Turns.Observe(time.Now())
+			if got := len(open) == 1 && stops.Of(open[0].Facts).IsUsersTurn; got != c.want {
+				t.Errorf("it is the user's turn: %t, with %+v", got, open)
+			}
+		})
+	}
+}
+
+// Rules: SEE-6.4
+func TestLastWordsOutlastATurnThatOnlyAcknowledgesAPass(t *testing.T) {
+	const passed, failed = "all checks on fix have finished and passed: test.", "the checks on fix have failed."
+	for name, c := range map[string]struct {
+		answer                 string
+		comesAtTheEnd, hasTool bool
+		want                   string
+	}{
+		"it wakes the agent":    {answer: passed, want: "Keep it?"},
+		"it continues the turn": {answer: passed, comesAtTheEnd: true, want: "Keep it?"},
+		"the agent goes on":     {answer: passed, hasTool: true, want: "Noted."},
+		"a failure":             {answer: failed, want: "Noted."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+			answer := func() {
+				_, err := d.inbox.Publish(t.Context(), app.Message{Queue: "mail:app.claude", Payload: []byte(domain.JSON(c.answer))})
+				d.must(err)
+			}
+			w.fireWith("UserPromptSubmit", `"prompt":"Migrate it."`)
+			if c.comesAtTheEnd {
+				answer()
+			}
+			if w.fireWith("Stop", `"last_assistant_message":"Keep it?"`); !c.comesAtTheEnd {
+				answer()
+				w.wakeUp()
+			}
+			if c.hasTool {
+				w.fire("PostToolBatch")
+			}
+			w.fireWith("Stop", `"last_assistant_message":"Noted."`)
+			d.has(d.Turns.LastWords([]string{"app.claude"})["app.claude"].Text, c.want)
+		})
+	}
+}
+
+// Rules: HOOK-5.3
+func TestTheNinthMailInARowIsLeftToTheWaiter(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	for range 2 { // each turn counts anew
+		for i := range 8 {
+			d.send("app.claude", "pineapple")
+			d.has(w.fireWith("Stop", fmt.Sprint(`"stop_hook_active":`, i > 0)), "pineapple")
+		}
+		d.send("app.claude", "mango")
+		d.has(w.fireWith("Stop", `"stop_hook_active":true`), "")
+		d.has(w.woken(), "mango")
+		w.waiter.Close()
+		w.waiter = nil
+	}
+}
+
+// Rules: SEE-7.4
+func TestAPromptSettlesAReportThatCameAsAReply(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	order, err := d.inbox.Send(t.Context(), app.Send{From: d.Person(), To: "app.claude", Text: "Option 2."})
+	d.must(err)
+	_, err = d.inbox.Reply(t.Context(), app.Reply{Message: order.ID, From: "app.claude", Text: "Done."})
+	d.must(err)
+
+	w.fireWith("UserPromptSubmit", `"prompt":"Now rename it."`)
+
+	if _, open, err := d.inbox.OpenMail(t.Context(), app.OpenMail{To: d.Person()}); err != nil || open != 0 {
+		t.Errorf("%d messages are open, want none (%v)", open, err)
+	}
+}
+
+// Rules: SES-9.24
+func TestASessionKeepsItsBranchDuringARebaseOrABisect(t *testing.T) {
+	const conflict = "git branch base && echo a >f && git add f && git commit -m a && git switch base && echo b >f && git add f && git commit -m b && git switch cart"
+	const commits = "for i in 1 2 3; do git commit --allow-empty -m $i; done"
+	for script, want := range map[string]string{
+		conflict + " && ! git rebase base":                                  "cart",
+		conflict + " && ! git rebase --apply base":                          "cart",
+		conflict + " && git switch --detach && ! git rebase base":           "",
+		commits + " && git bisect start HEAD HEAD~3":                        "cart",
+		commits + " && git switch --detach && git bisect start HEAD HEAD~3": "",
+		"git switch --detach":                                               "",
+	} {
+		d := newDesk(t)
+		folder := d.clone("app", "me/app", "cart")
+		d.sh(folder, script)
+		w := d.claude(folder, "app.claude")
+		if s := w.record(); s.Upstream.Branch != want || git.CheckedOut(folder) != want || s.GitError != "" {
+			t.Errorf("after %s, the session has %+v", script, s.Checkout)
+		}
+	}
+}
+
+// Rules: SEE-3.2
+func TestAPromptOfCodexEndsWhenItsCommandStarts(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the test reads the variables of a shell's child")
+	}
+	d := newDesk(t)
+	w := d.start("codex", d.clone("app", "me/app", "main"))
+	w.hook.Input.Transcript = filepath.Join(d.Home, "rollout-thread7.jsonl")
+	d.write(w.hook.Input.Transcript, `{"type":"task_started"}`+"\n"+`{"payload":{"type":"function_call","call_id":"1","arguments":"{\"cmd\":\"make\"}"}}`)
+	w.fire("UserPromptSubmit")
+	d.must(d.Turns.RecordDialog(t.Context(), w.hook.ForTurns()))
+	time.Sleep(50 * time.Millisecond) // the system counts the start of a process in hundredths of a second
+
+	startCommand := func(thread string) (end func()) {
+		server := exec.CommandContext(t.Context(), "sh")
+		server.Args = []string{"codex", "-c", "CODEX_THREAD_ID=" + thread + " sh -c 'echo; read -r line'; :"}
+		input, _ := server.StdinPipe()
+		output, _ := server.StdoutPipe()
+		d.must(server.Start())
+		_, err := output.Read(make([]byte, 1))
+		d.must(err)
+		d.must(os.Chtimes(w.hook.Input.Transcript, time.Time{}, time.Now())) // so that no result is cached
+		return func() { _, _ = input.Close(), server.Wait() }
+	}
+	defer startCommand("thread8")()
+	w.isIn(Waiting)
+	end := startCommand("thread7")
+	w.isIn(Working)
+	end()
+	w.isIn(Working)
+}

@@ -1,0 +1,45 @@
+package web
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/process"
+)
+
+// Rules: SEE-8.1, SEE-8.7
+func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
+	const entry = "app.claude in app has waited for you"
+	r := newRig(t)
+	endedAt := time.Unix(noon, 0).UnixMicro()
+	record := &session.Record{
+		Key: "key", Name: "app.claude", Host: "claude-code", Folder: "/src/app", WorkedAt: endedAt,
+		Process: os.Getpid(), StartTime: process.StartTime(os.Getpid()), PIDNamespace: process.PIDNamespace(),
+	}
+	records := r.page.Sessions.Records
+	r.must(records.WithLock(t.Context(), func(context.Context) error { return records.Save(record) }))
+	records.SetTask(record, stops.Task{GivenAt: endedAt - time.Hour.Microseconds(), EndedAt: endedAt})
+	records.SetLastWords(record, "Drop legacy_id?")
+
+	for _, seconds := range []int64{44, 45} {
+		r.clock.at.Store(noon + seconds)
+		agenda, err := r.page.agendaJSON(t.Context())
+		r.must(err)
+		if !strings.Contains(agenda, `"open":1`) || strings.Contains(agenda, entry) != (seconds == 45) || strings.Contains(agenda, "legacy_id") {
+			t.Errorf("after %d seconds, the browser gets %s", seconds, agenda)
+		}
+	}
+	if page := r.get("/"); !strings.Contains(page, entry) {
+		t.Errorf("the page lacks the stop:\n%s", page)
+	}
+
+	r.post("send", "to", "app.claude", "text", "Keep it.")
+	if page := r.get("/"); strings.Contains(page, entry) {
+		t.Errorf("the page still has the stop:\n%s", page)
+	}
+}
