@@ -41,6 +41,9 @@ func (d mailDeliverer) Deliver(ctx context.Context, send delivery.Send) error {
 
 // checkSender returns an error if messages cannot be sent under a name.
 func checkSender(name string) error {
+	if name == "" { // as in a container whose user has no passwd entry
+		return &domain.Error{Code: domain.Invalid, Text: "the receiver mail: has no sender, because this user has no login name", Remedy: "set TUNDISH_AS"}
+	}
 	if _, err := inbox.Mailbox(name); err != nil {
 		return &domain.Error{Code: domain.Invalid, Text: "the receiver mail: has no valid sender, which is TUNDISH_AS or the login name", Err: err}
 	}

@@ -2,6 +2,7 @@ package receivers
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,4 +40,12 @@ func TestAPromptThatIsSentAgainDaysLaterIsInTheMailboxOnce(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Rules: OUT-21.2
+func TestAWorkerWithoutALoginNameIsToldHowToGetASender(t *testing.T) {
+	_, err := New(routes.Local{}).Check(routes.FormMail, "")
+	if err == nil || !strings.HasSuffix(err.Error(), "set TUNDISH_AS") {
+		t.Error(err)
+	}
 }

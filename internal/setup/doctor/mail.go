@@ -29,23 +29,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	if err != nil {
 		return err
 	}
-	var deserted []string // subscriptions without subscribers, as for merged branches
-	for _, sub := range all.Subscriptions {
-		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions manage these
-			continue
-		}
-		if len(sub.Subscribers) == 0 {
-			deserted = append(deserted, sub.Subscription)
-		}
-		for _, lag := range sub.Subscribers {
-			d.checkBacklog(sub, lag, limits(sub.Queue).MaxItems)
-			if sub.Share == inbox.One { // the subscribers share one backlog
-				break
-			}
-		}
-		d.checkRecipeVersion(sub)
-	}
-	d.addDeserted(deserted)
+	d.checkSubscriptions(all.Subscriptions, limits)
 	sessions, now := d.deps.Database.Sessions(), d.deps.Now().Local()
 	given, _, _ := d.deps.Database.Configuration() // checkInbox has reported its error
 	watched := &builds.Builds{
@@ -82,6 +66,28 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	d.goodIfNoneSince(since, "dropped", "no unread item was lost")
 	d.goodIfNoneSince(since, "expressions", "filters and templates work, and are quick")
 	return d.checkRememberedLimits(ctx, in, limits)
+}
+
+// checkSubscriptions checks the backlog and the recipe of each subscription that the user has made, and
+// reports those without subscribers.
+func (d *diagnosis) checkSubscriptions(subscriptions []app.SubscriptionStatus, limits func(queue string) inbox.Retention) {
+	var deserted []string // subscriptions without subscribers, as for merged branches
+	for _, sub := range subscriptions {
+		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions manage these
+			continue
+		}
+		if len(sub.Subscribers) == 0 {
+			deserted = append(deserted, sub.Subscription)
+		}
+		for _, lag := range sub.Subscribers {
+			d.checkBacklog(sub, lag, limits(sub.Queue).MaxItems)
+			if sub.Share == inbox.One { // the subscribers share one backlog
+				break
+			}
+		}
+		d.checkRecipeVersion(sub)
+	}
+	d.addDeserted(deserted)
 }
 
 // checkRememberedLimits reports queues for which the database remembers another owner's limits that differ
