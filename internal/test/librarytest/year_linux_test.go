@@ -1,0 +1,244 @@
+package librarytest
+
+import (
+	"bytes"
+	"database/sql"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+var yearSeed = flag.Uint64("year-seed", 1, "the seed of a service's year")
+
+// A shop and its neighbor share an application's database. Each has its inbox on a volume of its own, and
+// both volumes are mounted at the same path.
+type year struct {
+	*testing.T
+	random        *rand.Rand
+	folder        string
+	today, old    string // the program with today's library, and with that of 0.5.0
+	hasContainers bool   // a process can have a host name of its own
+
+	now        time.Time
+	deploys    int // gives the host name
+	moves      int // gives the paths of the volumes
+	rolledBack bool
+	nextOrder  int
+
+	committed map[int]string // the service of each order
+	handled   map[int]int64  // the item of each order
+	mayRepeat map[int]bool   // orders whose ack a kill or a restore may have lost
+	restored  map[int]bool   // orders that a restore may publish again
+}
+
+// shift is the argument of testdata/shop.
+type shift struct {
+	At                              time.Time
+	Hostname, Service, Inbox, AppDB string
+	First, Count                    int
+	HasWorkers                      bool
+	KillAfter                       int
+}
+
+func (y *year) path(name string) string { return filepath.Join(y.folder, name) }
+
+// mount puts a volume at the path that it has in this deploy.
+func (y *year) mount(volume, place, file string) (path string, unmount func()) {
+	at := y.path(fmt.Sprint(place, "-", y.moves))
+	check(os.MkdirAll(y.path(volume), 0o700))
+	check(os.Rename(y.path(volume), at))
+	return filepath.Join(at, file), func() { check(os.Rename(at, y.path(volume))) }
+}
+
+func inContainer(cmd *exec.Cmd) *exec.Cmd {
+	cmd.SysProcAttr = &syscall.SysProcAttr{
+		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWUTS,
+		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}},
+	}
+	return cmd
+}
+
+// run runs a service for a shift, checks what it has handled, and returns its warnings. Those of 0.5.0 are left out.
+func (y *year) run(s shift) (warnings string) {
+	var unmountInbox, unmountDatabase func()
+	s.Inbox, unmountInbox = y.mount(s.Service, "data", "inbox.db")
+	s.AppDB, unmountDatabase = y.mount("app", "shared", "app.db")
+	s.At, s.First = y.now, y.nextOrder
+	y.now, y.nextOrder = y.now.Add(20*time.Second), y.nextOrder+s.Count
+
+	isOld := y.rolledBack && s.Service == "shop"
+	cmd := exec.Command(map[bool]string{false: y.today, true: y.old}[isOld])
+	if y.hasContainers {
+		cmd, s.Hostname = inContainer(cmd), fmt.Sprint(s.Service, "-", y.deploys)
+	}
+	var log bytes.Buffer
+	cmd.Args, cmd.Stderr = append(cmd.Args, string(must(json.Marshal(s)))), &log
+	out, err := cmd.Output()
+	unmountInbox()
+	unmountDatabase()
+	wasKilled := s.KillAfter != 0 && fmt.Sprint(err) == "signal: killed"
+	if err != nil && !wasKilled {
+		y.Fatalf("%+v: %v\n%s%s", s, err, out, &log)
+	}
+
+	maps.Copy(y.committed, y.orders())
+	for line := range strings.Lines(strings.TrimSuffix(string(out), "PASS\n")) {
+		y.checkJob(s, line, wasKilled)
+	}
+	if isOld {
+		return ""
+	}
+	return log.String()
+}
+
+func (y *year) checkJob(s shift, line string, wasKilled bool) {
+	var order int
+	var item int64
+	must(fmt.Sscan(line, &order, &item))
+	earlier, isRepeat := y.handled[order]
+	switch {
+	case y.committed[order] != s.Service:
+		y.Errorf("%+v has handled order %d, which %q has committed", s, order, y.committed[order])
+	case isRepeat && !y.restored[order] && (item != earlier || !y.mayRepeat[order]):
+		y.Errorf("%+v has handled order %d again, as item %d after item %d", s, order, item, earlier)
+	}
+	y.handled[order], y.mayRepeat[order] = item, wasKilled
+}
+
+func (y *year) withDatabase(use func(*sql.DB)) {
+	db := must(sql.Open("sqlite3", y.path("app/app.db")))
+	defer db.Close()
+	use(db)
+}
+
+func (y *year) orders() map[int]string {
+	services := map[int]string{}
+	y.withDatabase(func(db *sql.DB) {
+		var all string
+		check(db.QueryRow("SELECT json_group_object(CAST(number AS TEXT), service) FROM orders").Scan(&all))
+		check(json.Unmarshal([]byte(all), &services))
+	})
+	return services
+}
+
+func (y *year) runQuietly(s shift) {
+	if warnings := y.run(s); warnings != "" {
+		y.Errorf("%+v has warned:\n%s", s, warnings)
+	}
+}
+
+func (y *year) work(service string) {
+	y.runQuietly(shift{Service: service, Count: 4, HasWorkers: true})
+}
+
+// deploy gives the containers new host names, and perhaps the volumes new paths. 0.5.0 could repeat an
+// interrupted move after that.
+func (y *year) deploy() {
+	y.deploys++
+	if !y.rolledBack {
+		y.moves += y.random.IntN(2)
+	}
+}
+
+// leaveRows lets both services publish while their workers are down.
+func (y *year) leaveRows() {
+	y.runQuietly(shift{Service: "shop", Count: 4})
+	y.runQuietly(shift{Service: "neighbor", Count: 2})
+}
+
+// interruptMove kills the shop between the two steps of a move, and leaves it down for two days.
+func (y *year) interruptMove() {
+	y.runQuietly(shift{Service: "shop", Count: 4})
+	y.withDatabase(func(db *sql.DB) {
+		must(db.Exec("CREATE TRIGGER refuse BEFORE DELETE ON tundish_relay BEGIN SELECT RAISE(ABORT, 'no deletes'); END"))
+	})
+	y.run(shift{Service: "shop", HasWorkers: true, KillAfter: 1})
+	y.withDatabase(func(db *sql.DB) { must(db.Exec("DROP TRIGGER refuse")) })
+	y.now = y.now.Add(48 * time.Hour)
+}
+
+// restore puts back a backup of some volumes, which was made while rows waited.
+func (y *year) restore(after time.Duration, volumes ...string) {
+	y.runQuietly(shift{Service: "shop", Count: 4})
+	for _, volume := range volumes {
+		check(os.CopyFS(y.path(volume+".backup"), os.DirFS(y.path(volume))))
+	}
+	for order := range y.committed {
+		_, isHandled := y.handled[order]
+		y.restored[order] = !isHandled && after > 0
+	}
+	y.work("shop")
+	y.now = y.now.Add(after)
+	for _, volume := range volumes {
+		check(os.RemoveAll(y.path(volume)))
+		check(os.Rename(y.path(volume+".backup"), y.path(volume)))
+		must(exec.Command("chmod", "-R", "go=", y.path(volume)).Output())
+	}
+}
+
+// buildShops builds testdata/shop with today's library, and with that of 0.5.0.
+func (y *year) buildShops() {
+	const script = `cd ../../..; shop=internal/test/librarytest/testdata/shop; mkdir "$1/today" "$1/old" "$1/tree"
+go build -o "$1/today" ./$shop
+if ! git cat-file -e 1aed6535; then echo "the history lacks 0.5.0, so the rollbacks are to today's library"; exec cp "$1/today/shop" "$1/old"; fi
+git archive 1aed6535 | tar -xf - -C "$1/tree"; cp -R $shop "$1/tree/$shop"
+go build -C "$1/tree" -o "$1/old" ./$shop`
+	out, err := exec.Command("sh", "-ec", script, "sh", y.folder).CombinedOutput()
+	if y.Logf("%s", out); err != nil {
+		y.Fatal(err)
+	}
+	y.today, y.old = y.path("today/shop"), y.path("old/shop")
+}
+
+// Rules: LIB-8.1, LIB-8.2, LIB-8.3, LIB-8.5
+func TestServicesYearLosesNoJobAndWarnsOfNothingHarmless(t *testing.T) {
+	short.Skip(t)
+	y := &year{
+		T: t, random: rand.New(rand.NewPCG(*yearSeed, 0)), folder: t.TempDir(), now: time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC), nextOrder: 1,
+		hasContainers: inContainer(exec.Command("true")).Run() == nil, rolledBack: true,
+		committed: map[int]string{}, handled: map[int]int64{}, mayRepeat: map[int]bool{}, restored: map[int]bool{},
+	}
+	y.buildShops()
+	y.work("shop") // 0.5.0 names the shop's inbox
+	y.work("neighbor")
+	y.rolledBack = false
+
+	events := []func(){
+		y.leaveRows,
+		y.interruptMove,
+		func() {
+			y.runQuietly(shift{Service: "shop", Count: 6, HasWorkers: true, KillAfter: 1 + y.random.IntN(9)})
+		},
+		func() { y.leaveRows(); y.rolledBack = !y.rolledBack },
+		func() { y.interruptMove(); y.rolledBack = !y.rolledBack },
+		func() { y.restore(0, "app") },
+		func() { y.restore(7*24*time.Hour, "app", "shop") },
+	}
+	for range 4 {
+		for _, event := range y.random.Perm(len(events)) {
+			y.now = y.now.Add(12 * 24 * time.Hour)
+			events[event]()
+			y.deploy()
+			y.work("shop")
+			y.work("neighbor")
+		}
+	}
+
+	for order, service := range y.committed {
+		if _, isHandled := y.handled[order]; !isHandled {
+			t.Errorf("order %d of the %s was never handled", order, service)
+		}
+	}
+	t.Logf("%d of %d orders were committed until %s; host names changed: %t", len(y.committed), y.nextOrder-1, y.now.Format(time.DateOnly), y.hasContainers)
+}
