@@ -159,7 +159,13 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	}
 
 	done, err := in.subscribe(ctx, request, func(r storage.Reader) (_ string, err error) {
-		c.Subscription, err = subscriptionFor(r, request.Name, c.Queue)
+		if c.Subscription, err = subscriptionFor(r, request.Name, c.Queue); err != nil || request.Rules == nil {
+			return c.Subscription, err
+		}
+		stored, exists, err := r.Subscription(c.Subscription)
+		if exists && stored.Rules.Start == inbox.StartNew { // a consumer has no such setting, so it changes none
+			request.Rules.Start = inbox.StartNew
+		}
 		return c.Subscription, err
 	})
 
