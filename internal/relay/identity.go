@@ -58,7 +58,7 @@ func ensureIdentity(ctx context.Context, in *app.Inbox, location string) (self a
 
 // newIdentity returns an identity for an inbox without one. named exists if 0.5.0 has named the inbox.
 func newIdentity(ctx context.Context, in *app.Inbox, location string, named inbox.State) (self adoption.Identity, err error) {
-	self.ID = rand.Text()
+	self.ID = rand.Text()[:12] // 60 bits; each row has them three times, with its indexes
 	if named.Version != 0 {
 		self.FirstPath, self.CreatedAt = string(named.Data), named.ExpiresAt-int64(stateLifetime/time.Second)
 		return self, nil

@@ -4,10 +4,8 @@
 package relay
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
-	"fmt"
 	"log/slog"
 	"os"
 	"sync/atomic"
@@ -26,6 +24,9 @@ type Relay struct {
 	inbox *app.Inbox
 	port  private.Inbox[app.StateChange, app.Job]
 	log   func() *slog.Logger
+
+	insert     *sql.Stmt // insertSQL; nil if it could not be prepared
+	lastInsert atomic.Pointer[boundInsert]
 
 	self   adoption.Identity
 	member atomic.Pointer[member] // has only a name until register has succeeded
@@ -75,6 +76,7 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 		polling: make(chan struct{}, 1), added: make(chan struct{}, 1),
 		deleting: make(chan struct{}, 1), handover: make(chan movedRows),
 	}
+	r.insert, _ = db.PrepareContext(ctx, insertSQL) // a program may be forbidden to insert; Add reports that
 	r.member.Store(&member{name: name})
 	r.port.CountOutside(r.countDue)
 	r.watchdog = newWatchdog(ctx, r.checkBacklogs)
@@ -87,7 +89,12 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 }
 
 // Close ends the checks that run in the background.
-func (r *Relay) Close() { r.watchdog.close() }
+func (r *Relay) Close() {
+	r.watchdog.close()
+	if r.insert != nil {
+		_ = r.insert.Close() // the application may have closed its database
+	}
+}
 
 // warnOfSecondConnection names what goes wrong once the relay uses a connection beside the
 // application's (LIB-8.12).
@@ -107,66 +114,4 @@ func isSameFile(a, b string) bool {
 	first, firstErr := os.Stat(a)
 	second, secondErr := os.Stat(b)
 	return firstErr == nil && secondErr == nil && os.SameFile(first, second)
-}
-
-// Add validates a message, and stores it in tx, where it may also delete rows that were moved. It needs
-// no other connection of the application's database, and succeeds without the inbox's lock.
-func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
-	draft, err := r.inbox.Prepare(ctx, m)
-	if err != nil {
-		return err
-	}
-	now, err := r.inbox.Now(ctx)
-	if err != nil {
-		return err
-	}
-	prepared := draft.Scheduled(now)
-	if prepared.Dedupe != "" {
-		return &domain.Error{
-			Code: domain.Invalid, Text: fmt.Sprintf("the dedupe id %q cannot be used in your transaction", prepared.Dedupe), Remedy: "use a unique key in your own table",
-		}
-	}
-
-	r.port.LeaveLimits(ctx, m.Queue)
-
-	// If a write is interrupted, SQLite rolls back all of tx, and each later statement commits by itself.
-	// A driver may also report the cancellation after it has stored the row (LIB-8.8).
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	ctx = context.WithoutCancel(ctx)
-
-	if err := r.checkDatabase(ctx, tx); err != nil {
-		return err
-	}
-	if err := r.takeOverDelete(ctx, tx); err != nil {
-		return err
-	}
-	err = insertRow(ctx, tx, r.member.Load().name, row{
-		token: newToken(now), queue: m.Queue, key: prepared.Key, releaseAt: m.Release.From(now), expiresAt: prepared.ExpiresAt,
-		payload: m.Payload, // as it was given, since its canonical form may exceed the limit that the move checks again
-	})
-	if err != nil {
-		return err
-	}
-	r.watchdog.arm(ownRowsInterval)
-	select {
-	case r.added <- struct{}{}:
-	default:
-	}
-	return nil
-}
-
-// checkDatabase refuses a transaction of another database. That may have the table too, but nobody
-// would move a row from there to this inbox. Two databases in memory look alike (LIB-8.7).
-func (r *Relay) checkDatabase(ctx context.Context, tx *sql.Tx) error {
-	path, err := databaseOf(ctx, tx)
-	if err != nil || path == r.path || isSameFile(path, r.path) {
-		return err
-	}
-	return &domain.Error{
-		Code:   domain.Invalid,
-		Text:   fmt.Sprintf("your transaction is in %s, but Options.AppDB is in %s", cmp.Or(path, "memory"), cmp.Or(r.path, "memory")),
-		Remedy: "publish with an Inbox whose AppDB is the transaction's database",
-	}
 }

@@ -75,13 +75,14 @@ func (t table) create(ctx context.Context) error {
 	return err
 }
 
-func insertRow(ctx context.Context, tx *sql.Tx, name string, r row) error {
-	const query = `INSERT INTO tundish_relay (inbox, token, queue, key, release_at, expires_at, payload) VALUES (?, ?, ?, ?, ?, ?, ?)`
+const insertSQL = `INSERT INTO tundish_relay (inbox, token, queue, key, release_at, expires_at, payload) VALUES (?, ?, ?, ?, ?, ?, ?)`
+
+func insertRow(ctx context.Context, insert *sql.Stmt, name string, r row) error {
 	var key any // not every driver takes a pointer
 	if r.key != nil {
 		key = *r.key
 	}
-	_, err := tx.ExecContext(ctx, query, name, r.token, r.queue, key, r.releaseAt, r.expiresAt, r.payload)
+	_, err := insert.ExecContext(ctx, name, r.token, r.queue, key, r.releaseAt, r.expiresAt, r.payload)
 	return wrapTransactionError(err)
 }
 
