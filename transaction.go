@@ -59,6 +59,9 @@ func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, s
 	}
 	private.InboxOf(in.Inbox).LeaveLimits(ctx, m.Queue)
 	number, err := server.ScheduleIn(ctx, queryRow, draft.Scheduled)
+	if err == nil {
+		private.InboxOf(in.Inbox).Expect(m.Queue)
+	}
 	return Published{Scheduled: number}, err
 }
 

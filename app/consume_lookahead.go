@@ -25,6 +25,7 @@ const (
 // an item, this pull has the raw payload.
 type lookahead struct {
 	run          *pullRun
+	window       inbox.Window         // as it was on the snapshot
 	heads        map[int64]inbox.Item // the items without their payloads, by id
 	createdAt    time.Time
 	newItems     int // an estimate of the cached items that are neither retries nor leased
@@ -63,9 +64,9 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 			return err
 		}
 	}
-	c.mayHaveItems = !plan.Empty()
+	c.bound, c.mayHaveItems = run.window.Bound, !plan.Empty()
 	if c.mayHaveItems {
-		c.ahead = &lookahead{run: run, heads: heads, createdAt: time.Now(), newItems: max(0, len(heads)-len(run.fair.due))}
+		c.ahead = &lookahead{run: run, window: run.window, heads: heads, createdAt: time.Now(), newItems: max(0, len(heads)-len(run.fair.due))}
 	}
 	return nil
 }
@@ -123,17 +124,17 @@ func (a *lookahead) updateDueRetries(t *turn) (retries int) {
 // are left to try.
 func (a *lookahead) isCatchingUp() bool { return a.staleRetries > 0 && len(a.run.fair.due) > 0 }
 
-// delivery returns the handler's view of a leased item.
-func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
-	head := a.heads[lease.Item]
-	d := Delivery{ID: head.ID, Queue: head.Queue, Payload: []byte(payload), CreatedAt: time.Unix(head.CreatedAt, 0), Attempt: int(lease.Attempts)}
-	if head.Key != nil {
-		d.Key = *head.Key
+// isPlain reports whether the snapshot has found only items to deliver, and none to pass over or count.
+func (a *lookahead) isPlain() bool {
+	return !slices.ContainsFunc(a.window.Items, func(item inbox.ScannedItem) bool { return item.Claimed || item.Result != inbox.Matched })
+}
+
+// candidates returns the new items that pass the filter, and the range of ids that it has judged.
+func (a *lookahead) candidates() (ids []int64, judged inbox.Span) {
+	for _, item := range a.window.Items {
+		ids = append(ids, item.ID)
 	}
-	if head.ExpiresAt != 0 {
-		d.ExpiresAt = time.Unix(head.ExpiresAt, 0)
-	}
-	return d
+	return ids, inbox.Span{After: a.window.Bound.Position(), Through: a.window.Through}
 }
 
 // turnReader serves the queries of a lookahead's plan from data that the transaction has already

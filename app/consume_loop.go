@@ -22,8 +22,10 @@ const (
 // reports back through returned.
 type consumerRun struct {
 	Consumer
-	in     *Inbox
-	handle Handler
+	in      *Inbox
+	handle  Handler
+	changed chan struct{} // signals that the queue may have changed
+	optimism
 
 	jobs         []*job // each job stays here from its lease until its result is stored
 	running      int    // the number of jobs that have not come back through returned
@@ -39,21 +41,21 @@ type consumerRun struct {
 func (c *consumerRun) run(ctx context.Context, queue string) error {
 	ctx, stop := context.WithCancel(ctx)
 	handlerCtx, abort := context.WithCancelCause(context.WithoutCancel(ctx))
-	changed := make(chan struct{}, 1)
-	defer c.in.notifier.listen(changed, queue)()
+	c.changed = make(chan struct{}, 1)
+	defer c.in.notifier.listen(c.changed, queue)()
 
 	var watcher sync.WaitGroup
 	watcher.Go(func() { c.in.announceForeignPublishes(ctx) })
 	watcher.Go(func() {
 		for ctx.Err() == nil {
-			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(changed); return Rest, nil }) // a failed watch is restarted
+			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(c.changed); return Rest, nil }) // a failed watch is restarted
 			sleep(ctx, maxStorePause)
 		}
 		sleep(handlerCtx, c.Drain)
 		abort(context.Cause(ctx))
 	})
 
-	err := c.loop(ctx, handlerCtx, changed)
+	err := c.loop(ctx, handlerCtx)
 	abort(err)
 	stop()
 	for c.running > 0 {
@@ -66,7 +68,7 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 // loop calls step until ctx has ended and all results are stored. It retries after temporary errors
 // of the store. A retry is safe even if the failed commit was in fact stored: any leases from that
 // commit simply expire, and each handler's result is checked against the stored lease.
-func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struct{}) error {
+func (c *consumerRun) loop(ctx, handlerCtx context.Context) error {
 	var pause time.Duration
 	for ctx.Err() == nil || len(c.jobs) > 0 {
 		err := c.step(ctx, handlerCtx)
@@ -76,7 +78,7 @@ func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struc
 				c.Log.InfoContext(ctx, "the database is back")
 			}
 			pause = 0
-			c.waitForEvent(ctx, changed)
+			c.waitForEvent(ctx)
 		case !trouble.Temporary(err):
 			return err
 		case handlerCtx.Err() != nil && c.running == 0:
@@ -99,12 +101,17 @@ func (c *consumerRun) step(ctx, handlerCtx context.Context) error {
 		ctx = private.WithUrgency(ctx, c.renewAt)
 	}
 	c.collectReturned()
+	if c.takesOptimisticTurns() {
+		if done, err := c.stepOptimistically(ctx, handlerCtx); done || err != nil {
+			return err
+		}
+	}
 	if c.wantsItems(ctx) && !c.ahead.isFresh() {
 		if err := c.refreshLookahead(ctx); err != nil && ctx.Err() == nil {
 			return err
 		}
 	}
-	if c.wantsItems(ctx) || len(c.jobs) > c.running || c.renewalDue() {
+	if c.wantsItems(ctx) || c.hasChanges() {
 		return c.commitTurn(ctx, handlerCtx)
 	}
 	return nil
@@ -114,11 +121,14 @@ func (c *consumerRun) wantsItems(ctx context.Context) bool {
 	return c.mayHaveItems && c.running < c.Workers && ctx.Err() == nil
 }
 
+// hasChanges reports whether there are results to store or leases to renew.
+func (c *consumerRun) hasChanges() bool { return len(c.jobs) > c.running || c.renewalDue() }
+
 func (c *consumerRun) renewalDue() bool { return c.running > 0 && !time.Now().Before(c.renewAt) }
 
 // waitForEvent blocks until there may be something to do: a handler returns, the database changes,
 // a renewal is due, or ctx ends.
-func (c *consumerRun) waitForEvent(ctx context.Context, changed <-chan struct{}) {
+func (c *consumerRun) waitForEvent(ctx context.Context) {
 	ended := ctx.Done()
 	if ctx.Err() != nil && c.running > 0 {
 		ended = nil // during shutdown, ctx.Done() would fire at once every time
@@ -130,10 +140,16 @@ func (c *consumerRun) waitForEvent(ctx context.Context, changed <-chan struct{})
 	if c.running > 0 {
 		renew = time.After(time.Until(c.renewAt))
 	}
+	var lookAgain <-chan time.Time
+	if pause, ok := c.in.notifier.nextLook(c.bound.Subscription.Rules.Queue); ok && !c.mayHaveItems {
+		lookAgain = time.After(pause)
+	}
 	select {
 	case j := <-c.returned:
 		c.markFinished(j)
-	case <-changed:
+	case <-c.changed:
+		c.mayHaveItems = true
+	case <-lookAgain:
 		c.mayHaveItems = true
 	case <-renew:
 	case <-ended:

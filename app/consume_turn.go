@@ -25,13 +25,13 @@ type job struct {
 
 // turn is one transaction of a consumer. It stores results, renews leases and takes new items.
 type turn struct {
-	bound  inbox.BoundSubscription
-	began  time.Time
-	now    int64                // began, in Unix seconds
-	renews bool                 // the leases of all running jobs are due for renewal
-	jobs   []*job               // the jobs that have finished or are renewed
-	stored map[*job]inbox.Lease // the stored lease of each job, unless the job has lost it
-	acks   []inbox.Ack
+	bound   inbox.BoundSubscription
+	began   time.Time
+	now     int64                // began, in Unix seconds
+	renews  bool                 // the leases of all running jobs are due for renewal
+	jobs    []*job               // the jobs that have finished or are renewed
+	stored  map[*job]inbox.Lease // the stored lease of each job, unless the job has lost it
+	changes jobChanges
 
 	freeWorkers int           // how many items the turn may lease
 	due         []int64       // retries that were due when the lookahead was made
@@ -47,9 +47,7 @@ func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 	storing := context.WithoutCancel(ctx)
 	err := c.in.store.Update(storing, func(tx storage.Writer) error {
 		c.collectReturned()
-		t.began = c.in.clock.Now()
-		t.renews = c.renewalDue()
-		t.now = t.began.Unix()
+		c.beginTurn(t)
 		if c.ahead != nil && c.wantsItems(ctx) {
 			t.freeWorkers = c.Workers - c.running
 			t.due = c.ahead.nextDue(t.freeWorkers, c.balance)
@@ -57,21 +55,31 @@ func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 		return c.storeTurn(storing, tx, t)
 	})
 	if err == nil {
+		c.bound, c.usualTurns = t.bound, max(0, c.usualTurns-1)
+		c.bound.Subscription.Scan = max(t.bound.Position(), t.batch.Subscription.Scan)
 		c.recordOutcomes(ctx, t)
 		c.startHandlers(handlerCtx, t)
 	}
 	return err
 }
 
+// beginTurn sets the time and the jobs of a turn.
+func (c *consumerRun) beginTurn(t *turn) {
+	t.began = c.in.clock.Now()
+	t.now, t.renews = t.began.Unix(), c.renewalDue()
+	for _, j := range c.jobs {
+		if j.finished || t.renews {
+			t.jobs = append(t.jobs, j)
+		}
+	}
+}
+
 // storeTurn is the body of a turn's transaction. It does all reads before the writes, which saves
 // round trips to a server.
 func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn) error {
 	var items []int64
-	for _, j := range c.jobs {
-		if j.finished || t.renews {
-			t.jobs = append(t.jobs, j)
-			items = append(items, j.lease.Item)
-		}
+	for _, j := range t.jobs {
+		items = append(items, j.lease.Item)
 	}
 	upcoming, err := upcomingOf(tx, &c.Consumer, min(t.freeWorkers, maxAhead)+1, slices.Concat(items, t.due))
 	if err != nil {
@@ -104,83 +112,10 @@ func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn)
 			return err
 		}
 	}
-	return t.storeJobs(tx, leases)
-}
-
-// storeJobs stores the results and renewals of the turn's jobs. leases has the subscription's
-// current leases by item.
-func (t *turn) storeJobs(tx storage.Writer, leases map[int64]inbox.Lease) error {
-	for _, j := range t.jobs {
-		lease, ok := leases[j.lease.Item]
-		if !ok { // the item was acked or removed
-			continue
-		}
-		if err := t.storeJob(tx, j, lease); err != nil {
-			return err
-		}
-		if _, stored := t.stored[j]; stored {
-			delete(leases, lease.Item) // two jobs have the same item if the first has lost its lease
-		}
-	}
-	return putAll(tx, t.acks, tx.PutAck, storage.BulkWriter.PutAcks)
-}
-
-// storeJob acks a handled item, renews the lease of a running job, or gives back an item that was
-// not handled. lease is the item's current lease. A live lease of another worker is never changed
-// (LIB-3).
-func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
-	facts := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}
-	own := lease.Continues(j.lease)
-	held := lease.Held(t.now)
-	succeeded := j.finished && j.disposition == handled
-
-	var err error
-	switch {
-	case succeeded && (own || !held): // a late ack counts, unless another worker has the item now
-		decision, err := inbox.DecideAck(facts, "", t.now)
-		if err != nil {
-			return err
-		}
-		t.stored[j] = j.lease
-		t.acks = append(t.acks, *decision.Record)
-		return forgetFailures(tx, lease)
-	case !own || !held: // the job has lost its lease
-		return nil
-	case !j.finished:
-		t.stored[j], err = renewedLease(facts, t.now)
-	default:
-		err = t.giveBack(tx, j, facts)
-	}
-	if err != nil {
+	if err := t.decideJobs(leases); err != nil {
 		return err
 	}
-	return tx.PutLease(t.stored[j])
-}
-
-// giveBack handles a job whose handler did not succeed. It puts the released lease into t.stored
-// for the caller to write, and stores the handler's error unless the item was only deferred.
-func (t *turn) giveBack(tx storage.Writer, j *job, facts inbox.ClaimFacts) error {
-	released, err := j.releasedLease(facts, t.began)
-	t.stored[j] = released
-	if j.disposition != failed {
-		// The item's next lease may have the same attempt number as this one. If this commit
-		// reports an error but was in fact stored, the turn is repeated, and by then the item may
-		// have that next lease. Shortening the job's lease lets [inbox.Lease.Continues] tell the
-		// two apart, because the next lease starts no earlier than the released one ends.
-		j.lease.Until = min(j.lease.Until, released.Until)
-	}
-	if err != nil || j.disposition == deferred {
-		return err
-	}
-	return putFailure(tx, facts.Lease.Failure(j.reason, t.now))
-}
-
-// renewedLease returns the lease with a new end time. It keeps the start time, so that a hung
-// handler can be recognized by the age of its lease.
-func renewedLease(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
-	l, err := inbox.DecideExtend(f, f.Bound.Subscription.Rules.Lease, now)
-	l.Granted = min(now, f.Lease.Granted)
-	return l, err
+	return t.changes.store(tx)
 }
 
 // slowLeases is how many lease durations a handler may run before it is logged as slow. The handler
@@ -237,21 +172,12 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 		c.Log.WarnContext(handlerCtx, "items were not handled in time", "dropped", counts.Dropped, "parked", counts.Parked)
 	}
 
-	var started sync.WaitGroup
-	started.Add(len(t.batch.Leases))
+	items := make([]inbox.Item, len(t.batch.Leases))
 	for i, lease := range t.batch.Leases {
-		ctx, cancel := context.WithCancelCause(handlerCtx)
-		j := &job{lease: lease, cancel: cancel, expiry: time.AfterFunc(c.timeLeft(lease), func() { cancel(ErrLeaseLost) })}
-		c.jobs = append(c.jobs, j)
-		c.running++
-		delivery := c.ahead.delivery(lease, t.batch.Texts[i])
-		go func() {
-			started.Done()
-			c.runHandler(ctx, j, delivery)
-		}()
+		items[i] = c.ahead.heads[lease.Item]
+		items[i].Payload = []byte(t.batch.Texts[i])
 	}
-	// Without this wait, the first quick handler would cause a commit before the others had begun.
-	started.Wait()
+	c.startJobs(handlerCtx, t.batch.Leases, items)
 
 	if t.freeWorkers == 0 {
 		return
@@ -263,4 +189,37 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 	if len(t.batch.Leases) < t.freeWorkers && !c.ahead.isCatchingUp() {
 		c.ahead = nil
 	}
+}
+
+// startJobs starts a handler for each lease. items has the item of each.
+func (c *consumerRun) startJobs(handlerCtx context.Context, leases []inbox.Lease, items []inbox.Item) {
+	var started sync.WaitGroup
+	started.Add(len(leases))
+	for i, lease := range leases {
+		ctx, cancel := context.WithCancelCause(handlerCtx)
+		j := &job{lease: lease, cancel: cancel, expiry: time.AfterFunc(c.timeLeft(lease), func() { cancel(ErrLeaseLost) })}
+		c.jobs = append(c.jobs, j)
+		c.running++
+		go func() {
+			started.Done()
+			c.runHandler(ctx, j, newDelivery(items[i], lease))
+		}()
+	}
+	// Without this wait, the first quick handler would cause a commit before the others had begun.
+	started.Wait()
+	if len(items) > 0 {
+		c.in.notifier.arrived(items[0].Queue, len(items))
+	}
+}
+
+// newDelivery returns the handler's view of a leased item.
+func newDelivery(item inbox.Item, lease inbox.Lease) Delivery {
+	d := Delivery{ID: item.ID, Queue: item.Queue, Payload: item.Payload, CreatedAt: time.Unix(item.CreatedAt, 0), Attempt: int(lease.Attempts)}
+	if item.Key != nil {
+		d.Key = *item.Key
+	}
+	if item.ExpiresAt != 0 {
+		d.ExpiresAt = time.Unix(item.ExpiresAt, 0)
+	}
+	return d
 }

@@ -25,7 +25,11 @@ func putFailure(tx storage.Writer, f inbox.Failure) error {
 	if states == nil || f.Error == "" {
 		return nil
 	}
-	return states.PutState(inbox.State{Name: failureName(f.Subscription, f.Item), Version: 1, Data: []byte(domain.JSON(f))})
+	return states.PutState(failureState(f))
+}
+
+func failureState(f inbox.Failure) inbox.State {
+	return inbox.State{Name: failureName(f.Subscription, f.Item), Version: 1, Data: []byte(domain.JSON(f))}
 }
 
 // failureNames returns the names of the states that may hold the failures of leases.

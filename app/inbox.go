@@ -69,6 +69,7 @@ type Inbox struct {
 	overruledQueues *queueSet // the queues that were reported as keeping an earlier container's limit
 	leftLimits      *leftLimitsCache
 	consumers       *runningConsumers
+	knownStates     *knownStates
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -95,9 +96,9 @@ func New(o Options) (*Inbox, error) {
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured, log: o.Log,
 		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
 		ownerIsConfig: ownerIsConfig, program: sync.OnceValue(programName), overruledQueues: new(queueSet), leftLimits: new(leftLimitsCache), consumers: new(runningConsumers),
+		knownStates: new(knownStates),
 	}
-	isLocal := private.StoreOf(o.Store).Publish == nil // on a server, calls can join during the round trip for the lock
-	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically, Yield: isLocal}
+	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically, ShortcutIsOpen: in.publishesOptimistically, Yield: true}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}
 	in.privateOffer = private.New[private.Inbox[StateChange, Job]](privateAPI{in})
 	return in, nil

@@ -34,6 +34,9 @@ func (p privateAPI) NewestMail(ctx context.Context, names []string) (newest int6
 	return newest, err
 }
 
+// Expect implements [private.Inbox].
+func (p privateAPI) Expect(queue string) { p.in.notifier.expect(queue) }
+
 // JobOf implements [private.Inbox].
 func (p privateAPI) JobOf(ctx context.Context, message inbox.Scheduled) (Job, error) {
 	return p.in.readJob(ctx, func(storage.Reader) (inbox.Item, error) { return message.Released(0), nil })

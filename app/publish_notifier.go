@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -13,8 +15,16 @@ import (
 // publishNotifier wakes the consumers of an Inbox when their queue has a new item.
 // This is faster than waiting for the store's watch to notice the change.
 type publishNotifier struct {
-	mu     sync.Mutex
-	queues map[chan<- struct{}]string // the queue of each listener; guarded by mu
+	mu       sync.Mutex
+	queues   map[chan<- struct{}]string // the queue of each listener; guarded by mu
+	expected map[string]expectation     // by queue; guarded by mu
+}
+
+// expectation describes the messages that this process has published in transactions of its callers,
+// and that have not reached a worker yet.
+type expectation struct {
+	messages int
+	since    time.Time // the last publish
 }
 
 // listen signals c after each publish to queue, until stop is called.
@@ -22,7 +32,7 @@ func (a *publishNotifier) listen(c chan<- struct{}, queue string) (stop func()) 
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.queues == nil {
-		a.queues = map[chan<- struct{}]string{}
+		a.queues, a.expected = map[chan<- struct{}]string{}, map[string]expectation{}
 	}
 	a.queues[c] = queue
 	return func() {
@@ -36,11 +46,53 @@ func (a *publishNotifier) listen(c chan<- struct{}, queue string) (stop func()) 
 func (a *publishNotifier) announce(queue string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.signal(queue)
+}
+
+// signal is announce for a caller that holds a.mu. It reports whether the queue has listeners.
+func (a *publishNotifier) signal(queue string) (isWanted bool) {
 	for c, wanted := range a.queues {
 		if wanted == queue {
 			trySignal(c)
+			isWanted = true
 		}
 	}
+	return isWanted
+}
+
+// expect makes the listeners of a queue look often, because a caller's transaction is about to commit a
+// message. A NOTIFY in that transaction would make all such commits of the server take turns (LIB-4.3).
+func (a *publishNotifier) expect(queue string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.signal(queue) {
+		a.expected[queue] = expectation{a.expected[queue].messages + 1, time.Now()}
+	}
+}
+
+// arrived notes that workers have taken n items of a queue, which may be expected messages.
+func (a *publishNotifier) arrived(queue string, n int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	e, isExpected := a.expected[queue]
+	if e.messages -= n; e.messages > 0 {
+		a.expected[queue] = e
+	} else if isExpected {
+		delete(a.expected, queue)
+		a.signal(queue) // the consumers of other subscriptions stop looking too
+	}
+}
+
+// nextLook returns when a listener should look for expected messages. ok is false if there are none.
+func (a *publishNotifier) nextLook(queue string) (pause time.Duration, ok bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if e, isExpected := a.expected[queue]; isExpected {
+		if pause, ok = worker.NextLook(time.Since(e.since)); !ok {
+			delete(a.expected, queue)
+		}
+	}
+	return pause, ok
 }
 
 // wantedQueues returns the queues that have listeners.

@@ -142,10 +142,11 @@ type pullRun struct {
 	evaluators      map[string]*evaluator // by subscription
 	timer           scanTimer
 	skipped         []Skip
-	contentID       any  // identifies the database content that the evaluators' results belong to
-	snapshotVersion any  // the version of the database that planSnapshot read
-	more            bool // the last plan did not cover all unread items
-	wakingOnly      bool // see WatchWaking; such a plan is never stored
+	contentID       any          // identifies the database content that the evaluators' results belong to
+	snapshotVersion any          // the version of the database that planSnapshot read
+	window          inbox.Window // the last one that was built
+	more            bool         // the last plan did not cover all unread items
+	wakingOnly      bool         // see WatchWaking; such a plan is never stored
 
 	// Only a consumer sets these three fields. render replaces templates and the default text.
 	// claimed has the acks and leases that are known before the scan. fair makes retries share the
@@ -251,7 +252,7 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 		if err != nil {
 			return inbox.Plan{}, err
 		}
-		p.more = p.more || window.More
+		p.window, p.more = window, p.more || window.More
 		planner.Add(window)
 	}
 	return planner.Plan(), nil

@@ -109,6 +109,9 @@ func (p *pullRun) releaseQueues(ctx context.Context) error {
 
 // releaseQueue turns the due messages of a queue into items, and publishes nothing else.
 func (in *Inbox) releaseQueue(ctx context.Context, queue string) error {
+	if done, err := in.insertOptimistically(ctx, queue, nil, false, false); done.Stored || err != nil {
+		return err
+	}
 	return in.insert(ctx, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
 }
 

@@ -56,7 +56,7 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 		})
 	}()
 	for a := range answers {
-		time.Sleep(time.Until(a.due))
+		time.Sleep(time.Until(a.due)) // the distance
 		_, _ = client.Write(a.data)
 	}
 }

@@ -39,6 +39,7 @@ func fleetRows() (rows []fleetRow) {
 		fleetRow{name: "5 ms, through pgbouncer", words: "publish", replicas: 16, trip: far, pooled: true},
 		fleetRow{name: "5 ms, four replicas", words: "publish", replicas: 4, trip: far, river: true},
 		fleetRow{name: "5 ms, one replica", words: "publish", replicas: 1, trip: far, river: true},
+		fleetRow{name: "0 ms, ten transactions a second", words: "publish tx seldom", replicas: 1},
 	)
 }
 
@@ -55,7 +56,7 @@ func fleet(ctx context.Context, dir string, o options) error {
 	if err != nil {
 		return err
 	}
-	const head = "| jobs a second | tundish | River | tundish ÷ River | round trips a job | %s |\n|---|---:|---:|---:|---:|---:|\n"
+	const head = "| jobs a second | tundish | River | tundish ÷ River | round trips a job | ms to start | %s |\n|---|---:|---:|---:|---:|---:|---:|\n"
 	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn\n\n"+head, machine(), o.fleet, cmp.Or(o.beside, "-beside")); err != nil {
 		return err
 	}
@@ -106,20 +107,20 @@ func unpackCommit(ctx context.Context, commit, folder, benchmark string) error {
 func (r fleetRow) measure(ctx context.Context, dir string, programs fleetPrograms, o options) error {
 	const ours, river, earlier = 0, 1, 2
 	var rates [3][]float64
-	var ratios, trips []float64
+	var ratios, trips, delays []float64
 	for range o.fleet {
 		for i, program := range []string{ours: programs.ours, river: programs.river, earlier: programs.earlier} {
 			if program == "" || i == river && !r.river {
 				continue
 			}
 			run := &fleetRun{fleetRow: r, program: program, isRiver: i == river}
-			rate, tripsPerJob, err := run.run(ctx, dir, o.server)
+			got, err := run.run(ctx, dir, o.server)
 			if err != nil {
 				return fmt.Errorf("%s: %w", filepath.Base(program), err)
 			}
-			rates[i] = append(rates[i], rate)
+			rates[i] = append(rates[i], got.rate)
 			if i == ours {
-				trips = append(trips, tripsPerJob)
+				trips, delays = append(trips, got.tripsPerJob), append(delays, got.delay)
 			}
 		}
 	}
@@ -134,6 +135,7 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 		besideEarlier = rounded(rates[earlier])
 	}
 	fmt.Fprintf(os.Stderr, "bench: %s: %.0f, at a load of %s\n", r.name, rates, load())
-	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %.1f | %s |\n", r.name, rounded(rates[ours]), besideRiver, median(trips), besideEarlier)
+	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %.1f | %.0f | %s |\n",
+		r.name, rounded(rates[ours]), besideRiver, median(trips), median(delays), besideEarlier)
 	return err
 }

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	fleetLength    = 3 * time.Second // how long replicas publish
-	fleetWarmUp    = time.Second     // the part of that which is not counted
+	fleetLength    = 4 * time.Second // how long replicas publish
+	fleetWarmUp    = 2 * time.Second // the part of that which is not counted
 	fleetPatience  = time.Minute     // after this, a job counts as lost
 	fullQueue      = 10_000
 	jobsPerReplica = 1_000_000
@@ -32,19 +32,25 @@ type fleetRun struct {
 	events  *os.File
 }
 
-// run returns the jobs that were handled in a second, and the round trips for each. It fails if a job
-// is lost or handled twice.
-func (r *fleetRun) run(ctx context.Context, dir, server string) (rate, tripsPerJob float64, err error) {
+// fleetFigures are the results of a run.
+type fleetFigures struct {
+	rate        float64 // handled jobs a second
+	tripsPerJob float64
+	delay       float64 // the median milliseconds from the end of a publish to its handler
+}
+
+// run fails if a job is lost or handled twice.
+func (r *fleetRun) run(ctx context.Context, dir, server string) (got fleetFigures, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	name := fmt.Sprint("fleet", time.Now().UnixMicro())
 	if r.events, err = os.OpenFile(filepath.Join(dir, name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err != nil {
-		return 0, 0, err
+		return got, err
 	}
 	defer r.events.Close()
 	parsed, err := url.Parse(server)
 	if err != nil {
-		return 0, 0, err
+		return got, err
 	}
 	socket, schema := filepath.Join(parsed.Query().Get("host"), ".s.PGSQL.5432"), "&schema="+name
 	if r.pooled {
@@ -54,26 +60,30 @@ func (r *fleetRun) run(ctx context.Context, dir, server string) (rate, tripsPerJ
 		schema = ""
 	}
 	if err := r.command(ctx, server+schema, "fill "+r.words, 0, fullQueue).Run(); err != nil {
-		return 0, 0, err
+		return got, err
 	}
 	proxy, err := startDelayProxy(ctx, socket, r.trip)
 	if err != nil {
-		return 0, 0, err
+		return got, err
 	}
 
 	distant := fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable", parsed.User, proxy.Addr())
 	began, err := r.runReplicas(ctx, distant+schema)
 	if err != nil {
-		return 0, 0, err
+		return got, err
 	}
 	log, err := r.readEvents()
 	if err != nil {
-		return 0, 0, err
+		return got, err
 	}
 	if log.repeated > 0 {
-		return 0, 0, fmt.Errorf("%d jobs were handled twice", log.repeated)
+		return got, fmt.Errorf("%d jobs were handled twice", log.repeated)
 	}
-	return r.rate(log, began), float64(proxy.trips.Load()) / float64(len(log.handled)), nil
+	var delays []float64
+	for job, published := range log.published {
+		delays = append(delays, float64(log.handled[job]-published)/1000)
+	}
+	return fleetFigures{r.rate(log, began), float64(proxy.trips.Load()) / float64(len(log.handled)), median(delays)}, nil
 }
 
 func (r *fleetRun) command(ctx context.Context, address, words string, firstJob, amount int) *exec.Cmd {
@@ -149,14 +159,13 @@ func (r *fleetRun) rate(log fleetLog, began time.Time) float64 {
 
 // fleetLog sums up the events of a run.
 type fleetLog struct {
-	ready, done int // replicas
-	published   []string
-	handled     map[string]int64 // when each job was handled, in Unix microseconds
-	repeated    int
+	ready, done        int              // replicas
+	published, handled map[string]int64 // when that happened to each job, in Unix microseconds
+	repeated           int
 }
 
 func (log fleetLog) unhandled() (jobs int) {
-	for _, job := range log.published {
+	for job := range log.published {
 		if log.handled[job] == 0 {
 			jobs++
 		}
@@ -165,7 +174,7 @@ func (log fleetLog) unhandled() (jobs int) {
 }
 
 func (r *fleetRun) readEvents() (fleetLog, error) {
-	log := fleetLog{handled: map[string]int64{}}
+	log := fleetLog{published: map[string]int64{}, handled: map[string]int64{}}
 	text, err := os.ReadFile(r.events.Name())
 	for line := range strings.Lines(string(text)) {
 		if !strings.HasSuffix(line, "\n") {
@@ -177,7 +186,7 @@ func (r *fleetRun) readEvents() (fleetLog, error) {
 		case "done":
 			log.done++
 		case "published":
-			log.published = append(log.published, words[1])
+			log.published[words[1]], _ = strconv.ParseInt(words[2], 10, 64)
 		case "handled":
 			if log.handled[words[1]] != 0 {
 				log.repeated++

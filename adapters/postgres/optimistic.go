@@ -3,72 +3,106 @@ package postgres
 import (
 	"context"
 	"encoding/base64"
-	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 
-	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
-// optimisticInsert is the statement that publishes one item, provided that the conditions of
-// [private.OptimisticPublish] are met. It does the work of the SQL functions insert_items and
-// finish. It runs after the statement that takes the lock, so it sees all earlier commits. It reads
-// the queue's remembered limits from the table ack, where states are stored as rows whose
-// subscription begins with a space.
-//
-// The format's arguments are the schema, the conditions for a dedupe id and a key, and dedupeInsert.
-// The last two may be empty. $1 and $2 come from [oneshot.Statement], and the other parameters from
-// publishOptimistically.
-const optimisticInsert = `
-WITH c AS (
-  UPDATE %[1]s.counter SET commits = commits + 1, item = item + 1
-  WHERE one AND (SELECT version FROM %[1]s.tundish) = $2 AND (SELECT kept FROM %[1]s.queue WHERE name = $3) < $4
-    AND ((SELECT at FROM %[1]s.scheduled ORDER BY at LIMIT 1) <= $5
-      OR (SELECT made FROM %[1]s.scheduled WHERE delayed ORDER BY made DESC LIMIT 1) > $6
-      OR (SELECT expires FROM %[1]s.item WHERE expires IS NOT NULL ORDER BY expires LIMIT 1) <= $5) IS NOT TRUE
-    AND COALESCE((SELECT note FROM %[1]s.ack WHERE subscription = ' ' || $7), '') = $8 %[2]s
-  RETURNING item),
-q AS (UPDATE %[1]s.queue SET kept = kept + 1, newest = c.item, next_seq = next_seq + 1 FROM c WHERE name = $3 RETURNING newest, next_seq),
-t AS (INSERT INTO %[1]s.token (id) SELECT $1 FROM c) %[3]s
-INSERT INTO %[1]s.item (id, queue, seq, created, expires, key, payload)
-SELECT newest, $3, next_seq, $5, NULLIF($9::bigint, 0), $10, $11 FROM q RETURNING id`
+// stateKey and stateNote return the columns of a state's row in the table ack: see package inbox.
+func stateKey(name string) string  { return " " + name }
+func stateNote(data []byte) string { return base64.StdEncoding.EncodeToString(data) }
 
-const (
-	dedupeCondition = `AND NOT EXISTS (SELECT FROM %[1]s.dedupe WHERE queue = $3 AND id = $12)
-    AND ((SELECT at FROM %[1]s.dedupe ORDER BY at LIMIT 1) < $13) IS NOT TRUE`
-	keyCondition = `
-    AND NOT EXISTS (SELECT FROM %[1]s.scheduled WHERE to_regclass(%[2]s) IS NOT NULL AND queue = $3 AND key = $10 AND ` + unversioned.NotOvertaken + ` = true)`
-	dedupeInsert = ", d AS (INSERT INTO %s.dedupe (queue, id, item, scheduled, at) SELECT $3, $12, item, 0, $5 FROM c)"
-)
+// publishOptimistically implements [private.Store.Publish].
+func (s *Store) publishOptimistically(ctx context.Context, p private.OptimisticPublish) (done private.PublishOutcome, err error) {
+	var row publishRow
+	var lastID int64
+	t := oneshot.Transaction{Calls: []oneshot.Call{row.call(p)}, Patience: p.Patience}
+	if len(p.Items) > 0 {
+		t.Recovery = "SELECT id FROM item WHERE queue = $2 AND created = $3 AND " + oneshot.Written + " ORDER BY created DESC, id DESC LIMIT 1"
+		t.RecoveryArgs, t.RecoveryDest = []any{p.Queue, p.Now}, []any{&lastID}
+	}
+	outcome, err := private.Of[oneshot.Func](s.db)(ctx, t)
+	switch outcome {
+	case oneshot.Answered:
+		return row.outcome(p), nil
+	case oneshot.Recovered:
+		return private.PublishOutcome{Tried: true, Stored: true, FirstID: lastID - int64(len(p.Items)) + 1}, nil
+	case oneshot.NotSent, oneshot.RolledBack:
+	}
+	return private.PublishOutcome{Tried: outcome != oneshot.NotSent}, err
+}
 
-// maxOptimisticBytes is the size of the largest payload that is published optimistically. The
-// payload is transferred after the lock is taken, so a larger one would delay other writers.
-const maxOptimisticBytes = 32 << 10
+// publishRow receives the result of the SQL function publish_items. What that has not reached is nil.
+type publishRow struct {
+	firstID, released, left, removed, removedThrough *int64
+	states                                           []string
+	subscribed                                       *bool
+}
 
-// publishOptimistically tries to store an item in one round trip (PG-6.6). If id is 0 and err is
-// nil, nothing was stored, and the caller must publish in the normal way. tried reports whether the
-// statement was sent to the server.
-func (s *Store) publishOptimistically(ctx context.Context, p private.OptimisticPublish) (id int64, tried bool, err error) {
-	item, schema := p.Item, s.db.Quoted()
-	if len(item.Payload) > maxOptimisticBytes {
-		return 0, false, nil
+func (row *publishRow) call(p private.OptimisticPublish) oneshot.Call {
+	n := len(p.Items)
+	expires, keys, payloads := make([]int64, n), make([]*string, n), make([][]byte, n)
+	for i, item := range p.Items {
+		expires[i], keys[i], payloads[i] = item.ExpiresAt, item.Key, item.Payload
 	}
-	args := []any{
-		item.Queue, p.Room, item.CreatedAt, inbox.DueAt(item.CreatedAt).MadeAfter,
-		inbox.LimitsPrefix + item.Queue, base64.StdEncoding.EncodeToString([]byte(p.Limits)), item.ExpiresAt, item.Key, item.Payload,
+	var dedupes []*string
+	if slices.ContainsFunc(p.Dedupes, func(id string) bool { return id != "" }) {
+		for _, id := range p.Dedupes {
+			dedupes = append(dedupes, nilIfEmpty(id))
+		}
 	}
-	var condition, write string
-	if p.Dedupe != "" {
-		condition, write = fmt.Sprintf(dedupeCondition, schema), fmt.Sprintf(dedupeInsert, schema)
-		args = append(args, p.Dedupe, item.CreatedAt-inbox.DedupeTTL)
+	stateKeys, states := make([]string, len(p.States)), make([]string, len(p.States))
+	for i, state := range p.States {
+		if stateKeys[i] = stateKey(state.Name); state.Version != 0 {
+			states[i] = strconv.FormatInt(state.ExpiresAt, 10) + " " + stateNote(state.Data)
+		}
 	}
-	if item.Key != nil {
-		condition += fmt.Sprintf(keyCondition, schema, db.Quote(schema+"."+unversioned.KeyIndex))
+	return oneshot.Call{
+		Function: "publish_items",
+		Args: []any{
+			p.Queue, p.Now, inbox.DueAt(p.Now).MadeAfter,
+			expires, keys, payloads, dedupes, p.Now - inbox.DedupeTTL, p.MostForgotten,
+			inbox.MaxRelease, p.ReleaseBytes, stateKeys, states,
+			p.Room, p.Keep, p.SparedCount, p.After, inbox.Removal(0), inbox.MaxRemoval, p.Sparing, p.YoungAfter,
+		},
+		Dest: []any{&row.firstID, &row.released, &row.left, &row.states, &row.subscribed, &row.removed, &row.removedThrough},
 	}
-	return private.Of[oneshot.Func](s.db)(ctx, oneshot.Statement{
-		Op: "write to", SQL: fmt.Sprintf(optimisticInsert, schema, condition, write), Args: args,
-		RecoverySQL: fmt.Sprintf("SELECT id FROM %s.item WHERE queue = %s AND created = %d", schema, db.Quote(item.Queue), item.CreatedAt),
-	})
+}
+
+func (row *publishRow) outcome(p private.OptimisticPublish) private.PublishOutcome {
+	done := private.PublishOutcome{Tried: true}
+	if row.firstID != nil {
+		done.Stored, done.FirstID, done.Released, done.Left = true, *row.firstID, int(*row.released), valueOf(row.left)
+		done.WasFull, done.Subscribed = row.removed != nil, valueOf(row.subscribed)
+		done.Removed, done.RemovedThrough = int(valueOf(row.removed)), valueOf(row.removedThrough)
+	}
+	for i, text := range row.states {
+		state := inbox.State{Name: p.States[i].Name}
+		if expiry, note, exists := strings.Cut(text, " "); exists { // a damaged row never matches, and a usual transaction reports it
+			state.Version = 1
+			state.ExpiresAt, _ = strconv.ParseInt(expiry, 10, 64)
+			state.Data, _ = base64.StdEncoding.DecodeString(note)
+		}
+		done.States = append(done.States, state)
+	}
+	return done
+}
+
+func nilIfEmpty(text string) *string {
+	if text == "" {
+		return nil
+	}
+	return &text
+}
+
+// valueOf returns the zero value for NULL.
+func valueOf[T any](column *T) (value T) {
+	if column != nil {
+		value = *column
+	}
+	return value
 }

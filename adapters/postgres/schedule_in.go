@@ -16,16 +16,20 @@ import (
 // transaction's id with a count of its messages, so open transactions never wait for each other.
 // Such numbers are far above the counter's, and small enough to be exact in JSON.
 const (
-	firstCallerNumber   = 1 << 52
-	numbersPerCallerTx  = 1 << 20
-	nextCallerNumberSQL = `
-SELECT floor(extract(epoch FROM clock_timestamp()))::bigint, txid_current() & 4294967295,
-  set_config('tundish.messages', (COALESCE(NULLIF(current_setting('tundish.messages', true), ''), '0')::bigint + 1)::text, true)::bigint`
+	firstCallerNumber  = 1 << 52
+	numbersPerCallerTx = 1 << 20
+
+	// insertInCallerTxSQL stores the message, unless $1 is set and is not the present second. The client has
+	// computed the message's times from that second.
 	insertInCallerTxSQL = `
-WITH s AS (
-  INSERT INTO %s.scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
-  VALUES ($1, $2, $3, $4, $5, $6, '', $7, $8) ON CONFLICT DO NOTHING RETURNING 1)
-SELECT count(*) > 0 FROM s`
+WITH n AS (
+  SELECT floor(extract(epoch FROM clock_timestamp()))::bigint AS now, txid_current() & 4294967295 AS transaction,
+    set_config('tundish.messages', (COALESCE(NULLIF(current_setting('tundish.messages', true), ''), '0')::bigint + 1)::text, true)::bigint AS count),
+s AS (
+  INSERT INTO %[1]s.scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
+  SELECT %[2]d + transaction * %[3]d + count, $2, $3, $4, $5, $6, '', $7, $8 FROM n WHERE $1::bigint IN (0, now) AND count < %[3]d
+  ON CONFLICT DO NOTHING RETURNING number)
+SELECT now, count, COALESCE((SELECT number FROM s), 0) FROM n`
 )
 
 // ScheduleIn stores a scheduled message inside the caller's transaction, and returns the message's
@@ -44,26 +48,21 @@ func (s *Store) ScheduleIn(
 		}
 		s.tablesExist.Store(true)
 	}
-	for { // repeat if a message from a restored backup already has the number
-		var now, transaction, count int64
-		if err := queryRow(ctx, nextCallerNumberSQL).Scan(&now, &transaction, &count); err != nil {
-			return 0, s.scheduleError(err)
-		}
+	query := fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted(), firstCallerNumber, numbersPerCallerTx)
+	now := s.db.Clock().Now().Unix()
+	var count, number int64
+	// Repeat if the second was guessed wrong, or a message from a restored backup already has the number.
+	for guess := now; number == 0; guess = 0 {
 		m := message(now)
 		if err := checkCallerMessage(m, count); err != nil {
 			return 0, err
 		}
-
-		number := firstCallerNumber + transaction*numbersPerCallerTx + count
-		var stored bool
-		row := queryRow(ctx, fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted()), number, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
-		if err := row.Scan(&stored); err != nil {
+		row := queryRow(ctx, query, guess, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
+		if err := row.Scan(&now, &count, &number); err != nil {
 			return 0, s.scheduleError(err)
 		}
-		if stored {
-			return number, nil
-		}
 	}
+	return number, nil
 }
 
 func checkCallerMessage(m inbox.Scheduled, count int64) error {

@@ -9,6 +9,7 @@
 //	published JOB TIME ID
 //	handled JOB TIME ID ATTEMPT BEGUN
 //	failed JOB TIME ID ATTEMPT BEGUN
+//	cancelled JOB TIME ID ATTEMPT BEGUN
 package main
 
 import (
@@ -34,7 +35,7 @@ const (
 	workers = 16
 )
 
-// replica is a process with workers. Its words say what else it does: fill, publish, tx, filter, fail and faults.
+// replica is a process with workers. Its words say what else it does: fill, publish, tx, seldom, filter, fail and faults.
 type replica struct {
 	*tundish.Inbox
 	words string
@@ -79,14 +80,24 @@ func run(ctx context.Context, args []string) (err error) {
 		stop()
 	}()
 	published := make(chan error, 1)
-	go func() { published <- r.publish(ctx, first, time.Duration(amount)*time.Millisecond) }()
+	go func() {
+		err := r.publish(ctx, first, time.Duration(amount)*time.Millisecond)
+		if published <- err; err != nil {
+			stop()
+		}
+	}()
 	return errors.Join(r.Consume(running, r.consumer(), r.handle), <-published)
 }
 
 func report(words ...any) { _, _ = fmt.Fprintln(os.Stdout, words...) }
 
-func message(job int) tundish.Message {
-	return tundish.Message{Queue: queue, Payload: fmt.Appendf(nil, `{"action":"opened","number":%d,"text":"%0160d"}`, job, 0)}
+// message returns a job that passes the filter, except for every seventh among faults.
+func (r replica) message(job int) tundish.Message {
+	action := "opened"
+	if r.does("faults") && job%7 == 0 {
+		action = "closed"
+	}
+	return tundish.Message{Queue: queue, Payload: fmt.Appendf(nil, `{"action":%q,"number":%d,"text":"%0160d"}`, action, job, 0)}
 }
 
 // fill stores jobs in one batch. For replicas that publish, these only bring the queue to its limit,
@@ -94,7 +105,7 @@ func message(job int) tundish.Message {
 func (r replica) fill(ctx context.Context, first, jobs int) (err error) {
 	drafts := make([]app.Draft, jobs)
 	for i := range drafts {
-		if drafts[i], err = r.Prepare(ctx, message(first+i)); err != nil {
+		if drafts[i], err = r.Prepare(ctx, r.message(first+i)); err != nil {
 			return err
 		}
 	}
@@ -111,17 +122,19 @@ func (r replica) fill(ctx context.Context, first, jobs int) (err error) {
 	return err
 }
 
-// publish stores one job after the other. Among faults it pauses, and goes on after an error.
+// publish stores one job after the other. Among faults it pauses, and goes on after an error,
+// unless that may have ended its own connection.
 func (r replica) publish(ctx context.Context, job int, length time.Duration) error {
 	for end := time.Now().Add(length); r.does("publish") && time.Now().Before(end); job++ {
-		done, err := r.publishOne(ctx, message(job))
+		done, err := r.publishOne(ctx, r.message(job))
 		if err == nil {
 			report("published", job, time.Now().UnixMicro(), done.ID)
 		}
-		if r.does("faults") {
-			time.Sleep(50 * time.Millisecond)
-		} else if err != nil {
+		if goesOn := r.does("faults") && r.conn == nil; err != nil && !goesOn {
 			return err
+		}
+		if r.does("faults") || r.does("seldom") {
+			time.Sleep(100 * time.Millisecond) // ten jobs a second
 		}
 	}
 	report("done")
@@ -162,6 +175,9 @@ func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
 	}
 	if r.does("fail") && job%20 == 0 && d.Attempt == 1 {
 		event, err = "failed", errors.New("the first attempt fails")
+	}
+	if ctx.Err() != nil {
+		event, err = "cancelled", ctx.Err()
 	}
 	report(event, job, time.Now().UnixMicro(), d.ID, d.Attempt, begun)
 	return err

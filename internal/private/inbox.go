@@ -20,6 +20,10 @@ type Inbox[StateChange, Job any] interface {
 	// it takes no lock.
 	ReleaseMail(ctx context.Context, name string) error
 
+	// Expect makes the consumers of a queue look for a message that a caller's transaction is about to
+	// commit (LIB-4.3).
+	Expect(queue string)
+
 	// JobOf describes a message that has not reached the inbox yet.
 	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
 

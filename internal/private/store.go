@@ -1,10 +1,6 @@
 package private
 
-import (
-	"context"
-
-	"github.com/tundish-go/tundish/domain/inbox"
-)
+import "context"
 
 // Store is what one of our stores offers in addition to the released ports. Each of them embeds an
 // Offer[Store], so a user's type that embeds the store inherits the offer. A function is nil if the
@@ -13,10 +9,11 @@ type Store struct {
 	// Self is the store's pointer to itself, by which [Wraps] tells it from a user's type.
 	Self any
 
-	// Publish stores an item in one round trip to a server, if the request's conditions hold. id is
-	// the new item's id, or 0 if nothing was stored. tried reports whether the request was sent.
-	// Only a store on a server has it. It bypasses Update, so ask [Wraps] before calling it.
-	Publish func(context.Context, OptimisticPublish) (id int64, tried bool, err error)
+	// Publish and TakeTurn carry out a request in one round trip, if its conditions hold. Only a store on
+	// a server has them. They bypass Update, so ask [Wraps] before calling them. After an error that does
+	// not wrap storage.ErrUnknown, nothing was stored.
+	Publish  func(context.Context, OptimisticPublish) (PublishOutcome, error)
+	TakeTurn func(context.Context, OptimisticTurn) (TurnOutcome, error)
 
 	// ReportWrites calls report soon after any process may have committed, until ctx ends. It may
 	// miss commits or return early. Of concurrent calls, only one reports at a time.
@@ -31,20 +28,4 @@ func StoreOf(store any) Store { return Of[Store](store) }
 func Wraps(v any) bool {
 	self := StoreOf(v).Self
 	return self != nil && self != v
-}
-
-// OptimisticPublish is a request that a server can carry out in one round trip, because most
-// publishes only insert an item, with no retention or other work to do (PG-6.6). The statement that
-// inserts Item checks that all of this is true at its CreatedAt:
-//   - its queue has had items before, and now has fewer than Room;
-//   - no scheduled message is due, and no item has expired;
-//   - no scheduled message would be overtaken by it (see [Schedule]);
-//   - the state with the queue's remembered limits has the data Limits, or does not exist if Limits
-//     is empty;
-//   - if there is a Dedupe id, it has no record, and no other record is old enough to be deleted.
-type OptimisticPublish struct {
-	Item   inbox.Item
-	Dedupe string
-	Room   int64
-	Limits string
 }

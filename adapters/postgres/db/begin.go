@@ -145,6 +145,7 @@ const (
 	recordedColumn // this and the rest come from checkSQL, and are usually absent
 	renewColumn
 	canOpenFastColumn
+	canSendOneShotsColumn
 )
 
 // openingSQL returns the statements for a transaction's first round trip: BEGIN, a call of the SQL
@@ -194,7 +195,10 @@ func (db *DB) plainOpeningSQL(p Purpose) string {
 const serverTime = "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint"
 
 // setClock records the time that the server has just reported, in Unix microseconds.
-func (db *DB) setClock(micros int64) { db.clock.Set(time.UnixMicro(micros)) }
+func (db *DB) setClock(micros int64) {
+	db.clock.Set(time.UnixMicro(micros))
+	db.lastOpening.Store(time.Now().UnixNano())
+}
 
 // lockTimeoutFor returns how long the server may wait for locks: lockWait, or less if ctx ends
 // sooner.

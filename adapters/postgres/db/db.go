@@ -28,16 +28,18 @@ import (
 // DB is one schema of a database. It is safe for concurrent use.
 type DB struct {
 	oneShotOffer
-	location     *location
-	migrations   []string
-	clock        *ports.ServerClock
-	trips        atomic.Int64 // round trips so far
-	distant      atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
-	behindPooler atomic.Bool  // a connection pooler was detected, so no statements are prepared
-	canOpenFast  atomic.Bool  // the optional SQL function opening_2 can be called
-	timeline     timelineCheck
-	writers      *gate // has a slot for each open write transaction
-	connections  *gate // has a slot for each connection in use
+	location        *location
+	migrations      []string
+	clock           *ports.ServerClock
+	trips           atomic.Int64 // round trips so far
+	distant         atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
+	behindPooler    atomic.Bool  // a connection pooler was detected, so no statements are prepared
+	canOpenFast     atomic.Bool  // the optional SQL function opening_2 can be called
+	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
+	lastOpening     atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
+	timeline        timelineCheck
+	writers         *gate // has a slot for each open write transaction
+	connections     *gate // has a slot for each connection in use
 
 	mu        sync.Mutex    // guards the fields below
 	idle      []*connection // the most recently used one last

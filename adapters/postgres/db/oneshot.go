@@ -1,9 +1,12 @@
 package db
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -16,92 +19,126 @@ import (
 // oneShotOffer gives package postgres access to execOneShot without an exported name.
 type oneShotOffer = private.Offer[oneshot.Func]
 
-// execOneShot implements [oneshot.Func]. It needs an idle connection that is known not to go
-// through a connection pooler, and otherwise returns tried = false. Only such a connection can
-// prepare the statement. Without that, planning the statement each time would take longer than the
-// round trip that is saved.
-func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int64, tried bool, err error) {
-	freeSlot, err := db.acquireWriterSlot(ctx, s.Op)
+const (
+	// maxOneShotBytes limits the arguments of a one-shot transaction. They are transferred after the lock
+	// is taken, so they must fit into the sockets' buffers.
+	maxOneShotBytes = 32 << 10
+	// recentAnswer is how long an answer shows that the server is there. If the server is gone, nobody can
+	// tell whether a one-shot transaction has reached it, while a usual one fails with a clear error.
+	recentAnswer = time.Second
+)
+
+// execOneShot implements [oneshot.Func].
+func (db *DB) execOneShot(ctx context.Context, s oneshot.Transaction) (oneshot.Outcome, error) {
+	begun, run := db.clock.Now().UnixMicro(), db.checkedRun()
+	serverIsThere := time.Since(time.Unix(0, db.lastOpening.Load())) < recentAnswer
+	sameRun := run != "" && (s.Run == nil || s.Run == any(run))
+	if !db.hasOneShotFunctions() || !serverIsThere || !sameRun || contextDone(ctx) {
+		return oneshot.NotSent, nil
+	}
+
+	patient := ctx
+	if s.Patience > 0 {
+		var cancel context.CancelFunc
+		patient, cancel = context.WithTimeout(ctx, s.Patience)
+		defer cancel()
+	}
+	maxDelay := min(cmp.Or(s.MaxDelay, lockWait), lockWait)
+	token := newToken(begun)
+	t := &Tx{ctx: ctx, db: db, begun: begun}
+	t.queued.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
+	// If the division fails, a usual transaction checks the timeline and the version.
+	t.queued.Queue("SELECT micros / (run = $5 AND version = $6 AND micros <= $7)::int FROM "+db.openingCall("$1, $2, $3, NULL, $4", true),
+		db.Quoted()+", pg_temp", writerIdleTimeout.Milliseconds(), min(lockTimeoutFor(patient), maxDelay).Milliseconds(),
+		db.location.schema+"/"+InboxLock, string(run), len(db.migrations), begun+maxDelay.Microseconds())
+	t.queueCalls(s.Calls, token)
+	t.queueCommit(token)
+	if estimatedSize(&t.queued) > maxOneShotBytes {
+		return oneshot.NotSent, nil
+	}
+
+	sent, err := t.sendOneShot(patient, s.Calls)
+	if isMissingObject(err) || hasCode(err, "42501") { // a restore has removed the functions, or the right to call them
+		db.timeline.passed.Store(nil)
+	}
+	switch {
+	case !sent && contextDone(patient):
+		return oneshot.NotSent, nil
+	case !sent:
+		return oneshot.NotSent, err
+	case err == nil:
+		return oneshot.Answered, nil
+	case hasCode(err, codeLockTimeout) && s.Patience == 0 && maxDelay == lockWait:
+		return oneshot.RolledBack, db.describeError(ctx, "write to", err)
+	case isStatementError(err), pgconn.SafeToRetry(err):
+		return oneshot.RolledBack, nil
+	}
+	return db.resolveOneShot(ctx, s, token, begun)
+}
+
+// queueCalls queues a statement for each call. The last one gets the token.
+func (t *Tx) queueCalls(calls []oneshot.Call, token int64) {
+	for i, call := range calls {
+		sql := fmt.Appendf(make([]byte, 0, 256), "SELECT * FROM %s.%s($1", t.db.Quoted(), call.Function)
+		for n := range call.Args {
+			sql = strconv.AppendInt(append(sql, ", $"...), int64(n+2), 10)
+		}
+		var callToken *int64
+		if i == len(calls)-1 {
+			callToken = &token
+		}
+		t.queued.Queue(string(sql)+")", append([]any{callToken}, call.Args...)...)
+	}
+}
+
+// sendOneShot waits for a connection until patient ends, sends the queued statements, and reads the
+// rows of the opening and of the calls.
+func (t *Tx) sendOneShot(patient context.Context, calls []oneshot.Call) (sent bool, err error) {
+	freeSlot, err := t.db.acquireWriterSlot(patient, "write to")
 	if err != nil {
-		return 0, false, err
+		return false, err
 	}
 	defer freeSlot()
-	run := db.checkedRun()
-	if contextDone(ctx) || run == "" {
-		return 0, false, nil
+	if t.conn, err = t.db.acquire(patient); err != nil {
+		return false, err
 	}
-	conn := db.acquireDirect()
-	if conn == nil {
-		return 0, false, nil
-	}
+	defer t.db.rollbackAndRelease(t.conn)
 
-	begun := db.clock.Now().UnixMicro()
-	token := newToken(begun)
-	t := &Tx{ctx: ctx, db: db, conn: conn, begun: begun}
-	t.queued.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
-	// In another run of the server, the division fails, and the normal path checks the timeline.
-	t.queued.Queue("SELECT micros / (run = $5)::int FROM "+db.openingCall("$1, $2, $3, NULL, $4", db.canOpenFast.Load()),
-		db.Quoted()+", pg_temp", writerIdleTimeout.Milliseconds(), lockTimeoutFor(ctx).Milliseconds(), db.location.schema+"/"+InboxLock, string(run))
-	t.queued.Queue(s.SQL, append([]any{token, len(db.migrations)}, s.Args...)...)
-	t.prepareAtOnce = t.queued.Len() // or the server would plan them under the lock, in each period anew
-	t.queueCommit(token)
-
-	conn.sendRollback()
-	err = t.send(ctx, lockWait+responseTimeout, t.queued.Len()-1, func(results pgx.BatchResults) error {
+	t.conn.sendRollback()
+	return true, t.send(t.ctx, responseTimeout, t.queued.Len()-1, func(results pgx.BatchResults) error {
 		var micros int64
 		if err := results.QueryRow().Scan(&micros); err != nil {
 			return err
 		}
-		db.setClock(micros)
-		return Question{Dest: []any{&number}, Next: func() {}}.readNext(results)
+		t.db.setClock(micros)
+		for _, call := range calls {
+			if err := results.QueryRow().Scan(call.Dest...); err != nil {
+				return err
+			}
+		}
+		return nil
 	})
-	db.rollbackAndRelease(conn)
-
-	switch {
-	case err == nil:
-		return number, true, nil
-	case hasCode(err, codeLockTimeout):
-		return 0, true, db.describeError(ctx, s.Op, err)
-	case isStatementError(err), pgconn.SafeToRetry(err): // nothing was stored; the normal path reports a lasting problem
-		return 0, true, nil
-	}
-	number, err = db.resolveOneShot(ctx, s, token, begun)
-	return number, true, err
 }
 
-// acquireDirect returns the most recently used idle connection if that is known to bypass any
-// pooler, and no other caller waits for it. Otherwise it returns nil.
-func (db *DB) acquireDirect() *connection {
-	db.mu.Lock()
-	defer db.mu.Unlock()
-	n := len(db.idle)
-	if n == 0 || !db.idle[n-1].direct || db.behindPooler.Load() {
-		return nil
-	}
-	freeSlot, ok := db.connections.tryEnter()
-	if !ok {
-		return nil
-	}
-	conn := db.idle[n-1]
-	conn.freeSlot = freeSlot
-	db.idle = db.idle[:n-1]
-	return conn
-}
-
-// resolveOneShot finds the result of a one-shot statement whose response was lost. It returns 0 if
-// nothing was stored. It recognizes the rows that the statement wrote by their xmin, the id of the
-// inserting transaction, which equals that of the commit token's row.
-func (db *DB) resolveOneShot(ctx context.Context, s oneshot.Statement, token, begun int64) (int64, error) {
+// resolveOneShot finds out what has become of a one-shot transaction whose answer was lost.
+func (db *DB) resolveOneShot(ctx context.Context, s oneshot.Transaction, token, begun int64) (oneshot.Outcome, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), capToDeadline(ctx, connectTimeout))
 	defer cancel()
 	if err := db.resolveCommit(ctx, token, begun); errors.Is(err, storage.ErrUnknown) {
-		return 0, err
+		return oneshot.NotSent, err
 	} else if err != nil {
-		return 0, nil //nolint:nilerr // it says that nothing was stored
+		return oneshot.RolledBack, nil //nolint:nilerr // it says that nothing was stored
 	}
-	rows, err := db.runAlone(ctx, fmt.Sprintf("%s AND xmin = (SELECT xmin FROM %s.token WHERE id = %d)", s.RecoverySQL, db.Quoted(), token), 0)
-	if err != nil || len(rows) != 1 {
-		return 0, db.unknownCommitError()
+	if s.Recovery == "" {
+		return oneshot.Recovered, nil
 	}
-	return rows[0].Int(0), nil
+	var found bool
+	err := db.View(private.WithUrgency(ctx, time.Now()), Purpose{Op: "read"}, func(t *Tx) (err error) {
+		found, err = t.Row(s.RecoveryDest, s.Recovery, append([]any{token}, s.RecoveryArgs...)...)
+		return err
+	})
+	if err != nil || !found {
+		return oneshot.NotSent, db.unknownCommitError()
+	}
+	return oneshot.Recovered, nil
 }

@@ -24,10 +24,10 @@ type statementUsage struct {
 	direct   bool           // the connection is known to bypass any pooler
 }
 
-// prepareFrequent counts the statements of batch and prepares those that have become frequent. The
-// first atOnce statements count as frequent from their first use. pgx then sends them by name. Unless
-// they name the schema, it must run inside their transaction, which sets the search path.
-func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.Batch, atOnce int) error {
+// prepareFrequent counts the statements of batch and prepares those that have become frequent. pgx
+// then sends them by name. Unless they name the schema, it must run inside their transaction, which sets
+// the search path.
+func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.Batch) error {
 	if db.behindPooler.Load() {
 		return nil
 	}
@@ -41,16 +41,12 @@ func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.
 		conn.statementUsage = statementUsage{since: time.Now(), uses: map[string]int{}, direct: conn.direct}
 	}
 
-	for i, q := range batch.QueuedQueries {
+	for _, q := range batch.QueuedQueries {
 		if len(q.Arguments) == 0 {
 			continue
 		}
 		conn.uses[q.SQL]++
-		due := usesBeforePrepare
-		if i < atOnce {
-			due = 1
-		}
-		if conn.uses[q.SQL] != due {
+		if conn.uses[q.SQL] != usesBeforePrepare {
 			continue
 		}
 		if err := db.detectPooler(ctx, conn); err != nil || !conn.direct {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
@@ -17,10 +18,11 @@ type runOffer = private.Offer[timeline.RunID]
 // timelineCheck is what a DB knows about its schema's identity. No transaction writes before the
 // identity has been checked in the server's present run (PG-14).
 type timelineCheck struct {
-	enabled bool                           // the migrations record an identity
-	passed  atomic.Pointer[timeline.RunID] // the run in which the check has passed; nil if it is due
-	hidden  atomic.Bool                    // the server does not tell this role its timeline
-	adopted atomic.Bool                    // adopt has run, so the functions are as new as this role can make them
+	enabled   bool                           // the migrations record an identity
+	passed    atomic.Pointer[timeline.RunID] // the run in which the check has passed; nil if it is due
+	checkedAt atomic.Int64                   // when it last passed, in Unix nanoseconds of this machine
+	hidden    atomic.Bool                    // the server does not tell this role its timeline
+	adopted   atomic.Bool                    // adopt has run, so the functions are as new as this role can make them
 }
 
 var (
@@ -39,15 +41,16 @@ func (db *DB) checkedRun() timeline.RunID {
 }
 
 // checkSQL returns the columns that an opening selects for the check: whether the identity is
-// recorded, whether this role should renew the schema's functions, and whether it can call opening_2.
+// recorded, whether this role should renew the schema's functions, and whether it can call them.
 // It returns "" if no check is due.
 func (db *DB) checkSQL(p Purpose) string {
 	if !p.Writes || !db.timeline.enabled || db.checkedRun() != "" {
 		return ""
 	}
 	schema := Quote(db.Quoted())
-	return fmt.Sprintf(", %s, %s AND has_schema_privilege(%s, 'CREATE'), %s",
-		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), Quote(db.location.schema), unversioned.CanOpen(schema))
+	return fmt.Sprintf(", %s, %s AND has_schema_privilege(%s, 'CREATE'), %s, %s",
+		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), Quote(db.location.schema),
+		unversioned.CanOpen(schema), unversioned.CanSendOneShots(schema))
 }
 
 // verifyTimeline returns nil if the transaction with this opening may write.
@@ -64,9 +67,23 @@ func (db *DB) verifyTimeline(opening Row) error {
 		return errNotAdopted
 	}
 	db.canOpenFast.Store(opening.isTrue(canOpenFastColumn))
+	db.canSendOneShots.Store(opening.isTrue(canSendOneShotsColumn))
+	db.timeline.checkedAt.Store(time.Now().UnixNano())
 	db.timeline.passed.Store(&run)
 	return nil
 }
+
+// hasOneShotFunctions reports whether this role can call the functions of one-shot transactions. If not,
+// it makes a check due once in functionsRecheck, because the schema's owner may have created them since.
+func (db *DB) hasOneShotFunctions() bool {
+	has := db.canOpenFast.Load() && db.canSendOneShots.Load()
+	if !has && time.Since(time.Unix(0, db.timeline.checkedAt.Load())) > functionsRecheck {
+		db.timeline.passed.Store(nil)
+	}
+	return has
+}
+
+const functionsRecheck = time.Minute
 
 // adopt runs [timeline.Adopt] and renews the schema's functions, in a transaction of its own. It
 // changes nothing if another process has done so first.

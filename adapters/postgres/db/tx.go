@@ -32,7 +32,6 @@ type Tx struct {
 	begun  int64 // the server's time at the opening, in Unix microseconds
 
 	hasSynchronousStandby bool // commits wait for a standby
-	prepareAtOnce         int  // for a one-shot write: see [DB.prepareFrequent]
 
 	// mu guards the use of conn and the fields below, because heartbeat runs on another goroutine.
 	// Only the transaction's own goroutine uses changed and storeToken.
@@ -183,7 +182,7 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, rea
 	t.db.trips.Add(1)
 	defer func() { t.lastResponse = time.Now() }()
 	err := t.conn.roundTrip(ctx, limit, func(ctx context.Context) error {
-		if err := t.db.prepareFrequent(ctx, t.conn, &batch, t.prepareAtOnce); err != nil {
+		if err := t.db.prepareFrequent(ctx, t.conn, &batch); err != nil {
 			return err
 		}
 		results := t.conn.SendBatch(ctx, &batch)

@@ -26,6 +26,8 @@ var (
 	errPanicked  error = &domain.Error{Text: "another call in the same transaction has panicked", Err: storage.ErrUnknown}
 	// errRetryAlone makes Do repeat a call in a transaction of its own. Callers never see it.
 	errRetryAlone = errors.New("app: the call must be repeated by itself")
+	// errQueueAgain makes Do queue a call again, after Shortcut has stored nothing.
+	errQueueAgain = errors.New("app: the call must queue again")
 )
 
 // Committer is the type for a field that holds a [Group]. With a field of type *Group, Go would
@@ -42,16 +44,21 @@ type Group[T any] struct {
 	// take returns. rolledBack reports that it failed before the commit, possibly because of a
 	// single request. Each request is then repeated alone.
 	Commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
-	// Shortcut is optional. It is tried before Commit for a request without concurrent calls. If it
-	// returns false and no error, Commit runs as usual.
-	Shortcut func(ctx context.Context, request T) (stored bool, err error)
+	// Shortcut is optional. It is tried before Commit whenever ShortcutIsOpen returns true. It gets its
+	// requests before any lock is taken, so it must not wait long. If it returns false and no error, the
+	// calls queue again, and Commit stores them.
+	Shortcut       func(ctx context.Context, requests []T) (stored bool, err error)
+	ShortcutIsOpen func() bool
 	// Yield makes the leader of a shared transaction yield the processor before it takes the queued
 	// calls. That gives the callers of the previous commit time to join with their next calls.
 	// Otherwise the callers would split into two groups that commit alternately. A call without
 	// concurrent calls does not yield, because yielding is slow in a busy process.
 	Yield bool
 
-	yielder yielder // used only by the leader
+	// Only the leader uses these fields.
+	yielder yielder
+	skips   int // so many shared transactions do without Shortcut
+	penalty int // added to skips after its next failure
 
 	mu            sync.Mutex      // guards the following fields
 	queue         []*groupCall[T] // the calls that are not yet in a transaction
@@ -84,7 +91,7 @@ func (c *groupCall[T]) gaveUp() bool {
 // for the outcome, and the transaction is cancelled only when all of its calls have given up.
 func (g *Group[T]) Do(ctx context.Context, request T, items, bytes int) error {
 	err := errRetryAlone
-	if items < groupItems && bytes < groupBytes {
+	for joins := items < groupItems && bytes < groupBytes; joins; joins = errors.Is(err, errQueueAgain) {
 		c := &groupCall[T]{request, items, bytes, ctx.Done(), make(chan struct{}), make(chan error, 1)}
 		err = g.commitShared(ctx, c)
 	}
@@ -132,8 +139,8 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 
 // commitAlone stores one request, through Shortcut if possible.
 func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
-	if g.Shortcut != nil {
-		if stored, err := g.Shortcut(ctx, request); stored || err != nil {
+	if g.hasShortcut() {
+		if stored, err := g.Shortcut(ctx, []T{request}); stored || err != nil {
 			return err
 		}
 	}
@@ -159,7 +166,7 @@ func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err err
 			c.result <- outcome
 		}
 	}()
-	rolledBack, err := g.Commit(txCtx, sync.OnceValue(func() (requests []T) {
+	rolledBack, err := g.commitOrShortcut(txCtx, sync.OnceValue(func() (requests []T) {
 		if g.Yield {
 			g.yielder.yield()
 		}

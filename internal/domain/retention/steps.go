@@ -1,10 +1,6 @@
 package retention
 
-import (
-	"math"
-
-	"github.com/tundish-go/tundish/domain/inbox"
-)
+import "github.com/tundish-go/tundish/domain/inbox"
 
 // Step is what a publisher remembers about its last removal from a queue, until the end of that
 // second (RET-7). The zero value means that nothing is known.
@@ -50,18 +46,6 @@ func (t Trim) Schedule(single bool, previous Previous) (from Step, postponed boo
 func Ceiling(left int64) int64 {
 	limit := inbox.DefaultRetention().MaxItems
 	return max(limit, left) + limit/50
-}
-
-// Room returns how many items a queue may have before a publish of a single item must check for
-// items to remove. last is the last removal from the queue in this second.
-func Room(limits Limits, remembered inbox.HeldLimits, last Step) int64 {
-	switch {
-	case limits.InSteps && len(remembered) == 0:
-		return Ceiling(last.Left)
-	case limits.MaxItems == 0:
-		return math.MaxInt64
-	}
-	return limits.MaxItems
 }
 
 // ResumeAfter returns the id after which the next removal searches for the oldest items.

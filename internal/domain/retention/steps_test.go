@@ -36,13 +36,27 @@ func TestOnlyABusyPublisherOfSingleMessagesPostponesARemoval(t *testing.T) {
 	}
 }
 
-// Rules: RET-7.1, RET-7.2
+// Rules: RET-5.2, RET-7.1, RET-7.2
 func TestRoomExceedsTheLimitOnlyForTheDefaultAlone(t *testing.T) {
-	for _, c := range []struct{ maxItems, owners, left, want int64 }{
-		{10000, 0, 0, 10200}, {10000, 0, 10500, 10700}, {10000, 1, 10500, 10000}, {50, 0, 70, 50}, {0, 1, 0, math.MaxInt64},
+	const none = math.MaxInt64
+	for _, c := range []struct {
+		maxItems, left int64
+		owners         inbox.HeldLimits
+		room, keep     int64
+	}{
+		{10000, 0, nil, 10200, 10000},
+		{10000, 10500, nil, 10700, 10000},
+		{50, 70, nil, 50, 50},
+		{50, 0, inbox.HeldLimits{{}}, 50, 50},
+		{0, 0, inbox.HeldLimits{{MaxItems: 20000}}, none, none},
+		{10000, 10500, inbox.HeldLimits{{}}, none, none},
+		{10000, 10500, inbox.HeldLimits{{MaxItems: 30000}, {MaxItems: 20000}}, 30000, 30000},
+		{10000, 10500, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}}, 10000, 0},
 	} {
-		if got := retention.Room(limitsOf(c.maxItems), make(inbox.HeldLimits, c.owners), retention.Step{Left: c.left}); got != c.want {
-			t.Errorf("%+v: got %d", c, got)
+		trim := retention.Trim{Limits: limitsOf(c.maxItems), Remembered: c.owners}
+		from, inSteps := trim.Schedule(true, retention.Previous{Step: retention.Step{Left: c.left}, Recent: true})
+		if got := trim.Bounds(from, inSteps, retention.Spared{}); got.Room != c.room || got.Keep != c.keep {
+			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 }

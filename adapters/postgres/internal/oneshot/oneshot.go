@@ -1,24 +1,55 @@
-// Package oneshot describes a write transaction with a single statement. BEGIN, the lock, the
-// statement and COMMIT are sent in one round trip. Package db implements it, and the optimistic
-// publish of package postgres uses it.
+// Package oneshot describes a write transaction that takes one round trip. BEGIN, the inbox's lock,
+// calls of optional SQL functions and COMMIT are sent together, so the lock is never held while the
+// server waits for the client (PG-6.6). Package db implements it, and the optimistic publishes and
+// turns of package postgres use it.
 package oneshot
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
-// Statement is the statement of a one-shot transaction.
-type Statement struct {
-	Op string // the verb for error messages, such as "write to"
-	// SQL runs while the inbox is locked. If it changes anything, it must insert the commit token
-	// $1 and return one number. It must check that the schema has version $2. Args are the
-	// parameters from $3 on. Table names must be qualified with the schema.
-	SQL  string
+// Call is a call of a function of the schema, which returns one row.
+type Call struct {
+	Function string
+	// Args follow the first argument. That is the commit token in the last call, which must insert it
+	// if it changes anything. In earlier calls it is NULL.
 	Args []any
-	// RecoverySQL selects the same number if the response was lost. It must end in a WHERE clause,
-	// to which a condition on xmin is appended.
-	RecoverySQL string
+	Dest []any
 }
 
-// Func runs a one-shot transaction and returns the statement's number. It returns 0 and no error if
-// nothing was stored and nothing will be. tried reports whether the statement was sent to the
-// server. A db.DB offers a Func through package private.
-type Func func(context.Context, Statement) (number int64, tried bool, err error)
+// Transaction is a one-shot transaction.
+type Transaction struct {
+	Calls []Call
+	// Patience limits the wait for a connection and for the lock. After that, the outcome is not an
+	// error, but [NotSent] or [RolledBack]. With 0, the usual limits apply.
+	Patience time.Duration
+	// MaxDelay is how long the times in the arguments stay good. If the transaction gets the lock later, it
+	// is [RolledBack] (PG-5.1). The usual wait for the lock is the default and the maximum.
+	MaxDelay time.Duration
+	// Run is nil, or the timeline.RunID of the snapshot from which the arguments were computed.
+	Run any
+	// Recovery selects one row into RecoveryDest if the commit was stored, but its answer was lost. The
+	// rows that the transaction has written meet the condition [Written]. It may be empty.
+	Recovery     string
+	RecoveryArgs []any // from $2 on
+	RecoveryDest []any
+}
+
+// Written is a condition for [Transaction.Recovery]. xmin is the id of the transaction that has written
+// a row, and $1 is the commit token.
+const Written = "xmin = (SELECT xmin FROM token WHERE id = $1)"
+
+// Outcome says what has become of a [Transaction].
+type Outcome int
+
+// The values of Outcome. After the first two, nothing was stored, and nothing will be.
+const (
+	NotSent    Outcome = iota
+	RolledBack         // a usual transaction reports the cause, if that lasts
+	Answered           // each Dest has its row, which says whether the function has refused
+	Recovered          // the last call was stored, and only RecoveryDest is valid
+)
+
+// Func runs a one-shot transaction. A db.DB offers a Func through package private.
+type Func func(context.Context, Transaction) (Outcome, error)

@@ -37,6 +37,13 @@ END $$;`
 
 // CanOpen returns an expression for whether opening_2 exists and the current role may call it. schema
 // is an SQL string with the schema's quoted name.
-func CanOpen(schema string) string {
-	return "coalesce(has_function_privilege(to_regproc(" + schema + " || '.opening_2')::oid, 'EXECUTE'), false)"
+func CanOpen(schema string) string { return canCall(schema, "opening_2") }
+
+// CanSendOneShots is like [CanOpen] for the functions of one-shot transactions.
+func CanSendOneShots(schema string) string {
+	return canCall(schema, "position_after") + " AND " + canCall(schema, "publish_items") + " AND " + canCall(schema, "take_turn")
+}
+
+func canCall(schema, function string) string {
+	return "coalesce(has_function_privilege(to_regproc(" + schema + " || '." + function + "')::oid, 'EXECUTE'), false)"
 }

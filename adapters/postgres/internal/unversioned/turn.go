@@ -1,0 +1,88 @@
+package unversioned
+
+// turnFunction carries out a private.OptimisticTurn. The caller holds the inbox's lock. As in
+// publishFunction, all checks come before the first write. After a refusal, scan_after is NULL. Without
+// the indexes on leases it refuses too, so that a usual turn creates them. [LeasesOn] and [PutAcks]
+// explain the queries for leases.
+const turnFunction = `
+CREATE OR REPLACE FUNCTION take_turn(_token bigint, _sub text, _who text, _queue text, _rules text, _now bigint, _granted_after bigint,
+  _held bigint[], _held_granted bigint[], _held_until bigint[], _held_attempts bigint[], _acked bigint[],
+  _put bigint[], _put_owner text[], _put_granted bigint[], _put_until bigint[], _put_attempts bigint[], _put_parked boolean[],
+  _removed_states text[], _state_keys text[], _state_notes text[],
+  _wanted bigint, _retries_first boolean, _due_since bigint, _max_attempts bigint, _until bigint, _next_at bigint,
+  _candidates bigint[], _after bigint, _through bigint, _most_bytes bigint,
+  OUT scan_before bigint, OUT scan_after bigint, OUT has_due boolean, OUT retries bigint,
+  OUT ids bigint[], OUT tries bigint[], OUT creations bigint[], OUT expiries bigint[], OUT keys text[], OUT payloads bytea[])` + byIndex + `
+DECLARE
+  _rows tid[]; _retry_rows tid[]; _retried bigint[]; _new bigint[] := '{}';
+  _unusual boolean; _to bigint; _taken bigint; _pull bigint;
+BEGIN
+  SELECT s.scan, (SELECT at FROM scheduled WHERE at <= _now AND (queue = _queue) IS TRUE ORDER BY at LIMIT 1) IS NOT NULL,
+    _wanted > 0 AND (s.dropped + s.errors + s.parked + b.dropped + b.errors + b.parked > 0 OR s.scan < _after
+      OR (SELECT granted FROM lease WHERE subscription = _sub AND NOT parked AND granted > _granted_after ORDER BY granted LIMIT 1) IS NOT NULL
+      OR (SELECT attempts FROM lease WHERE subscription = _sub AND NOT parked AND attempts > 0 AND attempts >= _max_attempts
+        AND (until <= _now) IS TRUE ORDER BY attempts LIMIT 1) IS NOT NULL),
+    ARRAY(SELECT ctid FROM lease WHERE item = ANY(_held) AND (subscription = _sub AND owner = _who AND NOT parked
+      AND (item, granted, until, attempts) IN (SELECT * FROM unnest(_held, _held_granted, _held_until, _held_attempts))) IS TRUE ORDER BY item)
+  INTO scan_before, has_due, _unusual, _rows
+  FROM subscription AS s, binding AS b
+  WHERE s.name = _sub AND (s.queue = _queue AND s.rules = _rules) IS TRUE AND b.subscription = _sub AND b.subscriber = _who;
+  IF NOT FOUND OR _unusual OR cardinality(_rows) <> COALESCE(cardinality(_held), 0) OR to_regclass('open_lease_attempts') IS NULL THEN RETURN; END IF;
+
+  _to := scan_before;
+  retries := 0;
+  IF _wanted > 0 THEN` + chooseItems + `
+  END IF;
+
+  scan_after := _to;
+  IF _held IS NULL AND ids IS NULL AND _to = scan_before THEN RETURN; END IF;
+  WITH l AS (DELETE FROM lease WHERE ctid = ANY(_rows || _retry_rows[:retries])),
+    a AS (INSERT INTO ack (subscription, item, owner, at, note) SELECT _sub, unnest(_acked), _who, _now, ''),
+    m AS (DELETE FROM shown WHERE ctid = ANY(ARRAY(SELECT ctid FROM shown WHERE item = ANY(_acked) AND (subscription = _sub) IS TRUE ORDER BY item))),
+    t AS (INSERT INTO token (id) VALUES (_token))
+  UPDATE counter SET commits = commits + 1, pull = pull + (ids IS NOT NULL)::int WHERE one RETURNING pull INTO _pull;
+  IF _put IS NOT NULL THEN
+    INSERT INTO lease (subscription, item, owner, granted, until, attempts, parked)
+    SELECT _sub, * FROM unnest(_put, _put_owner, _put_granted, _put_until, _put_attempts, _put_parked);
+  END IF;
+  IF _removed_states IS NOT NULL OR _state_keys IS NOT NULL THEN
+    DELETE FROM ack WHERE subscription = ANY(_removed_states || _state_keys);
+    INSERT INTO ack (subscription, item, owner, at, note) SELECT k, 0, '1', 0, n FROM unnest(_state_keys, _state_notes) AS u (k, n);
+  END IF;
+  IF _to <> scan_before THEN UPDATE subscription SET scan = _to WHERE name = _sub; END IF;
+  IF ids IS NOT NULL THEN
+    WITH d AS (INSERT INTO delivery (subscriber, at) VALUES (_who, _now) ON CONFLICT (subscriber) DO UPDATE SET at = _now WHERE delivery.at <> _now),
+      b AS (UPDATE binding SET last_pull = _pull, next_at = _next_at WHERE subscription = _sub AND subscriber = _who)
+    INSERT INTO lease (subscription, item, owner, granted, until, attempts, parked)
+    SELECT _sub, i, _who, _now, _until, n, false FROM unnest(ids, tries) AS u (i, n);
+  END IF;
+END $$;`
+
+// chooseItems is the part of turnFunction that reads the next retries and new items. The kind that goes
+// first gets as many of the wanted places as it can fill. It refuses if one of the items is missing, has
+// expired, is claimed, or makes the answer too large.
+const chooseItems = `
+    SELECT array_agg(ctid), array_agg(item), array_agg(attempts + 1), count(*) INTO _retry_rows, _retried, tries, retries
+    FROM (SELECT ctid, item, attempts FROM lease WHERE subscription = _sub AND NOT parked AND until >= _due_since AND until <= _now
+      ORDER BY until, item LIMIT _wanted) AS l;
+    IF _through IS NULL THEN
+      _new := ARRAY(SELECT id FROM item WHERE queue = ANY(ARRAY[_queue]) AND id > scan_before ORDER BY queue, id LIMIT _wanted);
+    ELSE
+      _new := ARRAY(SELECT id FROM unnest(_candidates) AS id WHERE id > scan_before LIMIT _wanted + 1);
+    END IF;
+    _taken := LEAST(cardinality(_new), CASE WHEN _retries_first THEN _wanted - retries ELSE _wanted END);
+    retries := LEAST(retries, _wanted - _taken);
+    _to := GREATEST(scan_before, _new[_taken], CASE WHEN _taken = cardinality(_new) THEN _through END);
+    _new := _new[:_taken];
+
+    IF retries + _taken > 0 THEN
+      tries := tries[:retries] || array_fill(1::bigint, ARRAY[_taken::int]);
+      SELECT array_agg(id), array_agg(created), array_agg(COALESCE(expires, 0)), array_agg(key), array_agg(payload),
+        (SELECT item FROM ack WHERE item = ANY(_new) AND (subscription = _sub) IS TRUE ORDER BY item LIMIT 1) IS NOT NULL
+        OR (SELECT item FROM lease WHERE item = ANY(_new) AND (subscription = _sub) IS TRUE ORDER BY item LIMIT 1) IS NOT NULL
+      INTO ids, creations, expiries, keys, payloads, _unusual
+      FROM (SELECT i.*, sum(octet_length(payload) + COALESCE(octet_length(key), 0) + 32) OVER (ROWS UNBOUNDED PRECEDING) AS bytes
+        FROM unnest(_retried[:retries] || _new) AS wanted, LATERAL (SELECT * FROM item WHERE id = wanted LIMIT 1) AS i) AS i
+      WHERE bytes <= _most_bytes AND (expires <= _now) IS NOT TRUE;
+      IF _unusual OR COALESCE(cardinality(ids), 0) <> retries + _taken THEN RETURN; END IF;
+    END IF;`

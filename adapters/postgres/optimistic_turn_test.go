@@ -1,0 +1,156 @@
+package postgres_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/postgres"
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+// The server has chosen the items, so the store must find them again. Otherwise each would lose an attempt.
+// Rules: PG-3.1, PG-3.2, PG-6.10
+func TestOptimisticTurnOutlivesALostCommit(t *testing.T) {
+	for _, loss := range []pgtest.Loss{pgtest.Answer, pgtest.Request, pgtest.Late} {
+		p := direct(t).(place)
+		proxy := p.server.Proxy(t)
+		s := newService(t, p, proxy.Address(p.schema), 0, "")
+		other := &service{Inbox: newClient(t, p.address).Inbox, t: t}
+		proxy.Lose(loss)
+		other.publishBatch(9)
+		s.awaitAcks()
+		if loss == pgtest.Late {
+			proxy.Deliver()
+		}
+		var seen []string
+		for len(s.seen) > 0 {
+			d := <-s.seen
+			seen = append(seen, fmt.Sprintf("%02d/%d/%s", d.ID, d.Attempt, d.Payload))
+		}
+		slices.Sort(seen)
+		const want = "01/1/1 02/1/1 03/1/1 04/1/1 05/1/1 06/1/1 07/1/1 08/1/1 09/1/1 10/1/1"
+		if got, leases := strings.Join(seen, " "), p.server.Query(t, "SELECT count(*) FROM "+p.schema+".lease"); got != want || leases != "0" {
+			t.Errorf("loss %d: the handlers got %s, and %s leases are left", loss, got, leases)
+		}
+	}
+}
+
+// Rules: PG-3.1, PG-6.6
+func TestOptimisticBatchFindsItsIDsAfterALostAnswer(t *testing.T) {
+	p := direct(t).(place)
+	proxy := p.server.Proxy(t)
+	b := newBusy(t, proxy.Address(p.schema), app.Options{})
+	p.server.Query(t, "INSERT INTO "+p.schema+".scheduled VALUES (1, 'q', 1000, 0, false, 0, '', NULL, '2')") // it becomes item 81
+	proxy.Lose(pgtest.Answer)
+	done := (&service{Inbox: b.Inbox, t: t}).publishBatch(3)
+	if want := []app.Published{{ID: 82}, {ID: 83}, {ID: 84}}; !slices.Equal(done, want) || count(t, b.store) != 84 {
+		t.Errorf("got %v, of %d items", done, count(t, b.store))
+	}
+}
+
+// Rules: PG-6.10
+func TestWrapperSeesEachTurn(t *testing.T) {
+	p := direct(t).(place)
+	wrapper := counting{p.Open(t).(*postgres.Store), new(int)}
+	defer wrapper.Close()
+	b := newBusy(t, p.address, app.Options{Store: wrapper})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	err := b.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q"}, func(_ context.Context, d app.Delivery) error {
+		if d.ID == b.last {
+			cancel()
+		}
+		return nil
+	})
+	if commits := p.server.Query(t, "SELECT commits FROM "+p.schema+".counter"); err != nil || commits != fmt.Sprint(*wrapper.updates) {
+		t.Errorf("it saw %d of %s commits: %v", *wrapper.updates, commits, err)
+	}
+}
+
+// Rules: PG-6.6, PG-6.9
+func TestMembersPublishInOneRoundTripOnceTheOwnerHasWritten(t *testing.T) {
+	owner := direct(t).(place)
+	owner.subscribeWorker(t)
+	owner.server.Query(t, fmt.Sprintf("DROP FUNCTION %s.position_after, %[1]s.publish_items, %[1]s.take_turn", owner.schema))
+	member := owner.asMember(t)
+	trips := func() int64 {
+		return newBusy(t, member.address, app.Options{}).fewest(func() app.Message { return app.Message{} })
+	}
+	before := trips()
+	newClient(t, owner.address).publish(t)
+	if after := trips(); before != 2 || after != 1 {
+		t.Errorf("a publish took %d round trips before, and %d afterward", before, after)
+	}
+}
+
+// Somebody else changes each of the facts while a job runs.
+// Rules: LIB-3.1, PG-6.10
+func TestOptimisticTurnSkipsNoRule(t *testing.T) {
+	const second = "EXISTS (SELECT FROM ack WHERE item = 2 AND owner = 'worker')"
+	for name, c := range map[string]struct{ change, proof string }{
+		"another worker has the job": {"UPDATE lease SET attempts = 2", "attempts = 2 FROM lease WHERE item = 1"},
+		"the next item is acked":     {"INSERT INTO ack VALUES ('s', 2, 'other', 1, '')", "NOT " + second},
+		"the next item is leased":    {"INSERT INTO lease VALUES ('s', 2, 'other', 1000, 2000, 1, false)", "NOT " + second},
+		"the next item has expired":  {"UPDATE item SET expires = 1000 WHERE id = 2", "NOT " + second},
+		"the next item is large":     {"UPDATE item SET payload = repeat('1', 100000)::bytea WHERE id = 2", second},
+		"there is a filter":          {`UPDATE subscription SET rules = replace(rules, '"select"', '"filter":".id != 2","select"')`, "NOT " + second},
+		"a last lease has ended":     {"INSERT INTO lease VALUES ('s', 2, 'other', 1, 2, 10, false)", "parked FROM lease WHERE item = 2"},
+		"a clock was wrong":          {"INSERT INTO lease VALUES ('s', 2, 'other', 5000, 6000, 1, false)", second},
+		"a count is unreported":      {"UPDATE binding SET dropped = 1", "dropped = 0 FROM binding"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := direct(t).(place)
+			b, conn := newBusy(t, p.address, app.Options{}), connectTo(t, p)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			err := b.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q"}, func(ctx context.Context, d app.Delivery) (err error) {
+				switch d.ID {
+				case 1:
+					_, err = conn.Exec(ctx, c.change)
+				case b.last:
+					cancel()
+				}
+				return err
+			})
+			var holds bool
+			if failed := conn.QueryRow(t.Context(), "SELECT "+c.proof).Scan(&holds); err != nil || failed != nil || !holds {
+				t.Errorf("%s is %t: %v, %v", c.proof, holds, err, failed)
+			}
+		})
+	}
+}
+
+// Otherwise the next job would start with a lease that is nearly over.
+// Rules: PG-5.1, PG-6.10
+func TestTurnThatWaitsLongForTheLockReadsTheTimeAgain(t *testing.T) {
+	short.Skip(t)
+	p := direct(t).(place)
+	c, conn := newClient(t, p.address), connectTo(t, p)
+	c.publish(t)
+	c.publish(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var unlocked sync.WaitGroup
+	var late bool
+	err := c.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q", Lease: 9 * time.Second}, func(ctx context.Context, d app.Delivery) error {
+		if unlocked.Wait(); d.ID == 2 {
+			defer cancel()
+			return conn.QueryRow(ctx, "SELECT granted < current_setting('test.unlocked')::bigint FROM lease WHERE item = 2").Scan(&late)
+		}
+		_, err := conn.Exec(ctx, "BEGIN; SELECT pg_advisory_xact_lock(1953853028, hashtext(current_schema() || '/inbox'))")
+		unlocked.Go(func() {
+			_, _ = conn.Exec(t.Context(), "SELECT pg_sleep(2.5); SELECT set_config('test.unlocked', floor(extract(epoch FROM clock_timestamp()))::text, false); COMMIT")
+		})
+		return err
+	})
+	if err != nil || late {
+		t.Errorf("the lease is from before the wait: %t, %v", late, err)
+	}
+}

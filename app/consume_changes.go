@@ -1,0 +1,104 @@
+package app
+
+import (
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// jobChanges is what a turn must store for its jobs.
+type jobChanges struct {
+	acks     []inbox.Ack
+	acked    []inbox.Lease // the leases that acks replace
+	leases   []inbox.Lease // renewed or given back
+	failures []inbox.Failure
+}
+
+func (c jobChanges) store(tx storage.Writer) error {
+	if err := forgetFailures(tx, c.acked...); err != nil {
+		return err
+	}
+	for _, failure := range c.failures {
+		if err := putFailure(tx, failure); err != nil {
+			return err
+		}
+	}
+	for _, lease := range c.leases {
+		if err := tx.PutLease(lease); err != nil {
+			return err
+		}
+	}
+	return putAll(tx, c.acks, tx.PutAck, storage.BulkWriter.PutAcks)
+}
+
+// decideJobs sets t.changes and t.stored for the results and renewals of the turn's jobs. leases has
+// the subscription's current leases by item.
+func (t *turn) decideJobs(leases map[int64]inbox.Lease) error {
+	for _, j := range t.jobs {
+		lease, ok := leases[j.lease.Item]
+		if !ok { // the item was acked or removed
+			continue
+		}
+		if err := t.decideJob(j, lease); err != nil {
+			return err
+		}
+		if _, stored := t.stored[j]; stored {
+			delete(leases, lease.Item) // two jobs have the same item if the first has lost its lease
+		}
+	}
+	return nil
+}
+
+// decideJob acks a handled item, renews the lease of a running job, or gives back an item that was
+// not handled. lease is the item's current lease. A live lease of another worker is never changed
+// (LIB-3).
+func (t *turn) decideJob(j *job, lease inbox.Lease) (err error) {
+	facts := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}
+	own := lease.Continues(j.lease)
+	held := lease.Held(t.now)
+	succeeded := j.finished && j.disposition == handled
+
+	switch {
+	case succeeded && (own || !held): // a late ack counts, unless another worker has the item now
+		decision, err := inbox.DecideAck(facts, "", t.now)
+		if err != nil {
+			return err
+		}
+		t.stored[j] = j.lease
+		t.changes.acks, t.changes.acked = append(t.changes.acks, *decision.Record), append(t.changes.acked, lease)
+		return nil
+	case !own || !held: // the job has lost its lease
+		return nil
+	case !j.finished:
+		t.stored[j], err = renewedLease(facts, t.now)
+	default:
+		err = t.giveBack(j, facts)
+	}
+	t.changes.leases = append(t.changes.leases, t.stored[j])
+	return err
+}
+
+// giveBack handles a job whose handler did not succeed. It puts the released lease into t.stored, and
+// notes the handler's error unless the item was only deferred.
+func (t *turn) giveBack(j *job, facts inbox.ClaimFacts) error {
+	released, err := j.releasedLease(facts, t.began)
+	t.stored[j] = released
+	if j.disposition != failed {
+		// The item's next lease may have the same attempt number as this one. If this commit
+		// reports an error but was in fact stored, the turn is repeated, and by then the item may
+		// have that next lease. Shortening the job's lease lets [inbox.Lease.Continues] tell the
+		// two apart, because the next lease starts no earlier than the released one ends.
+		j.lease.Until = min(j.lease.Until, released.Until)
+	}
+	if j.disposition != deferred {
+		t.changes.failures = append(t.changes.failures, facts.Lease.Failure(j.reason, t.now))
+	}
+	return err
+}
+
+// renewedLease returns the lease with a new end time. It keeps the start time, so that a hung
+// handler can be recognized by the age of its lease.
+func renewedLease(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
+	l, err := inbox.DecideExtend(f, f.Bound.Subscription.Rules.Lease, now)
+	l.Granted = min(now, f.Lease.Granted)
+	return l, err
+}

@@ -1,0 +1,244 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// maxUsualTurns is the most usual turns that follow a refused optimistic one. Their number doubles with
+// each refusal in a row, because a refusal takes the write lock in vain.
+const maxUsualTurns = 64
+
+// optimism is what a consumer on a server remembers between its optimistic turns (PG-6.10).
+type optimism struct {
+	bound       inbox.BoundSubscription // as it was last read; the position is that after the last turn
+	hasDue      bool                    // the queue had due messages, so the next turn releases them
+	noRetriesAt int64                   // a Unix second in which no more retries were due
+	restUntil   time.Time
+	usualTurns  int // so many turns take the usual way
+	nextPenalty int // the value of usualTurns after the next refusal
+}
+
+// takesOptimisticTurns reports whether the next turn should be tried in one round trip.
+func (c *consumerRun) takesOptimisticTurns() bool {
+	sub := c.bound.Subscription
+	onlyFilterDecides := sub.Rules.Select == inbox.SinceLastRead && inbox.MailboxOwner(sub.Rules.Queue) == ""
+	isUsable := sub.Name != "" && cmp.Or(checkNotMoved(sub, c.Queue), checkConsumable(sub)) == nil
+	return private.StoreOf(c.in.store).TakeTurn != nil && !private.Wraps(c.in.store) && c.usualTurns == 0 && isUsable && onlyFilterDecides
+}
+
+// stepOptimistically does the work of step without holding a lock across a round trip. If done is false
+// and err is nil, the turn has stored nothing, and must take the usual way.
+func (c *consumerRun) stepOptimistically(ctx, handlerCtx context.Context) (done bool, err error) {
+	c.rest(ctx)
+	select {
+	case <-c.changed:
+		c.mayHaveItems = true
+	default:
+	}
+	if c.wantsItems(ctx) {
+		if err := c.look(ctx); err != nil && ctx.Err() == nil {
+			return false, err
+		}
+	}
+	c.collectReturned()
+	if !c.wantsItems(ctx) && !c.hasChanges() {
+		return true, nil
+	}
+	if !c.takesOptimisticTurns() || c.isFiltered() && c.ahead != nil && !c.ahead.isPlain() {
+		return false, nil
+	}
+
+	began := time.Now()
+	t, request, ok := c.planOptimisticTurn(ctx)
+	var outcome private.TurnOutcome
+	if ok {
+		outcome, err = c.sendTurn(ctx, request)
+	}
+	if !outcome.Stored {
+		if err == nil {
+			c.recordRefusal(t, request.Held, outcome.Tried)
+		}
+		return false, err
+	}
+	c.recordOutcomes(ctx, t)
+	c.startJobs(handlerCtx, outcome.Leases, outcome.Items)
+	c.recordTurn(request, outcome, began)
+	return true, nil
+}
+
+func (c *consumerRun) isFiltered() bool { return c.bound.Subscription.Rules.Filter != "" }
+
+// rest waits for the end of the pause that [worker.Rest] has set. Renewals and a shutdown do not wait.
+func (c *consumerRun) rest(ctx context.Context) {
+	pause := time.Until(c.restUntil)
+	if c.running > 0 {
+		pause = min(pause, time.Until(c.renewAt))
+	}
+	if pause > 0 {
+		sleep(ctx, pause)
+	}
+	c.collectReturned()
+}
+
+// look reads a snapshot if the next turn needs one: to run the filter, or to learn whether the turn is
+// worth the lock at all.
+func (c *consumerRun) look(ctx context.Context) (err error) {
+	began, before := time.Now(), c.bound.Position()
+	switch {
+	case c.isFiltered() && !c.ahead.isFresh():
+		err = c.refreshLookahead(ctx)
+	case !c.isFiltered() && !c.hasChanges():
+		err = c.in.store.View(ctx, c.probe)
+	default:
+		return nil
+	}
+	c.noRetriesAt = 0
+	if othersRead := c.bound.Position() != before; othersRead {
+		c.in.notifier.arrived(c.bound.Subscription.Rules.Queue, 1)
+		if !c.mayHaveItems {
+			c.restUntil = time.Now().Add(worker.Rest(time.Since(began)))
+		}
+	}
+	return err
+}
+
+// probe sets c.mayHaveItems from a snapshot, without reading the items.
+func (c *consumerRun) probe(r storage.Reader) error {
+	bound, err := requireBound(r, c.Subscription, c.Subscriber)
+	if err != nil {
+		return err
+	}
+	c.bound = bound
+	now := c.in.now()
+	due, err := queuesWithDueMessages(r, []inbox.BoundSubscription{bound}, now)
+	if err != nil {
+		return err
+	}
+	c.hasDue = len(due) > 0
+	hasReport := bound.Subscription.Unreported.Plus(bound.Binding.Unreported) != inbox.Counts{}
+	if c.hasDue || hasReport || bound.Newest > bound.Position() || !c.takesOptimisticTurns() {
+		return nil
+	}
+	ended, err := asEndedLeases(r).EndedLeases(c.Subscription, inbox.LeaseExpiryAt(now), 1)
+	c.mayHaveItems = err != nil || len(ended) > 0
+	return err
+}
+
+// planOptimisticTurn decides a turn on the assumption that the jobs' leases are unchanged. ok is false if
+// one of them has ended.
+func (c *consumerRun) planOptimisticTurn(ctx context.Context) (t *turn, request private.OptimisticTurn, ok bool) {
+	t = &turn{bound: c.bound, stored: map[*job]inbox.Lease{}}
+	c.beginTurn(t)
+	rules := c.bound.Subscription.Rules
+	request = private.OptimisticTurn{Rules: rules, Grant: inbox.Grant(rules, c.Subscription, c.Subscriber, 0, 0, t.now)}
+	leases := map[int64]inbox.Lease{}
+	ok = true
+	for _, j := range t.jobs {
+		leases[j.lease.Item], request.Held = j.lease, append(request.Held, j.lease)
+		ok = ok && j.lease.Held(t.now)
+	}
+	if !ok || t.decideJobs(leases) != nil {
+		return t, request, false
+	}
+
+	request.Put, request.RemovedStates = t.changes.leases, failureNames(t.changes.acked)
+	for _, ack := range t.changes.acks {
+		request.Acked = append(request.Acked, ack.Item)
+	}
+	for _, failure := range t.changes.failures {
+		if failure.Error != "" {
+			request.States = append(request.States, failureState(failure))
+		}
+	}
+	if ctx.Err() == nil && (!c.isFiltered() || c.ahead.isFresh()) {
+		c.askForItems(&request)
+	}
+	return t, request, true
+}
+
+// askForItems makes the request lease an item for each free worker.
+func (c *consumerRun) askForItems(request *private.OptimisticTurn) {
+	free := min(c.Workers-c.running, maxAhead)
+	request.Wanted = min(free, int(cmp.Or(request.Rules.Limit, maxAhead)))
+	request.RetriesFirst = c.balance.RetriesFirst()
+	// Retries become due at whole seconds. To search for earlier ones, the server must pass over each
+	// lease that was acked since its last vacuum.
+	if now := request.Grant.Granted; c.noRetriesAt == now {
+		request.DueSince = now
+	}
+	if c.isFiltered() {
+		request.IsFiltered, request.Content = true, c.ahead.run.contentID
+		request.Candidates, request.Judged = c.ahead.candidates()
+	}
+}
+
+// sendTurn sends the request, preceded by the release of due messages. The end of ctx does not cancel it.
+func (c *consumerRun) sendTurn(ctx context.Context, request private.OptimisticTurn) (outcome private.TurnOutcome, err error) {
+	queue := request.Rules.Queue
+	var release *optimisticPublish
+	if c.hasDue && request.Wanted > 0 && !request.IsFiltered {
+		if release = c.in.planOptimisticPublish(queue, nil, false); release == nil {
+			return outcome, nil
+		}
+		request.Release = &release.OptimisticPublish
+	}
+	outcome, err = private.StoreOf(c.in.store).TakeTurn(context.WithoutCancel(ctx), request)
+	if release != nil {
+		c.in.recordOptimisticPublish(ctx, release, outcome.Release)
+		if refused := outcome.Release.Tried && !outcome.Release.Stored && outcome.Release.States == nil; refused {
+			c.usualTurns = 1
+		}
+	}
+	return outcome, err
+}
+
+// recordRefusal prepares the usual turn that follows. held has the leases of t's jobs as they were before.
+func (c *consumerRun) recordRefusal(t *turn, held []inbox.Lease, tried bool) {
+	for i, j := range t.jobs {
+		j.lease = held[i] // nothing was given back
+	}
+	c.ahead, c.mayHaveItems, c.hasDue = nil, true, false
+	if tried {
+		c.usualTurns, c.nextPenalty = 1+c.nextPenalty, min(2*c.nextPenalty+1, maxUsualTurns)
+	}
+}
+
+// recordTurn notes what a stored turn, which was planned at began, has found in the queue.
+func (c *consumerRun) recordTurn(request private.OptimisticTurn, outcome private.TurnOutcome, began time.Time) {
+	c.nextPenalty = 0
+	if outcome.Recovered {
+		c.ahead, c.mayHaveItems = nil, true
+		return
+	}
+	othersRead := outcome.Before != c.bound.Position()
+	c.bound.Subscription.Scan = outcome.After
+	c.hasDue = outcome.HasDue || outcome.Release.Released > 0
+	if request.Wanted == 0 {
+		c.mayHaveItems = c.mayHaveItems || outcome.HasDue
+		return
+	}
+
+	leased := len(outcome.Leases)
+	drained := leased < request.Wanted
+	c.balance = c.balance.After(outcome.Retries, leased-outcome.Retries)
+	if drained || request.RetriesFirst && outcome.Retries < request.Wanted {
+		c.noRetriesAt = request.Grant.Granted
+	}
+	if request.IsFiltered {
+		drained = drained && !c.ahead.window.More
+	}
+	if !request.IsFiltered || leased < request.Wanted {
+		c.ahead = nil
+	}
+	c.mayHaveItems = !drained || outcome.HasDue || request.IsFiltered || len(request.Put) > 0
+	if drained && othersRead {
+		c.restUntil = time.Now().Add(worker.Rest(time.Since(began)))
+	}
+}

@@ -1,0 +1,62 @@
+package app
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// maxKnownStates bounds the memory of a process that publishes to ever new queues.
+const maxKnownStates = 3000
+
+// knownStates has the states that govern retention, as a server has last reported them. Any other is
+// assumed not to exist. It is safe for concurrent use.
+type knownStates struct {
+	mu     sync.Mutex
+	byName map[string]inbox.State
+}
+
+func (k *knownStates) learn(states []inbox.State) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.byName == nil || len(k.byName) > maxKnownStates {
+		k.byName = map[string]inbox.State{}
+	}
+	for _, state := range states {
+		k.byName[state.Name] = state
+	}
+}
+
+func (k *knownStates) get(name string) inbox.State {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	state := k.byName[name]
+	state.Name = name
+	return state
+}
+
+// assumedStates stands in for a transaction, so that the usual code can compute the limits of an
+// optimistic publish. It notes what that code reads, for the server to verify, and whether it writes. Only
+// State, PutState and RemoveState may be called.
+type assumedStates struct {
+	storage.Writer
+	storage.StateWriter
+
+	known   *knownStates
+	read    []inbox.State
+	changed bool
+}
+
+func (a *assumedStates) State(name string) (inbox.State, error) {
+	if i := slices.IndexFunc(a.read, func(s inbox.State) bool { return s.Name == name }); i >= 0 {
+		return a.read[i], nil
+	}
+	state := a.known.get(name)
+	a.read = append(a.read, state)
+	return state, nil
+}
+
+func (a *assumedStates) PutState(inbox.State) error { a.changed = true; return nil }
+func (a *assumedStates) RemoveState(string) error   { a.changed = true; return nil }

@@ -1,0 +1,31 @@
+package worker_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/worker"
+)
+
+const ms = time.Millisecond
+
+// Rules: PG-6.11
+func TestRestGrowsWithTheRoundTripWithinBounds(t *testing.T) {
+	for trip, want := range map[time.Duration]time.Duration{ms: 25 * ms, 10 * ms: 40 * ms, time.Second: 200 * ms} {
+		if got := worker.Rest(trip); got != want {
+			t.Errorf("after %v: got %v, want %v", trip, got, want)
+		}
+	}
+}
+
+// Rules: LIB-4.3
+func TestLooksForAnExpectedMessageSlowDownAndEnd(t *testing.T) {
+	for age, want := range map[time.Duration]time.Duration{0: ms, 8 * ms: 4 * ms, 999 * ms: 10 * ms} {
+		if got, ok := worker.NextLook(age); got != want || !ok {
+			t.Errorf("at %v: got %v and %t, want %v", age, got, ok, want)
+		}
+	}
+	if _, ok := worker.NextLook(time.Second); ok {
+		t.Error("it still looks after a second")
+	}
+}
