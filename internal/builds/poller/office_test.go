@@ -25,7 +25,8 @@ type office struct {
 	isMainRed     bool
 	repairedAt    time.Time
 	notifications []string
-	isActive      bool // somebody has done something in this step
+	unseen        []notify.Notification // sent while the user was busy
+	isActive      bool                  // somebody has done something in this step
 }
 
 // task is the truth about one pull request.
@@ -68,7 +69,7 @@ func (o *office) poll(after time.Duration) (mail []forge.Mail, sent []notify.Not
 	if err := o.watcher.run(o.Context()); err != nil && !strings.Contains(err.Error(), "no branch to watch") {
 		o.Fatal(err)
 	}
-	sent = o.notify()
+	sent, o.unseen = append(o.unseen, o.notify()...), nil
 	for _, notification := range sent {
 		o.notifications = append(o.notifications, notification.Text)
 	}
@@ -206,6 +207,8 @@ func (o *office) attend(t *task) {
 		o.repo.Push("main", "me")
 		o.buildMain(false)
 		o.repairedAt = time.Now()
+		o.watcher.run(o.Context()) // the checks of the next merge take longer than a round
+		o.unseen = append(o.unseen, o.notify()...)
 	case t.hasMainsFlaw && time.Since(o.repairedAt) < time.Minute: // the user has just done what it needs
 	case t.isMerged, t.checks == "" && !t.hangs: // somebody was faster
 	case t.hangs, t.checks == "cancelled":

@@ -14,8 +14,8 @@ import (
 )
 
 // TestTheMorningShowsWhatTheNightHasLeft has three sessions. One gives up on a failure, one is closed
-// after its push, and the login of the third expires. Then a pause holds a message. It takes eleven
-// minutes, and logs what the user reads in the morning.
+// after its push, and the login of the third expires. Then a pause holds a message. It logs
+// what the user reads in the morning.
 // Rules: SEE-4.1, SEE-1.7, WATCH-14.3
 func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 	inEach(t, terminals(), func(t *testing.T, at seat) {
@@ -59,7 +59,7 @@ func TestTheMorningShowsWhatTheNightHasLeft(t *testing.T) {
 		screen := func() string {
 			return r.command(r.env, "script", "-qec", "stty cols 120; TERM=dumb tundish status", "/dev/null")
 		}
-		r.contains(screen(), "has been idle since")
+		r.contains(strings.Join(strings.Fields(screen()), " "), "has been idle since") // the line may break anywhere
 
 		r.tundish("pause", "1h", givesUp.name)
 		r.tundish("send", givesUp.name, "When you can, look at the docs too.")
