@@ -82,7 +82,7 @@ func (r row) measure(ctx context.Context, server string) (rate float64, err erro
 	if err != nil {
 		return 0, err
 	}
-	defer os.RemoveAll(folder)
+	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
 	s, err := open(ctx, folder, server, r.inTransaction)
 	if err != nil {
 		return 0, err

@@ -71,7 +71,7 @@ func (r *Relay) insertFor(ctx context.Context, tx *sql.Tx) (statement *sql.Stmt,
 	if last := r.lastInsert.Load(); last != nil && last.tx == tx {
 		return last.statement, nil
 	}
-	isOwnPool := r.insert != nil && tx.StmtContext(ctx, r.insert).Close() == nil // Close returns the error of StmtContext
+	isOwnPool := r.insert != nil && tx.StmtContext(ctx, r.insert).Close() == nil //nolint:sqlclosecheck // Close returns the error of StmtContext
 	if isOwnPool {
 		statement = tx.StmtContext(ctx, r.insert)
 	} else {

@@ -82,8 +82,8 @@ func TestDueMessagesCountAsUnreadWhileNoWorkerRuns(t *testing.T) {
 		subscribeWorker(t, box, "second", ".payload == 2")
 		subscribeWorker(t, box, "third", ".payload == 3")
 		var drafts []app.Draft
-		for i, hours := range []time.Duration{-3, -2, 1} {
-			m := tundish.Message{Queue: "q", Payload: fmt.Append(nil, i+1), Release: tundish.At(time.Now().Add(hours*time.Hour - time.Minute))}
+		for i, fromNow := range []time.Duration{-3 * time.Hour, -2 * time.Hour, time.Hour} {
+			m := tundish.Message{Queue: "q", Payload: fmt.Append(nil, i+1), Release: tundish.At(time.Now().Add(fromNow - time.Minute))}
 			drafts = append(drafts, must(box.Prepare(t.Context(), m)))
 		}
 		must(box.PublishAll(t.Context(), "q", drafts))
