@@ -98,6 +98,11 @@ func bench(ctx context.Context, o options) (err error) {
 			return err
 		}
 	}
+	return measurePrograms(ctx, dir, programs, o)
+}
+
+// measurePrograms makes a table that needs the builds of the command.
+func measurePrograms(ctx context.Context, dir string, programs []program, o options) error {
 	switch {
 	case o.hooks != "":
 		return hooks(ctx, dir, programs, o)

@@ -146,7 +146,7 @@ func TestTurnThatWaitsLongForTheLockReadsTheTimeAgain(t *testing.T) {
 		}
 		_, err := conn.Exec(ctx, "BEGIN; SELECT pg_advisory_xact_lock(1953853028, hashtext(current_schema() || '/inbox'))")
 		unlocked.Go(func() {
-			_, _ = conn.Exec(t.Context(), "SELECT pg_sleep(2.5); SELECT set_config('test.unlocked', floor(extract(epoch FROM clock_timestamp()))::text, false); COMMIT")
+			_, _ = conn.Exec(context.WithoutCancel(ctx), "SELECT pg_sleep(2.5); SELECT set_config('test.unlocked', floor(extract(epoch FROM clock_timestamp()))::text, false); COMMIT")
 		})
 		return err
 	})

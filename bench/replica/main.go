@@ -69,7 +69,7 @@ func run(ctx context.Context, args []string) (err error) {
 		if r.conn, err = pgx.Connect(ctx, server); err != nil {
 			return err
 		}
-		defer r.conn.Close(ctx)
+		defer func() { _ = r.conn.Close(ctx) }()
 	}
 
 	report("ready")
