@@ -162,13 +162,7 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 	case "source", "reason":
 		in.Source = jsonString(value)
 	case "prompt":
-		in.Notice = string(value) == `"`+WakeNotice+`"`
-		in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
-		in.HoldsMail = bytes.Contains(value, []byte(leadStart))
-		in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || in.HoldsMail)
-		if !in.Notice && !in.Typed {
-			in.WakeMail = headlinesOf(jsonString(value))
-		}
+		in.readPrompt(value)
 	case "last_assistant_message", "prompt_response":
 		in.LastAnswer = jsonString(value)
 	case "stop_hook_active":
@@ -195,6 +189,17 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 				h.dialect.readMember(in, name, value)
 			}
 		}
+	}
+}
+
+// readPrompt sets the fields that say where a prompt comes from.
+func (in *Input) readPrompt(value json.RawMessage) {
+	in.Notice = string(value) == `"`+WakeNotice+`"`
+	in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
+	in.HoldsMail = bytes.Contains(value, []byte(leadStart))
+	in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || in.HoldsMail)
+	if !in.Notice && !in.Typed {
+		in.WakeMail = headlinesOf(jsonString(value))
 	}
 }
 
