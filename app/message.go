@@ -201,6 +201,13 @@ func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelop
 	if err := inbox.CheckDedupe(envelope.dedupe); envelope.dedupe != "" && err != nil {
 		return nil, err
 	}
+	if envelope.release != (inbox.When{}) {
+		for _, part := range parts {
+			if err := in.leaveLimits(ctx, part.queue); err != nil {
+				return nil, err
+			}
+		}
+	}
 	if err := in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {
 		return nil, err
 	}

@@ -42,6 +42,30 @@ func TestPublisherWarnsOnceThatAnEarlierContainersLimitApplies(t *testing.T) {
 }
 
 // Rules: RET-8.1
+func TestSendersLimitsCountForItsScheduledMessages(t *testing.T) {
+	h, recipients := newHouse(t), []string{"fixer", "tester"}
+	sender := h.configuredAs("sender:config.yml", &inbox.Retention{MaxItems: 5}, new(bytes.Buffer))
+	reader := h.configuredAs("reader:config.yml", &inbox.Retention{MaxItems: 1}, new(bytes.Buffer))
+	for _, delay := range []int64{60, 120} {
+		_, err := sender.SendEach(t.Context(), app.Send{From: "ann", Text: "look", Release: inbox.When{In: delay}}, recipients)
+		h.must(err)
+	}
+
+	for _, name := range recipients {
+		for _, now := range []int64{1060, 1120} {
+			h.at(now)
+			_, err := reader.Pull(t.Context(), app.Pull{Due: true, Subscriber: name}, new(bytes.Buffer))
+			h.must(err)
+		}
+		kept, err := reader.Browse(t.Context(), app.Browse{Queue: "mail:" + name, Limit: 5})
+		if err != nil || len(kept.Items) != 2 {
+			t.Errorf("the mailbox of %s keeps %d messages: %v", name, len(kept.Items), err)
+		}
+		h.at(1000)
+	}
+}
+
+// Rules: RET-8.1
 func TestChangedConfigurationCountsForItsOwnScheduledMessages(t *testing.T) {
 	h, limits := newHouse(t), inbox.Retention{MaxItems: 5, MaxAge: 10}
 	in := h.configuredAs("laptop:config.yml", &limits, new(bytes.Buffer))
