@@ -28,8 +28,7 @@ func (d mailDeliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err := send.Held(ctx); err != nil {
 		return outbox.Transient(fmt.Errorf("nothing was sent: %w", err))
 	}
-	entry := send.Entry
-	err := private.InboxOf(d.Inbox).SendPrompt(ctx, entry.ID, entry.SessionID, inbox.Message{From: d.Sender, Text: entry.Text})
+	err := d.store(ctx, send.Entry)
 	switch domain.CodeOf(err) {
 	case domain.NotFound:
 		return err
@@ -37,6 +36,20 @@ func (d mailDeliverer) Deliver(ctx context.Context, send delivery.Send) error {
 		return outbox.Pointless(err)
 	}
 	return outbox.Transient(err) // nil stays nil
+}
+
+// store puts a prompt into its mailbox. The inbox does not know of a session that was named with
+// TUNDISH_AS and has had no mail, so store opens the mailbox of such a session (OUT-21.3).
+func (d mailDeliverer) store(ctx context.Context, entry outbox.Entry) error {
+	name, message := entry.SessionID, inbox.Message{From: d.Sender, Text: entry.Text}
+	err := private.InboxOf(d.Inbox).SendPrompt(ctx, entry.ID, name, message)
+	if domain.CodeOf(err) != domain.NotFound || d.HasSession == nil || !d.HasSession(name) {
+		return err
+	}
+	if err := d.Inbox.OpenMailbox(ctx, name); err != nil {
+		return err
+	}
+	return private.InboxOf(d.Inbox).SendPrompt(ctx, entry.ID, name, message)
 }
 
 // checkSender returns an error if messages cannot be sent under a name.

@@ -41,4 +41,7 @@ type Receivers interface {
 type Local struct {
 	Inbox  *app.Inbox
 	Sender string // the name from which the form mail sends its messages
+	// HasSession reports whether an agent has a session on this machine. It is nil in the library, which
+	// reads no records of sessions.
+	HasSession func(name string) bool
 }

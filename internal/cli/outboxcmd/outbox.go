@@ -134,7 +134,12 @@ func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, 
 		return nil, err
 	}
 	sender := cli.Person(cmp.Or(env.Role(), env.Caller().Sender)) // as for tundish send
-	builder := &routes.Builder{Receivers: env.Net.Receivers(routes.Local{Inbox: in, Sender: sender})}
+	sessions := env.Sessions()
+	hasSession := func(name string) bool {
+		agent, _ := sessions.Agent(name, time.Now()) // after an error the send fails, and is tried again
+		return len(agent.Sessions) > 0 || agent.Elsewhere
+	}
+	builder := &routes.Builder{Receivers: env.Net.Receivers(routes.Local{Inbox: in, Sender: sender, HasSession: hasSession})}
 	all, err := builder.Routes(o.delivers, settings.Outbox)
 	if err != nil || !o.needsRoute {
 		return all, err
