@@ -53,3 +53,13 @@ func (p privateAPI) ReleaseMail(ctx context.Context, name string) error {
 	}
 	return p.in.releaseQueue(ctx, mailbox)
 }
+
+// ScheduledQueue implements [private.Inbox].
+func (p privateAPI) ScheduledQueue(ctx context.Context, number int64) (queue string, err error) {
+	err = p.in.store.View(ctx, func(r storage.Reader) error {
+		message, err := scheduledByNumber(r, number)
+		queue = message.Queue
+		return err
+	})
+	return queue, err
+}

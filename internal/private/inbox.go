@@ -24,6 +24,9 @@ type Inbox[StateChange, Job any] interface {
 	// commit (LIB-4.3).
 	Expect(queue string)
 
+	// ScheduledQueue returns the queue of a scheduled message, or "" if there is no such message.
+	ScheduledQueue(ctx context.Context, number int64) (string, error)
+
 	// JobOf describes a message that has not reached the inbox yet.
 	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
 

@@ -16,6 +16,22 @@ func (s *Service) releaseMail(ctx context.Context, person string) {
 	_ = private.InboxOf(s.Inbox).ReleaseMail(ctx, person) // the other messages can still be read, and the next reading tries again
 }
 
+// Unschedule takes back a scheduled item or message. As with [Service.Unsend], a name goes too if that
+// message was all that existed of it (MSG-10.5).
+func (s *Service) Unschedule(ctx context.Context, number int64) error {
+	queue, err := private.InboxOf(s.Inbox).ScheduledQueue(ctx, number)
+	if err != nil {
+		return err
+	}
+	if err := s.Inbox.Unschedule(ctx, number); err != nil {
+		return err
+	}
+	if inbox.MailboxOwner(queue) != "" {
+		_ = s.removeUnusedMailbox(ctx, queue) // the message is taken back all the same, and an empty mailbox does no harm
+	}
+	return nil
+}
+
 // hasScheduledMail reports whether a message to a name waits for its time. It returns false after an
 // error.
 func (s *Service) hasScheduledMail(ctx context.Context, name string) bool {

@@ -75,8 +75,11 @@ func Unschedule(env *cli.Env) *cobra.Command {
 			if err != nil || number < 1 {
 				return cli.Usage("list --scheduled shows the numbers", "%q is not the number of a scheduled item", domain.Shorten(args[0]))
 			}
-			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
-				if err := in.Unschedule(cmd.Context(), number); err != nil {
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if err := env.RequireDatabase(cmd.Context()); err != nil {
+					return err
+				}
+				if err := s.Unschedule(cmd.Context(), number); err != nil {
 					return err
 				}
 				env.PrintResult(unscheduledJSON{number}, "unscheduled %d\n", number)
