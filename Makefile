@@ -11,7 +11,7 @@ include mk/build.mk mk/test.mk mk/lint.mk mk/stress.mk mk/peers.mk mk/release.mk
 .PHONY: help build install demo quick test test-all lint fmt docs bench clean
 
 help: ## print this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # The old programs are removed first: macOS kills a signed one that was overwritten in place.
 build: ## build bin/tundish and bin/tundish-net: cgo where a C compiler is, else wasm

@@ -1,6 +1,6 @@
 # The checks that read the source and run none of it.
 
-.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-tools lint-go lint-python lint-api
+.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-benchmarks check-tools lint-go lint-python lint-api
 
 check-format:
 	@bad=$$(find . -name '*.go' ! -path './$(BIN)/*' -exec "$$($(GO) env GOROOT)/bin/gofmt" -l {} +); \
@@ -34,6 +34,12 @@ check-systems: ## check the types for Windows, macOS, and FreeBSD with 32 bits
 	$(call VET_FOR,windows,amd64)
 	$(call VET_FOR,darwin,arm64)
 	$(call VET_FOR,freebsd,386)
+
+# Their own modules keep the peers' dependencies out of ours, and so out of ./... as well.
+BENCHMARK_MODULES = $(dir $(wildcard bench/*/go.mod))
+
+check-benchmarks: ## vet the benchmarks that are modules of their own
+	for module in $(BENCHMARK_MODULES); do $(GO) vet -C $$module ./... || exit 1; done
 
 # A tool's path has its version, so that a new version is installed when the line changes.
 GOLANGCI := $(BIN)/tools/v2.15.0/golangci-lint

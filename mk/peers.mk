@@ -1,6 +1,6 @@
-# Tests against other people's real programs, which these targets install. CI runs none of them.
+# Tests against other people's real programs, which these targets install.
 
-.PHONY: peers axe github gitlab hosts forges hosts-wine
+.PHONY: peer-tools peers axe github gitlab hosts forges hosts-wine
 
 PEERS ?= $(BIN)/peers
 
@@ -19,25 +19,37 @@ axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with 
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1
 
-# The test server records what the poller's tests and gh exchange with it. The second run checks that.
-GH      ?= gh
+# The forges' own clients. GH may name another gh.
+CLIENTS := $(abspath $(PEERS))/clients
+GH      ?= $(CLIENTS)/gh/bin/gh
+GLAB    := $(CLIENTS)/glab/bin/glab
 OPENAPI := $(PEERS)/node_modules/@octokit/openapi
 
+$(CLIENTS)/gh/bin/gh:     PACKAGE := gh=2.102.0
+$(CLIENTS)/glab/bin/glab: PACKAGE := glab=1.91.0
+$(CLIENTS)/gh/bin/gh $(CLIENTS)/glab/bin/glab:
+	micromamba create --yes --quiet --always-copy -p "$(CLIENTS)/$(@F)" -c conda-forge $(PACKAGE)
+
+# What make axe, make github and make gitlab download.
+peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(GLAB) $(filter $(CLIENTS)/%,$(GH))
+
+# The test server records what the poller's tests and gh exchange with it. The last run checks that.
 github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
-github: $(OPENAPI) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with GH (gh)
-	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; install GitHub's gh, or set GH to its path"; exit 1; }
+github: $(OPENAPI) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with gh
+	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; set GH to the path of GitHub's gh, or leave it unset"; exit 1; }
 	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
-	TUNDISH_GH="$(GH)" $(TEST) -count=1 -skip TestGhPrChecks ./internal/test/githubtest ./internal/test/forgetest ./internal/builds/...
+	TUNDISH_GH="$(GH)" $(TEST) -count=1 -short -skip TestGhPrChecks ./internal/test/githubtest ./internal/test/forgetest ./internal/builds/...
 	TUNDISH_GH="$(GH)" $(TEST) -count=1 -v -run TestGhPrChecks ./internal/builds/poller
 	TUNDISH_GITHUB_OPENAPI="$(abspath $(OPENAPI))/generated/api.github.com.json" $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
 
 $(OPENAPI):
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts @octokit/openapi@24.0.0
 
-gitlab: ## check the test server for GitLab and the poller against glab, and the OpenAPI description in the file GITLAB_OPENAPI
-	@[ -f "$(GITLAB_OPENAPI)" ] || { echo "set GITLAB_OPENAPI to doc/api/openapi/openapi_v2.yaml of GitLab's source"; exit 1; }
-	@command -v glab >/dev/null || { echo "glab was not found; install GitLab's glab"; exit 1; }
-	TUNDISH_GLAB=1 TUNDISH_GITLAB_OPENAPI="$(abspath $(GITLAB_OPENAPI))" $(TEST) -count=1 -v ./internal/builds/gitlab
+# No registry has GitLab's description. It is doc/api/openapi/openapi_v2.yaml in GitLab's source.
+gitlab: $(GLAB) ## check the test server for GitLab and the poller against glab, and against the OpenAPI description in the file GITLAB_OPENAPI, if that is set
+	@[ -f "$(GITLAB_OPENAPI)" ] || [ -z "$(GITLAB_OPENAPI)" ] || { echo "GITLAB_OPENAPI names $(GITLAB_OPENAPI), which is no file"; exit 1; }
+	PATH="$(dir $(GLAB)):$$PATH" TUNDISH_GLAB=1 TUNDISH_GITLAB_OPENAPI="$(abspath $(GITLAB_OPENAPI))" $(TEST) -count=1 ./internal/builds/gitlab
+	@[ -n "$(GITLAB_OPENAPI)" ] || echo "Not compared with GitLab's OpenAPI description, because GITLAB_OPENAPI is not set"
 
 # Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a test such
 # as TestPage or a part of the table such as codex or claude-code/Stop. With RECORD=1,

@@ -1,27 +1,30 @@
-# Searches for faults that take minutes or hours. CI runs none of them.
+# Searches for faults that take minutes or hours.
 
 .PHONY: test-slow fuzz mutate monkey faults
 
 test-slow: ## make test-all with many more rounds, and the slow scripts
 	TUNDISH_SLOW=1 TUNDISH_LONG=1 $(MAKE) --no-print-directory TIMEOUT=3h MEMORY= test-all
 
+# FUZZTIME is a duration, or a number of inputs such as 500x.
 FUZZTIME ?= 30s
 
+# Each is FOLDER:NAME. They are found in the source, because go test -list would link every package's tests.
+FUZZ_TARGETS = $(shell grep -roE --include='*_test.go' --exclude-dir=$(BIN) '^func Fuzz[[:alnum:]_]+' . | sed 's|/[^/]*:func |:|' | sort)
+
 fuzz: ## run each fuzz target for FUZZTIME (30s)
-	@for pkg in $$($(GO) list ./...); do \
-		for target in $$($(GO) test -list '^Fuzz' $$pkg | grep '^Fuzz'); do \
-			echo "$$pkg $$target"; \
-			$(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) $$pkg || exit 1; \
-		done; \
-	done
+	@status=0; for target in $(or $(FUZZ_TARGETS),$(error found no fuzz targets)); do \
+		echo "$$target"; \
+		$(GO) test -vet=off -run '^$$' -fuzz "^$${target#*:}\$$" -fuzztime $(FUZZTIME) "$${target%:*}" || status=1; \
+	done; exit $$status
 
 GREMLINS = $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0 unleash --config mk/gremlins.yml
 
+MUTATE  ?= ./domain ./internal/domain
+
 # gremlins derives its time limit from a first run of the tests, which therefore must not come from the cache.
-mutate: GOFLAGS += -count=1
-mutate: ## change conditions in domain and internal/domain one by one: a test must fail for at least 90 % of them
-	$(GREMLINS) ./domain
-	$(GREMLINS) ./internal/domain
+mutate: GOFLAGS += -count=1 -vet=off
+mutate: ## change the conditions in the folders MUTATE (domain and internal/domain) one by one: a test must fail for at least 90 % of them
+	status=0; for folder in $(MUTATE); do $(GREMLINS) $$folder || status=1; done; exit $$status
 
 # MONKEYTIME is how long each build runs. What a failed round prints repeats it, with
 # ONLY, SEED and STEPS.

@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: 17 3 * * 1
   workflow_dispatch:
     inputs:
       only-mac:
@@ -15,7 +17,7 @@ permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -109,3 +111,50 @@ jobs:
           tundish doctor
       - run: choco install make --no-progress
       - run: make test-windows WINE=
+
+  # The checks that take too long for each commit. Debian 13 has Wine 10, and the hosts need namespaces.
+  weekly:
+    if: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' && !inputs.only-mac }}
+    strategy:
+      fail-fast: false
+      matrix:
+        make:
+          - test-slow
+          - fuzz FUZZTIME=2m
+          - mutate
+          - monkey
+          - faults
+          - hosts
+          - hosts-wine
+          - forges
+          - peers python
+          - gitlab GITLAB_OPENAPI=/tmp/gitlab.yaml
+          - dist-tools dist dist-test
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    container:
+      image: debian:13
+      options: --init --privileged
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install what the checks need
+        run: |
+          apt-get update
+          apt-get install --yes --no-install-recommends \
+            ca-certificates make gcc libc6-dev git curl jq openssl strace iproute2 python3-venv postgresql pgbouncer \
+            chromium npm tmux bubblewrap socat procps wine wine64 \
+            busybox debootstrap gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user-static rpm unzip wget
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - uses: mamba-org/setup-micromamba@v2
+      - name: Download GitLab's OpenAPI description
+        if: startsWith(matrix.make, 'gitlab')
+        run: curl -fsSL -o /tmp/gitlab.yaml https://gitlab.com/gitlab-org/gitlab/-/raw/master/doc/api/openapi/openapi_v2.yaml
+      # Root skips other tests than those in .ci/skips.
+      - run: CI=false make ${{ matrix.make }}

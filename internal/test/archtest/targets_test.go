@@ -1,6 +1,7 @@
 package archtest
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path"
@@ -110,6 +111,36 @@ func TestMakeHelpListsEachTargetThatContributingNames(t *testing.T) {
 	for _, found := range regexp.MustCompile("`(make [a-z0-9-]+)").FindAllStringSubmatch(string(guide), -1) {
 		if !strings.Contains(string(help), found[1]+" ") {
 			t.Errorf("make help does not list %s", found[1])
+		}
+	}
+}
+
+// needsNoRun lists the targets that check nothing, or only a part of what test-all checks.
+func needsNoRun() []string {
+	return []string{
+		"help", "build", "build-cgo", "build-wasm", "fmt", "docs", "bench", "clean", "man", "completions", "api",
+		"quick", "test", "check-systems",
+	}
+}
+
+// A check that runs nowhere breaks unnoticed.
+func TestEachCheckRunsInCIOrWeekly(t *testing.T) {
+	read := func(file string) string { return strings.Join(lines(t, file), "\n") }
+	_, matrix, _ := strings.Cut(read(".github/workflows/test.yml"), " make:\n")
+	matrix, _, _ = strings.Cut(matrix, ":")
+	run := strings.Fields(matrix)
+	call := regexp.MustCompile(`(?m)^(?:check|env .* make| *(?:- run: )?make) ([a-z0-9-]+)`)
+	for _, found := range call.FindAllStringSubmatch(read(".ci/run")+"\n"+read(".github/workflows/test.yml"), -1) {
+		run = append(run, found[1])
+	}
+
+	makefiles, _ := fs.Glob(os.DirFS(root(t)), "mk/*.mk")
+	documented := regexp.MustCompile(`(?m)^([a-z0-9-]+):.*## `)
+	for _, file := range append(makefiles, "Makefile") {
+		for _, found := range documented.FindAllStringSubmatch(read(file), -1) {
+			if target := found[1]; !slices.Contains(run, target) && !slices.Contains(needsNoRun(), target) {
+				t.Errorf("make %s runs nowhere; add it to .ci/run, or to the job weekly in .github/workflows/test.yml", target)
+			}
 		}
 	}
 }
