@@ -27,6 +27,7 @@ import (
 
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -130,7 +131,8 @@ func (r replica) publish(ctx context.Context, job int, length time.Duration) err
 		if err == nil {
 			report("published", job, time.Now().UnixMicro(), done.ID)
 		}
-		if goesOn := r.does("faults") && r.conn == nil; err != nil && !goesOn {
+		lockedOut := domain.CodeOf(err) == domain.Busy // nothing was stored, which only lowers the rate
+		if goesOn := lockedOut || r.does("faults") && r.conn == nil; err != nil && !goesOn {
 			return err
 		}
 		if r.does("faults") || r.does("seldom") {
