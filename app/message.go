@@ -201,15 +201,25 @@ func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelop
 	if err := inbox.CheckDedupe(envelope.dedupe); envelope.dedupe != "" && err != nil {
 		return nil, err
 	}
-	if envelope.release != (inbox.When{}) {
-		for _, part := range parts {
-			if err := in.leaveLimits(ctx, part.queue); err != nil {
-				return nil, err
-			}
-		}
+	if err := in.leaveLimitsIfScheduled(ctx, envelope, parts); err != nil {
+		return nil, err
 	}
 	if err := in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {
 		return nil, err
 	}
 	return sent, nil
+}
+
+// leaveLimitsIfScheduled records the sender's limits for each mailbox of a scheduled message, which
+// another process may turn into an item (RET-8.1).
+func (in *Inbox) leaveLimitsIfScheduled(ctx context.Context, envelope Draft, mailboxes []insertion) error {
+	if envelope.release == (inbox.When{}) {
+		return nil
+	}
+	for _, mailbox := range mailboxes {
+		if err := in.leaveLimits(ctx, mailbox.queue); err != nil {
+			return err
+		}
+	}
+	return nil
 }
