@@ -78,8 +78,8 @@ func TestAnUpgradeWithTwentyPullRequestsNotifiesOnceAndWakesNobody(t *testing.T)
 	})
 }
 
-// Rules: SEE-4.8
-func TestAPushNotifiesAgainUnlessItFollowsATypedPrompt(t *testing.T) {
+// Rules: SEE-4.1, SEE-4.8
+func TestEachGreenPushNotifiesOnceWhoeverAskedForIt(t *testing.T) {
 	simulate(t, func(r *rig) {
 		o := newOffice(r, 0)
 		task := o.add("topic/1")
@@ -89,7 +89,7 @@ func TestAPushNotifiesAgainUnlessItFollowsATypedPrompt(t *testing.T) {
 			task.agent.ShownAt = time.Now().UnixMicro()
 			o.update(task)
 			o.build(task)
-			o.expectNoise(0, 0)
+			o.expectNoise(1, 0, "green, and no review is requested")
 		}
 		o.update(task) // as after a message from the user's phone
 		o.build(task)
