@@ -127,16 +127,37 @@ func TestWorkerStopsWhileTheApplicationsLockIsHeld(t *testing.T) {
 	short.Skip(t)
 	folder := t.TempDir()
 	const patient = "?_txlock=immediate&_busy_timeout=600000&_journal_mode=WAL&_pragma=busy_timeout(600000)&_pragma=journal_mode(wal)"
-	s := &shop{db: must(sql.Open("sqlite3", "file:"+filepath.ToSlash(filepath.Join(folder, "shop.db"))+patient))}
+	source := "file:" + filepath.ToSlash(filepath.Join(folder, "shop.db")) + patient
+	s := &shop{db: must(sql.Open("sqlite3", source))}
 	defer s.db.Close()
+	s.db.SetMaxOpenConns(1) // so the delete waits in the connection that has prepared the insert
 	s = s.beside(t, filepath.Join(folder, "inbox.db"))
 	s.commit(order("1"))
-	lockHolder := s.begin()
+	otherProcess := must(sql.Open("sqlite3", source))
+	defer otherProcess.Close()
+	lockHolder := must(otherProcess.Begin())
 	defer lockHolder.Rollback()
 
 	handled := make(chan struct{})
 	stop := s.consume("shipping", func(context.Context, tundish.Delivery) error { close(handled); return nil })
 	<-handled
-	stop() // neither call may wait for the lock, which is held until the test ends
+	stop() // no call may wait for the lock, which is held until the test ends
 	equal(t, "the last move", domain.CodeOf(s.move()), domain.IO)
+	check(s.Close())
+}
+
+// A service that was written for 0.5.0 has told its migrations only of tundish_relay.
+//
+// Rules: LIB-8.2, LIB-8.9
+func TestMigrationThatDropsTheRegistryStopsNeitherWarningsNorMoves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openShop(t, t.TempDir())
+		must(s.db.Exec("DROP TABLE tundish_relay_inboxes"))
+		s.commit(order("1"))
+		time.Sleep(6 * time.Minute)
+		equal(t, "warnings", s.warnings("or call Relay"), 1)
+
+		equal(t, "the move's error", s.move(), nil)
+		equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1")
+	})
 }

@@ -86,3 +86,17 @@ func TestTransactionThatAMoveHasOvertakenIsToldToBeImmediate(t *testing.T) {
 		t.Errorf("the error lacks the remedy: %v", err)
 	}
 }
+
+func TestPublishInATransactionThatHasEndedReturnsErrTxDone(t *testing.T) {
+	s := openShop(t, t.TempDir())
+	for name, tx := range map[string]func() *sql.Tx{
+		"the first publish": func() *sql.Tx { return s.begin() },
+		"a later publish":   func() *sql.Tx { return s.begin(order("1")) },
+	} {
+		ended := tx()
+		check(ended.Rollback())
+		if _, err := s.PublishSQLTx(t.Context(), ended, order("2")); !errors.Is(err, sql.ErrTxDone) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

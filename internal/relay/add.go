@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 
 	"github.com/tundish-go/tundish/app"
@@ -49,7 +50,7 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 		payload: m.Payload, // as it was given, since its canonical form may exceed the limit that the move checks again
 	})
 	if err != nil {
-		return err
+		return cmp.Or(checkNotDone(ctx, tx), err)
 	}
 	r.watchdog.arm(ownRowsInterval)
 	select {
@@ -84,6 +85,14 @@ func (r *Relay) insertFor(ctx context.Context, tx *sql.Tx) (statement *sql.Stmt,
 	}
 	r.lastInsert.Store(&boundInsert{tx, statement})
 	return statement, nil
+}
+
+// checkNotDone returns an error with [sql.ErrTxDone] if tx has ended. Its statements say only that they are closed.
+func checkNotDone(ctx context.Context, tx *sql.Tx) error {
+	if _, err := databaseOf(ctx, tx); errors.Is(err, sql.ErrTxDone) {
+		return err
+	}
+	return nil
 }
 
 // checkDatabase refuses a transaction of another database. That may have the table too, but nobody

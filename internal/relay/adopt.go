@@ -68,7 +68,7 @@ func (r *Relay) findOrphans(ctx context.Context) ([]adoption.Backlog, error) {
 // survey reads the application's database and the inbox's clock.
 func (r *Relay) survey(ctx context.Context) (s survey, now int64, err error) {
 	if now, err = r.inbox.Now(ctx); err == nil {
-		s, err = r.table.survey(ctx, r.member.Load().databaseID != "")
+		s, err = r.table.survey(ctx)
 	}
 	return s, now, err
 }

@@ -77,7 +77,7 @@ func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, er
 	case err != nil:
 		return false, err
 	}
-	return more, remove(ctx, movedRows{name: name, tokens: tokens, lastID: batch[len(batch)-1].id})
+	return more, remove(ctx, movedRows{name: name, tokens: tokens, firstID: batch[0].id, lastID: batch[len(batch)-1].id})
 }
 
 // setAsideInvalid marks and reports the rows that cannot be published, and returns the messages of

@@ -37,13 +37,10 @@ type survey struct {
 	backlogs []adoption.Backlog
 }
 
-// survey reads both tables, with a few lookups for each inbox. hasRegistry is false while the
-// registry may not exist.
-func (t table) survey(ctx context.Context, hasRegistry bool) (s survey, err error) {
-	if hasRegistry {
-		if s.members, err = t.members(ctx); err != nil {
-			return s, err
-		}
+// survey reads both tables, with a few lookups for each inbox.
+func (t table) survey(ctx context.Context) (s survey, err error) {
+	if s.members, err = t.members(ctx); err != nil {
+		return s, err
 	}
 	for after := ""; ; {
 		ends, err := t.nextBacklog(ctx, after)
@@ -77,7 +74,13 @@ FROM (SELECT min(inbox) AS name FROM tundish_relay WHERE inbox > ? AND error IS 
 	}, query, after))
 }
 
+// members returns none if the registry is missing, because nobody could create it, or the application's
+// migrations have dropped it.
 func (t table) members(ctx context.Context) (map[string]member, error) {
+	exists, err := t.finds(ctx, `SELECT 1 FROM sqlite_master WHERE name = 'tundish_relay_inboxes'`)
+	if err != nil || !exists {
+		return nil, err
+	}
 	all, err := collect(ctx, t.db, func(rows *sql.Rows) (m member, _ error) {
 		var traces []byte
 		err := rows.Scan(&m.name, &m.ID, &m.FirstPath, &m.CreatedAt, &m.databaseID, &traces, &m.signsOfLife)
@@ -118,7 +121,7 @@ func (r *Relay) register(ctx context.Context) error {
 		return err
 	}
 	for {
-		s, err := r.table.survey(ctx, true)
+		s, err := r.table.survey(ctx)
 		if err != nil {
 			return err
 		}

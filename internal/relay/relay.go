@@ -91,8 +91,19 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 // Close ends the checks that run in the background.
 func (r *Relay) Close() {
 	r.watchdog.close()
-	if r.insert != nil {
+	if r.insert == nil {
+		return
+	}
+
+	// Closing a statement waits for each connection that has it, and a delete may still wait for the lock there.
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
 		_ = r.insert.Close() // the application may have closed its database
+	}()
+	select {
+	case <-closed:
+	case <-time.After(interruptTime):
 	}
 }
 

@@ -7,9 +7,9 @@ import (
 
 // movedRows are published, and only need to be deleted. It is harmless to delete them twice, or late.
 type movedRows struct {
-	name   string // of their inbox
-	tokens []string
-	lastID int64 // none of them has a higher id
+	name            string // of their inbox
+	tokens          []string
+	firstID, lastID int64 // their ids lie in this range
 }
 
 // removeOrHandOver deletes rows, unless a transaction of the application takes that over first.

@@ -52,6 +52,11 @@ func (t table) exec(ctx context.Context, verb, query string, args ...any) (int64
 	return changed, wrapTableError(verb, err)
 }
 
+// finds reports whether a query has a row.
+func (t table) finds(ctx context.Context, query string, args ...any) (bool, error) {
+	return first(collect(ctx, t.db, func(*sql.Rows) (bool, error) { return true, nil }, query, args...))
+}
+
 // querier is a database or one of its connections.
 type querier interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)

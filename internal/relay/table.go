@@ -95,8 +95,7 @@ func databaseOf(ctx context.Context, tx *sql.Tx) (path string, err error) {
 }
 
 func (t table) hasRows(ctx context.Context, name string) (bool, error) {
-	return first(collect(ctx, t.db, func(*sql.Rows) (bool, error) { return true, nil },
-		`SELECT 1 FROM tundish_relay WHERE inbox = ? AND error IS NULL LIMIT 1`, name))
+	return t.finds(ctx, `SELECT 1 FROM tundish_relay WHERE inbox = ? AND error IS NULL LIMIT 1`, name)
 }
 
 // selectSQL reads the rows that wait for an inbox. The casts keep a value of the wrong type from
@@ -136,13 +135,14 @@ func (t table) remove(ctx context.Context, rows movedRows) error {
 }
 
 // deleteStatement deletes rows by their tokens. Ids alone would not do: another process may have deleted
-// these rows, and new ones may have their ids by now.
+// these rows, and new ones may have their ids by now. The ids keep it from reading a neighbor's backlog, since
+// SQLite ignores the index once ANALYZE has found that most rows belong to one inbox.
 func deleteStatement(rows movedRows) (query string, args []any) {
-	args = []any{rows.name, rows.lastID}
+	args = []any{rows.name, rows.firstID, rows.lastID}
 	for _, token := range rows.tokens {
 		args = append(args, token)
 	}
-	return `DELETE FROM tundish_relay WHERE inbox = ? AND error IS NULL AND id <= ? AND CAST(token AS TEXT) IN (` + placeholders(len(rows.tokens)) + `)`, args
+	return `DELETE FROM tundish_relay WHERE inbox = ? AND error IS NULL AND id BETWEEN ? AND ? AND CAST(token AS TEXT) IN (` + placeholders(len(rows.tokens)) + `)`, args
 }
 
 func placeholders(n int) string { return strings.TrimSuffix(strings.Repeat("?,", n), ",") }
