@@ -103,7 +103,7 @@ class Box:
 
         queue creates the subscription, or replaces its rules, with filter, lease and max_attempts.
         The lease (a minute) is renewed while handler runs. subscriber is by default the name that
-        open was given, or "worker".
+        open was given, or "worker". Each filter needs a subscription of its own.
 
         At the end, consume waits for the running handlers and stores their results. After drain
         (20 seconds) it sets their Delivery.cancelled. A second Ctrl-C abandons them.
@@ -120,7 +120,7 @@ class Box:
         return _run(self._core, lambda core: find_job(core, id=id))
 
     def job_by_key(self, queue: str, key: str) -> Job:
-        """Do as job, for the newest item with a key. One that still waits for its time counts as the newest."""
+        """Do as job, for the message with a key that was published last, even if it still waits for its time."""
         return _run(self._core, lambda core: find_job(core, queue=queue, key=key))
 
     def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import time
 import traceback
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import Future
+from contextlib import contextmanager
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
@@ -33,7 +35,7 @@ class Consumer:
             raise Invalid(f"backoff {backoff!r} is not a list of seconds or timedeltas, such as [1, 60]", "invalid")
         pauses = [whole_seconds(pause) for pause in backoff]
         self.params = parameters(workers=workers, backoff=pauses, **{"as": subscriber}, **params)
-        self.core, self.closes = core, core.closes
+        self.core, self.closes, self.pid = core, core.closes, os.getpid()
 
     def run(self, handlers: Threads | Tasks) -> Steps[None]:
         """Consume until the box is closed. A child that ends before is replaced."""
@@ -56,10 +58,11 @@ class Consumer:
         try:
             self.core.on_close.add(connection.stop)
             check((yield child.call(Future(), "version", {})), self.core.program)
-            child.call(connection.call, "consume", self.params)
-            if self.core.closed_since(self.closes):
-                connection.stop()
-            yield connection.call
+            with self._only_filter():  # only now, so that a task that was cancelled before has had its turn
+                child.call(connection.call, "consume", self.params)
+                if self.core.closed_since(self.closes):
+                    connection.stop()
+                yield connection.call
             if not child.closed:  # as it is when Python exits
                 raise Gone("it was told to stop", False)
         except GeneratorExit:
@@ -71,6 +74,30 @@ class Consumer:
             self.core.on_close.discard(connection.stop)
             connection.cancel_jobs()
             child.close(wait=False)
+
+    @contextmanager
+    def _only_filter(self) -> Iterator[None]:
+        """Refuse to replace the filter of a running consumer (LIB-2.12), which this one's child cannot see."""
+        self.core.consumers.append(self)
+        try:
+            running = self.core.consumers.copy()
+            for other in running[: running.index(self)]:
+                mine, theirs = self.params.get("filter", ""), other.params.get("filter", "")
+                if self._shares_rules(other) and mine != theirs:
+                    raise Invalid(
+                        f"the subscription {self.params['subscription']!r} cannot have the filter {mine!r}, because a"
+                        f" running consumer reads the queue {self.params['queue']!r} with the filter {theirs!r};"
+                        " give each filter a subscription of its own",
+                        "invalid",
+                    )
+            yield
+        finally:
+            self.core.consumers.remove(self)
+
+    def _shares_rules(self, other: Consumer) -> bool:
+        """Report whether both set the rules of one subscription, with no close or fork between them."""
+        same = all(self.params.get(name) == other.params.get(name) for name in ("subscription", "queue"))
+        return same and bool(self.params.get("queue")) and (self.closes, self.pid) == (other.closes, other.pid)
 
 
 class Connection:

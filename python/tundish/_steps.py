@@ -20,12 +20,15 @@ from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from importlib import metadata
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
 from ._values import Duration, Path, parameters, seconds, whole_seconds
+
+if TYPE_CHECKING:
+    from ._consumer import Consumer
 
 T = TypeVar("T")
 Steps = Generator["Future[Any]", Any, T]
@@ -69,6 +72,7 @@ class Core:
         self.program = program
         self.closes = 0  # how often close was called
         self.on_close: set[Callable[[], None]] = set()
+        self.consumers: list[Consumer] = []  # those that take items, the oldest first
         self.child: Child | None = None
         self.single: Single | None = None  # instead of the child
         self.here = Here()
