@@ -1,6 +1,7 @@
 package tundish_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Rules: LIB-8.5
@@ -92,6 +94,21 @@ func TestInboxAtTheSamePathLeavesTheRowsOfOneThatIsActive(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Rules: LIB-8.5
+func TestRunningInboxKeepsRowsThatHaveWaitedForLong(t *testing.T) {
+	short.Skip(t)
+	p := openAtSamePath(t)
+	p.shop.commit(order("1"))
+	must(p.shop.db.Exec("UPDATE tundish_relay SET token = ?", fmt.Sprintf("%x-A", time.Now().Add(-time.Hour).Unix())))
+	check(p.shop.Close())
+	p.restart()
+	second := p.second()
+
+	check(second.move())
+
+	equal(t, "the second inbox", payloadsOf(second.Inbox, "orders"), "")
 }
 
 // Rules: LIB-8.5, LIB-8.9

@@ -9,7 +9,7 @@ import (
 )
 
 // answerTime is how long an inbox waits for a sign of life before it takes another for lost. A running
-// program gives one within ownRowsInterval, unless its rows are stalled.
+// program with waiting rows gives one within ownRowsInterval.
 const answerTime = 3 * time.Second
 
 // prepare registers the inbox, and adopts the rows of a lost predecessor. Once that has succeeded, it does
