@@ -123,24 +123,87 @@ func needsNoRun() []string {
 	}
 }
 
+// calledTargets lists the targets of make that a script or a workflow runs: after the word make, after
+// the function check of .ci/run, or as an entry of the matrix "make".
+func calledTargets(script []string) (targets []string) {
+	call := regexp.MustCompile(`^(?:check|(?:(?:- )?run: )?(?:env .* |\w+=\S* )*make) (.*)`)
+	target := regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
+	inMatrix := false
+	for _, line := range script {
+		line, _, _ = strings.Cut(line, "#")
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		entry, isEntry := strings.CutPrefix(line, "- ")
+		inMatrix = line == "make:" || inMatrix && isEntry
+		var arguments string
+		if found := call.FindStringSubmatch(line); found != nil {
+			arguments = found[1]
+		} else if inMatrix {
+			arguments = entry
+		}
+		if end := strings.IndexAny(arguments, "|&;"); end >= 0 {
+			arguments = arguments[:end]
+		}
+		for word := range strings.FieldsSeq(arguments) {
+			if target.MatchString(word) {
+				targets = append(targets, word)
+			}
+		}
+	}
+	return targets
+}
+
+func TestOnlyCallsOfMakeCountAsRuns(t *testing.T) {
+	for script, want := range map[string]string{
+		"check axe lint FUZZTIME=1s":                             "axe lint",
+		`env "${shared[@]}" make test-root || echo failed`:       "test-root",
+		"  - if: linux\n    run: make test-386 TIMEOUT=30m":      "test-386",
+		"  - run: CI=false make --keep-going test-all":           "test-all",
+		"make:\n  # Slow: hours\n  - peers python\nos:\n  - mac": "peers python",
+		"make:\n  # - monkey\n  - faults # not hosts":            "faults",
+		"# check axe\napt-get install make gcc":                  "",
+	} {
+		if got := strings.Join(calledTargets(strings.Split(script, "\n")), " "); got != want {
+			t.Errorf("%q runs %q, want %q", script, got, want)
+		}
+	}
+}
+
+// makefiles returns the text of the Makefile and of the files that it includes.
+func makefiles(t *testing.T) string {
+	t.Helper()
+	all := lines(t, "Makefile")
+	files, _ := fs.Glob(os.DirFS(root(t)), "mk/*.mk")
+	for _, file := range files {
+		all = append(all, lines(t, file)...)
+	}
+	return strings.Join(all, "\n")
+}
+
 // A check that runs nowhere breaks unnoticed.
 func TestEachCheckRunsInCIOrWeekly(t *testing.T) {
-	read := func(file string) string { return strings.Join(lines(t, file), "\n") }
-	_, matrix, _ := strings.Cut(read(".github/workflows/test.yml"), " make:\n")
-	matrix, _, _ = strings.Cut(matrix, ":")
-	run := strings.Fields(matrix)
-	call := regexp.MustCompile(`(?m)^(?:check|env .* make| *(?:- run: )?make) ([a-z0-9-]+)`)
-	for _, found := range call.FindAllStringSubmatch(read(".ci/run")+"\n"+read(".github/workflows/test.yml"), -1) {
-		run = append(run, found[1])
+	text := makefiles(t)
+	called := calledTargets(slices.Concat(lines(t, ".ci/run"), lines(t, ".github/workflows/test.yml")))
+	for _, found := range regexp.MustCompile(`(?m)^([a-z0-9-]+):.*## `).FindAllStringSubmatch(text, -1) {
+		if target := found[1]; !slices.Contains(called, target) && !slices.Contains(needsNoRun(), target) {
+			t.Errorf("make %s runs nowhere; add it to .ci/run, or to the job weekly in .github/workflows/test.yml", target)
+		}
 	}
+	for _, target := range called {
+		if !strings.Contains(text, "\n"+target+":") {
+			t.Errorf(".ci/run or the workflow runs make %s, which has no rule", target)
+		}
+	}
+}
 
-	makefiles, _ := fs.Glob(os.DirFS(root(t)), "mk/*.mk")
-	documented := regexp.MustCompile(`(?m)^([a-z0-9-]+):.*## `)
-	for _, file := range append(makefiles, "Makefile") {
-		for _, found := range documented.FindAllStringSubmatch(read(file), -1) {
-			if target := found[1]; !slices.Contains(run, target) && !slices.Contains(needsNoRun(), target) {
-				t.Errorf("make %s runs nowhere; add it to .ci/run, or to the job weekly in .github/workflows/test.yml", target)
-			}
+// go test passes if -run selects nothing, so a target would check nothing once its test is renamed.
+func TestEachTestThatMakeSelectsExists(t *testing.T) {
+	all := sources(t)
+	for _, found := range regexp.MustCompile(`[^.\w](Test[A-Z]\w*)`).FindAllStringSubmatch(makefiles(t), -1) {
+		name := found[1]
+		if !slices.ContainsFunc(all, func(s source) bool { return s.test() && strings.Contains(s.text, "\nfunc "+name) }) {
+			t.Errorf("the Makefile or a file in mk names %s, but no test's name begins so", name)
 		}
 	}
 }
