@@ -200,10 +200,13 @@ func TestEachCheckRunsInCIOrWeekly(t *testing.T) {
 // go test passes if -run selects nothing, so a target would check nothing once its test is renamed.
 func TestEachTestThatMakeSelectsExists(t *testing.T) {
 	all := sources(t)
-	for _, found := range regexp.MustCompile(`[^.\w](Test[A-Z]\w*)`).FindAllStringSubmatch(makefiles(t), -1) {
+	for _, found := range regexp.MustCompile(`[^.\w](Test[A-Z]\w*)(\)?\$)?`).FindAllStringSubmatch(makefiles(t), -1) {
 		name := found[1]
+		if isWhole := found[2] != ""; isWhole {
+			name += "("
+		}
 		if !slices.ContainsFunc(all, func(s source) bool { return s.test() && strings.Contains(s.text, "\nfunc "+name) }) {
-			t.Errorf("the Makefile or a file in mk names %s, but no test's name begins so", name)
+			t.Errorf("the Makefile or a file in mk selects %s, which is no test", found[1])
 		}
 	}
 }
