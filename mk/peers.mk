@@ -13,8 +13,9 @@ $(PEERS)/node_modules/opencode-ai:
 $(PEERS)/opencode2/node_modules:
 	npm install --prefix $(PEERS)/opencode2 --no-fund --no-audit --ignore-scripts @opencode/cli@2.2.5
 
+# With CI=true, the test fails without Chromium, where it would skip itself and pass.
 axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
-	AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestPagesFitAPhoneAndAreAccessible ./internal/web
+	CI=true AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestPagesFitAPhoneAndAreAccessible ./internal/web
 
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1

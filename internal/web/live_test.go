@@ -132,8 +132,10 @@ func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	r.week()
 	b := r.open()
 	axe, err := os.ReadFile(os.Getenv("AXE"))
-	if err != nil {
+	if os.Getenv("AXE") == "" {
 		t.Log("without the rules of axe-core: run make axe")
+	} else if err != nil {
+		t.Fatal(err)
 	}
 	for _, path := range []string{"/?done=ack&item=45", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody"} {
 		grounds := map[string]bool{}
