@@ -34,7 +34,7 @@ func (f buildFacts) statuses() []BranchStatus {
 			// Only now does it matter what the session is doing, which takes several files to find out.
 			state := f.observe(b.Session)
 			facts.Session.IsBusy, facts.Session.CannotWake = state.IsBusy, state.CannotWake
-			facts.Session.ExpectsMail = state.ExpectsMail || b.AwaitsVerdict && facts.IsWatched
+			facts.Session.MayGoOn = state.MayGoOn || b.AwaitsVerdict && facts.IsWatched
 			wait = waiting.For(facts)
 		}
 		all[i] = BranchStatus{WatchedBranch: b, Wait: wait, Name: name, SeenAt: facts.KnownAt}

@@ -55,7 +55,7 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 		if err := s.addMail(ctx, &one, open, settings.As); err != nil {
 			return nil, err
 		}
-		one.ExpectsMail = one.ExpectsMail || s.Sessions.Availability(ctx, s.Inbox, one.Session, now).ExpectsMail
+		one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, one.Session, now).MayGoOn
 		if judged := stops.Of(one.Facts); judged.IsUsersTurn {
 			stop.Finding = stopFinding(one, judged, now)
 			stop.HasReason, stop.IsNewReason = stop.HasReason || judged.IsMailed, stop.IsNewReason || judged.IsMailed
@@ -77,7 +77,7 @@ func withBranches(one *turns.Observed, branches []builds.BranchStatus) (stop Pla
 			one.ActiveAt = max(one.ActiveAt, time.Unix(b.Since, 0).UnixMicro())
 		}
 		one.IsUnderWay = one.IsUnderWay || b.Wait.IsUnderWay
-		one.ExpectsMail = one.ExpectsMail || b.AwaitsVerdict
+		one.MayGoOn = one.MayGoOn || b.AwaitsVerdict
 
 		isPushedInTask := pushedAt >= givenAt
 		if b.Wait.Notifies && (isPushedInTask || b.Same(one.Session.Upstream)) {

@@ -32,14 +32,17 @@ func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns
 	}
 
 	name, givenAt, endedAt := one.Session.Name, time.UnixMicro(one.GivenAt).Unix(), time.UnixMicro(one.EndedAt).Unix()
+	isUser := func(who string) bool { return who == notifiedName || who == s.Sessions.Person() }
 	for i, l := range recent.letters {
 		isAnswer := func(later app.Letter) bool { return later.From == l.To && later.To == name }
 		switch {
 		case l.At < givenAt:
+		case l.To == name && l.Re != 0 && l.At < endedAt && isUser(l.From): // no hook sees what send --wait prints
+			one.RepliedAt = time.Unix(l.At, 0).UnixMicro()
 		case l.To == name:
 			one.IsAnswered = one.IsAnswered || l.Unread && l.At >= endedAt && s.Sessions.Turns.IsUsers(l.Message, l.At)
 		case l.From != name:
-		case l.To == notifiedName || l.To == s.Sessions.Person():
+		case isUser(l.To):
 			one.CalledUntil = max(one.CalledUntil, recent.openUntil(ctx, s.Inbox, l, one.Now))
 		case l.Re == 0 && !l.Done && !slices.ContainsFunc(recent.letters[i:], isAnswer):
 			one.Questions = append(one.Questions, s.questionOf(l, open))

@@ -32,9 +32,9 @@ func (r *Registry) Assignments(now time.Time) []rules.Assignment {
 
 // Availability says whether an open session works, or will go back to work without its user.
 type Availability struct {
-	IsBusy      bool
-	CannotWake  bool // it rests, and something keeps mail from waking it for more than a moment
-	ExpectsMail bool // it rests, and mail that is held back will wake it
+	IsBusy     bool
+	CannotWake bool // it rests, and something keeps mail from waking it for more than a moment
+	MayGoOn    bool // its turn has ended, but its host still works, or mail that is held back will wake it
 }
 
 // Availability observes an open session. It reads the inbox only while wake-ups are held back, because other
@@ -46,6 +46,9 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	if f.Busy || r.traces.Activity(s).HasBusySubagent {
 		return Availability{IsBusy: true}
 	}
+	if r.traces.GoesOnAfterStop(s) {
+		return Availability{MayGoOn: true}
+	}
 	passing := []rules.Reason{rules.Batched, rules.NoticeSent, rules.AwaitsRepeat}
 	if reason := r.blockerFor(f, mailboxOf(s)).Reason; reason != "" && !slices.Contains(passing, reason) {
 		return Availability{CannotWake: true}
@@ -55,7 +58,7 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	f.Waiter.Only = nil
 	leastUrgent := inbox.Subscription{}
 	isHeldBack := slices.Contains(passing, r.blockerFor(f, leastUrgent).Reason)
-	return Availability{ExpectsMail: isHeldBack && r.hasWakingMail(ctx, in, s, only, now)}
+	return Availability{MayGoOn: isHeldBack && r.hasWakingMail(ctx, in, s, only, now)}
 }
 
 // ResumeCommand returns the line for a shell that resumes the conversation of a closed session, or ""

@@ -32,6 +32,7 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 	mark := func(w *window) { w.Turns.MarkAsUsers("Migrate it.", w.clock.Now()) }
 	mail := func(w *window) { w.send("app.claude", "Migrate it."); w.wakeUp() }
 	typed := prompt("Migrate it.")
+	timer := func(w *window) { w.fireWith("Stop", `"session_crons":[{}]`) }
 	for name, c := range map[string]struct {
 		steps []func(*window)
 		want  bool
@@ -44,7 +45,10 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 		"a background task":     {[]func(*window){typed, stop, prompt("<task-notification>"), stop}, true},
 		"an interrupted turn":   {[]func(*window){typed, func(w *window) { w.status(`{"status":"idle"}`) }}, false},
 		"a subagent's prompt":   {[]func(*window){func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"Look.","agent_id":"a"`) }, stop}, false},
-		"the end of a loop":     {[]func(*window){func(w *window) { w.fireWith("Stop", `"session_crons":[{}]`) }, typed, stop}, false},
+		"the end of a loop":     {[]func(*window){timer, typed, stop}, false},
+		"the start of a loop":   {[]func(*window){typed, timer}, false},
+		"mail beside a timer":   {[]func(*window){timer, mark, mail, timer}, true},
+		"and a prompt after it": {[]func(*window){timer, mark, mail, timer, typed, timer}, false},
 		"the user types again":  {[]func(*window){typed, stop, typed}, false},
 		"a new conversation":    {[]func(*window){typed, stop, func(w *window) { w.show("next"); w.fire("SessionStart") }, mail, stop}, false},
 		"the user has quit":     {[]func(*window){typed, stop, (*window).kill}, false},
@@ -60,6 +64,40 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 				t.Errorf("it is the user's turn: %t, with %+v", got, open)
 			}
 		})
+	}
+}
+
+// Rules: SEE-8.1
+func TestOthersTakeOverNoTaskOnWhichSubagentsWork(t *testing.T) {
+	for status, want := range map[string]bool{"busy": false, "idle": true} {
+		d := newDesk(t)
+		w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+		w.fireWith("UserPromptSubmit", `"prompt":"Migrate it."`)
+		w.fireWith("Stop", `"background_tasks":[{"type":"subagent"}]`)
+		w.status(`{"status":"` + status + `"}`)
+		d.send("app.claude", "The API has changed.")
+		w.wakeUp()
+		if task := d.Records.Task(w.record()); task.IsOvertaken != want {
+			t.Errorf("with a subagent that is %s, the task is %+v", status, task)
+		}
+	}
+}
+
+// Rules: SEE-4.16
+func TestAnAgentWhoseHostWorksOnAfterAStopMayGoOn(t *testing.T) {
+	for status, want := range map[string]bool{
+		`{"status":"busy"}`:  true,
+		`{"status":"idle"}`:  false,
+		`{"status":"shell"}`: false,
+		`{"status":"waiting","waitingFor":"permission prompt"}`: false,
+	} {
+		d := newDesk(t)
+		w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+		w.fire("Stop")
+		w.status(status)
+		if got := d.Availability(t.Context(), d.inbox, w.record(), time.Now()); got.MayGoOn != want || got.IsBusy {
+			t.Errorf("with %s, the agent has %+v", status, got)
+		}
 	}
 }
 

@@ -148,6 +148,16 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 			s.pass(5 * time.Minute)
 			s.endTurn(s.agent)
 		}, []string{"app wrote", "app in "}},
+		"a reply that no hook delivers, shortly before the stop": {func(s *scene) {
+			s.prompt(s.agent)
+			id := s.send("app", s.service.Sessions.Person())
+			s.pass(2 * time.Minute)
+			if _, err := s.service.Inbox.Reply(s.Context(), app.Reply{Message: id, From: s.service.Sessions.Person(), Text: "Yes."}); err != nil {
+				s.Fatal(err)
+			}
+			s.pass(20 * time.Second)
+			s.endTurn(s.agent)
+		}, []string{"app wrote", "app in "}},
 		"a question to another agent": {func(s *scene) {
 			blog := s.openAgent("blog")
 			s.prompt(s.agent)

@@ -23,12 +23,13 @@ type Facts struct {
 	IsIdle         bool  // a hook has ended its last turn, and no subagent works
 	ActiveAt       int64 // when it last worked, or the checks of its pushes last changed
 	IsUnderWay     bool  // as in waiting.Wait, for any of its branches
-	ExpectsMail    bool  // as in waiting.Session
+	MayGoOn        bool  // as in waiting.Session
 	HasEarlyReason bool  // an entry about its work is listed, and its notification is not due yet
 
 	// CalledUntil is when the user dealt with the last message that the agent has sent them in this task. It is
 	// Now while that message is open, and 0 if there is none.
 	CalledUntil int64
+	RepliedAt   int64      // when the user last replied to it before its turn ended; 0 if they have not
 	IsAnswered  bool       // the user has written to it since its turn ended
 	Questions   []Question // its unanswered messages to other agents in this task
 }
@@ -57,12 +58,12 @@ func Of(f Facts) Stop {
 		return Stop{}
 	}
 
-	afterPrompt := f.GivenAt + time.Second.Microseconds() // messages and notifications have whole seconds
+	afterPrompt := max(f.GivenAt, f.RepliedAt) + time.Second.Microseconds() // messages and notifications have whole seconds
 	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
 	if f.CalledUntil >= toldSince {
 		return Stop{IsUsersTurn: true, IsMailed: true, ToldSince: afterPrompt}
 	}
-	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.ExpectsMail)
+	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn)
 	return Stop{IsUsersTurn: true, IsDue: hasRested && !f.HasEarlyReason && f.mayBeUnseen(), ToldSince: toldSince}
 }
 
@@ -75,9 +76,8 @@ func (f Facts) mayBeAnswered(q Question) bool {
 // mayBeUnseen reports whether the user may have missed the end of the work. After a short turn, a user who
 // was still there and then goes on elsewhere has seen it (SEE-8.5).
 func (f Facts) mayBeUnseen() bool {
-	isShort := f.EndedAt-f.GivenAt < shortTurn.Microseconds()
 	isAway := f.UserAt <= f.EndedAt && f.since(f.EndedAt) >= absence
-	return !isShort || f.WasLeft || isAway
+	return !f.isShort() || f.WasLeft || isAway
 }
 
 func (f Facts) since(at int64) time.Duration { return time.Duration(f.Now-at) * time.Microsecond }

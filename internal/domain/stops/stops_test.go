@@ -38,8 +38,8 @@ func TestAStopAfterTheUsersWorkIsTheirTurn(t *testing.T) {
 	row := table.Of(t, stopped(3600, 45), outcome)
 	row("it has come to rest", "notified", nil)
 	row("not quite", "listed", func(f *Facts) { f.ActiveAt = ago(44) })
-	row("mail is due", "listed", func(f *Facts) { f.ExpectsMail = true })
-	row("for ten minutes", "notified", func(f *Facts) { f.ExpectsMail, f.ActiveAt = true, ago(600) })
+	row("mail is due", "listed", func(f *Facts) { f.MayGoOn = true })
+	row("for ten minutes", "notified", func(f *Facts) { f.MayGoOn, f.ActiveAt = true, ago(600) })
 	row("its reason is about to be notified", "listed", func(f *Facts) { f.HasEarlyReason = true })
 	row("it works, or was interrupted", "", func(f *Facts) { f.IsIdle = false })
 	row("no work of the user's has ended", "", func(f *Facts) { f.Task = Task{} })
@@ -47,6 +47,7 @@ func TestAStopAfterTheUsersWorkIsTheirTurn(t *testing.T) {
 	row("the user has answered", "", func(f *Facts) { f.IsAnswered = true })
 	row("its message to the user is open", "mailed", func(f *Facts) { f.CalledUntil = now })
 	row("that was answered just before the stop", "mailed", func(f *Facts) { f.CalledUntil = ago(105) })
+	row("or by a reply, which is new work", "notified", func(f *Facts) { f.CalledUntil, f.RepliedAt = ago(60), ago(60) })
 	row("or over a minute before", "notified", func(f *Facts) { f.CalledUntil = ago(106) })
 	row("it has asked another agent", "", asked(Question{SentAt: ago(599)}))
 	row("which has let that lie", "notified", asked(Question{SentAt: ago(600)}))
@@ -63,6 +64,28 @@ func TestAShortTurnNotifiesOnlyAUserWhoHasLeft(t *testing.T) {
 	row("the user types nowhere", "notified", func(f *Facts) { *f = stopped(59, 300) })
 	row("the user has gone on elsewhere", "listed", func(f *Facts) { *f = stopped(59, 3000); f.UserAt = ago(2900) })
 	row("its prompt has settled an older message", "notified", func(f *Facts) { *f = stopped(5, 300); f.CalledUntil = f.GivenAt })
+}
+
+// Rules: SEE-8.5
+func TestAPromptThatWasQueuedBehindLongWorkIsNoSignOfTheUser(t *testing.T) {
+	for name, c := range map[string]struct {
+		worked, paused int64
+		wasLeft        bool
+		want           string
+	}{
+		"it was queued":         {60, 1, false, "notified"},
+		"so was the one before": {5, 1, true, "notified"},
+		"the user has answered": {60, 2, false, "listed"},
+		"all of it was short":   {59, 1, false, "listed"},
+	} {
+		f := stopped(5, 45)
+		earlier := stopped(c.worked, 50+c.paused).Task
+		earlier.WasLeft = c.wasLeft
+		f.Task = earlier.After(User, true, ago(50)).AfterEnd(ago(45), ago(50), false)
+		if got := outcome(f); got != c.want {
+			t.Errorf("%s: the stop is %s, want %s", name, got, c.want)
+		}
+	}
 }
 
 // Rules: SEE-8.1

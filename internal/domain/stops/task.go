@@ -2,6 +2,11 @@
 // session, and [Of] judges it. All times are Unix microseconds.
 package stops
 
+import "time"
+
+// typedAhead is how soon after a turn a prompt must come to count as queued. Nobody reads and answers so fast.
+const typedAhead = 2 * time.Second
+
 // Origin says who has put an agent to work. Of several that come together, the highest counts.
 type Origin uint8
 
@@ -19,7 +24,7 @@ const (
 type Task struct {
 	GivenAt int64
 	EndedAt int64 // when a turn of this work last ended; 0 before the first has
-	WasLeft bool  // by then, the user had given work to another session
+	WasLeft bool  // by then, the user had given work to another session, or had queued this behind long work
 	// IsOvertaken says that others have put the agent to work since. Later turns are not part of this task.
 	IsOvertaken bool
 
@@ -35,13 +40,21 @@ func (t Task) After(origin Origin, beginsTurn bool, now int64) Task {
 	case origin == Nobody:
 		return t
 	case origin == User:
-		return Task{GivenAt: now, BeganAt: t.BeganAt, Continuations: t.Continuations}
+		return Task{GivenAt: now, WasLeft: t.hasQueuedPromptAt(now), BeganAt: t.BeganAt, Continuations: t.Continuations}
 	case origin == Others && beginsTurn:
 		t.IsOvertaken = true
 	}
 	t.FollowsPass = origin == Pass && beginsTurn
 	return t
 }
+
+// hasQueuedPromptAt reports whether a prompt has waited in the host for the end of long or unwatched work.
+// Codex reports such a prompt only then, so it does not show that the user is there (SEE-8.5).
+func (t Task) hasQueuedPromptAt(now int64) bool {
+	return now-t.EndedAt < typedAhead.Microseconds() && (!t.isShort() || t.WasLeft)
+}
+
+func (t Task) isShort() bool { return t.EndedAt-t.GivenAt < shortTurn.Microseconds() }
 
 // WithTimer returns the task of a session whose host will submit prompts by itself. Those look like the
 // user's, so the timer has taken over the work.
@@ -54,7 +67,7 @@ func (t Task) WithTimer() Task {
 // wasContinued says that a hook has kept the turn from ending before.
 func (t Task) AfterEnd(now, userAt int64, wasContinued bool) Task {
 	if t.GivenAt != 0 && !t.IsOvertaken {
-		t.EndedAt, t.WasLeft = now, userAt > t.GivenAt
+		t.EndedAt, t.WasLeft = now, t.WasLeft || userAt > t.GivenAt
 	}
 	if t.FollowsPass = false; wasContinued {
 		t.Continuations++

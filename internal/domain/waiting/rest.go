@@ -22,7 +22,7 @@ func HasRested(idle time.Duration, mayBeWoken bool) bool {
 // hasRested reports whether the agent has come to rest after something that has waited since a time.
 func (f Facts) hasRested(since int64) bool {
 	own := f.Session
-	mayBeWoken := !own.IsClosed && !own.CannotWake && (own.ExpectsMail || f.IsRunning())
+	mayBeWoken := !own.IsClosed && !own.CannotWake && (own.MayGoOn || f.IsRunning())
 	return !own.IsBusy && HasRested(f.Now.Sub(time.Unix(max(since, own.ActiveAt), 0)), mayBeWoken)
 }
 

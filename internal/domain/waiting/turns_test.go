@@ -21,7 +21,7 @@ func behind(f *Facts)      { f.Open.Obstacle = verdict.Behind }
 func blocked(f *Facts)     { f.Open.Obstacle = verdict.Rules }
 func answered(f *Facts)    { f.Open.AnsweredAt = 5 }
 func onBranch(f *Facts)    { f.Session.IsOnBranch = true }
-func expectsMail(f *Facts) { f.Session.ExpectsMail = true }
+func expectsMail(f *Facts) { f.Session.MayGoOn = true }
 func justRested(f *Facts)  { f.Session.IsBusy, f.Session.ActiveAt = false, now-44 }
 func belowMerged(f *Facts) { stacked(f); f.Open.Below.IsClosed, f.Open.Below.IsMerged = true, true }
 

@@ -105,7 +105,7 @@ type Session struct {
 	IsClosed, IsBusy, CannotWake bool
 	ActiveAt                     int64 // when it last worked
 	IsOnBranch                   bool  // it has the branch checked out
-	ExpectsMail                  bool  // waking mail is held back for it, or it has asked for a verdict that is still to come
+	MayGoOn                      bool  // its host works on after a stop, or waking mail or a verdict that it has asked for is still to come
 
 	HasNoHooks bool // init has removed them, so no prompt brings mail
 	Host       string

@@ -59,6 +59,18 @@ func (t *Traces) ownActivity(agentHost host.Host, s *session.Session) session.Ac
 	return activity
 }
 
+// GoesOnAfterStop reports whether the host is at work although a hook has ended the session's turn. No hook
+// runs when another hook refuses that end, or when Claude Code takes up a prompt that was typed ahead. It
+// is also true for a moment after each turn (SEE-4.16).
+func (t *Traces) GoesOnAfterStop(s *session.Session) bool {
+	agentHost, _ := host.Find(s.Host)
+	if !s.EndedByHook() || agentHost.Sessions.Activity == nil {
+		return false
+	}
+	activity := t.readActivity(agentHost, s.Trace)
+	return activity.InTurn && activity.Dialog.Kind == ""
+}
+
 // SubagentActivity returns what one subagent is doing.
 func (t *Traces) SubagentActivity(agentHost host.Host, subagent session.Subagent) session.Activity {
 	if agentHost.Sessions.Activity == nil {

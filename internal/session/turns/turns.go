@@ -32,6 +32,8 @@ type Hook struct {
 	Host     host.Host
 	Input    *host.Input
 	EndsTurn bool // the turn of the session or its subagent ends, unless the hook prints something
+	// HadTimer says that the host had scheduled prompts before this turn, so that no prompt for it was the user's.
+	HadTimer bool
 
 	NoLastWords  bool   // the setting last_words is false
 	NotifiedName string // the setting notify.as
@@ -83,7 +85,7 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 		t.saveLastWords(h, s, task.OnlyAcknowledgesPass(before.WorkedAt))
 		task = task.AfterEnd(now, records.UserAt(), h.Input.WasContinued)
 	}
-	if s.HasScheduledPrompts && h.EndsTurn {
+	if endsUsersMail := h.HadTimer && !task.IsOvertaken; s.HasScheduledPrompts && h.EndsTurn && !endsUsersMail {
 		task = task.WithTimer()
 	}
 
@@ -91,7 +93,7 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 	if prompt == stops.User {
 		records.SetUserAt(now)
 	}
-	task = task.After(max(prompt, mail), beginsTurn, now)
+	task = task.After(t.withSubagents(s, max(prompt, mail)), beginsTurn, now)
 	if beginsTurn {
 		task.BeganAt = s.WorkedAt
 	}
@@ -104,8 +106,17 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 // AfterWakeUp records the origin of the mail with which a waiter has woken a session.
 func (t Tracker) AfterWakeUp(s *rules.Session, mail stops.Origin) {
 	if records := t.sessions.Records; s.Key != "" {
-		records.SetTask(s, records.Task(s).After(mail, true, time.Now().UnixMicro()))
+		records.SetTask(s, records.Task(s).After(t.withSubagents(s, mail), true, time.Now().UnixMicro()))
 	}
+}
+
+// withSubagents returns the origin of a turn. While subagents go on with a task, others cannot take it over (SEE-5.1).
+func (t Tracker) withSubagents(s *rules.Session, origin stops.Origin) stops.Origin {
+	mayBeAtWork := len(s.Subagents) > 0 && !s.HasScheduledPrompts
+	if origin == stops.Others && mayBeAtWork && t.traces.Activity(s).HasBusySubagent {
+		return stops.Sequel
+	}
+	return origin
 }
 
 // OriginOf returns the origin of an item that a session has received. isBranchNews says that a branch
