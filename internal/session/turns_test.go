@@ -83,6 +83,28 @@ func TestOthersTakeOverNoTaskOnWhichSubagentsWork(t *testing.T) {
 	}
 }
 
+// Rules: SEE-5.1, SEE-8.5
+func TestTheWorkOfCodexLastsUntilItsSubagentEnds(t *testing.T) {
+	d := newDesk(t)
+	w := d.start("codex", d.clone("app", "me/app", "main"))
+	w.fire("SessionStart")
+	w.fireWith("UserPromptSubmit", `"prompt":"Delegate it."`)
+	subagent := w.hook
+	subagent.Input.Subagent, subagent.Input.Transcript = true, filepath.Join(d.Home, "subagent")
+	d.write(subagent.Input.Transcript, `{"type":"task_started"}`)
+	d.must(d.RecordSubagentWork(t.Context(), &subagent))
+	w.fire("Stop")
+
+	endedAt := time.Now().Add(2 * time.Minute)
+	d.write(subagent.Input.Transcript, `{"type":"task_complete"}`)
+	d.must(os.Chtimes(subagent.Input.Transcript, endedAt, endedAt))
+	for rested, want := range map[time.Duration]bool{40 * time.Second: false, 50 * time.Second: true} {
+		if open := d.Turns.Observe(endedAt.Add(rested)); len(open) != 1 || stops.Of(open[0].Facts).IsDue != want {
+			t.Errorf("after %s, want a notification: %t, got %+v", rested, want, open)
+		}
+	}
+}
+
 // Rules: SEE-4.16
 func TestAnAgentWhoseHostWorksOnAfterAStopMayGoOn(t *testing.T) {
 	for status, want := range map[string]bool{

@@ -102,6 +102,10 @@ func TestATaskHasTheTurnsThatContinueIt(t *testing.T) {
 		"new work":               {ended.After(Others, true, 30).After(User, false, 35), {GivenAt: 35}},
 		"no work of the user's":  {Task{}.After(Sequel, true, 30).AfterEnd(40, 0, false), {}},
 		"a loop":                 {given.WithTimer().AfterEnd(20, 10, false), {}},
+		"a subagent goes on":     {ended.WithSubagentsUntil(30), {GivenAt: 10, EndedAt: 30}},
+		"it has ended before":    {ended.WithSubagentsUntil(15), ended},
+		"in an interrupted turn": {given.WithSubagentsUntil(30), given},
+		"for a queue's item":     {ended.After(Others, true, 30).WithSubagentsUntil(40), {GivenAt: 10, EndedAt: 20, IsOvertaken: true}},
 		"continued twice":        {ended.AfterEnd(20, 10, true).AfterEnd(20, 10, true), {GivenAt: 10, EndedAt: 20, Continuations: 2}},
 		"and then not":           {ended.AfterEnd(20, 10, true).AfterEnd(20, 10, false), ended},
 	} {

@@ -77,6 +77,15 @@ func (t Task) AfterEnd(now, userAt int64, wasContinued bool) Task {
 	return t
 }
 
+// WithSubagentsUntil returns the task with the work that subagents have done after its last turn. Codex
+// begins no turn when they end (SEE-5.1).
+func (t Task) WithSubagentsUntil(at int64) Task {
+	if t.EndedAt != 0 && !t.IsOvertaken {
+		t.EndedAt = max(t.EndedAt, at)
+	}
+	return t
+}
+
 // OnlyAcknowledgesPass reports whether a pass has begun the turn, and the agent has used no tool in it.
 // lastHookAt is when the session's previous hook ran (SEE-6.4).
 func (t Task) OnlyAcknowledgesPass(lastHookAt int64) bool {

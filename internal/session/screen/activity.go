@@ -82,6 +82,16 @@ func (t *Traces) SubagentActivity(agentHost host.Host, subagent session.Subagent
 	return t.readActivity(agentHost, subagent.Trace)
 }
 
+// SubagentsWorkedAt returns the Unix microsecond at which a subagent last wrote to a trace of its own, or 0.
+func SubagentsWorkedAt(s *session.Session) (at int64) {
+	for _, subagent := range s.Subagents {
+		if info, err := os.Stat(subagent.Trace); err == nil && subagent.Trace != s.Trace {
+			at = max(at, info.ModTime().UnixMicro())
+		}
+	}
+	return at
+}
+
 func atPermissionPrompt(transcript string, announcedAt int64) session.Activity {
 	return session.Activity{InTurn: true, Dialog: session.OpenDialog{Kind: permissionPrompt, AnnouncedAt: announcedAt, Transcript: transcript}}
 }

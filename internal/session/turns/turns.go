@@ -153,10 +153,10 @@ func (t Tracker) Observe(now time.Time) (all []Observed) {
 		if s.Headless || s.Script || s.HooksRemoved || !t.sessions.Alive(s) {
 			continue
 		}
-		isAtWork := t.traces.Activity(s).IsAtWork()
+		isAtWork, subagentsAt := t.traces.Activity(s).IsAtWork(), screen.SubagentsWorkedAt(s)
 		all = append(all, Observed{Session: s, IsAtWork: isAtWork, Facts: stops.Facts{
-			Task: records.Task(s), Now: now.UnixMicro(), UserAt: userAt, ActiveAt: s.WorkedAt,
-			IsIdle: s.EndedByHook() && !isAtWork,
+			Task: records.Task(s).WithSubagentsUntil(subagentsAt), Now: now.UnixMicro(), UserAt: userAt,
+			ActiveAt: max(s.WorkedAt, subagentsAt), IsIdle: s.EndedByHook() && !isAtWork,
 		}})
 	}
 	return all
