@@ -27,7 +27,9 @@ type Store struct {
 	lastLookup atomic.Pointer[inbox.Lookup] // the bindings that the last View read, which the next one prefetches
 	limits     inbox.LimitsCache
 
-	tablesExist atomic.Bool // ScheduleIn has made sure that the tables exist
+	// tablesExist saves ScheduleIn a transaction of its own. Behind a pooler, that may get no connection
+	// while the callers' transactions hold them all.
+	tablesExist atomic.Bool
 }
 
 // privateOffer gives package app the ports that are not released.
@@ -97,7 +99,12 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 
 // ViewArchive implements [storage.Archive].
 func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) error) error {
-	lookup, err := inbox.View(ctx, s.db, s.lastLookup.Load(), func(r inbox.Reader) error { return fn(r) })
+	lookup, err := inbox.View(ctx, s.db, s.lastLookup.Load(), func(r inbox.Reader) error {
+		if run, _ := r.Content(); run != timeline.RunID("") {
+			s.tablesExist.Store(true)
+		}
+		return fn(r)
+	})
 	s.lastLookup.Store(lookup)
 	return err
 }
