@@ -51,6 +51,9 @@ func (c *consumerRun) stepOptimistically(ctx, handlerCtx context.Context) (done 
 	if !c.wantsItems(ctx) && !c.hasChanges() {
 		return true, nil
 	}
+	if c.ahead != nil && c.ahead.window.Bound.Subscription.Rules != c.bound.Subscription.Rules {
+		c.ahead = nil // another filter may have judged its items
+	}
 	if !c.takesOptimisticTurns() || c.isFiltered() && c.ahead != nil && !c.ahead.isPlain() {
 		return false, nil
 	}

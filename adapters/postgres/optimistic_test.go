@@ -166,3 +166,22 @@ func TestOptimisticPublishEndsWithItsContext(t *testing.T) {
 		_ = holder.Close()
 	}
 }
+
+// A schema of 0.5.0 lacks the index without which no scheduled message is marked as overtaken. Only its
+// owner can create that, so a member gains nothing by a usual transaction.
+// Rules: LIB-11.2, PG-6.6
+func TestPublishWithAKeyOvertakesInASchemaOfAnEarlierRelease(t *testing.T) {
+	p := direct(t).(place)
+	owner := newBusy(t, p.address, app.Options{})
+	p.server.Query(t, "DROP INDEX "+p.schema+".scheduled_key")
+	p.server.Query(t, "INSERT INTO "+p.schema+".scheduled VALUES (1, 'q', 9000, 1000, true, 0, '', 'k', '2')")
+	withKey := func() app.Message { return app.Message{Key: new("k")} }
+	if n := newBusy(t, p.asMember(t).address, app.Options{}).fewest(withKey); n != 1 {
+		t.Errorf("a member needs %d round trips, want 1", n)
+	}
+	owner.fewest(func() app.Message { return app.Message{} }) // the server has answered lately
+	owner.fewest(withKey)
+	if job, err := owner.JobByKey(t.Context(), "q", "k"); err != nil || job.ID != owner.last {
+		t.Errorf("got job %d, want %d: %v", job.ID, owner.last, err)
+	}
+}

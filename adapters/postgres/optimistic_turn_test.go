@@ -154,3 +154,56 @@ func TestTurnThatWaitsLongForTheLockReadsTheTimeAgain(t *testing.T) {
 		t.Errorf("the lease is from before the wait: %t, %v", late, err)
 	}
 }
+
+// Otherwise an idle worker would take the write lock each time that it looks.
+// Rules: PG-6.10
+func TestOptimisticTurnPassesOverRemovedItemsAtTheEnd(t *testing.T) {
+	p := direct(t).(place)
+	b, conn := newBusy(t, p.address, app.Options{}), connectTo(t, p)
+	p.server.Query(t, "DELETE FROM "+p.schema+".item WHERE id = 80") // as when it has expired, or was withdrawn
+	ctx, cancel := context.WithCancel(t.Context())
+	var worker sync.WaitGroup
+	defer worker.Wait()
+	defer cancel()
+	worker.Go(func() {
+		if err := b.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q"}, func(context.Context, app.Delivery) error { return nil }); err != nil {
+			t.Error(err)
+		}
+	})
+	eventually(t, "the position is at the end", func() (done bool) {
+		return conn.QueryRow(ctx, "SELECT scan = 80 FROM subscription").Scan(&done) == nil && done
+	})
+}
+
+// The worker has judged the jobs with the old filter, and learns of the new one in a usual turn that only
+// renews a lease. The large jobs make it take such turns.
+// Rules: PG-6.10
+func TestOptimisticTurnUsesNoResultsOfAnEarlierFilter(t *testing.T) {
+	short.Skip(t)
+	p := direct(t).(place)
+	c, conn := newClient(t, p.address), connectTo(t, p)
+	large := `"` + strings.Repeat("x", 60_000) + `"`
+	for _, payload := range []string{large, large, large, `"new"`, `"old"`, `"last"`} {
+		(&service{Inbox: c.Inbox, t: t}).publish(app.Message{Payload: []byte(payload)})
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var seen []int64
+	consumer := app.Consumer{Subscription: "s", Queue: "q", Filter: `.payload != "new"`, Lease: 3 * time.Second}
+	err := c.Consume(ctx, consumer, func(ctx context.Context, d app.Delivery) (err error) {
+		switch seen = append(seen, d.ID); d.ID {
+		case 3:
+			const version = "SELECT xmin::text FROM lease WHERE item = 3"
+			var granted, latest string
+			_, err = conn.Exec(ctx, `UPDATE subscription SET rules = replace(rules, 'new\"', 'old\"')`)
+			_ = conn.QueryRow(ctx, version).Scan(&granted)
+			eventually(t, "the lease is renewed", func() bool { return conn.QueryRow(ctx, version).Scan(&latest) == nil && latest != granted })
+		case 6:
+			cancel()
+		}
+		return err
+	})
+	if want := []int64{1, 2, 3, 4, 6}; err != nil || !slices.Equal(seen, want) {
+		t.Errorf("the handler got %v, want %v: %v", seen, want, err)
+	}
+}

@@ -8,6 +8,7 @@ const byIndex = " LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET 
 // publishFunction carries out a private.OptimisticPublish. The caller holds the inbox's lock. All checks
 // come before the first write, so that a refusal needs no error, which the server would log. first_id
 // is then NULL. A state is a row of the table ack, and is compared as its time and its note.
+// Without [KeyIndex] it refuses the owner's items with keys, so that a usual transaction creates it.
 const publishFunction = `
 CREATE OR REPLACE FUNCTION publish_items(_token bigint, _queue text, _now bigint, _made_after bigint,
   _expires bigint[], _keys text[], _payloads bytea[], _dedupes text[], _forget_before bigint, _most_forgotten bigint,
@@ -40,6 +41,8 @@ BEGIN
       IF EXISTS (SELECT FROM unnest(_all_keys) AS k, LATERAL (SELECT FROM scheduled
         WHERE queue = _queue AND key = k AND ` + NotOvertaken + ` = true AND (number = ANY(_due)) IS NOT TRUE LIMIT 1) AS s)
       THEN RETURN; END IF;
+    ELSIF cardinality(array_remove(_keys, NULL)) > 0 THEN
+      IF pg_has_role((SELECT relowner FROM pg_class WHERE oid = to_regclass('scheduled')), 'USAGE') THEN RETURN; END IF;
     END IF;
   END IF;
   IF _dedupes IS NOT NULL THEN

@@ -60,13 +60,15 @@ END $$;`
 
 // chooseItems is the part of turnFunction that reads the next retries and new items. The kind that goes
 // first gets as many of the wanted places as it can fill. It refuses if one of the items is missing, has
-// expired, is claimed, or makes the answer too large.
+// expired, is claimed, or makes the answer too large. Without new items, the position moves to the
+// queue's newest id, whose item may have been removed.
 const chooseItems = `
     SELECT array_agg(ctid), array_agg(item), array_agg(attempts + 1), count(*) INTO _retry_rows, _retried, tries, retries
     FROM (SELECT ctid, item, attempts FROM lease WHERE subscription = _sub AND NOT parked AND until >= _due_since AND until <= _now
       ORDER BY until, item LIMIT _wanted) AS l;
     IF _through IS NULL THEN
       _new := ARRAY(SELECT id FROM item WHERE queue = ANY(ARRAY[_queue]) AND id > scan_before ORDER BY queue, id LIMIT _wanted);
+      IF cardinality(_new) = 0 THEN _through := (SELECT newest FROM queue WHERE name = _queue); END IF;
     ELSE
       _new := ARRAY(SELECT id FROM unnest(_candidates) AS id WHERE id > scan_before LIMIT _wanted + 1);
     END IF;
