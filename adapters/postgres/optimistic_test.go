@@ -185,3 +185,24 @@ func TestPublishWithAKeyOvertakesInASchemaOfAnEarlierRelease(t *testing.T) {
 		t.Errorf("got job %d, want %d: %v", job.ID, owner.last, err)
 	}
 }
+
+// Rules: RET-3.1, PG-6.6
+func TestOptimisticPublishStopsOnlyAtLeasesOfSubscriptionsThatAreRead(t *testing.T) {
+	for change, want := range map[string]int{
+		"SELECT FROM binding":             83,
+		"DELETE FROM binding":             80,
+		"UPDATE binding SET next_at = -1": 80,
+	} {
+		p := direct(t).(place)
+		p.subscribeWorker(t)
+		b := newBusy(t, p.address, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 80} }})
+		const retryWaits = "UPDATE subscription SET scan = 80; INSERT INTO lease VALUES ('s', 1, '', 1000, 2000, 1, false); "
+		if _, err := connectTo(t, p).Exec(t.Context(), retryWaits+change); err != nil {
+			t.Fatal(err)
+		}
+		b.fewest(func() app.Message { return app.Message{} })
+		if got := count(t, b.store); int(got) != want {
+			t.Errorf("after %s, the queue has %d items, want %d", change, got, want)
+		}
+	}
+}

@@ -19,7 +19,7 @@ CREATE OR REPLACE FUNCTION publish_items(_token bigint, _queue text, _now bigint
 DECLARE
   _new bigint := cardinality(_payloads);
   _added bigint; _had bigint; _floor bigint; _unread_after bigint; _leased bigint;
-  _any_scheduled boolean; _unusual boolean;
+  _any_scheduled boolean; _unusual boolean; _holding text[];
   _due bigint[]; _all_keys text[] := _keys; _old bigint[] := '{}';
 BEGIN
   SELECT (SELECT kept FROM queue WHERE name = _queue),
@@ -80,12 +80,14 @@ END $$;`
 
 // chooseOldest is the part of publishFunction that sets _old to the items to remove. They end at the
 // lowest position of an active reader, and before the first leased item. It refuses if an item would
-// have to be spared, parked or counted as dropped. A next_at of -1 is inbox.Suspended.
+// have to be spared, parked or counted as dropped, or if that lease's subscription holds no items (see
+// inbox.Hold). A next_at of -1 is inbox.Suspended.
 const chooseOldest = `
     IF _added > _keep THEN RETURN; END IF;
-    SELECT min(at) FILTER (WHERE active), min(at) FILTER (WHERE NOT active), count(*) > 0, bool_or(unusual)
-    INTO _floor, _unread_after, subscribed, _unusual
-    FROM (SELECT CASE share WHEN 'one' THEN s.scan ELSE b.position END AS at, COALESCE(b.next_at <> -1, false) AS active,
+    SELECT min(at) FILTER (WHERE active), min(at) FILTER (WHERE NOT active), count(*) > 0, bool_or(unusual),
+      array_agg(name) FILTER (WHERE active AND share = 'one')
+    INTO _floor, _unread_after, subscribed, _unusual, _holding
+    FROM (SELECT s.name, share, CASE share WHEN 'one' THEN s.scan ELSE b.position END AS at, COALESCE(b.next_at <> -1, false) AS active,
         share IS NULL OR share = 'one' AND (b.judged_through <> 0 OR (SELECT attempts FROM lease WHERE subscription = s.name AND NOT parked
           AND attempts > 0 AND attempts >= s.most AND (until <= _now OR granted > _made_after) IS TRUE ORDER BY attempts LIMIT 1) IS NOT NULL) AS unusual
       FROM (SELECT name, scan, rules::json->>'share' AS share, (rules::json->>'max_attempts')::bigint AS most FROM subscription WHERE queue = _queue OFFSET 0) AS s
@@ -97,7 +99,8 @@ const chooseOldest = `
     _leased := (SELECT item FROM lease WHERE item = ANY(_old) ORDER BY item LIMIT 1);
     IF _leased IS NOT NULL THEN
       IF EXISTS (SELECT FROM lease WHERE item = _leased
-        AND (parked OR _sparing AND (owner = '' OR until <= _now OR granted <= _young_after OR granted > _made_after)) IS TRUE ORDER BY item OFFSET 0)
+        AND (parked OR (subscription = ANY(_holding)) IS NOT TRUE
+          OR _sparing AND (owner = '' OR until <= _now OR granted <= _young_after OR granted > _made_after)) IS TRUE ORDER BY item OFFSET 0)
       THEN RETURN; END IF;
       _old := _old[:array_position(_old, _leased) - 1];
     END IF;
