@@ -40,7 +40,7 @@ func TestAPartlyFailedPollIsNoProgress(t *testing.T) {
 		task := o.add("topic/1")
 		o.build(task)
 		task.pull.SetAutoMerge(true)
-		for _, notifications := range []int{0, 0, 1, 0, 0} {
+		for _, notifications := range []int{1, 0, 1, 0, 0} { // the plain stop (SEE-8.3), and then the merge that is overdue
 			o.expectNoise(notifications, 0)
 			o.pollInPart()
 			o.expectNoise(0, 0)
