@@ -30,7 +30,8 @@ func loadPublisher(states storage.StateReader, queue string, now int64) (p reten
 // it takes the write lock only if there is something to write.
 func (in *Inbox) leaveLimits(ctx context.Context, queue string) error {
 	own := in.limitsOf(queue)
-	if in.leftLimits.has(queue, own, in.now()) {
+	hasNothingToRecord := own.ByDefault && in.owner() == ""
+	if hasNothingToRecord || in.leftLimits.has(queue, own, in.now()) {
 		return nil
 	}
 	var remembered inbox.HeldLimits
