@@ -42,7 +42,8 @@ var errNoRoom = errors.New("the mail leaves no room to say how to ack it")
 // app.Pull.Form does.
 //
 // Only a plan shows how much room the lines about acks need. If they do not fit, pull tries again
-// with less room for items. It omits them only if the smallest pull leaves no room (HOOK-8.2).
+// with less room for items, and then with one subscription. It omits them only if even that leaves
+// no room (HOOK-8.2).
 func (l *deliveryText) pull(
 	ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form func(plan inbox.Plan, text string) ([]byte, error),
 ) (app.Pulled, error) {
@@ -50,9 +51,11 @@ func (l *deliveryText) pull(
 	p.MaxBytes = max(inbox.MinMaxBytes, maxBytes-l.leadBytes())
 	maxBytes = p.MaxBytes + l.leadBytes()
 	excess := 0
+	var withItems []string // the subscriptions of the last plan that have items
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
 		text := l.render(plan)
 		if excess = len(text) - maxBytes; excess > 0 && l.program != "" {
+			withItems = subscriptionsWithItems(plan)
 			return nil, errNoRoom
 		}
 		return form(plan, text)
@@ -62,11 +65,24 @@ func (l *deliveryText) pull(
 		if !errors.Is(err, errNoRoom) {
 			return pulled, err
 		}
-		if p.MaxBytes == inbox.MinMaxBytes {
+		switch {
+		case p.MaxBytes > inbox.MinMaxBytes:
+			p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-max(excess, minShrinkBytes))
+		case p.Due && len(withItems) > 1 && len(p.Only) != 1:
+			p.Only = withItems[:1]
+		default:
 			l.program = ""
 		}
-		p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-max(excess, minShrinkBytes))
 	}
+}
+
+func subscriptionsWithItems(plan inbox.Plan) (names []string) {
+	for _, batch := range plan.Batches {
+		if len(batch.Items) > 0 {
+			names = append(names, batch.Subscription.Name)
+		}
+	}
+	return names
 }
 
 // minShrinkBytes is the least by which a pull that was too long is shortened, so that few tries are needed.
