@@ -68,8 +68,12 @@ check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
+# The long tests of these packages keep a core busy for minutes. They start last, so that they leave the
+# processor to cmd/tundish.
+BUSIEST := ./internal/builds/poller ./internal/test/librarytest
+
 check-all-tests:
-	@all=$$(printf '%s\n' $(WITH_TESTS)); \
+	@all=$$(printf '%s\n' $(filter-out $(BUSIEST),$(WITH_TESTS)) $(BUSIEST)); \
 	if [ -n "$(HAVE_CC)" ]; then \
 		status=0; \
 		$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
