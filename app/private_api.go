@@ -51,17 +51,17 @@ const leaveLimitsTime = 2 * time.Second
 // LeaveLimits implements [private.Inbox].
 func (p privateAPI) LeaveLimits(ctx context.Context, queue string) {
 	own := p.in.limitsOf(queue)
-	if p.in.leftLimits.has(queue, own, p.in.now()) { // this saves the timer
+	if p.in.leftLimits.has(queue, own, p.in.now()) {
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, leaveLimitsTime)
 	defer cancel()
 	err := p.in.leaveLimits(limited, queue)
-	if err == nil || ctx.Err() != nil {
+	if ctx.Err() != nil {
 		return
 	}
 	p.in.leftLimits.add(queue, own, p.in.now())
-	if !own.ByDefault {
+	if err != nil && !own.ByDefault {
 		p.in.warn(ctx, "the limits of the queue %q cannot be recorded now, so those of a worker may apply; trying again within a minute: %v", queue, err)
 	}
 }

@@ -26,12 +26,10 @@ func loadPublisher(states storage.StateReader, queue string, now int64) (p reten
 }
 
 // leaveLimits records this publisher's limits for the process that will turn its next messages into
-// items (RET-8). It uses the store at most once a minute for each queue, unless the limits change, and
-// it takes the write lock only if there is something to write.
+// items (RET-8). It takes the write lock only if there is something to write.
 func (in *Inbox) leaveLimits(ctx context.Context, queue string) error {
 	own := in.limitsOf(queue)
-	hasNothingToRecord := own.ByDefault && in.owner() == ""
-	if hasNothingToRecord || in.leftLimits.has(queue, own, in.now()) {
+	if hasNothingToRecord := own.ByDefault && in.owner() == ""; hasNothingToRecord {
 		return nil
 	}
 	var remembered inbox.HeldLimits
@@ -49,7 +47,6 @@ func (in *Inbox) leaveLimits(ctx context.Context, queue string) error {
 		})
 	}
 	if err == nil {
-		in.leftLimits.add(queue, own, in.now())
 		in.warnOfEarlierOwners(ctx, queue, in.earlierOwners(retention.Trim{Limits: own, Remembered: remembered}))
 	}
 	return err
@@ -89,15 +86,14 @@ func (in *Inbox) storeLeftLimits(tx storage.Writer, queue string, own retention.
 // limitsForOthers sets the limits of t for a transaction that only stores the messages of other
 // publishers. It changes no remembered limit, because the publisher may be the same program, started with
 // other options.
-func (in *Inbox) limitsForOthers(tx storage.Writer, t *retention.Trim) (left retention.Publisher, err error) {
+func (in *Inbox) limitsForOthers(tx storage.Writer, t *retention.Trim) error {
 	states := asStateWriter(tx)
 	if states == nil {
-		return left, nil
+		return nil
 	}
-	if last, _ := in.retentionCache.lookup(t.Queue, t.Now); last.publisher != nil {
-		left = *last.publisher
-	} else if left, err = loadPublisher(states, t.Queue, t.Now); err != nil {
-		return left, err
+	left, err := loadPublisher(states, t.Queue, t.Now)
+	if err != nil {
+		return err
 	}
 	if in.ownerIsConfig && left.Exists() && left.Owner == domain.Escape(in.owner()) {
 		left = retention.Publisher{} // this process reads the same configuration, and knows its present limits
@@ -109,10 +105,11 @@ func (in *Inbox) limitsForOthers(tx storage.Writer, t *retention.Trim) (left ret
 		t.Remembered, err = in.rememberLimits(tx, t.Queue, t.Limits.Retention)
 	}
 	t.Limits = left.LimitsFor(t.Limits, t.Remembered)
-	return left, err
+	return err
 }
 
-// leftLimitsCache has the limits that this Inbox has left in the current minute. It is safe for
+// leftLimitsCache has the limits that this Inbox has left in the current minute for the application's
+// transactions, which must seldom wait for the inbox. It is safe for
 // concurrent use.
 type leftLimitsCache struct {
 	mu      sync.Mutex

@@ -19,13 +19,9 @@ func (in *Inbox) limitsOf(queue string) retention.Limits {
 func (in *Inbox) loadLimits(tx storage.Writer, queue string, now int64, isForOthers bool) (t retention.Trim, result retentionResult, err error) {
 	t = retention.Trim{Queue: queue, Limits: in.limitsOf(queue), Now: now}
 	if isForOthers {
-		var left retention.Publisher
-		left, err = in.limitsForOthers(tx, &t)
-		result.publisher = &left
+		err = in.limitsForOthers(tx, &t)
 	} else {
 		t.Remembered, err = in.rememberLimits(tx, queue, t.Limits.Retention)
-		last, _ := in.retentionCache.lookup(queue, now)
-		result.publisher = last.publisher
 	}
 	result.queue, result.now, result.limits, result.remembered = queue, now, t.Limits, t.Remembered
 	return t, result, err

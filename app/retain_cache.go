@@ -14,7 +14,6 @@ type retentionResult struct {
 	now        int64
 	limits     retention.Limits
 	remembered inbox.HeldLimits
-	publisher  *retention.Publisher // nil unless a transaction of this second has read it
 	warning    retention.Warning
 	step       retention.Step
 

@@ -48,6 +48,7 @@ func (s *Site) reopen(ctx context.Context) error {
 	s.inbox, err = app.New(app.Options{
 		Store: store, Clock: s.clock, Expressions: s.engine, Payloads: payload.New(),
 		Retention: func(string) inbox.Retention { return s.limits },
+		Owner:     func() string { return "site" }, // the default names the program, which differs between the drivers
 	})
 	return err
 }
