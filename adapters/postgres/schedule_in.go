@@ -48,7 +48,7 @@ func (s *Store) ScheduleIn(
 		}
 		s.tablesExist.Store(true)
 	}
-	query := fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted(), firstCallerNumber, numbersPerCallerTx)
+	query := fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted(), int64(firstCallerNumber), numbersPerCallerTx)
 	now := s.db.Clock().Now().Unix()
 	var count, number int64
 	// Repeat if the second was guessed wrong, or a message from a restored backup already has the number.
