@@ -32,6 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # some tests build an earlier release
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:

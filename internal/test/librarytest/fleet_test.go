@@ -24,23 +24,6 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// lastLockingRelease is 0.5.0, whose workers hold the inbox's lock across round trips.
-const lastLockingRelease = "1aed6535"
-
-// buildReplicas builds bench/replica with today's library, and with that of lastLockingRelease.
-func buildReplicas(t *testing.T) (programs [2]string) {
-	dir := t.TempDir()
-	const script = `cd ../../..; go build -trimpath -o "$1/now" ./bench/replica
-if ! git cat-file -e "$2"; then echo "the history lacks $2, so all replicas are today's"; exec cp "$1/now" "$1/earlier"; fi
-mkdir "$1/tree"; git archive "$2" | tar -xf - -C "$1/tree"; cp -R bench/replica "$1/tree/bench"
-go build -C "$1/tree" -trimpath -o "$1/earlier" ./bench/replica`
-	out, err := exec.Command("sh", "-ec", script, "sh", dir, lastLockingRelease).CombinedOutput()
-	if t.Logf("%s", out); err != nil {
-		t.Fatal(err)
-	}
-	return [2]string{filepath.Join(dir, "now"), filepath.Join(dir, "earlier")}
-}
-
 // badNetwork delays each answer by a millisecond, and can cut all connections.
 type badNetwork struct {
 	net.Listener
@@ -164,7 +147,9 @@ func checkAttempts(t *testing.T, events []fleetEvent) (retries int) {
 // Rules: LIB-1.4, LIB-2.3, LIB-3.1, PG-1.1, PG-3.3, PG-6.10
 func TestFleetOfTwoReleasesOutlastsKillsCutsAndACrash(t *testing.T) {
 	short.Skip(t)
-	server, programs := pgtest.Start(t, pgtest.Settings{}), buildReplicas(t)
+	server := pgtest.Start(t, pgtest.Settings{})
+	today, earlier := buildWithBothLibraries(t, "bench/replica")
+	programs := []string{today, earlier}
 	box := must(tundish.Open(t.Context(), tundish.Options{Database: server.Address("fleet"), NoConfig: true}))
 	defer box.Close()
 	must(box.Subscribe(t.Context(), app.Subscribe{Name: "all", Subscriber: "reader", Rules: new(inbox.DefaultRules("jobs"))}))

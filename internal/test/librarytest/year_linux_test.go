@@ -187,20 +187,6 @@ func (y *year) restore(after time.Duration, volumes ...string) {
 	}
 }
 
-// buildShops builds testdata/shop with today's library, and with that of 0.5.0.
-func (y *year) buildShops() {
-	const script = `cd ../../..; shop=internal/test/librarytest/testdata/shop; mkdir "$1/today" "$1/old" "$1/tree"
-go build -o "$1/today" ./$shop
-if ! git cat-file -e 1aed6535; then echo "the history lacks 0.5.0, so the rollbacks are to today's library"; exec cp "$1/today/shop" "$1/old"; fi
-git archive 1aed6535 | tar -xf - -C "$1/tree"; cp -R $shop "$1/tree/$shop"
-go build -C "$1/tree" -o "$1/old" ./$shop`
-	out, err := exec.Command("sh", "-ec", script, "sh", y.folder).CombinedOutput()
-	if y.Logf("%s", out); err != nil {
-		y.Fatal(err)
-	}
-	y.today, y.old = y.path("today/shop"), y.path("old/shop")
-}
-
 // Rules: LIB-8.1, LIB-8.2, LIB-8.3, LIB-8.5
 func TestServicesYearLosesNoJobAndWarnsOfNothingHarmless(t *testing.T) {
 	short.Skip(t)
@@ -209,7 +195,7 @@ func TestServicesYearLosesNoJobAndWarnsOfNothingHarmless(t *testing.T) {
 		hasContainers: inContainer(exec.Command("true")).Run() == nil, rolledBack: true,
 		committed: map[int]string{}, handled: map[int]int64{}, mayRepeat: map[int]bool{}, restored: map[int]bool{},
 	}
-	y.buildShops()
+	y.today, y.old = buildWithBothLibraries(t, "internal/test/librarytest/testdata/shop")
 	y.work("shop") // 0.5.0 names the shop's inbox
 	y.work("neighbor")
 	y.rolledBack = false
