@@ -6,7 +6,6 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
-	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
@@ -91,20 +90,4 @@ func (o opener) openStore(ctx context.Context, database string, settings config.
 	return sqlite.Open(ctx, database, sqlite.Options{
 		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: func(line string) { o.logger().Warn("tundish: " + line) },
 	})
-}
-
-// openServer opens a PostgreSQL store. A password in the address takes precedence. The configured
-// password is used only for the configured database, and is read again when the configuration file
-// changes.
-func (o opener) openServer(database string, settings config.Config) (storage.Store, error) {
-	database, password, err := address.CutPassword(database)
-	switch {
-	case err != nil:
-		return nil, err
-	case password != "":
-		return postgres.OpenWithPassword(database, func() string { return password })
-	case settings.Password == "" || settings.Database != database:
-		return postgres.Open(database)
-	}
-	return postgres.OpenWithPassword(database, config.Follow(settings, o.Config, o.home).Password)
 }

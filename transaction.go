@@ -5,23 +5,8 @@ import (
 	"database/sql"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/private"
 )
-
-// PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL
-// database. The message is delivered if and only if tx commits, and an open tx blocks no other
-// publisher or consumer (LIB-4).
-//
-// Like a scheduled message, the message gets its item id only at the next consume, pull or publish
-// on its queue. So only the field Scheduled of the result is set. A message with a dedupe id is
-// refused.
-func (in *Inbox) PublishTx(ctx context.Context, tx pgx.Tx, m Message) (Published, error) {
-	return in.publishIn(ctx, tx.QueryRow, m)
-}
 
 // PublishSQLTx publishes in the caller's transaction. The message is delivered if and only if tx
 // commits. An invalid message, or one with a dedupe id, is refused, and tx stays usable. The message has
@@ -38,31 +23,12 @@ func (in *Inbox) PublishSQLTx(ctx context.Context, tx *sql.Tx, m Message) (Publi
 	if in.relay != nil {
 		return Published{}, in.relay.Add(ctx, tx, m)
 	}
-	return in.publishIn(ctx, func(ctx context.Context, query string, args ...any) pgx.Row {
-		return tx.QueryRowContext(ctx, query, args...)
-	}, m)
+	return in.publishOnServer(ctx, tx, m)
 }
 
-// publishIn stores m as a scheduled message through queryRow, which runs in the caller's
-// transaction.
-func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, string, ...any) pgx.Row, m Message) (Published, error) {
-	server, ok := in.store.(*postgres.Store)
-	if !ok {
-		return Published{}, &domain.Error{
-			Code: domain.Unsupported, Text: "an inbox in a file cannot publish in your transaction",
-			Remedy: "set Options.AppDB to your SQLite database, and call PublishSQLTx",
-		}
-	}
-	draft, err := in.Prepare(ctx, m)
-	if err != nil {
-		return Published{}, err
-	}
-	private.InboxOf(in.Inbox).LeaveLimits(ctx, m.Queue)
-	number, err := server.ScheduleIn(ctx, queryRow, draft.Scheduled)
-	if err == nil {
-		private.InboxOf(in.Inbox).Expect(m.Queue)
-	}
-	return Published{Scheduled: number}, err
+var errNoAppDB error = &domain.Error{
+	Code: domain.Unsupported, Text: "an inbox in a file cannot publish in your transaction",
+	Remedy: "set Options.AppDB to your SQLite database, and call PublishSQLTx",
 }
 
 // lastMoveTime limits how long Relay goes on after its context has ended.

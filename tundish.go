@@ -53,10 +53,13 @@
 // A code such as LIB-4 in a comment names a group of rules in the repository's docs/rules.md. They
 // specify the behavior in detail, and each has a test. You need not read them to use the package.
 //
-// # SQLite drivers
+// # Build tags
 //
 // The package links mattn/go-sqlite3 with cgo, and ncruces/go-sqlite3 without cgo or with the build
 // tag tundish_wasm. If your program already uses one of them, build so that tundish uses the same.
+//
+// The tag tundish_nopostgres leaves out the PostgreSQL store and [Inbox.PublishTx], which are more
+// than half of the package's size.
 package tundish
 
 import (
