@@ -36,6 +36,39 @@ func TestPublisherWarnsAfterFiveMinutesThatNobodyMovesItsRows(t *testing.T) {
 }
 
 // Rules: LIB-8.9
+func TestPublisherWarnsOfTheRowsOfALongTransaction(t *testing.T) {
+	for _, length := range []time.Duration{2 * time.Second, 20 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			s := openShop(t, t.TempDir())
+			s.db.SetMaxOpenConns(2) // so a check does not wait for the commit
+			tx := s.begin(order("1"))
+			time.Sleep(length)
+			check(tx.Commit())
+
+			time.Sleep(max(length, 5*time.Minute))
+
+			equal(t, "warnings after a transaction of "+length.String(), s.warnings("or call Relay"), 1)
+		})
+	}
+}
+
+// Rules: LIB-8.13
+func TestPublisherWithoutWaitingRowsLeavesTheDatabaseAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openShop(t, t.TempDir())
+		check(s.begin(order("1")).Rollback())
+		time.Sleep(2 * time.Hour)
+
+		onlyConnection := must(s.db.Conn(t.Context()))
+		defer onlyConnection.Close()
+		before := s.db.Stats().WaitCount
+		time.Sleep(24 * time.Hour)
+
+		equal(t, "requests for a connection", s.db.Stats().WaitCount, before)
+	})
+}
+
+// Rules: LIB-8.9
 func TestRowsThatWaitedThroughAnOutageAreNamedOnlyIfTheyStay(t *testing.T) {
 	for _, isMoved := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {

@@ -96,9 +96,25 @@ func TestInboxAtTheSamePathLeavesTheRowsOfOneThatIsActive(t *testing.T) {
 	}
 }
 
-// Rules: LIB-8.5
+// Rules: LIB-8.5, LIB-8.13
+func TestRunningInboxKeepsItsRowsAfterAFailedCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := openAtSamePath(t)
+		p.shop.commit(order("1"))
+		must(p.shop.db.Exec("ALTER TABLE tundish_relay RENAME TO unreadable"))
+		time.Sleep(1500 * time.Millisecond)
+		must(p.shop.db.Exec("ALTER TABLE unreadable RENAME TO tundish_relay"))
+		second := p.second()
+
+		check(second.move())
+
+		equal(t, "the second inbox", payloadsOf(second.Inbox, "orders"), "")
+	})
+}
+
+// Rules: LIB-8.5, LIB-8.13
 func TestRunningInboxKeepsRowsThatHaveWaitedForLong(t *testing.T) {
-	short.Skip(t)
+	short.Skip(t) // it needs the real clock
 	p := openAtSamePath(t)
 	p.shop.commit(order("1"))
 	must(p.shop.db.Exec("UPDATE tundish_relay SET token = ?", fmt.Sprintf("%x-A", time.Now().Add(-time.Hour).Unix())))

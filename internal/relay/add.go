@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -52,6 +53,7 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	if err != nil {
 		return cmp.Or(checkNotDone(ctx, tx), err)
 	}
+	r.addedAt.Store(new(time.Now()))
 	r.watchdog.arm(ownRowsInterval)
 	select {
 	case r.added <- struct{}{}:

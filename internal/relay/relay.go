@@ -35,6 +35,7 @@ type Relay struct {
 	isPrepared bool
 
 	openedAt time.Time
+	addedAt  atomic.Pointer[time.Time] // nil before the first Add
 	watchdog *watchdog
 	warnings warningTimes
 

@@ -3,14 +3,13 @@ package relay
 import (
 	"cmp"
 	"context"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/adoption"
 )
 
-// While rows wait, the table is checked at these intervals. Without rows, nothing runs.
+// While rows wait, the table is checked at these intervals. Without rows, the checks end (LIB-8.13).
 const (
 	ownRowsInterval   = time.Second
 	otherRowsInterval = time.Minute
@@ -20,6 +19,9 @@ const (
 // startTime is how long a program has to move its rows after Open, before it warns of them. They may have
 // waited through an outage.
 const startTime = time.Minute
+
+// longestTransaction is how long after a publish the watchdog expects its commit.
+const longestTransaction = time.Hour
 
 // watchdog calls a function in the background, for as long as that asks for it. It is safe for
 // concurrent use.
@@ -85,17 +87,18 @@ func (w *watchdog) close() {
 }
 
 // checkBacklogs warns of rows that nobody moves, and keeps newcomers from adopting those of this inbox
-// (LIB-8.9). It returns the time until the next check, or 0 if no row waits.
+// (LIB-8.9). It returns the time until the next check, or 0 if none is needed.
 func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 	s, now, err := r.survey(ctx)
 	if err != nil { // the database may be locked; a mover reports what lasts
-		return otherRowsInterval
+		return ownRowsInterval // own rows may wait, and a newcomer may ask
 	}
 	r.warnOfOtherInboxes(ctx, s, now)
 	isStarting := time.Since(r.openedAt) < startTime
 	if isStarting && len(s.backlogs) > 0 {
 		next = startTime
 	}
+	seesOwnRows := false
 	for _, b := range s.backlogs {
 		isOwn := b.Name == r.member.Load().name
 		awaitsOurMove := isOwn || r.decide(b, now) == adoption.Adopt
@@ -104,16 +107,31 @@ func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 				"start a worker that has the same AppDB, or call Relay", "waiting", time.Duration(now-b.OldestAt)*time.Second)
 		}
 		if isOwn {
+			seesOwnRows = true
 			_ = r.answerNewcomers(ctx, s, b, now) // the next check tries again
 		}
 		next = min(cmp.Or(next, stalledInterval), intervalFor(b, isOwn, now))
 	}
+	if interval := r.intervalForCommit(); interval != 0 && !seesOwnRows {
+		next = min(cmp.Or(next, interval), interval)
+	}
 	return next
 }
 
+// intervalForCommit returns the time until the next check for rows that this process has added, or 0 if
+// that was long ago. No check sees them before their commit, which database/sql does not report. So the
+// checks go on, at intervals that double.
+func (r *Relay) intervalForCommit() time.Duration {
+	addedAt := r.addedAt.Load()
+	if addedAt == nil || time.Since(*addedAt) >= longestTransaction {
+		return 0
+	}
+	return max(time.Since(*addedAt), ownRowsInterval)
+}
+
 // intervalFor returns the time until a backlog must be checked again. An inbox keeps watching its own rows
-// however long they wait, so that it answers a newcomer in time. The exception is an application's test on
-// a simulated clock, where a month would cost millions of checks.
+// however long they wait, so that it answers a newcomer in time. That is left out on a simulated clock,
+// where an application's test may skip a month, which would take millions of checks.
 func intervalFor(b adoption.Backlog, isOwn bool, now int64) time.Duration {
 	switch {
 	case b.IsStalled(now) && (!isOwn || isClockSimulated()):
@@ -125,8 +143,11 @@ func intervalFor(b adoption.Backlog, isOwn bool, now int64) time.Duration {
 }
 
 // isClockSimulated reports whether this goroutine runs under testing/synctest, whose times have no
-// monotonic reading.
-func isClockSimulated() bool { return !strings.Contains(time.Now().String(), " m=") }
+// monotonic reading for Round to remove.
+func isClockSimulated() bool {
+	now := time.Now()
+	return now == now.Round(0) //nolint:staticcheck // Equal would ignore the difference
+}
 
 // warnOfOtherInboxes reports rows that this relay will not move, and that their own inbox may not either.
 func (r *Relay) warnOfOtherInboxes(ctx context.Context, s survey, now int64) {
