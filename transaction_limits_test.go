@@ -64,3 +64,22 @@ func TestPublishersLimitsCountInTheProcessThatStoresItsMessages(t *testing.T) {
 		}
 	}
 }
+
+// Rules: RET-8.1
+func TestLimitsOfAReplicaThatADeployHasReplacedRemoveNoLaterMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		folder := t.TempDir()
+		worker, path := openShop(t, folder), filepath.Join(folder, "inbox.db")
+		replaced := worker.besideWith(t, path, &tundish.Retention{"orders": {MaxItems: 3}})
+		current := worker.besideWith(t, path, &tundish.Retention{"orders": {MaxItems: 100}})
+		current.commit(order("1"))
+		replaced.commit(order("2"))
+		check(replaced.Close())
+		time.Sleep(time.Second)
+
+		current.commit(order("3"), order("4"), order("5"))
+		check(worker.move())
+
+		equal(t, "orders", payloadsOf(worker.Inbox, "orders"), "1 2 3 4 5")
+	})
+}

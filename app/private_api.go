@@ -45,7 +45,7 @@ func (p privateAPI) JobOf(ctx context.Context, message inbox.Scheduled) (Job, er
 // CountOutside implements [private.Inbox].
 func (p privateAPI) CountOutside(count private.DueCounter) { p.in.countOutside = count }
 
-// leaveLimitsTime limits how long the application's transaction waits for the inbox, once a minute.
+// leaveLimitsTime limits how long the application's transaction waits for the inbox.
 const leaveLimitsTime = 2 * time.Second
 
 // LeaveLimits implements [private.Inbox].
@@ -60,7 +60,7 @@ func (p privateAPI) LeaveLimits(ctx context.Context, queue string) {
 	if ctx.Err() != nil {
 		return
 	}
-	p.in.leftLimits.add(queue, own, p.in.now())
+	p.in.leftLimits.add(queue, limitsAttempt{limits: own, at: p.in.now(), hasFailed: err != nil})
 	if err != nil && !own.ByDefault {
 		p.in.warn(ctx, "the limits of the queue %q cannot be recorded now, so those of a worker may apply; trying again within a minute: %v", queue, err)
 	}

@@ -108,27 +108,35 @@ func (in *Inbox) limitsForOthers(tx storage.Writer, t *retention.Trim) error {
 	return err
 }
 
-// leftLimitsCache has the limits that this Inbox has left in the current minute for the application's
-// transactions, which must seldom wait for the inbox. It is safe for
-// concurrent use.
+// leftLimitsCache spares most of the application's transactions the call of leaveLimits. A success counts
+// only for its second, because another publisher may replace the limits. A failure counts for the rest of
+// its minute, so that an outage of the inbox holds up few transactions. It is safe for concurrent use.
 type leftLimitsCache struct {
 	mu      sync.Mutex
 	minute  int64
-	byQueue map[string]retention.Limits
+	byQueue map[string]limitsAttempt
+}
+
+// limitsAttempt is a call of leaveLimits.
+type limitsAttempt struct {
+	limits    retention.Limits
+	at        int64 // Unix seconds
+	hasFailed bool
 }
 
 func (c *leftLimitsCache) has(queue string, limits retention.Limits, now int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	left, found := c.byQueue[queue]
-	return found && left == limits && c.minute == now/60
+	last, found := c.byQueue[queue]
+	isRecent := last.at == now || last.hasFailed && c.minute == now/60
+	return found && last.limits == limits && isRecent
 }
 
-func (c *leftLimitsCache) add(queue string, limits retention.Limits, now int64) {
+func (c *leftLimitsCache) add(queue string, attempt limitsAttempt) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.byQueue == nil || c.minute != now/60 {
-		c.minute, c.byQueue = now/60, map[string]retention.Limits{}
+	if c.byQueue == nil || c.minute != attempt.at/60 {
+		c.minute, c.byQueue = attempt.at/60, map[string]limitsAttempt{}
 	}
-	c.byQueue[queue] = limits
+	c.byQueue[queue] = attempt
 }
