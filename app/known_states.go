@@ -37,16 +37,19 @@ func (k *knownStates) get(name string) inbox.State {
 	return state
 }
 
-// assumedStates stands in for a transaction, so that the usual code can compute the limits of an
-// optimistic publish. It notes what that code reads, for the server to verify, and whether it writes. Only
-// State, PutState and RemoveState may be called.
+// assumedStates is a fake transaction that answers from memory. An optimistic publish must know a queue's
+// limits before its only round trip, but loadLimits and loadSpared read those from states, in a
+// transaction. They get this one instead, whose answers may be out of date. The publish therefore sends the
+// answers along, and the server stores nothing unless they are still true.
+//
+// The embedded interfaces are nil, so any method but State, PutState and RemoveState panics.
 type assumedStates struct {
 	storage.Writer
 	storage.StateWriter
 
-	known   *knownStates
-	read    []inbox.State
-	changed bool
+	known   *knownStates  // the source of the answers
+	read    []inbox.State // the answers given, which the server must confirm
+	changed bool          // a caller has tried to store or remove a state, which only a real transaction can do
 }
 
 func (a *assumedStates) State(name string) (inbox.State, error) {

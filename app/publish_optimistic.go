@@ -108,7 +108,10 @@ func (in *Inbox) planOptimisticPublish(queue string, drafts []Draft, allowsSteps
 
 	from, inSteps := p.trim.Schedule(allowsSteps, in.retentionCache.previous(queue, now))
 	p.result.step, p.States, p.Bounds = from, states.read, private.Bounds(p.trim.Bounds(from, inSteps, p.spared))
-	if states.changed { // the server must refuse, but it tells whether the assumed states were right
+	if states.changed {
+		// An optimistic publish cannot write states, so these bounds make the server refuse it. It is sent
+		// all the same, because the write may seem necessary only from outdated states. The server then
+		// returns the current ones, and the second attempt can succeed.
 		p.Room, p.Keep = 0, 0
 	}
 	if inbox.MailboxOwner(queue) != "" { // a released answer may replace a withheld one
