@@ -126,6 +126,23 @@ func TestClockSteppingBackEndsDelaysButNotNamedTimes(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), `[q#2] "time"`)
 }
 
+// Rules: TIME-3.2
+func TestOvertakenMessageComesAtItsTimeWhateverTheClockDid(t *testing.T) {
+	h := newHouse(t)
+	h.subscribe("s", "w", rules(""))
+	h.at(1_000_000)
+	for _, payload := range []string{`"earlier"`, `"later"`} {
+		_, err := h.Publish(t.Context(), app.Message{Queue: "q", Key: new("k"), Payload: []byte(payload), Release: inbox.When{In: 10}})
+		h.must(err)
+	}
+	h.at(900_000)
+	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), `[q#1] k "later"`)
+	h.at(1_000_009)
+	h.want(h.pull("s", "w"))
+	h.at(1_000_010)
+	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), `[q#2] k "earlier"`)
+}
+
 // TestReleaseIsBounded: one publish or pull releases 500, or 16 MiB in a publish
 // and 1 MiB in a pull, with the retention that so many items bring.
 // Rules: TIME-4.2, TIME-4.3
