@@ -4,6 +4,7 @@ go 1.26.0
 
 require (
 	github.com/mikestefanello/backlite v0.6.0
+	github.com/ncruces/go-sqlite3 v0.37.0
 	github.com/riverqueue/river v0.51.3
 	github.com/riverqueue/river/riverdriver/riversqlite v0.51.3
 	github.com/tundish-go/tundish v0.0.0
@@ -20,7 +21,6 @@ require (
 	github.com/jackc/pgx/v5 v5.13.0 // indirect
 	github.com/jmoiron/sqlx v1.4.0 // indirect
 	github.com/mattn/go-sqlite3 v1.14.53 // indirect
-	github.com/ncruces/go-sqlite3 v0.37.0 // indirect
 	github.com/ncruces/go-sqlite3-wasm/v6 v6.5.35401 // indirect
 	github.com/ncruces/julianday v1.0.0 // indirect
 	github.com/riverqueue/river/riverdriver v0.51.3 // indirect

@@ -55,7 +55,7 @@ func run(ctx context.Context, o options) error {
 	case o.rounds < 1:
 		return fmt.Errorf("-n is %d, and must be at least 1", o.rounds)
 	case o.work != "":
-		return printDelays(ctx, setup{name: o.queue, path: o.work, workers: 1})
+		return printDelays(ctx, setup{row: chosen[0], queue: o.queue, path: o.work})
 	case o.queue != "":
 		return printFigure(ctx, chosen[0], o)
 	}
@@ -112,7 +112,7 @@ func printFigure(ctx context.Context, r row, o options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	s := setup{name: o.queue, path: filepath.Join(dir, "queue.db"), workers: r.workers, isNew: true, isEager: r.isRate, hasAppDB: r.name == appDBRow}
+	s := setup{row: r, queue: o.queue, path: filepath.Join(dir, "queue.db"), isNew: true}
 	q, err := open(ctx, s)
 	if err != nil {
 		return err
@@ -128,7 +128,7 @@ func printFigure(ctx context.Context, r row, o options) (err error) {
 		}
 		defer pprof.StopCPUProfile()
 	}
-	figure, err := r.measure(ctx, q, s)
+	figure, err := r.measure(context.WithoutCancel(ctx), q, s) // with a context that can end, cgo's driver starts a goroutine for each statement
 	if err == nil {
 		fmt.Fprintf(os.Stdout, "%.3f\n", figure)
 	}

@@ -38,6 +38,11 @@ func newJob() job { return job{time.Now().UnixNano(), strings.Repeat("x", 162)} 
 
 func (j job) ageMS() float64 { return 1000 * time.Since(time.Unix(0, j.Sent)).Seconds() }
 
+func (j job) encode() []byte {
+	payload, _ := json.Marshal(j) // a number and a string cannot fail
+	return payload
+}
+
 // Kind implements [river.JobArgs].
 func (job) Kind() string { return queueName }
 
@@ -55,59 +60,53 @@ func decodeAndHandle(payload []byte, handle func(job)) error {
 	return err
 }
 
-// setup says which queue to open, and how.
+// setup says which queue to open, and for which row.
 type setup struct {
-	name, path string
-	workers    int
-	isNew      bool // the tables have to be created
-	isEager    bool // poll at the shortest interval instead of the default
-	hasAppDB   bool // for tundish; the others are in the application's database anyway
+	row         row
+	queue, path string
+	isNew       bool // the tables have to be created
 }
 
 // queue is an open job queue. It stays open until the process ends.
 type queue struct {
-	publish func(context.Context, job) error
-	work    func(ctx context.Context, handle func(job)) error // until ctx ends
+	publish     func(context.Context, job) error
+	publishIn   func(context.Context, *sql.Tx, job) error
+	afterCommit func()                                            // nil unless the queue must be told
+	work        func(ctx context.Context, handle func(job)) error // until ctx ends
 }
 
 // queueNames lists ours first.
 func queueNames() []string { return []string{"tundish", "goqite", "backlite", "River"} }
 
-func open(ctx context.Context, s setup) (queue, error) {
-	if s.name == "tundish" {
-		return openTundish(ctx, s)
-	}
+// open opens a queue. The peers keep their tables in the application's database, and tundish has a file beside it.
+func open(ctx context.Context, s setup) (q queue, err error) {
 	db, err := openDatabase(ctx, s.path)
 	if err != nil {
 		return queue{}, err
 	}
-	switch s.name {
+	switch s.queue {
+	case "tundish":
+		q, err = openTundish(ctx, db, s)
 	case "goqite":
-		return openGoqite(ctx, db, s)
+		q, err = openGoqite(ctx, db, s)
 	case "backlite":
-		return openBacklite(db, s)
+		q, err = openBacklite(db, s)
 	case "River":
-		return openRiver(ctx, db, s)
+		q, err = openRiver(ctx, db, s)
+	default:
+		err = fmt.Errorf("the queue %q is none of %s", s.queue, strings.Join(queueNames(), ", "))
 	}
-	return queue{}, fmt.Errorf("the queue %q is none of %s", s.name, strings.Join(queueNames(), ", "))
+	if err == nil && s.row.inTransaction {
+		q.publish = func(ctx context.Context, j job) error { return placeOrder(ctx, db, q, j) }
+		_, err = db.ExecContext(ctx, "CREATE TABLE IF NOT EXISTS orders (placed INTEGER)")
+	}
+	return q, err
 }
 
-func openDatabase(ctx context.Context, path string) (*sql.DB, error) {
-	db, err := sql.Open("sqlite3", "file:"+path+"?_txlock=immediate")
-	if err != nil {
-		return nil, err
-	}
-	db.SetMaxOpenConns(1) // as goqite and River advise; so the settings hold for every statement
-	_, err = db.ExecContext(ctx, "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON")
-	return db, err
-}
-
-func openTundish(ctx context.Context, s setup) (_ queue, err error) {
-	options := tundish.Options{Database: s.path, NoConfig: true}
-	if s.hasAppDB {
-		if options.AppDB, err = openDatabase(ctx, s.path+".app"); err != nil {
-			return queue{}, err
-		}
+func openTundish(ctx context.Context, db *sql.DB, s setup) (queue, error) {
+	options := tundish.Options{Database: s.path + ".inbox", NoConfig: true}
+	if s.row.inTransaction {
+		options.AppDB = db
 	}
 	box, err := tundish.Open(ctx, options)
 	if err != nil {
@@ -118,14 +117,15 @@ func openTundish(ctx context.Context, s setup) (_ queue, err error) {
 	_, err = box.Subscribe(ctx, app.Subscribe{Name: queueName, Subscriber: "worker", Rules: &rules})
 	return queue{
 		publish: func(ctx context.Context, j job) error {
-			payload, err := json.Marshal(j)
-			if err == nil {
-				_, err = box.Publish(ctx, tundish.Message{Queue: queueName, Payload: payload})
-			}
+			_, err := box.Publish(ctx, tundish.Message{Queue: queueName, Payload: j.encode()})
+			return err
+		},
+		publishIn: func(ctx context.Context, tx *sql.Tx, j job) error {
+			_, err := box.PublishSQLTx(ctx, tx, tundish.Message{Queue: queueName, Payload: j.encode()})
 			return err
 		},
 		work: func(ctx context.Context, handle func(job)) error {
-			consumer := tundish.Consumer{Subscription: queueName, Subscriber: "worker", Workers: s.workers}
+			consumer := tundish.Consumer{Subscription: queueName, Subscriber: "worker", Workers: s.row.workers}
 			return box.Consume(ctx, consumer, func(_ context.Context, d tundish.Delivery) error { return decodeAndHandle(d.Payload, handle) })
 		},
 	}, err
@@ -136,16 +136,17 @@ func openGoqite(ctx context.Context, db *sql.DB, s setup) (_ queue, err error) {
 		err = createGoqiteTable(ctx, db)
 	}
 	q := goqite.New(goqite.NewOpts{DB: db, Name: queueName})
-	options := jobs.NewRunnerOpts{Queue: q, Limit: s.workers}
-	if s.isEager {
+	options := jobs.NewRunnerOpts{Queue: q, Limit: s.row.workers}
+	if s.row.isRate {
 		options.PollInterval = time.Microsecond
 	}
 	return queue{
 		publish: func(ctx context.Context, j job) error {
-			payload, err := json.Marshal(j)
-			if err == nil {
-				_, err = jobs.Create(ctx, q, queueName, goqite.Message{Body: payload})
-			}
+			_, err := jobs.Create(ctx, q, queueName, goqite.Message{Body: j.encode()})
+			return err
+		},
+		publishIn: func(ctx context.Context, tx *sql.Tx, j job) error {
+			_, err := jobs.CreateTx(ctx, tx, q, queueName, goqite.Message{Body: j.encode()})
 			return err
 		},
 		work: func(ctx context.Context, handle func(job)) error {
@@ -171,7 +172,7 @@ func createGoqiteTable(ctx context.Context, db *sql.DB) error {
 }
 
 func openBacklite(db *sql.DB, s setup) (queue, error) {
-	client, err := backlite.NewClient(backlite.ClientConfig{DB: db, NumWorkers: s.workers, ReleaseAfter: time.Minute})
+	client, err := backlite.NewClient(backlite.ClientConfig{DB: db, NumWorkers: s.row.workers, ReleaseAfter: time.Minute})
 	if err == nil && s.isNew {
 		err = client.Install()
 	}
@@ -180,6 +181,11 @@ func openBacklite(db *sql.DB, s setup) (queue, error) {
 			_, err := client.Add(j).Ctx(ctx).Save()
 			return err
 		},
+		publishIn: func(ctx context.Context, tx *sql.Tx, j job) error {
+			_, err := client.Add(j).Ctx(ctx).Tx(tx).Save()
+			return err
+		},
+		afterCommit: client.Notify,
 		work: func(ctx context.Context, handle func(job)) error {
 			client.Register(backlite.NewQueue(func(_ context.Context, j job) error {
 				handle(j)
@@ -203,19 +209,23 @@ func openRiver(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 	}
 	var handler func(job) // set before the client starts
 	config := &river.Config{
-		Logger: silent, Workers: river.NewWorkers(), Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: s.workers}},
+		Logger: silent, Workers: river.NewWorkers(), Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: s.row.workers}},
 	}
 	river.AddWorker(config.Workers, river.WorkFunc(func(_ context.Context, j *river.Job[job]) error {
 		handler(j.Args)
 		return nil
 	}))
-	if s.isEager {
+	if s.row.isRate {
 		config.FetchCooldown, config.FetchPollInterval = river.FetchCooldownMin, river.FetchPollIntervalMin
 	}
 	client, err := river.NewClient(driver, config)
 	return queue{
 		publish: func(ctx context.Context, j job) error {
 			_, err := client.Insert(ctx, j, nil)
+			return err
+		},
+		publishIn: func(ctx context.Context, tx *sql.Tx, j job) error {
+			_, err := client.InsertTx(ctx, tx, j, nil)
 			return err
 		},
 		work: func(ctx context.Context, handle func(job)) error {

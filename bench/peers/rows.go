@@ -19,30 +19,33 @@ const (
 	rateTime     = time.Second // how long a rate is measured at most
 	backlog      = 3000        // the jobs that wait when the workers start
 	delaySamples = 31
-	settleTime   = time.Second // for a worker to start and become idle
+	startTime    = 200 * time.Millisecond // for a worker to start
+	settleTime   = time.Second            // for a worker to start and become idle
 	idleTime     = 4 * time.Second
 )
 
-// appDBRow is the only row in which tundish also polls an application's database.
-const appDBRow = "the same, with `Options.AppDB`"
-
 // row is one line of the table.
 type row struct {
-	name    string
-	workers int  // goroutines that publish or handle
-	isRate  bool // more is better
-	measure func(context.Context, queue, setup) (float64, error)
+	name          string
+	workers       int  // goroutines that publish or handle
+	isRate        bool // more is better, and the peers poll at their shortest intervals
+	inTransaction bool // each job is published together with a row of the application
+	measure       func(context.Context, queue, setup) (float64, error)
 }
 
 func rows() []row {
 	return []row{
-		{"publishes a second, 1 goroutine", 1, true, publishRate},
-		{"publishes a second, 16 goroutines", 16, true, publishRate},
-		{"jobs handled a second, 16 workers", 16, true, handleRate},
-		{"ms to a handler in the same process", 1, false, delayInProcess},
-		{"ms to a handler in another process", 1, false, delayAcrossProcesses},
-		{"idle worker, processor ms a second", 1, false, idleCost},
-		{appDBRow, 1, false, idleCost},
+		{name: "publishes a second, 1 goroutine", workers: 1, isRate: true, measure: publishRate},
+		{name: "publishes a second, 16 goroutines", workers: 16, isRate: true, measure: publishRate},
+		{name: "jobs a second, 16 workers", workers: 16, isRate: true, measure: handleRate},
+		{name: "ms to a handler in the same process", workers: 1, measure: delayInProcess},
+		{name: "ms to a handler in another process", workers: 1, measure: delayAcrossProcesses},
+		{name: "idle worker, processor ms a second", workers: 1, measure: idleCost},
+		{name: "transactions a second, no worker", workers: 1, isRate: true, inTransaction: true, measure: publishRate},
+		{name: "transactions a second, handled meanwhile", workers: 16, isRate: true, inTransaction: true, measure: flowRate},
+		{name: "ms from a transaction, same process", workers: 1, inTransaction: true, measure: delayInProcess},
+		{name: "ms from a transaction, another process", workers: 1, inTransaction: true, measure: delayAcrossProcesses},
+		{name: "idle worker with `AppDB`", workers: 1, inTransaction: true, measure: idleCost},
 	}
 }
 
@@ -65,7 +68,7 @@ func publishWhile(ctx context.Context, q queue, goroutines int, more func(int64)
 
 func publishRate(ctx context.Context, q queue, s setup) (float64, error) {
 	began := time.Now()
-	published, err := publishWhile(ctx, q, s.workers, func(int64) bool { return time.Since(began) < rateTime })
+	published, err := publishWhile(ctx, q, s.row.workers, func(int64) bool { return time.Since(began) < rateTime })
 	return float64(published) / time.Since(began).Seconds(), err
 }
 
@@ -82,7 +85,7 @@ func startWorkers(ctx context.Context, q queue, handle func(job)) (stop func() e
 
 // handleRate counts from the first call of a handler, so that no queue pays for its start.
 func handleRate(ctx context.Context, q queue, s setup) (float64, error) {
-	published, err := publishWhile(ctx, q, s.workers, func(n int64) bool { return n < backlog })
+	published, err := publishWhile(ctx, q, s.row.workers, func(n int64) bool { return n < backlog })
 	if err != nil {
 		return 0, err
 	}
@@ -108,6 +111,17 @@ func handleRate(ctx context.Context, q queue, s setup) (float64, error) {
 	}
 	rate := float64(handled.Load()) / time.Since(began).Seconds()
 	return rate, stop()
+}
+
+// flowRate counts the jobs that are handled while one goroutine publishes without a pause.
+func flowRate(ctx context.Context, q queue, _ setup) (float64, error) {
+	var handled atomic.Int64
+	stop := startWorkers(ctx, q, func(job) { handled.Add(1) })
+	time.Sleep(startTime)
+	began := time.Now()
+	_, err := publishWhile(ctx, q, 1, func(int64) bool { return time.Since(began) < rateTime })
+	rate := float64(handled.Load()) / time.Since(began).Seconds()
+	return rate, errors.Join(err, stop())
 }
 
 // medianDelay publishes single jobs to an idle worker, which reports their delays. The result is
@@ -138,7 +152,7 @@ func delayInProcess(ctx context.Context, q queue, _ setup) (float64, error) {
 }
 
 func delayAcrossProcesses(ctx context.Context, q queue, s setup) (float64, error) {
-	worker := self(ctx, "-queue", s.name, "-work", s.path)
+	worker := self(ctx, "-queue", s.queue, "-only", s.row.name, "-work", s.path)
 	out, err := worker.StdoutPipe()
 	if err != nil {
 		return 0, err
