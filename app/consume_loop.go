@@ -45,12 +45,9 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	defer c.in.notifier.listen(c.changed, queue)()
 
 	var watcher sync.WaitGroup
-	watcher.Go(func() { c.in.announceForeignPublishes(ctx) })
+	watcher.Go(func() { c.watchStore(ctx) })
 	watcher.Go(func() {
-		for ctx.Err() == nil {
-			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(c.changed); return Rest, nil }) // a failed watch is restarted
-			sleep(ctx, maxStorePause)
-		}
+		<-ctx.Done()
 		sleep(handlerCtx, c.Drain)
 		abort(context.Cause(ctx))
 	})
@@ -63,6 +60,15 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	}
 	watcher.Wait()
 	return err
+}
+
+// watchStore signals c.changed whenever the store may have something for this consumer, until ctx ends.
+func (c *consumerRun) watchStore(ctx context.Context) {
+	c.in.announceReportedWrites(ctx)
+	for ctx.Err() == nil {
+		_ = c.in.Wait(ctx, func() (Step, error) { trySignal(c.changed); return Rest, nil }) // a failed watch is restarted
+		sleep(ctx, maxStorePause)
+	}
 }
 
 // loop calls step until ctx has ended and all results are stored. It retries after temporary errors

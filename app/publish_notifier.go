@@ -102,9 +102,18 @@ func (a *publishNotifier) wantedQueues() []string {
 	return slices.Compact(slices.Sorted(maps.Values(a.queues)))
 }
 
-// announceForeignPublishes announces the items of other processes until ctx ends, if the store reports
-// their writes. One call serves all consumers, and wakes only those whose queue has changed (LIB-2.11).
-func (in *Inbox) announceForeignPublishes(ctx context.Context) {
+// announceAll signals all listeners, without blocking.
+func (a *publishNotifier) announceAll() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for c := range a.queues {
+		trySignal(c)
+	}
+}
+
+// announceReportedWrites wakes the consumers until ctx ends, or returns at once if the store reports no writes.
+// One call serves all consumers. Between its polls, it wakes only those whose queue has a new item (LIB-2.11).
+func (in *Inbox) announceReportedWrites(ctx context.Context) {
 	reportWrites := private.StoreOf(in.store).ReportWrites
 	if reportWrites == nil {
 		return
@@ -123,7 +132,8 @@ func (in *Inbox) announceForeignPublishes(ctx context.Context) {
 		}
 		return nil
 	}
-	reportWrites(ctx, func() { _ = in.store.View(ctx, announceChanged) }) // consumers meet any error when they poll
+	written := func() { _ = in.store.View(ctx, announceChanged) } // consumers meet any error when they poll
+	reportWrites(ctx, written, in.notifier.announceAll)
 }
 
 // trySignal sends on c unless that would block.

@@ -33,7 +33,7 @@ func (s *reportingStore) View(ctx context.Context, fn func(storage.Reader) error
 func TestAReportedWriteWakesOnlyTheConsumersOfItsQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var report func()
-		offer := private.New(private.Store{ReportWrites: func(_ context.Context, r func()) { report = r }})
+		offer := private.New(private.Store{ReportWrites: func(_ context.Context, written, _ func()) { report = written }})
 		store := &reportingStore{Store: memory.New().Open(), Offer: offer}
 		in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 		if err != nil {

@@ -15,9 +15,10 @@ type Store struct {
 	Publish  func(context.Context, OptimisticPublish) (PublishOutcome, error)
 	TakeTurn func(context.Context, OptimisticTurn) (TurnOutcome, error)
 
-	// ReportWrites calls report soon after any process may have committed, until ctx ends. It may
-	// miss commits or return early. Of concurrent calls, only one reports at a time.
-	ReportWrites func(ctx context.Context, report func())
+	// ReportWrites calls written soon after any process may have committed, but may miss commits. So it
+	// also calls poll, within 200 ms of a commit and at each whole second. It returns when ctx ends, or at once
+	// if the system reports no writes. Of concurrent calls only one reports, and another takes over after it.
+	ReportWrites func(ctx context.Context, written, poll func())
 }
 
 // StoreOf returns what a store offers. That is the zero value, unless store is or embeds one of ours.

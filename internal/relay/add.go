@@ -55,10 +55,7 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	}
 	r.addedAt.Store(new(time.Now()))
 	r.watchdog.arm(ownRowsInterval)
-	select {
-	case r.added <- struct{}{}:
-	default:
-	}
+	trySignal(r.added)
 	return nil
 }
 

@@ -2,14 +2,16 @@ package relay
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/lib/walwatch"
 )
 
 const (
-	// database/sql does not report a commit, so the table is polled. The pause is shortest after
-	// this process has added a row, and then doubles.
+	// database/sql does not report a commit, so the table is polled after this process has added a
+	// row. The pause doubles between these bounds, and then walwatch alone says when to look.
 	minPause = time.Millisecond
 	maxPause = 200 * time.Millisecond
 
@@ -30,11 +32,19 @@ func (r *Relay) Run(ctx context.Context) error {
 	}
 	defer r.waitForDelete()
 
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	changed := make(chan struct{}, 1)
+	look := func() { trySignal(changed) }
+	watcher.Go(func() { walwatch.Run(ctx, r.path, look, look) })
+
 	_ = r.prepare(ctx) // adopted rows must not wait for new ones; the first move tries again, and reports the error
 
 	var warnedAt time.Time
 	for {
-		err := r.waitForRows(ctx)
+		err := r.waitForRows(ctx, changed)
 		if err == nil {
 			err = r.moveAll(ctx, r.removeOrHandOver)
 		}
@@ -55,20 +65,33 @@ func (r *Relay) Run(ctx context.Context) error {
 	}
 }
 
-// waitForRows returns nil once the table has a row to move.
-func (r *Relay) waitForRows(ctx context.Context) error {
+// waitForRows returns nil once the table has a row to move. changed signals that another process may have added one.
+func (r *Relay) waitForRows(ctx context.Context, changed <-chan struct{}) error {
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
 		if found, err := r.table.hasRows(ctx, r.member.Load().name); found || err != nil {
 			return err
 		}
+		var lookAgain <-chan time.Time
+		if pause < maxPause {
+			lookAgain = time.After(pause)
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(pause):
+		case <-lookAgain:
+		case <-changed:
 		case <-r.added:
 			pause = minPause
 			sleep(ctx, pause) // the transaction has yet to commit, and may add many more rows
 		}
+	}
+}
+
+// trySignal sends on c unless that would block.
+func trySignal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
 	}
 }
 

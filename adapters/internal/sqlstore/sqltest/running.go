@@ -111,7 +111,7 @@ func testWritesAreReported(t *testing.T, opener Opener) {
 	defer other.Close()
 	publishN(t, store, 1)
 	reportWrites := private.StoreOf(store).ReportWrites
-	synctest.Test(t, func(t *testing.T) { reportWrites(t.Context(), nil) }) // it must return at once
+	synctest.Test(t, func(t *testing.T) { reportWrites(t.Context(), nil, nil) }) // it must return at once
 	if runtime.GOOS != "linux" {
 		return
 	}
@@ -127,7 +127,7 @@ func testWritesAreReported(t *testing.T, opener Opener) {
 			reportWrites(ctx, sync.OnceFunc(func() {
 				reported <- struct{}{}
 				stop()
-			}))
+			}), func() {})
 		})
 	}
 	for len(reported) < cap(reported) && limited.Err() == nil {
