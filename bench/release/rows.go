@@ -25,6 +25,7 @@ type row struct {
 	publishers    int
 	inTransaction bool
 	workers       workers
+	textBytes     int // unless 0, each payload is a string of that length
 }
 
 // workers says when the jobs are handled, and so what is timed.
@@ -38,12 +39,14 @@ const (
 
 func rows() []row {
 	return []row{
-		{"publishes, 1 goroutine", 1500, 1, false, none},
-		{"publishes, 16 goroutines", 8000, 16, false, none},
-		{"jobs from a full queue", 6000, 16, false, afterward},
-		{"publishes in transactions", 1500, 1, true, none},
-		{"jobs from a backlog of transactions", 4000, 1, true, afterward},
-		{"jobs of transactions, while they are published", 1500, 1, true, meanwhile},
+		{"publishes, 1 goroutine", 1500, 1, false, none, 0},
+		{"publishes, 16 goroutines", 8000, 16, false, none, 0},
+		{"jobs from a full queue", 6000, 16, false, afterward, 0},
+		{"publishes in transactions", 1500, 1, true, none, 0},
+		{"jobs from a backlog of transactions", 4000, 1, true, afterward, 0},
+		{"jobs of transactions, while they are published", 1500, 1, true, meanwhile, 0},
+		{"publishes of 16 MiB", 4, 1, false, none, 16<<20 - 100},
+		{"jobs of 16 MiB", 4, 1, false, afterward, 16<<20 - 100},
 	}
 }
 
@@ -114,7 +117,7 @@ func (s service) publishAll(ctx context.Context, r row) error {
 	for i := range errs {
 		publishers.Go(func() {
 			for number := next.Add(1); number <= r.jobs && errs[i] == nil; number = next.Add(1) {
-				errs[i] = s.publish(ctx, strconv.FormatInt(number, 10), r.inTransaction)
+				errs[i] = s.publish(ctx, strconv.FormatInt(number, 10), r)
 			}
 		})
 	}
@@ -122,9 +125,12 @@ func (s service) publishAll(ctx context.Context, r row) error {
 	return errors.Join(errs...)
 }
 
-func (s service) publish(ctx context.Context, number string, inTransaction bool) error {
+func (s service) publish(ctx context.Context, number string, r row) error {
 	m := tundish.Message{Queue: "orders", Key: &number, Payload: []byte(`{"order": ` + number + `}`)}
-	if !inTransaction {
+	if r.textBytes > 0 {
+		m.Payload = []byte(`"` + strings.Repeat("x", r.textBytes) + `"`)
+	}
+	if !r.inTransaction {
 		_, err := s.box.Publish(ctx, m)
 		return err
 	}
