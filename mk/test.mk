@@ -31,7 +31,7 @@ check-builds: check-build
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
-RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|monitor|stdio)|mcpserver|relay|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
+RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|monitor|stdio|walwatch)|mcpserver|relay|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
 NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a

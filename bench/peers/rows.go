@@ -117,7 +117,7 @@ func handleRate(ctx context.Context, q queue, s setup) (float64, error) {
 func flowRate(ctx context.Context, q queue, _ setup) (float64, error) {
 	var handled atomic.Int64
 	stop := startWorkers(ctx, q, func(job) { handled.Add(1) })
-	time.Sleep(startTime)
+	time.Sleep(startTime) // no queue says when its workers have started
 	began := time.Now()
 	_, err := publishWhile(ctx, q, 1, func(int64) bool { return time.Since(began) < rateTime })
 	rate := float64(handled.Load()) / time.Since(began).Seconds()
