@@ -43,21 +43,43 @@ func ClaudeCode() Host {
 	}
 }
 
-// readClaudeMember implements dialect.readMember. Any task but a command may be an agent, such as a
-// workflow. The status file then says whether it works.
+// readClaudeMember implements dialect.readMember.
 func readClaudeMember(in *Input, name string, value json.RawMessage) {
-	listsTasks := name == "background_tasks" || name == "session_crons"
-	if !listsTasks || string(value) == "[]" {
-		return
+	switch {
+	case string(value) == "[]":
+	case name == "background_tasks":
+		readClaudeTasks(in, value)
+	case name == "session_crons":
+		readClaudeTimers(in, value)
 	}
-	type task struct{ Type string }
-	var tasks []task
-	_ = json.Unmarshal(value, &tasks) // another value lists no tasks
-	if name == "session_crons" {
-		in.HasScheduledPrompts = len(tasks) > 0
-		return
+}
+
+// readClaudeTasks takes any task but a command for an agent, such as a workflow. The status file then says
+// whether it works.
+func readClaudeTasks(in *Input, list json.RawMessage) {
+	var tasks []struct{ Type string }
+	_ = json.Unmarshal(list, &tasks) // another value lists no tasks
+	for _, task := range tasks {
+		if task.Type == "shell" || task.Type == "monitor" {
+			in.BackgroundCommands++
+		} else {
+			in.HasBackgroundAgents = true
+		}
 	}
-	in.HasBackgroundAgents = slices.ContainsFunc(tasks, func(t task) bool { return t.Type != "shell" && t.Type != "monitor" })
+}
+
+func readClaudeTimers(in *Input, list json.RawMessage) {
+	var timers []struct {
+		Prompt    string
+		DueMillis float64 `json:"next_fire_at"`
+	}
+	_ = json.Unmarshal(list, &timers) // another value lists no timers
+	for _, timer := range timers {
+		if strings.HasPrefix(timer.Prompt, "<<") { // Claude Code replaces a placeholder such as <<autonomous-loop>>
+			timer.Prompt = ""
+		}
+		in.Timers = append(in.Timers, Timer{Prompt: timer.Prompt, DueAt: time.UnixMilli(int64(timer.DueMillis)).Unix()})
+	}
 }
 
 // claudeStatusFile returns the file in which a process of Claude Code keeps its status.

@@ -77,6 +77,9 @@ func checkInput(t *testing.T, name, event, file, text string) {
 		want.HasBackgroundAgents = strings.Contains(text, `"type":"subagent"`)
 		prompt, prompted := told["prompt"].(string)
 		want.Typed = prompted && !strings.HasPrefix(prompt, "<task-notification>")
+		if want.Typed {
+			want.Prompt = prompt
+		}
 		want.HoldsMail = strings.Contains(prompt, "Mail from the tundish inbox")
 	}
 	if !reflect.DeepEqual(in, want) {

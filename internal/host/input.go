@@ -7,6 +7,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -23,10 +24,12 @@ type Input struct {
 	Folder       string // the agent's current working folder
 	Transcript   string // the file in which the host logs the conversation
 	Source       string // why a conversation begins or ends, such as clear
+	Prompt       string // the text of a Typed prompt; it can hold secrets
 	Typed        bool   // the event is a prompt, other than WakeNotice or the report of a finished task
 	Notice       bool   // the event is a prompt whose text is WakeNotice
 	Relayed      bool   // the prompt counts as Typed, but is mail or the report of another program
 	HoldsMail    bool   // the prompt has mail that tundish has delivered
+	StartsLoop   bool   // the prompt is the command /loop, which gives its work to a timer
 
 	Turn     string     // the host's id of the turn
 	WakeMail []Headline // the mail with which a waiter has begun this turn
@@ -35,11 +38,18 @@ type Input struct {
 	LastAnswer          string // what the agent has said last; it can hold secrets
 	WasContinued        bool   // a hook has kept this turn from ending before
 	HasBackgroundAgents bool   // subagents may go on working
-	HasScheduledPrompts bool   // the host will submit prompts by itself, as for /loop
+	BackgroundCommands  int    // how many shells and monitors go on running
+	Timers              []Timer
 
 	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
 	// They can hold secrets, and must not be stored.
 	GitCommands []string
+}
+
+// Timer is a prompt that the host will submit by itself, as for /loop.
+type Timer struct {
+	Prompt string // its beginning; empty if the host does not tell it
+	DueAt  int64  // the Unix second at which it comes next; 0 if the host does not tell it
 }
 
 // EndEvent is the event at which a conversation ends.
@@ -198,7 +208,10 @@ func (in *Input) readPrompt(value json.RawMessage) {
 	in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
 	in.HoldsMail = bytes.Contains(value, []byte(leadStart))
 	in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || in.HoldsMail)
-	if !in.Notice && !in.Typed {
+	if in.Typed {
+		in.Prompt = jsonString(value)
+		in.StartsLoop = in.Prompt == "/loop" || strings.HasPrefix(in.Prompt, "/loop ")
+	} else if !in.Notice {
 		in.WakeMail = headlinesOf(jsonString(value))
 	}
 }

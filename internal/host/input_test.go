@@ -43,7 +43,7 @@ func TestOddInputsDoNoHarm(t *testing.T) {
 		`{"hook_event_name":"\u0053top","agent_id":"a"}`:         {Event: "Stop", Subagent: true},
 		`{"agent_id":"a","hook_event_name":"Stop","agent_id":0}`: {Event: "Stop", Subagent: true},
 
-		`{"prompt":"Go on."}`:                  {Typed: true},
+		`{"prompt":"Go on."}`:                  {Typed: true, Prompt: "Go on."},
 		`{"prompt":"<task-notification>\n"}`:   {},
 		`{"prompt":"` + host.WakeNotice + `"}`: {Notice: true},
 

@@ -23,7 +23,7 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 	if err != nil {
 		return agenda, err
 	}
-	if agenda.Stops, err = s.plainStops(ctx, report.branches); err != nil {
+	if agenda.Stops, err = s.plainStops(ctx, report.branches, o.To); err != nil {
 		return agenda, err
 	}
 	now := s.options.Now().Local()

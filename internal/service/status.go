@@ -107,7 +107,18 @@ const backlogAge = 3600
 // Status reads the whole inbox, and collects all findings. If person is not empty, the open
 // messages to that name come first (SEE-1).
 func (s *Service) Status(ctx context.Context, person string) (Status, error) {
-	s.releaseMail(ctx, cmp.Or(person, s.Sessions.Person()))
+	status, err := s.StatusWithoutMessages(ctx, cmp.Or(person, s.Sessions.Person()))
+	if err != nil || person == "" {
+		return status, err
+	}
+	letters, total, err := s.WaitingMessages(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
+	status.prependMessages(letters, total, s.options.Now().Local())
+	return status, err
+}
+
+// StatusWithoutMessages is Status for a caller that lists the person's messages itself.
+func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Status, error) {
+	s.releaseMail(ctx, person)
 	all, err := s.Inbox.FilteredOverview(ctx)
 	if err != nil {
 		return Status{}, err
@@ -121,14 +132,9 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue)...)
 	status.Branches, status.SetAside = report.branches, report.setAside
-	stopped, stopErr := s.plainStops(ctx, report.branches)
+	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops = ListedStops(stopped)
 	err = cmp.Or(err, buildErr, stopErr, s.offerUnsend(ctx, &status))
-	if err != nil || person == "" {
-		return status, err
-	}
-	letters, total, err := s.WaitingMessages(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
-	status.prependMessages(letters, total, now)
 	return status, err
 }
 

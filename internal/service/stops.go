@@ -36,8 +36,9 @@ func ListedStops(all []PlainStop) (findings []Finding) {
 // gives its reader work, as a typed prompt does (SEE-8.1).
 func (s *Service) MarkAsUsers(text string) { s.Sessions.Turns.MarkAsUsers(text, s.options.Now()) }
 
-// plainStops returns the stops that are the user's turn, the latest first. branches are all that are watched.
-func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus) (all []PlainStop, err error) {
+// plainStops returns the stops that are the user's turn, the latest first. branches are all that are watched, and
+// reader is the person whose messages are listed with the stops.
+func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus, reader string) (all []PlainStop, err error) {
 	var settings NotifySettings
 	if s.options.Notify != nil {
 		settings = s.options.Notify()
@@ -52,7 +53,7 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 		if !stops.Of(one.Facts).IsUsersTurn { // the remaining facts cost more, and can only end or delay a stop
 			continue
 		}
-		if err := s.addMail(ctx, &one, open, settings.As); err != nil {
+		if err := s.addMail(ctx, &one, open, reader, settings.As); err != nil {
 			return nil, err
 		}
 		one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, one.Session, now).MayGoOn
@@ -99,7 +100,7 @@ func stopFinding(one turns.Observed, stop stops.Stop, now time.Time) Finding {
 		About: AboutStop, Weight: Attention, Agent: s.Name, Command: []string{"log", s.Name},
 		Text: fmt.Sprintf("%s in %s has waited for you since %s", s.Name, repository, humanize.Clock(time.UnixMicro(one.EndedAt).Unix(), now)),
 
-		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt), Topic: "stop", Once: true,
+		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Commands), Topic: "stop", Once: true,
 		IsTooNewToNotify: !stop.IsDue, ToldSince: time.UnixMicro(stop.ToldSince).Unix(),
 	}
 }

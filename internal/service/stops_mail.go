@@ -22,8 +22,9 @@ type recentMail struct {
 	doneAt  map[int64]int64 // by message: the Unix second of its ack, once that was needed
 }
 
-// addMail adds the facts about the messages of a session's task to it. notifiedName is the setting notify.as.
-func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns.Observed, notifiedName string) error {
+// addMail adds the facts about the messages of a session's task to it. notifiedName is the setting notify.as. A
+// message to another of the user's names is not in the reader's list, so it cannot stand for the stop there.
+func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns.Observed, reader, notifiedName string) error {
 	recent := &s.recentMail
 	recent.mu.Lock()
 	defer recent.mu.Unlock()
@@ -32,7 +33,7 @@ func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns
 	}
 
 	name, givenAt, endedAt := one.Session.Name, time.UnixMicro(one.GivenAt).Unix(), time.UnixMicro(one.EndedAt).Unix()
-	isUser := func(who string) bool { return who == notifiedName || who == s.Sessions.Person() }
+	isUser := func(who string) bool { return who == reader || who == notifiedName || who == s.Sessions.Person() }
 	for i, l := range recent.letters {
 		isAnswer := func(later app.Letter) bool { return later.From == l.To && later.To == name }
 		switch {
@@ -42,8 +43,9 @@ func (s *Service) addMail(ctx context.Context, one *turns.Observed, open []turns
 		case l.To == name:
 			one.IsAnswered = one.IsAnswered || l.Unread && l.At >= endedAt && s.Sessions.Turns.IsUsers(l.Message, l.At)
 		case l.From != name:
+		case l.To == reader:
+			one.CalledUntil = max(one.CalledUntil, recent.calledUntil(ctx, s.Inbox, l, one.Now))
 		case isUser(l.To):
-			one.CalledUntil = max(one.CalledUntil, recent.openUntil(ctx, s.Inbox, l, one.Now))
 		case l.Re == 0 && !l.Done && !slices.ContainsFunc(recent.letters[i:], isAnswer):
 			one.Questions = append(one.Questions, s.questionOf(l, open))
 		}
@@ -61,7 +63,7 @@ func (s *Service) questionOf(l app.Letter, open []turns.Observed) stops.Question
 	case reader.IsAtWork:
 		q.ActiveAt = reader.Now
 	default:
-		q.ActiveAt = reader.ActiveAt
+		q.ActiveAt = reader.WorkedAt
 	}
 	return q
 }
@@ -76,6 +78,15 @@ func (r *recentMail) refresh(ctx context.Context, in *app.Inbox) error {
 		r.version, r.letters, r.doneAt = version, thread.Letters, map[int64]int64{}
 	}
 	return err
+}
+
+// calledUntil returns the Unix microsecond at which a message was sent, or until which its sender has waited for
+// the answer.
+func (r *recentMail) calledUntil(ctx context.Context, in *app.Inbox, l app.Letter, now int64) int64 {
+	if l.Until == 0 {
+		return time.Unix(l.At, 0).UnixMicro()
+	}
+	return min(time.Unix(l.Until, 0).UnixMicro(), r.openUntil(ctx, in, l, now))
 }
 
 // openUntil returns the Unix microsecond at which a message was answered or acked, or now if it is open.

@@ -63,10 +63,8 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 		return pulled, nil
 	}
 
-	hadTimer := s.HasScheduledPrompts
 	r.refreshSession(ctx, in, d, s)
 	turn := d.ForTurns()
-	turn.HadTimer = hadTimer
 	turn.EndsTurn, turn.NoLastWords, turn.NotifiedName = event.TurnEnd, d.NoLastWords, d.NotifiedName
 	showsMail, turnErr := r.Turns.BeforeMail(ctx, in, turn, s)
 	r.warn(d, s, turnErr)

@@ -2,6 +2,7 @@ package session
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,7 +14,7 @@ import (
 )
 
 // Rules: SEE-6.1
-func TestLastWordsLastUntilTheNextTurn(t *testing.T) {
+func TestLastWordsLastUntilTheUserTypes(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	w := d.claude(folder, "app.claude")
@@ -31,6 +32,33 @@ func TestLastWordsLastUntilTheNextTurn(t *testing.T) {
 	d.has(said(), "I kept it.")
 	d.claude(folder, "app.claude")
 	d.has(said(), "")
+}
+
+// Rules: SEE-6.1, SEE-6.5
+func TestUnansweredLastWordsOutlastLaterTurns(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	endsWith := func(text string, want ...string) {
+		t.Helper()
+		w.fireWith("Stop", `"last_assistant_message":"`+text+`"`)
+		said := d.Turns.LastWords([]string{"app.claude"})["app.claude"]
+		if got := slices.Concat(said.Earlier, []string{said.Text}); !slices.Equal(got, want) {
+			t.Errorf("the last words are %q, want %q", got, want)
+		}
+	}
+	w.fireWith("UserPromptSubmit", `"prompt":"Migrate it."`)
+	endsWith("Which port?", "Which port?")
+	w.fireWith("UserPromptSubmit", `"prompt":"<task-notification>"`)
+	endsWith("It has exited.", "Which port?", "It has exited.")
+	for _, text := range []string{"Noted.", "Thanks."} {
+		w.fireWith("UserPromptSubmit", `"prompt":"<teammate-message>"`)
+		endsWith(text, "Which port?", "It has exited.", text)
+	}
+
+	d.Turns.MarkAsUsers("8080.", d.clock.Now())
+	d.send("app.claude", "8080.")
+	w.wakeUp()
+	endsWith("Done.", "Done.")
 }
 
 // Rules: SEE-6.1

@@ -119,7 +119,7 @@ func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Rec
 func (r *Registry) SetHooksRemoved(ctx context.Context, removed bool, concerns func(*Record) bool) (err error) {
 	for _, s := range r.Records.Sessions() {
 		if s.HooksRemoved != removed && concerns(s) {
-			r.Records.SetLastWords(s, "")
+			r.Records.SetLastWords(s, rules.LastWords{})
 			err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HooksRemoved = removed; return nil }))
 		}
 	}
@@ -127,7 +127,7 @@ func (r *Registry) SetHooksRemoved(ctx context.Context, removed bool, concerns f
 		if s.HooksRemoved == removed || !concerns(s) {
 			continue
 		}
-		r.Records.SetLastWords(s, "")
+		r.Records.SetLastWords(s, rules.LastWords{})
 		err = errors.Join(err, r.Records.WithLock(ctx, func(context.Context) error {
 			stored := r.Records.ClosedAs(s.Name)
 			if stored == nil {

@@ -48,16 +48,13 @@ func (r *Registry) dropSavedMail(d *Delivery, s *Record) {
 	}
 }
 
-// updateRecord stores a changed path of the transcript and whether prompts are scheduled. It removes a
-// command line that an earlier release has stored.
+// updateRecord stores a changed path of the transcript. It removes a command line that an earlier release
+// has stored.
 func (r *Registry) updateRecord(ctx context.Context, d *Delivery, s *Record) (err error) {
 	transcript := d.Input.Transcript
 	transcriptChanged := transcript != "" && transcript != s.Transcript
 	if transcriptChanged && s.Key != "" && !d.Input.Subagent {
 		err = r.Edit(ctx, s, func(s *Record) error { s.Transcript = transcript; return nil })
-	}
-	if scheduled := d.Input.HasScheduledPrompts; d.endsOwnTurn() && s.Key != "" && scheduled != s.HasScheduledPrompts {
-		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasScheduledPrompts = scheduled; return nil }))
 	}
 	if s.HasCommandLine {
 		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))

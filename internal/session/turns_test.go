@@ -3,9 +3,7 @@ package session
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"testing"
 	"time"
 
@@ -23,7 +21,7 @@ func (w *window) wakeUp() {
 	w.fireWith("UserPromptSubmit", `"prompt":`+domain.JSON("<task-notification>"+mail))
 }
 
-// Rules: SEE-8.1, SEE-8.2, SEE-8.7
+// Rules: SEE-7.5, SEE-8.1, SEE-8.2, SEE-8.7
 func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 	prompt := func(text string) func(*window) {
 		return func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"`+text+`"`) }
@@ -32,7 +30,12 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 	mark := func(w *window) { w.Turns.MarkAsUsers("Migrate it.", w.clock.Now()) }
 	mail := func(w *window) { w.send("app.claude", "Migrate it."); w.wakeUp() }
 	typed := prompt("Migrate it.")
-	timer := func(w *window) { w.fireWith("Stop", `"session_crons":[{}]`) }
+	stopWithTimer := func(text string, dueIn time.Duration) func(*window) {
+		return func(w *window) {
+			w.fireWith("Stop", fmt.Sprintf(`"session_crons":[{"prompt":%q,"next_fire_at":%d.5}]`, text, time.Now().Add(dueIn).UnixMilli()))
+		}
+	}
+	timer, tick := stopWithTimer("Check it.", 0), prompt("Check it.")
 	for name, c := range map[string]struct {
 		steps []func(*window)
 		want  bool
@@ -45,10 +48,14 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 		"a background task":     {[]func(*window){typed, stop, prompt("<task-notification>"), stop}, true},
 		"an interrupted turn":   {[]func(*window){typed, func(w *window) { w.status(`{"status":"idle"}`) }}, false},
 		"a subagent's prompt":   {[]func(*window){func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"Look.","agent_id":"a"`) }, stop}, false},
-		"the end of a loop":     {[]func(*window){timer, typed, stop}, false},
-		"the start of a loop":   {[]func(*window){typed, timer}, false},
+		"the end of a loop":     {[]func(*window){timer, tick, stop}, false},
+		"the start of a loop":   {[]func(*window){typed, stop, prompt("/loop 5m Check it."), timer}, false},
+		"a task beside a timer": {[]func(*window){timer, typed, timer}, true},
+		"a task that sets one":  {[]func(*window){typed, timer}, true},
+		"and the timer's turn":  {[]func(*window){typed, timer, tick, timer}, true},
 		"mail beside a timer":   {[]func(*window){timer, mark, mail, timer}, true},
-		"and a prompt after it": {[]func(*window){timer, mark, mail, timer, typed, timer}, false},
+		"a placeholder is due":  {[]func(*window){stopWithTimer("<<autonomous-loop>>", 0), prompt("# Autonomous loop tick"), stop}, false},
+		"it is not due yet":     {[]func(*window){stopWithTimer("<<autonomous-loop>>", time.Hour), typed, stop}, true},
 		"the user types again":  {[]func(*window){typed, stop, typed}, false},
 		"a new conversation":    {[]func(*window){typed, stop, func(w *window) { w.show("next"); w.fire("SessionStart") }, mail, stop}, false},
 		"the user has quit":     {[]func(*window){typed, stop, (*window).kill}, false},
@@ -67,7 +74,18 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 	}
 }
 
-// Rules: SEE-8.1
+// Rules: SEE-8.8
+func TestATaskCountsItsShellsAndMonitors(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+	w.fireWith("UserPromptSubmit", `"prompt":"Migrate it."`)
+	w.fireWith("Stop", `"background_tasks":[{"type":"shell"},{"type":"subagent"},{"type":"monitor"}]`)
+	if task := d.Records.Task(w.record()); task.Commands != 2 {
+		t.Errorf("the task is %+v, want 2 commands", task)
+	}
+}
+
+// Rules: SEE-8.9
 func TestOthersTakeOverNoTaskOnWhichSubagentsWork(t *testing.T) {
 	for status, want := range map[string]bool{"busy": false, "idle": true} {
 		d := newDesk(t)
@@ -164,7 +182,7 @@ func TestLastWordsOutlastATurnThatOnlyAcknowledgesAPass(t *testing.T) {
 func TestTheNinthMailInARowIsLeftToTheWaiter(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
-	for range 2 { // each turn counts anew
+	for range 2 { // the second round shows that a new turn may be continued eight times again
 		for i := range 8 {
 			d.send("app.claude", "pineapple")
 			d.has(w.fireWith("Stop", fmt.Sprint(`"stop_hook_active":`, i > 0)), "pineapple")
@@ -213,36 +231,4 @@ func TestASessionKeepsItsBranchDuringARebaseOrABisect(t *testing.T) {
 			t.Errorf("after %s, the session has %+v", script, s.Checkout)
 		}
 	}
-}
-
-// Rules: SEE-3.2
-func TestAPromptOfCodexEndsWhenItsCommandStarts(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the test reads the variables of a shell's child")
-	}
-	d := newDesk(t)
-	w := d.start("codex", d.clone("app", "me/app", "main"))
-	w.hook.Input.Transcript = filepath.Join(d.Home, "rollout-thread7.jsonl")
-	d.write(w.hook.Input.Transcript, `{"type":"task_started"}`+"\n"+`{"payload":{"type":"function_call","call_id":"1","arguments":"{\"cmd\":\"make\"}"}}`)
-	w.fire("UserPromptSubmit")
-	d.must(d.Turns.RecordDialog(t.Context(), w.hook.ForTurns()))
-	time.Sleep(50 * time.Millisecond) // the system counts the start of a process in hundredths of a second
-
-	startCommand := func(thread string) (end func()) {
-		server := exec.CommandContext(t.Context(), "sh")
-		server.Args = []string{"codex", "-c", "CODEX_THREAD_ID=" + thread + " sh -c 'echo; read -r line'; :"}
-		input, _ := server.StdinPipe()
-		output, _ := server.StdoutPipe()
-		d.must(server.Start())
-		_, err := output.Read(make([]byte, 1))
-		d.must(err)
-		d.must(os.Chtimes(w.hook.Input.Transcript, time.Time{}, time.Now())) // so that no result is cached
-		return func() { _, _ = input.Close(), server.Wait() }
-	}
-	defer startCommand("thread8")()
-	w.isIn(Waiting)
-	end := startCommand("thread7")
-	w.isIn(Working)
-	end()
-	w.isIn(Working)
 }

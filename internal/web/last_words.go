@@ -21,6 +21,10 @@ func addLastWords(groups []repository, state *snapshot, p *page) {
 			agent := &group.Agents[i]
 			agent.Said = state.LastWords[agent.Name]
 			agent.Said.Text = humanize.Ending(agent.Said.Text, homeWordsBytes)
+			agent.Said.Earlier = nil
+			for _, text := range state.LastWords[agent.Name].Earlier {
+				agent.Said.Earlier = append(agent.Said.Earlier, humanize.Ending(text, homeWordsBytes))
+			}
 			if agent.Said.Text != "" && !p.ReadOnly && slices.ContainsFunc(agent.Sessions, takesMail) {
 				agent.Answer = p.writeTo(agent.Name)
 			}
@@ -33,7 +37,7 @@ type stopRow struct{ Agent, Text, Said string }
 
 func stopRows(state *snapshot) (rows []stopRow) {
 	for _, stop := range state.Stops {
-		rows = append(rows, stopRow{stop.Agent, stop.Text, humanize.Ending(state.LastWords[stop.Agent].Text, stopWordsBytes)})
+		rows = append(rows, stopRow{stop.Agent, stop.Text, humanize.Ending(state.LastWords[stop.Agent].ForUser(), stopWordsBytes)})
 	}
 	return rows
 }

@@ -165,9 +165,7 @@ func (s *server) warmCaches(ctx context.Context) {
 }
 
 func (s *server) readState(ctx context.Context) (*snapshot, error) {
-	// Name no person, so that the snapshot omits the person's messages. Each request reads those
-	// itself, so they are never stale.
-	status, err := s.Status(ctx, "")
+	status, err := s.StatusWithoutMessages(ctx, s.Person) // each request reads those itself, so they are never stale
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/process"
@@ -23,8 +24,8 @@ func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 	}
 	records := r.page.Sessions.Records
 	r.must(records.WithLock(t.Context(), func(context.Context) error { return records.Save(record) }))
-	records.SetTask(record, stops.Task{GivenAt: endedAt - time.Hour.Microseconds(), EndedAt: endedAt})
-	records.SetLastWords(record, "Drop legacy_id?")
+	records.SetTask(record, stops.Task{GivenAt: endedAt - time.Hour.Microseconds(), EndedAt: endedAt, SaidAt: endedAt})
+	records.SetLastWords(record, rules.LastWords{Text: "Nothing new.", Earlier: []string{"Drop legacy_id?"}})
 
 	for _, seconds := range []int64{44, 45} {
 		r.clock.at.Store(noon + seconds)
@@ -34,8 +35,8 @@ func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 			t.Errorf("after %d seconds, the browser gets %s", seconds, agenda)
 		}
 	}
-	if page := r.get("/"); !strings.Contains(page, entry) {
-		t.Errorf("the page lacks the stop:\n%s", page)
+	if page := r.get("/"); !strings.Contains(page, entry) || strings.Count(page, "legacy_id") != 2 || strings.Count(page, "Nothing new.") != 1 {
+		t.Errorf("the page lacks the stop with its question, or the agent's words:\n%s", page)
 	}
 
 	r.post("send", "to", "app.claude", "text", "Keep it.")

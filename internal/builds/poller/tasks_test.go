@@ -1,7 +1,7 @@
 package poller
 
 import (
-	"fmt"
+	"cmp"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -57,7 +57,7 @@ func (d *desk) wakeFor(s *session.Record, mail stops.Origin) {
 
 // notify returns what the notifier would send now.
 func (d *desk) notify() (sent []notify.Notification) {
-	agenda, err := d.service.Agenda(d.Context(), app.OpenMail{To: d.service.Sessions.Person(), Limit: 50})
+	agenda, err := d.service.Agenda(d.Context(), app.OpenMail{To: cmp.Or(d.notifiedName, d.service.Sessions.Person()), Limit: 50})
 	if err != nil {
 		d.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func (o *office) attendChore(c *chore) {
 	}
 }
 
-// Rules: SEE-8.2, SEE-8.3, SEE-8.4, SEE-8.5
+// Rules: SEE-8.2, SEE-8.3, SEE-8.4, SEE-8.5, SEE-8.8
 func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 	for name, c := range map[string]struct {
 		play func(*scene)
@@ -117,27 +117,78 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 			}
 		}, nil},
 		"a night of a loop": {func(s *scene) {
-			s.prompt(s.agent)
-			for i := range 16 {
-				s.pass(2 * time.Minute)
-				s.agent.HasScheduledPrompts = i < 15
-				s.edit(func() error { return s.service.Sessions.Records.Save(s.agent) })
-				s.endTurn(s.agent)
-				if s.pass(28 * time.Minute); s.agent.HasScheduledPrompts {
-					s.prompt(s.agent)
-				}
-			}
+			s.hook(s.agent, host.Input{Typed: true, StartsLoop: true}, stops.Nobody)
+			s.pass(2 * time.Minute)
+			s.endTurn(s.agent)
+			s.loop(16, 2*time.Minute, 28*time.Minute)
 		}, nil},
+		"a task beside a loop that never lets the agent rest": {func(s *scene) {
+			s.loop(1, time.Second, time.Second)
+			s.turn(2 * time.Minute)
+			s.loop(10, 30*time.Second, 30*time.Second)
+			s.expectSome()
+		}, []string{"app in "}},
+		"tests in the background, beside a server and a loop": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.endTurnWith(2)
+			s.pass(10 * time.Minute)
+			s.wakeFor(s.agent, stops.Others)
+			s.endTurnWith(2)
+			s.wakeFor(s.agent, stops.Sequel)
+			s.endTurnWith(1)
+		}, []string{"app in ", "app in "}},
+		"a monitor that reports all night": {func(s *scene) {
+			s.prompt(s.agent)
+			for range 8 {
+				s.pass(2 * time.Minute)
+				s.endTurnWith(1)
+				s.pass(time.Hour)
+				s.wakeFor(s.agent, stops.Sequel)
+			}
+		}, []string{"app in "}},
 		"a question that is mailed too, and acked later": {func(s *scene) {
 			s.prompt(s.agent)
-			s.pass(time.Minute)
-			id := s.send("app", s.service.Sessions.Person())
 			s.pass(5 * time.Minute)
+			id := s.send("app", s.service.Sessions.Person())
+			s.pass(30 * time.Second)
 			s.endTurn(s.agent)
 			s.pass(5 * time.Minute)
 			s.ack(id)
 			s.wakeFor(s.agent, stops.Sequel)
 			s.pass(5 * time.Minute)
+			s.endTurn(s.agent)
+		}, []string{"app wrote"}},
+		"a question whose wait runs out": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(time.Minute)
+			if _, err := s.service.Inbox.Send(s.Context(), app.Send{From: "app", To: s.service.Sessions.Person(), Text: "Keep it?", Wait: 300}); err != nil {
+				s.Fatal(err)
+			}
+			s.pass(5*time.Minute + 10*time.Second)
+			s.endTurn(s.agent)
+		}, []string{"Keep it?"}},
+		"a note that is still open at a later stop": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(5 * time.Second)
+			s.send("app", s.service.Sessions.Person())
+			s.pass(5 * time.Minute)
+			s.endTurn(s.agent)
+		}, []string{"app wrote", "app in "}},
+		"a question to the login name, while notify.as is another": {func(s *scene) {
+			s.notifiedName = "ann"
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.send("app", s.service.Sessions.Person())
+			s.endTurn(s.agent)
+			s.pass(time.Minute)
+			s.expectSome()
+		}, []string{"app in "}},
+		"a question to notify.as": {func(s *scene) {
+			s.notifiedName = "ann"
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.send("app", "ann")
 			s.endTurn(s.agent)
 		}, []string{"app wrote"}},
 		"a note that is acked long before the stop": {func(s *scene) {
@@ -227,62 +278,5 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-// scene is an office in which a test says what happens.
-type scene struct {
-	*office
-	agent *session.Record
-}
-
-// pass lets time pass, in which the poller and the notifier do their work.
-func (s *scene) pass(length time.Duration) {
-	for step := every; length > 0; length, step = length-step, step*3/2 { // longer steps keep the test fast
-		s.poll(min(length, step))
-	}
-}
-
-// turn plays a turn that the user has typed.
-func (s *scene) turn(length time.Duration) {
-	s.prompt(s.agent)
-	s.pass(length)
-	s.endTurn(s.agent)
-}
-
-// pushPull plays a long turn that ends with a new pull request, whose checks still run.
-func (s *scene) pushPull() *work {
-	w := s.begin("topic/0")
-	s.prompt(w.agent)
-	s.pass(2 * time.Minute)
-	s.pushFix(w)
-	s.endTurn(w.agent)
-	return w
-}
-
-func (s *scene) send(from, to string) int64 {
-	sent, err := s.service.Inbox.Send(s.Context(), app.Send{From: from, To: to, Text: "Keep it?"})
-	if err != nil {
-		s.Fatal(err)
-	}
-	return sent.ID
-}
-
-func (s *scene) ack(id int64) {
-	person := s.service.Sessions.Person()
-	if _, err := s.service.Inbox.AckMany(s.Context(), app.AckMany{Items: []int64{id}, Subscriber: person, Subscription: fmt.Sprint("mail:", person)}); err != nil {
-		s.Fatal(err)
-	}
-}
-
-func (s *scene) expectNone() {
-	if s.Helper(); len(s.notifications) > 0 {
-		s.Errorf("the user is notified too early: %q", s.notifications)
-	}
-}
-
-func (s *scene) expectSome() {
-	if s.Helper(); len(s.notifications) == 0 {
-		s.Error("the user is notified too late")
 	}
 }

@@ -61,6 +61,8 @@ type desk struct {
 	memory   notify.Memory
 	notified map[string]int // by key
 	reasons  map[waiting.Reason]int
+
+	notifiedName string // the setting notify.as
 }
 
 // work is the truth about one pull request and its agent.

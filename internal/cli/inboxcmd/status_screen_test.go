@@ -27,6 +27,17 @@ func TestAFullScreenStillSaysThatPollsFail(t *testing.T) {
 	}
 }
 
+// Rules: SEE-6.5
+func TestTheScreenHasALineForTheWordsOfEachTurn(t *testing.T) {
+	view := screen{env: cli.NewEnv(cli.Program{Getenv: func(string) string { return "" }}), now: time.Now(), size: cli.Size{Columns: 80, Rows: 24}}
+	view.env.Stdout = os.Stdout
+	view.Agents = []service.Agent{{Agent: app.Agent{Name: "app"}, Wake: session.Agent{Sessions: []session.Session{{State: session.Idle}}}}}
+	view.lastWords = map[string]rules.LastWords{"app": {Text: "Noted.", Earlier: []string{"Keep it?"}, At: view.now}}
+	if text := view.fitted(); !strings.Contains(text, "  > Keep it?\n  > Noted.\n") {
+		t.Errorf("the screen is:\n%s", text)
+	}
+}
+
 // Rules: SEE-1.12, SEE-6.4, SEE-8.7
 func TestAFullScreenGivesUpStopsAndDetailsBeforeAnAgentOrItsWords(t *testing.T) {
 	view := screen{env: cli.NewEnv(cli.Program{Getenv: func(string) string { return "" }}), now: time.Now(), lastWords: map[string]rules.LastWords{}}

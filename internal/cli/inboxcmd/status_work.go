@@ -51,7 +51,9 @@ func (s screen) workSection() cli.Section {
 		}
 		section.Entries = append(section.Entries, cli.Entry{Text: lines[i].Text + row.note, Rank: row.rank, IsVital: isVital})
 		if hasWords {
-			section.Entries = append(section.Entries, cli.Entry{Text: s.size.LineEnding("  > ", words.Text), Rank: max(row.rank, rankLastWords), IsVital: isVital})
+			for _, text := range slices.Concat(words.Earlier, []string{words.Text}) {
+				section.Entries = append(section.Entries, cli.Entry{Text: s.size.LineEnding("  > ", text), Rank: max(row.rank, rankLastWords), IsVital: isVital})
+			}
 		}
 		hasRow[agent] = true
 	}

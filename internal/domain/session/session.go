@@ -51,9 +51,9 @@ type Session struct {
 	HooksRemoved  bool   // init has removed every hook that served it; also set in a closed record
 	ExpectsWaiter bool   // when it began, its host had a hook that starts a waiter
 
-	Subagents           []Subagent // those that may still work
-	HasScheduledPrompts bool       // as of the end of its last turn; to a hook, they look like typed ones
-	SettledThrough      int64      // the id of the user's newest message when a prompt last found nothing to settle
+	Subagents      []Subagent // those that may still work
+	Timers         Timers     // as of the end of its last turn
+	SettledThrough int64      // the id of the user's newest message when a prompt last found nothing to settle
 
 	Recipes []string // the recipes whose news it gets, such as "watch"
 	Checkout

@@ -26,8 +26,8 @@ type Facts struct {
 	MayGoOn        bool  // as in waiting.Session
 	HasEarlyReason bool  // an entry about its work is listed, and its notification is not due yet
 
-	// CalledUntil is when the user dealt with the last message that the agent has sent them in this task. It is
-	// Now while that message is open, and 0 if there is none.
+	// CalledUntil is when the agent last sent the user a message in this task, or last waited for their answer to
+	// one. It is 0 if there is none.
 	CalledUntil int64
 	RepliedAt   int64      // when the user last replied to it before its turn ended; 0 if they have not
 	IsAnswered  bool       // the user has written to it since its turn ended
@@ -58,11 +58,11 @@ func Of(f Facts) Stop {
 		return Stop{}
 	}
 
-	afterPrompt := max(f.GivenAt, f.RepliedAt) + time.Second.Microseconds() // messages and notifications have whole seconds
-	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
-	if f.CalledUntil >= toldSince {
+	afterPrompt := max(f.GivenAt, f.RepliedAt) + time.Second.Microseconds()   // messages and notifications have whole seconds
+	if f.CalledUntil >= max(afterPrompt, f.SaidAt-shortTurn.Microseconds()) { // after more work, the agent may have more to say
 		return Stop{IsUsersTurn: true, IsMailed: true, ToldSince: afterPrompt}
 	}
+	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
 	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn)
 	return Stop{IsUsersTurn: true, IsDue: hasRested && !f.HasEarlyReason && f.mayBeUnseen(), ToldSince: toldSince}
 }

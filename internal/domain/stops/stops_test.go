@@ -16,7 +16,7 @@ func ago(seconds int64) int64 { return now - seconds*time.Second.Microseconds() 
 
 // stopped returns the facts of an agent that has worked for some seconds, and has then rested for some.
 func stopped(worked, rested int64) Facts {
-	task := Task{GivenAt: ago(worked + rested), EndedAt: ago(rested)}
+	task := Task{GivenAt: ago(worked + rested), EndedAt: ago(rested), SaidAt: ago(rested)}
 	return Facts{Task: task, Now: now, UserAt: task.GivenAt, IsIdle: true, ActiveAt: task.EndedAt}
 }
 
@@ -45,10 +45,11 @@ func TestAStopAfterTheUsersWorkIsTheirTurn(t *testing.T) {
 	row("no work of the user's has ended", "", func(f *Facts) { f.Task = Task{} })
 	row("its checks run", "", func(f *Facts) { f.IsUnderWay = true })
 	row("the user has answered", "", func(f *Facts) { f.IsAnswered = true })
-	row("its message to the user is open", "mailed", func(f *Facts) { f.CalledUntil = now })
-	row("that was answered just before the stop", "mailed", func(f *Facts) { f.CalledUntil = ago(105) })
-	row("or by a reply, which is new work", "notified", func(f *Facts) { f.CalledUntil, f.RepliedAt = ago(60), ago(60) })
-	row("or over a minute before", "notified", func(f *Facts) { f.CalledUntil = ago(106) })
+	row("it waits for the user's answer", "mailed", func(f *Facts) { f.CalledUntil = now })
+	row("it has written to the user just before the stop", "mailed", func(f *Facts) { f.CalledUntil = ago(105) })
+	row("the user has replied, which is new work", "notified", func(f *Facts) { f.CalledUntil, f.RepliedAt = ago(60), ago(60) })
+	row("it has written over a minute before", "notified", func(f *Facts) { f.CalledUntil = ago(106) })
+	row("and has only acknowledged a pass since", "mailed", func(f *Facts) { f.CalledUntil, f.SaidAt = ago(660), ago(600) })
 	row("it has asked another agent", "", asked(Question{SentAt: ago(599)}))
 	row("which has let that lie", "notified", asked(Question{SentAt: ago(600)}))
 	row("which works on it", "", asked(Question{SentAt: ago(3000), ActiveAt: now}))
@@ -81,7 +82,7 @@ func TestAPromptThatWasQueuedBehindLongWorkIsNoSignOfTheUser(t *testing.T) {
 		f := stopped(5, 45)
 		earlier := stopped(c.worked, 50+c.paused).Task
 		earlier.WasLeft = c.wasLeft
-		f.Task = earlier.After(User, true, ago(50)).AfterEnd(ago(45), ago(50), false)
+		f.Task = earlier.After(User, true, ago(50)).AfterEnd(End{At: ago(45), UserAt: ago(50)})
 		if got := outcome(f); got != c.want {
 			t.Errorf("%s: the stop is %s, want %s", name, got, c.want)
 		}
@@ -91,28 +92,56 @@ func TestAPromptThatWasQueuedBehindLongWorkIsNoSignOfTheUser(t *testing.T) {
 // Rules: SEE-8.1
 func TestATaskHasTheTurnsThatContinueIt(t *testing.T) {
 	given := Task{}.After(User, true, 10)
-	ended := given.AfterEnd(20, 10, false)
+	ended := given.AfterEnd(End{At: 20, UserAt: 10})
 	for name, c := range map[string][2]Task{
-		"the user has stayed":    {ended, {GivenAt: 10, EndedAt: 20}},
-		"the user has left":      {given.AfterEnd(20, 11, false), {GivenAt: 10, EndedAt: 20, WasLeft: true}},
-		"a build's mail":         {ended.After(Sequel, true, 30).AfterEnd(40, 10, false), {GivenAt: 10, EndedAt: 40}},
-		"a queue's item":         {ended.After(Others, true, 30).AfterEnd(40, 35, false), {GivenAt: 10, EndedAt: 20, IsOvertaken: true}},
-		"what follows that item": {ended.After(Others, true, 30).After(Sequel, true, 35).AfterEnd(40, 10, false), {GivenAt: 10, EndedAt: 20, IsOvertaken: true}},
-		"an item within a turn":  {given.After(Others, false, 15).AfterEnd(20, 10, false), ended},
+		"the user has stayed":    {ended, {GivenAt: 10, EndedAt: 20, SaidAt: 20}},
+		"the user has left":      {given.AfterEnd(End{At: 20, UserAt: 11}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, WasLeft: true}},
+		"a build's mail":         {ended.After(Sequel, true, 30).AfterEnd(End{At: 40, UserAt: 10}), {GivenAt: 10, EndedAt: 40, SaidAt: 40}},
+		"a queue's item":         {ended.After(Others, true, 30).AfterEnd(End{At: 40, UserAt: 35}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true}},
+		"what follows that item": {ended.After(Others, true, 30).After(Sequel, true, 35).AfterEnd(End{At: 40, UserAt: 10}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true}},
+		"an item within a turn":  {given.After(Others, false, 15).AfterEnd(End{At: 20, UserAt: 10}), ended},
 		"new work":               {ended.After(Others, true, 30).After(User, false, 35), {GivenAt: 35}},
-		"no work of the user's":  {Task{}.After(Sequel, true, 30).AfterEnd(40, 0, false), {}},
-		"a loop":                 {given.WithTimer().AfterEnd(20, 10, false), {}},
-		"a subagent goes on":     {ended.WithSubagentsUntil(30), {GivenAt: 10, EndedAt: 30}},
+		"no work of the user's":  {Task{}.After(Sequel, true, 30).AfterEnd(End{At: 40}), {}},
+		"a loop":                 {given.GivenToTimer().AfterEnd(End{At: 20, UserAt: 10}), {}},
+		"a pass":                 {ended.After(Pass, true, 30).AfterEnd(End{At: 40}), {GivenAt: 10, EndedAt: 40, SaidAt: 20}},
+		"a subagent goes on":     {ended.WithSubagentsUntil(30), {GivenAt: 10, EndedAt: 30, SaidAt: 30}},
 		"it has ended before":    {ended.WithSubagentsUntil(15), ended},
 		"in an interrupted turn": {given.WithSubagentsUntil(30), given},
-		"for a queue's item":     {ended.After(Others, true, 30).WithSubagentsUntil(40), {GivenAt: 10, EndedAt: 20, IsOvertaken: true}},
-		"continued twice":        {ended.AfterEnd(20, 10, true).AfterEnd(20, 10, true), {GivenAt: 10, EndedAt: 20, Continuations: 2}},
-		"and then not":           {ended.AfterEnd(20, 10, true).AfterEnd(20, 10, false), ended},
+		"for a queue's item":     {ended.After(Others, true, 30).WithSubagentsUntil(40), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true}},
+		"continued twice":        {ended.AfterEnd(End{At: 20, UserAt: 10, WasContinued: true}).AfterEnd(End{At: 20, UserAt: 10, WasContinued: true}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, Continuations: 2}},
+		"and then not":           {ended.AfterEnd(End{At: 20, UserAt: 10, WasContinued: true}).AfterEnd(End{At: 20, UserAt: 10}), ended},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("%s: got %+v, want %+v", name, c[0], c[1])
 		}
 	}
+}
+
+// Rules: SEE-8.8
+func TestATaskStopsAnewWhenFewerOfItsCommandsRun(t *testing.T) {
+	for name, c := range map[string]struct {
+		origin          Origin // of the second turn
+		running         int64  // at its end
+		commands, ended int64
+	}{
+		"one has ended":               {Sequel, 1, 1, 40},
+		"all go on":                   {Sequel, 2, 2, 40},
+		"the agent has started more":  {Sequel, 3, 2, 40},
+		"a timer has come in between": {Others, 1, 1, 40},
+		"only the timer has come":     {Others, 2, 2, 20},
+	} {
+		first := Task{GivenAt: 10}.AfterEnd(End{At: 20, Commands: 2})
+		if got := first.After(c.origin, true, 30).AfterEnd(End{At: 40, Commands: c.running}); got.Commands != c.commands || got.EndedAt != c.ended {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
+// Rules: SEE-8.2
+func TestWorkForOthersDoesNotDelayAStop(t *testing.T) {
+	row := table.Of(t, Task{GivenAt: 10, EndedAt: 20}, func(task Task) int64 { return task.RestsSince(30) })
+	row("the agent has worked on the task", 30, nil)
+	row("it has worked for others", 20, func(task *Task) { task.IsOvertaken = true })
 }
 
 // Rules: SEE-6.4
@@ -124,7 +153,7 @@ func TestATurnAcknowledgesAPassIfNothingElseHappensInIt(t *testing.T) {
 	row("a tool has run", false, func(task *Task) { task.BeganAt = 9 })
 	row("other mail has come", false, func(task *Task) { *task = task.After(Sequel, false, 10) })
 	row("the pass has come within a turn", false, func(task *Task) { *task = task.After(Pass, false, 10) })
-	row("the turn has ended", false, func(task *Task) { *task = task.AfterEnd(10, 0, false) })
+	row("the turn has ended", false, func(task *Task) { *task = task.AfterEnd(End{At: 10}) })
 }
 
 // Rules: SEE-8.1

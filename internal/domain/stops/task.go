@@ -24,9 +24,13 @@ const (
 type Task struct {
 	GivenAt int64
 	EndedAt int64 // when a turn of this work last ended; 0 before the first has
+	SaidAt  int64 // as EndedAt, without the turns that have only acknowledged a pass
 	WasLeft bool  // by then, the user had given work to another session, or had queued this behind long work
 	// IsOvertaken says that others have put the agent to work since. Later turns are not part of this task.
 	IsOvertaken bool
+	// Commands is the fewest commands that were running in the background at the end of one of its turns. When
+	// it falls, something has ended that the work may have waited for, so the stop is a new one (SEE-8.8).
+	Commands int64
 
 	BeganAt       int64 // when the current turn began, or was last continued
 	FollowsPass   bool  // nothing but a pass has begun the current turn
@@ -56,20 +60,39 @@ func (t Task) hasQueuedPromptAt(now int64) bool {
 
 func (t Task) isShort() bool { return t.EndedAt-t.GivenAt < shortTurn.Microseconds() }
 
-// WithTimer returns the task of a session whose host will submit prompts by itself. Those look like the
-// user's, so the timer has taken over the work.
-func (t Task) WithTimer() Task {
-	t.GivenAt, t.EndedAt, t.WasLeft = 0, 0, false
+// GivenToTimer returns the task after a prompt that only starts a loop. That is no work of the user's.
+func (t Task) GivenToTimer() Task {
+	t.GivenAt, t.WasLeft = 0, false
 	return t
 }
 
-// AfterEnd returns the task at the end of a turn. userAt is when the user last gave work to any session, and
-// wasContinued says that a hook has kept the turn from ending before.
-func (t Task) AfterEnd(now, userAt int64, wasContinued bool) Task {
-	if t.GivenAt != 0 && !t.IsOvertaken {
-		t.EndedAt, t.WasLeft = now, t.WasLeft || userAt > t.GivenAt
+// End describes the end of a turn.
+type End struct {
+	At           int64
+	UserAt       int64 // when the user last gave work to any session
+	LastHookAt   int64 // when the session's previous hook ran
+	Commands     int64 // how many go on running in the background
+	WasContinued bool  // a hook has kept the turn from ending before
+}
+
+// Includes reports whether a turn is part of the task. The one after the end of its command is, even if others
+// have put the agent to work meanwhile (SEE-8.8).
+func (t Task) Includes(end End) bool {
+	return t.GivenAt != 0 && (!t.IsOvertaken || end.Commands < t.Commands)
+}
+
+// AfterEnd returns the task at the end of a turn.
+func (t Task) AfterEnd(end End) Task {
+	if t.Includes(end) {
+		if t.EndedAt == 0 || end.Commands < t.Commands {
+			t.Commands = end.Commands
+		}
+		if !t.OnlyAcknowledgesPass(end.LastHookAt) {
+			t.SaidAt = end.At
+		}
+		t.EndedAt, t.WasLeft = end.At, t.WasLeft || end.UserAt > t.GivenAt
 	}
-	if t.FollowsPass = false; wasContinued {
+	if t.FollowsPass = false; end.WasContinued {
 		t.Continuations++
 	} else {
 		t.Continuations = 0
@@ -77,11 +100,20 @@ func (t Task) AfterEnd(now, userAt int64, wasContinued bool) Task {
 	return t
 }
 
+// RestsSince returns when the work on the task ended, if the session last worked at a time. What the agent does
+// for others does not count, or a frequent timer would keep it from ever coming to rest.
+func (t Task) RestsSince(workedAt int64) int64 {
+	if t.IsOvertaken {
+		return t.EndedAt
+	}
+	return workedAt
+}
+
 // WithSubagentsUntil returns the task with the work that subagents have done after its last turn. Codex
 // begins no turn when they end (SEE-5.1).
 func (t Task) WithSubagentsUntil(at int64) Task {
 	if t.EndedAt != 0 && !t.IsOvertaken {
-		t.EndedAt = max(t.EndedAt, at)
+		t.EndedAt, t.SaidAt = max(t.EndedAt, at), max(t.SaidAt, at)
 	}
 	return t
 }

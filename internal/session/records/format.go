@@ -27,7 +27,8 @@ func fields(s *session.Session) map[string]any {
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
 		"forge": &s.Upstream.Server, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.BranchSubscriptions, "doubt": &s.AwaitPollUntil,
 		"expects-waiter": &s.ExpectsWaiter, "by-server": &s.SelectsByServer, "told-unwatched": &s.ToldUnwatched, "subagent": &s.Subagents,
-		"scheduled-prompts": &s.HasScheduledPrompts, "settled-through": &s.SettledThrough,
+		"scheduled-prompts": &s.Timers.AreSet, "timer": &s.Timers.Hashes, "timers-known-until": &s.Timers.KnownUntil,
+		"settled-through": &s.SettledThrough,
 	}
 }
 

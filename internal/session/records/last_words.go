@@ -3,6 +3,7 @@ package records
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
@@ -17,6 +18,9 @@ func (r *Store) lastWordsPath(s *session.Session) string {
 	return r.path(lastWordsFolder, ID(s))
 }
 
+// forUserMark ends the words of each turn of the user's work in the file. Words have no such character.
+const forUserMark = "\x00"
+
 // LastWords returns the words that are stored for a session's current conversation.
 func (r *Store) LastWords(s *session.Session) session.LastWords {
 	path := r.lastWordsPath(s)
@@ -24,17 +28,23 @@ func (r *Store) LastWords(s *session.Session) session.LastWords {
 	if conversation != hash(s.Conversation) {
 		return session.LastWords{}
 	}
-	return session.LastWords{Text: text, At: modTime(path)}
+	text, isForUser := strings.CutSuffix(text, forUserMark)
+	all := strings.Split(text, forUserMark)
+	return session.LastWords{Text: all[len(all)-1], At: modTime(path), IsForUser: isForUser, Earlier: all[:len(all)-1]}
 }
 
-// SetLastWords replaces a session's last words, or removes them if text is empty. It needs no lock. If it
-// fails, none are shown.
-func (r *Store) SetLastWords(s *session.Session, text string) {
+// SetLastWords replaces a session's last words, or removes them if they are empty. It needs no lock. If
+// it fails, none are shown.
+func (r *Store) SetLastWords(s *session.Session, words session.LastWords) {
 	path := r.lastWordsPath(s)
 	if exists(path) { // truncating the file instead would make some file systems flush it
 		_ = remove(path)
 	}
-	if text != "" {
+	if words.Text != "" {
+		text := strings.Join(append(slices.Clip(words.Earlier), words.Text), forUserMark)
+		if words.IsForUser {
+			text += forUserMark
+		}
 		_ = os.MkdirAll(filepath.Dir(path), 0o700)
 		_ = os.WriteFile(path, []byte(hash(s.Conversation)+"\n"+text), 0o600)
 	}

@@ -2,18 +2,20 @@ package turns
 
 import (
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // saveLastWords stores the end of the answer that ends a turn. An answer that only acknowledges a pass
-// replaces no earlier words (SEE-6.1, SEE-6.4).
-func (t Tracker) saveLastWords(h Hook, s *rules.Session, onlyAcknowledges bool) {
-	switch records := t.sessions.Records; {
+// is not added to earlier words (SEE-6.1, SEE-6.4).
+func (t Tracker) saveLastWords(h Hook, s *rules.Session, task stops.Task, end stops.End) {
+	records := t.sessions.Records
+	switch words := records.LastWords(s); {
 	case s.Headless:
 	case h.NoLastWords:
-		records.SetLastWords(s, "")
-	case !onlyAcknowledges || records.LastWords(s).Text == "":
-		records.SetLastWords(s, humanize.Ending(h.Input.LastAnswer, rules.MaxLastWordsBytes))
+		records.SetLastWords(s, rules.LastWords{})
+	case !task.OnlyAcknowledgesPass(end.LastHookAt) || words.Text == "":
+		records.SetLastWords(s, words.Then(humanize.Ending(h.Input.LastAnswer, rules.MaxLastWordsBytes), task.Includes(end)))
 	}
 }
 

@@ -5,6 +5,7 @@ package turns
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -32,8 +33,6 @@ type Hook struct {
 	Host     host.Host
 	Input    *host.Input
 	EndsTurn bool // the turn of the session or its subagent ends, unless the hook prints something
-	// HadTimer says that the host had scheduled prompts before this turn, so that no prompt for it was the user's.
-	HadTimer bool
 
 	NoLastWords  bool   // the setting last_words is false
 	NotifiedName string // the setting notify.as
@@ -50,19 +49,19 @@ func (h Hook) promptOrigin(s *rules.Session) stops.Origin {
 		return stops.Nobody
 	case !in.Typed: // a task of the host has ended
 		return stops.Sequel
-	case in.Relayed, s.HasScheduledPrompts, s.Headless:
+	case in.Relayed, s.Headless, s.Timers.MaySubmit(in.Prompt, time.Now().Unix()):
 		return stops.Others
 	}
 	return stops.User
 }
 
-// BeforeMail records the session's subagents, and settles its messages if the user has typed. It reports
-// whether the host would show mail that the hook prints (HOOK-5.3).
+// BeforeMail records the session's subagents and timers, and settles its messages if the user has typed. It
+// reports whether the host would show mail that the hook prints (HOOK-5.3).
 func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules.Session) (showsMail bool, err error) {
 	if s.Key == "" {
 		return true, nil
 	}
-	err = t.TrackSubagents(ctx, h, s)
+	err = errors.Join(t.TrackSubagents(ctx, h, s), t.trackTimers(ctx, h, s))
 	if h.promptOrigin(s) == stops.User {
 		t.settleMessages(ctx, in, h, s)
 	}
@@ -79,26 +78,27 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 	if s.Key == "" || h.Input.Subagent || !beginsTurn && !h.EndsTurn && mail == stops.Nobody {
 		return
 	}
-	records, now := t.sessions.Records, time.Now().UnixMicro()
+	records := t.sessions.Records
 	task := records.Task(s)
 	if h.EndsTurn {
-		t.saveLastWords(h, s, task.OnlyAcknowledgesPass(before.WorkedAt))
-		task = task.AfterEnd(now, records.UserAt(), h.Input.WasContinued)
-	}
-	if endsUsersMail := h.HadTimer && !task.IsOvertaken; s.HasScheduledPrompts && h.EndsTurn && !endsUsersMail {
-		task = task.WithTimer()
+		end := stops.End{
+			At: time.Now().UnixMicro(), UserAt: records.UserAt(), LastHookAt: before.WorkedAt,
+			Commands: int64(h.Input.BackgroundCommands), WasContinued: h.Input.WasContinued,
+		}
+		t.saveLastWords(h, s, task, end)
+		task = task.AfterEnd(end)
 	}
 
 	prompt := h.promptOrigin(s)
+	task = t.after(s, task, max(prompt, mail), beginsTurn)
 	if prompt == stops.User {
-		records.SetUserAt(now)
+		records.SetUserAt(task.GivenAt)
+		if h.Input.StartsLoop {
+			task = task.GivenToTimer()
+		}
 	}
-	task = task.After(t.withSubagents(s, max(prompt, mail)), beginsTurn, now)
 	if beginsTurn {
 		task.BeganAt = s.WorkedAt
-	}
-	if beginsTurn && !task.FollowsPass {
-		records.SetLastWords(s, "")
 	}
 	records.SetTask(s, task)
 }
@@ -106,14 +106,22 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 // AfterWakeUp records the origin of the mail with which a waiter has woken a session.
 func (t Tracker) AfterWakeUp(s *rules.Session, mail stops.Origin) {
 	if records := t.sessions.Records; s.Key != "" {
-		records.SetTask(s, records.Task(s).After(t.withSubagents(s, mail), true, time.Now().UnixMicro()))
+		records.SetTask(s, t.after(s, records.Task(s), mail, true))
 	}
+}
+
+// after returns a session's task after a prompt or mail. New work of the user's answers the last words, so it
+// removes them (SEE-6.1).
+func (t Tracker) after(s *rules.Session, task stops.Task, origin stops.Origin, beginsTurn bool) stops.Task {
+	if origin == stops.User {
+		t.sessions.Records.SetLastWords(s, rules.LastWords{})
+	}
+	return task.After(t.withSubagents(s, origin), beginsTurn, time.Now().UnixMicro())
 }
 
 // withSubagents returns the origin of a turn. While subagents go on with a task, others cannot take it over (SEE-5.1).
 func (t Tracker) withSubagents(s *rules.Session, origin stops.Origin) stops.Origin {
-	mayBeAtWork := len(s.Subagents) > 0 && !s.HasScheduledPrompts
-	if origin == stops.Others && mayBeAtWork && t.traces.Activity(s).HasBusySubagent {
+	if origin == stops.Others && len(s.Subagents) > 0 && t.traces.Activity(s).HasBusySubagent {
 		return stops.Sequel
 	}
 	return origin
@@ -143,6 +151,7 @@ type Observed struct {
 	Session *rules.Session
 	stops.Facts
 	IsAtWork bool
+	WorkedAt int64 // when it last worked, for anybody
 }
 
 // Observe returns the open sessions that a person attends.
@@ -154,9 +163,11 @@ func (t Tracker) Observe(now time.Time) (all []Observed) {
 			continue
 		}
 		isAtWork, subagentsAt := t.traces.Activity(s).IsAtWork(), screen.SubagentsWorkedAt(s)
-		all = append(all, Observed{Session: s, IsAtWork: isAtWork, Facts: stops.Facts{
-			Task: records.Task(s).WithSubagentsUntil(subagentsAt), Now: now.UnixMicro(), UserAt: userAt,
-			ActiveAt: max(s.WorkedAt, subagentsAt), IsIdle: s.EndedByHook() && !isAtWork,
+		workedAt := max(s.WorkedAt, subagentsAt)
+		task := records.Task(s).WithSubagentsUntil(subagentsAt)
+		all = append(all, Observed{Session: s, IsAtWork: isAtWork, WorkedAt: workedAt, Facts: stops.Facts{
+			Task: task, Now: now.UnixMicro(), UserAt: userAt,
+			ActiveAt: task.RestsSince(workedAt), IsIdle: s.EndedByHook() && !isAtWork,
 		}})
 	}
 	return all

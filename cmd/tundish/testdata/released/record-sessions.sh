@@ -119,7 +119,7 @@ hook SessionEnd
 case $2 in
 c245ae9 | 1d0d1505) ;;
 0.3.0 | 0.4.0) push_and_pause ;;
-*) push_and_pause && until tundish ack --branch topic; do sleep 2; done ;; # on the poller's clock, the entry comes
+*) push_and_pause && until tundish ack --branch topic; do sleep 2; done ;; # ack fails until the poller has listed the branch
 esac
 t agents
 tar -c --owner=0 --group=0 --numeric-owner --sort=name --exclude='*-shm' .claude/settings.json .local | gzip -9n >&3

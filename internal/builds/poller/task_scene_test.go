@@ -1,0 +1,86 @@
+package poller
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// scene is an office in which a test says what happens.
+type scene struct {
+	*office
+	agent *session.Record
+}
+
+// pass lets time pass, in which the poller and the notifier do their work.
+func (s *scene) pass(length time.Duration) {
+	for step := every; length > 0; length, step = length-step, step*3/2 { // longer steps keep the test fast
+		s.poll(min(length, step))
+	}
+}
+
+// turn plays a turn that the user has typed.
+func (s *scene) turn(length time.Duration) {
+	s.prompt(s.agent)
+	s.pass(length)
+	s.endTurn(s.agent)
+}
+
+// endTurnWith ends a turn that leaves some commands running in the background.
+func (s *scene) endTurnWith(commands int) {
+	s.hook(s.agent, host.Input{Event: "Stop", BackgroundCommands: commands}, stops.Nobody)
+}
+
+// loop plays the turns that a timer begins, each after a pause.
+func (s *scene) loop(count int, length, pause time.Duration) {
+	s.agent.Timers = rules.Timers{}.With("Check it.", 0)
+	s.edit(func() error { return s.service.Sessions.Records.Save(s.agent) })
+	for range count {
+		s.pass(pause)
+		s.hook(s.agent, host.Input{Typed: true, Prompt: "Check it."}, stops.Nobody)
+		s.pass(length)
+		s.endTurn(s.agent)
+	}
+}
+
+// pushPull plays a long turn that ends with a new pull request, whose checks still run.
+func (s *scene) pushPull() *work {
+	w := s.begin("topic/0")
+	s.prompt(w.agent)
+	s.pass(2 * time.Minute)
+	s.pushFix(w)
+	s.endTurn(w.agent)
+	return w
+}
+
+func (s *scene) send(from, to string) int64 {
+	sent, err := s.service.Inbox.Send(s.Context(), app.Send{From: from, To: to, Text: "Keep it?"})
+	if err != nil {
+		s.Fatal(err)
+	}
+	return sent.ID
+}
+
+func (s *scene) ack(id int64) {
+	person := s.service.Sessions.Person()
+	if _, err := s.service.Inbox.AckMany(s.Context(), app.AckMany{Items: []int64{id}, Subscriber: person, Subscription: fmt.Sprint("mail:", person)}); err != nil {
+		s.Fatal(err)
+	}
+}
+
+func (s *scene) expectNone() {
+	if s.Helper(); len(s.notifications) > 0 {
+		s.Errorf("the user is notified too early: %q", s.notifications)
+	}
+}
+
+func (s *scene) expectSome() {
+	if s.Helper(); len(s.notifications) == 0 {
+		s.Error("the user is notified too late")
+	}
+}
