@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -96,14 +95,10 @@ func (in *Inbox) PublishAll(ctx context.Context, queue string, drafts []Draft) (
 // publish commits a call, possibly together with concurrent ones, and wakes this Inbox's consumers.
 // bytes is the size of the call's payloads.
 func (in *Inbox) publish(ctx context.Context, call *publishCall, bytes int) ([]Published, error) {
-	if slices.ContainsFunc(call.drafts, func(d Draft) bool { return d.release != (inbox.When{}) }) {
-		if err := in.leaveLimits(ctx, call.drafts[0].queue); err != nil {
-			return nil, err
-		}
-	}
 	if err := in.publishes.Do(ctx, call, len(call.drafts), bytes); err != nil {
 		return nil, err
 	}
+	in.warnOfEarlierOwners(ctx, call.drafts[0].queue, call.earlierOwners)
 	in.notifier.announce(call.drafts[0].queue)
 	return call.results, nil
 }

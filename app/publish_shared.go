@@ -14,6 +14,8 @@ type publishCall struct {
 	drafts      []Draft     // at least one, and all for the same queue
 	allowsSteps bool        // see [insertion]
 	results     []Published // set by the goroutine that leads the commit
+
+	earlierOwners []string // set with results, for a warning after the commit: see [retention.Trim.EarlierOwners]
 }
 
 // commitPublishes is the Commit function of the group of publishes: see [group.Group]. It applies
@@ -25,6 +27,9 @@ func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall
 			queue := call.drafts[0].queue
 			if byQueue[queue] == nil {
 				parts = append(parts, insertion{queue: queue, put: func(tx storage.Writer, now int64) (int, error) {
+					if err := in.leaveLimitsForCalls(tx, queue, byQueue[queue]); err != nil {
+						return 0, err
+					}
 					return storeCalls(tx, byQueue[queue], now)
 				}})
 			}

@@ -29,7 +29,7 @@ func loadPublisher(states storage.StateReader, queue string, now int64) (p reten
 // items (RET-8). It takes the write lock only if there is something to write.
 func (in *Inbox) leaveLimits(ctx context.Context, queue string) error {
 	own := in.limitsOf(queue)
-	if hasNothingToRecord := own.ByDefault && in.owner() == ""; hasNothingToRecord {
+	if in.hasNothingToLeave(own) {
 		return nil
 	}
 	var remembered inbox.HeldLimits
@@ -50,6 +50,27 @@ func (in *Inbox) leaveLimits(ctx context.Context, queue string) error {
 		in.warnOfEarlierOwners(ctx, queue, in.earlierOwners(retention.Trim{Limits: own, Remembered: remembered}))
 	}
 	return err
+}
+
+// leaveLimitsForCalls is leaveLimits in the transaction that stores calls to one queue, if one of them
+// schedules a message. That saves a server the round trips of another transaction.
+func (in *Inbox) leaveLimitsForCalls(tx storage.Writer, queue string, calls []*publishCall) error {
+	isScheduled := func(d Draft) bool { return d.release != (inbox.When{}) }
+	i := slices.IndexFunc(calls, func(c *publishCall) bool { return slices.ContainsFunc(c.drafts, isScheduled) })
+	if i < 0 {
+		return nil
+	}
+	own := in.limitsOf(queue)
+	if in.hasNothingToLeave(own) {
+		return nil
+	}
+	remembered, err := in.storeLeftLimits(tx, queue, own)
+	calls[i].earlierOwners = in.earlierOwners(retention.Trim{Limits: own, Remembered: remembered})
+	return err
+}
+
+func (in *Inbox) hasNothingToLeave(own retention.Limits) bool {
+	return own.ByDefault && in.owner() == ""
 }
 
 // areLimitsLeft reports whether storeLeftLimits would change nothing.

@@ -74,6 +74,14 @@ func TestBusyPublisherNeedsOneRoundTrip(t *testing.T) {
 	}
 }
 
+// Rules: RET-8.1
+func TestScheduledPublishRecordsItsLimitsInItsOwnTransaction(t *testing.T) {
+	b := newBusy(t, direct(t).(place).address, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 20_000} }})
+	if n := b.fewest(func() app.Message { return app.Message{Release: inbox.When{In: 60}} }); n > 3 {
+		t.Errorf("%d round trips, want at most 3", n)
+	}
+}
+
 // Somebody else changes each of the facts between two publishes.
 // Rules: PG-6.6
 func TestOptimisticPublishSkipsNoRule(t *testing.T) {
