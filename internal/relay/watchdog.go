@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/adoption"
+	"github.com/tundish-go/tundish/internal/lib/clocks"
 )
 
 // While rows wait, the table is checked at these intervals. Without rows, the checks end (LIB-8.13).
@@ -134,19 +135,12 @@ func (r *Relay) intervalForCommit() time.Duration {
 // where an application's test may skip a month, which would take millions of checks.
 func intervalFor(b adoption.Backlog, isOwn bool, now int64) time.Duration {
 	switch {
-	case b.IsStalled(now) && (!isOwn || isClockSimulated()):
+	case b.IsStalled(now) && (!isOwn || clocks.IsSimulated()):
 		return stalledInterval
 	case isOwn:
 		return ownRowsInterval
 	}
 	return otherRowsInterval
-}
-
-// isClockSimulated reports whether this goroutine runs under testing/synctest, whose times have no
-// monotonic reading for Round to remove.
-func isClockSimulated() bool {
-	now := time.Now()
-	return now == now.Round(0) //nolint:staticcheck // Equal would ignore the difference
 }
 
 // warnOfOtherInboxes reports rows that this relay will not move, and that their own inbox may not either.

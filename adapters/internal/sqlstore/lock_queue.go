@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
+	"github.com/tundish-go/tundish/internal/lib/clocks"
 )
 
 // lockQueueTime is the longest time that a process waits in the lock queue. The queue advances only
@@ -21,6 +22,9 @@ const lockQueueTime = time.Second
 // exists whenever somebody writes. The queue's only purpose is to save processor time. If locking
 // fails, or another program holds the advisory lock, each process just polls for the write lock.
 func (s *Store) joinLockQueue(ctx context.Context) (leave func(), atHead bool) {
+	if clocks.IsSimulated() {
+		return nil, false // the head's pause would never end while another store of the test waits behind it
+	}
 	if !s.inLockQueue.CompareAndSwap(false, true) {
 		return nil, false // an earlier call gave up, but its goroutine is still in the queue
 	}
