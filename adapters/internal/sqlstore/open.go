@@ -37,6 +37,7 @@ type Store struct {
 	sawDatabase        atomic.Bool   // a database of tundish has been seen at the path
 	commits            atomic.Int64  // the number of committed write transactions
 	logWasLong         atomic.Bool   // see afterCommit
+	growth             logGrowth     // see afterCommit
 	inMaintenance      atomic.Bool   // this store is running maintenance
 	reportedMissing    atomic.Bool   // the database has disappeared, and the user was warned
 	warnedOfFileSystem atomic.Bool
