@@ -18,7 +18,7 @@ func TestCheckpointBlocksOtherProcessesOnlyAfterAMissedRestart(t *testing.T) {
 		{"several restarts were missed", checkpointResult{Log: 9010, Checkpointed: 8003}, "FULL"},
 		{"a reader has held back many pages", checkpointResult{Log: 50_000, Checkpointed: 1003}, "PASSIVE"},
 	} {
-		if got := c.log.nextMode(); got != c.want {
+		if got := c.log.nextMode(4096); got != c.want {
 			t.Errorf("%s: the mode is %s, want %s", c.name, got, c.want)
 		}
 	}

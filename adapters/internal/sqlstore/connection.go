@@ -11,8 +11,9 @@ import (
 // connectionSettings overrides the driver's defaults on each new connection. SQLite must not wait
 // for locks, because lockWaiter does that and honors the context. It must not checkpoint on its own
 // (see checkpoint.go). It overwrites deleted data (STO-1). Without fullfsync, macOS would leave a
-// commit in the drive's cache (STO-4).
+// commit in the drive's cache (STO-4). The page size applies only to new files (STO-11.6).
 const connectionSettings = busyTimeoutOff + `;
+PRAGMA page_size = 2048;
 PRAGMA wal_autocheckpoint = 0;
 PRAGMA synchronous = FULL;
 PRAGMA fullfsync = ON;

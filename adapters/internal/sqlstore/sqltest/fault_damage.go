@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -21,7 +22,8 @@ func RunDamage(t *testing.T, opener Opener) {
 	p := damagePlace(t, opener)
 	sound, err := os.ReadFile(p.path)
 	must(t, err)
-	const page = 4096
+	page, err := strconv.Atoi(p.ask(t, "PRAGMA page_size"))
+	must(t, err)
 	for _, what := range []string{"queue", "item", "item_queue", "item_key", "subscription", "binding", "lease", "dedupe",
 		"outbox_entry", "outbox_entry_ready", "outbox_entry_due", "outbox_lane", "outbox_dedupe", "outbox_delivered"} {
 		t.Run("root of "+what, func(t *testing.T) {

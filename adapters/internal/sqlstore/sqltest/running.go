@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -19,7 +20,41 @@ import (
 
 // Rules: STO-11.3, STO-11.5
 func testLogIsReused(t *testing.T, opener Opener) {
+	checkLogIsReused(t, NewPlace(t, opener))
+	checkLogIsReused(t, placeWithLargePages(t, opener))
+}
+
+// placeWithLargePages has an empty file with the pages of 0.5.0.
+func placeWithLargePages(t *testing.T, opener Opener) Place {
 	p := NewPlace(t, opener)
+	must(t, os.MkdirAll(filepath.Dir(p.path), 0o700))
+	p.raw(t, "PRAGMA page_size = 4096; PRAGMA journal_mode = WAL")
+	return p
+}
+
+// Rules: STO-11.6
+func testPageSizes(t *testing.T, opener Opener) {
+	for want, p := range map[string]Place{"2048": NewPlace(t, opener), "4096": placeWithLargePages(t, opener)} {
+		store := p.store(t, sqlstore.Options{})
+		publishN(t, store, 2)
+		_, err := store.Backup(t.Context(), p.beside("b.db"), false)
+		must(t, err)
+		publishN(t, store, 3)
+		_, err = store.Restore(t.Context(), p.beside("b.db"), held())
+		must(t, err)
+		_, err = store.Vacuum(t.Context())
+		must(t, err)
+		if n, err := count(t.Context(), store); n != 2 || err != nil {
+			t.Errorf("with pages of %s bytes, %d items were restored, %v", want, n, err)
+		}
+		must(t, store.Close())
+		if got := p.ask(t, "PRAGMA page_size"); got != want {
+			t.Errorf("the pages have %s bytes, want %s", got, want)
+		}
+	}
+}
+
+func checkLogIsReused(t *testing.T, p Place) {
 	store := p.store(t, sqlstore.Options{})
 	logSizeAfter := func(payloadBytes int) int64 {
 		must(t, store.Update(t.Context(), func(w storage.Writer) error {

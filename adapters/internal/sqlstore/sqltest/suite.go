@@ -72,6 +72,7 @@ func topics() []topic {
 		{"a cancelled change ends at the next row", testCancelledChange},
 		{"a running process reuses its log", testLogIsReused},
 		{"concurrent writers of one store reuse the log", testLogIsReusedByConcurrentWriters},
+		{"only new files get small pages", testPageSizes},
 		{"the writes of others are reported", testWritesAreReported},
 		{"a swallowed failure does not commit", testSwallowed},
 		{"short processes checkpoint the log unless they have a deadline", testLeave},
