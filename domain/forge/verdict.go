@@ -36,6 +36,8 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 		outcome := check.outcome()
 		if outcome == verdict.WasSkipped && check.Details.Tolerated {
 			outcome = verdict.WasTolerated
+		} else if check.Details.AwaitsStack {
+			outcome = verdict.AwaitsStack
 		}
 		facts.Checks = append(facts.Checks, verdict.Check{
 			Group: check.Group, IsJob: check.Key != "", Name: check.Name, Outcome: outcome, OnBase: shared.isProven(),

@@ -26,7 +26,7 @@ type Outcome struct {
 // Wait returns what the branch waits for while an agent works on it.
 func (o Outcome) Wait(listed forges.Servers, now time.Time) waiting.Wait {
 	facts := WaitFacts(listed.Server(o.Branch.Server), o.Branch, o.Summary, now)
-	facts.IsMuted, facts.Session = o.IsMuted, waiting.Session{IsBusy: true}
+	facts.IsMuted, facts.Session = o.IsMuted, waiting.Session{IsBusy: true, CannotWake: true}
 	return waiting.For(facts)
 }
 

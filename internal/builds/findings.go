@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/forges"
@@ -41,6 +42,8 @@ func (b *Builds) Report(ctx context.Context) (_ []BranchStatus, _ []Finding, err
 	in, sessions, now := b.Inbox, b.Sessions, b.Now().Local()
 	facts := buildFacts{now: now, folderExists: folderExists}
 	facts.observe = func(s *session.Record) session.Availability { return sessions.Availability(ctx, in, s, now) }
+	open := sync.OnceValue(sessions.Living)
+	facts.readLocal = func(branch WatchedBranch) waiting.Local { return readLocal(branch, open(), facts.observe) }
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, nil, err
 	}
@@ -74,6 +77,7 @@ type buildFacts struct {
 
 	observe      func(*session.Record) session.Availability
 	folderExists func(string) bool
+	readLocal    func(WatchedBranch) waiting.Local
 }
 
 // findingsWith returns the problems of polling, followed by the branches whose waits are listed.

@@ -37,6 +37,10 @@ func (f buildFacts) statuses() []BranchStatus {
 			facts.Session.MayGoOn = state.MayGoOn || b.AwaitsVerdict && facts.IsWatched
 			wait = waiting.For(facts)
 		}
+		if wait.MayDependOnLocal() {
+			facts.Local = f.readLocal(b)
+			wait = waiting.For(facts)
+		}
 		all[i] = BranchStatus{WatchedBranch: b, Wait: wait, Name: name, SeenAt: facts.KnownAt}
 		if !b.IsOver() {
 			all[i].earlierMerge = waiting.ForMerge(facts)

@@ -84,6 +84,7 @@ func (b branchRow) Awaited() string {
 	switch w := b.Wait; {
 	case w.Advice != "":
 		return w.Remedy()
+	case w.Reason == waiting.Working:
 	case w.For == waiting.Agent, w.For == waiting.Author:
 		return "waits for its " + string(w.For)
 	case w.Reason == waiting.Muted:
@@ -102,11 +103,10 @@ type nextStep struct{ Text, Link, Command string }
 // nextStepOf prefers a link, which also works on a phone. The page of a pull request has a button to merge it.
 func nextStepOf(w waiting.Wait) nextStep {
 	step := nextStep{Text: strings.TrimPrefix(w.Advice, "to ")}
-	isMergeable := slices.Contains([]waiting.Reason{waiting.Ready, waiting.Approved, waiting.NoReviewer}, w.Reason)
 	switch {
 	case w.IsLink():
 		step.Link = w.Command
-	case isMergeable && w.Command != "":
+	case w.OffersMerge:
 		step.Link = w.Link
 	default:
 		step.Command = w.Command

@@ -78,8 +78,7 @@ func (poll *branchPoll) findChecks(ctx context.Context) {
 		path := repoPath(repo, "/commits/%s/status", rest.EscapePath(poll.look.Head))
 		statuses, err := listAll(ctx, poll.Client, path, func(a combinedStatus) []status { return a.Statuses })
 		poll.look.Details.Miss(verdict.OfChecks, err)
-		slices.SortFunc(statuses, func(a, b status) int { return cmp.Or(strings.Compare(a.Context, b.Context), cmp.Compare(b.ID, a.ID)) })
-		statuses = slices.CompactFunc(statuses, func(a, b status) bool { return a.Context == b.Context }) // pages can shift
+		statuses = oneOfEachName(statuses)
 
 		jobs, heldRuns := poll.findFailedJobs(ctx, repo, statuses), poll.findHeldRuns(ctx, repo, statuses)
 		for _, s := range statuses {
@@ -87,6 +86,32 @@ func (poll *branchPoll) findChecks(ctx context.Context) {
 		}
 	}
 	poll.look.Details.HasMissedStart = poll.hasMissedStart
+}
+
+// oneOfEachName returns one status for each context. Pages can shift, so of those with one address it takes the newest. Since
+// Gitea 1.27, the jobs of two workflows can share a context. The worse of them then counts (WATCH-20.9).
+func oneOfEachName(statuses []status) (kept []status) {
+	slices.SortFunc(statuses, func(a, b status) int { return cmp.Or(strings.Compare(a.Context, b.Context), cmp.Compare(b.ID, a.ID)) })
+	for _, s := range statuses {
+		last := len(kept) - 1
+		switch {
+		case last < 0 || kept[last].Context != s.Context:
+			kept = append(kept, s)
+		case s.isJob() && s.TargetURL != kept[last].TargetURL && s.severity() > kept[last].severity():
+			kept[last] = s
+		}
+	}
+	return kept
+}
+
+func (s status) severity() int {
+	switch {
+	case s.isRed():
+		return 2
+	case s.Status == "pending", s.isCancelled():
+		return 1
+	}
+	return 0
 }
 
 // groupOf returns the forge.Check.Group of a status. It keeps the checks of a fork apart from those of its parent.

@@ -3,6 +3,7 @@ package gitea
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain"
@@ -42,6 +43,9 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 			}
 		}
 	}
+	if slices.ContainsFunc(facts.Reviews, func(r verdict.Review) bool { return !r.Approves && r.Commit != poll.look.Head }) {
+		poll.findUpdate(ctx)
+	}
 	// Only an administrator sees the other rules. But a scheduled merge happens as soon as all of them are met.
 	facts.AutoMerge, err = poll.isMergeScheduled(ctx, repo, p)
 	poll.look.Details.Miss(verdict.OfReviews, err)
@@ -49,6 +53,15 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 		facts.Obstacle = verdict.Rules
 	}
 	return &facts
+}
+
+// findUpdate finds out whether the head is a merge. Gitea does not show the parents with the branch.
+func (poll *branchPoll) findUpdate(ctx context.Context) {
+	path := repoPath(poll.repo.Name, "/git/commits/%s?%s", rest.EscapePath(poll.look.Head), onlyParents)
+	head, err := rest.Get(ctx, poll.memory.WithMaxAge(rest.PageLifetime), path, func(c commit) (commit, bool) { return c, c.isValid() })
+	if !poll.look.Details.Miss(verdict.OfReviews, err) && len(head.Parents) > 1 {
+		poll.look.Details.UpdatedFrom = head.Parents[0].SHA
+	}
 }
 
 // standing returns the last approval, request for changes or request for a review of each reviewer, unless
@@ -81,10 +94,18 @@ func (poll *branchPoll) isMergeScheduled(ctx context.Context, repo string, p pul
 	pages := poll.memory.WithMaxAge(rareCheckInterval)
 	pages.NotBefore = poll.firstSeen("updated", p.ID, p.UpdatedAt.Unix()) + 2 // it can change again within that second
 	pages.MayBeNull = true
-	return rest.Get(ctx, pages, repoPath(repo, "/issues/%d/timeline", p.Number), func(events []struct{ Type string }) (isScheduled, valid bool) {
-		for _, event := range events {
-			isScheduled = event.Type == "pull_scheduled_merge" || isScheduled && event.Type != "pull_cancel_scheduled_merge"
+	path, isScheduled := poll.FirstPage(repoPath(repo, "/issues/%d/timeline", p.Number)), false
+	for page := 1; page <= maxPages; page++ {
+		events, err := rest.Get(ctx, pages, fmt.Sprint(path, "&page=", page), func(events []event) ([]event, bool) { return events, true })
+		if err != nil || len(events) == 0 {
+			return isScheduled, err
 		}
-		return isScheduled, true
-	})
+		for _, e := range events {
+			isScheduled = e.Type == "pull_scheduled_merge" || isScheduled && e.Type != "pull_cancel_scheduled_merge"
+		}
+	}
+	return isScheduled, nil
 }
+
+// event is an entry of a pull request's timeline.
+type event struct{ Type string }

@@ -34,6 +34,16 @@ type branch struct {
 	UserCanMerge      bool     `json:"user_can_merge"`
 }
 
+// onlyParents is the query that spares the server the work on a commit's files and signature.
+const onlyParents = "stat=false&files=false&verification=false"
+
+type commit struct {
+	SHA     string
+	Parents []struct{ SHA string }
+}
+
+func (c commit) isValid() bool { return c.SHA != "" }
+
 // target is the branch that a pull request merges into.
 type target struct {
 	branch

@@ -27,6 +27,7 @@ type run struct {
 	Actor, Branch         string
 	From                  repository // the repository of Branch, which may be a fork
 	isOfTag               bool       // Branch names a tag
+	isTimed               bool       // its deployment waits, but for no person
 }
 
 func runOf(r *gh.WorkflowRun) (run, bool) {
@@ -88,6 +89,9 @@ func (poll *branchPoll) addRuns(ctx context.Context, repo string, all []run, rep
 	counting, others := poll.splitRuns(ctx, repo, all, reports)
 	byGroup := map[string][]run{}
 	for _, r := range counting {
+		if r.isTimed = r.Conclusion == statusWaiting && poll.waitsOnlyForTimer(ctx, repo, r); r.isTimed {
+			r.Conclusion = ""
+		}
 		byGroup[r.group()] = append(byGroup[r.group()], r)
 	}
 	runID := func(r run) int64 { return r.ID }

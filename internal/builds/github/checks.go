@@ -128,6 +128,8 @@ func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo stri
 		switch {
 		case r.Conclusion == "action_required": // an app asks for a change, such as a sign-off, and gh calls that a failure
 			check.Result = forge.Red
+		case outcomeOf(r.Conclusion) == verdict.Running && verdict.WaitsForStack(r.Name) && poll.isStacked():
+			check.Result, check.Details.AwaitsStack = forge.Skipped, true
 		case outcomeOf(r.Conclusion) == verdict.Running:
 			check.Held = verdict.WaitsForPerson(r.Summary)
 			check.Stopped = check.Held

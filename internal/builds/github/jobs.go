@@ -117,6 +117,9 @@ func (poll *branchPoll) jobsOf(ctx context.Context, repo string, r run, reports 
 	for i, j := range jobs {
 		countByName[j.Name]++
 		jobs[i].key = fmt.Sprint(countByName[j.Name], " ", j.Name)
+		if r.isTimed && j.Conclusion == statusWaiting {
+			jobs[i].Conclusion = ""
+		}
 		// A job that sums up the others runs even in a cancelled run, and fails because they were cancelled.
 		followsCancellation := func(other job) bool { return other.Conclusion == "cancelled" && other.Ended <= j.StepStarted }
 		if r.Conclusion == "cancelled" && j.Conclusion == "failure" && slices.ContainsFunc(jobs, followsCancellation) {
@@ -171,4 +174,14 @@ func (poll *branchPoll) logCommand(repo string, r run, j job) string {
 	// Newer versions of gh print a colored log only with this flag, and older versions reject the
 	// flag. So the command tries both.
 	return command + " --allow-escape-sequences || " + command
+}
+
+// waitsOnlyForTimer reports whether no environment that a run waits for has a reviewer (WATCH-5.17).
+func (poll *branchPoll) waitsOnlyForTimer(ctx context.Context, repo string, r run) bool {
+	type deployment struct{ Reviewers []struct{} }
+	isTimed, err := rest.Get(ctx, poll.Cache, repoPath(repo, "/actions/runs/%d/pending_deployments", r.ID), func(all []deployment) (bool, bool) {
+		return len(all) > 0 && !slices.ContainsFunc(all, func(d deployment) bool { return len(d.Reviewers) > 0 }), true
+	})
+	poll.Mention(rest.IgnoreUnavailable(err)) // it then counts as waiting for a person
+	return isTimed
 }

@@ -26,7 +26,7 @@ const (
 func openFactsOf(p *gh.PullRequest) verdict.Pull {
 	facts := verdict.Pull{
 		Title: domain.Truncate(p.GetTitle(), maxTitleBytes), UpdatedAt: unixSeconds(p.UpdatedAt),
-		Draft: p.GetDraft(), AutoMerge: p.AutoMerge != nil,
+		Draft: p.GetDraft(), AutoMerge: p.AutoMerge != nil, IsInStack: p.Stack != nil,
 	}
 	for _, user := range p.RequestedReviewers {
 		facts.Requested = append(facts.Requested, user.GetLogin())
@@ -36,7 +36,9 @@ func openFactsOf(p *gh.PullRequest) verdict.Pull {
 	}
 	switch p.GetMergeableState() {
 	case "behind":
-		facts.Obstacle = verdict.Behind
+		facts.Obstacle, facts.NeedsRebase = verdict.Behind, facts.IsInStack
+	case "unstable":
+		facts.IsUnstable = true
 	case "blocked":
 		facts.Obstacle = verdict.Rules
 	}

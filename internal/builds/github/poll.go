@@ -51,7 +51,8 @@ func (r repository) isSame(other repository) bool {
 // commit holds the facts of a branch's head that are cached.
 type commit struct {
 	SHA, Committer string
-	Protected      bool `json:",omitempty"` // the branch is
+	Protected      bool   `json:",omitempty"` // the branch is
+	UpdatedFrom    string `json:",omitempty"` // the first parent of a merge
 }
 
 // branchPoll holds the state of one poll while it runs. Its methods named findX each fill a part of
@@ -70,7 +71,7 @@ type branchPoll struct {
 	isBase     bool // this polls the base branch for comparison
 
 	pullNumbers      map[string][]int               // of the branch's pull requests, by repository
-	targets          []targetBranch                 // of the open pull requests
+	targets          []targetBranch                 // whose rules count for the open pull requests
 	stances          []stance                       // of the pull request whose reviews were fetched last
 	runOfCheck       map[verdict.CheckID]runOfCheck // for the checks that GitHub can run again
 	counting, others []verdict.Origin               // of the head's runs that count, and of those that do not
@@ -82,6 +83,10 @@ type branchPoll struct {
 // the new memory in the same transaction as the forge.State that it derives from this poll. An
 // error has the code Denied if access is refused, and Busy if a rate limit is reached.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (look forge.Look, next []byte, err error) {
+	c.PreferAccount(repo, func() bool {
+		found, err := rest.GetOrKeep(ctx, c.SharedCache().WithMaxAge(rareCheckInterval), repoPath(repo, ""), repositoryDetailsOf)
+		return err == nil && found.MayMerge != verdict.Forbidden
+	})
 	err = c.WithAccountFor(repo, func() (err error) {
 		look, next, err = c.pollBranch(ctx, repo, branch, old, memory)
 		return err
@@ -108,6 +113,7 @@ func (c *Client) pollBranch(ctx context.Context, repo, branch string, old forge.
 	poll.findChecks(ctx)
 	poll.findUnreported(ctx)
 	poll.rememberOutcome()
+	poll.look.Pusher = poll.AsUser(poll.look.Pusher, poll.look.User)
 	if base, exists := poll.base(); exists {
 		reader := baseReader{poll: &poll, base: base, looks: map[string]*forge.Look{}}
 		poll.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
@@ -182,7 +188,7 @@ func (poll *branchPoll) findHead(ctx context.Context) error {
 
 	poll.look.Head = head.SHA
 	poll.look.Pusher = head.Committer
-	poll.look.Details.Protected = head.Protected
+	poll.look.Details.Protected, poll.look.Details.UpdatedFrom = head.Protected, head.UpdatedFrom
 	if head.SHA != "" {
 		poll.look.URL += "/commit/" + rest.EscapePath(head.SHA)
 	}
@@ -199,7 +205,11 @@ func (poll *branchPoll) headOf(b *gh.Branch) (commit, bool) {
 	if login == "web-flow" { // the committer of changes made on GitHub's website
 		login = ""
 	}
-	return commit{c.GetSHA(), cmp.Or(login, c.GetAuthor().GetLogin()), b.GetProtected()}, c.GetSHA() != ""
+	head := commit{SHA: c.GetSHA(), Committer: cmp.Or(login, c.GetAuthor().GetLogin()), Protected: b.GetProtected()}
+	if c != nil && len(c.Parents) > 1 {
+		head.UpdatedFrom = c.Parents[0].GetSHA()
+	}
+	return head, head.SHA != ""
 }
 
 // branchHead returns the head of a branch, or "" if there is no such branch. It lists matching refs

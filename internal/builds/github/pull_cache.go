@@ -59,7 +59,7 @@ func (poll *branchPoll) pullCache(ctx context.Context, repo string) (rest.Cache,
 		case listed.Closed:
 		case detailed.Mergeable == forge.Undecided: // GitHub tests that in the background, and the fingerprint does not reflect the result
 			return poll.Cache, nil
-		case detailed.Open.Obstacle == verdict.Rules && len(detailed.Open.Requested) == 0:
+		case detailed.Open.Obstacle == verdict.Rules && len(detailed.Open.Requested) == 0, detailed.Open.IsUnstable && poll.checksRefused(repo):
 			pages = poll.WithMaxAge(blockedCheckInterval)
 		}
 	}

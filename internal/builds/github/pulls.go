@@ -26,6 +26,7 @@ type pull struct {
 	Branch          string
 	Author          string       `json:",omitempty"`
 	MergeCommit     string       `json:",omitempty"`
+	StackBase       string       `json:",omitempty"` // the branch that its stack goes into
 	Activity        string       // a text that changes with each review or comment
 	Closed, Merged  bool         `json:",omitempty"`
 	Mergeable       forge.Result `json:",omitempty"`
@@ -50,7 +51,7 @@ func pullOf(p *gh.PullRequest) (pull, bool) {
 		facts.MergeCommit = p.GetMergeCommitSHA()
 	}
 	if !facts.Closed {
-		facts.Open = openFactsOf(p)
+		facts.Open, facts.StackBase = openFactsOf(p), p.GetStack().GetBase().GetRef()
 	}
 	if p.GetMergeable() {
 		facts.Mergeable = forge.Green
@@ -113,13 +114,17 @@ func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) {
 		}
 		found := p.toForge()
 		if poll.state.Follows(found) {
-			found = poll.fetchPullDetails(ctx, pages, repo, p)
+			p = poll.fetchPull(ctx, pages, repo, p)
+			found = poll.withDetails(ctx, repo, p)
 		}
-		found.Details.Author, found.Details.BaseRepo = p.Author, repo
+		found.Details.Author, found.Details.BaseRepo = poll.AsUser(p.Author, poll.look.User), repo
+		if open := found.Details.Open; open != nil && found.Details.Author != p.Author && open.MayMerge == verdict.Forbidden {
+			open.MayMerge = "" // another account of the user's has opened it, whose rights this one cannot see
+		}
 		poll.look.Pulls = append(poll.look.Pulls, found)
 		poll.pullNumbers[repo] = append(poll.pullNumbers[repo], found.Number)
 		if !found.Closed {
-			poll.targets = append(poll.targets, targetBranch{repo, found.Base})
+			poll.targets = append(poll.targets, targetBranch{repo, cmp.Or(p.StackBase, found.Base)})
 		}
 	}
 }
@@ -133,15 +138,18 @@ func (poll *branchPoll) hasPullsTurnedOn(ctx context.Context, repo string) bool 
 	return repo == poll.repo.Name && len(poll.state.Pulls) > 0
 }
 
-// fetchPullDetails returns a pull request with the facts that the list omits: whether it can be
-// merged, its remarks, and its place in the merge queue.
-func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cache, repo string, listed pull) forge.Pull {
-	path := repoPath(repo, "/pulls/%d", listed.Number)
-	p, err := rest.Get(ctx, pullPages, path, pullOf)
+// fetchPull returns a pull request with the facts that the list omits, such as whether it can be merged.
+func (poll *branchPoll) fetchPull(ctx context.Context, pages rest.Cache, repo string, listed pull) pull {
+	p, err := rest.Get(ctx, pages, repoPath(repo, "/pulls/%d", listed.Number), pullOf)
 	if poll.look.Details.Miss(verdict.OfPulls, err) {
-		p = listed
+		return listed
 	}
-	found := p.toForge()
+	return p
+}
+
+// withDetails returns a pull request with its remarks, and its place in the merge queue.
+func (poll *branchPoll) withDetails(ctx context.Context, repo string, p pull) forge.Pull {
+	found, path := p.toForge(), repoPath(repo, "/pulls/%d", p.Number)
 	if !poll.state.Follows(found) {
 		return found
 	}
@@ -155,9 +163,15 @@ func (poll *branchPoll) fetchPullDetails(ctx context.Context, pullPages rest.Cac
 	if found.Closed {
 		return found
 	}
-	p.Open.Queued, err = poll.findQueueEvents(ctx, repo, &found)
+	isQueued, err := poll.findQueueEvents(ctx, repo, &found)
+	p.Open.Queued = isQueued
 	poll.look.Details.Miss(verdict.OfReviews, err)
 	found.Details.Open = &p.Open
 	poll.look.Details.Miss(verdict.OfReviews, poll.findMergeFacts(ctx, repo, found.Base, found.Details.Open))
 	return found
+}
+
+// isStacked reports whether an open pull request of the branch goes into another branch than the default one.
+func (poll *branchPoll) isStacked() bool {
+	return slices.ContainsFunc(poll.look.Pulls, func(p forge.Pull) bool { return p.Details.Open != nil && !p.Details.Open.IsIntoDefault })
 }

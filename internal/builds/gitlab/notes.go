@@ -24,6 +24,11 @@ const (
 	approvedNote   = "approved this merge request"
 	unapprovedNote = "unapproved this merge request"
 	changesNote    = "requested changes"
+
+	// These are parts of the notes about a merge train. A removal by a person gives no reason.
+	trainNote   = "merge train"
+	droppedNote = "from the merge train because"
+	pushedNote  = "source branch was updated"
 )
 
 // discussion is a thread, or a note that stands alone.
@@ -47,13 +52,15 @@ type discussion struct {
 // note is a comment, or an event that GitLab has recorded. Only its exported fields are cached, so the cache
 // never holds what people wrote.
 type note struct {
-	ID      int64
-	Time    int64   `json:",omitempty"`
-	Author  account `json:",omitzero"`
-	IsEvent bool    `json:",omitempty"`
-	Verdict string  `json:",omitempty"` // of an event, as in forge.Remark
-	IsLine  bool    `json:",omitempty"` // it is about a file or a line
-	Revokes bool    `json:",omitempty"` // the event ends its author's approval
+	ID        int64
+	Time      int64   `json:",omitempty"`
+	Author    account `json:",omitzero"`
+	IsEvent   bool    `json:",omitempty"`
+	Verdict   string  `json:",omitempty"` // of an event, as in forge.Remark
+	IsLine    bool    `json:",omitempty"` // it is about a file or a line
+	Revokes   bool    `json:",omitempty"` // the event ends its author's approval
+	IsOfTrain bool    `json:",omitempty"` // the event concerns a merge train
+	Drops     bool    `json:",omitempty"` // the train has rejected the head
 
 	hasText, isReply    bool
 	body, place, commit string
@@ -75,10 +82,24 @@ func notesOf(d *discussion) (notes []note, valid bool) {
 			found.Author, found.Verdict = n.Author, words
 		} else if n.Body == unapprovedNote {
 			found.Author, found.Revokes = n.Author, true
+		} else if found.IsOfTrain = strings.Contains(n.Body, trainNote); found.IsOfTrain {
+			found.Drops = strings.Contains(n.Body, droppedNote) && !strings.Contains(n.Body, pushedNote)
 		}
 		notes = append(notes, found)
 	}
 	return notes, d.Notes != nil
+}
+
+// droppedAt returns when a merge train has dropped a merge request that has not boarded one since, or 0 (WATCH-19.10).
+func droppedAt(notes []note) (at int64) {
+	for _, n := range notes {
+		if n.Drops {
+			at = n.Time
+		} else if n.IsOfTrain {
+			at = 0
+		}
+	}
+	return at
 }
 
 func (n note) isRemark() bool { return !n.IsEvent || n.Verdict != "" }

@@ -154,6 +154,9 @@ func (poll *branchPoll) findHead(ctx context.Context) error {
 	}
 	poll.setHead(found.Commit.ID)
 	poll.look.Details.Protected = found.Protected
+	if len(found.Commit.Parents) > 1 {
+		poll.look.Details.UpdatedFrom = found.Commit.Parents[0]
+	}
 	return nil
 }
 

@@ -14,8 +14,14 @@ import (
 // OtherAccounts returns the names of the accounts at a server that the forge's tool has besides the active one. Only gh
 // has such accounts. They are read from its configuration, because gh auth status would contact the server.
 func OtherAccounts(server forges.Server, getenv func(string) string) []string {
+	_, others := Accounts(server, getenv)
+	return others
+}
+
+// Accounts returns the name of the active account, or "", together with [OtherAccounts].
+func Accounts(server forges.Server, getenv func(string) string) (active string, others []string) {
 	if server.Token.AccountFlag == "" {
-		return nil
+		return "", nil
 	}
 	var hosts map[string]struct {
 		User  string
@@ -28,7 +34,7 @@ func OtherAccounts(server forges.Server, getenv func(string) string) []string {
 	_ = yaml.Unmarshal(readFirst(folders, "hosts.yml"), &hosts) // the tool could not read it either
 	host := hosts[server.Name]
 	delete(host.Users, host.User)
-	return slices.Sorted(maps.Keys(host.Users))
+	return host.User, slices.Sorted(maps.Keys(host.Users))
 }
 
 // FindFor is like [Find], for one of [OtherAccounts]. An empty account means the active one.

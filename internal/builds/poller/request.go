@@ -196,6 +196,9 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	if summary, isPolled := p.summaries[name]; isPolled {
 		wait := builds.WaitFacts(p.Servers.Server(server), r.upstream, summary, p.Now())
 		wait.Session = waiting.Session{Pushed: r.Commit, PushedAt: facts.PushedAt}
+		if summary.HasOpenPull() && !summary.IsRunning() {
+			wait.Local = builds.LocalFacts(r.requester.Folder, r.upstream.Branch, summary.Head, facts.Pushed)
+		}
 		facts.Wait = waiting.ForAgent(wait)
 	}
 

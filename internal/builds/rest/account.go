@@ -3,6 +3,9 @@ package rest
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/builds"
@@ -96,4 +99,48 @@ func (c *Client) WithAccountFor(repo string, read func() error) error {
 	}
 	c.actAs(activeAccount)
 	return refusal
+}
+
+// PreferAccount makes the first account for which mayPush reports true the one that reads a repository. Any account can read
+// a public one, so a refusal does not show whose it is. It looks once an hour, and only among the logins of the forge's
+// tool (WATCH-3.10).
+func (c *Client) PreferAccount(repo string, mayPush func() bool) {
+	if c.IsRecent(c.preferredAt[repo], time.Hour) {
+		return
+	}
+	c.preferredAt[repo] = c.Now().Unix()
+	others := login.OtherAccounts(c.Server, c.Getenv)
+	if len(others) == 0 {
+		return
+	}
+	c.actAs(activeAccount)
+	if mayPush() {
+		delete(c.readers, repo)
+		return
+	}
+	if isFromTool := c.token.Login != ""; !isFromTool {
+		return
+	}
+	for _, name := range others {
+		if c.actAs(name); mayPush() {
+			c.readers[repo] = name
+			c.noteOnce("the active account of " + c.Server.Tool + " cannot push to " + repo + ", so tundish uses " + name)
+			return
+		}
+	}
+	if c.roundErr != nil { // nothing was found out
+		delete(c.preferredAt, repo)
+	}
+}
+
+// AsUser returns user if name is any account of the forge's tool, and otherwise name. user is the account that polls.
+func (c *Client) AsUser(name, user string) string {
+	if name == "" || user == "" || strings.EqualFold(name, user) {
+		return name
+	}
+	active, others := login.Accounts(c.Server, c.Getenv)
+	if slices.ContainsFunc(append(others, active), func(own string) bool { return strings.EqualFold(own, name) }) {
+		return user
+	}
+	return name
 }

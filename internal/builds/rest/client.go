@@ -60,9 +60,10 @@ type Client struct {
 	processPages map[string]Page
 	mentioned    map[string]bool // the texts of noteOnce
 
-	*identity                       // the account that makes the requests now
-	identities map[string]*identity // by name
-	readers    map[string]string    // for each repository, the name of the identity that has last read it
+	*identity                        // the account that makes the requests now
+	identities  map[string]*identity // by name
+	readers     map[string]string    // for each repository, the name of the identity that has last read it
+	preferredAt map[string]int64     // for each repository, when PreferAccount has last looked
 
 	// BeginRound resets these fields.
 	roundErr  error // if set, all further requests of the round fail with it
@@ -93,6 +94,7 @@ func New(transport http.RoundTripper, server forges.Server, process builds.Proce
 	c := &Client{
 		Process: process, Server: server, dialect: dialect, api: server.API + "/", httpClient: plain,
 		processPages: map[string]Page{}, mentioned: map[string]bool{}, identities: map[string]*identity{}, readers: map[string]string{},
+		preferredAt: map[string]int64{},
 	}
 	c.actAs(activeAccount)
 	return c, nil

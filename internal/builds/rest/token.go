@@ -57,7 +57,7 @@ func (c *Client) Redact(text string) string {
 
 // factsFormat must change when the cached facts gain a field. A page that an earlier release has cached
 // is then fetched again, although the server's response is the same.
-const factsFormat = "2 "
+const factsFormat = "3 "
 
 // sign returns a signature of a cached response, which only a holder of the token can compute.
 func (t token) sign(path string, facts []byte) string {

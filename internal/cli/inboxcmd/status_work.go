@@ -172,7 +172,9 @@ func checksText(summary builds.BranchSummary, w waiting.Wait) string {
 		return "running"
 	}
 	text := summary.Checks
-	if caveat := summary.Verdict.Caveat(); caveat != "" {
+	if summary.Open.HasOldChecks {
+		text += " (on its old base)"
+	} else if caveat := summary.Verdict.Caveat(); caveat != "" {
 		text += " (" + caveat + ")"
 	}
 	if len(summary.Failed) > 0 {

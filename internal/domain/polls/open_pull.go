@@ -33,6 +33,9 @@ type OpenPull struct {
 	// known of the pull request, because none is open or an earlier release has stored the summary.
 	Since int64 `json:"since,omitempty"`
 
+	// HasOldChecks says that all checks of the head began before its base was changed.
+	HasOldChecks bool `json:"old_checks,omitempty"`
+
 	LastComment Comment `json:"comment,omitzero"`
 }
 
@@ -64,7 +67,9 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 	}
 	next := OpenPull{Pull: *pull.Details.Open, Base: pull.Base, IsForeign: isForeign(pull, look.User), AnsweredAt: was.AnsweredAt}
 
+	next.IsUnstable = next.IsUnstable && look.Details.Hidden // otherwise the verdict knows better
 	if pull.Mergeable == forge.Undecided {
+		next.IsUnstable = was.IsUnstable
 		next.Untested = was.Untested || was.Since == 0
 		next.Obstacle, next.Rule, next.NeedsRebase = was.Obstacle, was.Rule, was.NeedsRebase
 	}
@@ -87,7 +92,7 @@ func (s Summary) openPullOf(pull forge.Pull, look forge.Look, last Summary) Open
 	}
 
 	next.LastComment = lastComment(pull, look.User, last)
-	was.Unread = false
+	was.Unread, was.HasOldChecks = false, false
 	was.Title, was.UpdatedAt, was.LastComment, next.Since = next.Title, next.UpdatedAt, next.LastComment, was.Since
 	if !last.RecordsMail { // facts that an earlier release has not stored are no change
 		was.Base, was.IsIntoDefault, was.Below = next.Base, next.IsIntoDefault, next.Below

@@ -48,13 +48,15 @@ func (s Summary) withProgress(look forge.Look, last Summary) Summary {
 }
 
 // hashUnfinished returns a number that changes with the attempts of the checks that have no result.
-func hashUnfinished(checks []forge.Check) (sum uint32) {
+func hashUnfinished(checks []forge.Check) uint32 {
+	return hashAttempts(slices.DeleteFunc(slices.Clone(checks), func(c forge.Check) bool { return c.Result != forge.Undecided || c.Unprompted }))
+}
+
+func hashAttempts(checks []forge.Check) (sum uint32) {
 	for _, check := range checks {
-		if check.Result == forge.Undecided && !check.Unprompted {
-			hash := fnv.New32a()
-			_, _ = hash.Write([]byte(check.Attempt)) // it never fails
-			sum += hash.Sum32()
-		}
+		hash := fnv.New32a()
+		_, _ = hash.Write([]byte(check.Attempt)) // it never fails
+		sum += hash.Sum32()
 	}
 	return sum
 }

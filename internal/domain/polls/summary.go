@@ -45,6 +45,13 @@ type Summary struct {
 	// BeforeGaps is the summary of the last complete poll of Head, while later ones fail in part.
 	BeforeGaps *Summary `json:"before_gaps,omitempty"`
 
+	// These are empty if a release before 0.6.0 has stored the summary.
+	// UpdatedFrom has the earlier heads to which Head only adds updates from the base. WorkSince is when a poll first
+	// saw the oldest of them, or 0.
+	UpdatedFrom []string `json:"updated_from,omitempty"`
+	WorkSince   int64    `json:"work_since,omitempty"`
+	Attempts    Attempts `json:"attempts,omitzero"`
+
 	// Polled is false if no poller has stored the branch yet.
 	Polled bool `json:"-"`
 }
@@ -118,7 +125,8 @@ func (s Summary) followedBy(look forge.Look, v verdict.Verdict, isPushed bool) S
 		isTooLateToStart := look.Time-next.Since >= look.Details.StartSeconds
 		next.GetsNoChecks = v.IsFinished() && !v.HasResult() && isTooLateToStart
 	}
-	return next.withPullRequest(look, s).withGaps(look, s).withEarlierMail(s).withProgress(look, s)
+	next = next.withUpdates(look, s).withPullRequest(look, s).withGaps(look, s).withOldChecks(look, s)
+	return next.withEarlierMail(s).withProgress(look, s)
 }
 
 // withGaps returns the summary with its pull request marked as unread, if a poll has failed to read some of that. A pull

@@ -35,7 +35,10 @@ func (s Summary) withEarlierMail(last Summary) Summary {
 		s.Told.Conflict = false
 	}
 	if s.Head != last.Head {
-		s.Told.Dequeued, s.Told.Reviewers = false, nil
+		s.Told.Dequeued = false
+	}
+	if s.Head != last.Head && !slices.Contains(s.UpdatedFrom, last.Head) {
+		s.Told.Reviewers = nil
 	}
 	return s
 }

@@ -77,6 +77,14 @@ func (a Assignment) Agent() string {
 	return a.Session.Name
 }
 
+// Folder returns the folder of the responsible session.
+func (a Assignment) Folder() string {
+	if a.Session == nil {
+		return a.Closed.Folder
+	}
+	return a.Session.Folder
+}
+
 // LastPush returns the commit and the Unix second of the responsible session's last push of the
 // branch. The commit is empty if there was no push, or if an earlier release has recorded it.
 func (a Assignment) LastPush() (commit string, at int64) {

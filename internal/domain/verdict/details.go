@@ -9,6 +9,10 @@ type Details struct {
 	Forge forges.Kind // for the words of mail; the poller sets it
 	Trust []string    // the setting watch.trust; the poller sets it
 
+	// UpdatedFrom is the first parent of the head, if that is a merge, as after an update from the base. It is needed
+	// only while a reviewer requests changes.
+	UpdatedFrom string
+
 	Gaps []Gap // see [Details.Miss]
 	// LeftOut has the runs of the head that do not count, for a person who asks why.
 	LeftOut []LeftOut
@@ -64,9 +68,10 @@ type Details struct {
 
 // CheckDetails holds the facts about a check beyond the released fields of forge.Check.
 type CheckDetails struct {
-	Required  bool   // a merge requires it
-	Tolerated bool   // it has failed, but is allowed to; its Result is Skipped
-	Says      string // what its service says about it while it is unfinished
+	Required    bool   // a merge requires it
+	Tolerated   bool   // it has failed, but is allowed to; its Result is Skipped
+	AwaitsStack bool   // it ends only once the pull request below is merged; its Result is Skipped
+	Says        string // what its service says about it while it is unfinished
 
 	// These two are the same for all checks of a group.
 	OneOff        bool // it says nothing about the next commit, like the checks of a tag

@@ -27,6 +27,11 @@ type Pull struct {
 	Rule        string   `json:"rule,omitempty"`         // the forge's words for the obstacle Rules, if it has any
 	NeedsRebase bool     `json:"needs_rebase,omitempty"` // only a rebase removes the obstacle Behind
 
+	// IsUnstable says that a check which no rule requires has not passed. It is kept only while checks are hidden.
+	IsUnstable bool `json:"unstable,omitempty"`
+	// IsInStack says that it is a layer of a stack that the forge manages, and so needs a linear history and another command.
+	IsInStack bool `json:"in_stack,omitempty"`
+
 	IsIntoDefault bool  `json:"into_default,omitempty"` // its base is not known to differ from the default branch
 	Below         Below `json:"below,omitzero"`         // the poller sets it
 

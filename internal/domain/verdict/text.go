@@ -84,6 +84,7 @@ func (v Verdict) Doubts() string {
 	}
 	text += sentence("Required, but not reported", v.Unreported) +
 		sentence("Failed, but allowed to", v.Tolerated) +
+		sentence("Waiting for the "+forge.Pull+" below", v.AwaitsStack) +
 		sentence("Skipped", v.Skipped) +
 		sentence("Not started, unlike on an earlier commit", v.Absent) +
 		sentence("Not run here, and red when it last ran", v.FailedBefore)

@@ -23,6 +23,7 @@ const (
 	Succeeded
 	HasFailed
 	WasTolerated // it has failed, but the project allows that
+	AwaitsStack  // it ends only once the pull request below is merged
 )
 
 // Check is a workflow run, a job of such a run, or a check that an app has reported.
@@ -87,7 +88,8 @@ type Verdict struct {
 	Cancelled    []string `json:"cancelled,omitempty"`
 	Skipped      []string `json:"skipped,omitempty"`
 	Succeeded    []string `json:"succeeded,omitempty"`
-	Tolerated    []string `json:"tolerated,omitempty"` // failures that the project allows
+	Tolerated    []string `json:"tolerated,omitempty"`    // failures that the project allows
+	AwaitsStack  []string `json:"awaits_stack,omitempty"` // they end only once the pull request below is merged
 	// FailedBefore has the checks that were red when they last ran, and do not run on this commit.
 	FailedBefore []string `json:"failed_before,omitempty"`
 	// Says has the services' own words about checks in Running and Waiting, by name.
@@ -174,6 +176,8 @@ func listFor(v *Verdict, check Check) *[]string {
 		return &v.Skipped
 	case check.Outcome == WasTolerated:
 		return &v.Tolerated
+	case check.Outcome == AwaitsStack:
+		return &v.AwaitsStack
 	case check.Outcome == AwaitsApproval:
 		return &v.Waiting
 	case check.Outcome == WasCancelled:

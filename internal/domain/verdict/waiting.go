@@ -23,3 +23,6 @@ func PhrasesOfWaiting() []string {
 		"approval", "waiting for review", "awaiting review", "review required",
 	}
 }
+
+// WaitsForStack reports whether a check of this name stays unfinished until the pull request below its own is merged (SEE-9.7).
+func WaitsForStack(name string) bool { return name == "Graphite / mergeability_check" }

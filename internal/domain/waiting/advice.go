@@ -16,6 +16,10 @@ func (w Wait) hasPassedToUser() bool {
 // nextStep returns the Advice and the Command of a wait.
 func (f Facts) nextStep(w Wait) (advice, command string) {
 	switch {
+	case w.OffersMerge && w.Reason == Ready:
+		return "to merge it", cmp.Or(f.MergeCommand, f.Link)
+	case w.OffersMerge:
+		return "to merge it as it is", cmp.Or(f.MergeCommand, f.Link)
 	case w.Reason == NeedsApproval:
 		return "to approve it", f.Link
 	case w.For == Author && w.Reason == Failed:
@@ -24,7 +28,7 @@ func (f Facts) nextStep(w Wait) (advice, command string) {
 		return "get " + f.baseName() + " fixed; tundish watches it until it passes", ""
 	case w.Reason == Blocked, w.Reason == NoReviewer && f.Open.Obstacle != "":
 		return "to see what is missing", f.Link
-	case w.hasPassedToUser():
+	case w.hasPassedToUser(), w.Reason == Unpushed:
 		return f.stepToAgent()
 	case w.For == User:
 		return f.stepAtForge(w.Reason)
@@ -35,19 +39,18 @@ func (f Facts) nextStep(w Wait) (advice, command string) {
 // stepAtForge returns the next step for what only the user can do.
 func (f Facts) stepAtForge(reason Reason) (advice, command string) {
 	switch reason {
-	case Ready:
-		return "to merge it", cmp.Or(f.MergeCommand, f.Link)
-	case NoReviewer, Approved:
-		return "to merge it as it is", cmp.Or(f.MergeCommand, f.Link)
 	case NotAskedAgain:
 		return "to ask for a review", f.Link
 	case Stalled:
 		return "to run them again", f.Link
-	case Stuck:
+	case Stuck, HiddenCheck:
 		return "to see why", f.Link
 	case Stacked:
-		return "see to " + f.forge().Number(f.Open.Below.Pull) + " first, which none of your agents has", ""
+		return "see to " + f.belowName() + " first, which none of your agents has", ""
 	case BaseEnded:
+		if f.Open.IsInStack { // the server refuses to change the base of a layer
+			return "to see its stack", f.Link
+		}
 		return "to change its base to " + quote.Name(f.Open.Below.Into), f.Link
 	}
 	return "", ""

@@ -13,9 +13,10 @@ func ForAgent(f Facts) string {
 	if !f.HasOpenPull() {
 		return ""
 	}
-	f.Session.IsBusy = true // the agent is about to read this
+	f.Session.IsBusy, f.Session.isAsking = true, true
 	w := For(f)
-	if w.hasPassedToUser() && w.Reason != Behind && w.Reason != BaseRepaired { // this answer tells it, but does not lift the cap on updates
+	isUpdate := w.Reason == Behind || w.Reason == BaseRepaired
+	if w.hasPassedToUser() && !isUpdate || w.Reason == Unpushed { // this answer tells it, but does not lift the cap on updates
 		w.For = Agent
 	}
 
@@ -38,6 +39,8 @@ func (f Facts) whyForAgent(w Wait) string {
 		return "; you will get mail when " + f.baseName() + " is repaired"
 	case Ready, Approved:
 		return " to merge it" + f.permissionWords()
+	case BaseChanged:
+		return " to merge it, but " + f.oldChecksWords()
 	case MayNotMerge:
 		return ": a maintainer must merge it"
 	case NoReviewer:

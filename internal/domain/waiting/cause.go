@@ -101,7 +101,7 @@ func (f Facts) causeAfterChecks() Wait {
 		return wait(Reviewer, ReviewRequested)
 	case len(f.objectors()) > 0:
 		return wait(Reviewer, NotAskedAgain)
-	case open.Below.IsOpen():
+	case open.Below.IsOpen(), len(f.Verdict.AwaitsStack) > 0:
 		return wait(Base, Stacked)
 	}
 	return f.causeAtMerge(isApproved)
@@ -155,12 +155,12 @@ func (f Facts) hasAllResults() bool {
 func (f Facts) hasSettled() bool { return !f.IsRunning() && f.KnownAt-f.Since >= polls.StartSeconds }
 
 // unansweredReviews returns the requests for changes that neither a push nor a new request for a review
-// has followed.
+// has followed. An update from the base is no such push (SEE-9.4).
 func (f Facts) unansweredReviews() []verdict.Review {
 	return slices.DeleteFunc(slices.Clone(f.Open.Reviews), func(r verdict.Review) bool {
-		isOvertaken := r.Commit != f.Head
+		isOvertaken := r.Commit != f.Head && !slices.Contains(f.UpdatedFrom, r.Commit)
 		if r.Commit == "" {
-			isOvertaken = r.At != 0 && r.At < f.HeadSince
+			isOvertaken = r.At != 0 && r.At < cmp.Or(f.WorkSince, f.HeadSince)
 		}
 		return r.Approves || isOvertaken || slices.Contains(f.Open.Requested, r.By)
 	})

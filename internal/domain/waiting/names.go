@@ -85,6 +85,17 @@ func listOf(names []string) string {
 	return strings.Join(shown, ", ")
 }
 
+// shortCommit returns a commit as people write it. A stored state may be forged, so it is quoted like a name.
+func shortCommit(commit string) string { return quote.Name(fmt.Sprintf("%.7s", commit)) }
+
+// belowName names the pull request on which this one is stacked. Only a check may know that there is one.
+func (f Facts) belowName() string {
+	if f.Open.Below.Pull == 0 {
+		return "its base"
+	}
+	return f.forge().Number(f.Open.Below.Pull)
+}
+
 func shorten(text string, size int) string {
 	if len(text) <= size {
 		return text

@@ -19,7 +19,7 @@ type Notice struct {
 // while the agent rests. So does the notice of a pull request that can be merged, if the agent is still on its branch.
 func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
 	notice := Notice{Topic: string(w.Reason), Occasion: w.Commit}
-	mayStillChange := (w.Reason == Ready || w.Reason == Approved) && f.Session.IsOnBranch
+	mayStillChange := w.OffersMerge && f.Session.IsOnBranch
 	notice.IsTooNew = (awaitsRest || mayStillChange) && !f.isLastChance() && !f.hasRested(w.Since)
 
 	switch {

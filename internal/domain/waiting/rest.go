@@ -34,6 +34,8 @@ func (f Facts) isLeftAlone(since int64) bool { return f.Session.IsClosed || f.ha
 func (f Facts) isUnderWay(w Wait) bool {
 	isKnown := f.Now.Sub(time.Unix(f.KnownAt, 0)) < Patience
 	switch {
+	case w.Reason == Working:
+		return f.worker() == f.Session.Name
 	case w.For == Agent:
 		return true
 	case f.Session.PushedAt == 0, f.IsStuck:

@@ -61,7 +61,7 @@ func (f Facts) updateMail(reason Reason, look forge.Look) forge.Mail {
 		mail.Kind, fact = "repaired", fmt.Sprintf("a failure that %s had from %s has been repaired there.", branch, base)
 	}
 	step := "Fetch " + base + ", merge it into your branch, and push."
-	if f.Open.NeedsRebase {
+	if f.Open.NeedsRebase || f.Open.IsInStack {
 		step = "The repository requires a rebase, which takes a force-push, so ask your user."
 	}
 	mail.Text = look.Repo + ": " + fact + " " + step + " " + quote.Address(mail.URL)

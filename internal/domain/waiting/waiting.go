@@ -1,11 +1,12 @@
 // Package waiting decides what a watched branch waits for (SEE-4). [For] is the only place that makes
 // this decision. status, the web page, MCP, the notifier and tundish ci show its result, in the words
-// of words.go. cause.go finds what holds a branch up, and For whether anybody attends to that. rest.go
-// says when an agent has come to rest.
+// of words.go. cause.go finds what holds a branch up, offer.go whether it may be merged, and For whether
+// anybody attends to that. rest.go says when an agent has come to rest.
 // All times are Unix seconds.
 package waiting
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -41,6 +42,7 @@ const (
 	Dequeued         Reason = "dequeued"
 	Behind           Reason = "behind"
 	BaseRepaired     Reason = "base repaired" // it still has a failure that its base no longer has
+	Working          Reason = "working"       // it could be merged, but an agent may add to it
 
 	// These make it the user's turn.
 	Ready         Reason = "ready"
@@ -50,8 +52,11 @@ const (
 	Stalled       Reason = "stalled"        // a check was cancelled, or a required one does not start
 	Stuck         Reason = "stuck"          // a check, the merge queue or an automatic merge shows no progress
 	BaseFails     Reason = "base fails"
-	BaseEnded     Reason = "base ended" // the pull request below it was merged or closed
-	BrokeBase     Reason = "broke base" // the checks of its merge have failed
+	BaseEnded     Reason = "base ended"   // the pull request below it was merged or closed
+	BrokeBase     Reason = "broke base"   // the checks of its merge have failed
+	Unpushed      Reason = "unpushed"     // a merge would leave out a local commit
+	HiddenCheck   Reason = "hidden check" // a check that the token cannot read has not passed
+	BaseChanged   Reason = "base changed" // it can be merged, but its checks ran against another base
 
 	Running Reason = "running"
 	Stacked Reason = "stacked"
@@ -85,6 +90,7 @@ type Facts struct {
 	IsBrokenMerge     bool // its head is the failed merge of another branch, and is listed as that
 
 	Session Session
+	Local   Local
 
 	// These come from the program and the session's record, and not from a stored state (WATCH-11).
 	Branch       string
@@ -107,11 +113,20 @@ type Session struct {
 	IsOnBranch                   bool  // it has the branch checked out
 	MayGoOn                      bool  // its host works on after a stop, or waking mail or a verdict that it has asked for is still to come
 
+	isAsking bool // it is about to read the wait, as the answer of tundish ci
+
 	HasNoHooks bool // init has removed them, so no prompt brings mail
 	Host       string
 	Terminal   string // where the user finds it while it is open
 	// These describe a closed session. Folder is empty if that is gone.
 	Folder, ResumeCommand string
+}
+
+// Local is what this machine knows of a branch, beyond its responsible session. It matters only to an offer.
+type Local struct {
+	Coworker string // another agent that has the branch checked out, and is in a turn
+	Unpushed string // the newest commit that was made on the branch since its last push
+	IsUnread bool   // the worktree exists, but git keeps no logs there that show such a commit
 }
 
 // Wait says what a branch waits for. Its texts are not escaped.
@@ -121,6 +136,7 @@ type Wait struct {
 	Since  int64  // 0 if unknown
 	Commit string // that it is about
 
+	OffersMerge bool // the user is told that they can merge it (SEE-9.1)
 	// IsListed says that the user should know of the wait, and Notifies that the user is also notified,
 	// as Notice says.
 	IsListed, Notifies bool
@@ -143,11 +159,11 @@ type Wait struct {
 // about it, a person who has been asked, or a machine that makes progress. All else is the user's turn,
 // unless the work is a draft or not the user's (SEE-4.6).
 func For(f Facts) Wait {
-	w := f.cause()
+	w := f.offer()
 	if merge := ForMerge(f); merge.For != Nothing && w.For == Nothing && f.IsOver() {
 		return merge
 	}
-	w.Commit = f.Head
+	w.Commit = cmp.Or(w.Commit, f.Head)
 	isLeftAlone, isForeign := f.isLeftAlone(w.Since), f.isForeign(w.Reason)
 	switch {
 	case f.Session.IsClosed && f.Session.Folder == "" && !f.HasOpenPull(): // the user has cleared the work away
@@ -158,6 +174,7 @@ func For(f Facts) Wait {
 		w.For, w.IsListed = Checks, isLeftAlone
 	case isForeign && (w.For == Agent || w.For == User):
 		w.For, w.IsListed = Author, w.Reason == NeedsApproval || w.Reason == Failed && isLeftAlone
+	case w.Reason == Working: // the offer follows once the agent rests
 	case w.Reason == Muted: // the alert about that check is the notification
 	case w.Reason == ChecksUnseen:
 		w.IsListed = f.isLastChance()
@@ -176,6 +193,9 @@ func (w Wait) MayDependOnRest() bool {
 	return w.For == User || !w.IsListed && (w.For == Agent || w.For == Author || w.Reason == BaseFails)
 }
 
+// MayDependOnLocal reports whether a wait that was found without Facts.Local can be another with it.
+func (w Wait) MayDependOnLocal() bool { return w.OffersMerge || w.Reason == HiddenCheck }
+
 // isAttended reports whether a wait will end without the user.
 func (f Facts) isAttended(w Wait) bool {
 	switch w.For {
@@ -186,7 +206,7 @@ func (f Facts) isAttended(w Wait) bool {
 	case Checks, MergeQueue, Unknown:
 		return !f.isStuck() || f.Open.Draft
 	case Base:
-		return !f.IsBelowUnwatched
+		return f.Open.Below.IsOpen() && !f.IsBelowUnwatched
 	}
 	return w.For != User
 }
@@ -197,7 +217,7 @@ func (f Facts) passToUser(w Wait) Wait {
 		w.Reason, w.Since = Stuck, f.StillSince()
 	}
 	isUntold := w.For == Agent && !f.wasTold(w.Reason) && !f.Session.IsClosed
-	awaitsRest := isUntold || w.For == Base || w.Reason == Stalled || f.isUnasked(w.Reason)
+	awaitsRest := isUntold || w.For == Base || w.Reason == Stalled || w.Reason == Unpushed || f.isUnasked(w.Reason)
 
 	w.For, w.Notice = User, f.noticeOf(w, awaitsRest)
 	w.IsListed = !awaitsRest || !f.Session.IsBusy

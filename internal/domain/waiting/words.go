@@ -18,6 +18,9 @@ func (f Facts) describe(w Wait) Wait {
 	if w.For == Nothing {
 		return w
 	}
+	if w.OffersMerge && f.Local.IsUnread {
+		w.Why += "; tundish cannot see whether all commits are pushed"
+	}
 	w.Text, w.Link = f.text(w), f.Link
 	w.Advice, w.Command = f.nextStep(w)
 	w = f.withUnreadComment(w)
@@ -27,7 +30,7 @@ func (f Facts) describe(w Wait) Wait {
 
 // words returns the Label and the Why for a reason.
 func (f Facts) words(reason Reason) (label, why string) {
-	label, below := f.plainLabel(), f.forge().Number(f.Open.Below.Pull)
+	label, below := f.plainLabel(), f.belowName()
 	switch reason {
 	case Conflict:
 		return "conflict", "it has a conflict"
@@ -39,6 +42,8 @@ func (f Facts) words(reason Reason) (label, why string) {
 		return "behind", f.approvedBut() + f.obstacleWords()
 	case Ready, Approved:
 		return label, "approved" + f.greenWords() + f.permissionWords()
+	case Working, Unpushed, HiddenCheck, BaseChanged:
+		return f.offerWords(reason)
 	case Draft:
 		return label, "it is a draft"
 	case ReviewRequested:
@@ -176,6 +181,8 @@ func (f Facts) checksWords() string {
 	switch {
 	case f.IsRed():
 		return "only optional checks fail, as on " + f.baseName() + " (" + listOf(f.Failed) + ")"
+	case f.Open.HasOldChecks:
+		return f.oldChecksWords()
 	case f.Verdict.Hidden:
 		return "no visible check is red"
 	case f.Checks == string(verdict.None):

@@ -161,10 +161,9 @@ func (r Repository) Pushes(since time.Time, spellings func() []string) (pushes [
 // PushesOf is like Pushes, but reads only the logs of the given branches. Its cost does not depend
 // on the number of other branches.
 func (r Repository) PushesOf(branches []string, since time.Time) (pushes []Push) {
-	remotes, _ := fs.ReadDir(os.DirFS(r.path(remoteLogs)), ".") // without the folder there are none
-	for _, remote := range remotes[:min(len(remotes), maxRemotes)] {
+	for _, remote := range r.remotes() {
 		for _, branch := range branches {
-			if push, ok := r.lastPush(remote.Name(), branch, since); ok {
+			if push, ok := r.lastPush(remote, branch, since); ok {
 				pushes = append(pushes, push)
 			}
 		}
@@ -173,6 +172,15 @@ func (r Repository) PushesOf(branches []string, since time.Time) (pushes []Push)
 }
 
 const maxRemotes = 20
+
+// remotes returns the names of the first remotes that have logs.
+func (r Repository) remotes() (names []string) {
+	folders, _ := fs.ReadDir(os.DirFS(r.path(remoteLogs)), ".") // without the folder there are none
+	for _, folder := range folders[:min(len(folders), maxRemotes)] {
+		names = append(names, folder.Name())
+	}
+	return names
+}
 
 func (r Repository) lastPush(remote, branch string, since time.Time) (push Push, ok bool) {
 	if !isBranch(branch) {

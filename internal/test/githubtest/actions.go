@@ -18,6 +18,7 @@ type Run struct {
 	workflow, event string
 	path            string // if it has no file
 	attempts        []*attempt
+	hasTimer        bool // its environment has a wait timer, and no reviewer
 }
 
 type attempt struct {
@@ -121,6 +122,13 @@ func (r *Run) Wait(waits bool) {
 	for _, j := range r.latest().jobs {
 		j.check.waits = waits
 	}
+}
+
+// WaitForTimer makes the run wait for the timer of an environment.
+func (r *Run) WaitForTimer() {
+	r.Wait(true)
+	defer r.repo.s.change()()
+	r.hasTimer = true
 }
 
 func (a *attempt) status() string {

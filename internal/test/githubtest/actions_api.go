@@ -49,6 +49,8 @@ func (q request) routeRun(run *Run, form string, ids []int64) answer {
 		return ok(q.attempt(a))
 	case "/artifacts":
 		return ok(object{"total_count": 0, "artifacts": []object{}})
+	case "/pending_deployments":
+		return ok(q.pendingDeployments(a))
 	case "/logs":
 		return q.redirectTo(emptyZip)
 	case "/jobs":
@@ -147,4 +149,19 @@ func (q request) job(j *Job) object {
 		"url": q.url(run.repo, "/actions/jobs/", j.ID), "run_url": q.url(run.repo, "/actions/runs/", run.ID),
 		"check_run_url": q.url(run.repo, "/check-runs/", j.ID),
 	})
+}
+
+// pendingDeployments returns the environment that an attempt waits for, if there is one.
+func (q request) pendingDeployments(a *attempt) []object {
+	if a.status() != "waiting" {
+		return []object{}
+	}
+	reviewers, minutes := []object{{"type": "User", "reviewer": q.user(Login)}}, 0
+	if a.run.hasTimer {
+		reviewers, minutes = []object{}, 30
+	}
+	return []object{{
+		"environment": object{"name": "production"}, "reviewers": reviewers, "current_user_can_approve": !a.run.hasTimer,
+		"wait_timer": minutes, "wait_timer_started_at": timestamp(a.started),
+	}}
 }

@@ -31,7 +31,7 @@ type Pull struct {
 	login, title                     string
 	mergeable                        Mergeable
 	created, updated, closed, merged time.Time
-	draft, autoMerge                 bool
+	draft, autoMerge, isInStack      bool
 	requested                        []string // the logins whose review is requested
 	reviews                          []*Review
 	comments                         []*Comment

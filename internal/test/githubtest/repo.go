@@ -44,6 +44,7 @@ type Repo struct {
 type commit struct {
 	sha, parent, author string
 	at                  time.Time
+	merged              string // the second parent
 }
 
 // push is a move of a branch. A branch that does not exist is at "".
@@ -141,7 +142,7 @@ func (r *Repo) ForcePush(branch, login string) string {
 func (r *Repo) Reset(branch, sha, login string) {
 	defer r.s.change()()
 	if _, known := r.commits[sha]; !known {
-		r.commits[sha] = commit{sha, r.heads[branch].after, login, r.s.now()}
+		r.commits[sha] = commit{sha: sha, parent: r.heads[branch].after, author: login, at: r.s.now()}
 	}
 	r.move(branch, sha, login)
 }
@@ -155,7 +156,7 @@ func (r *Repo) DeleteBranch(branch string) {
 
 func (r *Repo) newCommit(parent, author string) string {
 	sha := fmt.Sprintf("%.20x", sha256.Sum256(fmt.Append(nil, r.s.newID())))
-	r.commits[sha] = commit{sha, parent, author, r.s.now()}
+	r.commits[sha] = commit{sha: sha, parent: parent, author: author, at: r.s.now()}
 	return sha
 }
 

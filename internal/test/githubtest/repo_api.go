@@ -51,7 +51,7 @@ func (q request) commit(r *Repo, c commit) object {
 	reference := func(sha string) object { return object{"sha": sha, "url": q.url(r, "/commits/", sha)} }
 	signature := c.signature().and(object{"date": timestamp(c.at)})
 	return reference(c.sha).urls("comments").fill(q.user(c.author), "author committer").and(object{
-		"node_id": "C_" + c.sha, "html_url": r.page("/commit/", c.sha), "parents": each(strings.Fields(c.parent), reference),
+		"node_id": "C_" + c.sha, "html_url": r.page("/commit/", c.sha), "parents": each(strings.Fields(c.parent+" "+c.merged), reference),
 		"commit": object{
 			"author": signature, "committer": signature, "message": c.message(), "comment_count": 0,
 			"tree": reference(c.sha), "url": q.url(r, "/git/commits/", c.sha),

@@ -1,0 +1,72 @@
+package git
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Unpushed returns the newest commit that was made on a branch since its last push, or "". branch is its name on the
+// server, and onServer has commits that are known to be there. canTell is false if the folder is a worktree without
+// git's logs. It runs no program (SEE-9.3).
+func Unpushed(folder, branch string, onServer ...string) (commit string, canTell bool) {
+	worktree := Worktree(folder)
+	repository, exists := RepositoryOf(worktree)
+	if !exists || !isBranch(branch) {
+		return "", true
+	}
+	history := HistoryOf(worktree)
+	for _, e := range repository.remoteLogsOf(branch) {
+		onServer = append(onServer, e.commit)
+	}
+
+	names := slices.Concat([]string{branch}, history.Branches())
+	for _, local := range names[:min(len(names), 2*maxRecentBranches)] {
+		if !isBranch(local) {
+			continue
+		}
+		log := readLog(repository.path("logs", heads, local))
+		// Under another name, it is the branch only if the commit was made there. One that is stacked on it has the commit too.
+		pushed := slices.IndexFunc(log, func(e reflogEntry) bool {
+			return slices.Contains(onServer, e.commit) && (local == branch || e.isWork())
+		})
+		if pushed < 0 {
+			continue
+		}
+		tip := log[0].commit
+		wasReset := slices.ContainsFunc(log[pushed:], func(e reflogEntry) bool { return e.commit == tip })
+		if wasReset || slices.Contains(onServer, tip) || !slices.ContainsFunc(log[:pushed], reflogEntry.isWork) {
+			return "", true
+		}
+		return tip, true
+	}
+	return "", len(history.entries) > 0
+}
+
+// isWork reports whether an entry in the log of a branch gives it commits that did not exist before.
+func (e reflogEntry) isWork() bool {
+	return e.createsCommit() && !strings.HasPrefix(e.message, "branch: ") || strings.Contains(e.message, "(finish): ")
+}
+
+// remoteLogsOf returns what git has logged about the branches of one name on all remotes, the newest first for each.
+func (r Repository) remoteLogsOf(branch string) (entries []reflogEntry) {
+	for _, remote := range r.remotes() {
+		entries = append(entries, readLog(r.path(remoteLogs, remote, branch))...)
+	}
+	return entries
+}
+
+// CommitsPushedTo returns the commits that any worktree of a folder's repository has pushed to a branch after since, the
+// newest first for each remote. It runs no program.
+func CommitsPushedTo(folder, branch string, since time.Time) (commits []string) {
+	repository, exists := RepositoryOf(Worktree(folder))
+	if !exists || !isBranch(branch) {
+		return nil
+	}
+	for _, e := range repository.remoteLogsOf(branch) {
+		if e.isPush() && e.at.Latest >= since.UnixMicro() {
+			commits = append(commits, e.commit)
+		}
+	}
+	return commits
+}
