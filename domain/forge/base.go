@@ -1,6 +1,7 @@
 package forge
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"maps"
@@ -28,6 +29,9 @@ type sharedFailure struct {
 
 	Commit     string `json:"commit,omitempty"`   // of the base, when the branch first failed as it did
 	IsRepaired bool   `json:"repaired,omitempty"` // the check has passed on the base since
+	// These are as in verdict.Course.
+	RedAt   string `json:"red_at,omitempty"`
+	Relapse string `json:"relapse,omitempty"`
 }
 
 // isProven reports whether the check's latest failure is known to have the cause of the base branch's.
@@ -58,13 +62,15 @@ func stillShared(shared map[string]sharedFailure, look Look) map[string]sharedFa
 	if look.Head != "" {
 		maps.Copy(kept, shared)
 	}
-	watchesBase := look.Details.PassesOnBase != nil && !look.hasEnded()
+	watchesBase := look.Details.CourseOnBase != nil && !look.hasEnded()
 	for _, check := range look.Checks {
 		switch failure := kept[check.id()]; {
 		case check.Result == Green:
 			delete(kept, check.id())
 		case check.Result == Red && watchesBase && failure.isProven() && !failure.IsRepaired:
-			failure.IsRepaired = look.Details.PassesOnBase(check.detailsID())
+			course := look.Details.CourseOnBase(check.detailsID(), cmp.Or(failure.RedAt, failure.Commit))
+			failure.IsRepaired = course.HasPassed && course.Relapse == ""
+			failure.RedAt, failure.Relapse = course.RedAt, cmp.Or(course.Relapse, failure.Relapse)
 			kept[check.id()] = failure
 		}
 	}
@@ -103,6 +109,7 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Commit: red.onBase.Commit, Holds: true, Step: check.Step, Lines: cause.hashes()}
 		case isRepeat && before.IsRepaired: // the base has broken again
 			before.Holds, before.IsRepaired, before.Commit = true, false, red.onBase.Commit
+			before.RedAt, before.Relapse = "", ""
 			b.Shared[check.id()] = before
 		case wasShared:
 			before.Holds = isRepeat

@@ -41,35 +41,39 @@ func TestASharedFailureSaysWhetherItBlocksTheMerge(t *testing.T) {
 func TestARedBaseIsReadUntilItPasses(t *testing.T) {
 	var state State
 	for i, c := range []struct {
-		head, base         string
-		change             func(*Look)
-		passes             bool
-		isRead, isRepaired bool
-		baseCommit         string
+		head, base          string
+		change              func(*Look)
+		passes              bool
+		isRead, isRepaired  bool
+		baseCommit, relapse string
 	}{
 		{head: "a", base: "m", baseCommit: "m"},
 		{head: "b", base: "n", change: func(l *Look) { l.Checks[0].Result = Undecided }},
 		{head: "b", base: "n", isRead: true, baseCommit: "m"},
 		{head: "b", change: func(l *Look) { l.Pulls = nil }, isRead: true, baseCommit: "m"},
+		{head: "b", relapse: "r", isRead: true, baseCommit: "m"},
 		{head: "b", passes: true, isRead: true, isRepaired: true, baseCommit: "m"},
 		{head: "b", isRepaired: true, baseCommit: "m"},
 		{head: "c", base: "o", baseCommit: "o"},
 		{head: "c", change: func(l *Look) { l.Pulls[0].Closed = true }, baseCommit: "o"},
 	} {
 		look, isRead := failingAsBase(c.head, c.base), false
-		look.Details.PassesOnBase = func(verdict.CheckID) bool { isRead = true; return c.passes }
+		look.Details.CourseOnBase = func(verdict.CheckID, string) verdict.Course {
+			isRead = true
+			return verdict.Course{HasPassed: c.passes || c.relapse != "", Relapse: c.relapse}
+		}
 		if c.change != nil {
 			c.change(&look)
 		}
 		change := Next(state, look, nil)
-		if v := change.Verdict; isRead != c.isRead || v.BaseIsRepaired != c.isRepaired || v.BaseCommit != c.baseCommit {
+		if v := change.Verdict; isRead != c.isRead || v.BaseIsRepaired != c.isRepaired || v.BaseCommit != c.baseCommit || !strings.HasPrefix(v.BaseRelapse, c.relapse) {
 			t.Errorf("poll %d: the base was read: %v; the verdict is %+v", i, isRead, v)
 		}
 		state = change.State([]int64{1})
 	}
 }
 
-// Rules: SEE-4.13
+// Rules: SEE-10.6
 func TestAFailedMergeWakesOnlyTheAgentThatHasPushedIt(t *testing.T) {
 	for sessionCommit, wakes := range map[string]bool{"": false, "a": true} {
 		look := Look{Head: "a", Default: true, User: "me", Pusher: "me", Checks: []Check{{Result: Red}}}

@@ -32,6 +32,7 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 		if shared.isProven() && check.Result == Red {
 			facts.Base, facts.BaseCommit = shared.Base, shared.Commit
 			facts.BaseIsRepaired = facts.BaseIsRepaired || shared.IsRepaired
+			facts.BaseRelapse = cmp.Or(shared.Relapse, facts.BaseRelapse)
 		}
 		outcome := check.outcome()
 		if outcome == verdict.WasSkipped && check.Details.Tolerated {

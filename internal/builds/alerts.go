@@ -94,11 +94,14 @@ func readAlerts(ctx context.Context, in *app.Inbox, now time.Time, maxAge time.D
 		}
 		server, repo, _ := strings.Cut(words[0], "/")
 		alert.branch = session.Upstream{Server: server, RealServer: server, Repo: repo, Branch: words[1]}
-		alert.isOwn = len(words) == 3 && words[2] == inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
+		alert.isOwn = len(words) == 3 && words[2] == ownUser()
 		alerts = append(alerts, alert)
 	}
 	return alerts, err
 }
+
+// ownUser returns the Watch.User of this user's pollers.
+func ownUser() string { return inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes) }
 
 // ServersWithoutLogin returns the servers that have no login of this user, or refuse it.
 func (b *Builds) ServersWithoutLogin(ctx context.Context) (servers []string) {

@@ -26,13 +26,13 @@ const (
 type Finding struct {
 	Text, Remedy string
 	Command      []string
-	Agent        string // set if the finding concerns a branch, and not polling
+	Agent        string // set if the finding concerns an agent's branch
 	IsWrong      bool   // the problem will not go away by itself
 
 	Key, Topic     string // set if the user is to be notified
 	Once, Flickers bool
 
-	Wait   waiting.Wait     // set together with Agent
+	Wait   waiting.Wait     // set if the finding is about a wait
 	Branch session.Upstream // set if the finding is about work, which the user may set aside
 }
 
@@ -48,6 +48,9 @@ func (b *Builds) Report(ctx context.Context) (_ []BranchStatus, _ []Finding, err
 		return nil, nil, err
 	}
 	if facts.branches, err = b.Branches(ctx); err != nil {
+		return nil, nil, err
+	}
+	if facts.landings, err = b.readLandings(ctx, facts.branches); err != nil {
 		return nil, nil, err
 	}
 	if len(facts.branches)+len(facts.alerts) > 0 {
@@ -72,6 +75,7 @@ type buildFacts struct {
 	servers      forges.Servers
 	alerts       []storedAlert
 	branches     []WatchedBranch
+	landings     []landing
 	pollerIsDown bool
 	pollerError  string // why the poller has ended, if it said so
 
@@ -82,7 +86,7 @@ type buildFacts struct {
 
 // findingsWith returns the problems of polling, followed by the branches whose waits are listed.
 func (f buildFacts) findingsWith(statuses []BranchStatus) []Finding {
-	return slices.Concat(f.pollerFindings(), f.serverFindings(), f.alertFindings(), waitFindings(statuses))
+	return slices.Concat(f.pollerFindings(), f.serverFindings(), f.alertFindings(), f.redBaseFindings(), waitFindings(statuses))
 }
 
 // pollerFindings reports a poller that does not run although an open session relies on it.

@@ -30,8 +30,13 @@ type Forge interface {
 	LookAt(ctx context.Context, head forge.Look, commit string) (forge.Look, error)
 	// Head returns the commit at the head of a branch, or "" if there is none.
 	Head(ctx context.Context, repo, branch string) (string, error)
+	// Parents returns the first parent of a commit, and of as many earlier ones as one request gives. That of the
+	// first commit of all is "".
+	Parents(ctx context.Context, repo, commit string) (map[string]string, error)
 	// HasMoved reports whether the branch's head is known to have changed since look.
 	HasMoved(ctx context.Context, look forge.Look, memory []byte) bool
+	// Mention tells the person, once, that a request has failed although the poll goes on. It ignores nil.
+	Mention(err error)
 	// HasSpareRequests reports whether the rate limit leaves room for polls that are not urgent.
 	HasSpareRequests() bool
 }

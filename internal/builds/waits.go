@@ -55,7 +55,7 @@ func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.F
 	facts.Place += b.OnServer(all)
 	facts.IsMuted = slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
 	facts.IsWatched = !f.pollerIsDown && (b.Session != nil || b.Closed.State == rules.Watching || b.Closed.HasOpenPull)
-	facts.IsBrokenMerge = b.IsRed() && slices.ContainsFunc(f.branches, func(other WatchedBranch) bool { return other.Merge.IsWatched() && other.Merge.Commit == b.Head })
+	facts.Landings = f.landingsIn(b.Upstream)
 	facts.HasOutlastedWatch = b.Closed.HasOutlastedWatch()
 	below := b.Upstream
 	below.Branch = b.Open.Base
@@ -90,7 +90,7 @@ func WaitFacts(server forges.Server, u session.Upstream, summary BranchSummary, 
 	facts := waiting.Facts{
 		Summary: summary, Now: now, KnownAt: now.Unix(), IsWatched: true,
 		Branch: u.Branch, RepoName: u.Repo, Place: u.Branch + " of " + u.Repo, Repo: strings.ToLower(server.Name + "/" + u.Repo),
-		Link: pageOf(summary.Head), MergeLink: pageOf(summary.Merge.Commit),
+		Link: pageOf(summary.Head), MergeLink: pageOf(summary.Merge.FirstFailure()),
 	}
 	if summary.HasOpenPull() {
 		facts.Link, facts.MergeCommand = summary.PullURL, mergeCommand(server, summary, u)
@@ -98,18 +98,12 @@ func WaitFacts(server forges.Server, u session.Upstream, summary BranchSummary, 
 	return facts
 }
 
-// waitFindings returns a finding for each wait that is listed. Of several merges after which a base fails in
-// the same checks, only the first has broken it.
+// waitFindings returns a finding for each wait that is listed, apart from those that redBaseFindings sums up.
 func waitFindings(statuses []BranchStatus) (findings []Finding) {
 	for _, branch := range statuses {
 		for _, w := range []waiting.Wait{branch.earlierMerge, branch.Wait} {
-			same := slices.IndexFunc(findings, func(other Finding) bool {
-				return w.Reason == waiting.BrokeBase && other.Wait.Reason == w.Reason && other.Wait.Notice.Group == w.Notice.Group
-			})
-			if w.IsListed && same < 0 {
+			if w.IsListed && w.Reason != waiting.BrokeBase {
 				findings = append(findings, branch.finding(w))
-			} else if w.IsListed && w.Since < findings[same].Wait.Since {
-				findings[same] = branch.finding(w)
 			}
 		}
 	}
@@ -119,6 +113,9 @@ func waitFindings(statuses []BranchStatus) (findings []Finding) {
 // finding returns the finding for a wait of the branch.
 func (b BranchStatus) finding(w waiting.Wait) Finding {
 	finding := Finding{Agent: b.Agent(), Branch: b.Upstream, Text: w.Text, Remedy: w.Remedy(), Wait: w, Command: []string{"log", b.Agent()}}
+	if b.Agent() == "" { // the user's own push
+		finding.Command = []string{"log"}
+	}
 	if w.Reason == waiting.ChecksUnseen {
 		finding.Command = []string{"watch", "--once"}
 	}

@@ -132,7 +132,7 @@ func (s *server) newFindingRow(finding service.Finding, status *service.Status, 
 	row.Toggle = &toggle
 	watched, _ := findBranch(status, finding.Work.Branch)
 	switch b := (branchRow{BranchSummary: watched.BranchSummary}); {
-	case finding.Wait.Why == "":
+	case finding.Wait.Why == "", finding.Wait.Why == finding.Text:
 	case b.Merge.Pull != 0 && finding.Wait.Commit == b.Merge.Commit:
 		row.Heading = b.mergeHeading()
 	case b.HasOpenPull():

@@ -146,8 +146,8 @@ func (poll *branchPoll) addCheck(ctx context.Context, repo string, s status, job
 		check.Command, check.Details.Evidence = "tea api "+path, readLog
 		check.Cause = func(limit int) string { return cmp.Or(readLog(limit), s.Description) }
 	}
-	_, event := splitContext(s.Context)
-	check.Details.OneOff = event == "release"
+	name, event := splitContext(s.Context)
+	check.Details.Definition, check.Details.OneOff = name, event == "release"
 	poll.look.Checks = append(poll.look.Checks, check)
 }
 

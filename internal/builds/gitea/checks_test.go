@@ -18,3 +18,14 @@ func TestSkippedJobIsNoPassAlthoughItsStateSaysSo(t *testing.T) {
 		t.Errorf("the job has the result %v", got)
 	}
 }
+
+// Rules: WATCH-20.9
+func TestTheWorseOfTwoJobsWithOneNameCounts(t *testing.T) {
+	red := status{ID: 1, Status: "failure", Context: "CI / test (push)", TargetURL: "/me/app/actions/runs/1/jobs/0"}
+	for address, want := range map[string]string{"/me/app/actions/runs/2/jobs/0": "failure", red.TargetURL: "success"} {
+		newer := status{ID: 2, Status: "success", Context: red.Context, TargetURL: address}
+		if got := oneOfEachName([]status{red, newer}); len(got) != 1 || got[0].Status != want {
+			t.Errorf("beside %s, got %+v", address, got)
+		}
+	}
+}

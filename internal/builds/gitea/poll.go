@@ -76,7 +76,7 @@ func (c *Client) newPoll(ctx context.Context, repo, branch, head string) (poll *
 	}
 	poll.repo, err = rest.GetOrKeep(ctx, c.SharedCache().WithMaxAge(rareCheckInterval), repoPath(repo, ""), func(r repository) (repository, bool) { return r, r.isValid() })
 	poll.look.Default = err == nil && branch == poll.repo.Default
-	poll.checkRepos = []string{poll.repo.Name}
+	poll.checkRepos, poll.look.Details.DefaultBranch = []string{poll.repo.Name}, poll.repo.Default
 	return poll, err
 }
 
@@ -93,7 +93,6 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 	poll.findPulls(ctx)
 	poll.findChecks(ctx)
 	poll.findRequired()
-	poll.offerBase(ctx)
 	poll.keepOwedComments()
 	memory, err = poll.memory.Save(poll.look)
 	return poll.look, memory, err
@@ -106,6 +105,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 		return poll.look, err
 	}
 	poll.look.URL += "/commit/" + rest.EscapePath(commit)
+	poll.logs.AreOld = head.Details.IsBase
 	poll.look.Details.PullsStartChecks = false // this look has no pull requests
 	if poll.repo.Parent != nil && len(head.Pulls) > 0 {
 		poll.checkRepos = append(poll.checkRepos, poll.repo.Parent.Name)

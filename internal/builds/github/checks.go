@@ -111,6 +111,9 @@ func (poll *branchPoll) findChecks(ctx context.Context) {
 		poll.addReports(ctx, i, repo, slices.Concat(checks, statuses))
 		poll.checksIn[repo] = repoChecks{first: first, end: len(poll.look.Checks), runNames: names}
 	}
+	for i, check := range poll.look.Checks {
+		poll.look.Checks[i].Details.Definition = definitionOf(check.Group) + "\n" + check.Key
+	}
 }
 
 // addReports adds check runs and commit statuses to poll.look, keeping only the newest for each app

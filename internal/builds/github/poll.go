@@ -68,7 +68,7 @@ type branchPoll struct {
 	checkRepos []string
 	pushRights map[string]verdict.Permission // caches the results of pushRight
 	logs       rest.Logs
-	isBase     bool // this polls the base branch for comparison
+	isBase     bool // as in verdict.Details
 
 	pullNumbers      map[string][]int               // of the branch's pull requests, by repository
 	targets          []targetBranch                 // whose rules count for the open pull requests
@@ -114,18 +114,13 @@ func (c *Client) pollBranch(ctx context.Context, repo, branch string, old forge.
 	poll.findUnreported(ctx)
 	poll.rememberOutcome()
 	poll.look.Pusher = poll.AsUser(poll.look.Pusher, poll.look.User)
-	if base, exists := poll.base(); exists {
-		reader := baseReader{poll: &poll, base: base, looks: map[string]*forge.Look{}}
-		poll.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
-		poll.look.Details.PassesOnBase = func(id verdict.CheckID) bool { return reader.passes(ctx, id) }
-	}
 	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err
 }
 
 // LookAt implements builds.Forge.
 func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (forge.Look, error) {
-	poll := branchPoll{adapter: c, Cache: c.ProcessCache(), pullNumbers: map[string][]int{}}
+	poll := branchPoll{adapter: c, Cache: c.ProcessCache(), isBase: head.Details.IsBase, pullNumbers: map[string][]int{}}
 	poll.look = forge.Look{
 		Repo: head.Repo, Branch: head.Branch, Time: head.Time, User: head.User, Head: commit,
 		URL: "https://" + c.Server.Name + "/" + rest.EscapePath(head.Repo) + "/commit/" + rest.EscapePath(commit),
@@ -163,7 +158,7 @@ func (poll *branchPoll) findUser(ctx context.Context) (err error) {
 func (poll *branchPoll) findRepository(ctx context.Context) (err error) {
 	poll.repo, err = rest.GetOrKeep(ctx, poll.SharedCache().WithMaxAge(rareCheckInterval), repoPath(poll.look.Repo, ""), repositoryDetailsOf)
 	poll.look.Default = err == nil && poll.look.Branch == poll.repo.Default
-	poll.checkRepos = []string{poll.repo.Name}
+	poll.checkRepos, poll.look.Details.DefaultBranch = []string{poll.repo.Name}, poll.repo.Default
 	return err
 }
 

@@ -64,6 +64,7 @@ func idOf(c forge.Check) verdict.CheckID { return verdict.CheckID{Group: c.Group
 // addCheck adds a result to poll.look, in place of any older one with its id.
 func (poll *branchPoll) addCheck(ctx context.Context, id verdict.CheckID, r result) {
 	check := forge.Check{Group: id.Group, Key: id.Key, Attempt: strconv.FormatInt(r.ID, 10), Name: r.Name, URL: r.URL}
+	check.Details.Definition = definitionOf(id)
 	switch r.outcome {
 	case verdict.Succeeded:
 		check.Result = forge.Green

@@ -74,7 +74,6 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 	}
 	poll.findMergeRequests(ctx)
 	poll.findChecks(ctx)
-	c.offerBase(ctx, poll)
 	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err
 }
@@ -83,6 +82,7 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (forge.Look, error) {
 	poll := c.newPoll(c.ProcessCache(), forge.Look{Repo: head.Repo, Branch: head.Branch, Time: head.Time, User: head.User})
 	poll.setHead(commit)
+	poll.logs.AreOld = head.Details.IsBase
 	if err := poll.findProject(ctx); err != nil {
 		return poll.look, err
 	}
@@ -133,6 +133,7 @@ func (poll *branchPoll) fetchProject(ctx context.Context, name any) (project, er
 func (poll *branchPoll) findProject(ctx context.Context) (err error) {
 	poll.project, err = poll.fetchProject(ctx, poll.Server.Repository(poll.look.Repo))
 	poll.look.Default = err == nil && poll.look.Branch == poll.project.DefaultBranch
+	poll.look.Details.DefaultBranch = poll.project.DefaultBranch
 	return err
 }
 

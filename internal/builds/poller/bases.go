@@ -20,16 +20,11 @@ const longLivedRounds = 60
 // baseCache holds what has been read about the bases of branches, so that twenty pull requests into one base cost
 // no more requests than one. A base that cannot be read never fails the poll of a branch.
 type baseCache struct {
-	// These last for one round.
-	passes map[baseCheck]bool
-	heads  map[session.Upstream]*forge.Look // nil if it could not be read
-
-	stacks map[string]stackedBase // by builds.BranchKey
-}
-
-type baseCheck struct {
-	base  session.Upstream
-	check verdict.CheckID
+	readings map[string]*baseReading // by builds.BranchKey
+	stacks   map[string]stackedBase  // by builds.BranchKey
+	// defaults has the default branches of the repositories that this round has polled, with the login that has read each.
+	defaults map[session.Upstream]string
+	searched map[string]bool // the branches that this round has polled out of turn, in search of a merge
 }
 
 // stackedBase is the last poll of a branch on which others may be stacked.
@@ -43,7 +38,13 @@ type stackedBase struct {
 func (c baseCache) forRound(now time.Time) baseCache {
 	stacks := maps.Collect(maps.All(c.stacks))
 	maps.DeleteFunc(stacks, func(_ string, base stackedBase) bool { return now.Sub(base.validUntil).Abs() > time.Hour })
-	return baseCache{passes: map[baseCheck]bool{}, heads: map[session.Upstream]*forge.Look{}, stacks: stacks}
+	readings := map[string]*baseReading{}
+	for key, reading := range c.readings {
+		if now.Sub(reading.usedAt).Abs() < time.Hour {
+			readings[key] = reading.forRound(now)
+		}
+	}
+	return baseCache{readings: readings, stacks: stacks, defaults: map[session.Upstream]string{}, searched: map[string]bool{}}
 }
 
 // baseOf returns the branch that a pull request of the branch u goes into. Its name is empty for the zero
@@ -71,14 +72,15 @@ func (p *poller) completeBase(ctx context.Context, source builds.Forge, u sessio
 		open.Below = p.readBelow(ctx, source, base)
 	}
 
-	if passes := look.Details.PassesOnBase; passes != nil {
-		look.Details.PassesOnBase = func(id verdict.CheckID) bool {
-			key := baseCheck{base, id}
-			if _, isKnown := p.bases.passes[key]; !isKnown {
-				p.bases.passes[key] = passes(id)
-			}
-			return p.bases.passes[key]
-		}
+	defaultBranch := u
+	if defaultBranch.Branch = look.Details.DefaultBranch; defaultBranch.Branch != "" {
+		p.bases.defaults[defaultBranch] = look.User
+	}
+	if base.Branch == "" && !look.Default {
+		base = defaultBranch
+	}
+	if base.Branch != "" {
+		p.offerBase(ctx, source, base, look)
 	}
 }
 

@@ -60,6 +60,7 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	if err := p.completeDetails(ctx, u, &look, history); err != nil {
 		return err
 	}
+	look.Details.IsWatchedMerge = p.isFailedMerge(ctx, source, u, look, look.Head != old.value.State.Head)
 	p.completeBase(ctx, source, u, &look)
 	change := forge.Next(old.value.State, look, p.Trust)
 	summary := p.summarize(ctx, source, u, old.value.BranchSummary, look, &change)
@@ -107,7 +108,6 @@ func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *
 	details := &look.Details
 	details.Forge, details.Trust, details.DropsUnprompted = p.Servers[u.Server].Kind, p.Trust, true
 	details.PreviousGroups, details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
-	details.IsWatchedMerge = p.isFailedMerge(ctx, *look)
 	details.SessionCommit, details.Compared = p.usage[builds.BranchKey(u)].commit, p.compared
 	if details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time); !details.IsBesideEarlierRelease {
 		return nil

@@ -9,7 +9,7 @@ import (
 // Checks fail, hang and are cancelled. Agents give up and quit, reviewers object, and merges break main. In every
 // fourth seed, a colleague has broken main before the work begins. Other agents have tasks without a pull request, and
 // ask in their terminals.
-// Rules: SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-4.13
+// Rules: SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-10.4
 func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 	seeds := uint64(20)
 	if testing.Short() {

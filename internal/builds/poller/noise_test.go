@@ -126,7 +126,7 @@ func TestARedBaseNotifiesOnceAndItsRepairWakesEachAgentOnce(t *testing.T) {
 	})
 }
 
-// Rules: SEE-4.13
+// Rules: SEE-10.4
 func TestAMergeThatBreaksItsBaseIsListedUntilThatPasses(t *testing.T) {
 	simulate(t, func(r *rig) {
 		o := newOffice(r, 0)
@@ -155,7 +155,7 @@ func TestAMergeThatBreaksItsBaseIsListedUntilThatPasses(t *testing.T) {
 	})
 }
 
-// Rules: SEE-4.13
+// Rules: SEE-10.4
 func TestABrokenMergeWakesNoAgentThatIsOnItsBase(t *testing.T) {
 	simulate(t, func(r *rig) {
 		o := newOffice(r, 0)

@@ -105,18 +105,22 @@ func (p *poller) startRound(server string, watched map[string]session.Upstream) 
 
 // branchUsage says how the user's sessions use a branch.
 type branchUsage struct {
-	polls.Branch        // only PushedAt and CheckedOut
-	commit       string // of the last push, if that is known
-	isAwaited    bool   // an open session uses it, or the checks of a closed one have yet to end
-	seenAt       int64  // the Unix second of its last poll since its session was closed
+	polls.Branch                  // only PushedAt and CheckedOut
+	branch       session.Upstream // as poller.resolve returns it
+	folder       string           // of one of the sessions
+	commit       string           // of the last push, if that is known
+	isAwaited    bool             // an open session uses it, or the checks of a closed one have yet to end
+	seenAt       int64            // the Unix second of its last poll since its session was closed
 }
 
 // usageOfBranches returns the usage of the sessions' branches, by builds.BranchKey.
 func (p *poller) usageOfBranches(ctx context.Context) map[string]branchUsage {
 	usage := map[string]branchUsage{}
-	note := func(branch session.Upstream, commit string, pushedAt int64, checkedOut, isAwaited bool, seenAt int64) {
-		name := builds.BranchKey(p.resolve(ctx, branch))
+	note := func(branch session.Upstream, folder, commit string, pushedAt int64, checkedOut, isAwaited bool, seenAt int64) {
+		branch = p.resolve(ctx, branch)
+		name := builds.BranchKey(branch)
 		used := usage[name]
+		used.branch, used.folder = branch, cmp.Or(used.folder, folder)
 		if pushedAt > used.PushedAt {
 			used.commit, used.PushedAt = commit, pushedAt
 		}
@@ -129,14 +133,14 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]branchUsage {
 			continue
 		}
 		if s.Upstream.Repo != "" {
-			note(s.Upstream, "", 0, true, true, 0)
+			note(s.Upstream, s.Folder, "", 0, true, true, 0)
 		}
 		for _, push := range s.Pushes.Branches {
-			note(push.Upstream, push.Commit, push.At, false, true, 0)
+			note(push.Upstream, s.Folder, push.Commit, push.At, false, true, 0)
 		}
 	}
 	for _, push := range p.sessions.ClosedPushes() {
-		note(push.Upstream, push.Commit, push.PushedAt, false, push.State == rules.Watching, push.PolledAt)
+		note(push.Upstream, push.Folder, push.Commit, push.PushedAt, false, push.State == rules.Watching, push.PolledAt)
 	}
 	return usage
 }

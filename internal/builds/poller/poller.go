@@ -249,6 +249,9 @@ func (p *poller) pollServer(ctx context.Context, branches []session.Upstream) er
 				return err
 			}
 		}
+		if err := p.pollOwnPushes(ctx, source, branches[0].Server); err != nil {
+			return err
+		}
 		return p.removeOutdatedLoginAlerts(ctx, branches)
 	})
 }

@@ -3,6 +3,7 @@
 package poller
 
 import (
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
@@ -123,5 +125,40 @@ func TestOtherAccountsAreTriedOnlyForALoginOfGh(t *testing.T) {
 	}
 	if r.expect("failed!"); !slices.Equal(used, []string{"token", "token--user=expired", githubtest.Token}) {
 		t.Errorf("the tokens were %q", used)
+	}
+}
+
+// The repository is public, so the account for work can read it too.
+// Rules: WATCH-3.10
+func TestAPullRequestIsTheUsersUnderEachOfTheirLogins(t *testing.T) {
+	for variable, wantTokens := range map[string][]string{"": {"work", githubtest.Token}, "work": {"work"}} {
+		r, folder := newRig(t), t.TempDir()
+		script(t, filepath.Join(folder, "hosts.yml"), "{github.com: {user: work, users: {work: , me: }}}")
+		script(t, r.env["GH_PATH"], `if [ "$5" = --user=me ]; then echo `+githubtest.Token+`; else echo work; fi`)
+		r.env["GH_CONFIG_DIR"], r.env["GH_TOKEN"] = folder, variable
+		var used []string
+		r.answer("", func(req *http.Request) (*http.Response, error) {
+			token := strings.TrimPrefix(req.Header.Get("Authorization"), "Bearer ")
+			used = slices.Compact(append(used, token))
+			answer, isOwn := map[string]string{
+				"/user": `{"login":"work"}`, "/repos/me/app": `{"full_name":"me/app","default_branch":"main","permissions":{"push":false}}`,
+			}[req.URL.Path]
+			if token == "work" && isOwn {
+				return respond(http.StatusOK, text(answer))(req)
+			}
+			req.Header.Set("Authorization", "Bearer "+githubtest.Token)
+			return r.hub.RoundTrip(req)
+		})
+
+		pull, p := r.repo.Pull(r.repo, "fix", "me"), r.start(true)
+		err := p.run(t.Context())
+		pull.Review("ann").Submit("CHANGES_REQUESTED", "Hm.")
+		if err := errors.Join(err, p.run(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		summary, _ := r.service.Builds.Branch(t.Context(), r.branches[0])
+		if r.expect("review!"); !slices.Equal(used, wantTokens) || summary.Open.IsForeign || summary.Open.MayMerge == verdict.Forbidden {
+			t.Errorf("with GH_TOKEN=%s, the tokens were %q, and the pull request is %+v", variable, used, summary.Open)
+		}
 	}
 }

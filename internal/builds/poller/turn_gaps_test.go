@@ -69,7 +69,7 @@ func TestAnUpgradeWhoseFirstPollFailsInPartSendsNoBurst(t *testing.T) {
 	})
 }
 
-// Rules: SEE-4.13
+// Rules: SEE-10.4
 func TestAMergeThatIsReadOnlyInPartIsNotPassedOver(t *testing.T) {
 	for breaks, want := range map[bool]string{true: "(CI / test)", false: "cannot read the checks of its merge"} {
 		t.Run(want, func(t *testing.T) {

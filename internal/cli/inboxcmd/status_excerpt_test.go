@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Rules: SEE-4.13
+// Rules: SEE-10.4
 func TestTheShortExcerptOfABrokenMergeShowsItsCause(t *testing.T) {
 	const cause = "--- FAIL: TestLogin (0.01s)\n    login_test.go:41: got status 500, want 200\n"
 	var passing strings.Builder

@@ -37,19 +37,16 @@ func TestAnOvertakenCommitIsFollowedUntilItsChecksRest(t *testing.T) {
 }
 
 func TestTheChecksOfAMergeRestSinceTheirLastChange(t *testing.T) {
-	base := Base{Read: func(commit string) (forge.Look, bool) {
-		return forge.Look{Head: commit, Checks: []forge.Check{{Name: "test"}}}, true
-	}}
-	row := table.Of(t, Merge{Commit: "merge", At: 100, Since: 100, Running: []string{"test"}}, func(m Merge) int64 { return m.AfterPoll(base, 200).Since })
+	row := table.Of(t, Landing{Commit: "m", At: 100, Since: 100, Running: []string{"test"}}, func(l Landing) int64 {
+		return l.AfterPoll(historyOf("m:~"), timingAt(200)).Since
+	})
 	row("no change", 100, nil)
-	row("a check has begun", 200, func(m *Merge) { m.Running = nil })
-	row("the clock was set back", 200, func(m *Merge) { m.Since = 900 })
+	row("a check has begun", 200, func(l *Landing) { l.Running = nil })
+	row("the clock was set back", 200, func(l *Landing) { l.Since = 900 })
 }
 
 func TestTheExcerptOfAMergeComesFromARedCheck(t *testing.T) {
-	row := table.Of(t, forge.Check{Name: "test", Result: forge.Red, Cause: func(int) string { return "log" }}, func(c forge.Check) string {
-		return excerptOf(forge.Look{Checks: []forge.Check{c}}, "test")
-	})
+	row := table.Of(t, forge.Check{Name: "test", Result: forge.Red, Cause: func(int) string { return "log" }}, excerptOf)
 	row("red", "log", nil)
 	row("a green namesake", "", func(c *forge.Check) { c.Result = forge.Green })
 	row("without a log", "", func(c *forge.Check) { c.Cause = nil })

@@ -41,6 +41,7 @@ func (s Summary) withProgress(look forge.Look, last Summary) Summary {
 	s.IsStuck = awaitsMachine && now-s.StillSince() >= maxStillSeconds
 
 	mayClearUp := len(s.Verdict.Cancelled)+len(s.Verdict.Unreported) > 0 || s.Open.Obstacle == verdict.Rules
+	mayClearUp = mayClearUp || s.Open.HasOldChecks || s.Open.IsUnstable
 	if settledAt := s.StillSince() + StartSeconds; mayClearUp && now >= settledAt {
 		s.LastedUntil = settledAt
 	}

@@ -34,14 +34,14 @@ type Summary struct {
 	KnowsRequired    bool     `json:"knows_required,omitempty"`
 
 	// These are empty if a release before 0.5.0 has stored the summary.
-	RecordsMail    bool   `json:"records_mail,omitempty"`    // so Told can be relied on
-	InheritedUntil int64  `json:"inherited_until,omitempty"` // the time of the last change that such a release has stored
-	Told           Told   `json:"told,omitzero"`
-	ProgressAt     int64  `json:"progress,omitempty"`   // when a check last began or ended
-	Unfinished     uint32 `json:"unfinished,omitempty"` // a hash that reveals a rerun between two polls
-	LastedUntil    int64  `json:"lasted,omitempty"`     // set once a poll has seen an obstacle last for StartSeconds
-	IsStuck        bool   `json:"stuck,omitempty"`      // a machine has made no progress for hours
-	Merge          Merge  `json:"merge,omitzero"`
+	RecordsMail    bool    `json:"records_mail,omitempty"`    // so Told can be relied on
+	InheritedUntil int64   `json:"inherited_until,omitempty"` // the time of the last change that such a release has stored
+	Told           Told    `json:"told,omitzero"`
+	ProgressAt     int64   `json:"progress,omitempty"`   // when a check last began or ended
+	Unfinished     uint32  `json:"unfinished,omitempty"` // a hash that reveals a rerun between two polls
+	LastedUntil    int64   `json:"lasted,omitempty"`     // set once a poll has seen an obstacle last for StartSeconds
+	IsStuck        bool    `json:"stuck,omitempty"`      // a machine has made no progress for hours
+	Merge          Landing `json:"merge,omitzero"`
 	// BeforeGaps is the summary of the last complete poll of Head, while later ones fail in part.
 	BeforeGaps *Summary `json:"before_gaps,omitempty"`
 

@@ -43,7 +43,7 @@ type ClosedPush struct {
 	PolledAt    int64 `json:"polled_at,omitempty"`
 	HasOpenPull bool  `json:"open_pull,omitempty"`
 	// MergedAt is set while the merge of its pull request is watched like a push. A session forgets a merged
-	// branch, so the push is then kept here even if its session is still open (SEE-4.13).
+	// branch, so the push is then kept here even if its session is still open (SEE-10.2).
 	MergedAt int64 `json:"merged_at,omitempty"`
 
 	// These tell the user how to resume the session.

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Rules: SEE-4.10, SEE-4.13
+// Rules: SEE-4.10, SEE-10.4
 func TestAMergeIsWatchedLikeANewPushOfItsSession(t *testing.T) {
 	const hour, now = 3600, 100 * 24 * 3600
 	fix := Upstream{Server: "github.com", Repo: "me/app", Branch: "fix"}

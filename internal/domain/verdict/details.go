@@ -13,6 +13,10 @@ type Details struct {
 	// only while a reviewer requests changes.
 	UpdatedFrom string
 
+	DefaultBranch string // of the repository
+	// IsBase asks Forge.LookAt for a commit of a base, whose logs are complete and whose tags do not count.
+	IsBase bool
+
 	Gaps []Gap // see [Details.Miss]
 	// LeftOut has the runs of the head that do not count, for a person who asks why.
 	LeftOut []LeftOut
@@ -38,7 +42,7 @@ type Details struct {
 	// These say whose work the branch is (WATCH-8.3).
 	Protected      bool
 	SessionCommit  string // the last push of the branch by a session of the user
-	IsWatchedMerge bool   // the head is a merge of whose failure the user is notified (SEE-4.13)
+	IsWatchedMerge bool   // the head is a merge of whose failure the user is notified (SEE-10.6)
 	// IsOvertaken says that the poll is about SessionCommit, although that is no longer the head.
 	// HeadHasChecks then says that the head has checks of its own.
 	IsOvertaken, HeadHasChecks bool
@@ -55,9 +59,9 @@ type Details struct {
 	// OnBase returns the failure of the same check on the base branch, or nil if the check has not
 	// failed there or cannot be read. OnBase may be nil, and is called only for a new failure.
 	OnBase func(CheckID) *BaseFailure
-	// PassesOnBase reports whether the same check is known to have passed at the head of the base branch.
+	// CourseOnBase says what has become of the same check on the base branch, since it failed at a commit there.
 	// It may be nil, and is called only for a failure that the base has had too.
-	PassesOnBase func(CheckID) bool
+	CourseOnBase func(id CheckID, redAt string) Course
 	// Compared is given each comparison with a failure on the base branch, and returns the one that counts. It lets a
 	// recording do without the logs, and is nil in any other poll.
 	Compared func(Comparison) Comparison
@@ -68,6 +72,9 @@ type Details struct {
 
 // CheckDetails holds the facts about a check beyond the released fields of forge.Check.
 type CheckDetails struct {
+	// Definition is the same for the check and its counterparts on other branches, whatever has started them.
+	Definition string
+
 	Required    bool   // a merge requires it
 	Tolerated   bool   // it has failed, but is allowed to; its Result is Skipped
 	AwaitsStack bool   // it ends only once the pull request below is merged; its Result is Skipped
@@ -123,6 +130,13 @@ type Attempt struct {
 type Comparison struct {
 	IsRepeat bool  `json:"repeat,omitempty"` // it has the errors of a shared failure that was reported
 	Match    uint8 `json:"match,omitempty"`  // the causes differ (1), are unknown (2), or are the same (3)
+}
+
+// Course is what has become of a check on a base since it failed there.
+type Course struct {
+	RedAt     string // the newest commit at which it is known to have failed
+	HasPassed bool
+	Relapse   string // the commit at which it has failed again after its last pass; empty if it has not
 }
 
 // BaseFailure is a red check of the base branch.

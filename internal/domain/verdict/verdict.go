@@ -44,6 +44,7 @@ type Facts struct {
 	Base   string // the branch that Check.OnBase refers to
 	// These are as in [Verdict].
 	BaseCommit     string
+	BaseRelapse    string
 	BaseIsRepaired bool
 
 	// Absent names the checks that the commit before had, but this commit does not have.
@@ -99,6 +100,8 @@ type Verdict struct {
 	// passed there since.
 	BaseCommit     string `json:"base_commit,omitempty"`
 	BaseIsRepaired bool   `json:"base_repaired,omitempty"`
+	// BaseRelapse is the commit at which the base has failed again, after a repair that no poll has seen.
+	BaseRelapse string `json:"base_relapse,omitempty"`
 
 	// These fields are copied from [Facts].
 	Forge        forges.Kind `json:"forge,omitempty"`
@@ -142,6 +145,7 @@ func Of(facts Facts) Verdict {
 	v.FailedBefore = without(facts.FailedBefore, slices.Concat(v.Succeeded, v.AllFailed(), v.Tolerated, v.Running, v.Waiting))
 	if len(v.FailedOnBase) > 0 {
 		v.Base, v.BaseCommit, v.BaseIsRepaired = facts.Base, facts.BaseCommit, facts.BaseIsRepaired
+		v.BaseRelapse = facts.BaseRelapse
 	}
 
 	v.State = v.state(facts.AwaitsAbsent && facts.AbsentMayStart)

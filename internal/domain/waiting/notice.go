@@ -3,8 +3,6 @@ package waiting
 import (
 	"fmt"
 	"slices"
-
-	"github.com/tundish-go/tundish/internal/domain/polls"
 )
 
 // Notice says how often, and when, the user is notified of a wait.
@@ -26,7 +24,7 @@ func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
 	case f.isUnasked(w.Reason): // it is one piece of news, whatever the server says first
 		notice.Topic = string(NoReviewer)
 	case w.Reason == BaseFails:
-		notice.Occasion, notice.Group = f.Verdict.BaseCommit, f.redBaseGroup(f.Verdict.Base, f.Verdict.FailedOnBase)
+		notice.Occasion, notice.Group = f.Verdict.BaseCommit+f.Verdict.BaseRelapse, f.redBaseGroup()
 	case w.Reason == Stalled, w.Reason == Stuck: // a rerun can end the same way
 		notice.Occasion += fmt.Sprint(" ", w.Since)
 	}
@@ -44,9 +42,4 @@ func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
 // isUnasked reports whether a reason says that the work is finished, and that nobody was asked to look at it.
 func (f Facts) isUnasked(reason Reason) bool {
 	return reason == NoReviewer || reason == NotAskedAgain || reason == Blocked && len(f.approvers()) == 0
-}
-
-// redBaseGroup returns the Notice.Group of all waits that one failure of a base has caused.
-func (f Facts) redBaseGroup(base string, failed []string) string {
-	return fmt.Sprintf("red base %s %s %q", f.Repo, base, polls.JobNames(failed))
 }

@@ -35,7 +35,7 @@ func TestWorkIsUnderWayWhileItsChecksRunOrItsAgentIsWoken(t *testing.T) {
 	row("a reviewer is asked", false, func(f *Facts) { withCheck(verdict.Succeeded)(f); requested(f) })
 	row("it has failed just now", true, func(f *Facts) { failed(f); f.Since = now })
 	row("in the merge queue", true, queued)
-	row("those of its merge run", true, merged(polls.Merge{Running: []string{"test"}}))
+	row("those of its merge run", true, merged(polls.Landing{Running: []string{"test"}}))
 
 	row = table.Of(t, after(idle, func(f *Facts) { f.Session.Pushed, f.Session.PushedAt = "def", now-60 }), isUnderWay)
 	row("no poll has seen the push", true, nil)
@@ -54,7 +54,7 @@ func TestAnEntryNamesItsAgentAndRepositoryAndHasTheTitleAsWritten(t *testing.T) 
 		`app.claude in me/app: #7 "` + japanese + `…" (fix): approved and green`:   after(approved, titled(japanese+"x")),
 		`app.claude in me/app: #7 "a b" (fix): approved and green`:                 after(approved, titled("a\n\x1b[2J\u202eb")),
 		`checks have failed on fix of me/app (test), and app.claude is closed`:     after(failed, noPull, closed),
-		`app.claude in me/app: #7 (fix): main has failed since its merge (deploy)`: after(merged(polls.Merge{Failed: []string{"deploy"}})),
+		`app.claude in me/app: #7 (fix): main has failed since its merge (deploy)`: after(merged(polls.Landing{Failed: []string{"deploy"}})),
 	} {
 		if f.RepoName = "me/app"; For(f).Entry != want {
 			t.Errorf("got %q, want %q", For(f).Entry, want)

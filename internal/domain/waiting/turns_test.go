@@ -29,15 +29,15 @@ func stacked(f *Facts) {
 	f.Open.Base, f.Open.IsIntoDefault, f.Open.Below = "schema", false, verdict.Below{Pull: 6, Into: "main"}
 }
 
-func merged(merge polls.Merge) change {
+func merged(merge polls.Landing) change {
 	merge.Pull, merge.Base, merge.Since = 7, "main", hourAgo
 	return func(f *Facts) { f.PullState, f.Open, f.Merge = "merged", polls.OpenPull{}, merge }
 }
 
-// Rules: SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-4.13
+// Rules: SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-10.4
 func TestWhatNobodyAttendsToIsTheUsersTurn(t *testing.T) {
 	test := []string{"test"}
-	brokenMerge := func(f *Facts) { f.IsBrokenMerge = true }
+	brokenMerge := func(f *Facts) { f.Landings = []polls.Landing{{Base: "fix", Failed: test}} }
 	belowUnwatched := func(f *Facts) { f.IsBelowUnwatched = true }
 	for i, c := range []struct {
 		facts      Facts
@@ -100,14 +100,14 @@ func TestWhatNobodyAttendsToIsTheUsersTurn(t *testing.T) {
 		{after(approved, belowMerged), "user base ended! https://link", "already been merged with #6"},
 		{after(approved, func(f *Facts) { f.Open.Base, f.Open.IsIntoDefault = "dev", false }), "user ready! merge fix", "(fix into dev)"},
 
-		{after(merged(polls.Merge{Running: test})), "checks running", ""},
-		{after(merged(polls.Merge{Failed: test}), closed, folderGone), "user broke base! https://merge", "#7 (fix): main has failed since its merge (test)"},
-		{after(merged(polls.Merge{Failed: test}), noPull), "nothing", ""},
-		{after(merged(polls.Merge{UnreadSince: 1})), "unknown checks unseen", "cannot read"},
-		{after(merged(polls.Merge{UnreadSince: 1, IsStuck: true})), "user checks unseen! https://merge", "cannot read"},
-		{after(merged(polls.Merge{Waiting: test})), "user needs approval! https://merge", ""},
-		{after(merged(polls.Merge{Running: test, IsStuck: true})), "user stuck! https://merge", "test on main"},
-		{after(merged(polls.Merge{Running: test}), outlasted, unwatched), "user stuck! https://merge", ""},
+		{after(merged(polls.Landing{Running: test})), "checks running", ""},
+		{after(merged(polls.Landing{Failed: test}), closed, folderGone), "user broke base! https://merge", "#7 (fix): main has failed since its merge (test)"},
+		{after(merged(polls.Landing{Failed: test}), noPull), "nothing", ""},
+		{after(merged(polls.Landing{UnreadSince: 1})), "unknown checks unseen", "cannot read"},
+		{after(merged(polls.Landing{UnreadSince: 1, IsStuck: true})), "user checks unseen! https://merge", "cannot read"},
+		{after(merged(polls.Landing{Waiting: test})), "user needs approval! https://merge", ""},
+		{after(merged(polls.Landing{Running: test, IsStuck: true})), "user stuck! https://merge", "test on main"},
+		{after(merged(polls.Landing{Running: test}), outlasted, unwatched), "user stuck! https://merge", ""},
 	} {
 		if w := For(c.facts); outline(w) != c.want || !strings.Contains(w.Text, c.says) {
 			t.Errorf("case %d: got %q and %q, want %q and %q", i, outline(w), w.Text, c.want, c.says)
@@ -131,7 +131,6 @@ func TestANoticeSaysWhenAndHowOftenTheUserHearsOfAWait(t *testing.T) {
 		{after(justRested, failed, untold, closed), "failed abc", true},
 		{after(justRested, approved, answered), "ready abc", true},
 		{after(justRested, approved, onBranch), "ready abc", false},
-		{after(approved, onBranch), "ready abc", false},
 		{after(idle, approved, onBranch), "ready abc", true},
 		{after(idle, justWorked, expectsMail), "no reviewer abc", false},
 		{after(idle, blocked), "no reviewer abc", true},
@@ -170,7 +169,7 @@ func TestAnAgentIsAskedOnceToUpdateItsBranch(t *testing.T) {
 		{after(untold, approved, behind, colleagues), "", 0},
 		{after(inherited, approved, behind), "", 0},
 		{after(approved, behind, unread), "", 0},
-		{after(merged(polls.Merge{}), unread), "", 1},
+		{after(merged(polls.Landing{}), unread), "", 1},
 		{after(approved, behind, asked(4, hourAgo)), "behind", 1},
 		{after(approved, behind, asked(5, hourAgo)), "", 1},
 		{after(approved, behind, asked(5, now-24*3600)), "behind", 1},

@@ -53,7 +53,7 @@ const (
 	Stuck         Reason = "stuck"          // a check, the merge queue or an automatic merge shows no progress
 	BaseFails     Reason = "base fails"
 	BaseEnded     Reason = "base ended"   // the pull request below it was merged or closed
-	BrokeBase     Reason = "broke base"   // the checks of its merge have failed
+	BrokeBase     Reason = "broke base"   // its base has failed, and the user's merge or push may be the cause
 	Unpushed      Reason = "unpushed"     // a merge would leave out a local commit
 	HiddenCheck   Reason = "hidden check" // a check that the token cannot read has not passed
 	BaseChanged   Reason = "base changed" // it can be merged, but its checks ran against another base
@@ -87,7 +87,8 @@ type Facts struct {
 	// HasOutlastedWatch says that a poll has found checks running when the watch of a closed session's push was over.
 	HasOutlastedWatch bool
 	IsBelowUnwatched  bool // no session is responsible for the pull request below it
-	IsBrokenMerge     bool // its head is the failed merge of another branch, and is listed as that
+	// Landings has the user's merges and pushes that are watched in the repository, the oldest first.
+	Landings []polls.Landing
 
 	Session Session
 	Local   Local
@@ -98,7 +99,7 @@ type Facts struct {
 	RepoName     string // without it
 	Place        string // the branch with its repository
 	Link         string // the page of the pull request, or else of the commit
-	MergeLink    string // the page of the commit of Merge
+	MergeLink    string // the page of the first failure after Merge, or else of its commit
 	MergeCommand string // empty if there is none
 }
 
@@ -168,7 +169,7 @@ func For(f Facts) Wait {
 	switch {
 	case f.Session.IsClosed && f.Session.Folder == "" && !f.HasOpenPull(): // the user has cleared the work away
 		w = Wait{For: Nothing}
-	case w.Reason == Failed && f.IsBrokenMerge && !f.Woke:
+	case w.Reason == Failed && len(f.redLandings(f.Branch)) > 0 && !f.Woke: // it is listed as a red base
 		w.For, w.Reason = User, BrokeBase
 	case isForeign && w.Reason == BaseFails:
 		w.For, w.IsListed = Checks, isLeftAlone

@@ -1,6 +1,7 @@
 package git
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -56,14 +57,18 @@ func (r Repository) remoteLogsOf(branch string) (entries []reflogEntry) {
 	return entries
 }
 
-// CommitsPushedTo returns the commits that any worktree of a folder's repository has pushed to a branch after since, the
-// newest first for each remote. It runs no program.
-func CommitsPushedTo(folder, branch string, since time.Time) (commits []string) {
-	repository, exists := RepositoryOf(Worktree(folder))
-	if !exists || !isBranch(branch) {
-		return nil
+// CommitsPushedTo returns the commits that were pushed to a branch after since, from any worktree of the repositories of some
+// folders. The newest come first. It runs no program.
+func CommitsPushedTo(folders []string, branch string, since time.Time) (commits []string) {
+	var repositories []Repository
+	var pushes []reflogEntry
+	for _, folder := range folders {
+		if repository, exists := RepositoryOf(Worktree(folder)); exists && isBranch(branch) && !slices.Contains(repositories, repository) {
+			repositories, pushes = append(repositories, repository), append(pushes, repository.remoteLogsOf(branch)...)
+		}
 	}
-	for _, e := range repository.remoteLogsOf(branch) {
+	slices.SortStableFunc(pushes, func(a, b reflogEntry) int { return cmp.Compare(b.at.Earliest, a.at.Earliest) })
+	for _, e := range pushes {
 		if e.isPush() && e.at.Latest >= since.UnixMicro() {
 			commits = append(commits, e.commit)
 		}

@@ -81,6 +81,18 @@ func (q request) routeCommit(r *Repo, rest string) answer {
 	return ok(q.commit(r, c))
 }
 
+// listCommits lists a commit and its first parents.
+func (q request) listCommits(r *Repo) answer {
+	var commits []commit
+	for c, exists := r.commits[q.query.Get("sha")]; exists; c, exists = r.commits[c.parent] {
+		commits = append(commits, c)
+	}
+	if commits == nil {
+		return notFound()
+	}
+	return paged(q, commits, func(c commit) object { return q.commit(r, c) }, "")
+}
+
 func (q request) getBranch(r *Repo, branch string) answer {
 	head, exists := r.heads[branch]
 	if !exists {

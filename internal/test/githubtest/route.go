@@ -85,6 +85,8 @@ func (q request) routeInRepo(r *Repo, path string) answer {
 		return q.listRules(r, strings.TrimPrefix(path, "rules/branches/"))
 	case first == "collaborators" && strings.HasSuffix(rest, "/permission"):
 		return q.getPermission(r, strings.TrimSuffix(rest, "/permission"))
+	case path == "commits":
+		return q.listCommits(r)
 	case first == "commits" && rest != "":
 		return q.routeCommit(r, rest)
 	case first == "pulls", first == "issues":

@@ -89,7 +89,7 @@ func TestANightOnGitea(t *testing.T) {
 
 // The user works alone. The agent fixes its build, and the user is notified once. The merge then breaks main, which
 // has gained a test meanwhile. That notifies the user, and wakes nobody.
-// Rules: SEE-4.8, SEE-4.13
+// Rules: SEE-4.8, SEE-10.4
 func TestANightOnGiteaWithoutAReviewer(t *testing.T) {
 	if installed(t); !giteatest.IsInstalled() {
 		t.Skip("TUNDISH_FORGES names no folder: run make forges")

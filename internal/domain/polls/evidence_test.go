@@ -1,0 +1,64 @@
+package polls
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// Rules: SEE-9.4
+func TestOnlyMergesOnTopOfAHeadAreUpdatesOfIt(t *testing.T) {
+	var s Summary
+	for i, c := range []struct{ head, parent, want string }{
+		{"a", "", "[] 0 [ann]"},
+		{"b", "a", "[a] 1 [ann]"},
+		{"b", "", "[a] 1 [ann]"},
+		{"c", "b", "[a b] 1 [ann]"},
+		{"e", "d", "[d] 0 []"},
+		{"f", "", "[] 0 []"},
+	} {
+		s = s.AfterPoll(forge.Look{Head: c.head, Time: int64(i + 1), Details: verdict.Details{UpdatedFrom: c.parent}}, verdict.Verdict{}, true)
+		if i == 0 {
+			s.Told.Reviewers = []string{"ann"}
+		}
+		if got := fmt.Sprint(s.UpdatedFrom, " ", s.WorkSince, " ", s.Told.Reviewers); got != c.want {
+			t.Errorf("poll %d: got %q, want %q", i, got, c.want)
+		}
+	}
+}
+
+// Rules: SEE-9.5
+func TestChecksAreOldFromAChangeOfTheBaseUntilAnotherBegins(t *testing.T) {
+	type poll struct {
+		head, base, attempts string // a letter for each check
+		state                verdict.State
+	}
+	stacked := poll{"a", "lower", "p", verdict.Passed}
+	moved := poll{"a", "main", "p", verdict.Passed}
+	for name, c := range map[string]struct {
+		polls []poll
+		want  bool
+	}{
+		"the same base":              {[]poll{stacked, stacked}, false},
+		"a new base":                 {[]poll{stacked, moved, moved}, true},
+		"with a further check":       {[]poll{stacked, {"a", "main", "pt", verdict.Passed}}, false},
+		"and then a rerun":           {[]poll{stacked, moved, {"a", "main", "q", verdict.Passed}}, false},
+		"and then a push":            {[]poll{stacked, moved, {"b", "main", "p", verdict.Passed}}, false},
+		"while a status was pending": {[]poll{{"a", "lower", "o", verdict.Pending}, moved}, true},
+		"without any check":          {[]poll{{"a", "lower", "", verdict.None}, {"a", "main", "", verdict.None}}, false},
+	} {
+		var s Summary
+		for i, p := range c.polls {
+			look := forge.Look{Head: p.head, Time: int64(i + 1), Pulls: []forge.Pull{{Number: 7, Base: p.base, Details: verdict.PullDetails{Open: &verdict.Pull{}}}}}
+			for _, attempt := range p.attempts {
+				look.Checks = append(look.Checks, forge.Check{Attempt: string(attempt)})
+			}
+			s = s.AfterPoll(look, verdict.Verdict{State: p.state}, true)
+		}
+		if s.Open.HasOldChecks != c.want {
+			t.Errorf("%s: got %+v", name, s.Open)
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package polls
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// These limit how many commits of a base are read, since each costs about three requests.
+const (
+	maxCompared = 5  // to compare a branch's failure with
+	maxFollowed = 20 // to follow a check from one commit on
+	maxBefore   = 10 // to find the result of a check before a landing
+	maxBehind   = 50 // to find a landing; their checks are not read
+)
+
+// History gives access to the commits of a base, along their first parents. Each check is judged by the newest
+// commit that has a result of it, so a commit without checks hides nothing (SEE-10.1).
+type History struct {
+	// Head returns the newest commit, which is empty if the branch was deleted.
+	Head func() (commit string, isRead bool)
+	// Parent returns the first parent of a commit, which is empty for the first commit of all.
+	Parent func(commit string) (parent string, isRead bool)
+	// Checks returns the checks of a commit, with a gap if some or all of them could not be read.
+	Checks func(commit string) forge.Look
+}
+
+// walk calls visit for up to limit commits, from one commit back, until it returns false. It reports whether
+// it could read all the parents that it needed.
+func (h History) walk(commit string, limit int, visit func(commit string) (goesOn bool)) (isRead bool) {
+	for commit != "" && visit(commit) && limit > 1 {
+		if commit, isRead = h.Parent(commit); !isRead {
+			return false
+		}
+		limit--
+	}
+	return true
+}
+
+// checkAt returns the check of a commit that isSame selects, or the zero value. Of several, a red one goes before
+// a green one, and that before the others. Of a commit that was read in part, only a red job is known. A red run is
+// not, because its jobs may explain it.
+func (h History) checkAt(commit string, isSame func(forge.Check) bool) (found forge.Check, isKnown bool) {
+	look := h.Checks(commit)
+	isWhole := !look.Details.Lacks(verdict.OfChecks)
+	for _, check := range look.Checks {
+		counts := !check.Unprompted && (isWhole || check.Key != "")
+		if counts && isSame(check) && check.Result > found.Result {
+			found = check
+		}
+	}
+	return found, isWhole || found.Result == forge.Red
+}
+
+// FailureOf returns the failure on the base of the counterpart of a branch's check, or nil if its newest result is
+// not known to be red (WATCH-9.2). The result lacks the base's name.
+func (h History) FailureOf(own forge.Check) (failure *verdict.BaseFailure) {
+	head, _ := h.Head()
+	h.walk(head, maxCompared, func(commit string) bool {
+		check, isKnown := h.checkAt(commit, counterpartOf(own))
+		if check.Result == forge.Red {
+			failure = &verdict.BaseFailure{Commit: commit, Step: check.Step, TimedOut: check.TimedOut, Cause: check.Details.EvidenceOr(check.Cause)}
+		}
+		return isKnown && check.Result < forge.Green
+	})
+	return failure
+}
+
+// CourseOf returns what has become of the counterpart of a branch's check, since it failed at a commit of the base.
+func (h History) CourseOf(own forge.Check, redAt string) verdict.Course {
+	return h.follow(counterpartOf(own), redAt)
+}
+
+// follow returns what has become of a check since it failed at a commit. If redAt is empty, only the newest result counts.
+func (h History) follow(isSame func(forge.Check) bool, redAt string) (course verdict.Course) {
+	var reds []string // the newest first
+	head, isKnown := h.Head()
+	isRead := h.walk(head, maxFollowed, func(commit string) bool {
+		var check forge.Check
+		check, isKnown = h.checkAt(commit, isSame)
+		if check.Result == forge.Red {
+			reds = append(reds, commit)
+		}
+		course.HasPassed = isKnown && check.Result == forge.Green
+		isAtStart := commit == redAt || redAt == "" && len(reds) > 0
+		return isKnown && !course.HasPassed && !isAtStart
+	})
+
+	course.RedAt = redAt
+	if isRead && isKnown && len(reds) > 0 {
+		course.RedAt = reds[0]
+		if course.HasPassed {
+			course.Relapse = reds[len(reds)-1]
+		}
+	}
+	return course
+}
+
+// since returns a commit and those after it, the oldest first. The result is empty if it is not among the newest ones.
+func (h History) since(oldest string) (commits []string, isRead bool) {
+	head, isRead := h.Head()
+	isRead = isRead && h.walk(head, maxBehind, func(commit string) bool {
+		commits = append(commits, commit)
+		return commit != oldest
+	})
+	if !slices.Contains(commits, oldest) {
+		return nil, isRead
+	}
+	slices.Reverse(commits)
+	return commits, isRead
+}
+
+func counterpartOf(own forge.Check) func(forge.Check) bool {
+	return func(check forge.Check) bool { return check.Details.Definition == own.Details.Definition }
+}
+
+func called(name string) func(forge.Check) bool {
+	return func(check forge.Check) bool { return check.Name == name }
+}
