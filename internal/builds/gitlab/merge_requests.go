@@ -165,7 +165,7 @@ func (poll *branchPoll) addMergeRequest(ctx context.Context, target project, req
 	pull.Details = verdict.PullDetails{Author: request.Author.Username, BaseRepo: target.Path, MergeCommit: cmp.Or(request.MergeCommit, request.SquashCommit)}
 	if !pull.Closed {
 		poll.look.Details.KnowsRequired = target.RequiresPipeline != nil && !*target.RequiresPipeline
-		pull.Details.Open, pull.Dequeued = poll.fetchMergeFacts(ctx, target, request, notes), droppedAt(notes)
+		pull.Details.Open, pull.Dequeued = poll.fetchMergeFacts(ctx, target, request, notes), poll.dequeuedAt(notes)
 	}
 	poll.look.Pulls = append(poll.look.Pulls, pull)
 }

@@ -29,6 +29,7 @@ const (
 	trainNote   = "merge train"
 	droppedNote = "from the merge train because"
 	pushedNote  = "source branch was updated"
+	commitsNote = "Compare with previous version" // it ends the note about a push
 )
 
 // discussion is a thread, or a note that stands alone.
@@ -52,15 +53,15 @@ type discussion struct {
 // note is a comment, or an event that GitLab has recorded. Only its exported fields are cached, so the cache
 // never holds what people wrote.
 type note struct {
-	ID        int64
-	Time      int64   `json:",omitempty"`
-	Author    account `json:",omitzero"`
-	IsEvent   bool    `json:",omitempty"`
-	Verdict   string  `json:",omitempty"` // of an event, as in forge.Remark
-	IsLine    bool    `json:",omitempty"` // it is about a file or a line
-	Revokes   bool    `json:",omitempty"` // the event ends its author's approval
-	IsOfTrain bool    `json:",omitempty"` // the event concerns a merge train
-	Drops     bool    `json:",omitempty"` // the train has rejected the head
+	ID       int64
+	Time     int64   `json:",omitempty"`
+	Author   account `json:",omitzero"`
+	IsEvent  bool    `json:",omitempty"`
+	Verdict  string  `json:",omitempty"` // of an event, as in forge.Remark
+	IsLine   bool    `json:",omitempty"` // it is about a file or a line
+	Revokes  bool    `json:",omitempty"` // the event ends its author's approval
+	EndsDrop bool    `json:",omitempty"` // the event is a push, or concerns a merge train
+	Drops    bool    `json:",omitempty"` // the train has rejected the head
 
 	hasText, isReply    bool
 	body, place, commit string
@@ -82,7 +83,7 @@ func notesOf(d *discussion) (notes []note, valid bool) {
 			found.Author, found.Verdict = n.Author, words
 		} else if n.Body == unapprovedNote {
 			found.Author, found.Revokes = n.Author, true
-		} else if found.IsOfTrain = strings.Contains(n.Body, trainNote); found.IsOfTrain {
+		} else if found.EndsDrop = strings.Contains(n.Body, trainNote) || strings.Contains(n.Body, commitsNote); found.EndsDrop {
 			found.Drops = strings.Contains(n.Body, droppedNote) && !strings.Contains(n.Body, pushedNote)
 		}
 		notes = append(notes, found)
@@ -90,16 +91,29 @@ func notesOf(d *discussion) (notes []note, valid bool) {
 	return notes, d.Notes != nil
 }
 
-// droppedAt returns when a merge train has dropped a merge request that has not boarded one since, or 0 (WATCH-19.10).
+// droppedAt returns when a merge train has dropped the head of a merge request, or 0 (WATCH-19.10).
 func droppedAt(notes []note) (at int64) {
 	for _, n := range notes {
 		if n.Drops {
 			at = n.Time
-		} else if n.IsOfTrain {
+		} else if n.EndsDrop {
 			at = 0
 		}
 	}
 	return at
+}
+
+// dequeuedAt returns forge.Pull.Dequeued, which counts only if it is after the first poll of the head. The order of the
+// notes has shown that a drop is about the head, even if no poll came before it or the server's clock is behind.
+func (poll *branchPoll) dequeuedAt(notes []note) int64 {
+	at, firstPoll := droppedAt(notes), poll.look.Time
+	if at == 0 {
+		return 0
+	}
+	if poll.state.Head == poll.look.Head {
+		firstPoll = poll.state.Builds.Pushed
+	}
+	return max(at, firstPoll+1)
 }
 
 func (n note) isRemark() bool { return !n.IsEvent || n.Verdict != "" }

@@ -15,6 +15,7 @@ func TestOnlyATrainsOwnRemovalIsADrop(t *testing.T) {
 	}{
 		{[]string{"started a merge train", removed + " because the pipeline did not succeed", "added 1 label"}, true},
 		{[]string{removed}, false},
+		{[]string{removed + " because it has a conflict", "added 1 commit [Compare with previous version](/diffs)"}, false},
 		{[]string{removed + " because source branch was updated"}, false},
 		{[]string{removed + " because the pipeline did not succeed", "added this merge request to the merge train at position 2"}, false},
 	} {

@@ -15,6 +15,6 @@ func recordedFields() recording.Fields {
 		Nameless: "author reviewers user",
 		Links:    "target_url web_url",
 		Texts:    "description new_path old_path title yaml_errors",
-		Phrases:  []string{approvedNote, unapprovedNote, changesNote, droppedNote, pushedNote, trainNote},
+		Phrases:  []string{approvedNote, unapprovedNote, changesNote, commitsNote, droppedNote, pushedNote, trainNote},
 	}
 }

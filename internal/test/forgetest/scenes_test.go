@@ -158,7 +158,7 @@ var scenes = map[string]scene{
 	},
 }
 
-// Rules: WATCH-5.1, WATCH-5.3, WATCH-6.1, WATCH-7.1, WATCH-8.1, WATCH-8.2, WATCH-13.1, WATCH-15.1
+// Rules: SEE-4.13, WATCH-5.1, WATCH-5.3, WATCH-6.1, WATCH-7.1, WATCH-8.1, WATCH-8.2, WATCH-13.1, WATCH-15.1
 func TestEachForgePlaysTheSameScenes(t *testing.T) {
 	t.Run("github", func(t *testing.T) { playAll(t, scenes, simulated(onGitHub)) })
 	t.Run("gitlab", func(t *testing.T) { playAll(t, scenes, simulated(onGitLab)) })
