@@ -2,10 +2,12 @@ package waiting
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/polls"
 )
+
+// wakeSeconds is how long mail may take to begin a turn.
+const wakeSeconds = 20
 
 // offer is the only place that decides whether the user is told to merge (SEE-9.1). If the result lacks
 // OffersMerge, its reason says which evidence is missing. [Facts.cause] has covered what the server shows: its
@@ -43,7 +45,7 @@ func (f Facts) worker() string {
 		return f.Local.Coworker
 	}
 	goesOn := own.IsOnBranch && (own.IsBusy || own.MayGoOn && !f.hasRested(f.StillSince()))
-	isReviewFresh := len(f.Told.Reviewers) > 0 && f.Now.Sub(time.Unix(f.Open.Since, 0)) < Rest
+	isReviewFresh := len(f.Told.Reviewers) > 0 && f.Now.Unix()-f.Open.Since < wakeSeconds
 	hasYetToAnswer := isReviewFresh && !own.CannotWake && (own.IsBusy || own.ActiveAt < f.Open.Since)
 	if goesOn || hasYetToAnswer {
 		return own.Name

@@ -11,7 +11,7 @@ import (
 func unpushed(f *Facts)     { f.Local.Unpushed = "0123456789" }
 func oldChecks(f *Facts)    { f.Open.HasOldChecks = true }
 func works(f *Facts)        { f.Session.IsBusy = true }
-func justReviewed(f *Facts) { f.Open.Since = now - 44 }
+func justReviewed(f *Facts) { f.Open.Since = now - 19 }
 
 func all(changes ...change) change {
 	return func(f *Facts) {
@@ -41,9 +41,9 @@ func TestAMergeIsOfferedOnlyOnEvidence(t *testing.T) {
 	row("mail is about to wake it", working, all(expectsMail, justWorked))
 	row("but has not for ten minutes", offered, expectsMail)
 	row("it has yet to read a review", working, justReviewed)
-	row("also on its next branch", working, all(justReviewed, justRested, works, movedOn))
-	row("after 45 seconds", offered, func(f *Facts) { f.Open.Since = now - 45 })
-	row("it has read the review", offered, all(justReviewed, justRested))
+	row("also on its next branch", working, all(justReviewed, works, movedOn, func(f *Facts) { f.Session.ActiveAt = now }))
+	row("after 20 seconds", offered, func(f *Facts) { f.Open.Since = now - 20 })
+	row("it has read the review", offered, all(justReviewed, func(f *Facts) { f.Session.ActiveAt = now - 19 }))
 	row("the review has woken nobody", offered, all(justReviewed, untold))
 	row("it cannot be woken", offered, all(justReviewed, asleep))
 	row("it is closed", offered, all(justReviewed, closed))
