@@ -22,7 +22,7 @@ func findingsOf(found []builds.Finding) (findings []Finding) {
 			About: AboutPoller, Weight: Attention, Text: f.Text, Remedy: f.Remedy, Command: f.Command, Agent: f.Agent,
 			Key: f.Key, Topic: f.Topic, Once: f.Once, Flickers: f.Flickers, Wait: f.Wait, IsTooNewToNotify: f.Wait.Notice.IsTooNew,
 		}
-		if f.Agent != "" || f.Branch.Repo != "" {
+		if f.Agent != "" || f.Wait.Reason != "" {
 			finding.About = AboutBuild
 		}
 		if f.IsWrong {
