@@ -25,21 +25,22 @@ type loadRow struct {
 func loadRows() []loadRow {
 	return []loadRow{
 		{"publishes, 1 goroutine", "publish", "publish", 1, "1", "1000"},
-		{"the same through a wrapped store", "wrapped", "publish", 1, "1", "1000"},
+		{"the same through a wrapped store", "wrapped", "", 1, "1", "1000"},
 		{"16 goroutines", "publish", "publish", 1, "16", "1000"},
 		{"64 goroutines", "publish", "publish", 1, "64", "1000"},
 		{"64, eight queues", "queues", "queues", 1, "64", "700"},
 		{"64, dedupe ids", "dedupe", "", 1, "64", "700"},
-		{"64, no limit", "unlimited", "", 1, "64", "700"},
 		{"4 processes of 16 goroutines", "publish", "publish", 4, "16", "700"},
 		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "1000"},
+		{"in transactions, 1 goroutine", "tx", "tx", 1, "1", "700"},
+		{"in transactions, 16 goroutines", "tx", "tx", 1, "16", "700"},
 		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "2000"},
 		{"the same, River's default acks", "consume", "deliver", 1, "16", "5000"},
 	}
 }
 
 // Files are not compared with River, so they need fewer rounds.
-const loadRounds, fileRounds = 5, 3
+const loadRounds, fileRounds = 3, 1
 
 // loadPrograms are the paths of both builds of bench/embedded, and of bench/river.
 type loadPrograms struct{ cgo, wasm, river string }
@@ -88,7 +89,7 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 			river:  {programs.river, server, r.river, r.goroutines, r.n},
 			pooled: {cgo, "shared", what, server + "&port=6432&schema=p" + name, r.n},
 		} {
-			if i < direct && round >= fileRounds || i == river && r.river == "" {
+			if i < direct && (round >= fileRounds || r.ours == "tx") || i == river && r.river == "" {
 				continue
 			}
 			rate, err := totalRate(ctx, r.processes, command)
@@ -101,13 +102,15 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 	for round, rate := range rates[river] {
 		ratios[direct], ratios[pooled] = append(ratios[direct], rates[direct][round]/rate), append(ratios[pooled], rates[pooled][round]/rate)
 	}
-	beside := "| |"
+	onFiles, beside := "", "| |"
+	if rates[0] != nil { // bench/peers measures transactions on files
+		onFiles = rounded(rates[0]) + " / " + rounded(rates[1])
+	}
 	if r.river != "" {
 		beside = fmt.Sprintf("%s | %.2f | %.2f", rounded(rates[river]), median(ratios[direct]), median(ratios[pooled]))
 		fmt.Fprintf(os.Stderr, "bench: %s: %.2f, through pgbouncer %.2f, at a load of %s\n", r.name, ratios[direct], ratios[pooled], load())
 	}
-	_, err := fmt.Fprintf(os.Stdout, "| %s | %s / %s | %s | %s | %s |\n",
-		r.name, rounded(rates[0]), rounded(rates[1]), rounded(rates[direct]), rounded(rates[pooled]), beside)
+	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %s | %s |\n", r.name, onFiles, rounded(rates[direct]), rounded(rates[pooled]), beside)
 	return err
 }
 

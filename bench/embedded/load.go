@@ -26,6 +26,9 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	if err != nil {
 		return err
 	}
+	if what == "tx" {
+		return publishInTransactions(ctx, path, clients, time.Duration(n)*time.Millisecond)
+	}
 	store, err := openPlace(ctx, path)
 	if err != nil {
 		return err
@@ -34,8 +37,6 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	o := app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()}
 	queues, items := 1, int(inbox.DefaultRetention().MaxItems)
 	switch what {
-	case "unlimited":
-		o.Retention = func(string) inbox.Retention { return inbox.Retention{} }
 	case "wrapped": // a wrapper sees each transaction, so no publish is optimistic
 		o.Store = struct{ place }{store}
 	case "queues":
@@ -60,8 +61,7 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(os.Stderr, "ready")
-	_, _ = io.Copy(io.Discard, os.Stdin)
+	awaitStart()
 	switch length := time.Duration(n) * time.Millisecond; what {
 	case "consume", "work": // the second publishes nothing first
 		return consume(ctx, mail, clients, n)
@@ -70,6 +70,12 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	default:
 		return publishFor(length, clients, publish)
 	}
+}
+
+// awaitStart lets several processes begin together, when their input ends.
+func awaitStart() {
+	fmt.Fprintln(os.Stderr, "ready")
+	_, _ = io.Copy(io.Discard, os.Stdin)
 }
 
 // warmUp is how often a process publishes before the time is taken, as in bench/river.

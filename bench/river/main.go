@@ -1,8 +1,8 @@
 // Command river does with the job queue River what bench/embedded does with tundish on a
 // PostgreSQL server. It is a module of its own, so that tundish does not depend on River.
 //
-// Its arguments are the address of a server, "publish", "queues", "deliver", "lease", "soak" or
-// "soak-workers", the number of clients, and for how many milliseconds they publish or how many jobs
+// Its arguments are the address of a server, "publish", "queues", "tx", "deliver", "lease", "soak"
+// or "soak-workers", the number of clients, and for how many milliseconds they publish or how many jobs
 // are there. It prints how many were done in a second, and the median and the 99th percentile in
 // milliseconds. A soak prints the rate of each tenth instead.
 //
@@ -77,8 +77,8 @@ func run(ctx context.Context, args []string) error {
 	if err := emptyTables(ctx, pool); err != nil {
 		return err
 	}
-	if queues := map[string]int{"publish": 1, "queues": 8}[args[1]]; queues > 0 {
-		return publish(ctx, pool, clients, queues, time.Duration(n)*time.Millisecond)
+	if queues := map[string]int{"publish": 1, "queues": 8, "tx": 1}[args[1]]; queues > 0 {
+		return publish(ctx, pool, clients, queues, time.Duration(n)*time.Millisecond, args[1] == "tx")
 	}
 	if strings.HasPrefix(args[1], "soak") {
 		return soak(ctx, pool, clients, time.Duration(n)*time.Millisecond, args[1] == "soak-workers")
@@ -106,15 +106,22 @@ func awaitStart() {
 
 func quiet() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 
-func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, length time.Duration) error {
-	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{Logger: quiet()})
-	if err != nil {
+// insert stores a job, either by itself or in a transaction of the caller.
+func insert(ctx context.Context, pool *pgxpool.Pool, client *river.Client[pgx.Tx], job event, to *river.InsertOpts, inTransaction bool) error {
+	if !inTransaction {
+		_, err := client.Insert(ctx, job, to)
 		return err
 	}
-	for range 100 { // as in bench/embedded
-		if _, err := client.Insert(ctx, small, nil); err != nil {
-			return err
-		}
+	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+		_, err := client.InsertTx(ctx, tx, job, to)
+		return err
+	})
+}
+
+func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, length time.Duration, inTransaction bool) error {
+	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{Logger: quiet(), FetchCooldown: betweenNotifications})
+	if err != nil {
+		return err
 	}
 	took, failed := make([][]time.Duration, clients), make([]error, clients)
 	var ready, all sync.WaitGroup
@@ -123,12 +130,14 @@ func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, lengt
 	for i := range clients {
 		all.Go(func() {
 			to := &river.InsertOpts{Queue: "q" + strconv.Itoa(i%queues)}
-			_, failed[i] = client.Insert(ctx, small, to) // connects
+			for n := 0; n < max(100/clients, 10) && failed[i] == nil; n++ { // each connection opens, and settles on its plans
+				failed[i] = insert(ctx, pool, client, small, to, inTransaction)
+			}
 			ready.Done()
 			<-start
 			for end := time.Now().Add(length); failed[i] == nil && time.Now().Before(end); {
 				begun := time.Now()
-				_, failed[i] = client.Insert(ctx, small, to)
+				failed[i] = insert(ctx, pool, client, small, to, inTransaction)
 				took[i] = append(took[i], time.Since(begun))
 			}
 		})
@@ -160,6 +169,9 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 	if err != nil {
 		return err
 	}
+	if err := connectAll(ctx, pool); err != nil {
+		return err
+	}
 	awaitStart()
 	if err := client.Start(ctx); err != nil {
 		return err
@@ -175,18 +187,41 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 	return errors.Join(report(took, last.Sub(first), nil), client.Stop(ctx))
 }
 
-// clientWithJobs returns a client that fetches at its shortest interval, and has so many jobs waiting.
-func clientWithJobs(ctx context.Context, pool *pgxpool.Pool, workers *river.Workers, clients, jobs int) (*river.Client[pgx.Tx], error) {
-	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
-		Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{"bench": {MaxWorkers: clients}},
-		FetchCooldown: river.FetchCooldownMin, FetchPollInterval: river.FetchPollIntervalMin,
+// connectAll opens each connection of the pool, so that the timed work need not.
+func connectAll(ctx context.Context, pool *pgxpool.Pool) error {
+	for range pool.Config().MaxConns {
+		conn, err := pool.Acquire(ctx)
+		if err != nil {
+			return err
+		}
+		defer conn.Release()
+	}
+	return nil
+}
+
+// betweenNotifications is the client's own FetchCooldown, which limits how often an insert sends a NOTIFY.
+// That costs a round trip, makes commits take turns, and lets all listeners race for one job.
+const betweenNotifications = time.Second
+
+// workingClient returns a client with the settings that have handled the most jobs. It does not listen.
+// After a full batch it fetches again as soon as River allows, and otherwise lets jobs gather.
+func workingClient(pool *pgxpool.Pool, workers *river.Workers, maxWorkers int) (*river.Client[pgx.Tx], error) {
+	queue := river.QueueConfig{MaxWorkers: maxWorkers, FetchCooldown: river.FetchCooldownMin, FetchPollInterval: 100 * time.Millisecond}
+	return river.NewClient(riverpgxv5.New(pool), &river.Config{
+		Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: queue},
+		PollOnly: true, FetchCooldown: betweenNotifications,
 	})
+}
+
+// clientWithJobs returns a working client that has so many jobs waiting.
+func clientWithJobs(ctx context.Context, pool *pgxpool.Pool, workers *river.Workers, clients, jobs int) (*river.Client[pgx.Tx], error) {
+	client, err := workingClient(pool, workers, clients)
 	if err != nil {
 		return nil, err
 	}
 	params := make([]river.InsertManyParams, jobs)
 	for i := range params {
-		params[i] = river.InsertManyParams{Args: small, InsertOpts: &river.InsertOpts{Queue: "bench"}}
+		params[i] = river.InsertManyParams{Args: small}
 	}
 	if _, err := client.InsertMany(ctx, params); err != nil {
 		return nil, err

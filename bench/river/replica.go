@@ -12,15 +12,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
-	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 )
 
 func printEvent(name string, job int) { fmt.Println(name, job, time.Now().UnixMicro()) }
 
 func numbered(job int) event { return event{small.Action, job, small.Text} }
 
-// replica does what bench/replica does, with the same arguments and output. River fetches at its
-// shortest interval, and stores results in the background, which is its fastest way.
+// replica does what bench/replica does, with the same arguments and output. River stores results
+// in the background, which is its fastest way.
 func replica(ctx context.Context, address, words string, first, amount int) error {
 	pool, err := pgxpool.New(ctx, address+"&pool_max_conns=10")
 	if err != nil {
@@ -32,18 +31,12 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 		printEvent("handled", job.Args.Number)
 		return nil
 	}))
-	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
-		Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: 16}},
-		FetchCooldown: river.FetchCooldownMin, FetchPollInterval: replicaPollInterval(words),
-	})
+	client, err := workingClient(pool, workers, 16)
 	if err != nil {
 		return err
 	}
-	if strings.Contains(words, "fill publish") {
-		return emptyTables(ctx, pool)
-	}
 	if strings.Contains(words, "fill") {
-		return fill(ctx, pool, client, first, amount)
+		return fill(ctx, pool, client, first, amount, strings.Contains(words, "publish"))
 	}
 	if err := pool.Ping(ctx); err != nil {
 		return err
@@ -54,14 +47,7 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 	end := time.Now().Add(time.Duration(amount) * time.Millisecond)
 	err = client.Start(ctx)
 	for job := first; err == nil && strings.Contains(words, "publish") && time.Now().Before(end); job++ {
-		if strings.Contains(words, "tx") {
-			err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-				_, err := client.InsertTx(ctx, tx, numbered(job), nil)
-				return err
-			})
-		} else {
-			_, err = client.Insert(ctx, numbered(job), nil)
-		}
+		err = insert(ctx, pool, client, numbered(job), nil, strings.Contains(words, "tx"))
 		printEvent("published", job)
 	}
 	fmt.Println("done")
@@ -69,28 +55,24 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 	return errors.Join(err, client.Stop(ctx))
 }
 
-// replicaPollInterval is short only for a full queue. While jobs arrive, River's notifications wake
-// its workers, and frequent polls would only take processor time from them.
-func replicaPollInterval(words string) time.Duration {
-	if strings.Contains(words, "publish") {
-		return 100 * time.Millisecond
-	}
-	return river.FetchPollIntervalMin
-}
-
-// fill replaces all jobs.
-func fill(ctx context.Context, pool *pgxpool.Pool, client *river.Client[pgx.Tx], first, jobs int) error {
+// fill replaces all jobs. Finished ones give the server the statistics of a queue in use, as ours at its limit.
+func fill(ctx context.Context, pool *pgxpool.Pool, client *river.Client[pgx.Tx], first, jobs int, finished bool) error {
 	if err := emptyTables(ctx, pool); err != nil {
 		return err
 	}
 	params := make([]river.InsertManyParams, jobs)
 	for i := range params {
 		params[i].Args = numbered(first + i)
-		printEvent("published", first+i)
+		if !finished {
+			printEvent("published", first+i)
+		}
 	}
 	if _, err := client.InsertMany(ctx, params); err != nil {
 		return err
 	}
-	_, err := pool.Exec(ctx, "ANALYZE river_job")
+	if _, err := pool.Exec(ctx, "UPDATE river_job SET state = 'completed', finalized_at = now() WHERE $1", finished); err != nil {
+		return err
+	}
+	_, err := pool.Exec(ctx, "VACUUM ANALYZE river_job")
 	return err
 }

@@ -41,7 +41,7 @@ func soak(ctx context.Context, pool *pgxpool.Pool, clients int, length time.Dura
 			for running.Err() == nil {
 				if backlog.Load() > maxBacklog {
 					<-time.After(time.Millisecond) // the workers need longer than this for their backlog
-				} else if _, err := client.Insert(ctx, small, &river.InsertOpts{Queue: "bench"}); err != nil {
+				} else if _, err := client.Insert(ctx, small, nil); err != nil {
 					stop(err)
 				} else if withWorkers {
 					backlog.Add(1)
