@@ -17,8 +17,7 @@ import (
 )
 
 const (
-	fleetLength    = 4 * time.Second // how long replicas publish
-	fleetWarmUp    = 2 * time.Second // the part of that which is not counted
+	fleetCounted   = 2 * time.Second // how long replicas publish after their warm-up
 	fleetPatience  = time.Minute     // after this, a job counts as lost
 	fullQueue      = 10_000
 	jobsPerReplica = 1_000_000
@@ -31,6 +30,14 @@ type fleetRun struct {
 	isRiver bool
 	events  *os.File
 }
+
+// warmUp is the time that is not counted. Replicas start one after the other, because the first transactions
+// of each hold the lock across round trips, and each new connection makes its plans under the lock.
+func (r *fleetRun) warmUp() time.Duration {
+	return time.Second + time.Duration(r.replicas)*time.Second/4
+}
+
+func (r *fleetRun) length() time.Duration { return r.warmUp() + fleetCounted }
 
 // fleetFigures are the results of a run.
 type fleetFigures struct {
@@ -104,7 +111,7 @@ func (r *fleetRun) runReplicas(ctx context.Context, address string) (began time.
 		}
 	}()
 	for i := range r.replicas {
-		cmd := r.command(ctx, address, r.words, (i+1)*jobsPerReplica, int(fleetLength.Milliseconds()))
+		cmd := r.command(ctx, address, r.words, (i+1)*jobsPerReplica, int(r.length().Milliseconds()))
 		input, err := cmd.StdinPipe()
 		if err == nil {
 			err = cmd.Start()
@@ -125,7 +132,7 @@ func (r *fleetRun) runReplicas(ctx context.Context, address string) (began time.
 		}
 	}
 	if r.publishes() {
-		time.Sleep(fleetLength) // reading the events meanwhile would take processor time
+		time.Sleep(r.length()) // reading the events meanwhile would take processor time
 	}
 	return began, r.await(ctx, func(log fleetLog) bool { return log.done == r.replicas && log.unhandled() == 0 })
 }
@@ -145,10 +152,10 @@ func (r *fleetRun) await(ctx context.Context, holds func(fleetLog) bool) error {
 	return ctx.Err()
 }
 
-// rate leaves out the start, in which replicas connect. For a full queue, it also leaves out the end.
+// rate leaves out the warm-up. For a full queue, it also leaves out the end.
 func (r *fleetRun) rate(log fleetLog, began time.Time) float64 {
 	times := slices.Sorted(maps.Values(log.handled))
-	from, to := began.Add(fleetWarmUp).UnixMicro(), began.Add(fleetLength).UnixMicro()
+	from, to := began.Add(r.warmUp()).UnixMicro(), began.Add(r.length()).UnixMicro()
 	if !r.publishes() {
 		from, to = times[len(times)/5], times[len(times)*19/20]
 	}

@@ -24,14 +24,14 @@ type loadRow struct {
 
 func loadRows() []loadRow {
 	return []loadRow{
-		{"publishes, 1 goroutine", "publish", "publish", 1, "1", "1000"},
-		{"the same through a wrapped store", "wrapped", "", 1, "1", "1000"},
-		{"16 goroutines", "publish", "publish", 1, "16", "1000"},
-		{"64 goroutines", "publish", "publish", 1, "64", "1000"},
+		{"publishes, 1 goroutine", "publish", "publish", 1, "1", "700"},
+		{"the same through a wrapped store", "wrapped", "", 1, "1", "700"},
+		{"16 goroutines", "publish", "publish", 1, "16", "700"},
+		{"64 goroutines", "publish", "publish", 1, "64", "700"},
 		{"64, eight queues", "queues", "queues", 1, "64", "700"},
 		{"64, dedupe ids", "dedupe", "", 1, "64", "700"},
 		{"4 processes of 16 goroutines", "publish", "publish", 4, "16", "700"},
-		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "1000"},
+		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "700"},
 		{"in transactions, 1 goroutine", "tx", "tx", 1, "1", "700"},
 		{"in transactions, 16 goroutines", "tx", "tx", 1, "16", "700"},
 		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "2000"},
