@@ -42,6 +42,7 @@ func (c *consumerRun) stepOptimistically(ctx, handlerCtx context.Context) (done 
 		c.mayHaveItems = true
 	default:
 	}
+	began, before := time.Now(), c.bound.Position()
 	if c.wantsItems(ctx) {
 		if err := c.look(ctx); err != nil && ctx.Err() == nil {
 			return false, err
@@ -58,7 +59,6 @@ func (c *consumerRun) stepOptimistically(ctx, handlerCtx context.Context) (done 
 		return false, nil
 	}
 
-	began := time.Now()
 	t, request, ok := c.planOptimisticTurn(ctx)
 	var outcome private.TurnOutcome
 	if ok {
@@ -72,7 +72,9 @@ func (c *consumerRun) stepOptimistically(ctx, handlerCtx context.Context) (done 
 	}
 	c.recordOutcomes(ctx, t)
 	c.startJobs(handlerCtx, outcome.Leases, outcome.Items)
-	c.recordTurn(request, outcome, began)
+	if drained, othersRead := c.recordTurn(request, outcome), outcome.Before != before; drained && othersRead {
+		c.restUntil = time.Now().Add(worker.Rest(time.Since(began)))
+	}
 	return true, nil
 }
 
@@ -213,23 +215,22 @@ func (c *consumerRun) recordRefusal(t *turn, held []inbox.Lease, tried bool) {
 	}
 }
 
-// recordTurn notes what a stored turn, which was planned at began, has found in the queue.
-func (c *consumerRun) recordTurn(request private.OptimisticTurn, outcome private.TurnOutcome, began time.Time) {
+// recordTurn notes what a stored turn has found in the queue. drained is true if it has left no items there.
+func (c *consumerRun) recordTurn(request private.OptimisticTurn, outcome private.TurnOutcome) (drained bool) {
 	c.nextPenalty = 0
 	if outcome.Recovered {
 		c.ahead, c.mayHaveItems = nil, true
-		return
+		return false
 	}
-	othersRead := outcome.Before != c.bound.Position()
 	c.bound.Subscription.Scan = outcome.After
 	c.hasDue = outcome.HasDue || outcome.Release.Released > 0
 	if request.Wanted == 0 {
 		c.mayHaveItems = c.mayHaveItems || outcome.HasDue
-		return
+		return false
 	}
 
 	leased := len(outcome.Leases)
-	drained := leased < request.Wanted
+	drained = leased < request.Wanted
 	c.balance = c.balance.After(outcome.Retries, leased-outcome.Retries)
 	if drained || request.RetriesFirst && outcome.Retries < request.Wanted {
 		c.noRetriesAt = request.Grant.Granted
@@ -241,7 +242,5 @@ func (c *consumerRun) recordTurn(request private.OptimisticTurn, outcome private
 		c.ahead = nil
 	}
 	c.mayHaveItems = !drained || outcome.HasDue || request.IsFiltered || len(request.Put) > 0
-	if drained && othersRead {
-		c.restUntil = time.Now().Add(worker.Rest(time.Since(began)))
-	}
+	return drained
 }
