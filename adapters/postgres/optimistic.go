@@ -55,12 +55,7 @@ func (row *publishRow) call(p private.OptimisticPublish) oneshot.Call {
 			dedupes = append(dedupes, nilIfEmpty(id))
 		}
 	}
-	stateKeys, states := make([]string, len(p.States)), make([]string, len(p.States))
-	for i, state := range p.States {
-		if stateKeys[i] = stateKey(state.Name); state.Version != 0 {
-			states[i] = strconv.FormatInt(state.ExpiresAt, 10) + " " + stateNote(state.Data)
-		}
-	}
+	stateKeys, states := stateColumns(p.States)
 	return oneshot.Call{
 		Function: "publish_items",
 		Args: []any{
@@ -73,6 +68,31 @@ func (row *publishRow) call(p private.OptimisticPublish) oneshot.Call {
 	}
 }
 
+// stateColumns returns the keys of the states, and the texts that publish_items expects of those that exist.
+func stateColumns(states []inbox.State) (keys, texts []string) {
+	states, texts = slices.Clone(states), []string{} // nil would be NULL
+	slices.SortFunc(states, func(a, b inbox.State) int { return strings.Compare(a.Name, b.Name) })
+	for _, state := range states {
+		if keys = append(keys, stateKey(state.Name)); state.Version != 0 {
+			texts = append(texts, strconv.FormatInt(state.ExpiresAt, 10)+" "+stateNote(state.Data)+stateKey(state.Name))
+		}
+	}
+	return keys, texts
+}
+
+// findState returns a state from such texts. A damaged row never matches, and a usual transaction reports it.
+func findState(name string, texts []string) inbox.State {
+	state := inbox.State{Name: name}
+	for _, text := range texts {
+		if fields := strings.SplitN(text, " ", 3); fields[len(fields)-1] == name {
+			state.Version = 1
+			state.ExpiresAt, _ = strconv.ParseInt(fields[0], 10, 64)
+			state.Data, _ = base64.StdEncoding.DecodeString(fields[1])
+		}
+	}
+	return state
+}
+
 func (row *publishRow) outcome(p private.OptimisticPublish) private.PublishOutcome {
 	done := private.PublishOutcome{Tried: true}
 	if row.firstID != nil {
@@ -80,14 +100,10 @@ func (row *publishRow) outcome(p private.OptimisticPublish) private.PublishOutco
 		done.WasFull, done.Subscribed = row.removed != nil, valueOf(row.subscribed)
 		done.Removed, done.RemovedThrough = int(valueOf(row.removed)), valueOf(row.removedThrough)
 	}
-	for i, text := range row.states {
-		state := inbox.State{Name: p.States[i].Name}
-		if expiry, note, exists := strings.Cut(text, " "); exists { // a damaged row never matches, and a usual transaction reports it
-			state.Version = 1
-			state.ExpiresAt, _ = strconv.ParseInt(expiry, 10, 64)
-			state.Data, _ = base64.StdEncoding.DecodeString(note)
+	if row.states != nil {
+		for _, assumed := range p.States {
+			done.States = append(done.States, findState(assumed.Name, row.states))
 		}
-		done.States = append(done.States, state)
 	}
 	return done
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -20,7 +22,7 @@ import (
 type oneShotOffer = private.Offer[oneshot.Func]
 
 const (
-	// maxOneShotBytes limits the arguments of a one-shot transaction. They are transferred after the lock
+	// maxOneShotBytes limits the arguments of a one-shot transaction. Some may be transferred after the lock
 	// is taken, so they must fit into the sockets' buffers.
 	maxOneShotBytes = 32 << 10
 	// recentAnswer is how long an answer shows that the server is there. If the server is gone, nobody can
@@ -47,11 +49,9 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Transaction) (oneshot.O
 	token := newToken(begun)
 	t := &Tx{ctx: ctx, db: db, begun: begun}
 	t.queued.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
-	// If the division fails, a usual transaction checks the timeline and the version.
-	t.queued.Queue("SELECT micros / (run = $5 AND version = $6 AND micros <= $7)::int FROM "+db.openingCall("$1, $2, $3, NULL, $4", true),
-		db.Quoted()+", pg_temp", writerIdleTimeout.Milliseconds(), min(lockTimeoutFor(patient), maxDelay).Milliseconds(),
+	t.queueCalls(s.Calls, token,
+		db.Quoted()+", pg_temp", min(lockTimeoutFor(patient), maxDelay).Milliseconds(),
 		db.location.schema+"/"+InboxLock, string(run), len(db.migrations), begun+maxDelay.Microseconds())
-	t.queueCalls(s.Calls, token)
 	t.queueCommit(token)
 	if estimatedSize(&t.queued) > maxOneShotBytes {
 		return oneshot.NotSent, nil
@@ -76,23 +76,32 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Transaction) (oneshot.O
 	return db.resolveOneShot(ctx, s, token, begun)
 }
 
-// queueCalls queues a statement for each call. The last one gets the token.
-func (t *Tx) queueCalls(calls []oneshot.Call, token int64) {
+// firstCallFormat begins the statement of the first call, whose first argument takes the lock. As one
+// statement, both cost the server less, and it receives and plans the call before it takes the lock. Each
+// query of the function still takes a new snapshot. If lock_inbox fails, a usual transaction checks the
+// timeline and the version.
+const firstCallFormat = "SELECT " + unversioned.Micros + ", * FROM %[1]s.%[2]s(%[1]s.lock_inbox($1, $2, $3, $4, $5, $6, $7)"
+
+// queueCalls queues a statement for each call. The last one gets the token. opening has the arguments of
+// lock_inbox before its token.
+func (t *Tx) queueCalls(calls []oneshot.Call, token int64, opening ...any) {
+	format, schema := firstCallFormat, t.db.Quoted()
 	for i, call := range calls {
-		sql := fmt.Appendf(make([]byte, 0, 256), "SELECT * FROM %s.%s($1", t.db.Quoted(), call.Function)
-		for n := range call.Args {
-			sql = strconv.AppendInt(append(sql, ", $"...), int64(n+2), 10)
-		}
 		var callToken *int64
 		if i == len(calls)-1 {
 			callToken = &token
 		}
-		t.queued.Queue(string(sql)+")", append([]any{callToken}, call.Args...)...)
+		sql, args := fmt.Appendf(make([]byte, 0, 512), format, schema, call.Function), slices.Concat(opening, []any{callToken}, call.Args)
+		for n := len(args) - len(call.Args); n < len(args); n++ {
+			sql = strconv.AppendInt(append(sql, ", $"...), int64(n+1), 10)
+		}
+		t.queued.Queue(string(sql)+")", args...)
+		format, opening = "SELECT * FROM %s.%s($1", nil
 	}
 }
 
 // sendOneShot waits for a connection until patient ends, sends the queued statements, and reads the
-// rows of the opening and of the calls.
+// rows of the calls.
 func (t *Tx) sendOneShot(patient context.Context, calls []oneshot.Call) (sent bool, err error) {
 	freeSlot, err := t.db.acquireWriterSlot(patient, "write to")
 	if err != nil {
@@ -107,11 +116,11 @@ func (t *Tx) sendOneShot(patient context.Context, calls []oneshot.Call) (sent bo
 	t.conn.sendRollback()
 	return true, t.send(t.ctx, responseTimeout, t.queued.Len()-1, func(results pgx.BatchResults) error {
 		var micros int64
-		if err := results.QueryRow().Scan(&micros); err != nil {
+		if err := results.QueryRow().Scan(append([]any{&micros}, calls[0].Dest...)...); err != nil {
 			return err
 		}
 		t.db.setClock(micros)
-		for _, call := range calls {
+		for _, call := range calls[1:] {
 			if err := results.QueryRow().Scan(call.Dest...); err != nil {
 				return err
 			}

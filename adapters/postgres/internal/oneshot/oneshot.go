@@ -20,7 +20,7 @@ type Call struct {
 
 // Transaction is a one-shot transaction.
 type Transaction struct {
-	Calls []Call
+	Calls []Call // at least one
 	// Patience limits the wait for a connection and for the lock. After that, the outcome is not an
 	// error, but [NotSent] or [RolledBack]. With 0, the usual limits apply.
 	Patience time.Duration

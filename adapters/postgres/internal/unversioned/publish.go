@@ -7,7 +7,7 @@ const byIndex = " LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET 
 
 // publishFunction carries out a private.OptimisticPublish. The caller holds the inbox's lock. All checks
 // come before the first write, so that a refusal needs no error, which the server would log. first_id
-// is then NULL. A state is a row of the table ack, and is compared as its time and its note.
+// is then NULL. The states that exist are rows of the table ack, and are compared as their time, note and key.
 // Without [KeyIndex] it refuses the owner's items with keys, so that a usual transaction creates it.
 const publishFunction = `
 CREATE OR REPLACE FUNCTION publish_items(_token bigint, _queue text, _now bigint, _made_after bigint,
@@ -20,10 +20,10 @@ DECLARE
   _new bigint := cardinality(_payloads);
   _added bigint; _had bigint; _floor bigint; _unread_after bigint; _leased bigint;
   _any_scheduled boolean; _unusual boolean; _holding text[];
-  _due bigint[]; _all_keys text[] := _keys; _old bigint[] := '{}';
+  _due bigint[]; _all_keys text[]; _old bigint[];
 BEGIN
   SELECT (SELECT kept FROM queue WHERE name = _queue),
-    NULLIF(ARRAY(SELECT COALESCE((SELECT at || ' ' || note FROM ack WHERE subscription = k), '') FROM unnest(_state_keys) AS k), _states),
+    NULLIF(ARRAY(SELECT concat(at, ' ', note, subscription) FROM ack WHERE subscription = ANY(_state_keys) ORDER BY subscription), _states),
     (SELECT at FROM scheduled ORDER BY at LIMIT 1) IS NOT NULL,
     (SELECT expires FROM item WHERE expires <= _now AND (queue = _queue) IS TRUE ORDER BY expires LIMIT 1) IS NOT NULL
   INTO _had, states, _any_scheduled, _unusual;
@@ -59,12 +59,12 @@ BEGIN
 
   IF _had IS NULL THEN INSERT INTO queue (name, kept, newest, next_seq) VALUES (_queue, 0, 0, 0); END IF;
   WITH c AS (UPDATE counter SET commits = commits + 1, item = item + _added WHERE one RETURNING item),
-    q AS (UPDATE queue SET kept = kept + _added - cardinality(_old), newest = c.item, next_seq = next_seq + _added FROM c
+    q AS (UPDATE queue SET kept = kept + _added - COALESCE(removed, 0), newest = c.item, next_seq = next_seq + _added FROM c
       WHERE name = _queue RETURNING kept, newest, next_seq),
     t AS (INSERT INTO token (id) SELECT _token WHERE _token IS NOT NULL),
     i AS (INSERT INTO item (id, queue, seq, created, expires, key, payload)
       SELECT newest - _new + n, _queue, next_seq - _new + n, _now, NULLIF(_expires[n], 0), _keys[n], _payloads[n]
-      FROM q, generate_series(1, _new::int) AS n)
+      FROM (SELECT *, generate_series(1, _new::int) AS n FROM q) AS q)
   SELECT newest - _new + 1, kept INTO first_id, items_left FROM q;
   IF released > 0 THEN
     WITH s AS (DELETE FROM scheduled WHERE number = ANY(_due) RETURNING array_position(_due, number) AS n, expires, key, payload)
