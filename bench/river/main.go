@@ -203,7 +203,7 @@ func connectAll(ctx context.Context, pool *pgxpool.Pool) error {
 // That costs a round trip, makes commits take turns, and lets all listeners race for one job.
 const betweenNotifications = time.Second
 
-// workingClient returns a client with the settings that have handled the most jobs. It does not listen.
+// workingClient returns a client that is set up for throughput. It does not listen.
 // After a full batch it fetches again as soon as River allows, and otherwise lets jobs gather.
 func workingClient(pool *pgxpool.Pool, workers *river.Workers, maxWorkers int) (*river.Client[pgx.Tx], error) {
 	queue := river.QueueConfig{MaxWorkers: maxWorkers, FetchCooldown: river.FetchCooldownMin, FetchPollInterval: 100 * time.Millisecond}
