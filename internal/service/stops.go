@@ -100,7 +100,7 @@ func stopFinding(one turns.Observed, stop stops.Stop, now time.Time) Finding {
 		About: AboutStop, Weight: Attention, Agent: s.Name, Command: []string{"log", s.Name},
 		Text: fmt.Sprintf("%s in %s has waited for you since %s", s.Name, repository, humanize.Clock(time.UnixMicro(one.EndedAt).Unix(), now)),
 
-		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Commands), Topic: "stop", Once: true,
+		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Falls), Topic: "stop", Once: true,
 		IsTooNewToNotify: !stop.IsDue, ToldSince: time.UnixMicro(stop.ToldSince).Unix(),
 	}
 }

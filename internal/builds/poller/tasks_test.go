@@ -138,6 +138,25 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 			s.wakeFor(s.agent, stops.Sequel)
 			s.endTurnWith(1)
 		}, []string{"app in ", "app in "}},
+		"six commands that end one after another": {func(s *scene) {
+			s.prompt(s.agent)
+			for running := 6; running > 0; running-- {
+				s.endTurnWith(running)
+				s.pass(2 * time.Minute)
+				s.wakeFor(s.agent, stops.Sequel)
+			}
+			s.endTurn(s.agent)
+		}, []string{"app in ", "app in "}},
+		"tests in the background, after a subagent": {func(s *scene) {
+			s.prompt(s.agent)
+			s.hook(s.agent, host.Input{Event: "Stop", HasBackgroundAgents: true}, stops.Nobody)
+			s.wakeFor(s.agent, stops.Sequel)
+			s.pass(2 * time.Minute)
+			s.endTurnWith(1)
+			s.pass(2 * time.Minute)
+			s.wakeFor(s.agent, stops.Sequel)
+			s.endTurn(s.agent)
+		}, []string{"app in ", "app in "}},
 		"a monitor that reports all night": {func(s *scene) {
 			s.prompt(s.agent)
 			for range 8 {

@@ -63,7 +63,7 @@ func Of(f Facts) Stop {
 		return Stop{IsUsersTurn: true, IsMailed: true, ToldSince: afterPrompt}
 	}
 	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
-	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn)
+	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn || f.awaitsMoreCommands())
 	return Stop{IsUsersTurn: true, IsDue: hasRested && !f.HasEarlyReason && f.mayBeUnseen(), ToldSince: toldSince}
 }
 

@@ -137,6 +137,15 @@ func TestATaskStopsAnewWhenFewerOfItsCommandsRun(t *testing.T) {
 	}
 }
 
+// Rules: SEE-8.8
+func TestCommandsThatEndOneAfterAnotherDelayAStop(t *testing.T) {
+	row := table.Of(t, stopped(3600, 45), outcome)
+	row("the tests have ended beside a server", "notified", func(f *Facts) { f.Falls, f.Commands = 1, 1 })
+	row("a second command has ended", "listed", func(f *Facts) { f.Falls, f.Commands = 2, 1 })
+	row("ten minutes ago", "notified", func(f *Facts) { f.Falls, f.Commands, f.ActiveAt = 2, 1, ago(600) })
+	row("the last one has ended", "notified", func(f *Facts) { f.Falls = 3 })
+}
+
 // Rules: SEE-8.2
 func TestWorkForOthersDoesNotDelayAStop(t *testing.T) {
 	row := table.Of(t, Task{GivenAt: 10, EndedAt: 20}, func(task Task) int64 { return task.RestsSince(30) })

@@ -28,9 +28,11 @@ type Task struct {
 	WasLeft bool  // by then, the user had given work to another session, or had queued this behind long work
 	// IsOvertaken says that others have put the agent to work since. Later turns are not part of this task.
 	IsOvertaken bool
-	// Commands is the fewest commands that were running in the background at the end of one of its turns. When
-	// it falls, something has ended that the work may have waited for, so the stop is a new one (SEE-8.8).
-	Commands int64
+	// Commands is the fewest commands that were running in the background at one of its stops. When it falls,
+	// something has ended that the work may have waited for, so the stop is a new one (SEE-8.8).
+	Commands      int64
+	Falls         int64 // how often Commands has fallen
+	LeftSubagents bool  // subagents went on after its last turn, so that was no stop
 
 	BeganAt       int64 // when the current turn began, or was last continued
 	FollowsPass   bool  // nothing but a pass has begun the current turn
@@ -72,6 +74,7 @@ type End struct {
 	UserAt       int64 // when the user last gave work to any session
 	LastHookAt   int64 // when the session's previous hook ran
 	Commands     int64 // how many go on running in the background
+	HasSubagents bool  // some go on working there
 	WasContinued bool  // a hook has kept the turn from ending before
 }
 
@@ -84,9 +87,7 @@ func (t Task) Includes(end End) bool {
 // AfterEnd returns the task at the end of a turn.
 func (t Task) AfterEnd(end End) Task {
 	if t.Includes(end) {
-		if t.EndedAt == 0 || end.Commands < t.Commands {
-			t.Commands = end.Commands
-		}
+		t = t.withCommandsAt(end)
 		if !t.OnlyAcknowledgesPass(end.LastHookAt) {
 			t.SaidAt = end.At
 		}
@@ -99,6 +100,23 @@ func (t Task) AfterEnd(end End) Task {
 	}
 	return t
 }
+
+// withCommandsAt counts the commands that one of the task's turns leaves. Those that the agent starts after its
+// first stop do not count, or each round of a review could notify.
+func (t Task) withCommandsAt(end End) Task {
+	switch {
+	case t.EndedAt != 0 && end.Commands < t.Commands:
+		t.Commands, t.Falls = end.Commands, t.Falls+1
+	case t.EndedAt == 0 || t.LeftSubagents:
+		t.Commands = end.Commands
+	}
+	t.LeftSubagents = end.HasSubagents
+	return t
+}
+
+// awaitsMoreCommands reports whether the task's commands end one after another. Those that still run are then
+// likely to end too (SEE-8.8).
+func (t Task) awaitsMoreCommands() bool { return t.Falls > 1 && t.Commands > 0 }
 
 // RestsSince returns when the work on the task ended, if the session last worked at a time. What the agent does
 // for others does not count, or a frequent timer would keep it from ever coming to rest.

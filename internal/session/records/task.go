@@ -16,20 +16,22 @@ import (
 // Task returns the task of a session's current conversation. It ends with the session's process.
 func (r *Store) Task(s *session.Session) stops.Task {
 	f := strings.Fields(r.cachedText(r.path(tasksFolder, ID(s))))
-	if len(f) < 10 || f[0] != hash(s.Conversation) {
+	if len(f) < 12 || f[0] != hash(s.Conversation) {
 		return stops.Task{}
 	}
 	return stops.Task{
 		GivenAt: number(f[1]), EndedAt: number(f[2]), WasLeft: f[3] == "true", IsOvertaken: f[4] == "true",
-		BeganAt: number(f[5]), FollowsPass: f[6] == "true", Continuations: number(f[7]), SaidAt: number(f[8]), Commands: number(f[9]),
+		BeganAt: number(f[5]), FollowsPass: f[6] == "true", Continuations: number(f[7]), SaidAt: number(f[8]),
+		Commands: number(f[9]), Falls: number(f[10]), LeftSubagents: f[11] == "true",
 	}
 }
 
 // SetTask replaces a session's task. Its line has a fixed length, so it is overwritten in place, and needs no
 // lock. If that fails, the user may not be told of a stop.
 func (r *Store) SetTask(s *session.Session, t stops.Task) {
-	overwrite(r.path(tasksFolder, ID(s)), fmt.Appendf(nil, "%s %017d %017d %5t %5t %017d %5t %09d %017d %09d\n",
-		hash(s.Conversation), t.GivenAt, t.EndedAt, t.WasLeft, t.IsOvertaken, t.BeganAt, t.FollowsPass, t.Continuations, t.SaidAt, t.Commands))
+	overwrite(r.path(tasksFolder, ID(s)), fmt.Appendf(nil, "%s %017d %017d %5t %5t %017d %5t %09d %017d %09d %09d %5t\n",
+		hash(s.Conversation), t.GivenAt, t.EndedAt, t.WasLeft, t.IsOvertaken, t.BeganAt, t.FollowsPass, t.Continuations, t.SaidAt,
+		t.Commands, t.Falls, t.LeftSubagents))
 }
 
 // UserAt returns the Unix microsecond at which the user last gave work to any session, or 0.

@@ -83,7 +83,7 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 	if h.EndsTurn {
 		end := stops.End{
 			At: time.Now().UnixMicro(), UserAt: records.UserAt(), LastHookAt: before.WorkedAt,
-			Commands: int64(h.Input.BackgroundCommands), WasContinued: h.Input.WasContinued,
+			Commands: int64(h.Input.BackgroundCommands), HasSubagents: h.Input.HasBackgroundAgents, WasContinued: h.Input.WasContinued,
 		}
 		t.saveLastWords(h, s, task, end)
 		task = task.AfterEnd(end)
