@@ -23,6 +23,7 @@ type bare struct {
 }
 
 const bareSchema = `
+PRAGMA page_size = 2048;
 PRAGMA journal_mode = WAL;
 PRAGMA busy_timeout = 5000;
 PRAGMA synchronous = FULL;

@@ -25,6 +25,7 @@ type barePost struct {
 }
 
 const barePostSchema = `
+PRAGMA page_size = 2048;
 PRAGMA journal_mode = WAL;
 PRAGMA busy_timeout = 5000;
 PRAGMA synchronous = FULL;
