@@ -36,6 +36,8 @@
 //   - To publish: [Inbox.Publish] with a [Message], which [After] and [At] can schedule.
 //   - To publish in your own transaction: [Inbox.PublishSQLTx], or [Inbox.PublishTx] with pgx. On
 //     SQLite, set AppDB in the [Options].
+//   - For periodic jobs: [Inbox.PublishEvery].
+//   - To cancel a job by its key: [Inbox.Cancel].
 //   - To work: [Inbox.Consume] with a [Consumer]. Its handler gets a [Delivery], and can return [Park]
 //     or [RetryAfter]. [Typed] decodes the payload for it.
 //   - To ask what became of a job: [Inbox.Job] and [Inbox.JobByKey].

@@ -3,6 +3,7 @@ package app
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -47,12 +48,9 @@ func lastScheduled(r storage.Reader, queue, key string) (_ inbox.Scheduled, err 
 	if schedule := private.ScheduleOf(r); schedule != nil {
 		number, err = schedule.LastScheduled(queue, key)
 	} else {
-		err = r.Scheduled(storage.ScheduleQuery{Queue: queue, HeadsOnly: true}, func(s inbox.Scheduled) (bool, error) {
-			if s.Key != nil && *s.Key == key {
-				number = max(number, s.Number)
-			}
-			return true, nil
-		})
+		var numbers []int64
+		numbers, err = scheduledWithKey(r, queue, key)
+		number = slices.Max(append(numbers, 0))
 	}
 	if err != nil || number == 0 {
 		return inbox.Scheduled{}, err

@@ -67,11 +67,12 @@ func (p privateAPI) LeaveLimits(ctx context.Context, queue string) {
 }
 
 // Publish implements [private.Inbox].
-func (p privateAPI) Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled) error {
+func (p privateAPI) Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled, discards func(inbox.Scheduled) bool) (discarded int, _ error) {
 	var parts []insertion
-	drafts := map[string][]Draft{}
+	byQueue := map[string]*relayedBatch{}
 	for i, m := range messages {
-		if drafts[m.Queue] == nil {
+		if byQueue[m.Queue] == nil {
+			byQueue[m.Queue] = &relayedBatch{}
 			parts = append(parts, insertion{queue: m.Queue, allowsSteps: true, isRelayed: true, put: func(tx storage.Writer, now int64) (int, error) {
 				if i == 0 {
 					for _, receipt := range receipts {
@@ -80,19 +81,51 @@ func (p privateAPI) Publish(ctx context.Context, receipts []StateChange, message
 						}
 					}
 				}
-				return storeCalls(tx, []*publishCall{{drafts: drafts[m.Queue]}}, now)
+				return byQueue[m.Queue].store(tx, now)
 			}})
 		}
-		drafts[m.Queue] = append(drafts[m.Queue], Draft{
-			queue: m.Queue, key: m.Key, payload: m.Payload, dedupe: m.Dedupe, release: inbox.When{At: m.At}, expires: inbox.When{At: m.ExpiresAt},
-		})
+		byQueue[m.Queue].add(m, discards != nil && discards(m))
 	}
 
 	if err := p.in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {
-		return err
+		return 0, err
 	}
-	for queue := range drafts {
+	for queue, batch := range byQueue {
 		p.in.notifier.announce(queue)
+		discarded += len(batch.unscheduled)
 	}
-	return nil
+	return discarded, nil
+}
+
+// relayedBatch has the messages of one queue in a call of Publish. One that is to be discarded is
+// scheduled and at once unscheduled, which leaves only the record of its dedupe id.
+type relayedBatch struct {
+	drafts      []Draft
+	unwanted    []int   // the indexes of the drafts to discard
+	unscheduled []int64 // the numbers that store has given those, unless they were duplicates
+}
+
+func (b *relayedBatch) add(m inbox.Scheduled, isUnwanted bool) {
+	draft := Draft{queue: m.Queue, key: m.Key, payload: m.Payload, dedupe: m.Dedupe, release: inbox.When{At: m.At}, expires: inbox.When{At: m.ExpiresAt}}
+	if isUnwanted {
+		draft.release = inbox.When{In: 1}
+		b.unwanted = append(b.unwanted, len(b.drafts))
+	}
+	b.drafts = append(b.drafts, draft)
+}
+
+// store returns the number of new items. It may run again after a rollback.
+func (b *relayedBatch) store(tx storage.Writer, now int64) (int, error) {
+	call := &publishCall{drafts: b.drafts}
+	stored, err := storeCalls(tx, []*publishCall{call}, now)
+	if err != nil || len(b.unwanted) == 0 {
+		return stored, err
+	}
+	b.unscheduled = nil
+	for _, i := range b.unwanted {
+		if result := call.results[i]; !result.Duplicate {
+			b.unscheduled = append(b.unscheduled, result.Scheduled)
+		}
+	}
+	return stored, tx.Unschedule(b.unscheduled)
 }

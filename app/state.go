@@ -111,6 +111,9 @@ func (in *Inbox) CommitState(ctx context.Context, c StateChange) (StateCommitted
 	if err != nil {
 		return StateCommitted{}, err
 	}
+	if len(drafts) > 0 {
+		in.notifier.announce(c.Queue)
+	}
 	return done, nil
 }
 

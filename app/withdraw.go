@@ -66,11 +66,7 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 
 // withdrawable returns those of the items that can still be withdrawn: see [inbox.Withdrawn].
 func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, now int64) (ids []int64, _ error) {
-	allAcks, err := r.Acks(w.items)
-	if err != nil {
-		return nil, err
-	}
-	allLeases, err := r.LeasesOn(w.items)
+	claims, err := claimsOn(r, w.items)
 	if err != nil {
 		return nil, err
 	}
@@ -80,9 +76,7 @@ func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, 
 		if err != nil {
 			return nil, err
 		}
-		acks := slices.DeleteFunc(slices.Clone(allAcks), func(a inbox.Ack) bool { return a.Item != id })
-		leases := slices.DeleteFunc(slices.Clone(allLeases), func(l inbox.Lease) bool { return l.Item != id })
-		if found && item.Queue == w.queue && inbox.Withdrawn(id, w.matchingReaders(id, readers), acks, leases, now) {
+		if found && item.Queue == w.queue && inbox.Withdrawn(id, w.matchingReaders(id, readers), claims.acks[id], claims.leases[id], now) {
 			ids = append(ids, id)
 		}
 	}
@@ -97,4 +91,30 @@ func (w withdrawal) matchingReaders(id int64, readers []inbox.QueueReader) []inb
 		e := w.filters.evaluators[sub.Name]
 		return e != nil && e.rules.Filter == sub.Rules.Filter && !w.filters.matches(sub.Name, id)
 	})
+}
+
+// itemClaims has the acks and leases of some items, in all subscriptions, by item.
+type itemClaims struct {
+	acks   map[int64][]inbox.Ack
+	leases map[int64][]inbox.Lease
+}
+
+func claimsOn(r storage.Reader, items []int64) (itemClaims, error) {
+	claims := itemClaims{map[int64][]inbox.Ack{}, map[int64][]inbox.Lease{}}
+	acks, err := r.Acks(items)
+	if err != nil {
+		return claims, err
+	}
+	leases, err := r.LeasesOn(items)
+	for _, ack := range acks {
+		claims.acks[ack.Item] = append(claims.acks[ack.Item], ack)
+	}
+	for _, lease := range leases {
+		claims.leases[lease.Item] = append(claims.leases[lease.Item], lease)
+	}
+	return claims, err
+}
+
+func (c itemClaims) isHeld(item, now int64) bool {
+	return slices.ContainsFunc(c.leases[item], func(l inbox.Lease) bool { return l.Held(now) })
 }

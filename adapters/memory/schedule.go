@@ -77,6 +77,13 @@ func (r reader) LastScheduled(queue, key string) (int64, error) {
 	return highestFirst[max(0, notOvertaken)].Number, nil
 }
 
+func (r reader) ScheduledWithKey(queue, key string) (numbers []int64, _ error) {
+	for _, s := range r.withKey(queue, key) {
+		numbers = append(numbers, s.Number)
+	}
+	return numbers, nil
+}
+
 func (r reader) Overtake(queue string, selected []private.Earlier) error {
 	for _, earlier := range selected {
 		for _, s := range r.withKey(queue, earlier.Key) {

@@ -32,6 +32,7 @@ func (s *methodServer) methodTable() map[string]method {
 		"finish":       typedMethod(s.finish),
 		"dead_letters": typedMethod(s.deadLetters),
 		"job":          typedMethod(s.job),
+		"cancel":       typedMethod(s.cancelJobs),
 		"unpark":       typedMethod(s.unpark),
 	}
 }

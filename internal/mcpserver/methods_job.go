@@ -6,6 +6,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
@@ -56,4 +57,23 @@ func newJobStatesRow(job app.Job) jobStatesRow {
 		row.Failures = append(row.Failures, failure)
 	}
 	return row
+}
+
+type cancelInput struct {
+	Queue string `json:"queue" jsonschema:"the queue of the jobs"`
+	Key   string `json:"key" jsonschema:"the key with which they were published"`
+}
+
+type cancelRow struct {
+	Cancelled int  `json:"cancelled"`
+	TooLate   bool `json:"too_late"`
+}
+
+func (s *methodServer) cancelJobs(ctx context.Context, input cancelInput) (cancelRow, error) {
+	var done worker.Cancellation
+	err := s.withService(ctx, func(svc *service.Service) (err error) {
+		done, err = private.InboxOf(svc.Inbox).Cancel(ctx, input.Queue, input.Key)
+		return err
+	})
+	return cancelRow{Cancelled: done.Stopped, TooLate: done.IsTooLate()}, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
 // Inbox is what an app.Inbox offers to our other packages. The type parameters stand for the types
@@ -30,6 +31,10 @@ type Inbox[StateChange, Job any] interface {
 	// JobOf describes a message that has not reached the inbox yet.
 	JobOf(ctx context.Context, message inbox.Scheduled) (Job, error)
 
+	// Cancel deletes the scheduled messages and the items with a key that have yet to run, in one
+	// transaction. If there are none, it takes no lock (LIB-13).
+	Cancel(ctx context.Context, queue, key string) (worker.Cancellation, error)
+
 	// CountOutside makes the inbox's figures include the messages that count reports. Call it before the
 	// inbox is used.
 	CountOutside(count DueCounter)
@@ -39,7 +44,9 @@ type Inbox[StateChange, Job any] interface {
 	// Publish commits states together with at least one message, as app.Inbox.CommitState does.
 	// But the messages may be for several queues, may be scheduled, and may have expired since their
 	// publisher committed them. The caller has validated them. An At of 0 means at once (LIB-8).
-	Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled) error
+	//
+	// Of a message for which discards returns true, only the dedupe id is stored. discards may be nil.
+	Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled, discards func(inbox.Scheduled) bool) (discarded int, err error)
 }
 
 // DueCounter counts the due messages that have not reached the inbox yet.

@@ -13,6 +13,8 @@ type Schedule interface {
 	// LastScheduled returns the highest number among the messages with a key that are not overtaken,
 	// or else among those that are. It returns 0 if the key has no message.
 	LastScheduled(queue, key string) (number int64, err error)
+	// ScheduledWithKey returns the numbers of all messages with a key, in any order.
+	ScheduledWithKey(queue, key string) (numbers []int64, err error)
 	// Overtake marks the selected messages of a queue as overtaken. A server may leave them as they
 	// are while it lacks the index.
 	Overtake(queue string, selected []Earlier) error

@@ -22,25 +22,31 @@ import (
 // restore of the application's database brings back.
 
 // Flush moves the rows that are committed by now.
-func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, r.table.remove) }
+func (r *Relay) Flush(ctx context.Context) error { return r.moveAll(ctx, move{remove: r.table.remove}) }
 
-// removeFunc is the last step of a move.
-type removeFunc func(context.Context, movedRows) error
+// move has what differs between the callers of moveAll.
+type move struct {
+	remove func(context.Context, movedRows) error // the last step for each batch
 
-func (r *Relay) moveAll(ctx context.Context, remove removeFunc) error {
+	// A cancel sets these two.
+	discards  func(inbox.Scheduled) bool // selects the messages that must not arrive
+	discarded *int                       // counts them
+}
+
+func (r *Relay) moveAll(ctx context.Context, how move) error {
 	if err := r.prepare(ctx); err != nil {
 		return err
 	}
 	r.watchdog.arm(otherRowsInterval)
 	for {
-		if more, err := r.moveBatch(ctx, remove); err != nil || !more {
+		if more, err := r.moveBatch(ctx, how); err != nil || !more {
 			return err
 		}
 	}
 }
 
 // moveBatch makes one move. more reports that rows may be left.
-func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, err error) {
+func (r *Relay) moveBatch(ctx context.Context, how move) (more bool, err error) {
 	receipts, err := r.receipts(ctx)
 	if err != nil {
 		return false, err
@@ -69,7 +75,10 @@ func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, er
 		for _, receipt := range receipts {
 			changes = append(changes, changeOf(receipt, strings.Join(tokens, "\n")))
 		}
-		err = r.port.Publish(ctx, changes, messages)
+		var discarded int
+		if discarded, err = r.port.Publish(ctx, changes, messages, how.discards); discarded > 0 {
+			*how.discarded += discarded
+		}
 	}
 	switch {
 	case errors.Is(err, app.ErrStateChanged): // another move came first
@@ -77,7 +86,7 @@ func (r *Relay) moveBatch(ctx context.Context, remove removeFunc) (more bool, er
 	case err != nil:
 		return false, err
 	}
-	return more, remove(ctx, movedRows{name: name, tokens: tokens, firstID: batch[0].id, lastID: batch[len(batch)-1].id})
+	return more, how.remove(ctx, movedRows{name: name, tokens: tokens, firstID: batch[0].id, lastID: batch[len(batch)-1].id})
 }
 
 // setAsideInvalid marks and reports the rows that cannot be published, and returns the messages of

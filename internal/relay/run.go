@@ -46,7 +46,7 @@ func (r *Relay) Run(ctx context.Context) error {
 	for {
 		err := r.waitForRows(ctx, changed)
 		if err == nil {
-			err = r.moveAll(ctx, r.removeOrHandOver)
+			err = r.moveAll(ctx, move{remove: r.removeOrHandOver})
 		}
 		switch {
 		case ctx.Err() != nil:

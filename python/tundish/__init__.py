@@ -17,7 +17,7 @@ import os
 from typing import Any
 
 from ._box import AsyncBox, Box
-from ._errors import Error, Invalid, Leased, NotFound
+from ._errors import Error, Invalid, Leased, NotFound, TooLate
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._job import Job
 from ._mail import AsyncMail, Mail
@@ -25,11 +25,12 @@ from ._steps import Item
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
-    "NotFound", "Park", "RetryAfter", "open", "open_async", "publish",
+    "NotFound", "Park", "RetryAfter", "TooLate", "open", "open_async", "publish",
 ]  # fmt: skip
 
 for _public in (
     AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Job, Leased, Mail, NotFound, Park, RetryAfter,
+    TooLate,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 

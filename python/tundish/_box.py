@@ -8,7 +8,7 @@ from typing import Any, Literal
 
 from ._consumer import Consumer
 from ._handlers import DeadLetter, Delivery, Tasks, Threads
-from ._job import Job, find_job
+from ._job import Job, cancel_jobs, find_job
 from ._mail import AsyncMail, Mail, _fields
 from ._run import _await, _run
 from ._steps import Core, Item, T
@@ -123,6 +123,14 @@ class Box:
         """Do as job, for the message with a key that was published last, even if it still waits for its time."""
         return _run(self._core, lambda core: find_job(core, queue=queue, key=key))
 
+    def cancel(self, queue: str, key: str) -> int:
+        """Delete the jobs with a key that are scheduled, waiting or to be retried, and return their number.
+
+        If one is running, or all have finished, raise TooLate. A running job is not interrupted, but
+        the others are deleted all the same. A key without jobs gives 0.
+        """
+        return _run(self._core, lambda core: cancel_jobs(core, queue, key))
+
     def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Return the newest items that are parked in a subscription, by id. A limit of None means all.
 
@@ -235,6 +243,10 @@ class AsyncBox:
     async def job_by_key(self, queue: str, key: str) -> Job:
         """Do as Box.job_by_key."""
         return await _await(find_job(self._core, queue=queue, key=key))
+
+    async def cancel(self, queue: str, key: str) -> int:
+        """Do as Box.cancel."""
+        return await _await(cancel_jobs(self._core, queue, key))
 
     async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Do as Box.dead_letters."""

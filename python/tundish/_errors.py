@@ -34,6 +34,10 @@ class Leased(Error):
         return Leased, (self.args[0], self.owner, self.until, self.at)
 
 
+class TooLate(Error):
+    """The job cannot be cancelled, because it is running or has finished."""
+
+
 class Gone(Exception):
     """The child ended before it answered. begun says that it may have got the request."""
 

@@ -1,10 +1,11 @@
-"""What became of a job."""
+"""Finds and cancels jobs."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from ._errors import TooLate
 from ._steps import Core, Steps
 
 
@@ -30,3 +31,11 @@ def find_job(core: Core, **which: int | str) -> Steps[Job]:
     row = yield from core.call("job", True, **which)
     errors = {failure["subscription"]: failure["error"] for failure in row.pop("failures", ())}
     return Job(errors=errors, **row)
+
+
+def cancel_jobs(core: Core, queue: str, key: str) -> Steps[int]:
+    row = yield from core.call("cancel", False, queue=queue, key=key)
+    if row["too_late"]:
+        text = f"it is too late to cancel the job {key!r} in the queue {queue!r}: it is running or has finished"
+        raise TooLate(text, "claimed")
+    return int(row["cancelled"])

@@ -30,6 +30,14 @@ func (b bulkTx) LastScheduled(queue, key string) (int64, error) {
 	return number, err
 }
 
+// ScheduledWithKey implements [private.Schedule].
+func (b bulkTx) ScheduledWithKey(queue, key string) ([]int64, error) {
+	if b.r.facts.noneScheduled() {
+		return nil, nil
+	}
+	return db.Collect(b.r.tx, func(number *int64) []any { return []any{number} }, "SELECT number FROM scheduled WHERE queue = $1 AND key = $2", queue, key)
+}
+
 // Overtake implements [private.Schedule]. The lateral subquery looks up each key, however small the
 // table was when the statement was planned.
 func (b bulkTx) Overtake(queue string, selected []private.Earlier) error {

@@ -19,7 +19,7 @@ writes JSON-RPC 2.0 requests to its standard input, one per line. Each response 
 on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
-consume, finish, job, dead_letters, unpark, agents and version.
+consume, finish, job, cancel, dead_letters, unpark, agents and version.
 
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
@@ -42,7 +42,8 @@ you to finish a job early. To stop, send notifications/cancelled with the call's
 "requestId". After that, or after a signal, consume waits for the open jobs.
 finish also takes "park": true, or a duration as "retry_after". dead_letters takes
 "subscription" and "limit"; unpark takes "subscription", and "ids" or "all". job takes
-"id", or "queue" and "key", and returns the item with its "states".
+"id", or "queue" and "key", and returns the item with its "states". cancel takes "queue"
+and "key", deletes the jobs that have yet to run, and returns "cancelled" and "too_late".
 
 WHO is the subscriber or sender of calls without "as". Without --as, that is
 TUNDISH_AS, the session of the agent that runs the program, or else your login name.

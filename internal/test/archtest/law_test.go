@@ -71,7 +71,7 @@ func layers() []layer {
 		{of("internal/domain/waiting"), of("domain/...", "internal/domain/forges", "internal/domain/polls", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("internal/domain/stops"), of("domain/...", "internal/domain/verdict", "internal/domain/waiting"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
-		{of("internal/private"), of("domain/...", "ports/storage", "internal/lib/trouble"), offline},
+		{of("internal/private"), of("domain/...", "ports/storage", "internal/domain/worker", "internal/lib/trouble"), offline},
 		{of("app"), and(core, "app/internal/group", "internal/domain/evidence", "internal/domain/failover", "internal/domain/jobmail",
 			"internal/domain/overdue", "internal/domain/retention", "internal/domain/stalebuild", "internal/domain/worker", "internal/lib/trouble"), offline},
 
@@ -82,7 +82,7 @@ func layers() []layer {
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
 		{of("adapters/postgres"), and(adapter, own, "internal/domain/evidence", "internal/domain/failover", pgx), nil},
 
-		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/relay", "internal/routes", "internal/sqlite", pgx), nil},
+		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/domain/periodic", "internal/lib/...", "internal/receivers", "internal/relay", "internal/routes", "internal/sqlite", pgx), nil},
 		{of("internal/relay"), of("domain/...", "app", "internal/domain/adoption", "internal/lib/...", "internal/private"), of("net")},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
 

@@ -117,7 +117,7 @@ func buildGuide(t *testing.T, replacements ...string) (path string) {
 		}
 	}
 	source = strings.Replace(source, "import (", `import ("database/sql"; "encoding/json"; "errors"; "fmt"; "testing"; "testing/synctest"; "time"
-		"github.com/tundish-go/tundish/tundishtest"; "github.com/jackc/pgx/v5"
+		"github.com/tundish-go/tundish/tundishtest"; "github.com/jackc/pgx/v5"; "golang.org/x/sync/errgroup"
 		"github.com/tundish-go/tundish/app/outbox"`, 1)
 	source = strings.Replace(source, "Options{", "Options{Config: os.Args[1], ", 1) // never the user's
 	source = strings.NewReplacer(replacements...).Replace(source)
@@ -151,10 +151,10 @@ func TestWorkerOfTheGuideRunsItsJobs(t *testing.T) {
 }
 
 // Rules: LIB-9.3
-func TestRetryTestOfTheGuidePasses(t *testing.T) {
+func TestRecipesAndRetryTestOfTheGuidePass(t *testing.T) {
 	short.Skip(t)
-	program := buildGuide(t, "func main() {", `func main() {
-		testing.Main(nil, []testing.InternalTest{{Name: "Guide", F: TestShippingIsRetried}}, nil, nil)`)
+	tests := string(must(os.ReadFile("testdata/recipes.go.txt")))
+	program := buildGuide(t, "func main() {", tests+"func main() { testing.Main(nil, guideTests, nil, nil)")
 	out, err := exec.CommandContext(t.Context(), program, "-test.v").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "cannot ship 7") {
 		t.Errorf("%v\n%s", err, out)

@@ -37,6 +37,15 @@ ORDER BY `+notOvertaken+` DESC, id DESC LIMIT 1`, queue, key)
 	return number, err
 }
 
+// ScheduledWithKey implements [private.Schedule].
+func (r Reader) ScheduledWithKey(queue, key string) (numbers []int64, err error) {
+	if !r.tx.HasV4() {
+		return nil, nil
+	}
+	err = r.tx.Select(&numbers, "SELECT id FROM scheduled WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND key = +?", queue, key)
+	return numbers, err
+}
+
 // Overtake implements [private.Schedule]. It creates the index of keys, which is part of no schema
 // version (decision 20).
 func (r Reader) Overtake(queue string, selected []private.Earlier) error {

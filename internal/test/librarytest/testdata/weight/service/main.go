@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"time"
 
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/internal/test/librarytest/testdata/weight/shop"
@@ -31,7 +32,10 @@ func main() {
 		return err
 	}
 	go shop.Serve(db, publish)
+	go box.PublishEvery(ctx, "reports", "daily", func(t time.Time) time.Time { return t.AddDate(0, 0, 1) })
 
+	must(shop.Order(ctx, db, "coffee", publish))
+	must(box.Cancel(ctx, "orders", "7"))
 	must(shop.Order(ctx, db, "tea", publish))
 	must(box.JobByKey(ctx, "orders", "7"))
 	must(0, box.Consume(ctx, tundish.Consumer{Subscription: "shipping", Queue: "orders"}, func(_ context.Context, d tundish.Delivery) error {

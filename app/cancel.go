@@ -1,0 +1,125 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// keyedJobs is what a snapshot shows of the jobs with a key. A key can have a long history, which a
+// cancel passes over before it takes the write lock.
+type keyedJobs struct {
+	finished     int     // the number of items before the first that is waiting or running
+	lastFinished int64   // the id of the last of those, or 0
+	later        []int64 // all other items, ascending
+	scheduled    []int64
+}
+
+// Cancel implements [private.Inbox].
+func (p privateAPI) Cancel(ctx context.Context, queue, key string) (done worker.Cancellation, _ error) {
+	if err := cmp.Or(inbox.CheckQueue(queue), inbox.CheckKey(key)); err != nil {
+		return done, err
+	}
+	var seen keyedJobs
+	err := p.in.store.View(ctx, func(r storage.Reader) (err error) {
+		seen, err = findKeyedJobs(r, queue, key, p.in.now())
+		return err
+	})
+	if err != nil || len(seen.later)+len(seen.scheduled) == 0 {
+		return worker.Cancellation{Finished: seen.finished}, err
+	}
+	w, err := p.in.prepareWithdrawal(ctx, queue, seen.later)
+	if err != nil {
+		return done, err
+	}
+
+	err = p.in.store.Update(ctx, func(tx storage.Writer) (err error) {
+		if w.items, err = itemsWithKey(tx, queue, key, seen.lastFinished); err != nil {
+			return err
+		}
+		scheduled, err := scheduledWithKey(tx, queue, key)
+		if err != nil {
+			return err
+		}
+		if done, err = w.cancel(tx, p.in.now()); err != nil {
+			return err
+		}
+		done.Stopped += len(scheduled)
+		done.Finished += seen.finished
+		return tx.Unschedule(scheduled)
+	})
+	if err != nil {
+		return worker.Cancellation{}, err
+	}
+	return done, nil
+}
+
+func findKeyedJobs(r storage.Reader, queue, key string, now int64) (jobs keyedJobs, err error) {
+	if jobs.scheduled, err = scheduledWithKey(r, queue, key); err != nil {
+		return jobs, err
+	}
+	if jobs.later, err = itemsWithKey(r, queue, key, 0); err != nil || len(jobs.later) == 0 {
+		return jobs, err
+	}
+	readers, err := readersOf(r, queue)
+	if err != nil {
+		return jobs, err
+	}
+	claims, err := claimsOn(r, jobs.later)
+	for _, id := range jobs.later {
+		if claims.isHeld(id, now) || inbox.Withdrawn(id, readers, claims.acks[id], claims.leases[id], now) {
+			break
+		}
+		jobs.finished, jobs.lastFinished = jobs.finished+1, id
+	}
+	jobs.later = jobs.later[jobs.finished:]
+	return jobs, err
+}
+
+// cancel withdraws the items that no worker has. Unlike apply, it spares an item that is running in one
+// subscription while another waits for it, because the running handler would lose its lease.
+func (w withdrawal) cancel(tx storage.Writer, now int64) (done worker.Cancellation, _ error) {
+	all := len(w.items)
+	claims, err := claimsOn(tx, w.items)
+	if err != nil {
+		return done, err
+	}
+	w.items = slices.DeleteFunc(w.items, func(id int64) bool { return claims.isHeld(id, now) })
+	removed, err := w.apply(tx, now)
+
+	done = worker.Cancellation{Stopped: len(removed), Running: all - len(w.items), Finished: len(w.items) - len(removed)}
+	for _, id := range removed {
+		if len(claims.acks[id]) > 0 {
+			done.PartlyDone++
+		}
+	}
+	return done, err
+}
+
+// itemsWithKey returns the ids above after of a queue's items with a key, ascending.
+func itemsWithKey(r storage.Reader, queue, key string, after int64) (ids []int64, err error) {
+	err = r.Scan(storage.Scan{Queue: queue, Key: &key, After: after, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+		ids = append(ids, item.ID)
+		return true, nil
+	})
+	return ids, err
+}
+
+// scheduledWithKey returns the numbers of a queue's scheduled messages with a key, in any order.
+func scheduledWithKey(r storage.Reader, queue, key string) (numbers []int64, err error) {
+	if schedule := private.ScheduleOf(r); schedule != nil {
+		return schedule.ScheduledWithKey(queue, key)
+	}
+	err = r.Scheduled(storage.ScheduleQuery{Queue: queue, HeadsOnly: true}, func(s inbox.Scheduled) (bool, error) {
+		if s.Key != nil && *s.Key == key {
+			numbers = append(numbers, s.Number)
+		}
+		return true, nil
+	})
+	return numbers, err
+}

@@ -1,0 +1,125 @@
+package tundish
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/periodic"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// PublishEvery publishes a periodic job until ctx ends, and then returns nil. Call it in each replica.
+// They share the schedule by its queue and key, so each run is published once, however often they
+// restart. A run has that key, and its time as the payload: {"due":"2030-01-31T09:00:00Z"}.
+//
+// next returns the time of the first run after t, which is rounded up to the second. It can be the
+// method Next of a cron library, or t.Add(time.Hour) for a run each hour, beginning an hour after the
+// first call ever. If it returns the zero time, the schedule has ended, and PublishEvery returns nil.
+//
+// Runs are published only while some replica is in this call. After an outage, the first missed run
+// comes late, and the others are skipped. If you change the schedule, at most one more run comes at its
+// old time. If you remove the call, none comes.
+//
+// PublishEvery logs the error and tries again while the database is unreachable, locked or full (LIB-12).
+func (in Inbox) PublishEvery(ctx context.Context, queue, key string, next func(t time.Time) time.Time) error {
+	if err := cmp.Or(inbox.CheckQueue(queue), inbox.CheckKey(key)); err != nil {
+		return err
+	}
+	if next == nil {
+		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the schedule of %q is nil", key), Remedy: "pass a function that returns the next time"}
+	}
+	job := periodicJob{in: in.Inbox, clock: storage.ClockOf(in.store), queue: queue, key: key, schedule: next}
+	return job.run(ctx, cmp.Or(in.log, slog.Default()))
+}
+
+const (
+	periodicRetryPause      = time.Second
+	periodicWarningInterval = time.Minute
+
+	// clockCheckInterval limits a timer, which notices neither a change of the clock nor a suspended machine.
+	clockCheckInterval = time.Minute
+
+	// progressLifetime is long enough for any schedule and any outage.
+	progressLifetime = 100 * 365 * 24 * time.Hour
+)
+
+// periodicJob is one call of PublishEvery. Its [periodic.Progress] is a state, which is committed
+// together with each run.
+type periodicJob struct {
+	in         *app.Inbox
+	clock      ports.Clock // the inbox's, so that replicas on a server agree
+	queue, key string
+	schedule   periodic.Schedule
+}
+
+func (j periodicJob) run(ctx context.Context, log *slog.Logger) error {
+	var warnedAt time.Time
+	for ctx.Err() == nil {
+		progress, err := j.advance(ctx)
+		switch {
+		case ctx.Err() != nil, errors.Is(err, app.ErrStateChanged): // the call has ended, or another replica came first
+		case trouble.Temporary(err):
+			if time.Since(warnedAt) >= periodicWarningInterval {
+				log.WarnContext(ctx, "tundish: a periodic job cannot be published now; trying again", "queue", j.queue, "key", j.key, "error", err)
+				warnedAt = time.Now()
+			}
+			sleep(ctx, periodicRetryPause)
+		case err != nil || progress.Due == 0:
+			return err
+		default:
+			j.sleepUntil(ctx, time.Unix(progress.Due, 0))
+		}
+	}
+	return nil
+}
+
+// advance publishes the run that is due, if there is one, and stores the time of the next.
+func (j periodicJob) advance(ctx context.Context) (periodic.Progress, error) {
+	var stored periodic.Progress
+	state, err := j.in.State(ctx, fmt.Sprintf("tundish-periodic/%.16x", sha256.Sum256([]byte(j.queue+"\n"+j.key))))
+	if err != nil {
+		return stored, err
+	}
+	_ = json.Unmarshal(state.Data, &stored) // without a readable state, the schedule begins now
+
+	next, isDue, err := j.schedule.Next(stored, j.clock.Now().Unix())
+	if err != nil || next == stored {
+		return next, err
+	}
+	change := app.StateChange{
+		Name: state.Name, Version: state.Version, Keep: progressLifetime, Queue: j.queue,
+		Data: func([]int64) ([]byte, error) { return json.Marshal(next) },
+	}
+	if isDue {
+		due := time.Unix(stored.Due, 0).UTC().Format(time.RFC3339)
+		change.Publish = []Message{{Key: &j.key, Payload: fmt.Appendf(nil, `{"due":%q}`, due)}}
+	}
+	_, err = j.in.CommitState(ctx, change)
+	return next, err
+}
+
+// sleepUntil returns at a time, when ctx ends, or when the clock has been set back.
+func (j periodicJob) sleepUntil(ctx context.Context, due time.Time) {
+	began := j.clock.Now().Unix()
+	for now := j.clock.Now(); now.Before(due) && now.Unix() >= began && ctx.Err() == nil; now = j.clock.Now() {
+		sleep(ctx, min(due.Sub(now), clockCheckInterval))
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
