@@ -15,11 +15,12 @@ var ErrTooLate error = &domain.Error{Code: domain.Claimed, Text: "it is running 
 
 // Cancel deletes the jobs with a Key in a queue that have yet to run, and returns their number. They may be
 // in Options.AppDB, scheduled, waiting, or waiting for a retry. If the error is nil, none of the key's jobs
-// runs now or later, unless you publish or unpark one. A key without jobs gives 0 and nil.
+// runs now or later, unless you publish or unpark one. A key without jobs gives 0 and nil. Cancel does not
+// end the schedule of [Inbox.PublishEvery]; end that call's context.
 //
-// The error wraps [ErrTooLate] if a job with the key is running, or if all of them have finished. A running
-// job is not interrupted, and is retried if it fails; the key's other jobs are deleted all the same. A job is
-// deleted for all subscriptions, and if one of them has done it already, that counts as too late too.
+// The error wraps [ErrTooLate] if a job with the key is running, or if all of them are done or parked. A
+// running job is not interrupted, and is retried if it fails; the key's other jobs are deleted all the same. A
+// job is deleted for all subscriptions, and if one of them has done it already, that counts as too late too.
 //
 // Cancel is no part of your transaction, and needs a free connection of Options.AppDB, so call it after your
 // commit. A cancelled job is not found by [Inbox.JobByKey], but its Dedupe id stays in use (LIB-13).

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -119,6 +120,7 @@ func TestCancelStopsJobsInTheApplicationsDatabase(t *testing.T) {
 	equal(t, "again", cancel(s.Inbox, "k"), "0")
 	_, err := s.JobByKey(ctx, "orders", "k")
 	equal(t, "the lookup", domain.CodeOf(err), domain.NotFound)
+	equal(t, "the error names the cancel", strings.Contains(err.Error(), "it was cancelled"), true)
 
 	check(s.move())
 	must(s.db.Exec("INSERT INTO tundish_relay SELECT * FROM saved")) // as a restore does

@@ -23,13 +23,13 @@ import (
 // They share the schedule by its queue and key, so each run is published once, however often they
 // restart. A run has that key, and its time as the payload: {"due":"2030-01-31T09:00:00Z"}.
 //
-// next returns the time of the first run after t, which is rounded up to the second. It can be the
-// method Next of a cron library, or t.Add(time.Hour) for a run each hour, beginning an hour after the
-// first call ever. If it returns the zero time, the schedule has ended, and PublishEvery returns nil.
+// next gets a local time t, and returns the time of the first run after it. That is rounded up to the second.
+// next can be the method Next of a cron library, or return t.Add(time.Hour) for a run each hour, beginning an
+// hour after the first call ever. If it returns the zero time, the schedule has ended, and PublishEvery returns nil.
 //
 // Runs are published only while some replica is in this call. After an outage, the first missed run
-// comes late, and the others are skipped. If you change the schedule, at most one more run comes at its
-// old time. If you remove the call, none comes.
+// comes late. If others were missed too, they are skipped, and an interval begins anew. If you change the
+// schedule, at most one more run comes at its old time. If you remove the call, none comes.
 //
 // PublishEvery logs the error and tries again while the database is unreachable, locked or full (LIB-12).
 func (in Inbox) PublishEvery(ctx context.Context, queue, key string, next func(t time.Time) time.Time) error {

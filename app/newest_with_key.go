@@ -38,7 +38,7 @@ func newestWithKey(r storage.Reader, queue, key string) (newest inbox.Item, err 
 	}
 	return newest, &domain.Error{
 		Code: domain.NotFound, Text: fmt.Sprintf("the queue %q has no item with the key %q", queue, key),
-		Remedy: "it was never published, or retention has removed it",
+		Remedy: "it was never published, it was cancelled, or retention has removed it",
 	}
 }
 

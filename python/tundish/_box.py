@@ -127,7 +127,8 @@ class Box:
         """Delete the jobs with a key that are scheduled, waiting or to be retried, and return their number.
 
         If one is running, or all have finished, raise TooLate. A running job is not interrupted, but
-        the others are deleted all the same. A key without jobs gives 0.
+        the others are deleted all the same. A key without jobs gives 0. Jobs that are still in a
+        Go program's AppDB are not seen.
         """
         return _run(self._core, lambda core: cancel_jobs(core, queue, key))
 
