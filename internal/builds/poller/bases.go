@@ -54,9 +54,10 @@ func baseOf(u session.Upstream, pull forge.Pull) session.Upstream {
 	return u
 }
 
-// completeBase adds to a poll which pull request its own is stacked on, and lets it share the results of its
-// base with the other polls of the round.
-func (p *poller) completeBase(ctx context.Context, source builds.Forge, u session.Upstream, look *forge.Look) {
+// completeBase adds to a poll which pull request its own is stacked on, and whether its head is a failed merge. It lets
+// it share the results of its base with the other polls of the round. lastHead is that of the poll before.
+func (p *poller) completeBase(ctx context.Context, source builds.Forge, u session.Upstream, look *forge.Look, lastHead string) {
+	look.Details.IsWatchedMerge = p.isFailedMerge(ctx, source, u, *look, look.Head != lastHead)
 	if !look.Details.Lacks(verdict.OfPulls) { // it may be the base of a branch that comes before it in the next round
 		own := p.bases.stacks[builds.BranchKey(u)]
 		own.below, own.validUntil = polls.BelowOf(*look), p.Now().Add(p.Every*3/2)

@@ -60,8 +60,7 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	if err := p.completeDetails(ctx, u, &look, history); err != nil {
 		return err
 	}
-	look.Details.IsWatchedMerge = p.isFailedMerge(ctx, source, u, look, look.Head != old.value.State.Head)
-	p.completeBase(ctx, source, u, &look)
+	p.completeBase(ctx, source, u, &look, old.value.State.Head)
 	change := forge.Next(old.value.State, look, p.Trust)
 	summary := p.summarize(ctx, source, u, old.value.BranchSummary, look, &change)
 	if len(change.Mail) > 0 && source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
