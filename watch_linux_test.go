@@ -12,6 +12,12 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // inotifyInstances returns the kernel's description of each instance, which lists the inodes that it watches.
@@ -63,4 +69,83 @@ func TestWorkersWatchAllInboxesAndAppDBsWithOneInotifyInstance(t *testing.T) {
 		}
 	}
 	equal(t, "instances", len(inotifyInstances()), 1)
+}
+
+func openStore(t *testing.T, path string) storage.Store {
+	store := must(sqlite.Open(t.Context(), path, sqlite.Options{Expressions: jq.New()}))
+	t.Cleanup(func() { store.Close() })
+	return store
+}
+
+func inboxOn(store storage.Store) *app.Inbox {
+	return must(app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()}))
+}
+
+// consumeOrders runs a worker until the test ends. The channel receives once for each order.
+func consumeOrders(t *testing.T, in *app.Inbox, subscription string) <-chan struct{} {
+	handled := make(chan struct{}, 100)
+	t.Cleanup(inBackground(func(ctx context.Context) error {
+		return in.Consume(ctx, app.Consumer{Subscription: subscription, Queue: "orders"}, func(context.Context, app.Delivery) error {
+			handled <- struct{}{}
+			return nil
+		})
+	}))
+	return handled
+}
+
+func awaitSignal(t *testing.T, what string, signal <-chan struct{}) {
+	t.Helper()
+	select {
+	case <-signal:
+	case <-time.After(20 * time.Second):
+		t.Fatalf("waited in vain for %s", what)
+	}
+}
+
+// Rules: LIB-2.11
+func TestWorkersOfTwoInboxesOnOneStoreNoticeOtherProcesses(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "inbox.db")
+	store, publisher := openStore(t, path), inboxOn(openStore(t, path))
+	must(publisher.Publish(t.Context(), order("0")))
+	shipping, billing := consumeOrders(t, inboxOn(store), "shipping"), consumeOrders(t, inboxOn(store), "billing")
+	for range 4 {
+		awaitSignal(t, "shipping", shipping)
+		awaitSignal(t, "billing", billing)
+		time.Sleep(50 * time.Millisecond) // the workers come to rest
+		must(publisher.Publish(t.Context(), order("1")))
+	}
+}
+
+// watchedStore is like a type that embeds the driver's store. It adds a watch, which never reports a change.
+type watchedStore struct {
+	storage.Store
+	private.Offer[private.Store]
+	asked chan struct{}
+}
+
+func (s watchedStore) Watch() storage.Watch { return silentWatch(s.asked) }
+
+type silentWatch chan struct{}
+
+func (w silentWatch) Next(ctx context.Context, _ bool) error {
+	close(w)
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func (silentWatch) Close() error { return nil }
+
+// Rules: LIB-2.14
+func TestAWorkerUsesTheWatchOfAWrapperInAdditionToTheLog(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "inbox.db")
+	store, publisher := openStore(t, path), inboxOn(openStore(t, path))
+	wrapper := watchedStore{store, private.New(private.StoreOf(store)), make(chan struct{})}
+	must(publisher.Publish(t.Context(), order("1")))
+	handled := consumeOrders(t, inboxOn(wrapper), "shipping")
+	awaitSignal(t, "a call of the wrapper's watch", wrapper.asked)
+	awaitSignal(t, "the first order", handled)
+	must(publisher.Publish(t.Context(), order("2")))
+	awaitSignal(t, "the second order", handled)
 }

@@ -63,8 +63,14 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 }
 
 // watchStore signals c.changed whenever the store may have something for this consumer, until ctx ends.
+// Reported writes make a watch needless, but a wrapper of the store expects its own to be used (LIB-2.14).
 func (c *consumerRun) watchStore(ctx context.Context) {
-	c.in.announceReportedWrites(ctx)
+	var reports sync.WaitGroup
+	defer reports.Wait()
+	reports.Go(func() { c.in.announceReportedWrites(ctx) })
+	if !private.Wraps(c.in.store) {
+		reports.Wait()
+	}
 	for ctx.Err() == nil {
 		_ = c.in.Wait(ctx, func() (Step, error) { trySignal(c.changed); return Rest, nil }) // a failed watch is restarted
 		sleep(ctx, maxStorePause)

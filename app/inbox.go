@@ -94,7 +94,7 @@ func New(o Options) (*Inbox, error) {
 	}
 	in := &Inbox{
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured, log: o.Log,
-		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
+		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: newPublishNotifier(), retentionCache: new(retentionCache), warnedQueues: new(queueSet),
 		ownerIsConfig: ownerIsConfig, program: sync.OnceValue(programName), overruledQueues: new(queueSet), leftLimits: new(leftLimitsCache), consumers: new(runningConsumers),
 		knownStates: new(knownStates),
 	}

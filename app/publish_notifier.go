@@ -15,9 +15,15 @@ import (
 // publishNotifier wakes the consumers of an Inbox when their queue has a new item.
 // This is faster than waiting for the store's watch to notice the change.
 type publishNotifier struct {
+	reporterSlot chan struct{} // a semaphore that admits one call of announceReportedWrites
+
 	mu       sync.Mutex
 	queues   map[chan<- struct{}]string // the queue of each listener; guarded by mu
 	expected map[string]expectation     // by queue; guarded by mu
+}
+
+func newPublishNotifier() *publishNotifier {
+	return &publishNotifier{reporterSlot: make(chan struct{}, 1)}
 }
 
 // expectation describes the messages that this process has published in transactions of its callers,
@@ -112,12 +118,20 @@ func (a *publishNotifier) announceAll() {
 }
 
 // announceReportedWrites wakes the consumers until ctx ends, or returns at once if the store reports no writes.
-// One call serves all consumers. Between its polls, it wakes only those whose queue has a new item (LIB-2.11).
+// One call serves all consumers of this Inbox, and another takes over when it ends. Between its polls, it wakes
+// only those whose queue has a new item (LIB-2.11).
 func (in *Inbox) announceReportedWrites(ctx context.Context) {
 	reportWrites := private.StoreOf(in.store).ReportWrites
 	if reportWrites == nil {
 		return
 	}
+	select {
+	case in.notifier.reporterSlot <- struct{}{}:
+		defer func() { <-in.notifier.reporterSlot }()
+	case <-ctx.Done():
+		return
+	}
+
 	announced := map[string]int64{} // the newest id of each queue
 	announceChanged := func(r storage.Reader) error {
 		for _, queue := range in.notifier.wantedQueues() {

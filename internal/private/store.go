@@ -17,7 +17,7 @@ type Store struct {
 
 	// ReportWrites calls written soon after any process may have committed, but may miss commits. So it
 	// also calls poll, within 200 ms of a commit and at each whole second. It returns when ctx ends, or at once
-	// if the system reports no writes. Of concurrent calls only one reports, and another takes over after it.
+	// if the system reports no writes.
 	ReportWrites func(ctx context.Context, written, poll func())
 }
 

@@ -32,7 +32,6 @@ type Store struct {
 	tempFile *atomicfile.File // set only if this store is a staged copy; see stage
 
 	writerSlot         chan struct{} // a semaphore that admits one writing goroutine
-	reporterSlot       chan struct{} // a semaphore that admits one call of reportWrites
 	inLockQueue        atomic.Bool   // a goroutine of this store is waiting in the lock queue
 	sawDatabase        atomic.Bool   // a database of tundish has been seen at the path
 	commits            atomic.Int64  // the number of committed write transactions
@@ -93,7 +92,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 }
 
 func newStore(driver Driver, opts Options, path string) *Store {
-	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1), reporterSlot: make(chan struct{}, 1)}
+	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1)}
 	s.outboxStore = outbox.New(outboxDB{s})
 	s.privateOffer = private.New(private.Store{Self: s, ReportWrites: s.reportWrites})
 	return s

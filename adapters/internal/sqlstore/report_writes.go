@@ -8,13 +8,7 @@ import (
 
 // reportWrites implements [private.Store.ReportWrites] (LIB-2.11).
 func (s *Store) reportWrites(ctx context.Context, written, poll func()) {
-	if !walwatch.IsSupported() {
-		return
-	}
-	select {
-	case s.reporterSlot <- struct{}{}:
-		defer func() { <-s.reporterSlot }()
+	if walwatch.IsSupported() {
 		walwatch.Run(ctx, s.path, written, poll)
-	case <-ctx.Done():
 	}
 }

@@ -137,7 +137,7 @@ func testCancelledChange(t *testing.T, opener Opener) {
 	must(t, store.Close())
 }
 
-// testWritesAreReported ends each of two calls at its first report, so the second must take over.
+// testWritesAreReported ends each of two calls at its first report.
 // Rules: LIB-2.11
 func testWritesAreReported(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
