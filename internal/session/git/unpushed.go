@@ -29,7 +29,10 @@ func Unpushed(folder, branch string, onServer ...string) (commit string, canTell
 		log := readLog(repository.path("logs", heads, local))
 		// Under another name, it is the branch only if the commit was made there. One that is stacked on it has the commit too.
 		pushed := slices.IndexFunc(log, func(e reflogEntry) bool {
-			return slices.Contains(onServer, e.commit) && (local == branch || e.isWork())
+			if local == branch {
+				return slices.Contains(onServer, e.commit) || e.copiesRemote(branch)
+			}
+			return slices.Contains(onServer, e.commit) && e.isWork()
 		})
 		if pushed < 0 {
 			continue
@@ -47,6 +50,13 @@ func Unpushed(folder, branch string, onServer ...string) (commit string, canTell
 // isWork reports whether an entry in the log of a branch gives it commits that did not exist before.
 func (e reflogEntry) isWork() bool {
 	return e.createsCommit() && !strings.HasPrefix(e.message, "branch: ") || strings.Contains(e.message, "(finish): ")
+}
+
+// copiesRemote reports whether an entry begins a branch as its namesake on a remote is. A clone logs nothing about
+// the branches of its remote, so only this shows what the server had then.
+func (e reflogEntry) copiesRemote(branch string) bool {
+	source, isCreation := strings.CutPrefix(e.message, "branch: Created from ")
+	return isCreation && strings.HasSuffix(source, "/"+branch) || strings.HasPrefix(e.message, "clone: ")
 }
 
 // remoteLogsOf returns what git has logged about the branches of one name on all remotes, the newest first for each.

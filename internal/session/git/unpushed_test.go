@@ -18,6 +18,20 @@ commit base && git push -qu origin main && git switch -qc fix && commit first &&
 `
 
 // Rules: SEE-9.3
+func TestACommitInANewCloneStaysUnpushedWhenTheServerMovesOn(t *testing.T) {
+	for script, want := range map[string]bool{
+		"git clone -q server copy && cd copy && git switch -q fix":                false,
+		"git clone -q server copy && cd copy && git switch -q fix && commit more": true,
+		"git clone -qb fix server copy && cd copy && commit more":                 true,
+	} {
+		home, err := inNewHome(t, withPushedFix+"cd .. && "+script)
+		if commit, _ := Unpushed(filepath.Join(home, "copy"), "fix", "a newer head"); (commit != "") != want || err != nil {
+			t.Errorf("after %q, got %q (%v)", script, commit, err)
+		}
+	}
+}
+
+// Rules: SEE-9.3
 func TestOnlyACommitSinceTheLastPushIsUnpushed(t *testing.T) {
 	for script, want := range map[string]bool{
 		"":                           false,
