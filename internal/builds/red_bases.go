@@ -35,9 +35,10 @@ func (b *Builds) readLandings(ctx context.Context, branches []WatchedBranch) (al
 		return nil, nil
 	}
 	for _, branch := range branches {
-		if base := branch.Upstream; branch.Merge.IsWatched() {
-			base.Branch = branch.Merge.Base
-			all = append(all, landing{branch.Merge, base, branch})
+		for _, merge := range branch.Merge.WithEarlier() {
+			base := branch.Upstream
+			base.Branch, branch.Merge = merge.Base, merge
+			all = append(all, landing{merge, base, branch})
 		}
 	}
 

@@ -131,7 +131,13 @@ func (s *server) newFindingRow(finding service.Finding, status *service.Status, 
 	toggle.Fields = []string{"entry", finding.Work.EntryID}
 	row.Toggle = &toggle
 	watched, _ := findBranch(status, finding.Work.Branch)
-	switch b := (branchRow{BranchSummary: watched.BranchSummary}); {
+	b := branchRow{BranchSummary: watched.BranchSummary}
+	for _, earlier := range b.Merge.Earlier {
+		if earlier.Commit == finding.Wait.Commit {
+			b.Merge = earlier
+		}
+	}
+	switch {
 	case finding.Wait.Why == "", finding.Wait.Why == finding.Text:
 	case b.Merge.Pull != 0 && finding.Wait.Commit == b.Merge.Commit:
 		row.Heading = b.mergeHeading()

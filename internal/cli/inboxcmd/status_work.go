@@ -172,7 +172,9 @@ func checksText(summary builds.BranchSummary, w waiting.Wait) string {
 		return "running"
 	}
 	text := summary.Checks
-	if summary.Open.HasOldChecks {
+	if summary.Open.HasOldChecks && summary.Attempts.OnOldBase > 0 {
+		text += " (perhaps on its old base)"
+	} else if summary.Open.HasOldChecks {
 		text += " (on its old base)"
 	} else if caveat := summary.Verdict.Caveat(); caveat != "" {
 		text += " (" + caveat + ")"

@@ -46,6 +46,10 @@ func TestChecksAreOldFromAChangeOfTheBaseUntilAnotherBegins(t *testing.T) {
 		"with a further check":       {[]poll{stacked, {"a", "main", "pt", verdict.Passed}}, false},
 		"and then a rerun":           {[]poll{stacked, moved, {"a", "main", "q", verdict.Passed}}, false},
 		"and then a push":            {[]poll{stacked, moved, {"b", "main", "p", verdict.Passed}}, false},
+		"together with a push":       {[]poll{stacked, {"b", "main", "", verdict.None}, {"b", "main", "q", verdict.Passed}}, true},
+		"with a push and more tests": {[]poll{stacked, {"b", "main", "q", verdict.Passed}, {"b", "main", "qt", verdict.Passed}}, false},
+		"with a push, then a rerun":  {[]poll{stacked, {"b", "main", "q", verdict.Passed}, {"b", "main", "r", verdict.Passed}}, false},
+		"with a push, then another":  {[]poll{stacked, {"b", "main", "q", verdict.Passed}, {"c", "main", "r", verdict.Passed}}, false},
 		"while a status was pending": {[]poll{{"a", "lower", "o", verdict.Pending}, moved}, true},
 		"without any check":          {[]poll{{"a", "lower", "", verdict.None}, {"a", "main", "", verdict.None}}, false},
 	} {

@@ -11,7 +11,8 @@ import (
 const (
 	maxCompared = 5  // to compare a branch's failure with
 	maxFollowed = 20 // to follow a check from one commit on
-	maxBefore   = 10 // to find the result of a check before a landing
+	maxBefore   = 10 // to find the result of a check before a landing, counting those that have checks
+	maxPassed   = 30 // the same with the others, such as all but the last commit of a push
 	maxBehind   = 50 // to find a landing; their checks are not read
 )
 

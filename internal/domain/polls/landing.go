@@ -40,6 +40,18 @@ type Landing struct {
 	// Suspects has the commits after the last pass of those checks, up to their first failure.
 	Suspects []string `json:"suspects,omitempty"`
 	Excerpt  string   `json:"excerpt,omitempty"` // of the log of the first of Failed
+
+	// Earlier has the merges of the same branch into the same base that are still watched, the oldest first.
+	Earlier []Landing `json:"earlier,omitempty"`
+}
+
+// WithEarlier returns Earlier, followed by the landing itself if that is watched. None of them has an Earlier.
+func (l Landing) WithEarlier() []Landing {
+	all := slices.Clone(l.Earlier)
+	if l.Earlier = nil; l.IsWatched() {
+		all = append(all, l)
+	}
+	return all
 }
 
 // IsWatched reports whether there is a landing that its base's checks have not cleared.
@@ -73,6 +85,9 @@ func (s Summary) MergeAfter(look forge.Look, mail []forge.Mail) Landing {
 	if s.Pull == pull.Number {
 		merge.Title = s.Open.Title
 	}
+	if s.Merge.Base == merge.Base && s.Merge.Pull != merge.Pull {
+		merge.Earlier = s.Merge.WithEarlier()
+	}
 	return merge
 }
 
@@ -94,7 +109,18 @@ type Timing struct {
 }
 
 // AfterPoll returns the landing after one more reading of its base, or the zero value once there is nothing left to watch.
-func (l Landing) AfterPoll(base History, timing Timing) Landing {
+// If only earlier merges are left, the newest of them takes its place.
+func (l Landing) AfterPoll(base History, timing Timing) (newest Landing) {
+	for _, each := range l.WithEarlier() {
+		if after := each.afterReading(base, timing); after.IsWatched() {
+			after.Earlier = newest.WithEarlier()
+			newest = after
+		}
+	}
+	return newest
+}
+
+func (l Landing) afterReading(base History, timing Timing) Landing {
 	if l.HasExpired(timing.Now) {
 		return Landing{}
 	}

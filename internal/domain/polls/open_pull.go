@@ -33,7 +33,7 @@ type OpenPull struct {
 	// known of the pull request, because none is open or an earlier release has stored the summary.
 	Since int64 `json:"since,omitempty"`
 
-	// HasOldChecks says that all checks of the head began before its base was changed.
+	// HasOldChecks says that all checks of the head began before its base was changed, or may have (see Attempts).
 	HasOldChecks bool `json:"old_checks,omitempty"`
 
 	LastComment Comment `json:"comment,omitzero"`

@@ -71,13 +71,17 @@ func (t *trial) hear(name string) {
 func (t *trial) blame(name string, commits []string, isRunning bool) {
 	var earlier []string // the newest first
 	var before forge.Check
+	checked := 0
 	parent, isKnown := t.base.Parent(commits[0])
-	isRead := isKnown && t.base.walk(parent, maxBefore, func(commit string) bool {
+	isRead := isKnown && t.base.walk(parent, maxPassed, func(commit string) bool {
 		if before, isKnown = t.base.checkAt(commit, called(name)); !isKnown || before.Result >= forge.Green {
 			return false
 		}
 		earlier, isRunning = append(earlier, commit), isRunning || slices.Contains(t.verdictAt(commit).Running, name)
-		return true
+		if len(t.base.Checks(commit).Checks) > 0 {
+			checked++
+		}
+		return checked < maxBefore
 	})
 
 	switch {

@@ -67,5 +67,8 @@ func (f Facts) offerWords(reason Reason) (label, why string) {
 }
 
 func (f Facts) oldChecksWords() string {
+	if f.Attempts.OnOldBase > 0 {
+		return "no check is known to have run since its base became " + f.baseName()
+	}
 	return "no check has run since its base became " + f.baseName()
 }
