@@ -11,8 +11,11 @@ import (
 // ask in their terminals.
 // Rules: SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-10.4
 func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
-	seeds := uint64(20)
-	if testing.Short() {
+	seeds := uint64(4)
+	switch {
+	case slow():
+		seeds = 20
+	case testing.Short():
 		seeds = 1
 	}
 	for _, setting := range []string{"alone", "team", "stack"} {
