@@ -68,22 +68,24 @@ check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
-# The long tests of these packages keep a core busy for minutes. They start last, so that they leave the
-# processor to cmd/tundish.
-BUSIEST := ./internal/builds/poller ./internal/test/librarytest
+# The long tests of these packages keep a core busy for minutes, as do those of cmd/tundish. On two cores,
+# they would reach TIMEOUT if all four ran at once.
+BUSIEST := ./internal/test/interop ./internal/test/librarytest ./internal/builds/poller
 
 check-all-tests:
-	@all=$$(printf '%s\n' $(filter-out $(BUSIEST),$(WITH_TESTS)) $(BUSIEST)); \
+	@all=$$(printf '%s\n' $(filter-out $(BUSIEST),$(WITH_TESTS))); \
+	status=0; \
 	if [ -n "$(HAVE_CC)" ]; then \
-		status=0; \
 		$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
 		$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
 		echo "with the race detector:"; \
-		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status; \
+		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)') || status=1; \
 	else \
 		$(NO_CC); \
-		$(RUN_TESTS) $$all; \
-	fi
+		$(RUN_TESTS) $$all || status=1; \
+	fi; \
+	echo "the busiest packages:"; \
+	$(RUN_TESTS) $(BUSIEST) && exit $$status
 
 VENV   := $(BIN)/python
 PYTHON ?= python3
