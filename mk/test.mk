@@ -28,11 +28,11 @@ check-builds: check-build
 	@GOGC=400 $(MAKE) --no-print-directory COMMIT= build-wasm
 
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
-# in which goroutines of ours share memory, and not their long tests with one goroutine.
+# in which goroutines of ours share memory, and not the long tests of theirs that repeat what others do.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
 RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|monitor|stdio|walwatch)|mcpserver|relay|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
-NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows
+NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows|TestOptimisticTransactionsStoreWhatUsualOnesDo|TestIDsStayExactInJavaScriptAfterHundredsOfRestores
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
 # fifth of the processor's time, and most of the waiting. The long tests use the disk.
