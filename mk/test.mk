@@ -132,6 +132,6 @@ test-windows: ## test the store and the rules as programs for Windows; on Linux 
 		./internal/lib/home ./internal/cli/admincmd
 
 test-386: export TMPDIR ?= $(MEMORY)
-test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64; SHORT=-short leaves out the long tests
-	GOARCH=386 CGO_ENABLED=0 $(TEST) $(SHORT) $(PORTABLE)
+test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64
+	GOARCH=386 CGO_ENABLED=0 $(TEST) $(PORTABLE)
 	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish
