@@ -28,8 +28,8 @@ import (
 // hour after the first call ever. If it returns the zero time, the schedule has ended, and PublishEvery returns nil.
 //
 // Runs are published only while some replica is in this call. After an outage, the first missed run
-// comes late. If others were missed too, they are skipped, and an interval begins anew. If you change the
-// schedule, at most one more run comes at its old time. If you remove the call, none comes.
+// comes late. If others were missed too, they are skipped, and the next time is computed from the present.
+// If you change the schedule, at most one more run comes at its old time. If you remove the call, none comes.
 //
 // PublishEvery logs the error and tries again while the database is unreachable, locked or full (LIB-12).
 func (in Inbox) PublishEvery(ctx context.Context, queue, key string, next func(t time.Time) time.Time) error {

@@ -36,7 +36,7 @@ func (g *logGrowth) add(args []any) {
 	g.bytes.Add(int64(bytes))
 }
 
-// takeCheck reports whether a check is due, and if so starts to count anew.
+// takeCheck reports whether a check is due. If so, it resets the bytes and the time since the last check.
 func (g *logGrowth) takeCheck(now time.Time) bool {
 	isDue := g.bytes.Load() >= uncheckedBytes || now.Sub(g.checkedAt) >= uncheckedTime
 	if isDue {

@@ -37,7 +37,7 @@ func (s Schedule) Next(p Progress, now int64) (next Progress, isDue bool, err er
 		now = max(now, p.PublishedAt)
 	}
 	// The stored time stays unless the schedule has changed to an earlier one. Otherwise each restart
-	// would begin an interval anew.
+	// would postpone the next run by a whole interval.
 	due, err := s.after(now)
 	if p.Due == 0 || due != 0 && due < p.Due {
 		p.Due = due
