@@ -80,10 +80,11 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Transaction) (oneshot.O
 // statement, both cost the server less, and it receives and plans the call before it takes the lock. Each
 // query of the function still takes a new snapshot. If lock_inbox fails, a usual transaction checks the
 // timeline and the version.
-const firstCallFormat = "SELECT " + unversioned.Micros + ", * FROM %[1]s.%[2]s(%[1]s.lock_inbox($1, $2, $3, $4, $5, $6, $7)"
+const firstCallFormat = "SELECT %[1]s.%[2]s(%[1]s.lock_inbox($1, $2, $3, $4, $5, $6, $7)"
 
 // queueCalls queues a statement for each call. The last one gets the token. opening has the arguments of
-// lock_inbox before its token.
+// lock_inbox before its token. Each statement selects the function's result as one record, and then the
+// time. As a table in FROM, the result would cost the server a twentieth more for a publish.
 func (t *Tx) queueCalls(calls []oneshot.Call, token int64, opening ...any) {
 	format, schema := firstCallFormat, t.db.Quoted()
 	for i, call := range calls {
@@ -95,8 +96,8 @@ func (t *Tx) queueCalls(calls []oneshot.Call, token int64, opening ...any) {
 		for n := len(args) - len(call.Args); n < len(args); n++ {
 			sql = strconv.AppendInt(append(sql, ", $"...), int64(n+1), 10)
 		}
-		t.queued.Queue(string(sql)+")", args...)
-		format, opening = "SELECT * FROM %s.%s($1", nil
+		t.queued.Queue(string(sql)+"), "+unversioned.Micros, args...)
+		format, opening = "SELECT %s.%s($1", nil
 	}
 }
 
@@ -115,15 +116,12 @@ func (t *Tx) sendOneShot(patient context.Context, calls []oneshot.Call) (sent bo
 
 	t.conn.sendRollback()
 	return true, t.send(t.ctx, responseTimeout, t.queued.Len()-1, func(results pgx.BatchResults) error {
-		var micros int64
-		if err := results.QueryRow().Scan(append([]any{&micros}, calls[0].Dest...)...); err != nil {
-			return err
-		}
-		t.db.setClock(micros)
-		for _, call := range calls[1:] {
-			if err := results.QueryRow().Scan(call.Dest...); err != nil {
+		for _, call := range calls {
+			row := callRow{dest: call.Dest}
+			if err := results.QueryRow().Scan(&row); err != nil {
 				return err
 			}
+			t.db.setClock(row.micros)
 		}
 		return nil
 	})
