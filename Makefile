@@ -44,7 +44,7 @@ test: check-format check-build skip-log ## check the format, and run go test -sh
 	@echo "make test: passed"
 
 test-all: check-format check-vet check-builds skip-log ## run every test on both builds, with the race detector, and vet for all systems
-	@$(MAKE) --no-print-directory -j2 check-all-tests check-python check-modules check-vet-wasm check-systems
+	@$(MAKE) --no-print-directory -j3 check-all-tests check-python check-modules check-vet-wasm check-systems
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
 

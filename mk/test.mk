@@ -1,7 +1,7 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
 .PHONY: skip-log check-build check-builds check-tests check-all-tests check-python python test-root test-windows
-.PHONY: test-386
+.PHONY: check-process-tests check-package-tests test-386
 
 # TIMEOUT is how long the tests of one package may take.
 TIMEOUT ?= 10m
@@ -29,8 +29,7 @@ check-builds: check-build
 
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
 # in which goroutines of ours share memory, and not the long tests of theirs that repeat what others do.
-# The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
-# for races, and is compiled quickly there.
+# The driver without cgo runs the same tests as the one with it.
 RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(awake|loopback|monitor|stdio|walwatch)|mcpserver|relay|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
 NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows|TestOptimisticTransactionsStoreWhatUsualOnesDo|TestIDsStayExactInJavaScriptAfterHundredsOfRestores
 
@@ -68,24 +67,26 @@ check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
-# The long tests of these packages keep a core busy for minutes, as do those of cmd/tundish. On two cores,
-# they would reach TIMEOUT if all four ran at once.
-BUSIEST := ./internal/test/interop ./internal/test/librarytest ./internal/builds/poller
+# The tests of make test-all run in two lanes, so that one has work for the processor while the other waits.
+check-all-tests: check-process-tests check-package-tests
 
-check-all-tests:
-	@all=$$(printf '%s\n' $(filter-out $(BUSIEST),$(WITH_TESTS))); \
+# These packages start thousands of processes. The first would reach TIMEOUT on two cores if all three ran at once.
+COMMAND_TESTS := ./cmd/tundish
+PROCESS_TESTS := ./internal/test/interop ./internal/test/librarytest
+
+check-process-tests:
+	@status=0; \
+	$(RUN_TESTS) $(COMMAND_TESTS) || status=1; \
+	$(RUN_TESTS) $(PROCESS_TESTS) && exit $$status
+
+check-package-tests:
+	@all=$$(printf '%s\n' $(filter-out $(COMMAND_TESTS) $(PROCESS_TESTS),$(WITH_TESTS))); \
+	if [ -z "$(HAVE_CC)" ]; then $(NO_CC); $(RUN_TESTS) $$all; exit; fi; \
 	status=0; \
-	if [ -n "$(HAVE_CC)" ]; then \
-		$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
-		$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
-		echo "with the race detector:"; \
-		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)') || status=1; \
-	else \
-		$(NO_CC); \
-		$(RUN_TESTS) $$all || status=1; \
-	fi; \
-	echo "the busiest packages:"; \
-	$(RUN_TESTS) $(BUSIEST) && exit $$status
+	$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
+	$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
+	echo "with the race detector:"; \
+	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status
 
 VENV   := $(BIN)/python
 PYTHON ?= python3
@@ -132,6 +133,6 @@ test-windows: ## test the store and the rules as programs for Windows; on Linux 
 		./internal/lib/home ./internal/cli/admincmd
 
 test-386: export TMPDIR ?= $(MEMORY)
-test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64
-	GOARCH=386 CGO_ENABLED=0 $(TEST) $(PORTABLE)
+test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64; SHORT=-short leaves out the long tests
+	GOARCH=386 CGO_ENABLED=0 $(TEST) $(SHORT) $(PORTABLE)
 	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish

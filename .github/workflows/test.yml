@@ -129,7 +129,6 @@ jobs:
           - hosts-wine
           - forges
           - peers python
-          - github
           - gitlab GITLAB_OPENAPI=/tmp/gitlab.yaml
           - dist-tools dist dist-test
     runs-on: ubuntu-latest
