@@ -1,0 +1,61 @@
+package app_test
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/memory"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// distantStore offers optimistic turns, as a store on a server does. Each snapshot takes 10 ms.
+type distantStore struct {
+	*memory.Store
+	private.Offer[private.Store]
+}
+
+func (s *distantStore) View(ctx context.Context, fn func(storage.Reader) error) error {
+	time.Sleep(10 * time.Millisecond) // the distance
+	return s.Store.View(ctx, fn)
+}
+
+// Only the snapshot shows that another has read: the turn finds the position that the snapshot has seen.
+// Rules: PG-6.11
+func TestConsumerWithAFilterPausesOnlyIfOthersReadToo(t *testing.T) {
+	for othersRead, want := range map[bool]time.Duration{false: 10 * time.Millisecond, true: (4*10 + 10) * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			other, _ := slowHouse(t, memory.New(), 0)
+			var turns []time.Time
+			passOver := func(_ context.Context, turn private.OptimisticTurn) (private.TurnOutcome, error) {
+				other.pull("s", turn.Grant.Owner) // moves the position, as the server would
+				if turns = append(turns, time.Now()); len(turns) == 1 && othersRead {
+					other.publish("q", `"rejected"`)
+					other.pull("s", turn.Grant.Owner)
+				}
+				if len(turns) < 3 {
+					other.publish("q", `"rejected"`)
+				}
+				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through}, nil
+			}
+			store := &distantStore{Store: other.place.Open()}
+			store.Offer = private.New(private.Store{Self: store, TakeTurn: passOver})
+			in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+			other.must(err)
+
+			stop := (&house{T: t, Inbox: in}).consume(app.Consumer{Filter: `.payload != "rejected"`}, func(context.Context, app.Delivery) error { return nil })
+			elapse(time.Second)
+			other.publish("q", `"rejected"`)
+			elapse(time.Second)
+			other.must(stop())
+			if len(turns) != 3 || turns[2].Sub(turns[1]) != want {
+				t.Errorf("others read: %t; the turns were at %v, want three, the last after %v", othersRead, turns, want)
+			}
+		})
+	}
+}
