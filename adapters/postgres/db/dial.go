@@ -171,5 +171,6 @@ func dialServer(ctx context.Context, config *pgx.ConnConfig) dialResult {
 		normalizeRefusalCode(err)
 		return dialResult{err: err}
 	}
+	acceptEscapedBytea(conn.TypeMap())
 	return dialResult{conn: conn, preferred: preferred}
 }
