@@ -72,15 +72,18 @@ func (c *consumerRun) stepOptimistically(ctx, handlerCtx context.Context) (done 
 	}
 	c.recordOutcomes(ctx, t)
 	c.startJobs(handlerCtx, outcome.Leases, outcome.Items)
-	if drained, othersRead := c.recordTurn(request, outcome), outcome.Before != before; drained && othersRead {
+	switch drained, othersRead := c.recordTurn(request, outcome), outcome.Before != before; {
+	case drained && othersRead:
 		c.restUntil = time.Now().Add(worker.Rest(time.Since(began)))
+	case drained:
+		c.restUntil = time.Now().Add(worker.RestAfterRelease(outcome.Release.Released))
 	}
 	return true, nil
 }
 
 func (c *consumerRun) isFiltered() bool { return c.bound.Subscription.Rules.Filter != "" }
 
-// rest waits for the end of the pause that [worker.Rest] has set. Renewals and a shutdown do not wait.
+// rest waits for the end of the pause after a turn that has found no more items. Renewals and a shutdown do not wait.
 func (c *consumerRun) rest(ctx context.Context) {
 	pause := time.Until(c.restUntil)
 	if c.running > 0 {

@@ -59,3 +59,35 @@ func TestConsumerWithAFilterPausesOnlyIfOthersReadToo(t *testing.T) {
 		})
 	}
 }
+
+// Rules: PG-6.12
+func TestLoneConsumerPausesOnlyAfterItHasReleasedSeveralMessages(t *testing.T) {
+	const snapshot = 10 * time.Millisecond
+	for released, want := range map[int]time.Duration{0: snapshot, 1: snapshot, 2: snapshot + 10*time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			other, _ := slowHouse(t, memory.New(), 0)
+			var turns []time.Time
+			takeTurn := func(_ context.Context, turn private.OptimisticTurn) (private.TurnOutcome, error) {
+				other.pull("s", turn.Grant.Owner) // moves the position, as the server would
+				if turns = append(turns, time.Now()); len(turns) == 1 {
+					other.publish("q", "2")
+				}
+				release := private.PublishOutcome{Released: released}
+				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through, Release: release}, nil
+			}
+			store := &distantStore{Store: other.place.Open()}
+			store.Offer = private.New(private.Store{Self: store, TakeTurn: takeTurn})
+			in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+			other.must(err)
+
+			stop := (&house{T: t, Inbox: in}).consume(app.Consumer{Filter: "false"}, func(context.Context, app.Delivery) error { return nil })
+			elapse(time.Second)
+			other.publish("q", "1")
+			elapse(time.Second)
+			other.must(stop())
+			if len(turns) != 2 || turns[1].Sub(turns[0]) != want {
+				t.Errorf("%d released; the turns were at %v, want two, the last after %v", released, turns, want)
+			}
+		})
+	}
+}

@@ -9,9 +9,22 @@ func Rest(trip time.Duration) time.Duration {
 	return min(max(4*trip, 25*time.Millisecond), 200*time.Millisecond)
 }
 
+// lookInterval is the longest that a consumer waits before it looks for the messages of transactions.
+const lookInterval = 10 * time.Millisecond
+
+// RestAfterRelease returns how long a lone consumer pauses after a turn that has released so many messages,
+// and has found no more items. One message may be a step of a chain, which a pause would slow down. Several
+// are part of a stream, and a turn for every few of those would take the time from their publishers (PG-6.12).
+func RestAfterRelease(messages int) time.Duration {
+	if messages < 2 {
+		return 0
+	}
+	return lookInterval
+}
+
 // NextLook returns when a consumer looks again for a message that its process has published in a
 // transaction, age ago. Nothing reports that transaction's commit. ok is false once the usual polls must
 // do (LIB-4.3).
 func NextLook(age time.Duration) (pause time.Duration, ok bool) {
-	return min(max(age/2, time.Millisecond), 10*time.Millisecond), age < time.Second
+	return min(max(age/2, time.Millisecond), lookInterval), age < time.Second
 }

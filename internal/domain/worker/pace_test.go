@@ -18,6 +18,15 @@ func TestRestGrowsWithTheRoundTripWithinBounds(t *testing.T) {
 	}
 }
 
+// Rules: PG-6.12
+func TestOnlySeveralReleasedMessagesCauseARest(t *testing.T) {
+	for messages, want := range map[int]time.Duration{0: 0, 1: 0, 2: 10 * ms, 500: 10 * ms} {
+		if got := worker.RestAfterRelease(messages); got != want {
+			t.Errorf("after %d messages: got %v, want %v", messages, got, want)
+		}
+	}
+}
+
 // Rules: LIB-4.3
 func TestLooksForAnExpectedMessageSlowDownAndEnd(t *testing.T) {
 	for age, want := range map[time.Duration]time.Duration{0: ms, 8 * ms: 4 * ms, 999 * ms: 10 * ms} {
