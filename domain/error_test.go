@@ -64,3 +64,10 @@ func TestErrorUnwrapsItsCause(t *testing.T) {
 		t.Error("a cause out of nothing")
 	}
 }
+
+func TestOnlyAnErrorWithTheCodeInvalidIsErrInvalid(t *testing.T) {
+	invalid, busy := &domain.Error{Code: domain.Invalid}, &domain.Error{Code: domain.Busy}
+	if !errors.Is(invalid, domain.ErrInvalid) || errors.Is(invalid, io.EOF) || errors.Is(busy, domain.ErrInvalid) {
+		t.Error("errors.Is must match only the code Invalid, and only with ErrInvalid")
+	}
+}

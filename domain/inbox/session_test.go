@@ -59,3 +59,14 @@ func TestEachBranchHasItsOwnRoute(t *testing.T) {
 		}
 	})
 }
+
+// Rules: SES-4.1
+func TestSessionNamesCountUpFromTwo(t *testing.T) {
+	var names []string
+	for range 3 {
+		names = append(names, inbox.SessionName("app", "claude", func(name string) bool { return slices.Contains(names, name) }))
+	}
+	if want := []string{"app.claude", "app.claude-2", "app.claude-3"}; !slices.Equal(names, want) {
+		t.Errorf("got %q, want %q", names, want)
+	}
+}

@@ -88,3 +88,15 @@ func TestUnparkedEntryReturnsToItsState(t *testing.T) {
 	}
 	run(t, rows)
 }
+
+func TestAnErrorIsARefusalOnlyBelowBothLimits(t *testing.T) {
+	p := Policy{Config: Config{MaxAttempts: 3, MaxTransientFailures: 5}}
+	for _, c := range []struct {
+		attempts, transientFails int
+		want                     string
+	}{{2, 4, ReasonRefused}, {3, 0, ReasonFailed}, {1, 5, ReasonFailed}, {0, 0, ReasonFailed}} {
+		if got := p.inferErrorReason(Entry{Attempts: c.attempts, TransientFails: c.transientFails}); got != c.want {
+			t.Errorf("after %d attempts and %d transient failures: got %q, want %q", c.attempts, c.transientFails, got, c.want)
+		}
+	}
+}

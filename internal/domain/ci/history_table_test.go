@@ -43,3 +43,12 @@ func TestOnlyAWakingFailureOfTheHeadCountsAsAWakeUp(t *testing.T) {
 	row("a muted failure", 0, func(m *forge.Mail) { m.Wake = false })
 	row("another commit", 0, func(m *forge.Mail) { m.SHA = "older" })
 }
+
+func TestAnEarlierReleaseCountsAsRunningForTenMinutes(t *testing.T) {
+	const seenAt = 1_800_000_000
+	for age, want := range map[int64]bool{599: true, 600: false} {
+		if got := (History{EarlierSeenAt: seenAt}).IsBesideEarlierRelease(seenAt + age); got != want {
+			t.Errorf("after %d seconds: got %t, want %t", age, got, want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/test/table"
 )
 
 // Rules: SEE-10.2
@@ -193,4 +194,29 @@ func TestAPushIsWatchedOnceUnlessAnAgentHasPushedSince(t *testing.T) {
 	if after := pushes.With("main", []string{"e", "d", "c"}, "d", 303); len(after.Watched) != 1 || after.Watched[0].Commit != "e" {
 		t.Errorf("after an agent's push, got %+v", after)
 	}
+}
+
+// Rules: SEE-10.2
+func TestALandingExpiresAfterAWeek(t *testing.T) {
+	const at, week = 1_800_000_000, 7 * 24 * 3600
+	for age, want := range map[int64]bool{week: false, week + 1: true} {
+		if got := (Landing{At: at}).HasExpired(at + age); got != want {
+			t.Errorf("after %d seconds: got %t, want %t", age, got, want)
+		}
+	}
+}
+
+// Rules: SEE-10.2
+func TestAMergeKeepsItsTitleAndTheEarlierMergesIntoItsBase(t *testing.T) {
+	look := forge.Look{Time: 200, Pulls: []forge.Pull{{Number: 2, Base: "main", Merged: true}}}
+	summary := Summary{Pull: 2, Merge: Landing{Pull: 1, Base: "main", At: 100}}
+	summary.Open.Title = "Fix"
+	row := table.Of(t, summary, func(s Summary) string {
+		merge := s.MergeAfter(look, []forge.Mail{{Kind: "closed", Pull: 2}})
+		return fmt.Sprintf("%q after %d", merge.Title, len(merge.Earlier))
+	})
+	row("a second merge", `"Fix" after 1`, nil)
+	row("the title is another pull request's", `"" after 1`, func(s *Summary) { s.Pull = 3 })
+	row("the first went into another base", `"Fix" after 0`, func(s *Summary) { s.Merge.Base = "release" })
+	row("the same merge again", `"Fix" after 0`, func(s *Summary) { s.Merge.Pull = 2 })
 }

@@ -2,6 +2,7 @@ package session
 
 import (
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/internal/test/table"
 )
@@ -132,4 +133,16 @@ func TestAMirrorIsIgnoredOnlyIfItBringsNoNews(t *testing.T) {
 	row("with webhooks", false, func(m *mirror) { m.Recipes = []string{"github-ci"} })
 	row("another repository", false, func(m *mirror) { m.Upstream.Repo = "me/web" })
 	row("the session's own server", false, func(m *mirror) { m.Upstream = onMirror("main") })
+}
+
+func TestACandidateIsPendingLongerIfTheServerHasNotAnswered(t *testing.T) {
+	candidate := Candidate{Push: Push{Commit: "a", At: pushTime}}
+	for answered, patience := range map[bool]time.Duration{true: candidateTime, false: unansweredTime} {
+		end := pushTime + int64(patience/time.Second)
+		for now, want := range map[int64]bool{end - 1: true, end: false} {
+			if push, pending := (Confirmation{Answered: answered}).Resolve(candidate, now); push != nil || pending != want {
+				t.Errorf("answered: %t; after %d seconds, got %v and %t, want nil and %t", answered, now-pushTime, push, pending, want)
+			}
+		}
+	}
 }

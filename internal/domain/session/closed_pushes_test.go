@@ -167,3 +167,20 @@ func TestAnOldPushThatIsFoundAfterItsSessionWasClosedGetsAPoll(t *testing.T) {
 		t.Errorf("got %v, want %v", pushes, want)
 	}
 }
+
+func TestEachKindOfClosedPushIsRecentToItsLastSecond(t *testing.T) {
+	for name, c := range map[string]struct {
+		push ClosedPush
+		stay time.Duration
+	}{
+		"polled":            {ClosedPush{PushedAt: pushTime, PolledAt: pushTime}, Week},
+		"merged":            {ClosedPush{MergedAt: pushTime, PolledAt: pushTime}, Week},
+		"open pull request": {ClosedPush{PolledAt: pushTime, HasOpenPull: true}, 2 * Week},
+		"never polled":      {ClosedPush{PushedAt: pushTime}, RetentionPeriod},
+	} {
+		pushes, last := ClosedPushes{c.push}, pushTime+int64(c.stay/time.Second)
+		if before, after := len(pushes.Recent(last)), len(pushes.Recent(last+1)); before != 1 || after != 0 {
+			t.Errorf("%s: %d are recent after %v, and %d a second later", name, before, c.stay, after)
+		}
+	}
+}

@@ -101,3 +101,12 @@ func TestTheLongestPauseOfASessionHolds(t *testing.T) {
 		}
 	}
 }
+
+func TestThePauseBeforeARepeatGrowsToTenMinutes(t *testing.T) {
+	failure := Failure{At: time.Unix(1_800_000_000, 0)}
+	for repeats, want := range []time.Duration{20 * time.Second, 2 * time.Minute, 10 * time.Minute, 10 * time.Minute} {
+		if got := failure.repeatTime(repeats).Sub(failure.At); got != want {
+			t.Errorf("after %d repeats: got %v, want %v", repeats, got, want)
+		}
+	}
+}

@@ -134,3 +134,27 @@ func TestAnUnknownConversationIsNeverResumed(t *testing.T) {
 		t.Error("two sessions without a conversation count as one")
 	}
 }
+
+func TestABranchOrACandidateCountsAsAPush(t *testing.T) {
+	row := table.Of(t, Pushes{}, func(p Pushes) bool { return p.Any() })
+	row("neither", false, nil)
+	row("a branch", true, func(p *Pushes) { p.Branches = []Push{{}} })
+	row("a candidate", true, func(p *Pushes) { p.Candidates = []Candidate{{}} })
+}
+
+func TestNewsCountsFromAMinuteBeforeTheFirstPush(t *testing.T) {
+	var p Pushes
+	check := func(when string, want int64) {
+		t.Helper()
+		if p.Since != want {
+			t.Errorf("%s, news counts from %d, want %d", when, p.Since, want)
+		}
+	}
+	p.add(Push{Upstream: Upstream{Branch: "first"}, At: 1000})
+	p.add(Push{Upstream: Upstream{Branch: "second"}, At: 2000})
+	check("after two pushes", 940)
+	p.MarkRead(nil, 940)
+	check("at that very second", 940)
+	p.MarkRead(nil, 500)
+	check("after the clock was set back", 440)
+}
