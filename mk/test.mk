@@ -70,14 +70,17 @@ check-tests:
 # The tests of make test-all run in two lanes, so that one has work for the processor while the other waits.
 check-all-tests: check-process-tests check-package-tests
 
-# These packages start thousands of processes. The first would reach TIMEOUT on two cores if all three ran at once.
+# These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT if
+# they ran in one piece, or beside the other two.
 COMMAND_TESTS := ./cmd/tundish
 PROCESS_TESTS := ./internal/test/interop ./internal/test/librarytest
+SCRIPTS       := ^(TestScript|TestReference)$$
 
 check-process-tests:
 	@status=0; \
-	$(RUN_TESTS) $(COMMAND_TESTS) || status=1; \
-	$(RUN_TESTS) $(PROCESS_TESTS) && exit $$status
+	$(RUN_TESTS) -skip '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
+	$(RUN_TESTS) $(PROCESS_TESTS) || status=1; \
+	$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS) && exit $$status
 
 check-package-tests:
 	@all=$$(printf '%s\n' $(filter-out $(COMMAND_TESTS) $(PROCESS_TESTS),$(WITH_TESTS))); \
