@@ -30,15 +30,6 @@ func migrations() []migration {
 	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}}
 }
 
-// create sets up an empty database, with the tables up to the schema version to. If several
-// processes try at once, one succeeds, and the others find the work done (STO-3).
-func (s *Store) create(ctx context.Context, wait *lockWaiter, conn *connection, to int64) error {
-	if err := s.enableWAL(ctx, wait, conn); err != nil {
-		return err
-	}
-	return s.migrate(ctx, wait, conn, 0, to)
-}
-
 // enableWAL switches the database to WAL mode. The database must belong to tundish or be empty.
 //
 // The switch needs exclusive access. While SQLite waits for that access, it keeps new readers out,
@@ -66,9 +57,13 @@ func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connectio
 }
 
 // migrate upgrades the schema between the versions from and to, in one transaction. from is 0 for
-// an empty database. If another process has changed the version meanwhile, migrate does nothing.
+// an empty database. If several processes try at once, one succeeds, and the others find the work done
+// (STO-3). It first switches to WAL mode, because in any other a reader would make its commit fail.
 func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection, from, to int64) error {
 	const op = "prepare"
+	if err := s.enableWAL(ctx, wait, conn); err != nil {
+		return err
+	}
 	var version int64
 	err := wait.retry(ctx, op, func() (err error) {
 		_, version, err = s.beginAndInspect(ctx, conn, "BEGIN IMMEDIATE", to)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/faultdrv"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
@@ -198,4 +199,26 @@ func testUpgrade012IsMaintenance(t *testing.T, opener Opener) {
 	}
 	must(t, store.Close())
 	must(t, other.Close())
+}
+
+// A backup that is copied into place is not in WAL mode, and there a reader keeps others from committing.
+// Rules: STO-1.3
+func testMigrationWaitsForAReader(t *testing.T, opener Opener) {
+	p := NewPlace(t, opener)
+	writeSchema2(t, p.path)
+	p.raw(t, "PRAGMA journal_mode = DELETE")
+	reader := openRaw(t, p.path)
+	_, err := reader.ExecContext(t.Context(), "BEGIN")
+	must(t, err)
+	var items int
+	err = reader.QueryRowContext(t.Context(), "SELECT count(*) FROM item").Scan(&items)
+	must(t, err)
+	time.AfterFunc(200*time.Millisecond, func() { _ = reader.Close() })
+
+	store := p.store(t, sqlstore.Options{})
+	must(t, lane(accept("ob_1"))(t.Context(), store))
+	must(t, store.Close())
+	if got := p.ask(t, "SELECT count(*) FROM outbox_entry"); got != "1" {
+		t.Errorf("the outbox has %s entries, want 1", got)
+	}
 }

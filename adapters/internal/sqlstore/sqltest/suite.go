@@ -68,6 +68,7 @@ func topics() []topic {
 		{"purge leaves no trace of its items", testErasedByPurge},
 		{"vacuum erases what retention removed", testErasedByVacuum},
 		{"the log mode is restored", testLogMode},
+		{"a migration waits for a reader", testMigrationWaitsForAReader},
 		{"a deadline ends a query", testDeadlineEndsQuery},
 		{"a cancelled change ends at the next row", testCancelledChange},
 		{"a running process reuses its log", testLogIsReused},
