@@ -156,7 +156,7 @@ func (in Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
 }
 
 // After returns the time d after the publish, for a Message's Release or Expires. d is rounded up
-// to whole seconds, and is at least one second.
+// to whole seconds, and is at least one second. It counts from the start of the current second.
 func After(d time.Duration) inbox.When { return inbox.When{In: int64((max(d, 1)-1)/time.Second) + 1} }
 
 // At returns t for a Message's Release or Expires, rounded up to the second. The zero time leaves
