@@ -25,6 +25,17 @@ func (s *distantStore) View(ctx context.Context, fn func(storage.Reader) error) 
 	return s.Store.View(ctx, fn)
 }
 
+// distantHouse shares the database of other, and has takeTurn in place of a server.
+func distantHouse(t *testing.T, other *house, takeTurn func(private.OptimisticTurn) private.TurnOutcome) *house {
+	store := &distantStore{Store: other.place.Open()}
+	store.Offer = private.New(private.Store{Self: store, TakeTurn: func(_ context.Context, turn private.OptimisticTurn) (private.TurnOutcome, error) {
+		return takeTurn(turn), nil
+	}})
+	in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+	other.must(err)
+	return &house{T: t, Inbox: in}
+}
+
 // Only the snapshot shows that another has read: the turn finds the position that the snapshot has seen.
 // Rules: PG-6.11
 func TestConsumerWithAFilterPausesOnlyIfOthersReadToo(t *testing.T) {
@@ -32,7 +43,7 @@ func TestConsumerWithAFilterPausesOnlyIfOthersReadToo(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			other, _ := slowHouse(t, memory.New(), 0)
 			var turns []time.Time
-			passOver := func(_ context.Context, turn private.OptimisticTurn) (private.TurnOutcome, error) {
+			passOver := func(turn private.OptimisticTurn) private.TurnOutcome {
 				other.pull("s", turn.Grant.Owner) // moves the position, as the server would
 				if turns = append(turns, time.Now()); len(turns) == 1 && othersRead {
 					other.publish("q", `"rejected"`)
@@ -41,14 +52,10 @@ func TestConsumerWithAFilterPausesOnlyIfOthersReadToo(t *testing.T) {
 				if len(turns) < 3 {
 					other.publish("q", `"rejected"`)
 				}
-				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through}, nil
+				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through}
 			}
-			store := &distantStore{Store: other.place.Open()}
-			store.Offer = private.New(private.Store{Self: store, TakeTurn: passOver})
-			in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
-			other.must(err)
 
-			stop := (&house{T: t, Inbox: in}).consume(app.Consumer{Filter: `.payload != "rejected"`}, func(context.Context, app.Delivery) error { return nil })
+			stop := distantHouse(t, other, passOver).consume(app.Consumer{Filter: `.payload != "rejected"`}, func(context.Context, app.Delivery) error { return nil })
 			elapse(time.Second)
 			other.publish("q", `"rejected"`)
 			elapse(time.Second)
@@ -67,20 +74,16 @@ func TestLoneConsumerPausesOnlyAfterItHasReleasedSeveralMessages(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			other, _ := slowHouse(t, memory.New(), 0)
 			var turns []time.Time
-			takeTurn := func(_ context.Context, turn private.OptimisticTurn) (private.TurnOutcome, error) {
+			takeTurn := func(turn private.OptimisticTurn) private.TurnOutcome {
 				other.pull("s", turn.Grant.Owner) // moves the position, as the server would
 				if turns = append(turns, time.Now()); len(turns) == 1 {
 					other.publish("q", "2")
 				}
 				release := private.PublishOutcome{Released: released}
-				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through, Release: release}, nil
+				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through, Release: release}
 			}
-			store := &distantStore{Store: other.place.Open()}
-			store.Offer = private.New(private.Store{Self: store, TakeTurn: takeTurn})
-			in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
-			other.must(err)
 
-			stop := (&house{T: t, Inbox: in}).consume(app.Consumer{Filter: "false"}, func(context.Context, app.Delivery) error { return nil })
+			stop := distantHouse(t, other, takeTurn).consume(app.Consumer{Filter: "false"}, func(context.Context, app.Delivery) error { return nil })
 			elapse(time.Second)
 			other.publish("q", "1")
 			elapse(time.Second)

@@ -79,8 +79,8 @@ func TestKeysAndPayloadsStayWholeWithOtherDefaultsOfTheServer(t *testing.T) {
 		for _, setting := range settings {
 			server.Query(t, "ALTER DATABASE "+database+" SET "+setting)
 		}
-		for way, address := range map[string]string{"": server.Address(schema), " through pgbouncer": server.Pooled(schema + "2")} {
-			t.Run(name+way, func(t *testing.T) {
+		for way, address := range map[string]string{"directly": server.Address(schema), "through pgbouncer": server.Pooled(schema + "2")} {
+			t.Run(name+" "+way, func(t *testing.T) {
 				passAwkwardMessages(t, strings.Replace(address, "/postgres?", "/"+database+"?", 1))
 			})
 		}
