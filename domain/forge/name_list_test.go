@@ -13,10 +13,10 @@ func TestAListOfNamesCountsThoseThatDoNotFit(t *testing.T) {
 }
 
 func TestAShortListNamesThreeChecksAndCountsTheOthers(t *testing.T) {
-	for count, want := range map[int]string{3: "ci, ci, ci", 5: "ci, ci, ci and 2 more"} {
+	for count, want := range map[int]string{3: "a, b, c", 5: "a, b, c and 2 more"} {
 		red := make([]redCheck, count)
 		for i := range red {
-			red[i].Name = "ci"
+			red[i].Name = "abcde"[i : i+1]
 		}
 		if got := shortNameList(red); got != want {
 			t.Errorf("%d checks: got %q, want %q", count, got, want)
