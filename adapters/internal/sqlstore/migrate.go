@@ -38,11 +38,15 @@ func migrations() []migration {
 // is the only place that sets a busy timeout.
 func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connection) error {
 	return wait.retry(ctx, "open", func() error {
+		switchMode, err := conn.prepare(ctx, "PRAGMA journal_mode = WAL")
+		if err != nil {
+			return err
+		}
 		if err := conn.exec(ctx, busyTimeoutOn); err != nil {
 			return err
 		}
 		var mode string
-		err := conn.raw.GetContext(ctx, &mode, "PRAGMA journal_mode = WAL")
+		err = switchMode.GetContext(ctx, &mode)
 		if err := conn.exec(context.WithoutCancel(ctx), busyTimeoutOff); err != nil {
 			return err
 		}
