@@ -129,8 +129,13 @@ PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapter
 	./internal/session/process ./internal/session/singleton
 WINE ?= wine
 
+# Wine's services inherit the output of the program that starts them, and go test would wait for them to end.
+# So they start here, and stay until ten minutes after the last test.
+START_WINE = $(WINE)server -p600 >/dev/null 2>&1; $(WINE) wineboot >/dev/null 2>&1 || true
+
 test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
+	$(if $(WINE),$(START_WINE))
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/setup/settings ./internal/lib/stdio \
 		./internal/lib/home ./internal/cli/admincmd
