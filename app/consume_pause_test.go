@@ -21,7 +21,7 @@ type distantStore struct {
 }
 
 func (s *distantStore) View(ctx context.Context, fn func(storage.Reader) error) error {
-	time.Sleep(10 * time.Millisecond) // the distance
+	time.Sleep(10 * time.Millisecond) // simulates the round trip, on the fake clock of synctest
 	return s.Store.View(ctx, fn)
 }
 

@@ -131,7 +131,7 @@ WINE ?= wine
 
 # Wine's services inherit the output of the program that starts them, and go test would wait for them to end.
 # So they start here, and stay until ten minutes after the last test.
-START_WINE = $(WINE)server -p600 >/dev/null 2>&1; $(WINE) wineboot >/dev/null 2>&1 || true
+START_WINE = $(WINE:64=)server -p600 >/dev/null 2>&1; $(WINE) wineboot >/dev/null 2>&1 || true
 
 test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10

@@ -213,6 +213,7 @@ func testMigrationWaitsForAReader(t *testing.T, opener Opener) {
 	var items int
 	err = reader.QueryRowContext(t.Context(), "SELECT count(*) FROM item").Scan(&items)
 	must(t, err)
+	// Nothing signals that the store waits for the lock, so the reader ends after a while.
 	time.AfterFunc(200*time.Millisecond, func() { _ = reader.Close() })
 
 	store := p.store(t, sqlstore.Options{})
