@@ -93,6 +93,7 @@ func TestMembersPublishInOneRoundTripOnceTheOwnerHasWritten(t *testing.T) {
 // Somebody else changes each of the facts while a job runs.
 // Rules: LIB-3.1, PG-6.10
 func TestOptimisticTurnSkipsNoRule(t *testing.T) {
+	short.Skip(t)
 	const second = "EXISTS (SELECT FROM ack WHERE item = 2 AND owner = 'worker')"
 	for name, c := range map[string]struct{ change, proof string }{
 		"another worker has the job": {"UPDATE lease SET attempts = 2", "attempts = 2 FROM lease WHERE item = 1"},

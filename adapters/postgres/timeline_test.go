@@ -89,6 +89,7 @@ func TestARunningProcessNoticesARestoredDump(t *testing.T) {
 
 // Rules: PG-14.1, SRV-2.5
 func TestIDsStayExactInJavaScriptAfterHundredsOfRestores(t *testing.T) {
+	short.Skip(t)
 	p := direct(t).(place)
 	c := newClient(t, p.address)
 	c.publish(t)

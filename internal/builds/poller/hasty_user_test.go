@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/domain/notify"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // The user merges at once whatever is offered without a warning, and otherwise acts only on notifications. Reviewers
@@ -20,6 +21,7 @@ import (
 // pull requests into main.
 // Rules: SEE-9.1, SEE-9.2, SEE-9.3, SEE-9.4, SEE-9.5, SEE-10.2, SEE-10.3, SEE-10.4
 func TestAUserWhoMergesWhateverIsOfferedLosesNothing(t *testing.T) {
+	short.Skip(t)
 	seeds := uint64(2)
 	if os.Getenv("TUNDISH_LONG") != "" {
 		seeds = 20

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Checks fail, hang and are cancelled. Agents give up and quit, reviewers object, and merges break main. In every
@@ -11,12 +13,10 @@ import (
 // ask in their terminals.
 // Rules: SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-10.4
 func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
+	short.Skip(t)
 	seeds := uint64(4)
-	switch {
-	case slow():
+	if slow() {
 		seeds = 20
-	case testing.Short():
-		seeds = 1
 	}
 	for _, setting := range []string{"alone", "team", "stack"} {
 		var pulls, plain, notifications, wakes int

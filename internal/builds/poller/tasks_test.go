@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/turns"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // chore is the truth about a task without a pull request.
@@ -97,6 +98,7 @@ func (o *office) attendChore(c *chore) {
 
 // Rules: SEE-8.2, SEE-8.3, SEE-8.4, SEE-8.5, SEE-8.8
 func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
+	short.Skip(t)
 	for name, c := range map[string]struct {
 		play func(*scene)
 		want []string // a part of each notification

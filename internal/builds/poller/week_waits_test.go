@@ -19,12 +19,14 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Six pull requests are built, reviewed and queued for a week, while their agents give up, quit and come
 // back. The sessions have real records, and the findings pass through the notifier's memory.
 // Rules: SEE-4.1, SEE-4.6, SEE-4.7, WATCH-14.5
 func TestEachPullRequestOfASimulatedWeekWaitsForSomebodyWhoCanAct(t *testing.T) {
+	short.Skip(t)
 	seeds, pause := uint64(1), 8*time.Hour
 	if slow() {
 		seeds, pause = 20, 4*time.Hour
@@ -243,6 +245,7 @@ func (r *rig) leavePulls(count int) (pulls []*githubtest.Pull) {
 // The base moves every five minutes, which changes GitHub's answer about each pull request.
 // Rules: WATCH-2.4, WATCH-14.5
 func TestAHundredLeftPullRequestsLeaveHalfOfTheHourlyRequests(t *testing.T) {
+	short.Skip(t)
 	simulate(t, func(r *rig) {
 		pulls, rounds := r.leavePulls(100), 0
 		r.onRound = func() {
