@@ -54,7 +54,9 @@ func TestLinksAndTopicsExist(t *testing.T) {
 		if strings.Contains(s.path, "testdata/") || strings.HasSuffix(s.path, "_test.go") {
 			continue
 		}
-		report(t, unknownTopics(top, s))
+		if strings.Contains(s.text, "tundish docs ") {
+			report(t, unknownTopics(top, s))
+		}
 		if path.Ext(s.path) != ".md" {
 			continue
 		}

@@ -67,7 +67,7 @@ func untested(rules []rule, files []source) []string {
 	single := regexp.MustCompile(number)
 	named := map[string]bool{}
 	var found []string
-	for _, s := range files {
+	for _, s := range containing(files, "Rules:", "| `") {
 		if path.Ext(s.path) == ".md" && s.path != "docs/rules.md" {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 func unexplainedSleeps(files []source) []string {
 	var found []string
 	starters := bubbleStarters(files)
-	for _, s := range files {
+	for _, s := range containing(files, ".Sleep(", ".After(") {
 		file, fset, err := s.parse()
 		if err != nil {
 			found = append(found, err.Error())
@@ -43,10 +43,10 @@ func unexplainedSleeps(files []source) []string {
 // bubbleStarters lists, by folder, the functions that use synctest for their callers.
 func bubbleStarters(files []source) map[string][]string {
 	starters := map[string][]string{}
-	for _, s := range files {
+	for _, s := range containing(files, "synctest") {
 		file, _, err := s.parse()
 		if err != nil {
-			continue // the caller reports it
+			continue // check-format reports it
 		}
 		for _, decl := range file.Decls {
 			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && mentions(f, "synctest") {

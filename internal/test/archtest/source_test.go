@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -29,6 +30,14 @@ func (s source) parse() (*ast.File, *token.FileSet, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, s.path, s.text, parser.SkipObjectResolution|parser.ParseComments)
 	return file, fset, err
+}
+
+// containing returns the files that have one of the words. It is much quicker than a parser or a
+// regular expression, so a law gives those only the files that can concern it.
+func containing(files []source, words ...string) []source {
+	return slices.DeleteFunc(slices.Clone(files), func(s source) bool {
+		return !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(s.text, word) })
+	})
 }
 
 // sources reads all Go files of the module, whatever build they are for.
