@@ -78,7 +78,7 @@ timeout send each signal twice.`,
 	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
 	cmd.Flags().StringVar(&flags.level, "log-level", "info", "log this `LEVEL` and above: debug, info, warn or error")
 	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs how-to-web")
-	cmd.Flags().BoolVar(&flags.once, "once", false, "process what is due, print counts and exit")
+	cmd.Flags().BoolVar(&flags.once, "once", false, "process one due entry of each lane, print counts and exit")
 	env.AddJSON(cmd)
 	err := cmd.RegisterFlagCompletionFunc("log-level", cobra.FixedCompletions([]cobra.Completion{"debug", "info", "warn", "error"}, cobra.ShellCompDirectiveNoFileComp))
 	if err != nil {
