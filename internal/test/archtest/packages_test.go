@@ -50,16 +50,24 @@ type listed struct {
 // With these fields alone, go does not work out which packages are stale.
 const fields = "-json=ImportPath,ForTest,Name,GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,Imports,Deps"
 
+// answers keeps the list of each build: many tests ask for the same.
+var answers sync.Map
+
 // listWithTests returns the packages of this module, their variants for tests, and the test binaries.
 // All tests take what they need from this one list, because go needs a second for each.
 func listWithTests(t *testing.T, b build) []listed {
 	t.Helper()
+	question := fmt.Sprintf("%q %q", b.env, b.args)
+	if answer, ok := answers.Load(question); ok {
+		return slices.Clone(answer.([]listed))
+	}
 	out := run(t, b, slices.Concat([]string{"list", "-e", "-test", fields}, b.args, []string{"./..."})...)
 	var all []listed
 	for dec := json.NewDecoder(strings.NewReader(out)); ; {
 		var l listed
 		err := dec.Decode(&l)
 		if errors.Is(err, io.EOF) {
+			answers.Store(question, slices.Clone(all))
 			return all
 		}
 		if err != nil {
@@ -88,16 +96,9 @@ func dependencies(t *testing.T, b build, folder string) []string {
 	return all[i].Deps
 }
 
-// answers keeps what go has printed: many tests ask the same.
-var answers sync.Map
-
 // run runs the go command in the root of the module and returns what it prints.
 func run(t *testing.T, b build, args ...string) string {
 	t.Helper()
-	question := fmt.Sprintf("%q %q", b.env, args)
-	if answer, ok := answers.Load(question); ok {
-		return answer.(string)
-	}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir = root(t)
 	cmd.Env = append(os.Environ(), b.env...)
@@ -107,7 +108,6 @@ func run(t *testing.T, b build, args ...string) string {
 	if err != nil {
 		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, stderr.String())
 	}
-	answers.Store(question, string(out))
 	return string(out)
 }
 

@@ -140,15 +140,22 @@ func dangling(rules []rule, files []source) []string {
 // and Python, subtests, and the cases of the shared suites.
 func numbered(rules []rule, files []source) []string {
 	family := strings.ReplaceAll(families(rules), "-", "[-_]?")
-	names := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example|Benchmark|test)\w*)\(|^(?:async )?def (test_\w*)\(|\.Run\("([^"]*)"|\{"([^"]*)", test[A-Z]\w*\}`)
+	// Each expression begins with fixed text, which makes the search fast.
+	forms := []*regexp.Regexp{
+		regexp.MustCompile(`func ((?:Test|Fuzz|Example|Benchmark|test)\w*)\(`),
+		regexp.MustCompile(`def (test_\w*)\(`),
+		regexp.MustCompile(`\.Run\("([^"]*)"`),
+		regexp.MustCompile(`\{"([^"]*)", test[A-Z]\w*\}`),
+	}
 	// The second form is Python's, as in test_pull9_budget.
 	number := regexp.MustCompile(`(?:^|[^A-Z])` + family + `[-_]?[0-9]|_` + strings.ToLower(family) + `[0-9]`)
 	var found []string
 	for _, s := range files {
-		for _, groups := range names.FindAllStringSubmatch(s.text, -1) {
-			name := strings.Join(groups[1:], "") // only one group has matched
-			if number.MatchString(name) {
-				found = append(found, fmt.Sprintf(`%s: the test %q has a rule number in its name; name it after what it checks, and cite the rule in its "Rules:" comment`, s.path, name))
+		for _, form := range forms {
+			for _, groups := range form.FindAllStringSubmatch(s.text, -1) {
+				if name := groups[1]; number.MatchString(name) {
+					found = append(found, fmt.Sprintf(`%s: the test %q has a rule number in its name; name it after what it checks, and cite the rule in its "Rules:" comment`, s.path, name))
+				}
 			}
 		}
 	}
