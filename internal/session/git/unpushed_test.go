@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // withPushedFix leaves the folder app on the branch fix, which it has pushed. The clone other plays the server's part.
@@ -33,6 +35,7 @@ func TestACommitInANewCloneStaysUnpushedWhenTheServerMovesOn(t *testing.T) {
 
 // Rules: SEE-9.3
 func TestOnlyACommitSinceTheLastPushIsUnpushed(t *testing.T) {
+	short.Skip(t)
 	for script, want := range map[string]bool{
 		"":                           false,
 		"commit more":                true,

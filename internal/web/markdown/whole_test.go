@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 var tags = regexp.MustCompile(`<[^>]*>`)
@@ -52,6 +54,7 @@ func withoutSpace(text string) string { return strings.Join(strings.Fields(text)
 
 // Rules: WEB-10.3
 func TestCommandsAndPathsLoseNoCharacter(t *testing.T) {
+	short.Skip(t)
 	d := dice{rand.New(rand.NewPCG(40, 1))}
 	for range 3000 {
 		text := d.one(d.command(), d.command(), "./"+d.path())
