@@ -142,7 +142,7 @@ func numbered(rules []rule, files []source) []string {
 	family := strings.ReplaceAll(families(rules), "-", "[-_]?")
 	// Each expression begins with fixed text, which makes the search fast.
 	forms := []*regexp.Regexp{
-		regexp.MustCompile(`func ((?:Test|Fuzz|Example|Benchmark|test)\w*)\(`),
+		regexp.MustCompile(`\nfunc ((?:Test|Fuzz|Example|Benchmark|test)\w*)\(`),
 		regexp.MustCompile(`def (test_\w*)\(`),
 		regexp.MustCompile(`\.Run\("([^"]*)"`),
 		regexp.MustCompile(`\{"([^"]*)", test[A-Z]\w*\}`),
@@ -152,7 +152,7 @@ func numbered(rules []rule, files []source) []string {
 	var found []string
 	for _, s := range files {
 		for _, form := range forms {
-			for _, groups := range form.FindAllStringSubmatch(s.text, -1) {
+			for _, groups := range form.FindAllStringSubmatch("\n"+s.text, -1) {
 				if name := groups[1]; number.MatchString(name) {
 					found = append(found, fmt.Sprintf(`%s: the test %q has a rule number in its name; name it after what it checks, and cite the rule in its "Rules:" comment`, s.path, name))
 				}
@@ -257,4 +257,5 @@ func TestRuleLawsCatch(t *testing.T) {
 		caught(t, names(text), name)
 	}
 	caught(t, names("func TestTAB2AndUTF8Pass(t *testing.T) {}\nfunc helpAB1() {}\ndef test_tab1_and_ab_2():"))
+	caught(t, names("// Do not write func TestAB1(t *testing.T)."))
 }

@@ -15,7 +15,7 @@ import (
 func unexplainedSleeps(files []source) []string {
 	var found []string
 	starters := bubbleStarters(files)
-	for _, s := range containing(files, ".Sleep(", ".After(") {
+	for _, s := range containing(files, "Sleep(", "After(") {
 		file, fset, err := s.parse()
 		if err != nil {
 			found = append(found, err.Error())
@@ -106,6 +106,8 @@ func TestSleepLawCatches(t *testing.T) {
 	}
 	caught(t, in("time.Sleep(1)"), "a_test.go:2")
 	caught(t, in("<-time.After(1)"), "a_test.go:2")
+	caught(t, in("time.\nSleep(1)"), "a_test.go:2")
+	caught(t, in("<-time.\nAfter(1)"), "a_test.go:2")
 	caught(t, in("for i := 0; i < 3; i++ { time.Sleep(1) }"), "a_test.go:2")
 	caught(t, in("for !done() { time.Sleep(1) }"))
 	caught(t, in("for ; !done(); <-time.After(1) {}"))
