@@ -34,12 +34,16 @@ $(CLIENTS)/gh/bin/gh $(CLIENTS)/glab/bin/glab:
 # What make axe, make github and make gitlab download.
 peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(GLAB) $(filter $(CLIENTS)/%,$(GH))
 
+# These long tests get answers that no short one gets, such as a cancelled check or a bot's review.
+SIMULATIONS := TestEachPullRequestOfASimulatedWeek|TestEveryPullRequestIsMerged|TestAUserWhoMerges|TestEachWayOfWorking|TestAHundredLeftPullRequests
+
 # The test server records what the poller's tests and gh exchange with it. The last run checks that.
 github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
 github: $(OPENAPI) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with gh
 	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; set GH to the path of GitHub's gh, or leave it unset"; exit 1; }
 	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
 	TUNDISH_GH="$(GH)" $(TEST) -count=1 -short -skip TestGhPrChecks ./internal/test/githubtest ./internal/test/forgetest ./internal/builds/...
+	$(TEST) -count=1 -run '$(SIMULATIONS)' ./internal/builds/poller
 	TUNDISH_GH="$(GH)" $(TEST) -count=1 -v -run TestGhPrChecks ./internal/builds/poller
 	TUNDISH_GITHUB_OPENAPI="$(abspath $(OPENAPI))/generated/api.github.com.json" $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
 
