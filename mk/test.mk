@@ -130,8 +130,8 @@ PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapter
 WINE ?= wine
 
 # Wine's services inherit the output of the program that starts them, and go test would wait for them to end.
-# So they start here, and stay until ten minutes after the last test.
-START_WINE = $(WINE:64=)server -p600 >/dev/null 2>&1; $(WINE) wineboot >/dev/null 2>&1 || true
+# So they start here, and stay until ten minutes after the last test. The server needs its folder to exist.
+START_WINE = mkdir -p "$${WINEPREFIX:-$$HOME/.wine}"; $(WINE:64=)server -p600 >/dev/null 2>&1; $(WINE) wineboot >/dev/null 2>&1 || true
 
 test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
