@@ -32,11 +32,11 @@ func (env *Env) GlobalFlags() []string {
 }
 
 // WithFlags returns a copy of the Env that takes --db and --config from flags, a list of names and
-// values such as GlobalFlags returns.
+// values such as GlobalFlags returns. The copy has opened no database yet.
 func (env *Env) WithFlags(flags []string) *Env {
 	other := *env
 	other.global.database, other.global.config = "", ""
-	other.configuration.read, other.server = false, nil
+	other.configuration.read, other.Database, other.server = false, "", nil
 	for i := 0; i+1 < len(flags); i += 2 {
 		switch flags[i] {
 		case "--db":
