@@ -93,8 +93,9 @@ func randomFaults(random *rand.Rand, from []fault) (faults []fault) {
 }
 
 // survive inflicts faults, and lets the build fail. It demands that the session is woken, or else that
-// status and doctor say why not and the user is notified. It reports whether the session was woken.
-func (u *unattended) survive(faults []fault) (isWoken bool) {
+// status and doctor say why not and the user is notified. With mustWake, only waking will do, and the user
+// may hear of nothing but the failed build, which notifies sooner than a stuck process is replaced.
+func (u *unattended) survive(faults []fault, mustWake bool) {
 	u.Helper()
 	ids := map[string]int{"waiter": u.waiterPID(), "poller": u.sessions.PollerPID(), "notifier": u.sessions.Notifier().Health().PID}
 	reason := regexp.MustCompile(`mail cannot wake|mail does not reach|no build (or review )?is seen|tundish watch has stopped|\.yml:\d`)
@@ -106,21 +107,28 @@ func (u *unattended) survive(faults []fault) (isWoken bool) {
 		f.inflict(u, ids)
 	}
 	u.job.Fail("Run tests", failedTest)
+	failedBuild := regexp.MustCompile(`(?m)^tundish: checks have failed on .*\n?`)
 
 	for began := time.Now(); time.Since(began) < healingBound; time.Sleep(time.Second) { // the processes give no notice
 		if u.isWoken() {
 			u.Logf("woken after %.0f s", time.Since(began).Seconds())
-			return true
+			return
 		}
-		if u.notified() != "" && reason.MatchString(u.output("status --all")) {
+		notified := u.notified()
+		if mustWake {
+			notified = failedBuild.ReplaceAllString(notified, "")
+		}
+		if notified != "" && reason.MatchString(u.output("status --all")) {
 			if wrong := regexp.MustCompile(`(?m)^wrong .*`).FindAllString(u.output("doctor"), -1); slices.ContainsFunc(wrong, reason.MatchString) {
 				u.Logf("after %.0f s, the user reads %s", time.Since(began).Seconds(), u.notified())
-				return false
+				if mustWake {
+					u.Error("the fault should have healed")
+				}
+				return
 			}
 		}
 	}
 	u.Fatalf("the notifications are %q\n%s\n%s\n%s", u.notified(), u.output("status --all"), u.output("doctor"), u.output("log"))
-	return false
 }
 
 // sideBySide runs subtests that mostly wait. Unlike t.Parallel, it is not limited by the processors.
@@ -152,9 +160,7 @@ func TestAFailedBuildGetsThroughRandomFaults(t *testing.T) {
 			for _, agentHost := range hosts {
 				tests[f.name+"-"+agentHost] = func(t *testing.T) {
 					mustWake := f.mayHeal && (f.ends != "waiter" || agentHost == "codex")
-					if u := newUnattended(t, builds[i%min(2, len(builds))], agentHost).begin(); !u.survive([]fault{f}) && mustWake {
-						t.Error("the fault should have healed")
-					}
+					newUnattended(t, builds[i%min(2, len(builds))], agentHost).begin().survive([]fault{f}, mustWake)
 				}
 			}
 		}
@@ -163,7 +169,7 @@ func TestAFailedBuildGetsThroughRandomFaults(t *testing.T) {
 	for seed := first; seed < first+seeds; seed++ {
 		tests[fmt.Sprint("seed-", seed)] = func(t *testing.T) {
 			random := rand.New(rand.NewPCG(uint64(seed), 0))
-			newUnattended(t, builds[random.IntN(min(2, len(builds)))], hosts[seed%2]).begin().survive(randomFaults(random, faults))
+			newUnattended(t, builds[random.IntN(min(2, len(builds)))], hosts[seed%2]).begin().survive(randomFaults(random, faults), false)
 		}
 	}
 	sideBySide(t, tests)

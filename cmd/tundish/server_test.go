@@ -54,7 +54,7 @@ func clientEnv(t *testing.T, address string) []string {
 }
 
 func sample() []string {
-	return []string{"ack-outcomes", "due-order", "lease-retry-first", "publish-ids", "retention-age", "one-on-ack", "outbox-run", "seek"}
+	return []string{"ack-outcomes", "due-order", "lease-retry-first", "publish-ids", "retention-age", "one-on-ack", "outbox-run", "seek", "init-remove-status"}
 }
 
 // aboutFiles gives the reasons why scripts cannot run on a server.
@@ -66,6 +66,8 @@ func aboutFiles() map[string]string {
 		width   = "it expects a command line that is not longer than with a path"
 		program = "it needs tundish itself, or a call without --db"
 		long    = "it publishes ten thousand items, one by one"
+		sandbox = "it expects that a sandbox is given the folder of the database"
+		asker   = "it expects a reply to see that the asking command has ended, which only a lock beside a file shows"
 		quick   = "a publish runs filters for 20 ms, and may ask the server meanwhile"
 	)
 	return map[string]string{
@@ -75,6 +77,7 @@ func aboutFiles() map[string]string {
 		"hook-project": quotes, "init": quotes, "init-wake": quotes, "recipes": quotes, "send": quotes,
 		"plugin": quotes, "sessions": program, "shown-flags": quotes, "subscribe-again": quotes, "recipes-here": width, "status-people": width,
 		"init-allow": file, "rule-docker-desktop": file, "send_late_reply": file, "hook-off-path": program, "unsend": program,
+		"init-instructions": quotes, "init-meant": sandbox, "init-off": sandbox, "init-sessions": sandbox, "late-answer": asker,
 		"slow-default-retention": long, "counters-reported-once": quick,
 		"absent": program, "net": program, "output-closed": program, "server-address": program,
 	}
