@@ -93,8 +93,7 @@ func randomFaults(random *rand.Rand, from []fault) (faults []fault) {
 }
 
 // survive inflicts faults, and lets the build fail. It demands that the session is woken, or else that
-// status and doctor say why not and the user is notified. With mustWake, only waking will do, and the user
-// may hear of nothing but the failed build, which notifies sooner than a stuck process is replaced.
+// status and doctor say why not and the user is notified. With mustWake, only waking will do.
 func (u *unattended) survive(faults []fault, mustWake bool) {
 	u.Helper()
 	ids := map[string]int{"waiter": u.waiterPID(), "poller": u.sessions.PollerPID(), "notifier": u.sessions.Notifier().Health().PID}
@@ -115,7 +114,7 @@ func (u *unattended) survive(faults []fault, mustWake bool) {
 			return
 		}
 		notified := u.notified()
-		if mustWake {
+		if mustWake && faults[0].isSlow { // a red branch notifies sooner than a stuck process is replaced
 			notified = failedBuild.ReplaceAllString(notified, "")
 		}
 		if notified != "" && reason.MatchString(u.output("status --all")) {
