@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // spendQuota gives a single worker more rate-limited jobs than it can call between two retries, and
@@ -55,9 +57,14 @@ func (m *month) unparkAll() {
 }
 
 // checkStoredItems allows the queue q its limit, the jobs that are not done, and a few that were
-// finished since retention last spared them.
-func (m *month) checkStoredItems() {
+// finished since retention last spared them. A worker that has stopped in an outage leaves live
+// leases, which keep the latest publishes from removing anything (RET-1.4).
+func (m *month) checkStoredItems(justPublished int) {
 	const finishedLately = 100
+	extra := int64(finishedLately)
+	if m.hasHeldLease() {
+		extra = max(extra, int64(justPublished))
+	}
 	counts, err := m.Queues(m.Context())
 	m.must(err)
 	var undone int64
@@ -66,9 +73,19 @@ func (m *month) checkStoredItems() {
 			undone++
 		}
 	}
-	if counts[0].Count > m.limit+undone+finishedLately {
+	if counts[0].Count > m.limit+undone+extra {
 		m.Errorf("the queue keeps %d items at a limit of %d, and %d jobs are not done", counts[0].Count, m.limit, undone)
 	}
+}
+
+// hasHeldLease reports whether a job of the queue q still counts as running.
+func (m *month) hasHeldLease() bool {
+	var leases []inbox.Lease
+	m.must(m.store.View(m.Context(), func(r storage.Reader) (err error) {
+		leases, err = r.Leases("s", storage.LeaseQuery{})
+		return err
+	}))
+	return slices.ContainsFunc(leases, func(l inbox.Lease) bool { return l.Held(time.Now().Unix()) && m.jobs[l.Item].queue == "q" })
 }
 
 // checkFates looks for lost jobs, after those that were removed before the first worker.

@@ -218,8 +218,9 @@ func (m *month) play() {
 			m.unparkAll()
 		}
 		m.publishJobs("refunds", m.random.IntN(200))
-		m.publishJobs("q", m.random.IntN(300))
-		m.checkStoredItems()
+		published := m.random.IntN(300)
+		m.publishJobs("q", published)
+		m.checkStoredItems(published)
 		elapse(oneDay)
 	}
 	for range 10 { // until every approval has come, and no attempt is left
