@@ -58,11 +58,11 @@ func (m *month) unparkAll() {
 
 // checkStoredItems allows the queue q its limit, the jobs that are not done, and a few that were
 // finished since retention last spared them. A worker that has stopped in an outage leaves live
-// leases, which keep the latest publishes from removing anything (RET-1.4).
+// leases, and the latest publishes cannot remove the items after those (RET-1.4).
 func (m *month) checkStoredItems(justPublished int) {
 	const finishedLately = 100
 	extra := int64(finishedLately)
-	if m.hasHeldLease() {
+	if m.holdsOldJob() {
 		extra = max(extra, int64(justPublished))
 	}
 	counts, err := m.Queues(m.Context())
@@ -78,14 +78,26 @@ func (m *month) checkStoredItems(justPublished int) {
 	}
 }
 
-// hasHeldLease reports whether a job of the queue q still counts as running.
-func (m *month) hasHeldLease() bool {
+// holdsOldJob reports whether a job of the queue q that is past the limit still counts as running.
+func (m *month) holdsOldJob() bool {
 	var leases []inbox.Lease
 	m.must(m.store.View(m.Context(), func(r storage.Reader) (err error) {
 		leases, err = r.Leases("s", storage.LeaseQuery{})
 		return err
 	}))
-	return slices.ContainsFunc(leases, func(l inbox.Lease) bool { return l.Held(time.Now().Unix()) && m.jobs[l.Item].queue == "q" })
+	return slices.ContainsFunc(leases, func(l inbox.Lease) bool {
+		return l.Held(time.Now().Unix()) && m.jobs[l.Item].queue == "q" && m.jobsAfter(l.Item) >= m.limit
+	})
+}
+
+// jobsAfter counts the jobs that were published to the queue q after an item.
+func (m *month) jobsAfter(item int64) (count int64) {
+	for id, job := range m.jobs {
+		if id > item && job.queue == "q" {
+			count++
+		}
+	}
+	return count
 }
 
 // checkFates looks for lost jobs, after those that were removed before the first worker.

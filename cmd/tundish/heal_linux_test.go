@@ -114,7 +114,7 @@ func (u *unattended) survive(faults []fault, mustWake bool) {
 			return
 		}
 		notified := u.notified()
-		if mustWake && faults[0].isSlow { // a red branch notifies sooner than a stuck process is replaced
+		if mustWake && faults[0].isSlow { // a failed build notifies sooner than a stuck process is replaced
 			notified = failedBuild.ReplaceAllString(notified, "")
 		}
 		if notified != "" && reason.MatchString(u.output("status --all")) {
