@@ -38,6 +38,7 @@ peer-tools: $(PEERS)/node_modules/axe-core $(OPENAPI) $(GLAB) $(filter $(CLIENTS
 SIMULATIONS := TestEachPullRequestOfASimulatedWeek|TestEveryPullRequestIsMerged|TestAUserWhoMerges|TestEachWayOfWorking|TestAHundredLeftPullRequests
 
 # The test server records what the poller's tests and gh exchange with it. The last run checks that.
+github: export GOGC = 400
 github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
 github: $(OPENAPI) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with gh
 	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; set GH to the path of GitHub's gh, or leave it unset"; exit 1; }

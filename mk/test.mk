@@ -1,7 +1,7 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
 .PHONY: skip-log check-build check-builds check-tests check-all-tests check-python python test-root test-windows
-.PHONY: check-process-tests check-package-tests test-386
+.PHONY: check-process-tests check-package-tests check-script-tests test-386
 
 # TIMEOUT is how long the tests of one package may take.
 TIMEOUT ?= 10m
@@ -67,8 +67,8 @@ check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
-# The tests of make test-all run in two lanes, so that one has work for the processor while the other waits.
-check-all-tests: check-process-tests check-package-tests
+# The tests of make test-all come in three parts, the longest first.
+check-all-tests: check-process-tests check-package-tests check-script-tests
 
 # These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT if
 # they ran in one piece, or beside the other two.
@@ -79,9 +79,14 @@ SCRIPTS       := ^(TestScript|TestReference)$$
 check-process-tests:
 	@status=0; \
 	$(RUN_TESTS) -skip '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
-	$(RUN_TESTS) $(PROCESS_TESTS) || status=1; \
-	$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS) && exit $$status
+	$(RUN_TESTS) $(PROCESS_TESTS) && exit $$status
 
+check-script-tests:
+	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
+
+# With less garbage collection, linking and running these tests takes a tenth to a fifth less.
+# The other two parts keep Go's default, which is what users' programs have.
+check-package-tests: export GOGC = 400
 check-package-tests:
 	@all=$$(printf '%s\n' $(filter-out $(COMMAND_TESTS) $(PROCESS_TESTS),$(WITH_TESTS))); \
 	if [ -z "$(HAVE_CC)" ]; then $(NO_CC); $(RUN_TESTS) $$all; exit; fi; \
@@ -142,5 +147,5 @@ test-windows: ## test the store and the rules as programs for Windows; on Linux 
 
 test-386: export TMPDIR ?= $(MEMORY)
 test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64; SHORT=-short leaves out the long tests
-	GOARCH=386 CGO_ENABLED=0 $(TEST) $(SHORT) $(PORTABLE)
+	GOARCH=386 CGO_ENABLED=0 GOGC=400 $(TEST) $(SHORT) $(PORTABLE)
 	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish
