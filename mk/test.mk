@@ -70,8 +70,8 @@ check-tests:
 # The tests of make test-all come in three parts, the longest first.
 check-all-tests: check-process-tests check-package-tests check-script-tests
 
-# These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT if
-# they ran in one piece, or beside the other two.
+# These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT beside
+# the other two packages, or in one piece. So they run before those, and their scripts are a part of their own.
 COMMAND_TESTS := ./cmd/tundish
 PROCESS_TESTS := ./internal/test/interop ./internal/test/librarytest
 SCRIPTS       := ^(TestScript|TestReference)$$
@@ -84,7 +84,7 @@ check-process-tests:
 check-script-tests:
 	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
 
-# With less garbage collection, linking and running these tests takes a tenth to a fifth less.
+# With less garbage collection, linking and running these tests takes up to a fifth less.
 # The other two parts keep Go's default, which is what users' programs have.
 check-package-tests: export GOGC = 400
 check-package-tests:
