@@ -26,8 +26,8 @@ check-vet-wasm:
 	CGO_ENABLED=0 $(GO) vet ./...
 
 # Nothing runs these builds, so they are not optimized. Each system compiles everything again,
-# so FreeBSD stands for 32 bits too. They yield to the tests that run beside them.
-VET_FOR = CGO_ENABLED=0 GOOS=$(1) GOARCH=$(2) nice $(GO) vet -tags=$(or $(TAGS_$(1)),$(TAGS_other)) -gcflags='all=-N -l -dwarf=false' ./...
+# so FreeBSD stands for 32 bits too.
+VET_FOR = CGO_ENABLED=0 GOOS=$(1) GOARCH=$(2) $(GO) vet -tags=$(or $(TAGS_$(1)),$(TAGS_other)) -gcflags='all=-N -l -dwarf=false' ./...
 
 check-systems: export GOGC = 400
 check-systems: ## check the types for Windows, macOS, and FreeBSD with 32 bits
