@@ -18,9 +18,14 @@ import (
 var longAfterTheRecording = time.Date(2027, 6, 1, 0, 0, 0, 0, time.UTC)
 
 // releasedShop unpacks the data folder that cmd/tundish/testdata/released/record-relay.go has recorded.
-func releasedShop(t *testing.T) (folder string) {
+func releasedShop(t *testing.T) (folder string) { return unpackReleased(t, "0.5.0/relay.tar.gz") }
+
+// releasedService unpacks the data folder that record-service.go has recorded there.
+func releasedService(t *testing.T) (folder string) { return unpackReleased(t, "0.6.0/service.tar.gz") }
+
+func unpackReleased(t *testing.T, archive string) (folder string) {
 	top := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", "cmd/tundish/testdata/released/0.5.0/relay.tar.gz", "-C", top).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", "cmd/tundish/testdata/released/"+archive, "-C", top).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -88,4 +93,36 @@ func TestProgramStartsWhileItCannotWriteToTheDatabaseOfARelease(t *testing.T) {
 	box := tundishtest.Open(t, tundish.Options{Database: filepath.Join(folder, "inbox.db"), AppDB: readOnly})
 
 	equal(t, "a waiting order", string(must(box.JobByKey(t.Context(), "orders", "5")).Payload), "5")
+}
+
+// Rules: STO-6.7, LIB-8.5
+func TestInboxOfAReleaseKeepsItsIdentity(t *testing.T) {
+	folder := releasedService(t)
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(longAfterTheRecording))
+		s := openShop(t, folder)
+		s.commit(order("4"))
+		var names, registered int
+		check(s.db.QueryRow("SELECT count(DISTINCT inbox), (SELECT count(*) FROM tundish_relay_inboxes) FROM tundish_relay").Scan(&names, &registered))
+		check(s.move())
+
+		equal(t, "names in the rows", names, 1)
+		equal(t, "registered inboxes", registered, 1)
+		equal(t, "orders", payloadsOf(s.Inbox, "orders"), "1 2 3 4")
+		equal(t, "the log", s.log.String(), "")
+	})
+}
+
+// Rules: STO-6.7, LIB-12.2
+func TestPeriodicJobOfAReleaseKeepsItsNextRun(t *testing.T) {
+	folder := releasedService(t)
+	synctest.Test(t, func(t *testing.T) {
+		due := time.Date(2040, 1, 1, 0, 0, 0, 0, time.UTC)
+		time.Sleep(time.Until(due.Add(time.Hour)))
+		s := openShop(t, folder)
+
+		publishFor(s.Inbox, time.Minute, "yearly", every(52*week))
+
+		equal(t, "the missed run", runsSince(s.Inbox, due), "0s")
+	})
 }

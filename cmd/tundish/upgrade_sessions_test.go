@@ -188,7 +188,7 @@ func TestUpgradeKeepsHistoryPausesWorkAndClosedPushes(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.4.0", "0.5.0") { // earlier releases stored none
+		if !h.isFrom("0.4.0", "0.5.0", "0.6.0") { // earlier releases stored none
 			return
 		}
 		pushes := h.store.ClosedPushes()
@@ -207,7 +207,7 @@ func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.5.0") { // earlier releases stored none
+		if !h.isFrom("0.5.0", "0.6.0") { // earlier releases stored none
 			return
 		}
 		if words := h.store.LastWords(h.store.ClosedAs("shop.claude")); words.Text != "Shall I add a checkout too?" {
@@ -217,6 +217,18 @@ func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
 		isAside := h.sh(`tundish --db "$1" --now "$2" status --all --jq 'select(.kind == "branch").set_aside' 2>/dev/null`, h.path+recordedDatabase, polledAt)
 		if isAside != "true\n" {
 			h.Errorf("set_aside is %q", isAside)
+		}
+	})
+}
+
+// Rules: STO-6.7
+func TestUpgradeKeepsTheWorkThatTheUserHasGiven(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		if !h.isFrom("0.6.0") { // earlier releases stored none
+			return
+		}
+		if task := h.store.Task(h.store.ByConversation("claude-code", "app")); task.GivenAt == 0 || task.GivenAt > h.store.UserAt() {
+			h.Errorf("the task is %+v, and the user last gave work at %d", task, h.store.UserAt())
 		}
 	})
 }

@@ -1,0 +1,41 @@
+package postgres_test
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/app"
+)
+
+// loadReleased fills the place's schema from the dump that cmd/tundish/testdata/released/record.sh has made.
+func (p place) loadReleased(t *testing.T, release string) {
+	t.Helper()
+	const load = `gzip -dc "$1" | sed -E "s/(SCHEMA |[ (']|::)released([.;])/\1$2\2/g" | psql -qX -v ON_ERROR_STOP=1 "$3"`
+	dump := "../../cmd/tundish/testdata/released/" + release + "/postgres.sql.gz"
+	server := strings.TrimSuffix(p.server.Address(""), "&schema=")
+	if out, err := exec.CommandContext(t.Context(), "sh", "-c", load, "sh", dump, p.schema, server).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+}
+
+// Rules: STO-6.7, PG-6.6
+func TestOptionalFunctionsOfAReleaseAreUsedAsTheyAre(t *testing.T) {
+	p := direct(t).(place)
+	p.loadReleased(t, "0.6.0")
+	functions := "SELECT string_agg(proname || ' ' || xmin, ', ' ORDER BY proname) FROM pg_proc WHERE pronamespace = '" + p.schema + "'::regnamespace" +
+		" AND proname IN ('lock_inbox', 'position_after', 'publish_items', 'take_turn')"
+	released := p.server.Query(t, functions)
+
+	b := newBusy(t, p.address, app.Options{})
+	if n := b.fewest(func() app.Message { return app.Message{} }); n != 1 {
+		t.Errorf("a publish takes %d round trips, want 1", n)
+	}
+	p.subscribeWorker(t)
+	if err := publishPullAndHandle(t.Context(), b.Inbox); err != nil {
+		t.Error(err)
+	}
+	if today := p.server.Query(t, functions); today != released {
+		t.Errorf("the functions and their transactions were %s, and are %s", released, today)
+	}
+}
