@@ -16,18 +16,18 @@ import (
 
 // distantStore offers optimistic turns, as a store on a server does. Each snapshot takes 10 ms.
 type distantStore struct {
-	*memory.Store
+	memoryStore
 	private.Offer[private.Store]
 }
 
 func (s *distantStore) View(ctx context.Context, fn func(storage.Reader) error) error {
 	time.Sleep(10 * time.Millisecond) // simulates the round trip, on the fake clock of synctest
-	return s.Store.View(ctx, fn)
+	return s.memoryStore.View(ctx, fn)
 }
 
 // distantHouse shares the database of other, and has takeTurn in place of a server.
 func distantHouse(t *testing.T, other *house, takeTurn func(private.OptimisticTurn) private.TurnOutcome) *house {
-	store := &distantStore{Store: other.place.Open()}
+	store := &distantStore{memoryStore: openStore(other.place)}
 	store.Offer = private.New(private.Store{Self: store, TakeTurn: func(_ context.Context, turn private.OptimisticTurn) (private.TurnOutcome, error) {
 		return takeTurn(turn), nil
 	}})

@@ -31,21 +31,24 @@ func TestHandlerParksAndPostpones(t *testing.T) {
 		elapse(3 * time.Minute)
 		h.must(stop())
 		h.equal("attempts", seen, []string{"0s 1", "1s 1", "11s 2", "1m11s 2"})
-		h.equal("the dead letter", h.fate(id), "2 parked: order 7: malformed")
+		h.equal("the dead letter", h.fate(id), withError("2 parked", "order 7: malformed"))
 	})
 }
 
 // Rules: LIB-2.4
 func TestShutdownUsesNoAttempt(t *testing.T) {
-	for want, end := range map[string]func() error{
-		"0":                               func() error { return errors.New("told to stop") },
-		"1 parked: parked by its handler": func() error { return app.Park(nil) },
-		"1 parked: panic: boom":           func() error { panic("boom") },
+	for _, tt := range []struct {
+		end  func() error
+		want string
+	}{
+		{func() error { return errors.New("told to stop") }, "0"},
+		{func() error { return app.Park(nil) }, withError("1 parked", "parked by its handler")},
+		{func() error { panic("boom") }, withError("1 parked", "panic: boom")},
 	} {
 		inBubble(t, func(h *house, _ *slowStore) {
 			id := h.publish("q", "1")
-			h.must(h.consume(app.Consumer{MaxAttempts: 1}, func(ctx context.Context, _ app.Delivery) error { <-ctx.Done(); return end() })())
-			h.equal("the item", h.fate(id), want)
+			h.must(h.consume(app.Consumer{MaxAttempts: 1}, func(ctx context.Context, _ app.Delivery) error { <-ctx.Done(); return tt.end() })())
+			h.equal("the item", h.fate(id), tt.want)
 		})
 	}
 }

@@ -19,7 +19,7 @@ import (
 func TestWorkerFindsAnExpectedMessageSoonAfterItsCommit(t *testing.T) {
 	for _, transaction := range []time.Duration{time.Millisecond, 15 * time.Millisecond, 730 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
-			store := memory.New().Open()
+			store := openStore(memory.New())
 			in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 			if err != nil {
 				t.Fatal(err)

@@ -43,7 +43,13 @@ func (s *slowStore) Update(ctx context.Context, fn func(storage.Writer) error) e
 	}
 	err := s.Store.Update(ctx, func(tx storage.Writer) error {
 		defer func() { <-time.After(s.pause) }() // the commit, in fake time
-		return fn(faultyWriter{tx, tx.(storage.StateWriter)})
+		if states, ok := tx.(storage.StateWriter); ok {
+			return fn(struct {
+				faultyWriter
+				storage.StateWriter
+			}{faultyWriter{tx}, states})
+		}
+		return fn(faultyWriter{tx})
 	})
 	if err == nil {
 		s.commits.Add(1)
@@ -55,10 +61,7 @@ func (s *slowStore) Update(ctx context.Context, fn func(storage.Writer) error) e
 }
 
 // faultyWriter cannot write to two queues.
-type faultyWriter struct {
-	storage.Writer
-	storage.StateWriter
-}
+type faultyWriter struct{ storage.Writer }
 
 func (w faultyWriter) Insert(item inbox.Item) (int64, error) {
 	switch item.Queue {
@@ -71,7 +74,7 @@ func (w faultyWriter) Insert(item inbox.Item) (int64, error) {
 }
 
 func slowHouse(t *testing.T, place *memory.Database, pause time.Duration) (*house, *slowStore) {
-	store := &slowStore{Store: place.Open(), pause: pause}
+	store := &slowStore{Store: openStore(place), pause: pause}
 	in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 	h := &house{T: t, Inbox: in, place: place}
 	h.must(err)

@@ -34,7 +34,7 @@ func TestAReportedWriteWakesOnlyTheConsumersOfItsQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var report func()
 		offer := private.New(private.Store{ReportWrites: func(_ context.Context, written, _ func()) { report = written }})
-		store := &reportingStore{Store: memory.New().Open(), Offer: offer}
+		store := &reportingStore{Store: openStore(memory.New()), Offer: offer}
 		in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 		if err != nil {
 			t.Fatal(err)

@@ -29,7 +29,7 @@ func (c serverTime) Now() time.Time { return c.Clock.Now().Add(5 * time.Minute) 
 
 // remote is a store on a server with that clock, as one process uses it.
 type remote struct {
-	*memory.Store
+	memoryStore
 	clock *ports.ServerClock
 }
 
@@ -39,11 +39,11 @@ func (s remote) begin() { s.clock.Set(serverTime{ports.SystemClock()}.Now()) }
 
 func (s remote) View(ctx context.Context, fn func(storage.Reader) error) error {
 	s.begin()
-	return s.Store.View(ctx, fn)
+	return s.memoryStore.View(ctx, fn)
 }
 
 func (s remote) Update(ctx context.Context, fn func(storage.Writer) error) error {
-	return s.Store.Update(ctx, func(tx storage.Writer) error {
+	return s.memoryStore.Update(ctx, func(tx storage.Writer) error {
 		s.begin()
 		return fn(tx)
 	})
@@ -54,13 +54,13 @@ func (s remote) Update(ctx context.Context, fn func(storage.Writer) error) error
 // Rules: CLOCK-1.1, CLOCK-1.2
 func TestProcessesTakeTheTimeFromTheServer(t *testing.T) {
 	ofStore := func(db *memory.Database) app.Options {
-		return app.Options{Store: remote{db.Open(), ports.NewServerClock()}}
+		return app.Options{Store: remote{openStore(db), ports.NewServerClock()}}
 	}
 	right := func(db *memory.Database) app.Options {
-		return app.Options{Store: db.Open(), Clock: serverTime{ports.SystemClock()}}
+		return app.Options{Store: openStore(db), Clock: serverTime{ports.SystemClock()}}
 	}
 	over := func(db *memory.Database) app.Options {
-		return app.Options{Store: remote{db.Open(), ports.NewServerClock()}, Clock: ports.SystemClock()}
+		return app.Options{Store: remote{openStore(db), ports.NewServerClock()}, Clock: ports.SystemClock()}
 	}
 	want := day(t, right)
 	if diff := cmp.Diff(want, day(t, ofStore)); diff != "" {

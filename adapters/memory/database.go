@@ -130,7 +130,10 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
-	return s.db.update(ctx, func(next *snapshot) error { return fn(private.ShareStates(ctx, writer{reader{next}})) })
+	return s.db.update(ctx, func(next *snapshot) error {
+		w := writer{reader{next}}
+		return private.ShareStates(ctx, w, func() error { return fn(w) })
+	})
 }
 
 // Check implements [storage.Store]. It reports the subscriptions that Break has made unusable.

@@ -111,5 +111,7 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return inbox.Update(ctx, s.db, s.lastLookup.Load(), &s.limits, func(w inbox.Writer) error { return fn(private.ShareStates(ctx, w)) })
+	return inbox.Update(ctx, s.db, s.lastLookup.Load(), &s.limits, func(w inbox.Writer) error {
+		return private.ShareStates(ctx, w, func() error { return fn(w) })
+	})
 }

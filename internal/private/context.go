@@ -27,20 +27,22 @@ func Urgency(ctx context.Context) (start time.Time, ok bool) {
 	return start, ok
 }
 
-// WithStates returns a context for a store's Update, which then sets *states to its own transaction.
-// A user's wrapper around the store may hide [storage.StateWriter], but it passes the context on
-// (RET-5). *states must be nil.
+// WithStates returns a context for a store's Update, which sets *states to its own transaction while that
+// runs. A user's wrapper around the store may hide [storage.StateWriter], and always hides [Schedule], but
+// it passes the context on (RET-5, LIB-11.2). *states must be nil.
 func WithStates(ctx context.Context, states *storage.StateWriter) context.Context {
 	return context.WithValue(ctx, statesKey{}, states)
 }
 
-// ShareStates hands tx to the caller of [WithStates], if there is one and no earlier transaction has
-// been handed to it. It returns tx.
-func ShareStates[Writer storage.StateWriter](ctx context.Context, tx Writer) Writer {
+// ShareStates calls fn. Meanwhile it hands tx to the caller of [WithStates], if there is one and
+// it has no enclosing transaction. A wrapper may run several transactions with one context, for example
+// to retry, so none stays shared after its end.
+func ShareStates(ctx context.Context, tx storage.StateWriter, fn func() error) error {
 	if states, ok := ctx.Value(statesKey{}).(*storage.StateWriter); ok && *states == nil {
 		*states = tx
+		defer func() { *states = nil }()
 	}
-	return tx
+	return fn()
 }
 
 // WithWarningHandler makes a store that is opened with the returned context pass its warnings to

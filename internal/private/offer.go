@@ -1,7 +1,7 @@
 // Package private declares the ports that are not released. An exported interface or method could
 // never change again, so an ability that only this module needs is declared here, where it can.
 //
-//   - [Store], [Tx] and [Schedule] are what our stores and their transactions offer to package app.
+//   - [Store], [Tx] and [Schedule] are what our stores and their transactions offer to app/internal/txn.
 //   - [Inbox] is what package app offers to our other packages.
 //   - context.go has the values that travel in a context, past a signature that is frozen.
 //

@@ -10,8 +10,8 @@ type Store struct {
 	Self any
 
 	// Publish and TakeTurn carry out a request in one round trip, if its conditions hold. Only a store on
-	// a server has them. They bypass Update, so ask [Wraps] before calling them. After an error that does
-	// not wrap storage.ErrUnknown, nothing was stored.
+	// a server has them. They bypass Update, so package txn drops them if the store is wrapped. After an
+	// error that does not wrap storage.ErrUnknown, nothing was stored.
 	Publish  func(context.Context, OptimisticPublish) (PublishOutcome, error)
 	TakeTurn func(context.Context, OptimisticTurn) (TurnOutcome, error)
 

@@ -33,7 +33,8 @@ var ErrClosed error = &domain.Error{Text: "the store is closed"}
 //     [SubscribedReader], and Version() (any, error), without which app.Inbox.Version returns nil.
 //
 // If a wrapper hides the states of one of this module's stores, a publish still respects the limits
-// of other owners (RET-5), provided that Update passes on its context or one derived from it.
+// of other owners (RET-5), provided that Update passes on its context or one derived from it. Only then
+// does JobByKey know that a message is newer than a scheduled one with its key (LIB-11.2).
 type Store interface {
 	// View runs fn on a consistent snapshot. If there is no database yet, fn sees an
 	// empty one, and nothing is created (CMD-5).

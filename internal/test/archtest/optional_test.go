@@ -2,33 +2,56 @@ package archtest
 
 import (
 	"os"
-	"path/filepath"
+	"path"
 	"regexp"
 	"strings"
 	"testing"
 )
 
+// storeProbes lists where a use case takes an incomplete transaction, or asks what a store can do.
+func storeProbes(files []source) (found []string) {
+	probe := regexp.MustCompile(`storage\.(Reader|Writer)\b|private\.(TxOf|ScheduleOf|StoreOf|Wraps)\(|\.\((storage|private)\.`)
+	for _, s := range files {
+		if path.Dir(s.path) != "app" || s.test() {
+			continue
+		}
+		if use := probe.FindString(s.text); use != "" {
+			found = append(found, s.path+" has "+use+"; leave that to app/internal/txn")
+		}
+	}
+	return found
+}
+
+func TestUseCasesSeeOnlyCompleteTransactions(t *testing.T) { report(t, storeProbes(sources(t))) }
+
+func TestStoreProbesAreCaught(t *testing.T) {
+	in := func(file, code string) []string { return storeProbes([]source{{file, code}}) }
+	caught(t, in("app/a.go", "func f(tx storage.Writer)"), "has storage.Writer")
+	caught(t, in("app/a.go", "var _, ok = r.(storage.Finder)"), "has .(storage.")
+	caught(t, in("app/a.go", "var _ = private.TxOf(r)"), "has private.TxOf(")
+	report(t, in("app/a.go", "func f(tx txn.Writer, states storage.StateWriter)"))
+	report(t, in("app/internal/txn/a.go", "func f(tx storage.Writer)"))
+}
+
 // A wrapper of a store silently hides each optional port that it does not forward.
 func TestOptionalPortsAreListed(t *testing.T) {
-	read := func(path string) string {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
+	doc, err := os.ReadFile("../../../ports/storage/store.go")
+	if err != nil {
+		t.Fatal(err)
 	}
-	const probes = "../../../app/optional.go"
-	probe := regexp.MustCompile(`(?:\.\(|\bas\[|\brequirePort\[)storage\.(\w+)`)
-	paths, _ := filepath.Glob("../../../app/*.go")
-	for _, path := range paths {
-		if found := probe.FindString(read(path)); found != "" && filepath.ToSlash(path) != probes && !strings.HasSuffix(path, "_test.go") {
-			t.Errorf("%s probes for a port with %s; move that to optional.go", path, found)
+	probe, probes := regexp.MustCompile(`(?:\.\(|\brequirePort\[)storage\.(\w+)`), 0
+	for _, s := range sources(t) {
+		if path.Dir(s.path) != "app/internal/txn" || s.test() {
+			continue
+		}
+		for _, found := range probe.FindAllStringSubmatch(s.text, -1) {
+			probes++
+			if port := found[1]; port != "Reader" && !strings.Contains(string(doc), "["+port+"]") {
+				t.Errorf("the comment of storage.Store does not list %s", port)
+			}
 		}
 	}
-	doc := read("../../../ports/storage/store.go")
-	for _, found := range probe.FindAllStringSubmatch(read(probes), -1) {
-		if !strings.Contains(doc, "["+found[1]+"]") {
-			t.Errorf("the comment of storage.Store does not list %s", found[1])
-		}
+	if probes == 0 {
+		t.Error("app/internal/txn asks for no optional port")
 	}
 }
