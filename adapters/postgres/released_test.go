@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // loadReleased fills the place's schema from the dump that cmd/tundish/testdata/released/record.sh has made.
 func (p place) loadReleased(t *testing.T, release string) {
 	t.Helper()
-	const load = `gzip -dc "$1" | sed -E "s/(SCHEMA |[ (']|::)released([.;])/\1$2\2/g" | psql -qX -v ON_ERROR_STOP=1 "$3"`
+	const load = `{ gzip -dc "$1"; echo "ALTER SCHEMA released RENAME TO $2;"; } | psql -qX -v ON_ERROR_STOP=1 "$3"`
 	dump := "../../cmd/tundish/testdata/released/" + release + "/postgres.sql.gz"
 	server := strings.TrimSuffix(p.server.Address(""), "&schema=")
 	if out, err := exec.CommandContext(t.Context(), "sh", "-c", load, "sh", dump, p.schema, server).CombinedOutput(); err != nil {
@@ -23,17 +24,16 @@ func (p place) loadReleased(t *testing.T, release string) {
 func TestOptionalFunctionsOfAReleaseAreUsedAsTheyAre(t *testing.T) {
 	p := direct(t).(place)
 	p.loadReleased(t, "0.6.0")
+	p.server.Query(t, "UPDATE "+p.schema+".scheduled SET made = 0") // the clock of these tests would seem to have been set back
 	functions := "SELECT string_agg(proname || ' ' || xmin, ', ' ORDER BY proname) FROM pg_proc WHERE pronamespace = '" + p.schema + "'::regnamespace" +
 		" AND proname IN ('lock_inbox', 'position_after', 'publish_items', 'take_turn')"
 	released := p.server.Query(t, functions)
 
+	p.subscribeWorker(t)
+	p.withInbox(t, func(in *app.Inbox, _ storage.Store) error { return publishPullAndHandle(t.Context(), in) })
 	b := newBusy(t, p.address, app.Options{})
 	if n := b.fewest(func() app.Message { return app.Message{} }); n != 1 {
 		t.Errorf("a publish takes %d round trips, want 1", n)
-	}
-	p.subscribeWorker(t)
-	if err := publishPullAndHandle(t.Context(), b.Inbox); err != nil {
-		t.Error(err)
 	}
 	if today := p.server.Query(t, functions); today != released {
 		t.Errorf("the functions and their transactions were %s, and are %s", released, today)
