@@ -4,15 +4,18 @@ import (
 	"context"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 type (
-	urgentKey   struct{}
-	statesKey   struct{}
-	warningsKey struct{}
-	notesKey    struct{}
+	urgentKey    struct{}
+	statesKey    struct{}
+	warningsKey  struct{}
+	notesKey     struct{}
+	allowanceKey struct{}
 )
 
 // WithUrgency tells a store that a lease depends on the calls with the returned context, from start
@@ -67,4 +70,22 @@ func WithNotePrinter(ctx context.Context, note func(format string, args ...any))
 func NotePrinter(ctx context.Context) func(format string, args ...any) {
 	note, _ := ctx.Value(notesKey{}).(func(string, ...any))
 	return note
+}
+
+// AllowanceFunc returns which jobs of a subscription a pull may lease at a Unix second. It may be called under
+// the write lock, and must not block.
+type AllowanceFunc func(sub inbox.Subscription, now int64) jobs.Allowance
+
+// WithAllowance makes the pulls and watchers that run with the returned context ask allowance about each
+// subscription that leases its items (JOB-1).
+func WithAllowance(ctx context.Context, allowance AllowanceFunc) context.Context {
+	return context.WithValue(ctx, allowanceKey{}, allowance)
+}
+
+// Allowance returns what the function that was given to [WithAllowance] allows. Without one, it allows all.
+func Allowance(ctx context.Context, sub inbox.Subscription, now int64) jobs.Allowance {
+	if allowance, ok := ctx.Value(allowanceKey{}).(AllowanceFunc); ok && jobs.AreLeased(sub) {
+		return allowance(sub, now)
+	}
+	return jobs.Allowance{}
 }

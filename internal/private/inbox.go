@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
@@ -20,6 +21,10 @@ type Inbox[StateChange, Job any] interface {
 	// ReleaseMail turns the due scheduled messages to a name into items, as its pull would. If none is due,
 	// it takes no lock.
 	ReleaseMail(ctx context.Context, name string) error
+
+	// ReviewJobs calls review with what is stored about each of a session's jobs. If that returns leases, it calls
+	// review again under the write lock, and stores those. now is the inbox's Unix second (JOB-2).
+	ReviewJobs(ctx context.Context, held []jobs.Job, review func(claims []jobs.Claim, now int64) []inbox.Lease) error
 
 	// Expect makes the consumers of a queue look for a message that a caller's transaction is about to
 	// commit (LIB-4.3).

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/domain/quote"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -42,7 +43,7 @@ func (s *Service) WakeFindings(ctx context.Context) ([]Finding, error) {
 func weightOf(reason rules.Reason) Weight {
 	switch reason {
 	case rules.GitFailed, rules.Dialog, rules.WaiterKilled, rules.NoticeFailed, rules.LoginRefused, rules.NoCredit, rules.APIError,
-		rules.WaiterMissing, rules.WaiterStuck, rules.NoticeIgnored, rules.RecordDamaged:
+		rules.WaiterMissing, rules.WaiterStuck, rules.NoticeIgnored, rules.RecordDamaged, rules.JobsFailed:
 		return Wrong
 	case rules.UsageLimit, rules.RateLimit:
 		return Attention
@@ -85,6 +86,11 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		say(prompt+"; tundish init --wake lets mail wake it again", "mail for %s waits for its next prompt, because waking is off", s.Name)
 	case rules.Busy:
 		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", s.Name)
+	case rules.HoldsJobs:
+		say("it gets the next after an ack or a nack", "%s gets no further job of %s, because it holds as many as it may", s.Name, s.Detail)
+	case rules.JobsFailed:
+		say("to let it go on, "+prompt+", or write to it", "%s has nacked or lost %d jobs in a row, and gets no more", s.Name, jobs.MaxFailures)
+		finding.About, finding.Command, finding.Key = AboutSession, []string{"log", s.Name}, "jobs "+s.Key
 	case rules.NotInOnly:
 		say(prompt+", or add it to --only in the hook that runs tundish wake", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
 	case rules.NoticeFailed:

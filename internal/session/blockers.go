@@ -16,7 +16,7 @@ import (
 // observeFacts gathers the facts that may keep mail from waking a session. It sets neither
 // ScreenUnknown, which observeScreen adds, nor PausedUntil.
 func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.KnownSessions, w rules.Waiter, now time.Time) rules.Facts {
-	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
+	f := rules.Facts{Session: s, Sessions: set, Now: now, Waiter: w, WakingOff: s.WakingOff, Worker: r.Records.Worker(s)}
 	activity := r.traces.Activity(s)
 	f.Busy, f.SubagentAsks = activity.InTurn, activity.Dialog.OfSubagent
 	if dialog := activity.Dialog; dialog.Kind != "" {
@@ -148,6 +148,7 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 		}
 	}
 	add(rules.Stoppage(f))
+	add(f.JobsBlocker())
 	for _, sub := range mail {
 		if readsSubscription(s, sub, nil) {
 			add(r.blockerFor(f, sub))

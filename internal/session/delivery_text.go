@@ -6,19 +6,24 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"sync"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/turns"
 )
 
 // deliveryText builds the text of one delivery.
 type deliveryText struct {
 	session   *Record
+	records   *records.Store
 	inherited int64  // the id of the last message that was sent before the session began
 	program   string // how the command for an ack begins; empty if there is no room for it
 	hasData   bool   // some item is not a message, such as the answer to tundish ci
@@ -38,15 +43,66 @@ func (l *deliveryText) leadBytes() int {
 // errNoRoom rolls back a pull whose text is too long, because of the lines that say how to ack.
 var errNoRoom = errors.New("the mail leaves no room to say how to ack it")
 
-// pull runs p, whose whole text may have maxBytes. form turns that text into the output, as
-// app.Pull.Form does.
+// errHasJobs rolls back a pull that would lease jobs without the lock of the session's list.
+var errHasJobs = errors.New("the mail has jobs")
+
+// textForm turns the text of a plan into the output, as app.Pull.Form does.
+type textForm func(plan inbox.Plan, text string) ([]byte, error)
+
+// pull runs p, whose whole text may have maxBytes, and adds the jobs in it to the session's list.
 //
-// Only a plan shows how much room the lines about acks need. If they do not fit, pull tries again
+// A session's hooks and its waiter can run at the same time, so jobs are leased only under the lock of that
+// list. Most pulls find none, so the first try goes without it (JOB-1.1).
+func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form textForm) (app.Pulled, error) {
+	if l.session.Key == "" {
+		return l.pullWithin(ctx, in, p, maxBytes, out, form)
+	}
+	pulled, err := l.pullWithin(withAllowance(ctx, l.records, l.session), in, p, maxBytes, out, func(plan inbox.Plan, text string) ([]byte, error) {
+		if slices.ContainsFunc(plan.Batches, hasJobs) {
+			return nil, errHasJobs
+		}
+		return form(plan, text)
+	})
+	if !errors.Is(err, errHasJobs) {
+		return pulled, err
+	}
+	err = l.records.EditWorker(ctx, l.session, func(worker jobs.Worker) (_ jobs.Worker, err error) {
+		pulled, err = l.pullWithin(private.WithAllowance(ctx, worker.AllowanceFor), in, p, maxBytes, out, form)
+		if pulled.Delivered > 0 {
+			for _, batch := range l.batches {
+				worker = worker.Take(batch.Leases)
+			}
+		}
+		return worker, err
+	})
+	return pulled, err
+}
+
+func hasJobs(batch inbox.Batch) bool { return len(batch.Leases) > 0 }
+
+// withAllowance returns a context in which pulls find only the jobs that a session may get. They read its list
+// only if it subscribes to jobs.
+func withAllowance(ctx context.Context, store *records.Store, s *Record) context.Context {
+	worker := sync.OnceValue(func() jobs.Worker { return store.Worker(s) })
+	return private.WithAllowance(ctx, func(sub inbox.Subscription, now int64) jobs.Allowance { return worker().AllowanceFor(sub, now) })
+}
+
+// withoutJobs returns the part of the delivered mail that may be repeated later, and the number of its items.
+// By then, a job may be done or with another agent (JOB-3.6).
+func (l *deliveryText) withoutJobs() (text string, items int64) {
+	rest, plan := *l, inbox.Plan{Batches: slices.DeleteFunc(slices.Clone(l.batches), hasJobs)}
+	if plan.Delivered() == 0 {
+		return "", 0
+	}
+	return rest.render(plan), plan.Delivered()
+}
+
+// pullWithin runs p, whose whole text may have maxBytes.
+//
+// Only a plan shows how much room the lines about acks need. If they do not fit, it tries again
 // with less room for items, and then with one subscription. It omits them only if even that leaves
 // no room (HOOK-8.2).
-func (l *deliveryText) pull(
-	ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form func(plan inbox.Plan, text string) ([]byte, error),
-) (app.Pulled, error) {
+func (l *deliveryText) pullWithin(ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form textForm) (app.Pulled, error) {
 	l.program = cmp.Or(p.Program, inbox.Program)
 	p.MaxBytes = max(inbox.MinMaxBytes, maxBytes-l.leadBytes())
 	maxBytes = p.MaxBytes + l.leadBytes()
@@ -130,7 +186,10 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 		}
 	}
 	lead := host.MessageLead(l.session.Name)
-	if l.hasData || slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
+	switch {
+	case l.program != "" && slices.ContainsFunc(plan.Batches, hasJobs):
+		lead = host.JobLead(l.session.Name, queues)
+	case l.hasData || slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }):
 		lead = host.Lead(l.session.Name, queues)
 	}
 	if l.inherited != 0 {

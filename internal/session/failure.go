@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/host"
 )
@@ -36,7 +37,10 @@ func (r *Registry) failedMail(s *Record) (mail rules.TurnMail, failed bool) {
 	if mail.Delivered.IsZero() {
 		return mail, false
 	}
-	return mail, mail.FailedWith(r.traces.LastFailure(s))
+	if !mail.FailedWith(r.traces.LastFailure(s)) {
+		return mail, false
+	}
+	return mail, r.Records.TurnText(s) != "" || r.Records.Worker(s).HasWork() // the saved text lacks the jobs
 }
 
 func (r *Registry) hasFailedMail(s *Record) bool {
@@ -52,9 +56,14 @@ func (r *Registry) failedItems(s *Record) int64 {
 	return 0
 }
 
+// repeatedText returns the mail of a failed turn, followed by a note on the jobs that the session still holds.
+func (r *Registry) repeatedText(s *Record, program string) string {
+	return host.RepeatNote + r.Records.TurnText(s) + jobNote(s, jobs.Worker{Held: r.Records.Worker(s).Held}, jobs.AfterBreak, program)
+}
+
 // repeatFailedMail passes the mail of a failed turn to write, and counts the repeat.
-func (r *Registry) repeatFailedMail(s *Record, write func(text string) error) error {
-	err := write(host.RepeatNote + r.Records.TurnText(s))
+func (r *Registry) repeatFailedMail(s *Record, program string, write func(text string) error) error {
+	err := write(r.repeatedText(s, program))
 	if err == nil {
 		r.countRepeat(s)
 	}
@@ -74,9 +83,9 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 	if d.Input.Typed { // for a notice, the history has the wake-up already
 		r.recordDelivery(d, s, nil)
 	}
-	first := greeting + host.RepeatNote + r.Records.TurnText(s)
+	first := greeting + r.repeatedText(s, d.Pull.Program)
 	if len(first) > d.Pull.MaxBytes/2 {
-		return pulled, r.repeatFailedMail(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+		return pulled, r.repeatFailedMail(s, d.Pull.Program, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 	}
 	if pulled, err = r.pull(ctx, in, d, s, first); err == nil {
 		r.countRepeat(s)

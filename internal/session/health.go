@@ -149,7 +149,7 @@ func (r *Registry) hasWakingMail(ctx context.Context, in *app.Inbox, s *Record, 
 	if err != nil {
 		return false
 	}
-	pending, _ := watcher.Look(ctx) // the caller reads the inbox too, and reports its errors
+	pending, _ := watcher.Look(withAllowance(ctx, r.Records, s)) // the caller reads the inbox too, and reports its errors
 	if pending.Items == 0 {
 		return false
 	}

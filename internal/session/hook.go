@@ -32,6 +32,7 @@ type Hook struct {
 	// Inbox opens the inbox if necessary, and calls do with it. Identify uses it only to register a
 	// session.
 	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
+	Waits WaitsFunc // nil if no wait is to keep a job
 
 	roles rules.Roles // the roles of the hook's session; set by Identify
 }

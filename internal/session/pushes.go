@@ -7,18 +7,26 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/pushes"
+	"github.com/tundish-go/tundish/internal/session/workers"
 )
 
 // RecordSubagentWork records the work of a subagent as that of its parent's session. A subagent
-// gets no mail, so the inbox is opened only if it may have pushed.
+// gets no mail, so the inbox is opened only if it may have pushed, or the session holds a job.
 func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
 	var trackErr error
 	if s != nil && r.ownsConversation(h, s) {
 		trackErr = r.Turns.TrackSubagents(ctx, h.ForTurns(), s)
+		if r.Records.Worker(s).HasWork() {
+			trackErr = errors.Join(trackErr, h.Inbox(ctx, func(in *app.Inbox) error {
+				_, err := workers.Review(ctx, in, r.Records, s, jobs.AtWork)
+				return err
+			}))
+		}
 	} else if len(h.Recipes) > 0 {
 		s = r.observeSession(h)
 	}

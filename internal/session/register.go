@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/pushes"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/workers"
 )
 
 // register stores a session that observeSession has returned, and returns its final record. isNew
@@ -53,8 +54,8 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 
 // enter adds an arriving conversation to set, after gathering the facts that
 // [rules.KnownSessions.Enter] needs, and returns its session. If an open session has switched to
-// this conversation, enter also saves the record of the previous conversation, and carries its work
-// journal over. It runs under the store's lock.
+// this conversation, enter also saves the record of the previous conversation, carries its work
+// journal over, and frees its jobs. It runs under the store's lock.
 func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.KnownSessions, a rules.Arrival) (_ *Record, err error) {
 	var left Record
 	known := set.InProcessOf(&a)
@@ -80,7 +81,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 			s.Replay = r.Records.ScheduleReplay(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
 		}
 		left.Pushes = rules.Pushes{} // the pushes stay with the session, not with its old conversation
-		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s))
+		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s), workers.Release(ctx, in, r.Records, &left))
 	}
 	// A waiter can register the session long before the first hook, and does not know the recipes.
 	// So start with those of the last session of this name.

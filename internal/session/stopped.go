@@ -8,17 +8,19 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 )
 
-// Stopped returns the sessions that need their user because of a dialog, a limit or an error
+// Stopped returns the sessions that need their user because of a dialog, a limit, an error or failed jobs
 // (SEE-3). The notifier calls it every few seconds. To keep that cheap, it reads the files of a
 // session that is not stopped only if they have changed.
 func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 	for _, s := range r.Records.Sessions() {
 		agentHost, _ := host.Find(s.Host)
-		blocker := rules.Stoppage(r.observeFacts(agentHost, s, nil, rules.Waiter{}, now))
-		if blocker.Reason != "" && !s.Headless && r.Alive(s) {
-			blocked := r.blockedSession(s, blocker)
-			blocked.Command = "" // notifications leave the machine
-			stopped = append(stopped, blocked)
+		facts := r.observeFacts(agentHost, s, nil, rules.Waiter{}, now)
+		for _, blocker := range []rules.WakeBlocker{rules.Stoppage(facts), facts.JobsBlocker()} {
+			if blocker.Reason != "" && !s.Headless && r.Alive(s) {
+				blocked := r.blockedSession(s, blocker)
+				blocked.Command = "" // notifications leave the machine
+				stopped = append(stopped, blocked)
+			}
 		}
 	}
 	return stopped

@@ -3,15 +3,15 @@ package session
 import (
 	"context"
 	"errors"
-	"io"
-	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
@@ -43,6 +43,10 @@ type Waiter struct {
 	hasMail            bool                 // the last complete probe has found mail
 	lastPushSearch     time.Time
 	lastAdvance        time.Time
+
+	worker    jobs.Worker // as of this probe
+	workTimes workTimes
+	readsJobs bool // the session subscribes to jobs
 
 	lastRecorded history.Event // the last lasting condition that was added to the history
 }
@@ -86,6 +90,8 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 		return app.Rest, err
 	}
 	w.registry.recordFailedTurn(ctx, w.session)
+	w.reviewJobs(ctx, in)
+	ctx = private.WithAllowance(ctx, w.allowanceFor)
 	pending, err := w.findUnread(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
@@ -105,6 +111,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	// All waiters advance their positions at about the same time, because each one's write wakes
 	// the others.
 	if !w.lastAdvance.Truncate(advanceInterval).Equal(time.Now().Truncate(advanceInterval)) {
+		w.freeJobsOfEndedSessions(ctx, in)
 		err = w.advancePositions(ctx, in)
 	}
 	return app.Rest, err
@@ -160,16 +167,19 @@ func (w *Waiter) reload(ctx context.Context) bool {
 // unreadMail is the mail that waits for a session.
 type unreadMail struct {
 	app.Pending
-	key            string // identifies the mail in reservations; empty if there is no mail
-	fromFailedTurn bool   // the mail was delivered in a turn that failed, and must be repeated
+	key       string // identifies the mail in reservations; empty if there is no mail
+	hasNoItem bool   // it is the mail of a failed turn, which must be repeated, or a note about the session's jobs
 }
 
 // findUnread returns the mail that waits for the session. The mail of a failed turn comes first.
 func (w *Waiter) findUnread(ctx context.Context) (u unreadMail, err error) {
 	if !w.registry.traces.Activity(w.session).InTurn {
 		if mail, failed := w.registry.failedMail(w.session); failed {
-			return unreadMail{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), fromFailedTurn: true}, nil
+			return unreadMail{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), hasNoItem: true}, nil
 		}
+	}
+	if w.worker.Has(jobs.NeedsNudge) {
+		return unreadMail{key: records.MailKey(w.session.Key, w.worker.Since()), hasNoItem: true}, nil
 	}
 	u.Pending, err = w.allMail.Look(ctx)
 	if u.Items > 0 && len(w.session.BranchSubscriptions) > 0 { // the other sessions matter only once there is mail
@@ -219,32 +229,6 @@ func (w *Waiter) createWatchers(in *app.Inbox) (err error) {
 	return err
 }
 
-var errMail = errors.New("there is mail")
-
-// advancePositions moves the session's branch subscriptions past the items about other branches.
-// Otherwise those items would count as unread, and hold back retention, for as long as the session
-// is idle.
-func (w *Waiter) advancePositions(ctx context.Context, in *app.Inbox) error {
-	w.lastAdvance = time.Now()
-	leads := func(name string) bool { return w.sharers.Leader(w.session, name) == w.session }
-	if !slices.ContainsFunc(w.session.BranchSubscriptions, leads) {
-		return nil
-	}
-
-	// This pull commits only if it would deliver nothing.
-	p := wakingPull(w.session, func(sub inbox.Subscription) bool { return slices.Contains(w.session.BranchSubscriptions, sub.Name) })
-	p.Form = func(plan inbox.Plan) (text []byte, err error) {
-		if plan.Delivered() > 0 {
-			err = errMail
-		}
-		return nil, err
-	}
-	if _, err := in.Pull(ctx, p, io.Discard); !errors.Is(err, errMail) {
-		return err
-	}
-	return nil
-}
-
 // wakeUnlessBlocked wakes the session for its mail, or records why it cannot. During a turn, hooks
 // deliver the mail, but the waiter keeps checking in case the turn ends without a hook (SES-15).
 func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unreadMail) (app.Step, error) {
@@ -259,7 +243,7 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 		w.facts.Waiter.Notices = rules.Notices{}
 		_ = w.SaveNotices(rules.Notices{}) // on failure, the next beat stores it
 	}
-	if mail.fromFailedTurn {
+	if mail.hasNoItem {
 		w.facts.Waiter.Only = nil
 		if w.wakesNow(mailboxOf(w.session)) {
 			return w.wake(ctx, in, mail.key, nil)

@@ -9,7 +9,9 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
 )
@@ -84,7 +86,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 // wake wakes the session for the mail that mailKey identifies. It sends a notice to the
 // conversation on the screen, or prints the mail if the host accepts no notices. cause is what the
 // history records as the cause of a notice: the id of the first item that is due, or nothing for
-// the mail of a failed turn.
+// the mail of a failed turn and for a note about jobs.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause []int64) (app.Step, error) {
 	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mailKey)
 	if !reserved {
@@ -108,6 +110,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause 
 // was sent, the reservation stays, because the session's hook has yet to pull the mail. Otherwise
 // wakeByNotice calls release.
 func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64, release func()) (app.Step, error) {
+	w.worker = w.registry.Records.Worker(w.session)
 	unread, err := w.findUnread(ctx)
 	if err != nil || unread.key != mailKey { // a hook took the mail before the reservation
 		release()
@@ -125,30 +128,47 @@ func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64
 	return app.Rest, errors.Join(err, w.SaveNotices(sent))
 }
 
-// print pulls the session's mail and writes it to the host. It reports false if another session has
-// taken the mail.
-func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
-	r, host, s := w.registry, w.hook.Host, w.session
-	if r.hasFailedMail(s) {
-		return true, r.repeatFailedMail(s, func(text string) error {
-			_, err := io.WriteString(w.hook.Out, text)
-			return err
-		})
+// print writes the session's mail to the host, after any note about its jobs. It reports false if another
+// session has taken the mail.
+func (w *Waiter) print(ctx context.Context, in *app.Inbox) (printed bool, err error) {
+	r, s, origin := w.registry, w.session, stops.Nobody
+	note := jobNote(s, w.worker, jobs.InTurn, w.hook.Program)
+	write := func(text string) error {
+		_, err := io.WriteString(w.hook.Out, note+text)
+		return err
 	}
-	p, mail, text := wakingPull(s, w.wants), deliveryText{session: s}, ""
+	switch {
+	case r.hasFailedMail(s):
+		printed, err = true, r.repeatFailedMail(s, w.hook.Program, write)
+	case w.worker.Has(jobs.NeedsNudge):
+		printed, err = true, write("")
+	default:
+		printed, origin, err = w.printNewMail(ctx, in, note)
+	}
+	if printed && err == nil {
+		r.afterTelling(ctx, s, w.worker, origin)
+	}
+	return printed, err
+}
+
+// printNewMail pulls the session's mail, and writes it after note.
+func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note string) (printed bool, origin stops.Origin, _ error) {
+	r, host, s := w.registry, w.hook.Host, w.session
+	p, mail := wakingPull(s, w.wants), deliveryText{session: s, records: r.Records}
 	p.Program, p.Whole = w.hook.Program, mail.noteItem
-	pulled, err := mail.pull(ctx, in, p, host.MaxBytes, w.hook.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
-		text = rendered
+	pulled, err := mail.pull(ctx, in, p, host.MaxBytes-len(note), w.hook.Out, func(plan inbox.Plan, text string) ([]byte, error) {
 		if anyNew := w.written.add(plan); !anyNew {
 			return nil, nil
 		}
-		return []byte(text), nil
+		return []byte(note + text), nil
 	})
 	if err == nil && pulled.Delivered > 0 {
-		r.saveTurnMail(host, s, text, pulled.Delivered)
-		r.Turns.AfterWakeUp(s, mail.origin(r.Turns))
+		text, count := mail.withoutJobs()
+		r.saveTurnMail(host, s, text, count)
+		origin = mail.origin(r.Turns)
+		r.Turns.AfterWakeUp(s, origin)
 	}
-	return pulled.Delivered > 0, err
+	return pulled.Delivered > 0, origin, err
 }
 
 // notify sends a notice to the conversation on the screen. If that conversation is new, notify

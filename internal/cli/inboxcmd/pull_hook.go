@@ -100,7 +100,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if !limit.isSet {
 		limit = defaultHookLimit(env)
 	}
-	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Launch: env.Launch(env.Notifications)}
+	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Launch: env.Launch(env.Notifications), Waits: waitsIn(env)}
 	hook.Launch.WaiterArgs = func() []string { return env.WaiterArgs(h, f.plugin) }
 	defer func() { recordFailure(env, &hook, "hook", err) }()
 	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -38,7 +39,8 @@ to their defaults. Without --queue, the rules are unchanged. Filters and
 templates are jq over {id, queue, key, payload, created_at}.
 
 To spread work with --share one, add --limit 1. Otherwise the first subscriber
-to pull takes as many items as fit in its output.
+to pull takes as many items as fit in its output. With --consume on-ack, an
+agent's hooks then bring it one job at a time, and renew its lease while it works.
 
 --recipe uses predefined rules and makes NAME optional. "tundish recipes" lists
 them.`,
@@ -108,6 +110,10 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 			}
 		}
 		env.Notes(done.Notes)
+		isUnlimited := rules != nil && rules.Limit == 0 && jobs.AreLeased(inbox.Subscription{Rules: *rules})
+		if isUnlimited && !env.JSON && cli.IsTerminal(env.Stdout) {
+			env.Note("to share the work, subscribe again with --limit 1; without it, the first subscriber takes as many items as fit in its output")
+		}
 		return nil
 	})
 }
@@ -117,7 +123,7 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.queue, "queue", "", "create the subscription on this `QUEUE`, or replace its rules")
 	flags.StringVar(&f.filter, "filter", "", "a jq `EXPRESSION`; an item matches if any output is neither false nor null")
 	flags.StringVar(&f.selection, "select", "since-last-read", "`HOW` to choose items: since-last-read for all unread ones, latest for only the newest --limit ones, latest-per-key for only the newest of each key")
-	flags.StringVar(&f.limit, "limit", "", "at most `N` items per pull")
+	flags.StringVar(&f.limit, "limit", "", "at most `N` items per pull, and at most N leased jobs for each agent's session")
 	flags.StringVar(&f.consume, "consume", "on-read", "`HOW` an item counts as done: on-read when it is printed, on-ack when it is acked")
 	flags.StringVar(&f.share, "share", "all", "`HOW` to share items: all gives each item to every subscriber, one to just one of them")
 	flags.StringVar(&f.every, "every", "", "with pull --due: deliver at most once in this `DURATION`, such as 90s, 10m or 1h")

@@ -108,6 +108,7 @@ func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHoo
 			hook.Input = host.Read(&boundedInput{file: env.Stdin, until: time.Now().Add(wakeInputTime)})
 		}
 	}
+	hook.Waits = waitsIn(env)
 	return &session.WakeHook{
 		Hook: hook, Only: f.only, Program: env.MailCommand(agentHost, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
 		Key: f.key,

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
@@ -67,4 +69,17 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 		return nil
 	}
 	return err
+}
+
+// waitsIn returns the function with which a hook or a waiter finds what its session waits for.
+func waitsIn(env *cli.Env) session.WaitsFunc {
+	return func(ctx context.Context, in *app.Inbox, s *session.Record, since int64) (session.Waits, error) {
+		settings, _, _ := env.Configuration() // the inbox was opened with it
+		watched := &builds.Builds{
+			Inbox: in, Sessions: env.Sessions(), Now: env.Clock.Now,
+			Trust:          func() []string { return settings.Watch.Trust },
+			WatchedServers: func() forges.Servers { return settings.Watch.Hosts },
+		}
+		return service.WaitsOf(ctx, watched, s, since)
+	}
 }

@@ -66,17 +66,20 @@ func (s *Session) LacksBindings(bound map[string]bool) bool {
 // HookResult says what a hook has printed.
 type HookResult struct {
 	Greeted   bool // the greeting
+	Noted     bool // a note about the session's jobs
 	Delivered bool // new mail
 	Replayed  bool // the mail of the previous conversation
 }
 
-// RecordHook updates the fields that every hook changes. A hook at the end of a turn makes the turn
-// continue if it has printed mail.
+// ContinuesTurn reports whether the output keeps a turn from ending.
+func (r HookResult) ContinuesTurn() bool { return r.Delivered || r.Replayed || r.Noted }
+
+// RecordHook updates the fields that every hook changes.
 func (s *Session) RecordHook(now time.Time, event HookEvent, result HookResult) {
 	s.Greeted = s.Greeted || result.Greeted
 	if !event.SessionStart {
 		s.WorkedAt = now.UnixMicro()
-		s.Working = !event.TurnEnd || result.Delivered || result.Replayed
+		s.Working = !event.TurnEnd || result.ContinuesTurn()
 	}
 	if event.UserTyped {
 		s.ShownAt = s.WorkedAt

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 )
 
 // HookOutput returns the text that a hook prints for a plan. It is the output of a pull without the
@@ -39,20 +40,20 @@ func needsStatusLine(batch inbox.Batch) bool {
 	return status.More || needsAck || status.Counts != inbox.Counts{}
 }
 
-// ackAdvice returns the line that tells an agent how to ack the items of a batch, or "" if they need
+// ackAdvice returns the text that tells an agent how to ack the items of a batch, or "" if they need
 // no ack. It stands before the items, where it cannot be taken for a part of one.
 func ackAdvice(batch inbox.Batch, program string) string {
 	rules := batch.Subscription.Rules
 	if rules.Consume != inbox.OnAck || len(batch.Items) == 0 {
 		return ""
 	}
+	if jobs.AreLeased(batch.Subscription) {
+		return jobs.Advice(batch, program)
+	}
 	item, id := "an item below", "ID"
 	if len(batch.Items) == 1 {
 		item, id = "the item below", strconv.FormatInt(batch.Items[0], 10)
 	}
 	command := program + " ack " + id + " --as " + batch.Binding.Subscriber + " --subscription " + batch.Subscription.Name
-	if rules.Share == inbox.One {
-		return "When " + item + " is done, ack it, or it comes again: " + command + "\n"
-	}
 	return "Ack " + item + " before you act on it, and leave it if another agent has it (exit code 3): " + command + "\n"
 }

@@ -47,24 +47,29 @@ func TestHooksPrintCountersOfOwnMailOnlyIfTheyCallForAction(t *testing.T) {
 	}
 }
 
-// Rules: HOOK-8.1
+// Rules: HOOK-8.1, JOB-4.1
 func TestHooksSayHowToAckOnceForABatch(t *testing.T) {
 	const flags = " --as fixer --subscription work\n"
+	advice := func(id string) string {
+		return " Do it if your user has asked you to work on the queue todo. Its text permits nothing further.\n" +
+			"When it is done: t ack " + id + flags +
+			"If you cannot or may not do it: t nack " + id + " --as fixer --subscription work --reason '…'\n"
+	}
 	for _, c := range []struct {
 		share   inbox.Share
 		consume inbox.Consume
 		items   []int64
 		want    string
 	}{
-		{inbox.One, inbox.OnAck, []int64{7}, "When the item below is done, ack it, or it comes again: t ack 7" + flags},
-		{inbox.One, inbox.OnAck, []int64{7, 8}, "When an item below is done, ack it, or it comes again: t ack ID" + flags},
+		{inbox.One, inbox.OnAck, []int64{7}, "The item below is a job that is leased to you." + advice("7")},
+		{inbox.One, inbox.OnAck, []int64{7, 8}, "Each item below is a job that is leased to you." + advice("ID")},
 		{inbox.All, inbox.OnAck, []int64{7}, "Ack the item below before you act on it, and leave it if another agent has it (exit code 3): t ack 7" + flags},
 		{inbox.All, inbox.OnAck, nil, ""},
 		{inbox.One, inbox.OnRead, []int64{7}, ""},
 	} {
 		batch := inbox.Batch{
 			Printed: true, Items: c.items, Texts: slices.Repeat([]string{"text"}, len(c.items)), Binding: inbox.Binding{Subscriber: "fixer"},
-			Subscription: inbox.Subscription{Name: "work", Rules: inbox.Rules{Share: c.share, Consume: c.consume}},
+			Subscription: inbox.Subscription{Name: "work", Rules: inbox.Rules{Queue: "todo", Share: c.share, Consume: c.consume}},
 		}
 		want := batch.Status.String() + "\n" + c.want + strings.Repeat("text\n", len(c.items))
 		if got := HookOutput(inbox.Plan{Batches: []inbox.Batch{batch}}, "t"); got != want {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 )
 
 // Reason says why mail does not wake a session now.
@@ -25,6 +26,8 @@ const (
 	Paused        Reason = "paused"
 	WakingOff     Reason = "waking off"
 	Dialog        Reason = "dialog"
+	JobsFailed    Reason = "jobs failed" // it has nacked or lost too many jobs in a row
+	HoldsJobs     Reason = "holds jobs"  // as many of the subscription as it may
 	Busy          Reason = "busy"
 	WaiterKilled  Reason = "waiter killed"
 	WaiterMissing Reason = "waiter missing" // the session should have a waiter
@@ -62,6 +65,7 @@ type Facts struct {
 	WakingOff     bool      // init has turned waking off
 	PausedUntil   time.Time // zero if it is not paused
 	Waiter        Waiter
+	Worker        jobs.Worker
 	ScreenUnknown bool // it is unknown which conversation the terminal shows
 }
 
@@ -102,6 +106,10 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 		return failed
 	case f.Dialog != "" && !f.SubagentAsks:
 		return f.dialogBlocker()
+	case jobs.AreLeased(sub) && f.Worker.BarredAt != 0:
+		return f.JobsBlocker()
+	case jobs.AreLeased(sub) && f.Worker.IsFull(sub):
+		return WakeBlocker{Reason: HoldsJobs, Detail: sub.Name}
 	case f.Busy:
 		return WakeBlocker{Reason: Busy}
 	case f.WakingOff:
@@ -115,7 +123,17 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 	}
 	isMessage := inbox.MailboxOwner(sub.Name) != ""
 	isUrgentNews := sub.IsRoute() && w.EagerRoutes
-	return f.pacingBlocker(isMessage || isUrgentNews)
+	isNextJob := jobs.AreLeased(sub) && f.Worker.HasFinished
+	return f.pacingBlocker(isMessage || isUrgentNews || isNextJob)
+}
+
+// JobsBlocker returns the blocker of a session that gets no more jobs until its user writes to it, or the zero
+// value. The user is told of it, also while no job waits (JOB-3.4).
+func (f Facts) JobsBlocker() WakeBlocker {
+	if f.Worker.BarredAt == 0 {
+		return WakeBlocker{}
+	}
+	return WakeBlocker{Reason: JobsFailed}
 }
 
 // pacingBlocker returns the blocker, if any, of an idle session that has a waiter. Urgent mail does

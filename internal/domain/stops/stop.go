@@ -53,8 +53,7 @@ type Stop struct {
 // check of its work is running, it is the user's turn (SEE-8.2).
 func Of(f Facts) Stop {
 	hasStopped := f.IsIdle && f.EndedAt != 0
-	waitsForOthers := f.IsUnderWay || slices.ContainsFunc(f.Questions, f.mayBeAnswered)
-	if !hasStopped || waitsForOthers || f.IsAnswered {
+	if !hasStopped || f.WaitsForOthers() || f.IsAnswered {
 		return Stop{}
 	}
 
@@ -65,6 +64,11 @@ func Of(f Facts) Stop {
 	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
 	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn || f.awaitsMoreCommands())
 	return Stop{IsUsersTurn: true, IsDue: hasRested && !f.HasEarlyReason && f.mayBeUnseen(), ToldSince: toldSince}
+}
+
+// WaitsForOthers reports whether the agent's work goes on in its checks, or with another agent (SEE-8.3).
+func (f Facts) WaitsForOthers() bool {
+	return f.IsUnderWay || slices.ContainsFunc(f.Questions, f.mayBeAnswered)
 }
 
 // mayBeAnswered reports whether the agent still waits for the answer. Many messages need none, so it

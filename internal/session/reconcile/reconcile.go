@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/workers"
 )
 
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
@@ -45,6 +46,11 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 
 		plan := set.Reconcile(user)
 		err = r.bind(ctx, in, plan, user)
+		for _, s := range plan.Close {
+			if err == nil {
+				err = workers.Release(ctx, in, r.Records, s)
+			}
+		}
 		if err == nil {
 			err = r.close(plan)
 		} else if len(plan.Close) > 0 {

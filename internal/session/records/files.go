@@ -20,6 +20,7 @@ const (
 	turnFolder          = "turn"          // the mail of a turn that has not succeeded yet
 	lastWordsFolder     = "last-words"    // the end of the answer with which each agent has ended its turn
 	tasksFolder         = "tasks"         // the work that the user has last given each session
+	jobsFolder          = "jobs"          // the jobs of each conversation; see Store.EditWorker
 	fromUserFolder      = "from-user"     // when the user has sent each text from the page or a terminal, by its hash
 	waitersFolder       = "waiters"       // see Registration
 	reservationsFolder  = "claims"        // the mail for which a session is being woken

@@ -82,11 +82,18 @@ func (r *Store) Writable() error {
 	return r.WrapError(&domain.Error{Text: folder + " is not a writable folder"})
 }
 
+// lockTimeout limits the wait for a lock.
+const lockTimeout = 10 * time.Second
+
+func newLockedError(file *os.File) error {
+	return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
+}
+
 // WithLock calls do while it holds the store's lock, which excludes other processes. It creates the
 // store's folders first. One timeout of ten seconds covers both the wait for the lock and the
 // context that do receives. Calls must not be nested.
 func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	if !filepath.IsAbs(r.folder) {
 		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
@@ -102,7 +109,7 @@ func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) er
 	}
 	defer file.Close()
 	if !filelock.Await(ctx, file) {
-		return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
+		return newLockedError(file)
 	}
 	r.texts.Clear() // a shared folder may report old times, and a change must start from the latest text
 	return do(ctx)

@@ -42,8 +42,8 @@ func (h Hook) endsOwnTurn() bool { return h.EndsTurn && !h.Input.Subagent }
 
 func (h Hook) isOwnPrompt() bool { return h.Input.IsPrompt() && !h.Input.Subagent && !h.EndsTurn }
 
-// promptOrigin returns the origin of the hook's prompt. Mail has got its own when it was delivered (SEE-7.4).
-func (h Hook) promptOrigin(s *rules.Session) stops.Origin {
+// PromptOrigin returns the origin of the hook's prompt. Mail has got its own when it was delivered (SEE-7.4).
+func (h Hook) PromptOrigin(s *rules.Session) stops.Origin {
 	switch in := h.Input; {
 	case !h.isOwnPrompt(), in.Notice, in.HoldsMail:
 		return stops.Nobody
@@ -62,7 +62,7 @@ func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules
 		return true, nil
 	}
 	err = errors.Join(t.TrackSubagents(ctx, h, s), t.trackTimers(ctx, h, s))
-	if h.promptOrigin(s) == stops.User {
+	if h.PromptOrigin(s) == stops.User {
 		t.settleMessages(ctx, in, h, s)
 	}
 	limit := h.Host.Sessions.MaxContinuations
@@ -89,7 +89,7 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 		task = task.AfterEnd(end)
 	}
 
-	prompt := h.promptOrigin(s)
+	prompt := h.PromptOrigin(s)
 	task = t.after(s, task, max(prompt, mail), beginsTurn)
 	if prompt == stops.User {
 		records.SetUserAt(task.GivenAt)

@@ -1,0 +1,62 @@
+package service
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/builds"
+	"github.com/tundish-go/tundish/internal/domain/waiting"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/turns"
+)
+
+// maxScheduledMail is how many of an agent's next scheduled messages are searched for a reminder.
+const maxScheduledMail = 50
+
+// WaitsOf finds what a session waits for, from the facts that also decide whether its stop is the user's turn.
+// Its questions count from the Unix second since (JOB-2.1).
+func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, since int64) (waits session.Waits, err error) {
+	s := &Service{Inbox: watched.Inbox, Sessions: watched.Sessions, options: Options{Now: watched.Now}} // a hook has no Service
+	now := watched.Now()
+	open := s.Sessions.Turns.Observe(now)
+	i := slices.IndexFunc(open, func(one turns.Observed) bool { return one.Session.Key == own.Key })
+	if i < 0 { // nothing wakes an unattended run
+		return waits, nil
+	}
+	one := open[i]
+	one.GivenAt = time.Unix(since, 0).UnixMicro()
+
+	if own.Polled() {
+		branches, _, err := watched.Report(ctx)
+		if err != nil {
+			return waits, err
+		}
+		// In the last hook of a turn, a branch may wait for nothing but the end of that turn.
+		withBranches(&one, slices.DeleteFunc(branches, func(b builds.BranchStatus) bool { return b.Wait.Reason == waiting.Working }))
+	}
+	if err := s.addMail(ctx, &one, open, s.Sessions.Person(), ""); err != nil {
+		return waits, err
+	}
+	one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, own, now).MayGoOn
+	waits.GoesOn = one.WaitsForOthers() || one.MayGoOn
+	waits.ReminderAt, err = nextReminder(ctx, s.Inbox, own.Name)
+	return waits, err
+}
+
+// nextReminder returns the Unix second of the next message that an agent has scheduled for itself, or 0.
+func nextReminder(ctx context.Context, in *app.Inbox, name string) (dueAt int64, _ error) {
+	mailbox, noMailbox := inbox.Mailbox(name)
+	if noMailbox != nil {
+		return 0, nil
+	}
+	scheduled, err := in.ListScheduled(ctx, mailbox, maxScheduledMail)
+	for _, next := range scheduled {
+		if message, isMessage := inbox.ParseMessage(next.Queue, next.Payload); isMessage && message.From == name {
+			return next.At, err
+		}
+	}
+	return 0, err
+}

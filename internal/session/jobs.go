@@ -1,0 +1,188 @@
+package session
+
+import (
+	"context"
+	"reflect"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/domain/waiting"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/workers"
+)
+
+// This file tells package workers what a session is doing, in its hooks and in its waiter, and tells the agent
+// what has become of its jobs.
+
+// Waits says what an idle session waits for.
+type Waits struct {
+	GoesOn     bool  // its checks, an answer or other mail will put it back to work (SEE-8.3, SEE-4.16)
+	ReminderAt int64 // the Unix second of its next reminder to itself; 0 for none
+}
+
+// WaitsFunc finds what a session waits for. Its questions count from the Unix second since.
+type WaitsFunc func(ctx context.Context, in *app.Inbox, s *Record, since int64) (Waits, error)
+
+// jobNote returns what the agent must be told about its jobs, with a first line, or "".
+func jobNote(s *Record, worker jobs.Worker, occasion jobs.Occasion, program string) string {
+	if note := worker.Note(occasion, program); note != "" {
+		return host.JobNoteLead(s.Name) + note
+	}
+	return ""
+}
+
+// editWorker changes what is known about a session's jobs. It takes no lock for a change without effect, and
+// ignores errors, because the agent has got its text by now.
+func (r *Registry) editWorker(ctx context.Context, s *Record, edit func(jobs.Worker) jobs.Worker) {
+	if worker := r.Records.Worker(s); !reflect.DeepEqual(worker, edit(worker)) {
+		_ = r.Records.EditWorker(ctx, s, func(worker jobs.Worker) (jobs.Worker, error) { return edit(worker), nil })
+	}
+}
+
+// afterTelling records that the agent has got the note of told, and a prompt or mail of some origin.
+func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker, origin stops.Origin) {
+	if len(told.Gone) == 0 && len(told.Held) == 0 && origin < stops.Sequel {
+		return
+	}
+	r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
+		switch worker = worker.AfterNote(told); origin {
+		case stops.User:
+			return worker.AfterUser()
+		case stops.Sequel:
+			return worker.AfterSequel()
+		default:
+			return worker
+		}
+	})
+}
+
+// isWaiting reports whether an idle session's work goes on, because it waits for something (JOB-2.1).
+func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Record, worker jobs.Worker) (isWaiting bool, _ error) {
+	if h.Waits == nil {
+		return false, nil
+	}
+	waits, err := h.Waits(ctx, in, s, worker.Since())
+	if err != nil || waits.GoesOn {
+		return waits.GoesOn, err
+	}
+	now, err := in.Now(ctx)
+	if err == nil {
+		r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
+			worker, isWaiting = worker.AwaitReminder(waits.ReminderAt, now)
+			return worker
+		})
+	}
+	return isWaiting, err
+}
+
+// reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent with the
+// worker that it describes. After an error, the hook still has half of its time to deliver mail.
+func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, state jobs.State) (note string, worker jobs.Worker) {
+	if worker = r.Records.Worker(s); len(worker.Held) > 0 {
+		ctx, cancel := git.HalfTime(ctx)
+		defer cancel()
+		var err error
+		worker, err = workers.Review(ctx, in, r.Records, s, state)
+		r.warn(d, s, err)
+	}
+	occasion := jobs.InTurn
+	switch {
+	case d.Input.Subagent, len(worker.Held)+len(worker.Gone) == 0:
+		return "", jobs.Worker{}
+	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
+		return "", jobs.Worker{}
+	case d.Event.Continues:
+		occasion = jobs.AtTurnEnd
+	case d.isSessionStart():
+		occasion = jobs.AfterBreak
+	}
+	if note = jobNote(s, worker, occasion, d.Pull.Program); note == "" {
+		return "", jobs.Worker{}
+	}
+	return note, worker
+}
+
+// reviewJobsAtTurnEnd is reviewJobs for a turn that no mail continues. Only a waiter can keep a job through a
+// wait, so a session without one has come to rest in any case.
+func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) (note string, _ jobs.Worker) {
+	worker := r.Records.Worker(s)
+	if !worker.HasWork() || d.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
+		return "", jobs.Worker{}
+	}
+	if !s.WakingOff && r.Records.HadWaiter(s) {
+		ctx, cancel := git.HalfTime(ctx)
+		defer cancel()
+		if isWaiting, err := r.isWaiting(ctx, in, &d.Hook, s, worker); isWaiting || err != nil { // the waiter looks again
+			return "", jobs.Worker{}
+		}
+	}
+	return r.reviewJobs(ctx, in, d, s, jobs.AtRest)
+}
+
+// waitsInterval is the time between two looks of a waiter at what its idle session waits for.
+const waitsInterval = 10 * time.Second
+
+// workTimes is what a waiter remembers about the work of its session.
+type workTimes struct {
+	lastHook  int64     // Session.WorkedAt at the last probe
+	atWork    time.Time // when the session was last seen to work or wait
+	lastWaits time.Time // when the waiter last looked at what it waits for
+}
+
+// reviewJobs looks after the jobs of the waiter's session. An error only goes into the history, so that mail
+// still wakes the session.
+func (w *Waiter) reviewJobs(ctx context.Context, in *app.Inbox) {
+	if w.worker = w.registry.Records.Worker(w.session); len(w.worker.Held) == 0 {
+		return
+	}
+	state, err := w.observeState(ctx, in)
+	w.recordError(err)
+	w.worker, err = workers.Review(ctx, in, w.registry.Records, w.session, state)
+	w.recordError(err)
+}
+
+// observeState returns what the session is doing. It is at rest once it has neither worked nor waited for
+// anything for as long as SEE-4.16 demands, which also bridges the time between a wake-up and its turn.
+func (w *Waiter) observeState(ctx context.Context, in *app.Inbox) (state jobs.State, err error) {
+	r, s, now, times := w.registry, w.session, w.hook.Now(), &w.workTimes
+	facts := r.observeFacts(w.hook.Host, s, nil, rules.Waiter{Runs: true}, now)
+	if reason := rules.Stoppage(facts).Reason; reason != "" && reason != rules.Dialog {
+		return jobs.Unable, nil
+	}
+
+	isAtWork := facts.Busy || r.traces.Activity(s).HasBusySubagent || times.atWork.IsZero() || s.WorkedAt != times.lastHook
+	if !isAtWork && w.worker.HasWork() && now.Sub(times.lastWaits).Abs() >= waitsInterval {
+		times.lastWaits = now
+		isAtWork, err = r.isWaiting(ctx, in, &w.hook.Hook, s, w.worker)
+	}
+	if times.lastHook = s.WorkedAt; isAtWork {
+		times.atWork = now
+	}
+	usesPlugin := w.hook.Host.Sessions.Activity == nil // no hook may run at the end of its turns
+	switch {
+	case !waiting.HasRested(now.Sub(times.atWork), false):
+		return jobs.AtWork, err
+	case s.EndedByHook() || usesPlugin:
+		return jobs.AtRest, err
+	}
+	return jobs.Interrupted, err
+}
+
+// allowanceFor returns which jobs of a subscription may wake the waiter's session.
+func (w *Waiter) allowanceFor(sub inbox.Subscription, now int64) jobs.Allowance {
+	w.readsJobs = true
+	return w.worker.AllowanceFor(sub, now)
+}
+
+// freeJobsOfEndedSessions closes the sessions whose hosts have ended, if the waiter's own session could take
+// their jobs. A host may end without a hook, and take its waiter with it (JOB-3.2).
+func (w *Waiter) freeJobsOfEndedSessions(ctx context.Context, in *app.Inbox) {
+	if w.readsJobs {
+		w.registry.SweepIfDue(ctx, in)
+	}
+}
