@@ -2,6 +2,8 @@ package postgres_test
 
 import (
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,5 +39,46 @@ func TestOptionalFunctionsOfAReleaseAreUsedAsTheyAre(t *testing.T) {
 	}
 	if today := p.server.Query(t, functions); today != released {
 		t.Errorf("the functions and their transactions were %s, and are %s", released, today)
+	}
+}
+
+// A schema keeps the functions that it has, so an edited body would reach only new schemas.
+// Rules: STO-6.7
+func TestReleasedFunctionsChangeOnlyUnderANewName(t *testing.T) {
+	const definitions = `
+SELECT COALESCE(string_agg(proname || ' ' || md5(replace(pg_get_functiondef(oid), $1::text || '.', '')), ','), '')
+FROM pg_proc WHERE pronamespace = $1::text::regnamespace`
+	functionsOf := func(p place) map[string]string {
+		digests := map[string]string{}
+		for function := range strings.SplitSeq(p.server.Query(t, definitions, p.schema), ",") {
+			name, digest, _ := strings.Cut(function, " ")
+			digests[name] = digest
+		}
+		return digests
+	}
+	fresh := direct(t).(place)
+	fresh.subscribeWorker(t)
+	today := functionsOf(fresh)
+
+	dumps, _ := filepath.Glob("../../cmd/tundish/testdata/released/*.*.*/postgres.sql.gz")
+	compared := 0
+	for _, dump := range dumps {
+		release := filepath.Base(filepath.Dir(dump))
+		if slices.Contains([]string{"0.3.0", "0.4.0", "0.5.0"}, release) { // unversioned.Renew replaces their functions
+			continue
+		}
+		p := direct(t).(place)
+		p.loadReleased(t, release)
+		for name, released := range functionsOf(p) {
+			if digest, exists := today[name]; exists {
+				compared++
+				if digest != released {
+					t.Errorf("the function %s differs from that of %s; give it a new name", name, release)
+				}
+			}
+		}
+	}
+	if compared < 4 {
+		t.Errorf("only %d functions were compared", compared)
 	}
 }

@@ -50,6 +50,8 @@ func (r Retention) Excess(count int64) int64 {
 // A subscription without subscribers does not lower the floor (RET-3), and neither does a closed
 // session (SES-8). If a subscription's rules cannot be read, the conditions of both share all and
 // share one apply to it.
+//
+// PostgreSQL's function publish_items repeats this rule, so change both together.
 func Hold(readers []QueueReader, top int64) int64 {
 	for _, r := range readers {
 		r.Bindings = slices.DeleteFunc(slices.Clone(r.Bindings), func(b Binding) bool { return b.NextAt == Suspended })
@@ -151,6 +153,8 @@ func Drop(readers []QueueReader, losses []Loss, matches func(subscription string
 // Advance returns a position after items were removed. The position moves past the removed items
 // that directly follow it, but never past a kept item (RET-2). removed must be ascending. next is
 // the first kept item after the position, or 0 if there is none.
+//
+// PostgreSQL's function position_after repeats this rule, so change both together.
 func Advance(position int64, removed []int64, next int64) int64 {
 	for _, id := range removed {
 		if next != 0 && id > next {

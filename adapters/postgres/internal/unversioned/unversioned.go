@@ -1,7 +1,8 @@
 // Package unversioned contains optional indexes and SQL functions that make workers fast. They are
 // not part of any schema version. Earlier releases of tundish still work on a schema that has them.
 // This release must also work without them, because only the owner of the tables can create them
-// (decision 20). To change an index or a function, give it a new name.
+// (decision 20). To change an index or a function, give it a new name: an existing schema keeps
+// what it has under the old one.
 package unversioned
 
 import (
