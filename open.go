@@ -44,7 +44,7 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 		return nil, err
 	}
 
-	in := &Inbox{store: store, outbox: &settings.Outbox, log: o.Log}
+	in := &Inbox{store: store, outbox: &settings.Outbox, log: o.Log, periodicCalls: new(periodicCalls)}
 	in.Inbox, err = app.New(o.withRetention(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Log: o.Log}, settings))
 	if err == nil {
 		_, err = in.Version(ctx)

@@ -26,6 +26,10 @@ import (
 // next gets a local time t, and returns the time of the first run after it. That is rounded up to the second.
 // next can be the method Next of a cron library, or return t.Add(time.Hour) for a run each hour, beginning an
 // hour after the first call ever. If it returns the zero time, the schedule has ended, and PublishEvery returns nil.
+// If it returns no time after t, as time.Date can where summer time begins, PublishEvery logs a warning and
+// asks about later times. It fails only if none within a day gives a later run.
+//
+// A key has one schedule. Two calls with the same queue and key lose runs, so the second logs a warning.
 //
 // Runs are published only while some replica is in this call. After an outage, the first missed run
 // comes late. If others were missed too, they are skipped, and the next time is computed from the present.
@@ -39,8 +43,16 @@ func (in Inbox) PublishEvery(ctx context.Context, queue, key string, next func(t
 	if next == nil {
 		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the schedule of %q is nil", key), Remedy: "pass a function that returns the next time"}
 	}
-	job := periodicJob{in: in.Inbox, clock: storage.ClockOf(in.store), queue: queue, key: key, schedule: next}
-	return job.run(ctx, cmp.Or(in.log, slog.Default()))
+	job := periodicJob{
+		in: in.Inbox, clock: storage.ClockOf(in.store), log: cmp.Or(in.log, slog.Default()).With("queue", queue, "key", key),
+		calls: cmp.Or(in.periodicCalls, new(periodicCalls)), queue: queue, key: key, schedule: next,
+	}
+	isSecond, leave := job.calls.enter(queue, key)
+	defer leave()
+	if isSecond {
+		job.log.WarnContext(ctx, "tundish: PublishEvery is already running for this queue and key, and two schedules lose each other's runs; give each its own key")
+	}
+	return job.run(ctx)
 }
 
 const (
@@ -59,54 +71,61 @@ const (
 type periodicJob struct {
 	in         *app.Inbox
 	clock      ports.Clock // the inbox's, so that replicas on a server agree
+	log        *slog.Logger
+	calls      *periodicCalls
 	queue, key string
 	schedule   periodic.Schedule
 }
 
-func (j periodicJob) run(ctx context.Context, log *slog.Logger) error {
+func (j periodicJob) run(ctx context.Context) error {
 	var warnedAt time.Time
+	var knownStall int64
 	for ctx.Err() == nil {
-		progress, err := j.advance(ctx)
+		plan, err := j.advance(ctx)
+		if plan.StalledAt != 0 && plan.StalledAt != knownStall {
+			j.log.WarnContext(ctx, "tundish: the schedule of a periodic job gave no later run, so it was asked about a later time", "after", time.Unix(plan.StalledAt, 0))
+			knownStall = plan.StalledAt
+		}
 		switch {
 		case ctx.Err() != nil, errors.Is(err, app.ErrStateChanged): // the call has ended, or another replica came first
 		case trouble.Temporary(err):
 			if time.Since(warnedAt) >= periodicWarningInterval {
-				log.WarnContext(ctx, "tundish: a periodic job cannot be published now; trying again", "queue", j.queue, "key", j.key, "error", err)
+				j.log.WarnContext(ctx, "tundish: a periodic job cannot be published now; trying again", "error", err)
 				warnedAt = time.Now()
 			}
 			sleep(ctx, periodicRetryPause)
-		case err != nil || progress.Due == 0:
+		case err != nil || plan.Due == 0:
 			return err
 		default:
-			j.sleepUntil(ctx, time.Unix(progress.Due, 0))
+			j.sleepUntil(ctx, time.Unix(plan.Due, 0))
 		}
 	}
 	return nil
 }
 
 // advance publishes the run that is due, if there is one, and stores the time of the next.
-func (j periodicJob) advance(ctx context.Context) (periodic.Progress, error) {
+func (j periodicJob) advance(ctx context.Context) (periodic.Plan, error) {
 	var stored periodic.Progress
 	state, err := j.in.State(ctx, fmt.Sprintf("tundish-periodic/%.16x", sha256.Sum256([]byte(j.queue+"\n"+j.key))))
 	if err != nil {
-		return stored, err
+		return periodic.Plan{}, err
 	}
 	_ = json.Unmarshal(state.Data, &stored) // without a readable state, the schedule begins now
 
-	next, isDue, err := j.schedule.Next(stored, j.clock.Now().Unix())
-	if err != nil || next == stored {
-		return next, err
+	plan, err := j.schedule.Next(stored, j.clock.Now().Unix())
+	if err != nil || plan.Progress == stored {
+		return plan, err
 	}
 	change := app.StateChange{
 		Name: state.Name, Version: state.Version, Keep: progressLifetime, Queue: j.queue,
-		Data: func([]int64) ([]byte, error) { return json.Marshal(next) },
+		Data: func([]int64) ([]byte, error) { return json.Marshal(plan.Progress) },
 	}
-	if isDue {
+	if plan.IsDue {
 		due := time.Unix(stored.Due, 0).UTC().Format(time.RFC3339)
 		change.Publish = []Message{{Key: &j.key, Payload: fmt.Appendf(nil, `{"due":%q}`, due)}}
 	}
 	_, err = j.in.CommitState(ctx, change)
-	return next, err
+	return plan, err
 }
 
 // sleepUntil returns at a time, when ctx ends, or when the clock has been set back.

@@ -127,3 +127,32 @@ func TestPeriodicJobOutlastsALockedInbox(t *testing.T) {
 		equal(t, "warnings", s.warnings("a periodic job cannot be published now"), 1)
 	})
 }
+
+// Rules: LIB-12.4
+func TestPeriodicJobOutlastsAMissingHour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, start := openShop(t, t.TempDir()), time.Now()
+		publishFor(s.Inbox, 270*time.Minute, "k", func(t time.Time) time.Time {
+			if t.Sub(start).Truncate(time.Hour) == time.Hour {
+				return start.Add(time.Hour)
+			}
+			return onTheHour(t)
+		})
+		equal(t, "the runs", runsSince(s.Inbox, start), "1h0m0s 3h0m0s 4h0m0s")
+		equal(t, "warnings", s.warnings("gave no later run"), 1)
+	})
+}
+
+// Rules: LIB-12.6
+func TestSecondScheduleWithAKeyIsWarnedOf(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openShop(t, t.TempDir())
+		publishFor(s.Inbox, time.Second, "k", onTheHour)
+		defer inBackground(func(ctx context.Context) error { return s.PublishEvery(ctx, "reports", "k", onTheHour) })()
+		defer inBackground(func(ctx context.Context) error { return s.PublishEvery(ctx, "bills", "k", onTheHour) })()
+		publishFor(s.Inbox, time.Second, "other", onTheHour)
+		equal(t, "warnings after a restart, and of other queues and keys", s.warnings("already running"), 0)
+		publishFor(s.Inbox, time.Second, "k", every(week))
+		equal(t, "warnings", s.warnings("already running"), 1)
+	})
+}

@@ -113,6 +113,8 @@ type Inbox struct {
 	outbox *config.Outbox
 	relay  *relay.Relay // nil without Options.AppDB
 	log    *slog.Logger // nil for the default
+
+	periodicCalls *periodicCalls // nil unless Open has made the Inbox
 }
 
 // Close closes the inbox's database, but not Options.AppDB. All other calls, including Consume, must

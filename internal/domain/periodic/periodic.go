@@ -12,6 +12,12 @@ import (
 // clockSlack is the tolerance for differences between the replicas' clocks, in seconds (STO-7).
 const clockSlack = 60
 
+// A schedule that gives no later run is asked again at intervals of retryStep, up to retrySpan ahead.
+const (
+	retryStep = time.Minute
+	retrySpan = 24 * time.Hour
+)
+
 // Schedule returns the time of the first run after t, or the zero time if there is none.
 type Schedule func(t time.Time) time.Time
 
@@ -21,15 +27,31 @@ type Progress struct {
 	PublishedAt int64 `json:"published_at"` // when the last run was published; 0 if none was
 }
 
-// Next returns the progress at now. If isDue, the run that was due at p.Due must be published together
-// with it.
-func (s Schedule) Next(p Progress, now int64) (next Progress, isDue bool, err error) {
-	if p.Due != 0 && p.Due <= now {
-		due, err := s.after(p.Due) // counting from now would let an interval drift
-		if wasMissed := due != 0 && due <= now; wasMissed {
-			due, err = s.after(now)
+// Plan is what a replica must do now.
+type Plan struct {
+	Progress      // to store
+	IsDue    bool // the run that was due must be published together with it
+	// StalledAt is a time for which the schedule gave no later run, so that it was asked about later
+	// times. It is 0 if there was none.
+	StalledAt int64
+}
+
+// Next returns the plan at now, for the stored progress p.
+func (s Schedule) Next(p Progress, now int64) (plan Plan, err error) {
+	after := func(second int64) (int64, error) {
+		due, stalled, err := s.after(second)
+		if stalled {
+			plan.StalledAt = second
 		}
-		return Progress{Due: due, PublishedAt: now}, true, err
+		return due, err
+	}
+	if p.Due != 0 && p.Due <= now {
+		due, err := after(p.Due) // counting from now would let an interval drift
+		if wasMissed := due != 0 && due <= now; wasMissed {
+			due, err = after(now)
+		}
+		plan.Progress, plan.IsDue = Progress{Due: due, PublishedAt: now}, true
+		return plan, err
 	}
 
 	// A replica whose clock is a little behind must not plan the run that another has just published.
@@ -38,25 +60,32 @@ func (s Schedule) Next(p Progress, now int64) (next Progress, isDue bool, err er
 	}
 	// The stored time stays unless the schedule has changed to an earlier one. Otherwise each restart
 	// would postpone the next run by a whole interval.
-	due, err := s.after(now)
+	due, err := after(now)
 	if p.Due == 0 || due != 0 && due < p.Due {
 		p.Due = due
 	}
-	return p, false, err
+	plan.Progress = p
+	return plan, err
 }
 
-// after returns the first run after a second, rounded up, or 0 if there is none.
-func (s Schedule) after(second int64) (int64, error) {
+// after returns the first run after a second, rounded up, or 0 if there is none. stalled says that only
+// a later time got an answer. That happens where summer time begins, because time.Date may turn the
+// missing hour into the one before it.
+func (s Schedule) after(second int64) (due int64, stalled bool, err error) {
 	t := time.Unix(second, 0)
-	switch next := s(t); {
-	case next.IsZero():
-		return 0, nil
-	case next.After(t):
-		return next.Add(time.Second - 1).Unix(), nil
-	default:
-		return 0, &domain.Error{
-			Code: domain.Invalid, Text: fmt.Sprintf("the schedule says that the run after %s is at %s", t.Format(time.RFC3339), next.Format(time.RFC3339)),
-			Remedy: "return a time after the argument, or the zero time to end the schedule",
+	first := s(t)
+	for asked, next := t, first; ; next = s(asked) {
+		switch {
+		case next.IsZero():
+			return 0, asked.After(t), nil
+		case next.After(asked):
+			return next.Add(time.Second - 1).Unix(), asked.After(t), nil
+		}
+		if asked = asked.Add(retryStep); asked.Sub(t) > retrySpan {
+			return 0, false, &domain.Error{
+				Code: domain.Invalid, Text: fmt.Sprintf("the schedule says that the run after %s is at %s", t.Format(time.RFC3339), first.Format(time.RFC3339)),
+				Remedy: "return a time after the argument, or the zero time to end the schedule",
+			}
 		}
 	}
 }

@@ -3,6 +3,7 @@ package periodic
 import (
 	"testing"
 	"time"
+	_ "time/tzdata"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -47,9 +48,9 @@ func TestNext(t *testing.T) {
 		{"after the last run", fixed, Progress{0, 1300}, 1400, Progress{0, 1300}, false},
 		{"less than a second", every(time.Nanosecond), Progress{}, 7, Progress{8, 0}, false},
 	} {
-		got, isDue, err := row.schedule.Next(row.stored, row.now)
-		if got != row.want || isDue != row.isDue || err != nil {
-			t.Errorf("%s: got %+v, %t, %v", row.name, got, isDue, err)
+		got, err := row.schedule.Next(row.stored, row.now)
+		if got != (Plan{Progress: row.want, IsDue: row.isDue}) || err != nil {
+			t.Errorf("%s: got %+v, %v", row.name, got, err)
 		}
 	}
 }
@@ -57,8 +58,64 @@ func TestNext(t *testing.T) {
 // Rules: LIB-12.4
 func TestScheduleMustAdvance(t *testing.T) {
 	for _, stored := range []Progress{{}, {Due: 5}} {
-		if _, _, err := every(0).Next(stored, 7); domain.CodeOf(err) != domain.Invalid {
+		if _, err := every(0).Next(stored, 7); domain.CodeOf(err) != domain.Invalid {
 			t.Errorf("%+v: %v", stored, err)
+		}
+	}
+}
+
+// stuckUntil gives no later run for the times before a second, and then follows s.
+func stuckUntil(second int64, s Schedule) Schedule {
+	return func(t time.Time) time.Time {
+		if t.Unix() < second {
+			return t
+		}
+		return s(t)
+	}
+}
+
+// Rules: LIB-12.4
+func TestStalledScheduleIsAskedAboutLaterTimes(t *testing.T) {
+	const day = 24 * 60 * 60
+	for name, row := range map[string]struct {
+		schedule Schedule
+		stored   Progress
+		now      int64
+		want     Plan // zero for an error
+	}{
+		"at the first call":    {stuckUntil(1001, at(1100)), Progress{}, 1000, Plan{Progress{1100, 0}, false, 1000}},
+		"at a run":             {stuckUntil(1001, at(1100)), Progress{Due: 1000}, 1000, Plan{Progress{1100, 1000}, true, 1000}},
+		"stuck for days":       {stuckUntil(1001, every(time.Hour)), Progress{Due: 1000}, 9 * day, Plan{Progress{9*day + 3600, 9 * day}, true, 1000}},
+		"for a whole day":      {stuckUntil(1000+day, at(2*day)), Progress{}, 1000, Plan{Progress{2 * day, 0}, false, 1000}},
+		"for more than a day":  {stuckUntil(1001+day, at(2*day)), Progress{}, 1000, Plan{}},
+		"and then it is ended": {stuckUntil(1001, at()), Progress{Due: 1000}, 1000, Plan{Progress{0, 1000}, true, 1000}},
+	} {
+		if got, err := row.schedule.Next(row.stored, row.now); got != row.want || (err != nil) != (row.want == Plan{}) {
+			t.Errorf("%s: got %+v, %v", name, got, err)
+		}
+	}
+}
+
+// Rules: LIB-12.4
+func TestSchedulesByTheWallClockLastThroughAYear(t *testing.T) {
+	for _, name := range []string{"America/New_York", "Europe/Berlin", "America/Santiago", "Australia/Lord_Howe"} {
+		zone, err := time.LoadLocation(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, minutes := range []int{15, 60} {
+			schedule := Schedule(func(t time.Time) time.Time {
+				t = t.In(zone)
+				return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), (t.Minute()/minutes+1)*minutes, 0, 0, zone)
+			})
+			start := time.Date(2027, 1, 1, 0, 0, 0, 0, zone)
+			for p := (Progress{Due: start.Unix()}); p.Due < start.AddDate(1, 0, 0).Unix(); {
+				plan, err := schedule.Next(p, p.Due)
+				if gap := plan.Due - p.Due; err != nil || gap <= 0 || gap > 2*3600 {
+					t.Fatalf("each %d minutes in %s: after %v comes %+v, %v", minutes, name, time.Unix(p.Due, 0).In(zone), plan, err)
+				}
+				p = plan.Progress
+			}
 		}
 	}
 }
