@@ -2,7 +2,7 @@ package outbox
 
 // recordContact records whether a workspace's receiver has responded. The first response since the
 // Service was created, or since a failure, marks the workspace as reconnected. The worker's next
-// upkeep (see runUpkeep) then restarts the verification of the workspace's entries that are in
+// upkeep (see startUpkeep) then restarts the verification of the workspace's entries that are in
 // error with an unknown outcome.
 func (s *Service) recordContact(workspace string, responded bool) {
 	s.mu.Lock()

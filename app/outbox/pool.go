@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -151,11 +152,16 @@ func (w *worker) startJob(ctx, jobCtx context.Context, lane outbox.Lane) {
 	w.slotsInUse++
 	w.wg.Go(func() {
 		poolSlot := &slot{w: w}
+		var once sync.Once
+		poolSlot.release = func(delivered bool) {
+			once.Do(func() {
+				poolSlot.update(func() { poolSlot.finished = true })
+				w.finishJob(lane, delivered)
+			})
+		}
 		slowTimer := time.AfterFunc(outbox.SlowAfter, func() { poolSlot.update(func() { poolSlot.slow = true }) })
-		delivered := w.serveLane(ctx, jobCtx, lane, route, poolSlot)
-		slowTimer.Stop()
-		poolSlot.update(func() { poolSlot.finished = true })
-		w.finishJob(lane, delivered)
+		defer slowTimer.Stop()
+		poolSlot.release(w.serveLane(ctx, jobCtx, lane, route, poolSlot))
 	})
 }
 

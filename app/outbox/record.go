@@ -60,7 +60,9 @@ func (j *job) recordOutcome(ctx context.Context, event func(*outbox.Ledger) outb
 			j.stopRenewing() // the lane is free, and hooks may take long
 			endWrite()
 			j.s.notifyChange(ctx, result)
+			stopTimer := j.slot.releaseDeliveredAfter(j.s.config.BookkeepingTimeout)
 			j.s.runHookIfDelivered(ctx, result, maybeCommitted, j.entry.ID)
+			stopTimer()
 			return result
 		}
 

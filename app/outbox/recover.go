@@ -39,7 +39,7 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
 		leases, err = r.Leases()
 		if err == nil && includeHooks {
-			_, hasExpiredClaim, err = s.runnableHooks(r, routes, s.now())
+			_, hasExpiredClaim, err = s.runnableHooks(r, routes, s.now(), func(outbox.Lane) bool { return false })
 		}
 		return err
 	})

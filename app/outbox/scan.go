@@ -32,7 +32,7 @@ func (w *worker) scan(ctx context.Context) (found scanResult, err error) {
 		if err != nil {
 			return err
 		}
-		if found.hooks, _, err = w.s.runnableHooks(r, w.routes, now); err != nil {
+		if found.hooks, _, err = w.s.runnableHooks(r, w.routes, now, w.upkeep.hooks.has); err != nil {
 			return err
 		}
 		if found.hasExpiredRecords, err = r.Forgettable(now.Add(-w.s.config.DedupeTTL)); err != nil {
@@ -169,7 +169,10 @@ func firstEntry(r storage.OutboxReader, lane outbox.Lane) (first Entry, ok bool,
 // maxHooksPerTick. It skips the records of workspaces that no route matches, because another worker
 // may have a hook to run for them. HasExpiredClaim reports that another worker's claim has expired,
 // but has not been observed long enough to be taken over.
-func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time.Time) (runnable []storage.DeliveredRecord, hasExpiredClaim bool, err error) {
+// The hooks of lanes that are busy with other hooks are observed, but left out.
+func (s *Service) runnableHooks(
+	r storage.OutboxReader, routes []Route, now time.Time, busy func(outbox.Lane) bool,
+) (runnable []storage.DeliveredRecord, hasExpiredClaim bool, err error) {
 	s.mu.Lock()
 	before := s.hookObservations
 	s.mu.Unlock()
@@ -192,6 +195,9 @@ func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time
 			}
 			observation, ok := s.config.ObserveHook(before[record.Entry.ID], record.HookOwner, record.HookUntil, now, elapsed)
 			seen[record.Entry.ID] = observation
+			if busy(record.Entry.Lane()) {
+				continue
+			}
 			if ok {
 				runnable = append(runnable, record)
 			} else if s.config.HookDue(record.HookOwner, record.HookUntil, now) {

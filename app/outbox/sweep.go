@@ -74,23 +74,26 @@ func (s *Service) sweepByLedger(ctx context.Context, workspace string) (Sweep, e
 	if route.Ledger == nil {
 		return Sweep{}, nil
 	}
-	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
-		ledger := s.queryLedger(ctx, route, e)
-		if ctx.Err() != nil {
-			return Sweep{}, context.Cause(ctx)
-		}
-		if ledger.Indeterminate() {
-			return Sweep{Indeterminate: 1}, nil
-		}
-		return s.sweepEntry(ctx, route, e, outbox.Swept{Ledger: ledger})
-	})
+	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) { return s.sweepEntryByLedger(ctx, route, e) })
+}
+
+// sweepEntryByLedger applies the ledger's answers to one entry in error.
+func (s *Service) sweepEntryByLedger(ctx context.Context, route Route, e Entry) (Sweep, error) {
+	ledger := s.queryLedger(ctx, route, e)
+	if ctx.Err() != nil {
+		return Sweep{}, context.Cause(ctx)
+	}
+	if ledger.Indeterminate() {
+		return Sweep{Indeterminate: 1}, nil
+	}
+	return s.sweepEntry(ctx, route, e, outbox.Swept{Ledger: ledger})
 }
 
 // restartVerifications moves a workspace's entries in error back to verifying, if their outcome is
 // unknown and the route has a verifier or is idempotent.
 func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
-	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
+	return s.sweep(ctx, workspace, 0, func(e Entry) (Sweep, error) {
 		if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
 			return Sweep{}, nil // the event does not apply, so no transaction is needed
 		}
@@ -101,9 +104,9 @@ func (s *Service) restartVerifications(ctx context.Context, workspace string) (S
 // pageSize is how many entries forEachEntry reads at once.
 const pageSize = 100
 
-// sweep calls sweepOne for each of a workspace's entries in error. It returns the sum of the
-// results, and adds that to the totals in the store.
-func (s *Service) sweep(ctx context.Context, workspace string, sweepOne func(Entry) (Sweep, error)) (total Sweep, err error) {
+// sweep calls sweepOne for each of a workspace's entries in error whose Seq is above afterSeq. It
+// returns the sum of the results, and adds that to the totals in the store.
+func (s *Service) sweep(ctx context.Context, workspace string, afterSeq int64, sweepOne func(Entry) (Sweep, error)) (total Sweep, err error) {
 	defer func() {
 		if total != (Sweep{}) {
 			err = errors.Join(err, s.store.Count(context.WithoutCancel(ctx), map[string]int64{
@@ -112,7 +115,7 @@ func (s *Service) sweep(ctx context.Context, workspace string, sweepOne func(Ent
 			}, nil))
 		}
 	}()
-	err = s.forEachEntry(ctx, storage.EntryQuery{Workspace: workspace, Status: StatusError}, func(e Entry) error {
+	err = s.forEachEntry(ctx, storage.EntryQuery{Workspace: workspace, Status: StatusError, AfterSeq: afterSeq}, func(e Entry) error {
 		done, err := sweepOne(e)
 		total.add(done)
 		return err
@@ -170,27 +173,6 @@ func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event ou
 		return Sweep{Rearmed: 1}, nil
 	}
 	return Sweep{Unchanged: 1}, nil
-}
-
-// sweepAll runs sweepByLedger for each workspace of the routes that has entries in error, and then
-// records a heartbeat.
-func (s *Service) sweepAll(ctx context.Context, routes []Route) {
-	workspaces := map[string]bool{}
-	err := s.forEachEntry(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
-		if _, ok := s.findRoute(routes, e.WorkspaceID); ok {
-			workspaces[e.WorkspaceID] = true
-		}
-		return nil
-	})
-	if err != nil && ctx.Err() == nil {
-		s.log.Warn("the entries in error could not be read", "err", err)
-	}
-	for workspace := range workspaces {
-		if _, err := s.sweepByLedger(ctx, workspace); err != nil && ctx.Err() == nil {
-			s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
-		}
-	}
-	s.recordHeartbeat(ctx)
 }
 
 // recordHeartbeat stores the current time for Status.LastLoopAt, which shows that a worker is

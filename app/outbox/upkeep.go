@@ -1,63 +1,84 @@
 package outbox
 
-import "context"
+import (
+	"context"
+	"sync"
 
-// startUpkeep starts the background work that belongs to no lane. One goroutine runs the due hooks,
-// and another calls runUpkeep to delete old records and recheck entries in error. Neither is
-// started while its previous run is still going on, and neither delays the other or a tick.
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// restartSlots is how many workspaces restart their verifications at once. That keeps only the store
+// busy, whose connections the sends need too.
+const restartSlots = 2
+
+// upkeep is the background work of a worker. None of it delays a tick (OUT-3.4), and the trouble of one
+// workspace or lane delays no other (OUT-3.9).
+type upkeep struct {
+	chores        *taskPool[string]      // by name; they wait for nothing but the store
+	hooks         *taskPool[outbox.Lane] // delivered hooks that have failed, or whose worker has died
+	restarts      *taskPool[string]      // of verifications, by workspace
+	sweeps        *taskPool[string]      // by workspace
+	stalledSweeps *taskPool[string]      // likewise, for the workspaces in sweepStops
+	sweepStops    sync.Map               // by workspace, the Seq of the entry at which timeouts have stopped its last sweep
+}
+
+func newUpkeep(wg *sync.WaitGroup, slots int) *upkeep {
+	const chores = 3 // a slot for each name
+	return &upkeep{
+		chores: newTaskPool[string](wg, chores), hooks: newTaskPool[outbox.Lane](wg, slots), restarts: newTaskPool[string](wg, restartSlots),
+		sweeps: newTaskPool[string](wg, slots), stalledSweeps: newTaskPool[string](wg, slots),
+	}
+}
+
+// startUpkeep starts the background work that is due, except what is still running from an earlier tick.
 func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if len(found.hooks) > 0 && !w.hooksRunning {
-		w.hooksRunning = true
-		w.wg.Go(func() {
-			w.s.runDueHooks(ctx, found.hooks)
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			w.hooksRunning = false
-		})
+	w.startHooks(ctx, found.hooks)
+	if found.hasExpiredRecords || len(found.resumable) > 0 {
+		w.upkeep.chores.start(ctx, "tidy", func() { w.tidy(ctx, found) })
+	}
+	for _, workspace := range w.s.takeReconnected() {
+		if !w.upkeep.restarts.start(ctx, workspace, func() { w.restartVerifications(ctx, workspace) }) {
+			w.s.requeueReconnected(workspace)
+		}
 	}
 	elapsed := w.s.clock.Elapsed()
 	sweepDue := elapsed-w.lastSweep >= w.s.config.ParkedSweepInterval
-	if w.upkeepRunning {
-		return
-	}
-	reconnected := w.s.takeReconnected()
-	if !found.hasExpiredRecords && !sweepDue && len(reconnected) == 0 && len(found.resumable) == 0 {
-		return
-	}
-	w.upkeepRunning = true
-	if sweepDue {
+	if sweepDue && w.upkeep.chores.start(ctx, "start sweeps", func() { w.startSweeps(ctx) }) {
 		w.lastSweep = elapsed
 	}
-	w.wg.Go(func() {
-		w.runUpkeep(ctx, found, reconnected, sweepDue)
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.upkeepRunning = false
-	})
 }
 
-// runUpkeep unparks workspaces after a failover, deletes expired records, restarts the verifications
-// in the reconnected workspaces, and sweeps all workspaces if that is due.
-func (w *worker) runUpkeep(ctx context.Context, found scanResult, reconnected []string, sweepDue bool) {
+// startHooks runs the due hooks of different lanes concurrently, and those of one lane in order.
+func (w *worker) startHooks(ctx context.Context, due []storage.DeliveredRecord) {
+	byLane := map[outbox.Lane][]storage.DeliveredRecord{}
+	for _, record := range due {
+		byLane[record.Entry.Lane()] = append(byLane[record.Entry.Lane()], record)
+	}
+	for lane, records := range byLane {
+		w.upkeep.hooks.start(ctx, lane, func() { w.s.runDueHooks(ctx, records) })
+	}
+}
+
+// tidy unparks workspaces after a failover, and deletes expired records.
+func (w *worker) tidy(ctx context.Context, found scanResult) {
 	for _, workspace := range found.resumable {
 		w.s.resumeAfterFailover(ctx, workspace)
 	}
-	if found.hasExpiredRecords {
-		if _, err := w.s.store.Forget(ctx, w.s.now().Add(-w.s.config.DedupeTTL), maxDeletionsPerTick); err != nil && ctx.Err() == nil {
-			w.s.log.Warn("old records could not be deleted", "err", err)
-		}
+	if !found.hasExpiredRecords {
+		return
 	}
-	for _, workspace := range reconnected {
-		if _, err := w.s.SweepWorkspaceUnverifiable(ctx, workspace); err != nil {
-			w.s.requeueReconnected(workspace) // the next tick tries again
-			if ctx.Err() == nil {
-				w.s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
-			}
-		}
+	if _, err := w.s.store.Forget(ctx, w.s.now().Add(-w.s.config.DedupeTTL), maxDeletionsPerTick); err != nil && ctx.Err() == nil {
+		w.s.log.Warn("old records could not be deleted", "err", err)
 	}
-	if sweepDue {
-		w.s.sweepAll(ctx, w.routes)
+}
+
+// restartVerifications restarts the verifications of a workspace that has reconnected.
+func (w *worker) restartVerifications(ctx context.Context, workspace string) {
+	if _, err := w.s.SweepWorkspaceUnverifiable(ctx, workspace); err != nil {
+		w.s.requeueReconnected(workspace) // the next tick tries again
+		if ctx.Err() == nil {
+			w.s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
+		}
 	}
 }

@@ -22,21 +22,20 @@ type worker struct {
 	wake       chan struct{}           // signals a free slot or a newly due lane
 	continuous bool                    // true in Run: after a delivery, a lane may be served again in the same tick
 	lastSweep  time.Duration           // on the monotonic clock
+	upkeep     *upkeep
 
 	loggedFailovers map[string]bool // by workspace; only scans use it
 
-	mu            sync.Mutex           // guards the fields below, and those of each slot
-	busy          map[outbox.Lane]bool // lanes with a running job
-	served        map[outbox.Lane]bool // lanes that have had their job in this tick
-	slotsInUse    int                  // running jobs that count against Config.Workers
-	load          outbox.Load          // counts the lanes in busy
-	queue         []outbox.Lane        // lanes from the last scan that wait for a slot
-	notified      []outbox.Lane        // lanes from notifyWorkers, which go to the front of the queue
-	moreInStore   bool                 // the last scan found more lanes than the queue holds
-	scanNeeded    bool                 // a lane may have become due since the last scan
-	hooksRunning  bool
-	upkeepRunning bool
-	counts        Round
+	mu          sync.Mutex           // guards the fields below, and those of each slot
+	busy        map[outbox.Lane]bool // lanes with a running job
+	served      map[outbox.Lane]bool // lanes that have had their job in this tick
+	slotsInUse  int                  // running jobs that count against Config.Workers
+	load        outbox.Load          // counts the lanes in busy
+	queue       []outbox.Lane        // lanes from the last scan that wait for a slot
+	notified    []outbox.Lane        // lanes from notifyWorkers, which go to the front of the queue
+	moreInStore bool                 // the last scan found more lanes than the queue holds
+	scanNeeded  bool                 // a lane may have become due since the last scan
+	counts      Round
 }
 
 // newWorker creates and registers a worker. JobCtx does not end with ctx, but only when the
@@ -44,6 +43,7 @@ type worker struct {
 func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx context.Context) {
 	w = &worker{s: s, routes: s.routesWithFallback(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}
 	jobCtx, w.cancelJobs = context.WithCancelCause(context.WithoutCancel(ctx))
+	w.upkeep = newUpkeep(&w.wg, s.config.Workers)
 	w.lastSweep = s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
