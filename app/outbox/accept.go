@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/app/internal/group"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -16,7 +18,8 @@ import (
 //
 // If clientMessageID was used in this session before, the error is a *Duplicate that names the
 // first entry, even if the lane is full. Otherwise a full lane returns ErrCapped, and invalid input
-// returns ErrInvalid.
+// returns ErrInvalid. After a passing failure that has certainly stored nothing, Accept tries again
+// for up to 4 s.
 //
 // Concurrent calls may share a commit. A Run of the same Service starts to deliver the entry at
 // once, and other workers notice it within 100 ms.
@@ -30,7 +33,7 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 	}
 
 	call := &acceptCall{Acceptance: a, digest: a.Digest()}
-	err := s.commitAccept(ctx, call)
+	err := s.commitAcceptPatiently(ctx, call)
 	entry := call.entry
 	var duplicate *Duplicate
 	switch {
@@ -59,6 +62,36 @@ type acceptCall struct {
 	digest  string
 	entry   Entry // the entry that was last given to the store
 	refusal error // why a shared transaction did not store the prompt: a *Duplicate or ErrCapped
+}
+
+// acceptPatience is for how long Accept tries again. It is shorter than a store's wait for a lock, so
+// that wait is not repeated.
+const acceptPatience = 4 * time.Second
+
+// commitAcceptPatiently repeats commitAccept while it fails in passing (OUT-1.10). A transaction that
+// was under way is repeated once however long it took, because this process may have stalled in it.
+func (s *Service) commitAcceptPatiently(ctx context.Context, c *acceptCall) error {
+	begun := time.Now()
+	for pause := firstRetryPause; ; pause *= 2 {
+		c.entry = Entry{}
+		err := s.commitAccept(ctx, c)
+		firstWasUnderWay := pause == firstRetryPause && c.entry.ID != ""
+		hasTime := time.Since(begun)+pause < acceptPatience || firstWasUnderWay
+		if !hasTime || !s.failedInPassing(err) || !sleep(ctx, pause) {
+			return err
+		}
+	}
+}
+
+// failedInPassing reports whether err says that nothing was stored, and another try may succeed. Only
+// our store on a server says of a lost connection whether it has stored anything. A server that has never
+// told its time may not exist.
+func (s *Service) failedInPassing(err error) bool {
+	if err == nil || errors.Is(err, storage.ErrUnknown) {
+		return false
+	}
+	code := domain.CodeOf(err)
+	return code == domain.Busy || code == domain.IO && s.onServer && !s.clock.Now().IsZero()
 }
 
 // commitAccept stores one prompt. If the store supports it, the prompt shares a commit with those

@@ -48,18 +48,21 @@ func (s *Service) notifyChange(ctx context.Context, result eventResult) {
 // process, or the Service has no such hook, the record is only marked as done.
 func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRecord) {
 	id := seen.Entry.ID
-	succeeded, started := s.localHookState(id)
+	succeeded, started := s.reserveLocalHook(id)
 	if started && !succeeded {
 		return // it is still running, or its failure is being stored
 	}
 	record, ok, err := s.claimHook(ctx, seen)
-	switch {
-	case err != nil:
+	if err != nil {
 		s.log.Warn("a delivered hook could not be claimed", "entry", id, "err", err)
-	case ok && (succeeded || s.onDelivered == nil):
+	}
+	switch claimed := ok && err == nil; {
+	case claimed && (succeeded || s.onDelivered == nil):
 		s.recordHookResult(ctx, record, true)
-	case ok:
+	case claimed:
 		s.runHook(ctx, record)
+	case !started:
+		s.clearLocalHookState(id)
 	}
 }
 
@@ -139,7 +142,7 @@ func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) 
 
 // recordHookResult stores that a hook has succeeded, or when a failed one is to run again. If the
 // store fails, it retries for up to BookkeepingTimeout, because other workers would repeat the hook
-// once the claim expires.
+// once the claim expires. After that, a success is left to settleHooks.
 func (s *Service) recordHookResult(ctx context.Context, record storage.DeliveredRecord, succeeded bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
@@ -151,25 +154,25 @@ func (s *Service) recordHookResult(ctx context.Context, record storage.Delivered
 			return
 		}
 		s.log.Warn("the result of a delivered hook could not be stored", "entry", record.Entry.ID, "err", err)
-		wait := time.NewTimer(pause)
-		select {
-		case <-wait.C:
-		case <-ctx.Done():
-			wait.Stop()
-			if !succeeded {
-				s.clearLocalHookState(record.Entry.ID)
-			}
-			return
+		if !sleep(ctx, pause) {
+			break
 		}
+	}
+	if succeeded {
+		s.keepUnsettled(record.Entry.ID)
+	} else {
+		s.clearLocalHookState(record.Entry.ID)
 	}
 }
 
-// localHookState reports whether this process has started the hook of an entry without having
-// stored its result yet, and if so, whether the hook has succeeded.
-func (s *Service) localHookState(id string) (succeeded, started bool) {
+// reserveLocalHook reports whether this process has started the hook of an entry without having
+// stored its result yet, and if so, whether the hook has succeeded. Otherwise it records the start,
+// since a claim does not exclude the other goroutines of its owner.
+func (s *Service) reserveLocalHook(id string) (succeeded, started bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	succeeded, started = s.localHooks[id]
+	s.localHooks[id] = succeeded
 	return succeeded, started
 }
 

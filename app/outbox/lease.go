@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -25,14 +26,20 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 		defer func() { disarm() }()
 		tick := time.NewTicker(j.s.config.LeaseTTL * 3 / 10)
 		defer tick.Stop()
+		var drainBegins <-chan struct{}
+		if j.slot != nil {
+			drainBegins = j.slot.w.draining
+		}
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
+			case <-drainBegins:
+				drainBegins = nil
 			}
 			started := j.s.clock.Elapsed()
-			renewed, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.s.config.LeaseTTL))
+			renewed, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.nextLeaseLength()))
 			switch {
 			case ctx.Err() != nil:
 				return
@@ -51,6 +58,19 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 		cancel()
 		<-stopped
 	}
+}
+
+// nextLeaseLength returns how long a renewal makes the lease last. A shortened lease needs no earlier
+// expiry of the send, because the end of the drain cancels that first.
+func (j *job) nextLeaseLength() time.Duration {
+	if j.slot != nil {
+		select {
+		case <-j.slot.w.draining:
+			return lanes.DrainingLease(j.s.config, j.s.drain-(j.s.clock.Elapsed()-j.slot.w.drainBegan))
+		default:
+		}
+	}
+	return j.s.config.LeaseTTL
 }
 
 // armExpiry calls onExpired once left, the remaining time of the lease, has passed, unless disarm

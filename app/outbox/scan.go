@@ -3,6 +3,7 @@ package outbox
 import (
 	"cmp"
 	"context"
+	"maps"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -189,6 +190,9 @@ func (s *Service) runnableHooks(
 		}
 		hasExpiredClaim = false
 		seen := map[string]outbox.Observation{}
+		if len(records) == limit { // the claims behind this page stay observed
+			maps.Copy(seen, before)
+		}
 		for _, record := range records {
 			if _, ok := s.findRoute(routes, record.Entry.WorkspaceID); !ok {
 				continue

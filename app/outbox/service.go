@@ -48,7 +48,8 @@ type Options struct {
 	// the current state.
 	OnChange func(e Entry)
 	// Drain is how long Run waits for its sends after it was cancelled. Zero means 30
-	// s, and a negative value means no wait.
+	// s, and a negative value means no wait. Keep it about 10 s below the time after which a
+	// supervisor kills the process.
 	Drain time.Duration
 }
 
@@ -66,7 +67,8 @@ type Service struct {
 	log    *slog.Logger
 	drain  time.Duration
 
-	accepts group.Committer[*acceptCall] // nil if the store cannot share commits
+	accepts  group.Committer[*acceptCall] // nil if the store cannot share commits
+	onServer bool                         // the store is ours, unwrapped, and on a server
 
 	verifier        delivery.Verifier
 	ledger          LedgerProbe
@@ -82,6 +84,7 @@ type Service struct {
 	reconnected       []string                           // workspaces that have become reachable since the last upkeep
 	hookObservations  map[string]outbox.Observation      // the claims on hooks as they were last seen, by entry id
 	localHooks        map[string]bool                    // by entry id, hooks started here whose result is not stored yet; true after success
+	unsettledHooks    []string                           // the entries whose hooks have succeeded while the store failed
 	workers           map[*worker]struct{}               // running workers
 	abandoned         map[*callback]struct{}             // callbacks that are still running after their grace period
 }
@@ -127,6 +130,7 @@ func New(o Options) (*Service, error) {
 	if store, ok := o.Store.(storage.OutboxBatcher); ok && !private.Wraps(store) {
 		s.accepts = s.newAcceptGroup(store)
 	}
+	s.onServer = private.StoreOf(o.Store).Publish != nil && !private.Wraps(o.Store)
 	return s, nil
 }
 

@@ -34,6 +34,9 @@ func newUpkeep(wg *sync.WaitGroup, slots int) *upkeep {
 // startUpkeep starts the background work that is due, except what is still running from an earlier tick.
 func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	w.startHooks(ctx, found.hooks)
+	if w.s.hasUnsettledHooks() {
+		w.upkeep.chores.start(ctx, "settle hooks", func() { w.s.settleHooks(ctx) })
+	}
 	if found.hasExpiredRecords || len(found.resumable) > 0 {
 		w.upkeep.chores.start(ctx, "tidy", func() { w.tidy(ctx, found) })
 	}

@@ -23,6 +23,8 @@ type worker struct {
 	continuous bool                    // true in Run: after a delivery, a lane may be served again in the same tick
 	lastSweep  time.Duration           // on the monotonic clock
 	upkeep     *upkeep
+	draining   chan struct{} // closed when the drain begins
+	drainBegan time.Duration // on the monotonic clock; valid once draining is closed
 
 	loggedFailovers map[string]bool // by workspace; only scans use it
 
@@ -43,7 +45,7 @@ type worker struct {
 func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx context.Context) {
 	w = &worker{s: s, routes: s.routesWithFallback(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}
 	jobCtx, w.cancelJobs = context.WithCancelCause(context.WithoutCancel(ctx))
-	w.upkeep = newUpkeep(&w.wg, s.config.Workers)
+	w.upkeep, w.draining = newUpkeep(&w.wg, s.config.Workers), make(chan struct{})
 	w.lastSweep = s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,10 +60,15 @@ func (w *worker) shutDown(ctx, jobCtx context.Context) {
 	go func() {
 		defer close(finished)
 		w.wg.Wait()
+		if w.continuous {
+			w.s.settleHooksUntil(jobCtx)
+		}
 	}()
 	select {
 	case <-finished:
 	case <-ctx.Done():
+		w.drainBegan = w.s.clock.Elapsed()
+		close(w.draining)
 		drain := time.NewTimer(max(w.s.drain, 0))
 		defer drain.Stop()
 		select {
@@ -132,7 +139,11 @@ func (w *worker) fillSlots(ctx, jobCtx context.Context) error {
 
 // scanAndStart scans the store once, and starts the jobs and the upkeep that are due.
 func (w *worker) scanAndStart(ctx, jobCtx context.Context) error {
+	begun := w.s.clock.Elapsed()
 	found, err := w.scan(ctx)
+	if stalled := w.s.clock.Elapsed()-begun > w.s.config.HookTakeoverDelay()/2; err != nil || stalled {
+		found.hooks = w.s.distrustClaims(found.hooks)
+	}
 	if err != nil {
 		if ctx.Err() == nil {
 			w.s.log.Warn("the store could not be read", "err", err)
