@@ -49,7 +49,7 @@ func Open(address string) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{Store: outbox.New(d), db: d}
-	s.privateOffer = private.New(private.Store{Self: s, Publish: s.publishOptimistically, TakeTurn: s.takeTurn})
+	s.privateOffer = private.New(private.Store{Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn})
 	return s, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -184,7 +185,7 @@ func (s *Service) laneHasEntry(ctx context.Context, lane outbox.Lane, wanted fun
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
 	found := false
-	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
+	err := s.view(ctx, private.OutboxScope{OnlyEntries: true}, func(r storage.OutboxReader) error {
 		entries, err := r.Entries(storage.EntryQuery{Workspace: lane.Workspace, Session: lane.Session, HeadsOnly: true})
 		found = slices.ContainsFunc(entries, wanted)
 		return err

@@ -109,18 +109,11 @@ func (j *job) checkLease(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return outbox.Transient(context.Cause(ctx))
 	}
-	mine := false
-	err := j.s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
-		leases, err := r.Leases()
-		for _, l := range leases {
-			mine = mine || l.Lane == j.lane && l.Token == j.lease.Token
-		}
-		return err
-	})
+	lease, ok, err := j.s.leaseOf(ctx, j.lane)
 	switch {
 	case err != nil:
 		return outbox.Transient(fmt.Errorf("the lease could not be looked at: %w", err))
-	case !mine:
+	case !ok || lease.Token != j.lease.Token:
 		return ErrLeaseLost
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -50,7 +51,8 @@ func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, 
 	var entries []Entry
 	var leases []storage.LaneLease
 	var parked map[string]bool
-	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
+	scope := private.OutboxScope{Lane: outbox.Lane{Workspace: query.Workspace, Session: query.Session}}
+	err := s.view(ctx, scope, func(r storage.OutboxReader) (err error) {
 		if entries, err = r.Entries(query); err != nil {
 			return err
 		}

@@ -45,7 +45,8 @@ func (w *worker) startNewlyDue(ctx, jobCtx context.Context) {
 	if !shouldScan {
 		return
 	}
-	found, _ := w.scan(ctx) // the next tick tries again, and logs the error
+	const forUpkeep = false
+	found, _ := w.scan(ctx, forUpkeep) // the next tick tries again, and logs the error
 	for _, lane := range found.lanes {
 		w.startJob(ctx, jobCtx, lane)
 	}

@@ -106,14 +106,5 @@ func findEntry(w storage.LaneReader, id string) (entry Entry, ok, busy bool, err
 
 // Holder returns the lease of a lane. Ok is false if the lane has none.
 func (s *Service) Holder(ctx context.Context, workspaceID, sessionID string) (lease Lease, ok bool, err error) {
-	err = s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
-		leases, err := r.Leases()
-		for _, l := range leases {
-			if l.Lane == (outbox.Lane{Workspace: workspaceID, Session: sessionID}) {
-				lease, ok = l.Lease, true
-			}
-		}
-		return err
-	})
-	return lease, ok, err
+	return s.leaseOf(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID})
 }

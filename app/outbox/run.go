@@ -49,6 +49,7 @@ func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err
 	if store, ok := s.store.(storage.OutboxWatched); ok && tick > newEntryPollInterval {
 		w.wg.Go(func() { w.pollForNewEntries(ctx, store) })
 	}
+	s.addIndexes(ctx)
 	w.beginTick()
 	if w.scanAndStart(ctx, jobCtx) == nil {
 		s.recordHeartbeat(ctx)

@@ -25,25 +25,27 @@ type scanResult struct {
 	resumable         []string                  // workspaces to unpark after a failover
 }
 
-// scan reads everything that a tick needs in one snapshot.
-func (w *worker) scan(ctx context.Context) (found scanResult, err error) {
-	err = w.s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
+// scan reads in one snapshot which lanes have work. With forUpkeep, it also reads which upkeep is due.
+func (w *worker) scan(ctx context.Context, forUpkeep bool) (found scanResult, err error) {
+	err = w.s.view(ctx, w.scanScope(), func(r storage.OutboxReader) error {
 		now := w.s.now()
 		leases, err := r.Leases()
 		if err != nil {
-			return err
-		}
-		if found.hooks, _, err = w.s.runnableHooks(r, w.routes, now, w.upkeep.hooks.has); err != nil {
-			return err
-		}
-		if found.hasExpiredRecords, err = r.Forgettable(now.Add(-w.s.config.DedupeTTL)); err != nil {
 			return err
 		}
 		holds, err := r.Holds()
 		if err != nil {
 			return err
 		}
-		found.resumable = w.resumableAfterFailover(holds, now)
+		if forUpkeep {
+			if found.hooks, _, err = w.s.runnableHooks(r, w.routes, now, w.upkeep.hooks.has); err != nil {
+				return err
+			}
+			if found.hasExpiredRecords, err = r.Forgettable(now.Add(-w.s.config.DedupeTTL)); err != nil {
+				return err
+			}
+			found.resumable = w.resumableAfterFailover(holds, now)
+		}
 		found.lanes, err = w.queueDueLanes(r, w.s.observeLeases(leases), workspacesOf(holds), now)
 		return err
 	})
@@ -139,7 +141,7 @@ func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Ro
 	if parked[lane.Workspace] {
 		return true, nil
 	}
-	if route.Order != OrderStrict {
+	if route.Order != OrderStrict || s.offer.KeepsOrder {
 		return false, nil
 	}
 	first, ok, err := firstEntry(r, lane)

@@ -60,6 +60,7 @@ const DefaultDrain = 30 * time.Second
 // be called before all others.
 type Service struct {
 	store  storage.Outbox
+	offer  private.Outbox // the zero value for a user's store or wrapper
 	config Config
 	routes []Route
 	clock  ports.Clock
@@ -127,10 +128,13 @@ func New(o Options) (*Service, error) {
 	}
 	// A user's type that embeds one of our stores inherits UpdateLanes, but expects its own
 	// UpdateLane to see each prompt. So commits are shared only on an unwrapped store.
-	if store, ok := o.Store.(storage.OutboxBatcher); ok && !private.Wraps(store) {
+	if private.Wraps(o.Store) {
+		return s, nil
+	}
+	if store, ok := o.Store.(storage.OutboxBatcher); ok {
 		s.accepts = s.newAcceptGroup(store)
 	}
-	s.onServer = private.StoreOf(o.Store).Publish != nil && !private.Wraps(o.Store)
+	s.offer, s.onServer = private.StoreOf(o.Store).Outbox, private.StoreOf(o.Store).Publish != nil
 	return s, nil
 }
 
@@ -173,7 +177,7 @@ func (s *Service) syncedNow(ctx context.Context) (time.Time, error) {
 	if !s.clock.Now().IsZero() {
 		return s.now(), nil
 	}
-	err := s.store.ViewOutbox(ctx, func(storage.OutboxReader) error { return nil })
+	err := s.view(ctx, private.OutboxScope{OnlyEntries: true}, func(storage.OutboxReader) error { return nil })
 	return s.now(), err
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/overdue"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -129,7 +130,7 @@ func (s *Service) forEachEntry(ctx context.Context, query storage.EntryQuery, vi
 	query.Limit, query.HeadsOnly = pageSize, true
 	for {
 		var entries []Entry
-		err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
+		err := s.view(ctx, private.OutboxScope{OnlyEntries: true}, func(r storage.OutboxReader) (err error) {
 			entries, err = r.Entries(query)
 			return err
 		})

@@ -47,7 +47,7 @@ func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	}
 	elapsed := w.s.clock.Elapsed()
 	sweepDue := elapsed-w.lastSweep >= w.s.config.ParkedSweepInterval
-	if sweepDue && w.upkeep.chores.start(ctx, "start sweeps", func() { w.startSweeps(ctx) }) {
+	if sweepDue && w.upkeep.chores.start(ctx, "start sweeps", func() { w.startSweeps(ctx); w.s.addIndexes(ctx) }) {
 		w.lastSweep = elapsed
 	}
 }

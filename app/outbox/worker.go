@@ -140,7 +140,8 @@ func (w *worker) fillSlots(ctx, jobCtx context.Context) error {
 // scanAndStart scans the store once, and starts the jobs and the upkeep that are due.
 func (w *worker) scanAndStart(ctx, jobCtx context.Context) error {
 	begun := w.s.clock.Elapsed()
-	found, err := w.scan(ctx)
+	const forUpkeep = true
+	found, err := w.scan(ctx, forUpkeep)
 	if stalled := w.s.clock.Elapsed()-begun > w.s.config.HookTakeoverDelay()/2; err != nil || stalled {
 		found.hooks = w.s.distrustClaims(found.hooks)
 	}

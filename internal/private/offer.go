@@ -2,6 +2,7 @@
 // never change again, so an ability that only this module needs is declared here, where it can.
 //
 //   - [Store], [Tx] and [Schedule] are what our stores and their transactions offer to app/internal/txn.
+//   - [Outbox] is what they offer to package app/outbox.
 //   - [Inbox] is what package app offers to our other packages.
 //   - context.go has the values that travel in a context, past a signature that is frozen.
 //

@@ -15,6 +15,9 @@ type Store struct {
 	Publish  func(context.Context, OptimisticPublish) (PublishOutcome, error)
 	TakeTurn func(context.Context, OptimisticTurn) (TurnOutcome, error)
 
+	// Outbox is the zero value in the store in memory.
+	Outbox Outbox
+
 	// ReportWrites calls written soon after any process may have committed, but may miss commits. So it
 	// also calls poll, within 200 ms of a commit and at each whole second. It returns when ctx ends, or at once
 	// if the system reports no writes.

@@ -94,7 +94,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 func newStore(driver Driver, opts Options, path string) *Store {
 	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1)}
 	s.outboxStore = outbox.New(outboxDB{s})
-	s.privateOffer = private.New(private.Store{Self: s, ReportWrites: s.reportWrites})
+	s.privateOffer = private.New(private.Store{Self: s, Outbox: outbox.Offer(s.outboxStore), ReportWrites: s.reportWrites})
 	return s
 }
 

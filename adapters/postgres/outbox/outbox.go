@@ -11,21 +11,31 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Store implements [storage.Outbox].
-type Store struct{ db *db.DB }
+type Store struct {
+	privateOffer
+	db *db.DB
+}
+
+// privateOffer gives package postgres the ports that are not released.
+type privateOffer = private.Offer[private.Outbox]
 
 var _ storage.Outbox = Store{}
 
 // New returns the outbox in the schema of d.
-func New(d *db.DB) Store { return Store{d} }
+func New(d *db.DB) Store {
+	s := Store{db: d}
+	s.privateOffer = private.New(private.Outbox{View: s.view, KeepsOrder: true, AddIndexes: s.addIndexes})
+	return s
+}
 
 // ViewOutbox implements [storage.OutboxUnits].
 func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) error) error {
-	p := db.Purpose{Op: "read", Facts: "SELECT " + leaseColumns + " FROM outbox_lease AS l ORDER BY workspace, session"}
-	return s.db.View(ctx, p, func(t *db.Tx) error { return fn(reader{t}) })
+	return s.view(ctx, private.OutboxScope{}, fn)
 }
 
 // UpdateLane implements [storage.OutboxUnits]. It does not block changes to other lanes (PG-8).

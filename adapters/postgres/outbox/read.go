@@ -4,15 +4,19 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// reader reads a snapshot of the outbox. All leases were already read when the transaction began.
-type reader struct{ tx *db.Tx }
+// reader reads a snapshot of the outbox. The leases and holds were read when the transaction began.
+type reader struct {
+	tx    *db.Tx
+	holds []storage.WorkspaceHold
+	scan  *private.OutboxScan // nil unless a worker looks for work
+}
 
 var _ storage.OutboxReader = reader{}
 
@@ -84,56 +88,12 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 	}
 }
 
-// DueLanes implements [storage.OutboxReader].
-func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool) error {
-	return r.DueLanesOf(func(string) bool { return true }, now, beyond, yield)
-}
-
-// DueLanesOf implements [storage.DueFilter]. It reads page by page, because many entries may be due
-// while the worker has few free slots. Each query excludes the unwanted workspaces that earlier
-// pages contained.
-func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
-	type dueRow struct {
-		entryRow
-		since int64
-	}
-	dest := func(d *dueRow) []any { return append(entryDest(&d.entryRow), &d.since) }
-	seen := map[outbox.Lane]bool{}
-	unwanted := []string{} // not nil, which would be sent as NULL
-	last := dueRow{since: math.MinInt64}
-	for size := 64; ; size *= 2 {
-		page, err := db.Collect(r.tx, dest, "SELECT "+headColumns+`, since_ms FROM outbox_entry AS e
-WHERE since_ms IS NOT NULL AND (send_token <> '' OR next_attempt_ms <= $1 OR next_attempt_ms > $2) AND (since_ms, seq) > ($3, $4)
-  AND workspace <> ALL ($6::text[])
-  AND NOT EXISTS (SELECT FROM outbox_lease AS l WHERE l.workspace = e.workspace AND l.session = e.session)
-ORDER BY since_ms, seq LIMIT $5`, toMS(now), toMS(beyond), last.since, last.Seq, size, unwanted)
-		if err != nil {
-			return err
-		}
-		for _, d := range page {
-			last = d
-			if !wanted(d.WorkspaceID) {
-				unwanted = append(unwanted, d.WorkspaceID)
-			} else if lane := d.Lane(); !seen[lane] && d.Check() == nil {
-				seen[lane] = true
-				if !yield(storage.DueLane{Lane: lane, Since: fromMS(d.since)}) {
-					return nil
-				}
-			}
-		}
-		if len(page) < size {
-			return nil
-		}
-		slices.Sort(unwanted)
-		unwanted = slices.Compact(unwanted)
-	}
-}
-
 // Holds implements [storage.OutboxReader].
-func (r reader) Holds() ([]storage.WorkspaceHold, error) {
-	dest := func(h *storage.WorkspaceHold) []any { return []any{&h.Workspace, &h.Reason, millisColumn{&h.Since}} }
-	return db.Collect(r.tx, dest, "SELECT workspace, reason, since_ms FROM outbox_hold ORDER BY workspace")
-}
+func (r reader) Holds() ([]storage.WorkspaceHold, error) { return slices.Clone(r.holds), nil }
+
+// negativeIfInvalid stands for the column attempts in a query that reads no other counter. It is negative
+// if any of them is invalid, so that the entry counts as unreadable.
+const negativeIfInvalid = "least(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no)"
 
 // Figures implements [storage.OutboxReader].
 func (r reader) Figures() (map[string]int64, error) {
@@ -145,11 +105,9 @@ func (r reader) Figures() (map[string]int64, error) {
 		return nil, err
 	}
 
-	// Attempts is negative if any attempt counter is invalid, so that Readable treats that group as
-	// unreadable.
 	var row entryRow
 	err = r.tx.Rows([]any{&row.Status, &row.ParkedFrom, &row.Attempts, &value}, func() { figures["entries."+row.entry().Readable().Status] += value }, `
-SELECT status, parked_from, least(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no), count(*)
+SELECT status, parked_from, `+negativeIfInvalid+`, count(*)
 FROM outbox_entry GROUP BY 1, 2, 3`)
 	return figures, err
 }

@@ -9,18 +9,23 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // reader reads a snapshot of the outbox.
-type reader struct{ tx sqltx.Tx }
+type reader struct {
+	tx    sqltx.Tx
+	scope private.OutboxScope
+}
 
 var _ storage.OutboxReader = (*reader)(nil)
 
 // Leases implements [storage.OutboxReader].
 func (r *reader) Leases() (leases []storage.LaneLease, err error) {
 	var rows []leaseRow
-	err = r.tx.Select(&rows, selectLease+"ORDER BY workspace, session")
+	where, args := leasesIn(r.scope)
+	err = r.tx.Select(&rows, selectLease+where+"ORDER BY workspace, session", args...)
 	for _, row := range rows {
 		leases = append(leases, storage.LaneLease{Lane: row.Lane, Lease: row.lease()})
 	}
@@ -90,7 +95,8 @@ func entryPage(query storage.EntryQuery, after int64, size int) (string, []any) 
 // Holds implements [storage.OutboxReader].
 func (r *reader) Holds() (holds []storage.WorkspaceHold, err error) {
 	var rows []holdRow
-	err = r.tx.Select(&rows, selectHold+"ORDER BY workspace")
+	where, args := inWorkspace(r.scope)
+	err = r.tx.Select(&rows, selectHold+where+"ORDER BY workspace", args...)
 	for _, row := range rows {
 		holds = append(holds, storage.WorkspaceHold{Workspace: row.Workspace, Hold: row.hold()})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -34,7 +35,7 @@ func New(db DB) Store { return Store{db, &renewalBatch{writerSlot: make(chan str
 
 // ViewOutbox implements [storage.OutboxUnits].
 func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) error) error {
-	return s.db.View(ctx, func(t sqltx.Tx) error { return fn(&reader{t}) })
+	return s.view(ctx, private.OutboxScope{}, fn)
 }
 
 // UpdateLane implements [storage.OutboxUnits]. It locks the whole database. If nothing

@@ -11,7 +11,10 @@ import (
 )
 
 // IndexNames is a regular expression for the names of this package's indexes.
-const IndexNames = "open_lease_|" + KeyIndex
+const IndexNames = "open_lease_|" + KeyIndex + "|" + ReadyIndex
+
+// ReadyIndex lists the prompts that wait for no retry. A worker of the outbox creates it.
+const ReadyIndex = "outbox_entry_ready"
 
 // KeyIndex finds the scheduled messages with a key. Its column NotOvertaken tests for
 // private.OvertakenMadeAt, so that a publish passes over the messages that are marked already.

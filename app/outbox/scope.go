@@ -1,0 +1,62 @@
+package outbox
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// view runs fn on a snapshot. Our stores read only what is in the scope, but others read everything, so
+// fn must cope with both (OUT-9.3).
+func (s *Service) view(ctx context.Context, scope private.OutboxScope, fn func(storage.OutboxReader) error) error {
+	if s.offer.View == nil {
+		return s.store.ViewOutbox(ctx, fn)
+	}
+	return s.offer.View(ctx, scope, fn)
+}
+
+// leaseOf reads the lease of a lane. Ok is false if it has none.
+func (s *Service) leaseOf(ctx context.Context, lane outbox.Lane) (lease Lease, ok bool, err error) {
+	err = s.view(ctx, private.OutboxScope{Lane: lane}, func(r storage.OutboxReader) error {
+		leases, err := r.Leases()
+		for _, l := range leases {
+			if l.Lane == lane {
+				lease, ok = l.Lease, true
+			}
+		}
+		return err
+	})
+	return lease, ok, err
+}
+
+// scanScope returns the scope of a scan that begins now.
+func (w *worker) scanScope() private.OutboxScope {
+	scan := &private.OutboxScan{Now: w.s.now()}
+	hasStrict, hasOther := false, false
+	for _, r := range w.routes {
+		hasStrict, hasOther = hasStrict || r.Order == OrderStrict, hasOther || r.Order != OrderStrict
+		if matchesAll := r.Workspace == "" || r.Workspace == "*"; matchesAll {
+			break
+		}
+	}
+	if hasStrict {
+		scan.AllStrict = !hasOther
+		scan.IsStrict = func(workspace string) bool {
+			route, _ := w.s.findRoute(w.routes, workspace)
+			return route.Order == OrderStrict
+		}
+	}
+	return private.OutboxScope{Scan: scan}
+}
+
+// addIndexes lets the store create the indexes that it lacks. Scans work without them.
+func (s *Service) addIndexes(ctx context.Context) {
+	if s.offer.AddIndexes == nil {
+		return
+	}
+	if err := s.offer.AddIndexes(ctx); err != nil {
+		s.log.Debug("the indexes could not be checked", "err", err)
+	}
+}

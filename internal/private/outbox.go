@@ -1,0 +1,43 @@
+package private
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Outbox is what our SQL stores offer to package app/outbox. A function is nil if the store lacks the
+// ability. They bypass the methods of [storage.Outbox], so ask [Wraps] before calling them.
+type Outbox struct {
+	// View is ViewOutbox with a reader that may leave out what is outside the scope.
+	View func(context.Context, OutboxScope, func(storage.OutboxReader) error) error
+	// KeepsOrder says that View obeys [OutboxScan.IsStrict].
+	KeepsOrder bool
+	// AddIndexes creates the optional indexes that make scans cheap, if they are missing and it can.
+	AddIndexes func(context.Context) error
+}
+
+// OutboxScope says what a reader of the outbox needs. The zero value means everything.
+type OutboxScope struct {
+	// Lane limits Leases and Holds to a workspace, and Leases to a session of it. An empty name sets no limit.
+	Lane outbox.Lane
+	// OnlyEntries says that neither Leases nor Holds is called.
+	OnlyEntries bool
+	// Scan is set if a worker looks for work.
+	Scan *OutboxScan
+}
+
+// OutboxScan is the scope of a worker's scan. Holds may leave out a workspace that DueLanesOf leaves
+// out too, unless a failover has parked it.
+type OutboxScan struct {
+	// Now limits Leases to those that count as expired at this time, or have at most half of their length
+	// left. A worker must observe a lease only for the last third.
+	Now time.Time
+	// IsStrict reports whether a workspace has strict order. In its lanes, only the first entry counts as
+	// due. It is nil if no workspace has.
+	IsStrict func(workspace string) bool
+	// AllStrict says that IsStrict holds for each workspace that the worker wants.
+	AllStrict bool
+}
