@@ -12,12 +12,12 @@ import (
 
 // maxQueue limits how many lanes one scan queues for a slot. The limit applies separately to two
 // groups: the lanes whose workspace or route already uses as many slots as it may (see
-// [outbox.Load.Admits]), and all other lanes.
+// lanes.Load.Admits), and all other lanes.
 const maxQueue = 512
 
 // freeSlots returns how many more jobs may start. The caller holds w.mu.
 func (w *worker) freeSlots() int {
-	return max(0, min(w.s.config.Workers-w.slotsInUse, outbox.MaxInFlight-len(w.busy)))
+	return max(0, min(w.s.config.Workers-w.slotsInUse, w.load.Free()))
 }
 
 // routeKey returns the name under which w.load counts the jobs of a lane's route. If the worker has
@@ -31,11 +31,16 @@ func (w *worker) routeKey(lane outbox.Lane) string {
 }
 
 // overShare reports whether a lane's workspace or route already uses as many of the worker's slots
-// as it may. That limit, its share, is set by [outbox.Load.Admits].
+// as it may. That limit, its share, is set by lanes.Load.Admits.
 func (w *worker) overShare(lane outbox.Lane) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return !w.load.Admits(lane.Workspace, w.routeKey(lane))
+	return !w.admits(lane)
+}
+
+// admits is the opposite of overShare, for a caller that holds w.mu.
+func (w *worker) admits(lane outbox.Lane) bool {
+	return w.load.Admits(lane.Workspace, w.routeKey(lane))
 }
 
 // replaceQueue replaces the queue of lanes that wait for a slot. More says that the store has

@@ -84,7 +84,7 @@ func TestFreedSlotIsTakenAtOnce(t *testing.T) {
 // Rules: OUT-3.2
 func TestLanesInFlightAreBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
-		s := r.service(Options{Drain: -1, Config: Config{Workers: 128}})
+		s := r.service(Options{Drain: -1, Config: Config{Workers: 32}})
 		for n := range 270 {
 			r.acceptIn(s, fmt.Sprint(n), "s", "slow")
 		}
@@ -97,7 +97,7 @@ func TestLanesInFlightAreBounded(t *testing.T) {
 			return nil
 		}
 		stop := r.run(s)
-		wait(5 * time.Second)
+		wait(21 * time.Second)
 		if n := len(r.peer.all()); n != outbox.MaxInFlight {
 			r.Errorf("%d in flight", n)
 		}

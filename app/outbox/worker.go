@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 )
 
 // worker is the state of one call of Run or RunOnce. That call's goroutine scans the store and
@@ -27,12 +28,13 @@ type worker struct {
 	drainBegan time.Duration // on the monotonic clock; valid once draining is closed
 
 	loggedFailovers map[string]bool // by workspace; only scans use it
+	nextFullWarning time.Duration   // on the monotonic clock; likewise
 
 	mu          sync.Mutex           // guards the fields below, and those of each slot
 	busy        map[outbox.Lane]bool // lanes with a running job
 	served      map[outbox.Lane]bool // lanes that have had their job in this tick
 	slotsInUse  int                  // running jobs that count against Config.Workers
-	load        outbox.Load          // counts the lanes in busy
+	load        *lanes.Load          // counts the lanes in busy
 	queue       []outbox.Lane        // lanes from the last scan that wait for a slot
 	notified    []outbox.Lane        // lanes from notifyWorkers, which go to the front of the queue
 	moreInStore bool                 // the last scan found more lanes than the queue holds
@@ -46,6 +48,7 @@ func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx
 	w = &worker{s: s, routes: s.routesWithFallback(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}
 	jobCtx, w.cancelJobs = context.WithCancelCause(context.WithoutCancel(ctx))
 	w.upkeep, w.draining = newUpkeep(&w.wg, s.config.Workers), make(chan struct{})
+	w.load = lanes.NewLoad(s.config.Workers)
 	w.lastSweep = s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -127,11 +130,11 @@ func (w *worker) waitForSlot(ctx context.Context) bool {
 // fillSlots starts jobs for queued lanes in the free slots. It scans the store only if the queue
 // has run empty.
 func (w *worker) fillSlots(ctx, jobCtx context.Context) error {
-	lanes, needsScan := w.dequeue()
+	startable, needsScan := w.dequeue()
 	if needsScan {
 		return w.scanAndStart(ctx, jobCtx)
 	}
-	for _, lane := range lanes {
+	for _, lane := range startable {
 		w.startJob(ctx, jobCtx, lane)
 	}
 	return nil
@@ -154,6 +157,7 @@ func (w *worker) scanAndStart(ctx, jobCtx context.Context) error {
 	for _, lane := range found.lanes {
 		w.startJob(ctx, jobCtx, lane)
 	}
+	w.warnIfFull()
 	w.startUpkeep(ctx, found)
 	return nil
 }

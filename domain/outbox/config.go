@@ -48,7 +48,8 @@ const (
 	// MinLeaseTTL is the smallest valid Config.LeaseTTL. A lease is renewed about three times
 	// within its length, so a third of it must be long enough for a commit.
 	MinLeaseTTL = 2 * time.Second
-	// MaxInFlight is the most lanes that one worker serves at once, including slow ones.
+	// MaxInFlight is the most lanes that one worker serves at once, including slow ones, unless eight
+	// times Config.Workers is more. It is also the highest valid Config.Workers.
 	MaxInFlight = 256
 	// SlowAfter is the duration after which a running send no longer counts against Config.Workers
 	// (OUT-3).

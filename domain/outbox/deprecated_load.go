@@ -4,6 +4,8 @@ import "maps"
 
 // Load counts the lanes that a worker is serving: in total, by workspace and by route. The zero
 // value is an idle worker.
+//
+// Workers no longer use it, because their limit grows with Config.Workers. It stays because it was released.
 type Load struct {
 	total              int
 	workspaces, routes map[string]int
