@@ -37,7 +37,8 @@ func ClaudeCode() Host {
 			ScriptArgs: []string{"--input-format"},
 			StartEvent: "SessionStart", EndEvent: EndEvent,
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure, ToolSteps: claudeToolSteps,
-			WakesByStderr: true, TimesOut: true, HereDocuments: true, MaxContinuations: 8,
+			WakesByStderr: true, TimesOut: true, HereDocuments: true,
+			MaxContinuations: 8, LimitVariable: "CLAUDE_CODE_STOP_HOOK_BLOCK_CAP", RecountEvents: []string{"PostToolUse", "PostToolBatch"},
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}, readMember: readClaudeMember},
 	}

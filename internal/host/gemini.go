@@ -11,7 +11,10 @@ func Gemini() Host {
 			{Name: "AfterTool", Form: Envelope, Hooked: true},
 			{Name: "AfterAgent", Form: Deny, Continues: true, Hooked: true},
 		},
-		Sessions: Sessions{ShortName: "gemini", FolderVariable: "GEMINI_PROJECT_DIR", BatchArgs: []string{"-p", "--prompt"}, StartEvent: "SessionStart"},
-		dialect:  dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
+		Sessions: Sessions{
+			ShortName: "gemini", FolderVariable: "GEMINI_PROJECT_DIR", BatchArgs: []string{"-p", "--prompt"}, StartEvent: "SessionStart",
+			MaxContinuations: 99, // after a tool call, its input says that the turn was not continued
+		},
+		dialect: dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
 	}
 }

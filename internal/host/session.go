@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"fmt"
 	"time"
 )
 
@@ -14,6 +15,7 @@ type Sessions struct {
 	ConversationVariable string // has the id of the conversation
 	ProcessVariable      string // has the id of the host's process
 	FolderVariable       string // has the folder in which the session began
+	LimitVariable        string // has the user's replacement for MaxContinuations
 
 	// Flags and subcommands that show how the host's process runs. One match in a list is enough.
 	BatchArgs        []string // it is a non-interactive run
@@ -70,8 +72,11 @@ type Sessions struct {
 	// TimesOut says that the host ends a hook that has waited too long for mail.
 	TimesOut bool
 	// MaxContinuations is how often in a row the host lets hooks continue a turn. It drops the text of a
-	// further one. 0 means no limit.
+	// further one. 0 means no limit. See [Host.ContinuationLimit].
 	MaxContinuations int64
+	// RecountEvents are the events at which the host begins to count those continuations anew, although its input
+	// goes on saying that the turn was continued.
+	RecountEvents []string
 	// HereDocuments says that the permission rules that init --allow installs also cover a command
 	// with a here-document, so the greeting may suggest one.
 	HereDocuments bool
@@ -95,6 +100,16 @@ func (h Host) ModeOf(getenv func(string) string) Mode {
 		return Unstated
 	}
 	return h.Sessions.Mode(getenv)
+}
+
+// ContinuationLimit returns how often in a row the host of a hook lets hooks continue a turn, or 0 if it has no
+// limit (HOOK-5.3).
+func (h Host) ContinuationLimit(getenv func(string) string) int64 {
+	var limit int64
+	if _, err := fmt.Sscanf(getenv(h.Sessions.LimitVariable), "%d", &limit); err == nil { // the host too ignores what follows a number
+		return max(limit, 0)
+	}
+	return h.Sessions.MaxContinuations
 }
 
 // HooksEnd reports whether the host needs a hook at EndEvent that closes the session. auto is true

@@ -68,3 +68,27 @@ func TestCallToCodexReadsItsResponse(t *testing.T) {
 		}
 	}
 }
+
+// Rules: HOOK-5.3
+func TestEachHostHasItsLimitOnContinuingATurn(t *testing.T) {
+	for _, c := range []struct {
+		host     Host
+		variable string // the value of Claude Code's
+		want     int64
+	}{
+		{ClaudeCode(), "", 8},
+		{ClaudeCode(), "3", 3},
+		{ClaudeCode(), "3x", 3},
+		{ClaudeCode(), "0", 0},
+		{ClaudeCode(), "-1", 0},
+		{ClaudeCode(), "many", 8},
+		{Copilot(), "3", 8},
+		{Gemini(), "", 99},
+		{Codex(), "", 0},
+	} {
+		env := map[string]string{"CLAUDE_CODE_STOP_HOOK_BLOCK_CAP": c.variable}
+		if got := c.host.ContinuationLimit(func(name string) string { return env[name] }); got != c.want {
+			t.Errorf("%s with %q: got %d, want %d", c.host.Name, c.variable, got, c.want)
+		}
+	}
+}

@@ -38,7 +38,9 @@ type Hook struct {
 }
 
 // ForTurns describes the hook for [Registry.Turns], as one that ends no turn.
-func (h *Hook) ForTurns() turns.Hook { return turns.Hook{Host: h.Host, Input: &h.Input} }
+func (h *Hook) ForTurns() turns.Hook {
+	return turns.Hook{Host: h.Host, Input: &h.Input, Getenv: h.Getenv}
+}
 
 // LeadBytes returns the size of the longest first line of the hook's text.
 func (h *Hook) LeadBytes() int {

@@ -195,6 +195,33 @@ func TestTheNinthMailInARowIsLeftToTheWaiter(t *testing.T) {
 	}
 }
 
+// Rules: HOOK-5.3
+func TestOnlyTheAgentsOwnToolCallRestartsTheCountOfContinuations(t *testing.T) {
+	for name, c := range map[string]struct {
+		event, members string
+		more           int
+	}{
+		"a tool call":            {"PostToolBatch", `"tool_calls":[]`, 8},
+		"a subagent's tool call": {"PostToolBatch", `"agent_id":"a1"`, 7},
+		"another program's hook": {"Stop", `"stop_hook_active":true`, 6},
+		"a compaction":           {"SessionStart", `"source":"compact"`, 7},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			w := d.claude(d.clone("app", "me/app", "main"), "app.claude")
+			d.send("app.claude", "pineapple")
+			d.has(w.fire("Stop"), "pineapple")
+			w.fireWith(c.event, c.members)
+			for range c.more {
+				d.send("app.claude", "pineapple")
+				d.has(w.fireWith("Stop", `"stop_hook_active":true`), "pineapple")
+			}
+			d.send("app.claude", "mango")
+			d.has(w.fireWith("Stop", `"stop_hook_active":true`), "")
+		})
+	}
+}
+
 // Rules: SEE-7.4
 func TestAPromptSettlesAReportThatCameAsAReply(t *testing.T) {
 	d := newDesk(t)

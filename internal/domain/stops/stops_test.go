@@ -94,25 +94,52 @@ func TestATaskHasTheTurnsThatContinueIt(t *testing.T) {
 	given := Task{}.After(User, true, 10)
 	ended := given.AfterEnd(End{At: 20, UserAt: 10})
 	for name, c := range map[string][2]Task{
-		"the user has stayed":    {ended, {GivenAt: 10, EndedAt: 20, SaidAt: 20}},
-		"the user has left":      {given.AfterEnd(End{At: 20, UserAt: 11}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, WasLeft: true}},
-		"a build's mail":         {ended.After(Sequel, true, 30).AfterEnd(End{At: 40, UserAt: 10}), {GivenAt: 10, EndedAt: 40, SaidAt: 40}},
-		"a queue's item":         {ended.After(Others, true, 30).AfterEnd(End{At: 40, UserAt: 35}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true}},
-		"what follows that item": {ended.After(Others, true, 30).After(Sequel, true, 35).AfterEnd(End{At: 40, UserAt: 10}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true}},
+		"the user has stayed":    {ended, {GivenAt: 10, EndedAt: 20, SaidAt: 20, Ends: 1}},
+		"the user has left":      {given.AfterEnd(End{At: 20, UserAt: 11}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, WasLeft: true, Ends: 1}},
+		"a build's mail":         {ended.After(Sequel, true, 30).AfterEnd(End{At: 40, UserAt: 10}), {GivenAt: 10, EndedAt: 40, SaidAt: 40, Ends: 1}},
+		"a queue's item":         {ended.After(Others, true, 30).AfterEnd(End{At: 40, UserAt: 35}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true, Ends: 1}},
+		"what follows that item": {ended.After(Others, true, 30).After(Sequel, true, 35).AfterEnd(End{At: 40, UserAt: 10}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true, Ends: 1}},
 		"an item within a turn":  {given.After(Others, false, 15).AfterEnd(End{At: 20, UserAt: 10}), ended},
-		"new work":               {ended.After(Others, true, 30).After(User, false, 35), {GivenAt: 35}},
-		"no work of the user's":  {Task{}.After(Sequel, true, 30).AfterEnd(End{At: 40}), {}},
-		"a loop":                 {given.GivenToTimer().AfterEnd(End{At: 20, UserAt: 10}), {}},
-		"a pass":                 {ended.After(Pass, true, 30).AfterEnd(End{At: 40}), {GivenAt: 10, EndedAt: 40, SaidAt: 20}},
-		"a subagent goes on":     {ended.WithSubagentsUntil(30), {GivenAt: 10, EndedAt: 30, SaidAt: 30}},
+		"new work":               {ended.After(Others, true, 30).After(User, false, 35), {GivenAt: 35, Ends: 1}},
+		"no work of the user's":  {Task{}.After(Sequel, true, 30).AfterEnd(End{At: 40}), {Ends: 1}},
+		"a loop":                 {given.GivenToTimer().AfterEnd(End{At: 20, UserAt: 10}), {Ends: 1}},
+		"a pass":                 {ended.After(Pass, true, 30).AfterEnd(End{At: 40}), {GivenAt: 10, EndedAt: 40, SaidAt: 20, Ends: 1}},
+		"a subagent goes on":     {ended.WithSubagentsUntil(30), {GivenAt: 10, EndedAt: 30, SaidAt: 30, Ends: 1}},
 		"it has ended before":    {ended.WithSubagentsUntil(15), ended},
 		"in an interrupted turn": {given.WithSubagentsUntil(30), given},
-		"for a queue's item":     {ended.After(Others, true, 30).WithSubagentsUntil(40), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true}},
-		"continued twice":        {ended.AfterEnd(End{At: 20, UserAt: 10, WasContinued: true}).AfterEnd(End{At: 20, UserAt: 10, WasContinued: true}), {GivenAt: 10, EndedAt: 20, SaidAt: 20, Continuations: 2}},
-		"and then not":           {ended.AfterEnd(End{At: 20, UserAt: 10, WasContinued: true}).AfterEnd(End{At: 20, UserAt: 10}), ended},
+		"for a queue's item":     {ended.After(Others, true, 30).WithSubagentsUntil(40), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true, Ends: 1}},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("%s: got %+v, want %+v", name, c[0], c[1])
+		}
+	}
+}
+
+// Rules: HOOK-5.3
+func TestHooksMayContinueATurnUpToTheLimit(t *testing.T) {
+	first, again := End{}, End{WasContinued: true}
+	once := Task{}.AfterEnd(first)
+	twice := once.AfterEnd(again)
+	for name, c := range map[string]struct {
+		task               Task
+		limit              int64
+		wasContinued, want bool
+	}{
+		"the first end":                {Task{}, 1, false, true},
+		"below the limit":              {once, 2, true, true},
+		"at the limit":                 {twice, 2, true, false},
+		"beyond it":                    {twice.AfterEnd(again), 2, true, false},
+		"no limit":                     {twice, 0, true, true},
+		"a new turn":                   {twice, 2, false, true},
+		"its second end":               {twice.AfterEnd(first), 2, true, true},
+		"a prompt within the turn":     {twice.After(User, true, 10), 2, true, false},
+		"mail within the turn":         {twice.After(Others, true, 10), 2, true, false},
+		"a recount at the limit":       {twice.AfterRecount(), 2, true, true},
+		"the last end after a recount": {twice.AfterRecount().AfterEnd(again), 2, true, true},
+		"the limit after a recount":    {twice.AfterRecount().AfterEnd(again).AfterEnd(again), 2, true, false},
+	} {
+		if got := c.task.MayContinue(c.limit, c.wasContinued); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
 	}
 }

@@ -34,9 +34,11 @@ type Task struct {
 	Falls         int64 // how often Commands has fallen
 	LeftSubagents bool  // subagents went on after its last turn, so that was no stop
 
-	BeganAt       int64 // when the current turn began, or was last continued
-	FollowsPass   bool  // nothing but a pass has begun the current turn
-	Continuations int64 // how often in a row hooks have kept that turn from ending
+	BeganAt     int64 // when the current turn began, or was last continued
+	FollowsPass bool  // nothing but a pass has begun the current turn
+	// Ends is how often the last turn has reached its end since the host began to count. If that turn still goes
+	// on, hooks have continued it as often.
+	Ends int64
 }
 
 // After returns the task after a prompt or mail has reached the agent. beginsTurn is false if the agent
@@ -46,7 +48,7 @@ func (t Task) After(origin Origin, beginsTurn bool, now int64) Task {
 	case origin == Nobody:
 		return t
 	case origin == User:
-		return Task{GivenAt: now, WasLeft: t.hasQueuedPromptAt(now), BeganAt: t.BeganAt, Continuations: t.Continuations}
+		return Task{GivenAt: now, WasLeft: t.hasQueuedPromptAt(now), BeganAt: t.BeganAt, Ends: t.Ends}
 	case origin == Others && beginsTurn:
 		t.IsOvertaken = true
 	}
@@ -93,11 +95,27 @@ func (t Task) AfterEnd(end End) Task {
 		}
 		t.EndedAt, t.WasLeft = end.At, t.WasLeft || end.UserAt > t.GivenAt
 	}
-	if t.FollowsPass = false; end.WasContinued {
-		t.Continuations++
-	} else {
-		t.Continuations = 0
+	t.FollowsPass, t.Ends = false, t.continuations(end.WasContinued)+1
+	return t
+}
+
+// continuations returns how often hooks have continued a turn that now ends, as its host counts.
+func (t Task) continuations(wasContinued bool) int64 {
+	if !wasContinued {
+		return 0
 	}
+	return t.Ends
+}
+
+// MayContinue reports whether a hook can continue a turn that now ends, in a host that allows that limit times in
+// a row. A limit of 0 means none. wasContinued is as in [End] (HOOK-5.3).
+func (t Task) MayContinue(limit int64, wasContinued bool) bool {
+	return limit == 0 || t.continuations(wasContinued) < limit
+}
+
+// AfterRecount returns the task after its host has begun to count continuations anew within a turn.
+func (t Task) AfterRecount() Task {
+	t.Ends = 0
 	return t
 }
 

@@ -21,7 +21,7 @@ func (r *Store) Task(s *session.Session) stops.Task {
 	}
 	return stops.Task{
 		GivenAt: number(f[1]), EndedAt: number(f[2]), WasLeft: f[3] == "true", IsOvertaken: f[4] == "true",
-		BeganAt: number(f[5]), FollowsPass: f[6] == "true", Continuations: number(f[7]), SaidAt: number(f[8]),
+		BeganAt: number(f[5]), FollowsPass: f[6] == "true", Ends: number(f[7]), SaidAt: number(f[8]),
 		Commands: number(f[9]), Falls: number(f[10]), LeftSubagents: f[11] == "true",
 	}
 }
@@ -30,7 +30,7 @@ func (r *Store) Task(s *session.Session) stops.Task {
 // lock. If that fails, the user may not be told of a stop.
 func (r *Store) SetTask(s *session.Session, t stops.Task) {
 	overwrite(r.path(tasksFolder, ID(s)), fmt.Appendf(nil, "%s %017d %017d %5t %5t %017d %5t %09d %017d %09d %09d %5t\n",
-		hash(s.Conversation), t.GivenAt, t.EndedAt, t.WasLeft, t.IsOvertaken, t.BeganAt, t.FollowsPass, t.Continuations, t.SaidAt,
+		hash(s.Conversation), t.GivenAt, t.EndedAt, t.WasLeft, t.IsOvertaken, t.BeganAt, t.FollowsPass, t.Ends, t.SaidAt,
 		t.Commands, t.Falls, t.LeftSubagents))
 }
 

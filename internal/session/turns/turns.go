@@ -6,6 +6,7 @@ package turns
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -32,6 +33,7 @@ func For(sessions *reconcile.Reconciler, traces *screen.Traces) Tracker {
 type Hook struct {
 	Host     host.Host
 	Input    *host.Input
+	Getenv   func(name string) string
 	EndsTurn bool // the turn of the session or its subagent ends, unless the hook prints something
 
 	NoLastWords  bool   // the setting last_words is false
@@ -65,9 +67,19 @@ func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules
 	if h.PromptOrigin(s) == stops.User {
 		t.settleMessages(ctx, in, h, s)
 	}
-	limit := h.Host.Sessions.MaxContinuations
-	mayBeAtLimit := limit > 0 && h.endsOwnTurn() && h.Input.WasContinued
-	return !mayBeAtLimit || t.sessions.Records.Task(s).Continuations+1 < limit, err
+	t.trackRecount(h, s)
+	return !h.endsOwnTurn() || t.sessions.Records.Task(s).MayContinue(h.Host.ContinuationLimit(h.Getenv), h.Input.WasContinued), err
+}
+
+// trackRecount records that the host counts the continuations of a turn anew. The time of the last hook could not
+// show that, because subagents run hooks too, and the hooks of other programs continue turns.
+func (t Tracker) trackRecount(h Hook, s *rules.Session) {
+	if h.Input.Subagent || !slices.Contains(h.Host.Sessions.RecountEvents, h.Input.Event) {
+		return
+	}
+	if task := t.sessions.Records.Task(s); task != task.AfterRecount() {
+		t.sessions.Records.SetTask(s, task.AfterRecount())
+	}
 }
 
 // AfterMail updates the task and the last words of a session. before and s are its record before and after

@@ -4,6 +4,7 @@ package hosttest_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"testing"
@@ -84,7 +85,7 @@ func readGenerate(body []byte) (q question, err error) {
 		}
 	}
 	err = json.Unmarshal(body, &asked)
-	q = question{Tools: len(asked.Tools) > 0}
+	q = question{Tools: len(asked.Tools) > 0, Length: len(asked.Contents)}
 	for _, c := range asked.Contents[:min(2, len(asked.Contents))] {
 		q.User += string(c.Parts)
 	}
@@ -92,9 +93,12 @@ func readGenerate(body []byte) (q question, err error) {
 }
 
 func answerGenerate(w http.ResponseWriter, q question, calls []call) {
-	parts := []object{{"text": reply}}
-	if len(calls) > 0 {
-		parts = nil
+	var parts []object
+	switch {
+	case !q.Tools && !q.Stream: // in a long turn, Gemini CLI asks for JSON that says whether the agent is stuck
+		parts = []object{{"text": `{"unproductive_state_analysis":"It makes progress.","unproductive_state_confidence":0}`}}
+	case len(calls) == 0: // it takes equal answers for a loop
+		parts = []object{{"text": fmt.Sprint(reply, " ", q.Length)}}
 	}
 	for _, c := range calls {
 		parts = append(parts, object{"functionCall": object{"id": c.id, "name": c.name, "args": c.args}})

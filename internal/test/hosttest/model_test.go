@@ -57,6 +57,7 @@ type question struct {
 	Stream bool
 	Tools  bool   // a request for a title has none
 	User   string // what was said first, as JSON
+	Length int    // how many messages the conversation has; only Gemini's API sets it
 }
 
 // dialect is an API of a language model.
@@ -93,6 +94,7 @@ type model struct {
 	reset    time.Time         // until then, the usage limit is reached
 	expired  bool              // the login has expired
 	expected int
+	letters  int // each allows one more request than enough
 	acked    map[string]bool
 	calls    int
 	agents   int
@@ -187,7 +189,7 @@ func (m *model) decide(path string, q question, body []byte) (next step) {
 		seen.Agent = m.agents
 	}
 	m.requests = append(m.requests, seen)
-	if tired := len(m.requests) > enough; tired || !q.Tools {
+	if tired := len(m.requests) > enough+m.letters; tired || !q.Tools {
 		return step{fails: tired}
 	}
 	var calls []call
