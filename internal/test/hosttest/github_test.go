@@ -21,6 +21,14 @@ const poll = 5 * time.Second
 // It returns me/app.
 func (r *run) withGitHub() *githubtest.Repo {
 	r.t.Helper()
+	repo := r.serveGitHub()
+	r.tundish("init", "--github", "--wake", "--allow", "--yes")
+	return repo
+}
+
+// serveGitHub is withGitHub without the command.
+func (r *run) serveGitHub() *githubtest.Repo {
+	r.t.Helper()
 	github := githubtest.New(nil)
 	server := httptest.NewServer(github)
 	r.t.Cleanup(server.Close)
@@ -28,7 +36,6 @@ func (r *run) withGitHub() *githubtest.Repo {
 	if err := os.WriteFile(filepath.Join(r.bin, "gh"), []byte("#!/bin/sh\necho "+githubtest.Token), 0o700); err != nil {
 		r.t.Fatal(err)
 	}
-	r.tundish("init", "--github", "--wake", "--allow", "--yes")
 	return github.Repo("me/app")
 }
 

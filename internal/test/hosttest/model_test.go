@@ -90,6 +90,7 @@ type model struct {
 	steps    []step // of the main agent
 	errands  []step // of a subagent
 	cues     []cue
+	worker   *worker           // does the jobs in the mail; nil: nobody
 	guests   map[string]*model // they get the requests that have their key
 	reset    time.Time         // until then, the usage limit is reached
 	expired  bool              // the login has expired
@@ -195,6 +196,9 @@ func (m *model) decide(path string, q question, body []byte) (next step) {
 	var calls []call
 	if len(m.cues) > 0 && strings.Contains(seen.text(), m.cues[0].text) {
 		calls, m.cues = []call{m.cues[0].call(seen.text())}, m.cues[1:]
+	}
+	if c, ok := m.worker.next(seen); ok {
+		calls = append(calls, m.numbered(c))
 	}
 	for _, item := range items(body) {
 		if !m.acked[item] {
