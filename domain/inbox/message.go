@@ -91,6 +91,10 @@ type Message struct {
 	// such an answer. In case the command never takes it, a copy without Held is scheduled as
 	// ordinary mail. Held is the Unix second at which that copy is due (MSG-5).
 	Held int64
+	// SentAt and DueAt are set in a message that was scheduled: the Unix seconds at which it was
+	// sent, and from which it was due. Its item is created only by the next pull or publish after
+	// that, which may be days later (MSG-10).
+	SentAt, DueAt int64
 }
 
 // Check returns an error if the message cannot be sent (MSG-2).
@@ -116,6 +120,9 @@ func (m Message) JSON() []byte {
 		Re    int64  `json:"re,omitempty"`
 		Until int64  `json:"until,omitempty"`
 		Held  int64  `json:"held,omitempty"`
+
+		SentAt int64 `json:"sent_at,omitempty"`
+		DueAt  int64 `json:"due_at,omitempty"`
 	}(m)))
 }
 
@@ -140,6 +147,10 @@ func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 			return setNumber(&m.Until, name, value)
 		case "held":
 			return setNumber(&m.Held, name, value)
+		case "sent_at":
+			return setNumber(&m.SentAt, name, value)
+		case "due_at":
+			return setNumber(&m.DueAt, name, value)
 		}
 		return fmt.Errorf("unknown field %q", name)
 	})
@@ -191,7 +202,7 @@ func messageText(item Item, m Message, program string, now int64) string {
 	if m.Re != 0 {
 		head += ", re message " + strconv.FormatInt(m.Re, 10)
 	}
-	return escapeForgedLines(head+ageText(now-item.CreatedAt)+howToAnswer+"\n"+Strip(breakAtReturns(m.Text)), tag)
+	return escapeForgedLines(head+ageText(item, m, now)+howToAnswer+"\n"+Strip(breakAtReturns(m.Text)), tag)
 }
 
 // breakAtReturns turns carriage returns into newlines, so that each update of a progress line gets
@@ -207,19 +218,30 @@ func breakAtReturns(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// ageText returns a phrase such as ", sent 3 hours ago", or "" for an age of ten minutes or less
-// (SES-12).
-func ageText(seconds int64) string {
+// ageText returns a phrase such as ", sent 3 hours ago", or "" for a message that has waited for ten
+// minutes or less. A scheduled message waits from the time when it was due (SES-12).
+func ageText(item Item, m Message, now int64) string {
+	const longWait = 10 * 60
+	wasScheduled := m.SentAt != 0 && m.DueAt != 0
+	switch {
+	case wasScheduled && now-m.DueAt > longWait:
+		return ", sent " + agoText(now-min(m.SentAt, m.DueAt)) + ", due " + agoText(now-m.DueAt)
+	case now-item.CreatedAt > longWait:
+		return ", sent " + agoText(now-item.CreatedAt)
+	}
+	return ""
+}
+
+// agoText returns a phrase such as "3 hours ago", for at least two minutes.
+func agoText(seconds int64) string {
 	const minute, hour, day = 60, 3600, 24 * 3600
 	switch {
 	case seconds >= 2*day:
-		return fmt.Sprintf(", sent %d days ago", seconds/day)
+		return fmt.Sprintf("%d days ago", seconds/day)
 	case seconds >= 2*hour:
-		return fmt.Sprintf(", sent %d hours ago", seconds/hour)
-	case seconds > 10*minute:
-		return fmt.Sprintf(", sent %d minutes ago", seconds/minute)
+		return fmt.Sprintf("%d hours ago", seconds/hour)
 	}
-	return ""
+	return fmt.Sprintf("%d minutes ago", seconds/minute)
 }
 
 // looksLikeMessageHeader reports whether line looks like the first line of a message without its

@@ -24,7 +24,7 @@ import (
 // not allowed.
 func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	namesInbox := env.global.database != "" || env.global.config != ""
-	if !namesInbox || cmd.Parent() != cmd.Root() || !slices.Contains(settings.AllowedCommands(), cmd.Name()) {
+	if !namesInbox || !isAllowedCommand(cmd) {
 		return nil
 	}
 	if cmd.Flags().Changed("hook") && host.InHook(env.Getenv) {
@@ -41,6 +41,14 @@ func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 		}
 	}
 	return nil
+}
+
+// isAllowedCommand reports whether a rule of init --allow may have matched the command line.
+func isAllowedCommand(cmd *cobra.Command) bool {
+	return cmd.Parent() == cmd.Root() && slices.ContainsFunc(settings.AllowedCommands(), func(allowed string) bool {
+		name, flag, needsFlag := strings.Cut(allowed, " --")
+		return name == cmd.Name() && (!needsFlag || cmd.Flags().Changed(flag))
+	})
 }
 
 // wordsBeforeCommand returns the arguments that precede the command's name, with each --name=value

@@ -31,7 +31,7 @@ func (h Host) Greet(g Greeting) string {
 		text += "Your user is " + g.Person + ". "
 	}
 	if g.Watched {
-		text += "Mail, failed builds and reviews reach you by themselves. "
+		text += "Mail, failed builds and reviews come by themselves. "
 	} else {
 		text += "Mail reaches you by itself. "
 	}
@@ -39,7 +39,7 @@ func (h Host) Greet(g Greeting) string {
 	if !h.hasShellMarker() {
 		send = "To write: " + g.Program + " send --as " + g.Name + " NAME '…'. " // tundish cannot detect the sender in this shell
 	}
-	quoting := `In '…' write an apostrophe as '\''. `
+	quoting := `In '…' write ' as '\''. `
 	if win.Is {
 		quoting = WindowsQuoting + " "
 	} else if h.Sessions.HereDocuments {
@@ -49,9 +49,9 @@ func (h Host) Greet(g Greeting) string {
 		withoutFlags, _, _ := strings.Cut(g.Program, " --")
 		send = "To write, see " + withoutFlags + " send --help. "
 	}
-	rest := []string{send, quoting, "--wait " + SuggestedWait + " waits for the answer. ", g.Program + " agents lists the names. "}
+	rest := []string{send, quoting, "--wait " + SuggestedWait + " awaits the answer. ", "--delay 20m sets a reminder. ", g.Program + " agents lists names. "}
 	if g.Watched {
-		rest = slices.Insert(rest, 3, "After a push, "+g.Program+" ci asks for mail of a pass too. ")
+		rest = slices.Insert(rest, 4, "After a push, "+g.Program+" ci asks for mail of a pass too. ")
 	}
 	for _, more := range rest {
 		if len(text+more) <= maxGreetingBytes {

@@ -12,7 +12,7 @@ func TestGreetingNamesTheUserAndTellsOfBuildsOnlyIfTheyCome(t *testing.T) {
 		h, _ := Find(name)
 		for _, watched := range []bool{false, true} {
 			text := h.Greet(Greeting{Name: "shop-backend.claude", Person: "annabel", Program: "tundish", Watched: watched})
-			if !strings.Contains(text, "Your user is annabel.") || !strings.Contains(text, "tundish agents") ||
+			if !strings.Contains(text, "Your user is annabel.") || !strings.Contains(text, "tundish agents") || !strings.Contains(text, "--delay 20m") ||
 				strings.Contains(text, "builds") != watched || strings.Contains(text, "tundish ci") != watched {
 				t.Errorf("the greeting of %s is %q", name, text)
 			}

@@ -62,18 +62,6 @@ func JobNoteLead(subscriber string) string { return leadStart + subscriber + ", 
 // verified, because any process can send under any name, including the user's.
 func MessageLead(subscriber string) string { return leadStart + subscriber + leadMessages }
 
-// WithInheritedNote appends a note to lead, the first line of delivered mail. The note says that
-// the messages up to id were sent before the session began. It adds at most InheritedNoteBytes
-// (SES-12).
-func WithInheritedNote(lead string, id int64) string {
-	return strings.TrimSuffix(lead, "\n") + " Messages up to #" + strconv.FormatInt(id, 10) + inheritedEnd
-}
-
-const inheritedEnd = " were sent before this session began, and may be meant for an earlier one.\n"
-
-// InheritedNoteBytes is the most bytes that WithInheritedNote adds.
-const InheritedNoteBytes = 36 + len(inheritedEnd)
-
 // RepeatNote precedes mail that is repeated after a failed turn (WAKE-10).
 const RepeatNote = "An error ended the turn that had this mail, so here it is again.\n"
 

@@ -2,7 +2,6 @@ package mcpserver
 
 import (
 	"context"
-	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -18,13 +17,13 @@ type publishInput struct {
 	Key     string   `json:"key,omitempty" jsonschema:"a key that subscribers can filter on, such as slack:C123"`
 	Dedupe  string   `json:"dedupe,omitempty" jsonschema:"your own id for the item: nothing is stored if the queue got an item with it within 24 hours"`
 	Delay   string   `json:"delay,omitempty" jsonschema:"publish the item after this duration, such as 90s or 2h"`
-	At      string   `json:"at,omitempty" jsonschema:"instead of delay: publish the item at this time, in RFC 3339, such as 2026-01-31T09:30:00Z, or as @ and Unix seconds"`
+	At      string   `json:"at,omitempty" jsonschema:"instead of delay: publish the item at this time: 17:00 for the next such local time, a local date and time such as 2026-01-31 09:30, RFC 3339, or @ and Unix seconds"`
 	Expires string   `json:"expires,omitempty" jsonschema:"do not deliver the item after this duration, such as 1d, or after this time; a duration counts from now, also with delay"`
 }
 
 type publishOutput struct {
 	ID        int64    `json:"id,omitempty" jsonschema:"the item's id; a scheduled item has none yet"`
-	Scheduled int64    `json:"scheduled,omitempty" jsonschema:"the number of a scheduled item; tundish unschedule cancels it"`
+	Scheduled int64    `json:"scheduled,omitempty" jsonschema:"the number of a scheduled item; unschedule cancels it"`
 	Duplicate bool     `json:"duplicate" jsonschema:"it was published before, under this id or number"`
 	Notes     []string `json:"notes,omitempty" jsonschema:"what you should know, such as that the time has passed"`
 }
@@ -38,7 +37,7 @@ func (s *server) addPublish(to *sdk.Server) {
 }
 
 func (s *server) publish(ctx context.Context, input publishInput) (out publishOutput, err error) {
-	message, err := input.message()
+	message, err := s.messageOf(ctx, input)
 	if err != nil {
 		return out, err
 	}
@@ -55,33 +54,14 @@ func (s *server) publish(ctx context.Context, input publishInput) (out publishOu
 	return out, err
 }
 
-// message converts the input into the message to publish.
-func (p publishInput) message() (message app.Message, err error) {
+// messageOf converts an input into the message to publish.
+func (s *server) messageOf(ctx context.Context, p publishInput) (message app.Message, err error) {
 	message = app.Message{Queue: p.Queue, Payload: p.Payload, Dedupe: p.Dedupe}
 	if p.Key != "" {
 		message.Key = &p.Key
 	}
-	message.Release, message.Expires, err = parseTimes(p.Delay, p.At, p.Expires)
+	message.Release, message.Expires, err = s.parseTimes(ctx, p.Delay, p.At, p.Expires)
 	return message, err
-}
-
-// parseTimes parses the arguments delay, at and expires as tundish publish does (TIME-1, TIME-6).
-func parseTimes(delay, at, expires string) (release, expiry inbox.When, err error) {
-	switch {
-	case delay != "" && at != "":
-		return release, expiry, invalid("give one of them", "delay and at were both given")
-	case delay != "":
-		release.In, err = inbox.ParseDuration(delay)
-		err = argumentError("delay", err)
-	case at != "":
-		release.At, err = inbox.ParseTimeIn(at, time.Local)
-		err = argumentError("at", err)
-	}
-	if err == nil && expires != "" {
-		expiry, err = inbox.ParseWhenIn(expires, time.Local)
-		err = argumentError("expires", err)
-	}
-	return release, expiry, err
 }
 
 type showInput struct {

@@ -20,8 +20,8 @@ type sendInput struct {
 	As   string `json:"as,omitempty" jsonschema:"you, the sender"`
 	Wait int64  `json:"wait,omitempty" jsonschema:"wait for the answer for so many seconds, at most 600, and return it"`
 
-	Delay   string `json:"delay,omitempty" jsonschema:"send it after this duration, such as 20m; you may send it to yourself"`
-	At      string `json:"at,omitempty" jsonschema:"instead of delay: send it at this time, in RFC 3339"`
+	Delay   string `json:"delay,omitempty" jsonschema:"send it after this duration, such as 20m; sent to your own name, it is a reminder"`
+	At      string `json:"at,omitempty" jsonschema:"instead of delay: send it at this time: 17:00 for the next such local time, a local date and time such as 2026-01-31 09:30, or RFC 3339"`
 	Expires string `json:"expires,omitempty" jsonschema:"do not deliver it after this duration from now, or after this time"`
 	Dedupe  string `json:"dedupe,omitempty" jsonschema:"your own id for it: nothing is sent if the agent was sent a message with it within 24 hours"`
 }
@@ -32,7 +32,7 @@ type sentOutput struct {
 	IDs   []int64  `json:"ids,omitempty" jsonschema:"with several agents in to: the id for each, or its number if it is scheduled"`
 	Notes []string `json:"notes,omitempty" jsonschema:"what you should know, such as that nobody has read mail under this name"`
 	// These are as in the result of publish.
-	Scheduled int64 `json:"scheduled,omitempty" jsonschema:"the number of a scheduled message; tundish unschedule cancels it"`
+	Scheduled int64 `json:"scheduled,omitempty" jsonschema:"the number of a scheduled message; unschedule cancels it"`
 	Duplicate bool  `json:"duplicate,omitempty" jsonschema:"it was sent before, under this id or number"`
 	// These are set only if the call waited, and an answer came.
 	Answer string `json:"answer,omitempty" jsonschema:"the text of the answer that you waited for"`
@@ -60,7 +60,7 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 		return out, invalid(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
 	}
 	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait, Dedupe: input.Dedupe}
-	if request.Release, request.Expires, err = parseTimes(input.Delay, input.At, input.Expires); err != nil {
+	if request.Release, request.Expires, err = s.parseTimes(ctx, input.Delay, input.At, input.Expires); err != nil {
 		return out, err
 	}
 	if input.Wait > 0 {

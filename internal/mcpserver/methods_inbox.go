@@ -34,6 +34,9 @@ func (s *methodServer) methodTable() map[string]method {
 		"job":          typedMethod(s.job),
 		"cancel":       typedMethod(s.cancelJobs),
 		"unpark":       typedMethod(s.unpark),
+
+		"list_scheduled": typedMethod(s.scheduledRows),
+		"unschedule":     typedMethod(s.unschedule),
 	}
 }
 

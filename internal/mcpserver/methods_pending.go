@@ -36,7 +36,7 @@ func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Reques
 	if decodeArguments(request.Params, s.publishSchema(), &input) != nil {
 		return false
 	}
-	message, err := input.message()
+	message, err := s.messageOf(ctx, input)
 	if err != nil {
 		return false
 	}

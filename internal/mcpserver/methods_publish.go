@@ -57,7 +57,7 @@ func (s *methodServer) prepareDraft(ctx context.Context, queue string, item json
 	if err := decodeArguments(item, schema, &input); err != nil {
 		return app.Draft{}, err
 	}
-	message, err := input.message()
+	message, err := s.messageOf(ctx, input)
 	if err != nil {
 		return app.Draft{}, err
 	}

@@ -25,15 +25,15 @@ func TestEveryToolHasSchemasDescriptionAndHints(t *testing.T) {
 	for _, tool := range list.Tools {
 		names = append(names, tool.Name)
 		a := tool.Annotations
-		reads := slices.Contains([]string{"agents", "list", "show", "status"}, tool.Name)
-		if tool.Description == "" || tool.InputSchema == nil || a.ReadOnlyHint != reads || *a.OpenWorldHint || *a.DestructiveHint != (tool.Name == "subscribe") {
+		reads := slices.Contains([]string{"agents", "list", "list_scheduled", "show", "status"}, tool.Name)
+		if tool.Description == "" || tool.InputSchema == nil || a.ReadOnlyHint != reads || *a.OpenWorldHint || *a.DestructiveHint != (tool.Name == "subscribe" || tool.Name == "unschedule") {
 			t.Errorf("%s: %q %+v", tool.Name, tool.Description, a)
 		}
 		if (tool.OutputSchema == nil) != (tool.Name == "pull") {
 			t.Errorf("%s has the output schema %v", tool.Name, tool.OutputSchema)
 		}
 	}
-	if got := strings.Join(names, " "); got != "ack agents ci list nack publish pull reply send show status subscribe" {
+	if got := strings.Join(names, " "); got != "ack agents ci list list_scheduled nack publish pull reply send show status subscribe unschedule" {
 		t.Error(got)
 	}
 	init := h.session.InitializeResult()

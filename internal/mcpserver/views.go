@@ -1,6 +1,7 @@
 package mcpserver
 
 import (
+	"cmp"
 	"context"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -63,10 +64,15 @@ func (l listInput) check() error {
 		return invalid("name the queue, or leave all arguments out", "queue is missing")
 	case l.Subscription != "" && !l.Unacked:
 		return invalid("add unacked", "subscription %s selects nothing by itself", l.Subscription)
-	case l.Limit < 0 || l.Limit > maxListItems:
-		return invalid("use 1 to 200, or leave it out", "limit %d is out of range", l.Limit)
 	case l.Subscription != "":
-		return inbox.CheckSubscription(l.Subscription)
+		return cmp.Or(checkListLimit(l.Limit), inbox.CheckSubscription(l.Subscription))
+	}
+	return checkListLimit(l.Limit)
+}
+
+func checkListLimit(limit int64) error {
+	if limit < 0 || limit > maxListItems {
+		return invalid("use 1 to 200, or leave it out", "limit %d is out of range", limit)
 	}
 	return nil
 }

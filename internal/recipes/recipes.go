@@ -25,7 +25,7 @@ type Recipe struct {
 	Queue            string
 	About            string // describes the events that it selects
 	Filter           string // jq on one line
-	Template         string // jq on one line; its result is one line too
+	Template         string // jq on one line
 	Sample           []byte // JSON of an event that the filter selects
 	NarrowingWarning string // a warning about events that are lost when ForBranch narrows it; may be empty
 	// branchExpr is the jq expression in here.jq, which computes [repository, branch] from an

@@ -13,9 +13,19 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// try returns the text that an agent reads for an event, or "" if it is not selected. The
-// engine remembers what it has compiled.
+// try is render for an event whose text must be one line.
 func try(t *testing.T, engine *jq.Engine, r Recipe, payload []byte) string {
+	t.Helper()
+	text := render(t, engine, r, payload)
+	if strings.ContainsAny(text, "\n\r\t") {
+		t.Errorf("%s gives %q", r.Name, text)
+	}
+	return text
+}
+
+// render returns the text that an agent reads for an event, or "" if it is not selected. The
+// engine remembers what it has compiled.
+func render(t *testing.T, engine *jq.Engine, r Recipe, payload []byte) string {
 	t.Helper()
 	ctx := context.Background()
 	filter, err := engine.Filter(r.Filter)
@@ -35,7 +45,7 @@ func try(t *testing.T, engine *jq.Engine, r Recipe, payload []byte) string {
 		return ""
 	}
 	text, err := template.Render(ctx, doc)
-	if err != nil || text == "" || strings.ContainsAny(text, "\n\r\t") || strings.Contains(text, "null") {
+	if err != nil || text == "" || strings.Contains(text, "null") {
 		t.Errorf("%s gives %q, %v", r.Name, text, err)
 	}
 	return text

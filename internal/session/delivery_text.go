@@ -22,11 +22,10 @@ import (
 
 // deliveryText builds the text of one delivery.
 type deliveryText struct {
-	session   *Record
-	records   *records.Store
-	inherited int64  // the id of the last message that was sent before the session began
-	program   string // how the command for an ack begins; empty if there is no room for it
-	hasData   bool   // some item is not a message, such as the answer to tundish ci
+	session *Record
+	records *records.Store
+	program string // how the command for an ack begins; empty if there is no room for it
+	hasData bool   // some item is not a message, such as the answer to tundish ci
 
 	items   []inbox.Item  // of each try of the pull
 	batches []inbox.Batch // of the last
@@ -151,9 +150,18 @@ func (l *deliveryText) noteItem(item inbox.Item) {
 		_, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
 		l.hasData = !isMessage
 	}
-	if l.session.Inherits(item) {
-		l.inherited = max(l.inherited, item.ID)
+}
+
+// inherited returns the messages of a plan that were sent before the session began.
+func (l *deliveryText) inherited(plan inbox.Plan) (messages []host.Inherited) {
+	unseen := itemsOf(plan)
+	for _, item := range l.items {
+		if i := slices.Index(unseen, item.ID); i >= 0 && l.session.Inherits(item) {
+			messages = append(messages, host.Inherited{ID: item.ID, IsOutOfOrder: item.CreatedAt >= l.session.Began})
+			unseen = slices.Delete(unseen, i, i+1)
+		}
 	}
+	return messages
 }
 
 // anyWakes reports whether one of the items would wake an idle session.
@@ -192,10 +200,7 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 	case l.hasData || slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }):
 		lead = host.Lead(l.session.Name, queues)
 	}
-	if l.inherited != 0 {
-		lead = host.WithInheritedNote(lead, l.inherited)
-	}
-	return lead + text
+	return host.WithInheritedNote(lead, l.inherited(plan)) + text
 }
 
 // wakingHeadline returns the first line of the item that has caused a wake-up, or "" if there is no mail.

@@ -153,7 +153,7 @@ func (s *server) fillItem(r *http.Request, p *page) error {
 	data.Text, data.Cut = formatPayload(story.Payload)
 	begin := event{At: story.CreatedAt, Text: "published"}
 	if data.Letter != nil {
-		begin = event{At: story.CreatedAt, Text: "written by", Who: data.Letter.From}
+		begin = event{At: cmp.Or(data.Letter.SentAt, story.CreatedAt), Text: "written by", Who: data.Letter.From}
 	}
 	data.Happened = append(itemEvents(story, s.Now()), begin)
 	slices.SortStableFunc(data.Happened, func(a, b event) int { return cmp.Compare(a.At, b.At) })

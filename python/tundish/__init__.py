@@ -21,16 +21,17 @@ from ._errors import Error, Invalid, Leased, NotFound, TooLate
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._job import Job
 from ._mail import AsyncMail, Mail
+from ._scheduled import Scheduled
 from ._steps import Item
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
-    "NotFound", "Park", "RetryAfter", "TooLate", "open", "open_async", "publish",
+    "NotFound", "Park", "RetryAfter", "Scheduled", "TooLate", "open", "open_async", "publish",
 ]  # fmt: skip
 
 for _public in (
     AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Job, Leased, Mail, NotFound, Park, RetryAfter,
-    TooLate,
+    Scheduled, TooLate,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 

@@ -11,6 +11,7 @@ from ._handlers import DeadLetter, Delivery, Tasks, Threads
 from ._job import Job, cancel_jobs, find_job
 from ._mail import AsyncMail, Mail, _fields
 from ._run import _await, _run
+from ._scheduled import Scheduled, list_scheduled
 from ._steps import Core, Item, T
 from ._values import Duration, Path
 
@@ -31,8 +32,8 @@ class Box:
 
         key is a label for filters, such as "slack:C123". dedupe is an id of yours: if the queue got
         the same one in the last 24 hours, nothing is stored. delay (seconds, a timedelta or "2h")
-        and at (a datetime or "2030-01-31T09:30:00Z") let the item wait. Nobody gets it after
-        expires, which is either.
+        and at (a datetime, "2030-01-31T09:30:00Z", or "17:00" for the next such local time) let
+        the item wait. Nobody gets it after expires, which is either.
         """
         return _run(self._core, lambda core: core.publish(queue, payload, key, dedupe, delay, at, expires))
 
@@ -131,6 +132,14 @@ class Box:
         Go program's AppDB are not seen.
         """
         return _run(self._core, lambda core: cancel_jobs(core, queue, key))
+
+    def list_scheduled(self, queue: str | None = None, *, limit: int | None = 100) -> list[Scheduled]:
+        """Return what waits for its time, the soonest first. The messages to an agent are in the queue "mail:NAME"."""
+        return _run(self._core, lambda core: list_scheduled(core, queue, limit))
+
+    def unschedule(self, number: int) -> None:
+        """Cancel what waits for its time under a number, such as Item.scheduled. If nothing does, raise NotFound."""
+        _run(self._core, lambda core: core.call("unschedule", False, number=number))
 
     def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Return the newest items that are parked in a subscription, by id. A limit of None means all.
@@ -248,6 +257,14 @@ class AsyncBox:
     async def cancel(self, queue: str, key: str) -> int:
         """Do as Box.cancel."""
         return await _await(cancel_jobs(self._core, queue, key))
+
+    async def list_scheduled(self, queue: str | None = None, *, limit: int | None = 100) -> list[Scheduled]:
+        """Do as Box.list_scheduled."""
+        return await _await(list_scheduled(self._core, queue, limit))
+
+    async def unschedule(self, number: int) -> None:
+        """Do as Box.unschedule."""
+        await _await(self._core.call("unschedule", False, number=number))
 
     async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Do as Box.dead_letters."""

@@ -11,9 +11,9 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
+	"github.com/tundish-go/tundish/internal/domain/localtime"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -77,8 +77,8 @@ func purgeRequest(env *cli.Env, cmd *cobra.Command, flags purgeFlags, queue stri
 		if err != nil {
 			return request, err
 		}
-		if request.Before, err = inbox.ParsePastIn(flags.before, now, time.Local); err != nil {
-			return request, cli.Usage("use @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2d for two days ago",
+		if request.Before, err = localtime.Past(flags.before, now, time.Local); err != nil {
+			return request, cli.Usage("use @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2d for two days ago"+localtime.FormsAdvice,
 				"--before %q is no time", domain.Shorten(flags.before))
 		}
 	}

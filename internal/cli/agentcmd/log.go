@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/domain/localtime"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 )
@@ -53,7 +54,7 @@ separated by tabs.`,
 				}
 			}
 			if cmd.Flags().Changed("since") {
-				first, err := inbox.ParsePastIn(since, env.Clock.Now().Unix(), time.Local)
+				first, err := localtime.Past(since, env.Clock.Now().Unix(), time.Local)
 				if err != nil {
 					return &domain.Error{Code: domain.Invalid, Text: "--since", Err: err}
 				}

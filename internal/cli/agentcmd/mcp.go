@@ -31,11 +31,12 @@ func MCP(env *cli.Env) *cobra.Command {
 
 The host starts this command and speaks the Model Context Protocol over standard
 input and output. The tools are publish, pull, ack, nack, list, show, subscribe,
-status, send, reply, ci and agents.
+status, send, reply, ci, agents, list_scheduled and unschedule.
 
 With --as, the tools act only as WHO; with --auto, only as the calling session
 of HOST. With neither, a call can name any subscriber and defaults to its
-session. In every case, list and show can read everyone's mail.
+session. In every case, list, list_scheduled and show can read everyone's mail,
+and unschedule can cancel whatever is scheduled.
 
 Pulled items count as delivered once the whole response is written. The server
 stops at the end of standard input, or on SIGTERM or SIGINT.`,

@@ -131,7 +131,7 @@ You are the agent %s. Other agents can send you messages, and you can write to t
   %s send <agent> '<text>'%s
   %s send <agent> --wait %s '<question>'%s   (prints the answer; a later one is mail)
   %s reply <id> '<text>'%s
-With --delay 20m, send delivers later, also to yourself.
+For a reminder, send to yourself with --delay 20m.
 %s
 `, who, program, asFlag, program, host.SuggestedWait, asFlag, program, asFlag, quoting)
 	if person != "" {

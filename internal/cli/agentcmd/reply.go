@@ -49,7 +49,7 @@ recipient.`,
 				if you := env.SubscriberOrPerson(cmd, as); you != "" && you != sent.From { // MSG-4
 					env.Note("message %d is to %s, and the answer went out as %[2]s, not as you (%s)", id, sent.From, you)
 				}
-				return printSent(env, sent)
+				return printSent(env, "", sent)
 			})
 		},
 	}

@@ -19,7 +19,8 @@ writes JSON-RPC 2.0 requests to its standard input, one per line. Each response 
 on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
-consume, finish, job, cancel, dead_letters, unpark, agents and version.
+consume, finish, job, cancel, dead_letters, unpark, list_scheduled, unschedule, agents
+and version.
 
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it

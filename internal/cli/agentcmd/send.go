@@ -48,15 +48,17 @@ late reply arrives as ordinary mail. If WHO is waiting for you, directly or
 through others, the command exits 1 at once and names the message to answer first.
 
 With --delay or --at, the message is sent later and the command prints
-"scheduled N"; "unschedule N" takes it back. WHO may be your own name. --wait
-cannot be used with these two flags, or with --dedupe.`,
+"scheduled N", on a terminal with the local time. "list --scheduled" shows it,
+and "unschedule N" takes it back. To set a reminder, send to your own name.
+--wait cannot be used with these two flags, or with --dedupe.`,
 		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
   tundish send reviewer 'look at the deploy' --delay 20m --expires 2h
+  tundish send reviewer 'sum up the day' --at 17:00
   verdict=$(tundish send reviewer --wait 10m 'may I merge feat/x?')`,
 		Args: textOperands("WHO"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.buildRequest(cmd, args[0])
+			request, err := flags.buildRequest(env, cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -76,7 +78,7 @@ cannot be used with these two flags, or with --dedupe.`,
 					return err
 				}
 				startNotifierFor(cmd.Context(), env, request.To)
-				return printSent(env, sent...)
+				return printSent(env, inboxcmd.DescribeTimes(cmd.Context(), env, s.Inbox, request.Release, request.Expires), sent...)
 			})
 		},
 	}
@@ -88,7 +90,7 @@ cannot be used with these two flags, or with --dedupe.`,
 }
 
 // buildRequest returns the message that the flags describe, without its text.
-func (f *sendFlags) buildRequest(cmd *cobra.Command, to string) (request app.Send, err error) {
+func (f *sendFlags) buildRequest(env *cli.Env, cmd *cobra.Command, to string) (request app.Send, err error) {
 	request = app.Send{From: cli.Person(f.as), To: to, Dedupe: f.dedupe}
 	if request.From == "" {
 		return request, cli.Missing(cmd, "--as ME")
@@ -98,7 +100,7 @@ func (f *sendFlags) buildRequest(cmd *cobra.Command, to string) (request app.Sen
 			return request, &domain.Error{Code: domain.Invalid, Text: "--wait", Err: err}
 		}
 	}
-	if request.Release, request.Expires, err = f.times.Parse(cmd); err != nil {
+	if request.Release, request.Expires, err = f.times.Parse(env, cmd); err != nil {
 		return request, err
 	}
 	if _, err = inbox.Mailbox(request.From); err == nil && cmd.Flags().Changed("dedupe") {
@@ -193,8 +195,9 @@ func escapeInvalid(text string) string {
 	return b.String()
 }
 
-// printSent prints a line for each recipient of a message (MSG-9.1, MSG-10.1).
-func printSent(env *cli.Env, all ...service.Sent) error {
+// printSent prints a line for each recipient of a message (MSG-9.1, MSG-10.1). times is from
+// [inboxcmd.DescribeTimes].
+func printSent(env *cli.Env, times string, all ...service.Sent) error {
 	results := make([]string, len(all))
 	for i, sent := range all {
 		number, undo := strconv.FormatInt(sent.ID, 10), "unsend"
@@ -203,6 +206,9 @@ func printSent(env *cli.Env, all ...service.Sent) error {
 			number, undo = strconv.FormatInt(sent.Scheduled, 10), "unschedule"
 			result = "scheduled " + number
 			forPeople = result + " for " + sent.To
+		}
+		if !sent.Duplicate { // a duplicate keeps the times of the first message
+			forPeople += times
 		}
 		results[i] = result
 		env.Notes(sent.Notes)

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/localtime"
 )
 
 type listFlags struct {
@@ -33,8 +34,9 @@ lines, oldest first. Nothing is marked as read.
 --parked lists a subscription's dead letters: items whose last attempt failed.
 unpark makes them deliverable again.
 
---scheduled lists items to be published later, soonest first. In each line,
-"scheduled" is the number to pass to unschedule, and "at" is the time.`,
+--scheduled lists items to be published later, soonest first. A terminal gets
+a table with local times. In the JSON lines, "scheduled" is the number to pass
+to unschedule, and "at" is the time in Unix seconds.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds
@@ -77,7 +79,7 @@ unpark makes them deliverable again.
 	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
 	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later")
 	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print queues as JSON too")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print queues and scheduled items as JSON, also on a terminal")
 	return cmd
 }
 
@@ -179,17 +181,6 @@ func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.L
 	if err != nil {
 		return err
 	}
-	request.Since, err = inbox.ParsePastIn(f.since, now, time.Local)
+	request.Since, err = localtime.Past(f.since, now, time.Local)
 	return withFlagName("since", err)
-}
-
-// listScheduled prints the scheduled items, the soonest first.
-func listScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) error {
-	waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit)
-	for _, m := range waiting {
-		if err == nil {
-			err = env.PrintRaw(app.ScheduledJSON(m))
-		}
-	}
-	return err
 }

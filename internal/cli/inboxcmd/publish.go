@@ -46,9 +46,9 @@ Without JSON, or with -, the item is read from standard input. With --lines,
 each line is an item; invalid lines are reported and the others are stored.
 
 With --delay or --at, the item is published later and the command prints
-"scheduled N". "list --scheduled" shows such items, and "unschedule N" cancels
-one. An item is not delivered after --expires; subscribers who missed it see it
-counted in dropped=.`,
+"scheduled N", on a terminal with the local time. "list --scheduled" shows such
+items, and "unschedule N" cancels one. An item is not delivered after --expires;
+subscribers who missed it see it counted in dropped=.`,
 		Example: `  tundish publish ci '{"repo":"web","ok":false}' --key ci:web
   curl -s https://example.com/event.json | tundish publish events
   tundish publish events --lines --key-jq .repo <events.ndjson
@@ -113,7 +113,7 @@ func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue strin
 		return message, err
 	}
 	given := func(name string) bool { return cmd.Flags().Changed(name) }
-	if message.Release, message.Expires, err = f.times.Parse(cmd); err != nil {
+	if message.Release, message.Expires, err = f.times.Parse(env, cmd); err != nil {
 		return message, err
 	}
 	switch {
@@ -151,10 +151,14 @@ func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message a
 	if err != nil {
 		return withHint(err, payloadHint(message.Queue, string(message.Payload), isArgument))
 	}
-	if published.Scheduled != 0 {
-		return printScheduled(env, message, published)
+	times := ""
+	if !published.Duplicate { // a duplicate keeps the times of the first publish
+		times = DescribeTimes(ctx, env, s.Inbox, message.Release, message.Expires)
 	}
-	env.PrintResult(publishedJSON{ID: published.ID, Duplicate: published.Duplicate}, "%d\n", published.ID)
+	if published.Scheduled != 0 {
+		return printScheduled(env, message, published, times)
+	}
+	env.PrintResult(publishedJSON{ID: published.ID, Duplicate: published.Duplicate}, "%d%s\n", published.ID, times)
 	if published.Duplicate {
 		env.Note("duplicate: %s was published to %s before, as item %d", dedupeFlag(message), message.Queue, published.ID)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/localtime"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -80,9 +81,9 @@ func parsePosition(text string, now int64) (inbox.Place, error) {
 		at, err := parseTag(text)
 		return inbox.Place{Item: at.item}, err
 	}
-	since, err := inbox.ParsePastIn(text, now, time.Local)
+	since, err := localtime.Past(text, now, time.Local)
 	if err != nil {
-		return inbox.Place{}, cli.Usage(forms, "--to %q is not a position in a queue", domain.Shorten(text))
+		return inbox.Place{}, cli.Usage(forms+localtime.FormsAdvice, "--to %q is not a position in a queue", domain.Shorten(text))
 	}
 	return inbox.Place{Since: since}, nil
 }

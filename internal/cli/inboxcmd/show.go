@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -80,7 +81,11 @@ func printMail(env *cli.Env, item inbox.Item, text string) {
 	if to := inbox.MailboxOwner(item.Queue); to != "" {
 		heading += " to " + to
 	}
-	heading += ", " + humanize.Clock(item.CreatedAt, env.Clock.Now().Local())
+	now := env.Clock.Now().Local()
+	heading += ", " + humanize.Clock(cmp.Or(message.SentAt, item.CreatedAt), now)
+	if message.DueAt != 0 {
+		heading += ", due " + humanize.Clock(message.DueAt, now)
+	}
 	if message.Re != 0 {
 		heading += fmt.Sprint(", answers mail ", message.Re)
 	}

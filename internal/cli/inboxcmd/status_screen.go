@@ -199,7 +199,7 @@ func (s screen) messageText(l app.Letter, level brevity) string {
 	if level == inFull && len(l.Text) <= maxWholeMessageBytes {
 		text = humanize.OneLine(l.Text, maxWholeMessageBytes)
 	}
-	return fmt.Sprintf("%s %s (%s): %s", l.From, verb, humanize.Short(max(0, s.now.Unix()-l.At)), text)
+	return fmt.Sprintf("%s %s (%s): %s", l.From, verb, humanize.Short(max(0, s.now.Unix()-cmp.Or(l.SentAt, l.At))), text)
 }
 
 // messageCommands returns the commands that read and answer a message. An ack would not help a sender

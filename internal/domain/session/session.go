@@ -174,7 +174,15 @@ func LikeliestCaller(sessions []*Session, namespace, conversation string) *Sessi
 }
 
 // Inherits reports whether an item is a message that was sent to the session's name before the
-// session began. Such a message may be meant for an earlier session (SES-12).
+// session began, and so may be meant for an earlier session. Mail to a role is meant for whoever has
+// the role, unless it is the role's own reminder (SES-12).
 func (s *Session) Inherits(item inbox.Item) bool {
-	return s.HasOwnName() && item.CreatedAt < s.Began && inbox.MailboxOwner(item.Queue) == s.Name
+	if inbox.MailboxOwner(item.Queue) != s.Name {
+		return false
+	}
+	sentAt, isOwnReminder := item.CreatedAt, false
+	if message, isMessage := inbox.ParseMessage(item.Queue, item.Payload); isMessage && message.SentAt != 0 {
+		sentAt, isOwnReminder = message.SentAt, message.From == s.Name
+	}
+	return sentAt < s.Began && (s.HasOwnName() || isOwnReminder)
 }

@@ -76,6 +76,24 @@ func TestAMessageIsInheritedIfItIsOlderThanItsSession(t *testing.T) {
 	row("to another name", false, func(s *Session) { s.Name = "b" })
 }
 
+// Rules: SES-12.5
+func TestAScheduledMessageIsInheritedIfItWasSentBeforeItsSession(t *testing.T) {
+	type facts struct {
+		Session
+		inbox.Message
+	}
+	reminder := facts{Session{Name: "a", Role: "claude", Began: 100}, inbox.Message{From: "a", Text: "go", SentAt: 99, DueAt: 200}}
+	row := table.Of(t, reminder, func(f facts) bool {
+		return f.Inherits(inbox.Item{Queue: "mail:a", Payload: f.Message.JSON(), CreatedAt: 200})
+	})
+	row("sent before", true, nil)
+	row("sent since", false, func(f *facts) { f.SentAt++ })
+	row("not scheduled", false, func(f *facts) { f.SentAt, f.DueAt = 0, 0 })
+	row("from another agent", true, func(f *facts) { f.From = "b" })
+	row("a role's own", true, func(f *facts) { f.Role = "" })
+	row("to a role from another agent", false, func(f *facts) { f.Role, f.From = "", "b" })
+}
+
 func TestAClosedRecordReplacesAnOlderOneOrThatOfAnotherFolder(t *testing.T) {
 	earlier := Session{Folder: "app", WorkedAt: 5}
 	row := table.Of(t, earlier, func(s Session) bool { return s.Supersedes(&earlier) })

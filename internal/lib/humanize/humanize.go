@@ -65,6 +65,12 @@ func Clock(at int64, now time.Time) string {
 	return when.Format("Jan 2 2006 15:04")
 }
 
+// Moment is Clock with the time zone and the distance from now, such as "Jan 2 17:00 CET (in 3 hours)".
+func Moment(at int64, now time.Time) string {
+	zone, _ := time.Unix(at, 0).In(now.Location()).Zone()
+	return Clock(at, now) + " " + zone + " (" + Distance(at, now.Unix()) + ")"
+}
+
 // Path abbreviates the home folder in a path as ~.
 func Path(path, home string) string {
 	if rest, ok := strings.CutPrefix(path, home+"/"); ok && home != "" {

@@ -1,2 +1,2 @@
 .payload.event | .bot_id == null and .subtype != "bot_message" and (.type == "app_mention"
-or (.type == "message" and .channel_type == "im" and (.subtype == null or .subtype == "file_share")))
+or (.type == "message" and .channel_type == "im" and (.subtype | IN(null, "file_share", "thread_broadcast"))))

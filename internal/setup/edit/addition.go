@@ -14,7 +14,7 @@ import (
 type Addition struct {
 	Key     []string       `json:"key,omitempty"`
 	Element string         `json:"element,omitempty"`
-	Table   map[string]any `json:"table,omitempty"`  // of strings and lists of strings
+	Table   map[string]any `json:"table,omitempty"`  // of strings, lists of strings and such tables
 	Single  bool           `json:"single,omitempty"` // Element is the key's whole value, not one of a list; only for TOML
 
 	// AddJSON and AddTOML set these.

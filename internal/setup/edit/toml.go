@@ -156,7 +156,7 @@ func (d *tomlText) prepend(into tomlPart, items ...string) []byte {
 func (d *tomlText) insert(table []string, members map[string]any) []byte {
 	pairs := func(scope int) (lines []string) {
 		for _, name := range slices.Sorted(maps.Keys(members)) {
-			lines = append(lines, dottedKey(append(slices.Clone(table[scope:]), name))+" = "+domain.JSON(members[name]))
+			lines = append(lines, dottedKey(append(slices.Clone(table[scope:]), name))+" = "+inlineValue(members[name]))
 		}
 		return lines
 	}
@@ -176,6 +176,19 @@ func (d *tomlText) insert(table []string, members map[string]any) []byte {
 	}
 	end := d.beforeBreak(len(d.text))
 	return Apply(d.text, Cut{end, end, nl + nl + block})
+}
+
+// inlineValue returns a string, a list of strings or a table of such values as TOML on one line.
+func inlineValue(value any) string {
+	table, isTable := value.(map[string]any)
+	if !isTable {
+		return domain.JSON(value)
+	}
+	var pairs []string
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		pairs = append(pairs, dottedKey([]string{name})+" = "+inlineValue(table[name]))
+	}
+	return "{ " + strings.Join(pairs, ", ") + " }"
 }
 
 // dottedKey joins the names of a key, and quotes those that need it.

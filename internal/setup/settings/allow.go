@@ -12,10 +12,20 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// AllowedCommands returns the commands that an agent needs to read and answer its mail (SES-2).
-func AllowedCommands() []string {
+// answerCommands returns the commands that an agent needs to read and answer its mail (SES-2).
+func answerCommands() []string {
 	return []string{"send", "reply", "ack", "nack", "extend", "pull", "show", "agents", "ci"}
 }
+
+// reminderCommands returns the commands with which an agent finds a reminder, and takes it back. Releases before
+// 0.7.0 did not permit them.
+func reminderCommands() []string { return []string{"list --scheduled", "unschedule"} }
+
+// AllowedCommands returns the commands that --allow permits, each with the flag that must follow its name (SES-2).
+func AllowedCommands() []string { return append(answerCommands(), reminderCommands()...) }
+
+// allowedTools returns the names of the MCP tools that stand for AllowedCommands.
+func allowedTools() []string { return append(answerCommands(), "list_scheduled", "unschedule") }
 
 // Inbox describes how an agent's commands reach the database.
 type Inbox struct {
@@ -25,28 +35,34 @@ type Inbox struct {
 	Reads  []string `json:"-"`                // what else a command reads, which a sandbox must not hide
 }
 
-// commandPrefixes returns the beginning of each command that --allow permits, as it appears in mail: first
-// with the program's name, and then with its path, which mail has if the session's PATH lacks tundish.
-func (in Inbox) commandPrefixes() []string {
+// commandPrefixes returns the beginning of each of the commands, as it appears in mail: first with the
+// program's name, and then with its path, which mail has if the session's PATH lacks tundish.
+func (in Inbox) commandPrefixes(commands []string) []string {
 	if in.Binary == "" {
-		return in.prefixesWith(inbox.Program)
+		return in.prefixesWith(inbox.Program, commands)
 	}
-	return append(in.prefixesWith(inbox.Program), in.prefixesWith(shell.ProgramBeside(in.Binary))...)
+	return append(in.prefixesWith(inbox.Program, commands), in.prefixesWith(shell.ProgramBeside(in.Binary), commands)...)
 }
 
 // prefixesInUse returns those of commandPrefixes that mail has in a session with the PATH of this process.
-func (in Inbox) prefixesInUse() []string {
+func (in Inbox) prefixesInUse(commands []string) []string {
 	if _, err := exec.LookPath(inbox.Program); err == nil || in.Binary == "" {
-		return in.prefixesWith(inbox.Program)
+		return in.prefixesWith(inbox.Program, commands)
 	}
-	return in.prefixesWith(shell.ProgramBeside(in.Binary))
+	return in.prefixesWith(shell.ProgramBeside(in.Binary), commands)
 }
 
-func (in Inbox) prefixesWith(program string) (lines []string) {
-	for _, verb := range AllowedCommands() {
-		lines = append(lines, shell.CallAt(program, in.Flags, verb))
+func (in Inbox) prefixesWith(program string, commands []string) (lines []string) {
+	for _, command := range commands {
+		lines = append(lines, shell.CallAt(program, in.Flags)+" "+command)
 	}
 	return lines
+}
+
+// reminderObstacle returns the finding for settings that let an agent answer, but lack a rule for one of
+// reminderCommands. It is only a note, because the user may want it so.
+func reminderObstacle(command, remedy string) Finding {
+	return Finding{Note, "an agent that takes back its reminder waits at a dialog: no rule allows " + command, remedy}
 }
 
 // mcpServer returns the settings of an MCP server for a host's sessions.
@@ -107,7 +123,7 @@ func (s Settings) DescribeAllow(p Place, in Inbox) string {
 
 		part := strings.TrimSpace(strings.Join(g.Key, ".") + " " + g.Element)
 		if g.Key == nil {
-			part = "a rule for " + in.commandPrefixes()[0] + " and the like in " + s.grantFile(p, g)
+			part = "a rule for " + in.commandPrefixes(AllowedCommands())[0] + " and the like in " + s.grantFile(p, g)
 		} else if withSameKey > 1 {
 			part += fmt.Sprintf(" and %d more", withSameKey-1)
 		}

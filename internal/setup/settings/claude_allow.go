@@ -40,15 +40,15 @@ func claudeGrants(p Place, in Inbox) (grants []grant) {
 		}
 	}
 	for _, shell := range claudeShells() {
-		allow(shell+"(", in.commandPrefixes(), ":*)")
+		allow(shell+"(", in.commandPrefixes(AllowedCommands()), ":*)")
 	}
 	if claudePluginID(p) != "" {
-		allow("mcp__plugin_tundish_tundish__", AllowedCommands(), "")
+		allow("mcp__plugin_tundish_tundish__", allowedTools(), "")
 	}
 	if in.Folder != "" {
 		return append(grants, listGrant(in.Folder, "sandbox", "filesystem", "allowWrite"))
 	}
-	allow("mcp__tundish__", AllowedCommands(), "")
+	allow("mcp__tundish__", allowedTools(), "")
 	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.mcpServer("claude-code")}})
 }
 
@@ -71,9 +71,15 @@ func claudeCalls(commands []string) (calls []string) {
 	return calls
 }
 
+// claudeCommand names one of claudeCalls for the user.
+func claudeCommand(call string) string {
+	return strings.Replace(strings.TrimPrefix(call, "Bash("), "PowerShell(", "PowerShell's ", 1)
+}
+
 func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	managed := claudeManagedFiles(p)
-	files, asked := append(claudeFiles(p), managed...), claudeCalls(in.prefixesInUse())
+	files, asked := append(claudeFiles(p), managed...), claudeCalls(in.prefixesInUse(answerCommands()))
+	askedForReminders := claudeCalls(in.prefixesInUse(reminderCommands()))
 	filesWithRules, remedy := slices.Compact(slices.Clone(files)), ""
 	if value, file := lastSetting(managed, "allowManagedPermissionRulesOnly"); value == "true" {
 		filesWithRules, remedy = managed, "allowManagedPermissionRulesOnly in "+file+" ignores yours, so ask the administrator for one"
@@ -81,10 +87,11 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	for _, file := range filesWithRules {
 		for _, rule := range listIn(file, "permissions", "allow") {
 			asked = slices.DeleteFunc(asked, claudeRuleMatcher(rule))
+			askedForReminders = slices.DeleteFunc(askedForReminders, claudeRuleMatcher(rule))
 		}
 		for _, list := range []string{"deny", "ask"} {
 			for _, rule := range listIn(file, "permissions", list) {
-				if slices.ContainsFunc(claudeCalls(in.commandPrefixes()), claudeRuleMatcher(rule)) {
+				if slices.ContainsFunc(claudeCalls(in.commandPrefixes(answerCommands())), claudeRuleMatcher(rule)) {
 					found = append(found, bad(rule+" in permissions."+list+" of "+file+" stops an agent's answer", "remove the rule, or narrow it"))
 				}
 			}
@@ -93,9 +100,11 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	switch mode, file := lastSetting(files, "permissions", "defaultMode"); {
 	case mode == `"plan"`:
 		found = append(found, Finding{Note, "permissions.defaultMode in " + file + " is plan, in which an agent may not answer", "leave that mode before you leave the session"})
-	case mode != `"bypassPermissions"` && len(asked) > 0:
-		command := strings.Replace(strings.TrimPrefix(asked[0], "Bash("), "PowerShell(", "PowerShell's ", 1)
-		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+command, remedy))
+	case mode == `"bypassPermissions"`:
+	case len(asked) > 0:
+		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+claudeCommand(asked[0]), remedy))
+	case len(askedForReminders) > 0:
+		found = append(found, reminderObstacle(claudeCommand(askedForReminders[0]), remedy))
 	}
 	if on, file := lastSetting(files, "sandbox", "enabled"); on == "true" {
 		found = append(found, claudeSandboxObstacles(p, in, "the sandbox, which "+file+" turns on,")...)

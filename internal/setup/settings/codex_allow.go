@@ -44,6 +44,7 @@ func codexGrants(p Place, in Inbox) (grants []grant) {
 	grants = append(grants, codexProfileGrants(p, in.Folder)...) // the roots count again if Codex is started with --sandbox
 	server := in.mcpServer("codex")
 	server["env_vars"] = []string{host.NameVariable}
+	server["tools"] = map[string]any{"unschedule": map[string]any{"approval_mode": "approve"}} // Codex asks before a tool that deletes
 	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcp_servers", "tundish"}, Table: server}})
 }
 

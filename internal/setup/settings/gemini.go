@@ -101,7 +101,7 @@ toolName = %q
 commandPrefix = %s
 decision = "allow"
 priority = %d
-`, geminiShell, quotedList(in.commandPrefixes()), geminiPriority))}
+`, geminiShell, quotedList(in.commandPrefixes(AllowedCommands())), geminiPriority))}
 }
 
 // geminiRule is a rule of a policy. Its tool and its prefix are a string or a list.
@@ -135,7 +135,7 @@ func geminiObstacles(p Place, in Inbox) (found []Finding) {
 			found = append(found, bad("tools.exclude in "+file+" takes away the shell, in which an agent answers", "take "+geminiShell+" out of the list"))
 		}
 	}
-	asked := in.prefixesInUse()
+	asked, askedForReminders := in.prefixesInUse(answerCommands()), in.prefixesInUse(reminderCommands())
 	files, _ := filepath.Glob(filepath.Join(geminiPolicies(p), "*.toml"))
 	for _, file := range files {
 		var policy struct{ Rule []geminiRule }
@@ -144,13 +144,16 @@ func geminiObstacles(p Place, in Inbox) (found []Finding) {
 		for _, rule := range policy.Rule {
 			if rule.Decision == "allow" {
 				asked = slices.DeleteFunc(asked, rule.matches)
-			} else if rule.Priority >= geminiPriority && slices.ContainsFunc(in.commandPrefixes(), rule.matches) {
+				askedForReminders = slices.DeleteFunc(askedForReminders, rule.matches)
+			} else if rule.Priority >= geminiPriority && slices.ContainsFunc(in.commandPrefixes(answerCommands()), rule.matches) {
 				found = append(found, bad("a rule with "+rule.Decision+" in "+file+" stops an agent's answer", "narrow it, or lower its priority"))
 			}
 		}
 	}
 	if len(asked) > 0 {
 		found = append(found, bad("an agent's answer waits at a dialog: no policy allows "+asked[0], ""))
+	} else if len(askedForReminders) > 0 {
+		found = append(found, reminderObstacle(askedForReminders[0], ""))
 	}
 	return found
 }

@@ -72,11 +72,11 @@ func (s Settings) permissionsText(p Place) []byte {
 	return text
 }
 
-// hasAllRules reports whether the host's settings mention every command that --allow permits. It does not
+// hasAllRules reports whether the host's settings mention every command that an answer needs. It does not
 // require ci, which an earlier release left out.
 func (s Settings) hasAllRules(p Place, in Inbox) bool {
 	text := s.permissionsText(p)
-	return !slices.ContainsFunc(in.commandPrefixes(), func(command string) bool {
+	return !slices.ContainsFunc(in.commandPrefixes(answerCommands()), func(command string) bool {
 		return command != shell.Call(in.Flags, "ci") && !bytes.Contains(text, []byte(command))
 	})
 }
