@@ -37,9 +37,8 @@ type baseReading struct {
 // forRound returns the reading with which a round begins.
 func (r *baseReading) forRound(now time.Time) *baseReading {
 	maps.DeleteFunc(r.commits, func(commit string, look forge.Look) bool {
-		isUnfinished := slices.ContainsFunc(look.Checks, func(c forge.Check) bool { return c.Result == forge.Undecided && (c.Held || !c.Stopped) })
 		wasHead := r.head == nil || *r.head == commit
-		return wasHead || isUnfinished || len(look.Details.Gaps) > 0 || now.Sub(time.Unix(look.Time, 0)).Abs() >= finishedCommitAge
+		return wasHead || !polls.IsFinished(look) || now.Sub(time.Unix(look.Time, 0)).Abs() >= finishedCommitAge
 	})
 	if len(r.parents) > maxKnownParents {
 		clear(r.parents)

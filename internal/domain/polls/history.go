@@ -7,13 +7,13 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// These limit how many commits of a base are read, since each costs about three requests.
+// These limit how many commits of a base are read, since the checks of each cost three to five requests.
 const (
-	maxCompared = 5  // to compare a branch's failure with
-	maxFollowed = 20 // to follow a check from one commit on
-	maxBefore   = 10 // to find the result of a check before a landing, counting those that have checks
-	maxPassed   = 30 // the same with the others, such as all but the last commit of a push
-	maxBehind   = 50 // to find a landing; their checks are not read
+	maxCompared = 5   // to compare a branch's failure with
+	maxFollowed = 20  // to follow a check from one commit on
+	maxBefore   = 10  // to find the result of a check before a landing, counting those that have checks
+	maxPassed   = 30  // the same with the others, such as all but the last commit of a push
+	maxBehind   = 100 // to find a landing, or a failure below a pass; their checks are not read
 )
 
 // History gives access to the commits of a base, along their first parents. Each check is judged by the newest
@@ -25,6 +25,13 @@ type History struct {
 	Parent func(commit string) (parent string, isRead bool)
 	// Checks returns the checks of a commit, with a gap if some or all of them could not be read.
 	Checks func(commit string) forge.Look
+}
+
+// IsFinished reports whether the checks of a commit were read whole, and none of them goes on by itself. One that waits for
+// a person does not, since most deployments of a busy base are never approved (SEE-10.1).
+func IsFinished(look forge.Look) bool {
+	isRunning := func(check forge.Check) bool { return check.Result == forge.Undecided && !check.Stopped }
+	return len(look.Details.Gaps) == 0 && !slices.ContainsFunc(look.Checks, isRunning)
 }
 
 // walk calls visit for up to limit commits, from one commit back, until it returns false. It reports whether
@@ -73,20 +80,31 @@ func (h History) CourseOf(own forge.Check, redAt string) verdict.Course {
 	return h.follow(counterpartOf(own), redAt)
 }
 
-// follow returns what has become of a check since it failed at a commit. If redAt is empty, only the newest result counts.
+// follow returns what has become of a check since it failed at a commit, which is empty if an earlier release has not stored it.
+//
+// A merging pull or a forced push takes that commit out of the first parents, so a pass among them can be older than the
+// failure. Below the head, a pass therefore counts only if the failure is found at or below it (SEE-10.7).
 func (h History) follow(isSame func(forge.Check) bool, redAt string) (course verdict.Course) {
 	var reds []string // the newest first
+	var greenAt string
 	head, isKnown := h.Head()
 	isRead := h.walk(head, maxFollowed, func(commit string) bool {
 		var check forge.Check
-		check, isKnown = h.checkAt(commit, isSame)
-		if check.Result == forge.Red {
+		if check, isKnown = h.checkAt(commit, isSame); check.Result == forge.Red {
 			reds = append(reds, commit)
+		} else if isKnown && check.Result == forge.Green {
+			greenAt = commit
 		}
-		course.HasPassed = isKnown && check.Result == forge.Green
 		isAtStart := commit == redAt || redAt == "" && len(reds) > 0
-		return isKnown && !course.HasPassed && !isAtStart
+		return isKnown && greenAt == "" && !isAtStart
 	})
+
+	course.HasPassed = greenAt != ""
+	if course.HasPassed && greenAt != head {
+		var sinceFailure []string
+		sinceFailure, isRead = h.between(redAt, greenAt)
+		course.HasPassed = len(sinceFailure) > 0
+	}
 
 	course.RedAt = redAt
 	if isRead && isKnown && len(reds) > 0 {
@@ -101,7 +119,16 @@ func (h History) follow(isSame func(forge.Check) bool, redAt string) (course ver
 // since returns a commit and those after it, the oldest first. The result is empty if it is not among the newest ones.
 func (h History) since(oldest string) (commits []string, isRead bool) {
 	head, isRead := h.Head()
-	isRead = isRead && h.walk(head, maxBehind, func(commit string) bool {
+	if !isRead {
+		return nil, false
+	}
+	return h.between(oldest, head)
+}
+
+// between returns two commits and those between them, the oldest first. The result is empty if the older is not found
+// along the first parents of the newer.
+func (h History) between(oldest, newest string) (commits []string, isRead bool) {
+	isRead = h.walk(newest, maxBehind, func(commit string) bool {
 		commits = append(commits, commit)
 		return commit != oldest
 	})

@@ -25,6 +25,8 @@ type Landing struct {
 	Base   string `json:"base"`
 	Commit string `json:"commit"` // of the base; empty until that is known
 	At     int64  `json:"at"`     // when a poll first saw it
+	// PullHead is the head of the pull request, if the forge names no commit of its merge.
+	PullHead string `json:"pull_head,omitempty"`
 
 	Running     []string `json:"running,omitempty"`
 	Waiting     []string `json:"waiting,omitempty"`      // for a person's approval
@@ -40,6 +42,8 @@ type Landing struct {
 	// Suspects has the commits after the last pass of those checks, up to their first failure.
 	Suspects []string `json:"suspects,omitempty"`
 	Excerpt  string   `json:"excerpt,omitempty"` // of the log of the first of Failed
+	// Repaired has the checks whose blame has ended. Their pass may leave the first parents, so it cannot be found again.
+	Repaired []string `json:"repaired,omitempty"`
 
 	// Earlier has the merges of the same branch into the same base that are still watched, the oldest first.
 	Earlier []Landing `json:"earlier,omitempty"`
@@ -68,6 +72,19 @@ func (l Landing) FirstFailure() string {
 	return l.Suspects[len(l.Suspects)-1]
 }
 
+// openChecks returns the sorted names of the checks that had failed or lacked a result at the last reading.
+func (l Landing) openChecks() []string {
+	names := slices.AppendSeq(slices.Concat(l.Running, l.Waiting), maps.Keys(l.RedAt))
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// hasReachedBase reports whether Commit is known to have been on the base. A push that git has logged may have gone to
+// another remote.
+func (l Landing) hasReachedBase() bool {
+	return l.Commit != "" && (l.Pull != 0 || len(l.openChecks()) > 0)
+}
+
 // MergeAfter returns the merge to watch after the next poll, which publishes mail. A merge into another
 // pull request is left to that one, and a contribution to its maintainers.
 func (s Summary) MergeAfter(look forge.Look, mail []forge.Mail) Landing {
@@ -82,6 +99,9 @@ func (s Summary) MergeAfter(look forge.Look, mail []forge.Mail) Landing {
 
 	pull := look.Pulls[i]
 	merge := Landing{Pull: pull.Number, Base: pull.Base, Commit: pull.Details.MergeCommit, At: look.Time, Since: look.Time}
+	if merge.Commit == "" {
+		merge.PullHead = pull.Head
+	}
 	if s.Pull == pull.Number {
 		merge.Title = s.Open.Title
 	}
@@ -128,7 +148,9 @@ func (l Landing) afterReading(base History, timing Timing) Landing {
 	if wasDeleted := isRead && head == ""; wasDeleted {
 		return Landing{}
 	}
-	l.Commit = cmp.Or(l.Commit, head)
+	if l.Commit == "" && isRead {
+		l.Commit = landingOf(l.PullHead, head, base)
+	}
 
 	if isFromEarlierRelease := len(l.Failed) > 0 && l.RedAt == nil; isFromEarlierRelease {
 		l.RedAt, l.IsJudged, l.Running, l.Waiting = map[string]string{}, true, nil, nil
@@ -145,10 +167,29 @@ func (l Landing) afterReading(base History, timing Timing) Landing {
 	return l
 }
 
+// landingOf returns the commit of a merge for which the forge names none, or "" if the base cannot be read (SEE-10.8). After a
+// fast-forward that is the head of the pull request. If the forge has rebased that first, only the base's head can stand for it.
+func landingOf(pullHead, baseHead string, base History) string {
+	if pullHead == "" {
+		return baseHead
+	}
+	commits, isRead := base.since(pullHead)
+	if len(commits) > 0 {
+		return pullHead
+	}
+	switch look := base.Checks(pullHead); {
+	case len(look.Checks) > 0: // they have run on the base, so it was there
+		return pullHead
+	case !isRead, look.Details.Lacks(verdict.OfChecks):
+		return ""
+	}
+	return baseHead
+}
+
 // judged returns the landing with what the checks of the base say about it now.
 func (l Landing) judged(base History, timing Timing) Landing {
 	now, found := timing.Now, trialOf(l, base, timing.Now)
-	if found.hasGap {
+	if found.hasGap || l.Commit == "" {
 		l.UnreadSince = min(cmp.Or(l.UnreadSince, now), now) // the clock may have gone back
 		l.IsStuck = now-l.UnreadSince >= maxUnreadSeconds
 		if len(l.Failed) == 0 {
@@ -160,7 +201,8 @@ func (l Landing) judged(base History, timing Timing) Landing {
 	if !slices.Equal(found.running, l.Running) || l.Since > now {
 		l.Since = now
 	}
-	l.Running, l.Waiting, l.RedAt, l.Suspects, l.UnreadSince = found.running, found.waiting, found.redAt, found.suspects, 0
+	l.Running, l.Waiting, l.UnreadSince = found.running, found.waiting, 0
+	l.RedAt, l.Suspects = l.failuresAfter(found)
 	l.IsStuck = len(l.Running) > 0 && now-l.Since >= maxStillSeconds
 	secondsToSettle := timing.StartSeconds
 	if found.hasResult {
@@ -170,13 +212,27 @@ func (l Landing) judged(base History, timing Timing) Landing {
 	return l
 }
 
+// failuresAfter returns RedAt and Suspects after a trial. That knows nothing of the commits that it has not covered, such as
+// those that a merging pull has taken out of the first parents, so a failure there stays (SEE-10.7).
+func (l Landing) failuresAfter(found trial) (redAt map[string]string, suspects []string) {
+	redAt, suspects = maps.Collect(maps.All(found.redAt)), found.suspects
+	for name, commit := range l.RedAt {
+		if !slices.Contains(found.commits, commit) {
+			redAt[name], suspects = commit, longer(l.Suspects, suspects)
+		}
+	}
+	return redAt, suspects
+}
+
 // withoutRepaired sets Failed to those checks of RedAt that have not passed since. One that has failed again is not this
 // landing's failure any more.
 func (l Landing) withoutRepaired(base History) Landing {
 	stillRed := map[string]string{}
-	for name, commit := range l.RedAt {
-		if course := base.follow(called(name), commit); !course.HasPassed {
+	for _, name := range slices.Sorted(maps.Keys(l.RedAt)) {
+		if course := base.follow(called(name), l.RedAt[name]); !course.HasPassed {
 			stillRed[name] = course.RedAt
+		} else {
+			l.Repaired = slices.Concat(l.Repaired, []string{name})
 		}
 	}
 

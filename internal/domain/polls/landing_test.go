@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -45,16 +44,24 @@ func TestOnlyTheUsersNewMergeIsWatched(t *testing.T) {
 // historyOf returns a base whose commits are words such as "m:+-", the oldest first. The first sign is the result of the
 // check "test", and the second that of "audit": + green, - red, ~ running, x cancelled, h held, and . missing. A ? marks
 // a commit that can be read only in part, and a ! one whose parent cannot be read.
+//
+// The last word is the head, and may name a commit again. The first parent is the word before, unless another follows a ^. So
+// "a m f^a n" is a base on which n has merged m into f.
 func historyOf(text string) History {
-	var commits []string
-	signs := map[string]string{}
+	var newest string
+	signs, parents := map[string]string{}, map[string]string{}
 	for word := range strings.FieldsSeq(text) {
-		commit, results, _ := strings.Cut(word, ":")
-		commits, signs[commit] = append(commits, commit), results
+		name, results, _ := strings.Cut(word, ":")
+		commit, parent, hasOtherParent := strings.Cut(name, "^")
+		if !hasOtherParent {
+			parent = newest
+		}
+		if _, exists := parents[commit]; !exists {
+			signs[commit], parents[commit] = results, parent
+		}
+		newest = commit
 	}
-	parent := func(commit string) (string, bool) {
-		return append([]string{""}, commits...)[max(0, slices.Index(commits, commit))], !strings.Contains(signs[commit], "!")
-	}
+	parent := func(commit string) (string, bool) { return parents[commit], !strings.Contains(signs[commit], "!") }
 	checks := func(commit string) (look forge.Look) {
 		look.Head = commit
 		for i, sign := range signs[commit] {
@@ -71,7 +78,7 @@ func historyOf(text string) History {
 		}
 		return look
 	}
-	head := func() (string, bool) { return append([]string{""}, commits...)[len(commits)], true }
+	head := func() (string, bool) { return newest, true }
 	return History{Head: head, Parent: parent, Checks: checks}
 }
 

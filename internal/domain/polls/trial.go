@@ -18,37 +18,60 @@ type trial struct {
 	verdicts map[string]verdict.Verdict // by commit; see verdictAt
 	mayWait  bool                       // for the result of an earlier commit
 
+	open              []string // the checks that have failed or lack a result on a commit that was read
 	running, waiting  []string
 	redAt             map[string]string // the first failure of each check that the landing may have broken
 	suspects          []string
 	hasResult, hasGap bool
 }
 
+// trialOf reads only the commits that it needs, since a busy base has many: those up to the first result, the newest that has
+// checks, and for each open check those up to its first result.
 func trialOf(l Landing, base History, now int64) trial {
 	commits, isRead := base.since(l.Commit)
-	if isFarBehind := commits == nil && l.Pull != 0 && l.Commit != ""; isFarBehind { // a push may have gone to another remote
+	if commits == nil && l.hasReachedBase() { // it is far behind, or no longer among the first parents
 		commits = []string{l.Commit}
 	}
 	t := trial{base: base, commits: commits[:min(len(commits), maxFollowed)], mayWait: now-l.At < maxDoubtSeconds, hasGap: !isRead}
-	t.verdicts = map[string]verdict.Verdict{}
+	t.verdicts, t.open = map[string]verdict.Verdict{}, l.openChecks()
 
-	var names []string
 	for _, commit := range t.commits {
-		look, v := base.Checks(commit), t.verdictAt(commit)
-		names = slices.Concat(names, v.AllFailed(), v.Running, v.Waiting)
-		t.hasResult, t.hasGap = t.hasResult || v.HasResult(), t.hasGap || look.Details.Lacks(verdict.OfChecks)
+		if t.read(commit); t.hasResult {
+			break
+		}
 	}
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		t.hear(name)
+	for _, commit := range slices.Backward(t.commits) {
+		if t.read(commit); len(base.Checks(commit).Checks) > 0 {
+			break
+		}
 	}
+	for i := 0; i < len(t.open); i++ { // hearing one check can open others
+		if !slices.Contains(l.Repaired, t.open[i]) {
+			t.hear(t.open[i])
+		}
+	}
+	slices.Sort(t.running)
+	slices.Sort(t.waiting)
 	return t
+}
+
+// read notes which checks are open on a commit, and returns its verdict.
+func (t *trial) read(commit string) verdict.Verdict {
+	look, v := t.base.Checks(commit), t.verdictAt(commit)
+	t.hasResult, t.hasGap = t.hasResult || v.HasResult(), t.hasGap || look.Details.Lacks(verdict.OfChecks)
+	for _, name := range slices.Concat(v.AllFailed(), v.Running, v.Waiting, v.Cancelled) {
+		if !slices.Contains(t.open, name) {
+			t.open = append(t.open, name)
+		}
+	}
+	return v
 }
 
 // hear adds what one check says.
 func (t *trial) hear(name string) {
 	var isRunning, isWaiting bool
 	for i, commit := range t.commits {
+		v := t.read(commit)
 		switch check, isKnown := t.base.checkAt(commit, called(name)); {
 		case !isKnown, check.Result == forge.Green:
 			return
@@ -56,7 +79,6 @@ func (t *trial) hear(name string) {
 			t.blame(name, t.commits[:i+1], isRunning)
 			return
 		}
-		v := t.verdictAt(commit)
 		isRunning, isWaiting = isRunning || slices.Contains(v.Running, name), isWaiting || slices.Contains(v.Waiting, name)
 	}
 	if isWaiting {

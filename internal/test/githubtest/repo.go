@@ -138,6 +138,16 @@ func (r *Repo) ForcePush(branch, login string) string {
 	return r.move(branch, r.newCommit(r.commits[r.heads[branch].after].parent, login), login)
 }
 
+// PushMergingPull does what somebody does who has committed on top of an older commit of a branch, and then runs git pull
+// and git push. The head so far becomes the second parent.
+func (r *Repo) PushMergingPull(branch, older, login string) {
+	defer r.s.change()()
+	merge := r.commits[r.newCommit(r.newCommit(older, login), login)]
+	merge.merged = r.mustHead(branch).after
+	r.commits[merge.sha] = merge
+	r.move(branch, merge.sha, login)
+}
+
 // Reset moves a branch to a commit, which may be that of a real push.
 func (r *Repo) Reset(branch, sha, login string) {
 	defer r.s.change()()

@@ -84,8 +84,11 @@ func (q request) routeCommit(r *Repo, rest string) answer {
 // listCommits lists a commit and its first parents.
 func (q request) listCommits(r *Repo) answer {
 	var commits []commit
-	for c, exists := r.commits[q.query.Get("sha")]; exists; c, exists = r.commits[c.parent] {
-		commits = append(commits, c)
+	isListed := map[string]bool{}
+	for next := []string{q.query.Get("sha")}; len(next) > 0; next = next[1:] { // GitHub follows the second parents too
+		if c, exists := r.commits[next[0]]; exists && !isListed[c.sha] {
+			commits, next, isListed[c.sha] = append(commits, c), append(next, c.parent, c.merged), true
+		}
 	}
 	if commits == nil {
 		return notFound()

@@ -75,6 +75,9 @@ func (s *Server) findInRepository(kind, name, below string, query url.Values) an
 	if head, exists := s.branches[name]; kind == "branches" && exists {
 		return object{"name": name, "protected": name == "main", "commit": object{"id": head, "parent_ids": s.parents[head]}}
 	}
+	if kind == "commits" && name == "" {
+		return s.listCommits(cmp.Or(query.Get("ref_name"), "main"), query.Get("first_parent") == "true")
+	}
 	parents, exists := s.parents[name]
 	if kind != "commits" || !exists {
 		return nil
@@ -92,6 +95,21 @@ func (s *Server) findInRepository(kind, name, below string, query url.Values) an
 		}
 	}
 	return statuses
+}
+
+// listCommits returns the history of a branch or a commit, the newest first. That of an unknown one is empty.
+func (s *Server) listCommits(ref string, onlyFirstParents bool) (listed []object) {
+	isReached := map[string]bool{cmp.Or(s.branches[ref], ref): true}
+	for _, id := range slices.Backward(s.commits) {
+		if !isReached[id] {
+			continue
+		}
+		listed = append(listed, object{"id": id, "parent_ids": s.parents[id]})
+		for i, parent := range s.parents[id] {
+			isReached[parent] = isReached[parent] || i == 0 || !onlyFirstParents
+		}
+	}
+	return listed
 }
 
 func (p *Pipeline) object() object {
@@ -177,6 +195,10 @@ func (j Job) trace() string {
 }
 
 func (m *MergeRequest) object() object {
+	var mergeCommit any
+	if m.mergeCommit != "" {
+		mergeCommit = m.mergeCommit
+	}
 	status := "can_be_merged"
 	if m.Conflict {
 		status = "cannot_be_merged"
@@ -184,7 +206,7 @@ func (m *MergeRequest) object() object {
 	return object{
 		"id": 7000 + m.number, "iid": m.number, "project_id": projectID, "title": "Work on " + m.branch, "state": m.State, "author": m.server.user(m.Author),
 		"source_project_id": projectID, "source_branch": m.branch, "target_project_id": projectID, "target_branch": "main",
-		"sha": cmp.Or(m.mergedHead, m.server.branches[m.branch]), "merge_commit_sha": m.mergeCommit,
+		"sha": cmp.Or(m.mergedHead, m.server.branches[m.branch]), "merge_commit_sha": mergeCommit,
 		"draft": m.Draft, "merge_when_pipeline_succeeds": m.AutoMerge, "has_conflicts": m.Conflict, "merge_status": status, "detailed_merge_status": m.Obstacle,
 		"references": object{"full": fmt.Sprint(Project, "!", m.number)},
 		"created_at": "2000-01-01T00:00:00.000Z", "updated_at": "2000-01-01T00:00:00.000Z", "web_url": fmt.Sprint(pages, "/-/merge_requests/", m.number),

@@ -50,6 +50,12 @@ func (m *MergeRequest) Merge() {
 	m.State, m.mergedHead, m.mergeCommit = "merged", m.server.branches[m.branch], m.server.Push("main")
 }
 
+// FastForward merges it without a merge commit, so that its head becomes that of main.
+func (m *MergeRequest) FastForward() {
+	m.State, m.mergedHead = "merged", m.server.branches[m.branch]
+	m.server.Reset("main", m.mergedHead)
+}
+
 func (s *Server) nextID() int {
 	s.lastID++
 	return s.lastID
@@ -58,6 +64,7 @@ func (s *Server) nextID() int {
 func (s *Server) commit(parents ...string) string {
 	sha := fmt.Sprintf("%.20x", sha256.Sum256(fmt.Append(nil, s.nextID())))
 	s.parents[sha] = slices.DeleteFunc(parents, func(parent string) bool { return parent == "" })
+	s.commits = append(s.commits, sha)
 	return sha
 }
 
@@ -65,6 +72,18 @@ func (s *Server) commit(parents ...string) string {
 func (s *Server) Push(branch string) string {
 	s.branches[branch] = s.commit(s.branches[branch])
 	return s.branches[branch]
+}
+
+// Head returns the commit of a branch.
+func (s *Server) Head(branch string) string { return s.branches[branch] }
+
+// Reset moves a branch to a commit, or creates it there.
+func (s *Server) Reset(branch, commit string) { s.branches[branch] = commit }
+
+// PushMergingPull does what somebody does who has committed on top of an older commit of a branch, and then runs git pull
+// and git push. The head so far becomes the second parent.
+func (s *Server) PushMergingPull(branch, older string) {
+	s.branches[branch] = s.commit(s.commit(older), s.branches[branch])
 }
 
 // DeleteBranch deletes a branch.

@@ -39,6 +39,7 @@ type Server struct {
 	lastID    int
 	logins    []string
 	branches  map[string]string
+	commits   []string // the oldest first
 	parents   map[string][]string
 	pipelines []*Pipeline
 	requests  []*MergeRequest
