@@ -11,7 +11,11 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-const maxTitleBytes = 100
+const (
+	maxTitleBytes = 100
+	// minPageSize is the size of the shortest pages that a server is expected to be set up for.
+	minPageSize = 10
+)
 
 // findMergeFacts returns what the merge of an open pull request depends on, and adds its base to poll.targets.
 func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull, reviews []review) *verdict.Pull {
@@ -47,7 +51,7 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo string, p pull,
 		poll.findUpdate(ctx)
 	}
 	// Only an administrator sees the other rules. But a scheduled merge happens as soon as all of them are met.
-	facts.AutoMerge, err = poll.isMergeScheduled(ctx, repo, p)
+	facts.AutoMerge, err = poll.isMergeScheduled(ctx, repo, p, reviews)
 	poll.look.Details.Miss(verdict.OfReviews, err)
 	if approvals < base.RequiredApprovals || facts.AutoMerge {
 		facts.Obstacle = verdict.Rules
@@ -90,14 +94,25 @@ func (r review) reviewer() string { return cmp.Or(r.Team.Name, r.User.Login) }
 
 // isMergeScheduled reports whether a pull request merges by itself. Only its timeline shows that, which is read
 // again when the pull request has changed.
-func (poll *branchPoll) isMergeScheduled(ctx context.Context, repo string, p pull) (bool, error) {
+//
+// Gitea removes the comments on lines from each page after it has cut the pages, and gives no total. So an empty page is
+// the end only if those comments cannot have filled it (WATCH-20.7).
+func (poll *branchPoll) isMergeScheduled(ctx context.Context, repo string, p pull, reviews []review) (bool, error) {
+	lineComments := 0
+	for _, r := range reviews {
+		lineComments += r.Comments
+	}
+
 	pages := poll.memory.WithMaxAge(rareCheckInterval)
 	pages.NotBefore = poll.firstSeen("updated", p.ID, p.UpdatedAt.Unix()) + 2 // it can change again within that second
 	pages.MayBeNull = true
 	path, isScheduled := poll.FirstPage(repoPath(repo, "/issues/%d/timeline", p.Number)), false
 	for page := 1; page <= maxPages; page++ {
 		events, err := rest.Get(ctx, pages, fmt.Sprint(path, "&page=", page), func(events []event) ([]event, bool) { return events, true })
-		if err != nil || len(events) == 0 {
+		if len(events) == 0 {
+			lineComments -= minPageSize
+		}
+		if err != nil || lineComments < 0 {
 			return isScheduled, err
 		}
 		for _, e := range events {

@@ -3,6 +3,7 @@ package forgetest
 import (
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,7 +33,7 @@ func newGiteaStage(t *testing.T, server *giteatest.Server, scene string) *giteaS
 	switch scene {
 	case "fork":
 		owner, events = giteatest.Admin, events+", pull_request: {}"
-	case "red-base":
+	case "red-base", "rewritten-base":
 		events = giteatest.OnAnyPush
 	case "renames":
 		server.Call(t, "me", http.MethodPost, "/orgs", object{"username": owner}, nil)
@@ -59,6 +60,12 @@ func (s *giteaStage) requireChecks(patterns ...string) {
 
 func (s *giteaStage) scheduleMerge() {
 	s.pull.Do("me", http.MethodPost, "/merge", object{"Do": "merge", "merge_when_checks_succeed": true}, nil)
+}
+
+// commentOnLines submits a review with many comments on one line.
+func (s *giteaStage) commentOnLines(count int) {
+	comments := slices.Repeat([]object{{"path": "login.go", "new_position": 1, "body": "Why?"}}, count)
+	s.pull.Do(reviewer, http.MethodPost, "/reviews", object{"event": "COMMENT", "comments": comments}, nil)
 }
 
 // nextSecond waits, because Gitea's times are whole seconds, and the poller's clock skips the time between polls.
@@ -159,6 +166,22 @@ var giteaScenes = map[string]scene{
 				s.pull.AwaitMerge()
 			}),
 			mail: "closed", checks: "passed", waits: "nothing: ", says: []string{"was merged into main"},
+		},
+	},
+	"long-review": { // whose comments leave the second and third pages of the timeline empty
+		{
+			do: atGitea(func(s *giteaStage) {
+				s.protect(object{"enable_status_check": true, "status_check_contexts": []string{"*"}, "block_on_outdated_branch": true})
+				greenPull(s)
+				s.moveMain()
+				s.commentOnLines(150)
+				s.scheduleMerge()
+			}),
+			lasts: 6 * time.Minute, checks: "passed", waits: "user: blocked",
+		},
+		{
+			do:     atGitea(func(s *giteaStage) { nextSecond(); s.pull.Do("me", http.MethodDelete, "/merge", nil, nil) }),
+			checks: "passed", waits: "user: no reviewer",
 		},
 	},
 	"reviews": {

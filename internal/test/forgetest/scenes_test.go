@@ -40,6 +40,10 @@ type stage interface {
 
 	moveMain()  // adds a commit to main
 	buildMain() // starts the job of its head, which pass and fail then end
+
+	cloneMain()       // as a colleague, who commits on top of it and does not push yet
+	pullAndPushMain() // from that clone; git merges, so the head of main becomes a second parent
+	forcePushMain()   // likewise, once the colleague has undone that merge
 }
 
 // step changes something, and says what the polls must make of that.
@@ -145,6 +149,32 @@ var scenes = map[string]scene{
 		{do: func(s stage) { s.moveMain(); s.buildMain(); s.pass() }, checks: "passed", waits: "nothing: "},
 		{do: green, checks: "passed", waits: "nothing: ", says: []string{"There is no "}},
 	},
+	"rewritten-base": { // a pass that is older than the failure is the newest result along the first parents
+		{
+			do: func(s stage) {
+				s.buildMain()
+				s.pass()
+				s.cloneMain()
+				s.moveMain()
+				s.buildMain()
+				s.fail(failed)
+				s.push()
+				s.open()
+				s.fail(failed)
+			},
+			mail: "failed!", checks: "failed", waits: "user: no reviewer", says: []string{"has not caused them."},
+		},
+		{do: func(s stage) { s.pullAndPushMain(); s.buildMain() }, checks: "failed", waits: "user: no reviewer"},
+		{do: broken.do, checks: "failed", waits: "user: no reviewer"},
+		{do: func(s stage) { s.forcePushMain(); s.buildMain() }, checks: "failed", waits: "user: no reviewer"},
+		{do: stage.pass, mail: "repaired!", checks: "failed", waits: "agent: base repaired"},
+		{do: green, mail: "passed", withdraws: 2, checks: "passed", waits: "user: no reviewer"},
+		{do: func(s stage) { s.cloneMain(); s.merge(); s.buildMain(); s.fail(failed) }, mail: "closed", checks: "passed", waits: "user: broke base"},
+		{do: func(s stage) { s.pullAndPushMain(); s.buildMain() }, lasts: 2 * time.Minute, checks: "passed", waits: "user: broke base", says: []string{cause}},
+		{do: broken.do, checks: "passed", waits: "user: broke base"},
+		{do: func(s stage) { s.forcePushMain(); s.buildMain() }, checks: "passed", waits: "user: broke base"},
+		{do: stage.pass, checks: "passed", waits: "nothing: "},
+	},
 	"refused-token": {
 		pushed,
 		{do: broken.do, token: "a-token-that-was-revoked", mail: "unreachable", checks: "pending", waits: "checks: running", says: []string{"refuses the token", "_TOKEN"}},
@@ -158,7 +188,7 @@ var scenes = map[string]scene{
 	},
 }
 
-// Rules: SEE-4.13, WATCH-5.1, WATCH-5.3, WATCH-6.1, WATCH-7.1, WATCH-8.1, WATCH-8.2, WATCH-13.1, WATCH-15.1
+// Rules: SEE-4.13, SEE-10.7, WATCH-5.1, WATCH-5.3, WATCH-6.1, WATCH-7.1, WATCH-8.1, WATCH-8.2, WATCH-13.1, WATCH-15.1
 func TestEachForgePlaysTheSameScenes(t *testing.T) {
 	t.Run("github", func(t *testing.T) { playAll(t, scenes, simulated(onGitHub)) })
 	t.Run("gitlab", func(t *testing.T) { playAll(t, scenes, simulated(onGitLab)) })

@@ -16,9 +16,10 @@ import (
 )
 
 type gitHubStage struct {
-	repo *githubtest.Repo
-	run  *githubtest.Run
-	pull *githubtest.Pull
+	repo   *githubtest.Repo
+	run    *githubtest.Run
+	pull   *githubtest.Pull
+	cloned string // the head of main when a colleague cloned it
 }
 
 func onGitHub(*testing.T, string) *place {
@@ -49,6 +50,9 @@ func (s *gitHubStage) comment(login, body string) { s.pull.Comment(login, body) 
 func (s *gitHubStage) merge()                     { s.pull.Merge() }
 func (s *gitHubStage) moveMain()                  { s.repo.Push("main", reviewer) }
 func (s *gitHubStage) buildMain()                 { s.run = s.repo.Run("main", "CI", "test") }
+func (s *gitHubStage) cloneMain()                 { s.cloned = s.repo.Head("main") }
+func (s *gitHubStage) pullAndPushMain()           { s.repo.PushMergingPull("main", s.cloned, reviewer) }
+func (s *gitHubStage) forcePushMain()             { s.repo.Reset("main", s.cloned, reviewer); s.moveMain() }
 
 func (s *gitHubStage) setConflict(hasConflict bool) {
 	s.repo.Push("main", reviewer)
@@ -70,6 +74,7 @@ type gitLabStage struct {
 	server   *gitlabtest.Server
 	pipeline *gitlabtest.Pipeline
 	request  *gitlabtest.MergeRequest
+	cloned   string // the head of main when a colleague cloned it
 }
 
 func onGitLab(*testing.T, string) *place {
@@ -103,6 +108,9 @@ func (s *gitLabStage) requestReview()               { s.request.RequestReview(re
 func (s *gitLabStage) comment(login, body string)   { s.request.Comment(login, body) }
 func (s *gitLabStage) merge()                       { s.request.Merge() }
 func (s *gitLabStage) moveMain()                    { s.server.Push("main") }
+func (s *gitLabStage) cloneMain()                   { s.cloned = s.server.Head("main") }
+func (s *gitLabStage) pullAndPushMain()             { s.server.PushMergingPull("main", s.cloned) }
+func (s *gitLabStage) forcePushMain()               { s.server.Reset("main", s.cloned); s.moveMain() }
 
 func (s *gitLabStage) buildMain() {
 	s.pipeline = s.server.Pipeline("main", "running", gitlabtest.Job{Name: "test", Status: "running"})
@@ -126,6 +134,7 @@ type giteaStage struct {
 	t      *testing.T
 	parent *giteatest.Repo // gets the pull request; it is Repo unless that is a fork
 	pull   *giteatest.Pull
+	clone  *giteatest.Clone
 	script string
 	head   string
 	page   string // of the head's run
@@ -225,4 +234,21 @@ func (s *giteaStage) moveMain() {
 func (s *giteaStage) buildMain() {
 	s.head = s.Head("main")
 	s.AwaitJob(s.head, "pending")
+}
+
+func (s *giteaStage) cloneMain() {
+	s.clone = s.Clone(reviewer)
+	s.clone.Git("commit", "--allow-empty", "--message", "Theirs")
+}
+
+func (s *giteaStage) pullAndPushMain() {
+	s.clone.Git("pull", "--no-rebase", "--no-edit")
+	s.clone.Push()
+	s.awaitTrialMerge()
+}
+
+func (s *giteaStage) forcePushMain() {
+	s.clone.Git("reset", "--hard", "HEAD^")
+	s.clone.Push("--force")
+	s.awaitTrialMerge()
 }
