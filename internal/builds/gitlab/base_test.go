@@ -51,7 +51,7 @@ func (r *rig) requestsOfRounds(rounds int, status string, jobs ...job) (counts [
 		r.Push("main")
 		r.Pipeline("main", status, jobs...)
 	}
-	time.Sleep(8 * time.Hour)
+	time.Sleep(8 * time.Hour) // on the fake clock, as a laptop does overnight
 
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
