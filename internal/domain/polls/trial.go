@@ -45,9 +45,10 @@ func trialOf(l Landing, base History, now int64) trial {
 			break
 		}
 	}
-	for i := 0; i < len(t.open); i++ { // hearing one check can open others
-		if !slices.Contains(l.Repaired, t.open[i]) {
-			t.hear(t.open[i])
+	for heard := 0; heard < len(t.open); { // hearing one check can open others
+		name := t.open[heard]
+		if heard++; !slices.Contains(l.Repaired, name) {
+			t.hear(name)
 		}
 	}
 	slices.Sort(t.running)
