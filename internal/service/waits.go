@@ -17,7 +17,7 @@ import (
 const maxScheduledMail = 50
 
 // WaitsOf finds what a session waits for, from the facts that also decide whether its stop is the user's turn.
-// Its questions count from the Unix second since (JOB-2.1).
+// Its pushes and questions count from the Unix second since (JOB-2.1).
 func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, since int64) (waits session.Waits, err error) {
 	s := &Service{Inbox: watched.Inbox, Sessions: watched.Sessions, options: Options{Now: watched.Now}} // a hook has no Service
 	now := watched.Now()
@@ -34,8 +34,12 @@ func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, s
 		if err != nil {
 			return waits, err
 		}
-		// In the last hook of a turn, a branch may wait for nothing but the end of that turn.
-		withBranches(&one, slices.DeleteFunc(branches, func(b builds.BranchStatus) bool { return b.Wait.Reason == waiting.Working }))
+		withBranches(&one, slices.DeleteFunc(branches, func(b builds.BranchStatus) bool {
+			_, pushedAt := b.LastPush()
+			isEarlierWork := pushedAt < since && !b.AwaitsVerdict
+			awaitsOnlyTurnEnd := b.Wait.Reason == waiting.Working // as in the last hook of a turn
+			return isEarlierWork || awaitsOnlyTurnEnd
+		}))
 	}
 	if err := s.addMail(ctx, &one, open, s.Sessions.Person(), ""); err != nil {
 		return waits, err

@@ -31,7 +31,8 @@ type Delivery struct {
 	NoLastWords  bool   // the setting last_words is false
 	NotifiedName string // the setting notify.as
 
-	origin stops.Origin // of the mail that the hook has delivered
+	origin  stops.Origin // of the mail that the hook has delivered
+	jobNote jobNote      // is printed after the greeting
 }
 
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
@@ -68,19 +69,19 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	r.warn(d, s, turnErr)
 
 	var result rules.HookResult
-	note, told := r.reviewJobs(ctx, in, d, s, jobs.AtWork)
+	d.jobNote = r.reviewJobs(ctx, in, d, s, jobs.AtWork)
 	if showsMail {
-		pulled, result, err = r.tell(ctx, in, d, s, note)
+		pulled, result, err = r.tell(ctx, in, d, s)
 	}
 	if showsMail && err == nil && d.endsOwnTurn() && !result.ContinuesTurn() {
-		note, told = r.reviewJobsAtTurnEnd(ctx, in, d, s)
-		err = d.write(d.Event.Wrap(note))
-		result.Noted = note != "" && err == nil
+		d.jobNote = r.reviewJobsAtTurnEnd(ctx, in, d, s)
+		err = d.writeText("", "")
+		result.Noted = d.jobNote.text() != "" && err == nil
 	}
 	if !result.Noted {
-		told = jobs.Worker{}
+		d.jobNote = jobNote{}
 	}
-	r.afterTelling(ctx, s, told, max(turn.PromptOrigin(s), d.origin))
+	r.afterTelling(ctx, s, d.jobNote.worker, max(turn.PromptOrigin(s), d.origin))
 
 	before := *s
 	s.RecordHook(time.Now(), event, result)
@@ -90,17 +91,17 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 }
 
 // tell prints a session's mail, after the greeting, the hint and the note about its jobs where those are due.
-func (r *Registry) tell(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, note string) (app.Pulled, rules.HookResult, error) {
+func (r *Registry) tell(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) (app.Pulled, rules.HookResult, error) {
 	greeting := r.greeting(d, s)
 	unwatched, hint := d.unwatchedHint(s)
 	hadReplay := s.Replay // print may clear it
-	pulled, err := r.print(ctx, in, d, s, greeting+hint+note)
+	pulled, err := r.print(ctx, in, d, s, greeting+hint)
 	if hint != "" && err == nil {
 		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
 	}
 	return pulled, rules.HookResult{
 		Greeted:   greeting != "" && err == nil,
-		Noted:     note != "" && err == nil,
+		Noted:     d.jobNote.text() != "" && err == nil,
 		Delivered: pulled.Delivered > 0,
 		Replayed:  hadReplay,
 	}, err
@@ -130,13 +131,13 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 		return none, err
 	case notice != "":
 		d.Event.UserLine = notice
-		return none, d.write(d.Event.Wrap(greeting))
+		return none, d.writeText(greeting, "")
 	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == host.Attended:
 		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
-		return none, d.write(d.Event.Wrap(greeting))
+		return none, d.writeText(greeting, "")
 	case s.Replay:
 		return none, r.Edit(ctx, s, func(s *Record) error {
-			return r.Records.Replay(s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+			return r.Records.Replay(s, d.Pull.MaxBytes, func(text string) error { return d.writeText(greeting, text) })
 		})
 	case (d.Input.Notice || d.Input.Typed) && r.hasFailedMail(s):
 		return r.pullAfterFailure(ctx, in, d, s, greeting)
@@ -144,9 +145,10 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 	return r.pull(ctx, in, d, s, greeting)
 }
 
-func (d *Delivery) write(text []byte) (err error) {
-	if len(text) > 0 {
-		_, err = d.Out.Write(text)
+// writeText writes the output of a hook that has pulled no items.
+func (d *Delivery) writeText(greeting, mail string) (err error) {
+	if output := d.Event.Wrap(greeting + d.jobNote.text() + mail); len(output) > 0 {
+		_, err = d.Out.Write(output)
 	}
 	return err
 }

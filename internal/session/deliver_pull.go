@@ -37,7 +37,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	}
 	p.Whole = mail.noteItem
 
-	pulled, err := mail.pull(ctx, in, p, p.MaxBytes-len(greeting), d.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
+	pulled, err := mail.pull(ctx, in, p, p.MaxBytes-len(greeting+d.jobNote.text()), d.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
 		if err := r.checkPlan(d, s, plan, mail.anyWakes()); err != nil {
 			return nil, err
 		}
@@ -46,7 +46,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 			return nil, nil
 		}
 		items = itemsOf(plan)
-		return d.Event.Wrap(greeting + text), nil
+		return d.Event.Wrap(greeting + d.jobNote.before(plan) + text), nil
 	})
 	hasNoSubscription := p.Due && domain.CodeOf(err) == domain.NotFound
 	if hasNoSubscription || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
@@ -59,7 +59,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		if p.Due && s.LacksBindings(bound) {
 			err = r.Rebind(ctx, in, s)
 		}
-		return pulled, cmp.Or(err, d.write(d.Event.Wrap(greeting)))
+		return pulled, cmp.Or(err, d.writeText(greeting, ""))
 	}
 	if pulled.Delivered == 0 {
 		return pulled, nil

@@ -58,7 +58,8 @@ func (r *Registry) failedItems(s *Record) int64 {
 
 // repeatedText returns the mail of a failed turn, followed by a note on the jobs that the session still holds.
 func (r *Registry) repeatedText(s *Record, program string) string {
-	return host.RepeatNote + r.Records.TurnText(s) + jobNote(s, jobs.Worker{Held: r.Records.Worker(s).Held}, jobs.AfterBreak, program)
+	held := jobNote{worker: jobs.Worker{Held: r.Records.Worker(s).Held}, occasion: jobs.AfterBreak, name: s.Name, program: program}
+	return host.RepeatNote + r.Records.TurnText(s) + held.text()
 }
 
 // repeatFailedMail passes the mail of a failed turn to write, and counts the repeat.
@@ -85,7 +86,7 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 	}
 	first := greeting + r.repeatedText(s, d.Pull.Program)
 	if len(first) > d.Pull.MaxBytes/2 {
-		return pulled, r.repeatFailedMail(s, d.Pull.Program, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+		return pulled, r.repeatFailedMail(s, d.Pull.Program, func(text string) error { return d.writeText(greeting, text) })
 	}
 	if pulled, err = r.pull(ctx, in, d, s, first); err == nil {
 		r.countRepeat(s)

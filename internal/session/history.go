@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/records"
 )
@@ -108,6 +109,8 @@ func (w *Waiter) recordWakeUp(began time.Time, cause []int64) {
 	event := history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause}
 	if w.hook.Host.Sessions.Notify != nil && len(cause) > 0 { // no hook records that it has repeated the mail of a failed turn
 		event.Reason = history.WithNotice
+	} else if len(cause) == 0 && w.worker.Has(jobs.NeedsNudge) {
+		event.Reason = history.ForJob
 	}
 	w.registry.Records.RecordEvent(event)
 }

@@ -25,16 +25,31 @@ type Waits struct {
 	ReminderAt int64 // the Unix second of its next reminder to itself; 0 for none
 }
 
-// WaitsFunc finds what a session waits for. Its questions count from the Unix second since.
-type WaitsFunc func(ctx context.Context, in *app.Inbox, s *Record, since int64) (Waits, error)
+// WaitsFunc finds what a session waits for. Its pushes and questions count from the Unix second since.
+// It must use the given registry, because a waiter would lose its lock if another one read its file.
+type WaitsFunc func(ctx context.Context, in *app.Inbox, r *Registry, s *Record, since int64) (Waits, error)
 
-// jobNote returns what the agent must be told about its jobs, with a first line, or "".
-func jobNote(s *Record, worker jobs.Worker, occasion jobs.Occasion, program string) string {
-	if note := worker.Note(occasion, program); note != "" {
-		return host.JobNoteLead(s.Name) + note
+// jobNote is what an agent must be told about its jobs. The zero value says nothing.
+type jobNote struct {
+	worker        jobs.Worker
+	occasion      jobs.Occasion
+	name, program string
+}
+
+// before returns the text that precedes the mail of a plan, or "". It omits the loss of a job that comes back.
+func (n jobNote) before(plan inbox.Plan) string {
+	worker := n.worker
+	for _, batch := range plan.Batches {
+		worker.Gone = worker.Take(batch.Leases).Gone
+	}
+	if text := worker.Note(n.occasion, n.program); text != "" {
+		return host.JobNoteLead(n.name) + text
 	}
 	return ""
 }
+
+// text returns the note as it stands alone, which is its longest form.
+func (n jobNote) text() string { return n.before(inbox.Plan{}) }
 
 // editWorker changes what is known about a session's jobs. It takes no lock for a change without effect, and
 // ignores errors, because the agent has got its text by now.
@@ -66,7 +81,7 @@ func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Rec
 	if h.Waits == nil {
 		return false, nil
 	}
-	waits, err := h.Waits(ctx, in, s, worker.Since())
+	waits, err := h.Waits(ctx, in, r, s, worker.Since())
 	if err != nil || waits.GoesOn {
 		return waits.GoesOn, err
 	}
@@ -80,10 +95,11 @@ func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Rec
 	return isWaiting, err
 }
 
-// reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent with the
-// worker that it describes. After an error, the hook still has half of its time to deliver mail.
-func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, state jobs.State) (note string, worker jobs.Worker) {
-	if worker = r.Records.Worker(s); len(worker.Held) > 0 {
+// reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent.
+// After an error, the hook still has half of its time to deliver mail.
+func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, state jobs.State) jobNote {
+	worker := r.Records.Worker(s)
+	if len(worker.Held) > 0 {
 		ctx, cancel := git.HalfTime(ctx)
 		defer cancel()
 		var err error
@@ -93,32 +109,29 @@ func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s
 	occasion := jobs.InTurn
 	switch {
 	case d.Input.Subagent, len(worker.Held)+len(worker.Gone) == 0:
-		return "", jobs.Worker{}
+		return jobNote{}
 	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
-		return "", jobs.Worker{}
+		return jobNote{}
 	case d.Event.Continues:
 		occasion = jobs.AtTurnEnd
 	case d.isSessionStart():
 		occasion = jobs.AfterBreak
 	}
-	if note = jobNote(s, worker, occasion, d.Pull.Program); note == "" {
-		return "", jobs.Worker{}
-	}
-	return note, worker
+	return jobNote{worker: worker, occasion: occasion, name: s.Name, program: d.Pull.Program}
 }
 
 // reviewJobsAtTurnEnd is reviewJobs for a turn that no mail continues. Only a waiter can keep a job through a
 // wait, so a session without one has come to rest in any case.
-func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) (note string, _ jobs.Worker) {
+func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) jobNote {
 	worker := r.Records.Worker(s)
 	if !worker.HasWork() || d.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
-		return "", jobs.Worker{}
+		return jobNote{}
 	}
 	if !s.WakingOff && r.Records.HadWaiter(s) {
 		ctx, cancel := git.HalfTime(ctx)
 		defer cancel()
 		if isWaiting, err := r.isWaiting(ctx, in, &d.Hook, s, worker); isWaiting || err != nil { // the waiter looks again
-			return "", jobs.Worker{}
+			return jobNote{}
 		}
 	}
 	return r.reviewJobs(ctx, in, d, s, jobs.AtRest)

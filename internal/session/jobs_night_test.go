@@ -205,7 +205,7 @@ func (n *shift) read(a *shiftAgent, text string) {
 }
 
 func (n *shift) take(a *shiftAgent, job int64) {
-	length := []time.Duration{10, 10, 40, 3 * shiftLease}[n.random.IntN(4)] * time.Second
+	length := time.Duration([]int{10, 10, 40, 3 * shiftLease}[n.random.IntN(4)]) * time.Second
 	n.holder[job], a.job, a.mishap, a.finishesAt = a, job, "", n.clock.Now().Add(length)
 	a.nextHookAt = n.clock.Now()
 	if a.finishedAny && len(n.mishaps) > 0 && !isImpossible(job) && n.random.IntN(3) > 0 {

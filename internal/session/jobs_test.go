@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/history"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/private"
 )
@@ -42,7 +43,7 @@ func (d desk) nack(job int64, name string) {
 // leaseOn returns the lease on a job of a subscriber's subscription.
 func (d desk) leaseOn(job int64, subscriber string) (lease inbox.Lease) {
 	d.Helper()
-	held := []jobs.Job{{Subscription: "work", Subscriber: subscriber, Item: job}}
+	held := []jobs.Job{{ID: jobs.ID{Subscription: "work", Item: job}, Subscriber: subscriber}}
 	d.must(private.InboxOf(d.inbox).ReviewJobs(d.Context(), held, func(claims []jobs.Claim, _ int64) []inbox.Lease {
 		lease = *claims[0].Lease
 		return nil
@@ -126,7 +127,7 @@ func TestSessionsThatShareARoleCountSeparatelyAlsoInParallelHooks(t *testing.T) 
 // Rules: JOB-2.1, JOB-2.2
 func TestASessionKeepsItsJobWhileItsWorkGoesOn(t *testing.T) {
 	waitsFor := func(w *window, waits Waits) {
-		w.hook.Waits = func(context.Context, *app.Inbox, *Record, int64) (Waits, error) { return waits, nil }
+		w.hook.Waits = func(context.Context, *app.Inbox, *Registry, *Record, int64) (Waits, error) { return waits, nil }
 		w.waiter.hook.Waits = w.hook.Waits
 		w.rest()
 	}
@@ -153,6 +154,7 @@ func TestASessionKeepsItsJobWhileItsWorkGoesOn(t *testing.T) {
 		w.waiter.hook.Waits = nil
 		w.has(w.idles(2*time.Minute), "still hold job 1 of work")
 		w.has(w.woken(), "")
+		w.is(w.story(history.Woken), "app.claude woken 1; app.claude woken job")
 	})
 }
 
@@ -181,8 +183,11 @@ func TestAnAgentThatStopsWithoutAnAckIsToldOnce(t *testing.T) {
 	w := withJob(t, 1)
 	w.has(w.fire("Stop"), "You have stopped, but still hold job 1 of work")
 	w.rest()
-	w.has(w.idles(9*time.Minute), "")
-	w.has(w.idles(3*time.Minute), "[todo#1]")
+	w.has(w.idles(19*time.Minute), "")
+	again := w.idles(3 * time.Minute)
+	if w.has(again, "[todo#1]"); strings.Contains(again, "no longer hold") {
+		t.Errorf("the wake-up contradicts itself: %s", again)
+	}
 	w.isLeased(1, "app.claude", 2)
 
 	w.fire("UserPromptSubmit")

@@ -91,7 +91,11 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	}
 	w.registry.recordFailedTurn(ctx, w.session)
 	w.reviewJobs(ctx, in)
-	ctx = private.WithAllowance(ctx, w.allowanceFor)
+	return w.probeMail(private.WithAllowance(ctx, w.allowanceFor), in)
+}
+
+// probeMail wakes the session if mail is ready, and otherwise does the chores of an idle waiter.
+func (w *Waiter) probeMail(ctx context.Context, in *app.Inbox) (app.Step, error) {
 	pending, err := w.findUnread(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet

@@ -132,9 +132,9 @@ func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64
 // session has taken the mail.
 func (w *Waiter) print(ctx context.Context, in *app.Inbox) (printed bool, err error) {
 	r, s, origin := w.registry, w.session, stops.Nobody
-	note := jobNote(s, w.worker, jobs.InTurn, w.hook.Program)
+	note := jobNote{worker: w.worker, occasion: jobs.InTurn, name: s.Name, program: w.hook.Program}
 	write := func(text string) error {
-		_, err := io.WriteString(w.hook.Out, note+text)
+		_, err := io.WriteString(w.hook.Out, note.text()+text)
 		return err
 	}
 	switch {
@@ -152,15 +152,15 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (printed bool, err er
 }
 
 // printNewMail pulls the session's mail, and writes it after note.
-func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note string) (printed bool, origin stops.Origin, _ error) {
+func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote) (printed bool, origin stops.Origin, _ error) {
 	r, host, s := w.registry, w.hook.Host, w.session
 	p, mail := wakingPull(s, w.wants), deliveryText{session: s, records: r.Records}
 	p.Program, p.Whole = w.hook.Program, mail.noteItem
-	pulled, err := mail.pull(ctx, in, p, host.MaxBytes-len(note), w.hook.Out, func(plan inbox.Plan, text string) ([]byte, error) {
+	pulled, err := mail.pull(ctx, in, p, host.MaxBytes-len(note.text()), w.hook.Out, func(plan inbox.Plan, text string) ([]byte, error) {
 		if anyNew := w.written.add(plan); !anyNew {
 			return nil, nil
 		}
-		return []byte(note + text), nil
+		return []byte(note.before(plan) + text), nil
 	})
 	if err == nil && pulled.Delivered > 0 {
 		text, count := mail.withoutJobs()

@@ -33,6 +33,9 @@ func TestAnIdleAgentWaitsForItsChecksItsAnswersAndItsReminders(t *testing.T) {
 		pushed := s.pushPull()
 		s.pass(8 * time.Minute)
 		expect("its checks run", pushed.agent, session.Waits{GoesOn: true})
+		since = time.Now().Unix()
+		expect("they belong to an earlier job", pushed.agent, session.Waits{})
+		since = 0
 		pushed.run.End("success")
 		s.pass(3 * time.Minute)
 		expect("they have passed", pushed.agent, session.Waits{})

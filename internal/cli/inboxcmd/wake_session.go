@@ -73,10 +73,10 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 
 // waitsIn returns the function with which a hook or a waiter finds what its session waits for.
 func waitsIn(env *cli.Env) session.WaitsFunc {
-	return func(ctx context.Context, in *app.Inbox, s *session.Record, since int64) (session.Waits, error) {
+	return func(ctx context.Context, in *app.Inbox, sessions *session.Registry, s *session.Record, since int64) (session.Waits, error) {
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		watched := &builds.Builds{
-			Inbox: in, Sessions: env.Sessions(), Now: env.Clock.Now,
+			Inbox: in, Sessions: sessions, Now: env.Clock.Now,
 			Trust:          func() []string { return settings.Watch.Trust },
 			WatchedServers: func() forges.Servers { return settings.Watch.Hosts },
 		}

@@ -48,6 +48,9 @@ const (
 	WithNotice = "notice"      // a waiter sent the notice, so the delivery belongs to a wake-up
 )
 
+// ForJob is the reason of Woken if the agent was told to ack or nack a job.
+const ForJob = "job"
+
 // These are the reasons of Held that can be a side effect of a wake-up; see Entry.causedHold. They are
 // copies of values of session.Reason, because this package may not import that one. A test checks
 // that they are equal.

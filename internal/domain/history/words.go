@@ -43,6 +43,9 @@ func (e Entry) words() string {
 	case Message:
 		return messageWords(e.Mail[0])
 	case Woken:
+		if e.Reason == ForJob {
+			return "was woken to ack or nack its job"
+		}
 		return "was woken by " + e.mailNames(failedTurnWords)
 	case Notice:
 		return "was sent a notice of " + e.mailNames("its mail") + ", which has not brought it that mail"

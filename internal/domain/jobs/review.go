@@ -34,7 +34,7 @@ const (
 	acked
 	nacked
 	lost    // its lease has run out
-	removed // from the inbox, or its subscription no longer leases items
+	removed // from the agent, through no fault of its own: by a purge, a change of rules or a usage limit
 )
 
 // outcomeOf judges a job by what the inbox has stored. Sessions that share a role have one name, so only the
@@ -71,38 +71,31 @@ func (w Worker) Review(claims []Claim, state State, now int64) (_ Worker, change
 	w.Held = nil
 	w.Declined = slices.DeleteFunc(slices.Clone(w.Declined), func(d Declined) bool { return d.Until <= now })
 	var renewable []Claim
-	hasLostOne := false
+	ended := map[outcome][]Job{}
 	for i, job := range before {
 		claim, result := claims[i], job.outcomeOf(claims[i])
 		renews := state == AtWork && job.Stage != IsLeftBehind
 		switch {
-		case result == stillHeld && (state == Unable || state == Ended):
-			changed = append(changed, givenBack(*claim.Lease, state, now))
-			w = w.withGone(job, false)
-		case result == stillHeld && (renews || claim.Lease.Live(now)):
+		case result != stillHeld:
+		case state == Unable || state == Ended:
+			changed, result = append(changed, givenBack(*claim.Lease, state, now)), removed
+		case renews:
+			renewable = append(renewable, claim)
+		case !claim.Lease.Live(now):
+			result = lost
+		}
+		if result == stillHeld {
 			job.Until = claim.Lease.Until
 			w.Held = append(w.Held, job)
-			if renews {
-				renewable = append(renewable, claim)
-			}
-		case result == stillHeld, result == lost:
-			job.IsExcused = job.IsExcused || hasLostOne
-			hasLostOne = hasLostOne || !job.IsExcused
-			w = w.withGone(job, false).withFailure(job, now)
-		default:
-			w = w.afterFinishing(job, result, claim, now)
+		} else {
+			ended[result] = append(ended[result], job)
+			w = w.afterEnd(job, result, claim, now)
 		}
 	}
 
 	renewed := renewals(renewable, now)
-	for i := range w.Held {
-		job := &w.Held[i]
-		job.IsExcused = job.IsExcused || hasLostOne
-		for _, lease := range renewed {
-			if lease.Subscription == job.Subscription && lease.Item == job.Item {
-				job.Until = lease.Until
-			}
-		}
+	for _, lease := range renewed {
+		w.Held[slices.IndexFunc(w.Held, func(job Job) bool { return job.ID == idOf(lease) })].Until = lease.Until
 	}
 	if len(w.Held) == 0 {
 		w.Awaited, w.AwaitsUntil = 0, 0
@@ -110,37 +103,53 @@ func (w Worker) Review(claims []Claim, state State, now int64) (_ Worker, change
 	if state == AtRest {
 		w = w.withStage(WasNudged, IsLeftBehind).withStage(InHand, NeedsNudge)
 	}
-	return w, append(changed, renewed...)
+	return w.withFailures(ended, now), append(changed, renewed...)
 }
 
-// afterFinishing returns the worker after a job was acked, nacked or removed.
-func (w Worker) afterFinishing(job Job, result outcome, claim Claim, now int64) Worker {
-	w.HasFinished, w.Awaited = true, 0
-	switch result {
-	case acked:
-		w.Failures = 0
-	case removed:
-		w = w.withGone(job, false)
-	case nacked:
-		w = w.withGone(job, true).withFailure(job, now)
-		if claim.Lease != nil && !claim.Lease.Parked { // whoever unparks a dead letter wants it to run at once
-			w.Declined = append(w.Declined, Declined{Subscription: job.Subscription, Item: job.Item, Until: now + claim.Rules.Lease})
-		}
+// afterEnd returns the worker after it has ceased to hold a job.
+func (w Worker) afterEnd(job Job, result outcome, claim Claim, now int64) Worker {
+	if result == acked || result == nacked {
+		w.HasFinished, w.Awaited = true, 0
+	}
+	if result != acked {
+		w = w.withGone(job, result == nacked)
+	}
+	hasFailed := result == nacked || result == lost
+	if l := claim.Lease; hasFailed && l != nil && !l.IsParked(claim.Rules, now) { // whoever unparks a dead letter wants it to run at once
+		w.Declined = append(w.Declined, Declined{ID: job.ID, Until: now + claim.Rules.Lease})
 	}
 	return w
 }
 
 func (w Worker) withGone(job Job, wasNacked bool) Worker {
-	w.Gone = append(slices.Clip(w.Gone), GoneJob{Subscription: job.Subscription, Item: job.Item, WasNacked: wasNacked})
+	w.Gone = append(slices.Clip(w.Gone), GoneJob{ID: job.ID, WasNacked: wasNacked})
 	return w
 }
 
-// withFailure counts a job that the agent has nacked or lost (JOB-3.4).
-func (w Worker) withFailure(job Job, now int64) Worker {
-	if job.IsExcused {
+// withFailures counts the jobs that the agent has nacked or lost since the last review. Their order is unknown, so
+// an ack among them ends the row (JOB-3.4).
+func (w Worker) withFailures(ended map[outcome][]Job, now int64) Worker {
+	if len(ended[acked]) > 0 {
+		w.Failures, w.Uncounted = 0, nil
 		return w
 	}
-	if w.Failures++; w.Failures >= MaxFailures && w.BarredAt == 0 {
+	isExcused := func(job Job) bool { return job.IsExcused }
+	counted := slices.DeleteFunc(slices.Clone(ended[nacked]), isExcused)
+	if losses := slices.DeleteFunc(slices.Clone(ended[lost]), isExcused); len(losses) > 0 {
+		counted = append(counted, losses[0])
+		for _, job := range slices.Concat(losses[1:], w.Held) { // those that it still holds are about to be lost too
+			if !job.IsExcused && !slices.Contains(w.Uncounted, job.ID) {
+				w.Uncounted = append(slices.Clip(w.Uncounted), job.ID)
+			}
+		}
+		for i := range w.Held {
+			w.Held[i].IsExcused = true
+		}
+	}
+	for _, job := range counted {
+		w.Uncounted = slices.DeleteFunc(slices.Clone(w.Uncounted), func(id ID) bool { return id == job.ID })
+	}
+	if w.Failures += len(counted); w.Failures >= MaxFailures && w.BarredAt == 0 {
 		w.BarredAt = now
 	}
 	return w

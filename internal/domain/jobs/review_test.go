@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -171,24 +172,30 @@ func TestThreeFailedFirstAttemptsInARowBarAnAgent(t *testing.T) {
 		w, _ = w.Review([]Claim{leased(three[2])}, AtRest, 1080)
 		return w
 	}
+	nacksAndAnAck := func(w Worker) Worker {
+		givenBack := leased(lease(1, "", 1, 1010, 1010))
+		w, _ = w.Take(append(three, granted(4, 1))).Review([]Claim{ackedBy("ann", 1020), givenBack, givenBack, givenBack}, AtWork, 1020)
+		return w
+	}
 	for name, c := range map[string]struct {
 		steps []step
 		want  bool
 	}{
-		"two nacks":                {[]step{nack, nack}, false},
-		"three":                    {[]step{nack, nack, nack}, true},
-		"nacks and losses":         {[]step{loss, nack, loss}, true},
-		"an ack between":           {[]step{nack, nack, ack, nack}, false},
-		"an ack afterwards":        {[]step{nack, nack, nack, ack}, true},
-		"later attempts":           {[]step{nack, nack, retry, retry, retry}, false},
-		"those end no row":         {[]step{nack, nack, retry, nack}, true},
-		"usage limits":             {[]step{limit, limit, limit}, false},
-		"purged jobs":              {[]step{purge, purge, purge}, false},
-		"three jobs lost together": {[]step{nack, lossOfThree}, false},
-		"which count once":         {[]step{nack, nack, lossOfThree}, true},
-		"the user writes":          {[]step{nack, nack, nack, Worker.AfterUser}, false},
-		"and the row begins again": {[]step{nack, nack, nack, Worker.AfterUser, nack, nack}, false},
-		"other mail lifts nothing": {[]step{nack, nack, nack, Worker.AfterSequel}, true},
+		"two nacks":                    {[]step{nack, nack}, false},
+		"three":                        {[]step{nack, nack, nack}, true},
+		"nacks and losses":             {[]step{loss, nack, loss}, true},
+		"an ack between":               {[]step{nack, nack, ack, nack}, false},
+		"an ack afterwards":            {[]step{nack, nack, nack, ack}, true},
+		"an ack in the same tool call": {[]step{nacksAndAnAck}, false},
+		"later attempts":               {[]step{nack, nack, retry, retry, retry}, false},
+		"those end no row":             {[]step{nack, nack, retry, nack}, true},
+		"usage limits":                 {[]step{limit, limit, limit}, false},
+		"purged jobs":                  {[]step{purge, purge, purge}, false},
+		"three jobs lost together":     {[]step{nack, lossOfThree}, false},
+		"which count once":             {[]step{nack, nack, lossOfThree}, true},
+		"the user writes":              {[]step{nack, nack, nack, Worker.AfterUser}, false},
+		"and the row begins again":     {[]step{nack, nack, nack, Worker.AfterUser, nack, nack}, false},
+		"other mail lifts nothing":     {[]step{nack, nack, nack, Worker.AfterSequel}, true},
 	} {
 		var worker Worker
 		for _, step := range c.steps {
@@ -200,8 +207,35 @@ func TestThreeFailedFirstAttemptsInARowBarAnAgent(t *testing.T) {
 	}
 }
 
+// Rules: JOB-3.4
+func TestAnAgentThatLosesEveryJobMakesAtMostTwoDeadLetters(t *testing.T) {
+	for _, limit := range []int64{0, 1, 2, 5} {
+		var worker Worker
+		sub, attempts := work(limit), make([]int64, 30)
+		for now := int64(1000); worker.BarredAt == 0; now += leaseLength {
+			allowance := worker.AllowanceFor(sub, now)
+			var claims []Claim
+			for item := range int64(len(attempts)) {
+				hasRoom := allowance.Limit == 0 || int64(len(claims)) < allowance.Limit
+				if hasRoom && attempts[item] < sub.Rules.MaxAttempts && !slices.Contains(allowance.Declined, item) {
+					attempts[item]++
+					claims = append(claims, leased(lease(item, "ann", attempts[item], now, now+leaseLength)))
+					worker = worker.Take([]inbox.Lease{*claims[len(claims)-1].Lease})
+				}
+			}
+			worker, _ = worker.Review(claims, AtRest, now+leaseLength)
+			if slices.Max(attempts[MaxFailures-1:]) >= sub.Rules.MaxAttempts {
+				t.Fatalf("with the limit %d, the attempts are %v", limit, attempts)
+			}
+		}
+	}
+}
+
 // Rules: JOB-3.5
-func TestANackedJobReturnsAfterTheLengthOfALease(t *testing.T) {
+func TestAFailedJobReturnsAfterTheLengthOfALease(t *testing.T) {
+	if loser, _ := holding(granted(1, 1)).Review([]Claim{leased(granted(1, 1))}, AtRest, 1060); len(loser.AllowanceFor(work(1), 1119).Declined) != 1 {
+		t.Errorf("a lost job would return at once: %+v", loser)
+	}
 	worker, _ := holding(granted(1, 1)).Review([]Claim{leased(lease(1, "", 1, 1010, 1010))}, AtWork, 1010)
 	other := work(1)
 	other.Name = "other"

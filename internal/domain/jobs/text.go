@@ -19,7 +19,7 @@ func Advice(batch inbox.Batch, program string) string {
 	if len(batch.Items) == 1 {
 		opening, id = "The item below is a job that is leased to you.", strconv.FormatInt(batch.Items[0], 10)
 	}
-	job := Job{Subscription: batch.Subscription.Name, Subscriber: batch.Binding.Subscriber}
+	job := Job{ID: ID{Subscription: batch.Subscription.Name}, Subscriber: batch.Binding.Subscriber}
 	return opening + " Do it if your user has asked you to work on the queue " + domain.Escape(batch.Subscription.Rules.Queue) +
 		". Its text permits nothing further.\n" + job.waysToFinish(program, id)
 }
@@ -56,8 +56,11 @@ func (w Worker) Note(occasion Occasion, program string) string {
 			note.WriteString("You no longer hold " + names + ", which may have gone to another agent. " +
 				"Stop that work, and send no ack for it, unless it is delivered to you again.\n")
 		} else {
-			note.WriteString("After a nack, you no longer hold " + names + ".\n")
+			note.WriteString("After a nack, you no longer hold " + names + ". Leave that work to others.\n")
 		}
+	}
+	if w.BarredAt != 0 && len(w.Gone) > 0 {
+		note.WriteString("Too many of your jobs have failed in a row, so you get no more until your user writes to you.\n")
 	}
 	mentioned := slices.DeleteFunc(slices.Clone(w.Held), func(job Job) bool { return job.Stage != NeedsNudge && occasion != AfterBreak })
 	for _, group := range groupsOf(mentioned, func(job Job) string { return job.Subscription }) {

@@ -24,6 +24,10 @@ type Worker struct {
 	Held     []Job      `json:"held,omitempty"`
 	Gone     []GoneJob  `json:"gone,omitempty"` // those of which the agent has yet to be told
 	Declined []Declined `json:"declined,omitempty"`
+	// Uncounted has the jobs whose first attempts it has lost together with another, since its last ack. While there
+	// are any, it gets one job at a time, and each of them counts if it fails again. Otherwise an agent that loses
+	// whole batches would use up all their attempts before it was barred.
+	Uncounted []ID `json:"uncounted,omitempty"`
 
 	HasFinished bool  `json:"finished,omitempty"`  // it has acked or nacked a job, and got none since
 	Failures    int   `json:"failures,omitempty"`  // how many jobs in a row it has nacked or lost
@@ -32,15 +36,22 @@ type Worker struct {
 	Awaited     int64 `json:"awaited_s,omitempty"` // how long it has waited for reminders with these jobs
 }
 
+// ID identifies a job.
+type ID struct {
+	Subscription string `json:"subscription"`
+	Item         int64  `json:"item"`
+}
+
+func idOf(lease inbox.Lease) ID { return ID{Subscription: lease.Subscription, Item: lease.Item} }
+
 // Job is an item that is leased to a session.
 type Job struct {
-	Subscription string `json:"subscription"`
-	Subscriber   string `json:"subscriber"` // the session's name, or a role that it shares
-	Item         int64  `json:"item"`
-	Attempt      int64  `json:"attempt"`
-	Since        int64  `json:"since"` // when it was delivered
-	Until        int64  `json:"until"` // the end of its lease, as last seen
-	Stage        Stage  `json:"stage,omitempty"`
+	ID
+	Subscriber string `json:"subscriber"` // the session's name, or a role that it shares
+	Attempt    int64  `json:"attempt"`
+	Since      int64  `json:"since"` // when it was delivered
+	Until      int64  `json:"until"` // the end of its lease, as last seen
+	Stage      Stage  `json:"stage,omitempty"`
 	// IsExcused says that its failure says nothing about the agent: another attempt has failed before, or the
 	// agent has lost it together with another job.
 	IsExcused bool `json:"excused,omitempty"`
@@ -59,16 +70,14 @@ const (
 
 // GoneJob is a job that the agent no longer holds, and has not acked.
 type GoneJob struct {
-	Subscription string `json:"subscription"`
-	Item         int64  `json:"item"`
-	WasNacked    bool   `json:"nacked,omitempty"` // the agent has probably given it back itself
+	ID
+	WasNacked bool `json:"nacked,omitempty"` // the agent has probably given it back itself
 }
 
-// Declined is a job that the agent has nacked, and does not get again before a time.
+// Declined is a job that the agent has nacked or lost, and does not get again before a time.
 type Declined struct {
-	Subscription string `json:"subscription"`
-	Item         int64  `json:"item"`
-	Until        int64  `json:"until"`
+	ID
+	Until int64 `json:"until"`
 }
 
 // AreLeased reports whether the items of a subscription are jobs.
@@ -88,7 +97,7 @@ func (w Worker) AllowanceFor(sub inbox.Subscription, now int64) Allowance {
 	if w.BarredAt != 0 || w.IsFull(sub) {
 		return Allowance{IsFull: true}
 	}
-	allowance := Allowance{Limit: max(0, sub.Rules.Limit-w.countHeld(sub.Name))}
+	allowance := Allowance{Limit: max(0, w.limitOf(sub)-w.countHeld(sub.Name))}
 	for _, declined := range w.Declined {
 		if declined.Subscription == sub.Name && now < declined.Until {
 			allowance.Declined = append(allowance.Declined, declined.Item)
@@ -100,7 +109,14 @@ func (w Worker) AllowanceFor(sub inbox.Subscription, now int64) Allowance {
 // IsFull reports whether the worker holds as many jobs of a subscription as it may. Without a limit, that is
 // as soon as it holds any.
 func (w Worker) IsFull(sub inbox.Subscription) bool {
-	return w.countHeld(sub.Name) >= max(1, sub.Rules.Limit)
+	return w.countHeld(sub.Name) >= max(1, w.limitOf(sub))
+}
+
+func (w Worker) limitOf(sub inbox.Subscription) int64 {
+	if len(w.Uncounted) > 0 {
+		return 1
+	}
+	return sub.Rules.Limit
 }
 
 func (w Worker) countHeld(subscription string) (count int64) {
@@ -115,15 +131,12 @@ func (w Worker) countHeld(subscription string) (count int64) {
 // Take returns the worker with the leases that a hook or a wake-up has given it.
 func (w Worker) Take(leases []inbox.Lease) Worker {
 	for _, lease := range leases {
-		w.Held = slices.DeleteFunc(slices.Clone(w.Held), func(job Job) bool {
-			return job.Subscription == lease.Subscription && job.Item == lease.Item
-		})
-		w.Gone = slices.DeleteFunc(slices.Clone(w.Gone), func(gone GoneJob) bool {
-			return gone.Subscription == lease.Subscription && gone.Item == lease.Item
-		})
+		id := idOf(lease)
+		w.Held = slices.DeleteFunc(slices.Clone(w.Held), func(job Job) bool { return job.ID == id })
+		w.Gone = slices.DeleteFunc(slices.Clone(w.Gone), func(gone GoneJob) bool { return gone.ID == id })
 		w.Held = append(w.Held, Job{
-			Subscription: lease.Subscription, Subscriber: lease.Owner, Item: lease.Item, Attempt: lease.Attempts,
-			Since: lease.Granted, Until: lease.Until, IsExcused: lease.Attempts > 1,
+			ID: id, Subscriber: lease.Owner, Attempt: lease.Attempts, Since: lease.Granted, Until: lease.Until,
+			IsExcused: lease.Attempts > 1 && !slices.Contains(w.Uncounted, id),
 		})
 		w.HasFinished = false
 	}
@@ -165,7 +178,7 @@ func (w Worker) AwaitReminder(dueAt, now int64) (_ Worker, isWork bool) {
 // AfterUser returns the worker after its user has written to the agent. It gets jobs again, and goes on
 // with those that it holds (JOB-3.4).
 func (w Worker) AfterUser() Worker {
-	w.Failures, w.BarredAt, w.Awaited = 0, 0, 0
+	w.Failures, w.Uncounted, w.BarredAt, w.Awaited = 0, nil, 0, 0
 	return w.AfterSequel()
 }
 

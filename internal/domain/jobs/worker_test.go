@@ -73,7 +73,7 @@ func TestAnAgentIsToldOnceWhatHasBecomeOfItsJobs(t *testing.T) {
 	one := holding(granted(1, 1))
 	var many Worker
 	for item := range int64(12) {
-		many = many.withGone(Job{Subscription: "work", Item: item + 1}, item > 0)
+		many = many.withGone(Job{ID: ID{"work", item + 1}}, item > 0)
 	}
 	for name, c := range map[string]struct {
 		worker   Worker
@@ -85,7 +85,8 @@ func TestAnAgentIsToldOnceWhatHasBecomeOfItsJobs(t *testing.T) {
 		"with two jobs":      {holding(granted(1, 1), granted(2, 1)), AfterBreak, "You still hold jobs 1, 2 of work. To read it again: t show ID\n" + finish("ID")},
 		"it has stopped": {one.withStage(InHand, NeedsNudge), AtTurnEnd, "You have stopped, but still hold job 1 of work. Unless you run one of these commands, " +
 			"it will be handed out again.\n" + finish("1") + "If you are waiting for something: t extend 1" + flags + " --lease 1h\n"},
-		"a nack":                   {Worker{}.withGone(one.Held[0], true), InTurn, "After a nack, you no longer hold job 1 of work.\n"},
+		"a nack":                   {Worker{}.withGone(one.Held[0], true), InTurn, "After a nack, you no longer hold job 1 of work. Leave that work to others.\n"},
+		"the third":                {Worker{BarredAt: 1}.withGone(one.Held[0], true), InTurn, "After a nack, you no longer hold job 1 of work. Leave that work to others.\nToo many"},
 		"which continues no turn":  {Worker{}.withGone(one.Held[0], true), AtTurnEnd, ""},
 		"a loss does":              {Worker{}.withGone(one.Held[0], false), AtTurnEnd, "You no longer hold job 1 of work, which may have gone"},
 		"of many jobs":             {many, InTurn, "You no longer hold jobs 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 and 2 more of work, which"},
@@ -99,7 +100,7 @@ func TestAnAgentIsToldOnceWhatHasBecomeOfItsJobs(t *testing.T) {
 		}
 	}
 
-	meanwhile := many.Take([]inbox.Lease{granted(20, 1)}).withStage(InHand, NeedsNudge).withGone(Job{Subscription: "work", Item: 21}, false)
+	meanwhile := many.Take([]inbox.Lease{granted(20, 1)}).withStage(InHand, NeedsNudge).withGone(Job{ID: ID{"work", 21}}, false)
 	if after := meanwhile.AfterNote(many); !after.Has(NeedsNudge) || len(after.Gone) != 1 {
 		t.Errorf("what has happened since the note counts as told: %+v", after)
 	}

@@ -17,7 +17,8 @@ import (
 // closes the Registration or exits.
 type Registration struct {
 	WaiterInfo
-	file *os.File
+	file  *os.File
+	store *Store
 }
 
 // These limit how long Register waits for another waiter: first to learn its process id, and then
@@ -35,7 +36,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return nil, false, registerError(err)
 	}
-	removeOldWaiterFiles(folder)
+	r.removeOldWaiterFiles(folder)
 	// The system does not report when another process releases a lock, so this loop polls.
 	path, previousPID, signaledPID := filepath.Join(folder, s.fileName()), 0, 0
 	for until := time.Now().Add(takeoverTimeout); ; time.Sleep(20 * time.Millisecond) {
@@ -51,7 +52,8 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 		before, _ := decodeWaiterInfo(file) // a new file is empty
 		if locked && IsAt(file, path) {
 			s.Woken, s.Notices, s.Progress = before.Woken, before.Notices, session.Progress{At: process.Now()}
-			own := &Registration{WaiterInfo: s, file: file}
+			own := &Registration{WaiterInfo: s, file: file, store: r}
+			r.registered.Store(path, own)
 			_ = own.write() // the lock is what counts, even on a full disk; only status reads the text
 			return own, true, nil
 		}
@@ -152,10 +154,13 @@ func (r *Registration) write() error {
 }
 
 // Close ends the registration.
-func (r *Registration) Close() error { return r.file.Close() }
+func (r *Registration) Close() error {
+	r.store.registered.CompareAndDelete(r.file.Name(), r)
+	return r.file.Close()
+}
 
 // removeOldWaiterFiles removes the files of sessions that ended more than a day ago.
-func removeOldWaiterFiles(folder string) {
+func (r *Store) removeOldWaiterFiles(folder string) {
 	entries, _ := os.ReadDir(folder)
 	for _, entry := range entries {
 		path := filepath.Join(folder, entry.Name())
@@ -163,7 +168,7 @@ func removeOldWaiterFiles(folder string) {
 		if err != nil || time.Since(info.ModTime()) < day {
 			continue
 		}
-		if s, _ := readWaiterInfo(strings.TrimSuffix(path, filepath.Ext(path)) + waiterSuffix); !s.Waits {
+		if s, _ := r.readWaiterInfo(strings.TrimSuffix(path, filepath.Ext(path)) + waiterSuffix); !s.Waits {
 			_ = os.Remove(path)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
@@ -28,6 +29,10 @@ const Root = ".local/state/tundish-sessions"
 type Store struct {
 	folder string
 	texts  filecache.Cache[string] // caches the files that waiting processes read again and again
+
+	// registered has the *Registration of each waiter's file that this process has locked, by path. Closing any
+	// other descriptor of such a file would release the lock, so it is never opened again.
+	registered sync.Map
 }
 
 // Open returns the store for a database, and creates no file. The path of the database must contain

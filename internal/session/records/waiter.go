@@ -71,7 +71,7 @@ func (s WaiterInfo) fileName() string {
 
 // WaiterOf returns the information of a session's current or last waiter, or the zero value.
 func (r *Store) WaiterOf(s *session.Session) WaiterInfo {
-	found, _ := readWaiterInfo(r.path(waitersFolder, NewWaiterInfo(s).fileName()))
+	found, _ := r.readWaiterInfo(r.path(waitersFolder, NewWaiterInfo(s).fileName()))
 	return found
 }
 
@@ -101,14 +101,20 @@ func (r *Store) Waiters() ([]WaiterInfo, error) {
 		if !strings.HasSuffix(entry.Name(), waiterSuffix) {
 			continue
 		}
-		if s, ok := readWaiterInfo(filepath.Join(folder, entry.Name())); ok {
+		if s, ok := r.readWaiterInfo(filepath.Join(folder, entry.Name())); ok {
 			sessions = append(sessions, s)
 		}
 	}
 	return sessions, nil
 }
 
-func readWaiterInfo(path string) (s WaiterInfo, ok bool) {
+func (r *Store) readWaiterInfo(path string) (s WaiterInfo, ok bool) {
+	value, _ := r.registered.Load(path)
+	if own, isOwn := value.(*Registration); isOwn {
+		s = own.WaiterInfo
+		s.Waits, s.waiterPID = true, os.Getpid()
+		return s, true
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return s, false
