@@ -76,12 +76,16 @@ func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error))
 	return found, nil
 }
 
-// warnOfEnvironment warns of unsafe permissions, a full disk, and a folder that Docker Desktop
-// shares with its host.
+// warnOfEnvironment warns of unsafe permissions, a full disk, a FUSE file system, and a folder that Docker
+// Desktop shares with its host.
 func (s *Store) warnOfEnvironment() {
 	folder := filepath.Dir(s.path)
 	s.warnOfFolderMode(folder)
-	if kind := platform.FileSystem(folder); s.opts.ContainerOnly && classifyFS(kind) == fsLockless {
+	switch kind := platform.FileSystem(folder); {
+	case classifyFS(kind) == fsUnknown:
+		text := fmt.Sprintf("%s is on a FUSE file system (%s), where SQLite's locks may not work", win.Quote(s.path), kind)
+		s.opts.warn(warning{Shared: true, Text: text, Remedy: "move it to a local disk, or let all programs reach it through this one mount"})
+	case s.opts.ContainerOnly && classifyFS(kind) == fsLockless:
 		text := fmt.Sprintf("%s is on a file system of Docker Desktop (%s), and container_only is set", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
 	}

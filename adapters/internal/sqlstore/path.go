@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
@@ -152,6 +153,7 @@ type suitability uint8
 
 const (
 	fsSuitable   suitability = iota
+	fsUnknown                // a program provides it through FUSE, and may or may not pass locks on
 	fsDoubtful               // locks may not work between the machines that share it
 	fsLockless               // a container shares it with its host, but locks are not shared
 	fsUnsuitable             // a network file system
@@ -166,6 +168,9 @@ func classifyFS(kind string) suitability {
 		return fsDoubtful
 	case "fakeowner", "fuse.grpcfuse", "fuse.osxfs":
 		return fsLockless
+	}
+	if strings.HasPrefix(kind, "fuse") || strings.HasPrefix(kind, "macfuse") || strings.HasPrefix(kind, "osxfuse") {
+		return fsUnknown
 	}
 	return fsSuitable
 }

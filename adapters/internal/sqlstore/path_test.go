@@ -7,14 +7,15 @@ import (
 )
 
 // Network file systems are refused. Shared ones cause a warning.
-// Rules: STO-5.6, STO-5.17
+// Rules: STO-5.6, STO-5.17, SETUP-9.3
 func TestNetworkFileSystemsAreRefusedAndSharedOnesWarn(t *testing.T) {
 	for kind, want := range map[string]suitability{
 		"nfs": fsUnsuitable, "nfs4": fsUnsuitable, "smb2": fsUnsuitable, "cifs": fsUnsuitable, "smbfs": fsUnsuitable,
 		"afs": fsUnsuitable, "afpfs": fsUnsuitable, "fuse.sshfs": fsUnsuitable,
 		"9p": fsDoubtful, "virtiofs": fsDoubtful,
 		"fakeowner": fsLockless, "fuse.grpcfuse": fsLockless, "fuse.osxfs": fsLockless,
-		"": fsSuitable, "ext4": fsSuitable, "apfs": fsSuitable, "fuse.gocryptfs": fsSuitable, "fuseblk": fsSuitable,
+		"": fsSuitable, "ext4": fsSuitable, "apfs": fsSuitable,
+		"fuse": fsUnknown, "fuse.bindfs": fsUnknown, "fuse.gocryptfs": fsUnknown, "fuseblk": fsUnknown, "macfuse": fsUnknown, "osxfuse": fsUnknown,
 	} {
 		if got := classifyFS(kind); got != want {
 			t.Errorf("classifyFS(%q) = %v, want %v", kind, got, want)

@@ -50,7 +50,10 @@ func FileSystem(folder string) string {
 	}
 	switch int64(stat.Type) {
 	case fuseMagic:
-		return fsNameFromMountinfo(folder)
+		if kind := fsNameFromMountinfo(folder); kind == "virtiofs" || strings.HasPrefix(kind, "fuse") {
+			return kind
+		}
+		return "fuse"
 	case fakeownerMagic:
 		if kind := fsNameFromMountinfo(folder); kind == "virtiofs" {
 			return kind
