@@ -30,7 +30,7 @@ type Options struct {
 	// AppDB is your application's own SQLite database, with any driver. Set it to use
 	// [Inbox.PublishSQLTx] in its transactions. Open creates the tables tundish_relay and
 	// tundish_relay_inboxes there, which your migrations must leave alone. The inbox needs a separate
-	// file. A message goes only to the inbox that has published it, or to the successor of a lost one.
+	// file. A message goes only to the inbox that has published it, or to one that takes its place.
 	// Overview and Status count the messages that wait here, and the log warns if nobody moves them.
 	//
 	// tundish deletes rows from that table while your program runs. As for any concurrent writer, open

@@ -39,8 +39,8 @@ const lastMoveTime = 5 * time.Second
 // or Python programs read the queue. Also run it beside a publisher that never pauses, since that locks
 // the workers of other processes out of AppDB. Any number of both may run, in any process (LIB-8).
 //
-// Relay logs the error and tries again while a database is unreachable, locked or full. When ctx ends,
-// it moves what is left, for up to five seconds, and returns nil if that has succeeded. Messages that
+// Relay logs the error and tries again while a database is gone, unreachable, locked or full. When ctx
+// ends, it moves what is left, for up to five seconds, and returns nil if that has succeeded. Messages that
 // are not moved wait for the next call.
 func (in *Inbox) Relay(ctx context.Context) error {
 	if in.relay == nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Open returns a private inbox in a temporary file, and closes it when the test ends. It does not
@@ -14,22 +15,30 @@ import (
 // to the test's output. Fields that are set in o take precedence, and a test of PublishSQLTx sets
 // AppDB (LIB-9).
 //
+// Tests can share an AppDB. Unless you set Database, the inbox warns of no other inbox's messages there,
+// and deletes its own when the test ends. For that, close AppDB with tb.Cleanup rather than with defer.
+//
 // With [testing/synctest], call Open inside the bubble. Backoffs and delays then take no real time.
 func Open(tb testing.TB, o tundish.Options) *tundish.Inbox {
 	tb.Helper()
 	if o.Config == "" {
 		o.NoConfig = true
 	}
+	ctx, leaveAppDB := tb.Context(), func() {}
 	if o.Database == "" {
+		ctx = private.WithTestCleanup(ctx, &leaveAppDB)
 		o.Database = filepath.Join(tb.TempDir(), "inbox.db")
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.NewTextHandler(tb.Output(), nil))
 	}
-	box, err := tundish.Open(tb.Context(), o)
+	box, err := tundish.Open(ctx, o)
 	if err != nil {
 		tb.Fatalf("cannot open the inbox: %v", err)
 	}
-	tb.Cleanup(func() { _ = box.Close() }) // the code under test may have closed it
+	tb.Cleanup(func() {
+		_ = box.Close() // the code under test may have closed it
+		leaveAppDB()
+	})
 	return box
 }

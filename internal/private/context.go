@@ -16,6 +16,7 @@ type (
 	warningsKey  struct{}
 	notesKey     struct{}
 	allowanceKey struct{}
+	cleanupKey   struct{}
 )
 
 // WithUrgency tells a store that a lease depends on the calls with the returned context, from start
@@ -88,4 +89,16 @@ func Allowance(ctx context.Context, sub inbox.Subscription, now int64) jobs.Allo
 		return allowance(sub, now)
 	}
 	return jobs.Allowance{}
+}
+
+// WithTestCleanup says that the inbox that is opened with the returned context ends with a test. If it has an
+// application's database, *cleanup is set to a function that removes the inbox's rows from there (LIB-9.4).
+func WithTestCleanup(ctx context.Context, cleanup *func()) context.Context {
+	return context.WithValue(ctx, cleanupKey{}, cleanup)
+}
+
+// TestCleanup returns the pointer that was given to [WithTestCleanup], or nil.
+func TestCleanup(ctx context.Context) *func() {
+	cleanup, _ := ctx.Value(cleanupKey{}).(*func())
+	return cleanup
 }

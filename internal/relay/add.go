@@ -46,7 +46,7 @@ func (r *Relay) Add(ctx context.Context, tx *sql.Tx, m app.Message) error {
 	if err := r.takeOverDelete(ctx, tx); err != nil {
 		return err
 	}
-	err = insertRow(ctx, insert, r.member.Load().name, row{
+	err = insertRow(ctx, insert, r.self.Load().name, row{
 		token: newToken(now), queue: m.Queue, key: prepared.Key, releaseAt: m.Release.From(now), expiresAt: prepared.ExpiresAt,
 		payload: m.Payload, // as it was given, since its canonical form may exceed the limit that the move checks again
 	})

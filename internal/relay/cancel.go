@@ -20,7 +20,7 @@ func (r *Relay) Cancel(ctx context.Context, queue, key string) (stopped int, _ e
 	if err := r.prepare(ctx); err != nil {
 		return 0, err
 	}
-	last, err := r.table.newestWithKey(ctx, r.member.Load().name, queue, key)
+	last, err := r.table.newestWithKey(ctx, []string{r.self.Load().name}, queue, key)
 	if err != nil || last.id == 0 {
 		return 0, err
 	}

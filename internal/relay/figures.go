@@ -19,7 +19,11 @@ func (r *Relay) JobByKey(ctx context.Context, queue, key string) (app.Job, error
 	if err != nil {
 		return app.Job{}, err
 	}
-	newest, err := r.table.newestWithKey(ctx, r.member.Load().name, queue, key)
+	names, err := r.currentNames(ctx)
+	if err != nil {
+		return app.Job{}, err
+	}
+	newest, err := r.table.newestWithKey(ctx, names, queue, key)
 	if err != nil {
 		return app.Job{}, err
 	}
@@ -50,6 +54,10 @@ func (r *Relay) countDue(ctx context.Context) ([]private.DueTotal, error) {
 	if err != nil {
 		return nil, err
 	}
+	names, err := r.currentNames(ctx)
+	if err != nil {
+		return nil, err
+	}
 	now, err := r.inbox.Now(ctx)
 	if err != nil {
 		return nil, err
@@ -62,7 +70,7 @@ func (r *Relay) countDue(ctx context.Context) ([]private.DueTotal, error) {
 			return nil, wrapTableError("read", err)
 		}
 		defer conn.Close()
-		return dueRows(ctx, conn, r.member.Load().name, now, tokensIn(receipts))
+		return dueRows(ctx, conn, names, now, tokensIn(receipts))
 	})
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		r.log().WarnContext(ctx, "tundish: Options.AppDB has no free connection, so these figures lack its messages; read them outside your transactions")
@@ -71,15 +79,16 @@ func (r *Relay) countDue(ctx context.Context) ([]private.DueTotal, error) {
 	return totals, err
 }
 
-// dueRows counts the due rows of an inbox for each queue, apart from those with a published token.
-func dueRows(ctx context.Context, db querier, name string, now int64, published map[string]bool) ([]private.DueTotal, error) {
-	args := []any{now, name, now}
+// dueRows counts the due rows under some names for each queue, apart from those with a published token.
+func dueRows(ctx context.Context, db querier, names []string, now int64, published map[string]bool) ([]private.DueTotal, error) {
+	args := appendTexts([]any{now, now}, names)
 	for token := range published {
 		args = append(args, token)
 	}
 	query := `
 SELECT queue, count(*), coalesce(min(CASE release_at WHEN 0 THEN token END), ''), coalesce(min(nullif(CAST(release_at AS INTEGER), 0)), ?)
-FROM tundish_relay WHERE inbox = ? AND error IS NULL AND CAST(release_at AS INTEGER) <= ? AND token NOT IN (` + placeholders(len(published)) + `) GROUP BY queue`
+FROM tundish_relay WHERE error IS NULL AND CAST(release_at AS INTEGER) <= ?
+  AND inbox IN (` + placeholders(len(names)) + `) AND token NOT IN (` + placeholders(len(published)) + `) GROUP BY queue`
 	return collect(ctx, db, func(rows *sql.Rows) (total private.DueTotal, _ error) {
 		var oldestUndelayed string
 		err := rows.Scan(&total.Queue, &total.Count, &oldestUndelayed, &total.Since)

@@ -26,29 +26,31 @@ const (
 	nameState     = statePrefix + "inbox"
 	identityState = statePrefix + "identity"
 
+	firstDatabaseState = statePrefix + "first-database" // has a member's databaseID
+
 	stateLifetime = 100 * 365 * 24 * time.Hour
 )
 
 func uniqueName(self adoption.Identity) string { return self.FirstPath + "#" + self.ID }
 
-// ensureIdentity returns the identity and the name of the inbox at location. It stores them if they
-// are missing.
-func ensureIdentity(ctx context.Context, in *app.Inbox, location string) (self adoption.Identity, name string, err error) {
+// ensureIdentity returns the identity and the name of an inbox. It stores them if they are missing. path
+// is the result of pathOf.
+func ensureIdentity(ctx context.Context, in *app.Inbox, path string) (self adoption.Identity, name string, err error) {
 	named, err := in.State(ctx, nameState)
 	if err != nil {
 		return self, "", err
 	}
 	identified, err := in.State(ctx, identityState)
 	if err == nil && identified.Version == 0 {
-		if self, err = newIdentity(ctx, in, location, named); err == nil {
+		if self, err = newIdentity(ctx, in, path, named); err == nil {
 			identified, err = replaceState(ctx, in, identified, domain.JSON(self))
 		}
 	}
 	if err != nil {
 		return self, "", err
 	}
-	if err := json.Unmarshal(identified.Data, &self); err != nil {
-		return self, "", &domain.Error{Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", identityState), Err: err, Remedy: "restore a backup"}
+	if self, err = parseIdentity(identified); err != nil {
+		return self, "", err
 	}
 	if named.Version == 0 {
 		named, err = replaceState(ctx, in, named, uniqueName(self))
@@ -56,20 +58,26 @@ func ensureIdentity(ctx context.Context, in *app.Inbox, location string) (self a
 	return self, string(named.Data), err
 }
 
+func parseIdentity(stored inbox.State) (self adoption.Identity, _ error) {
+	if err := json.Unmarshal(stored.Data, &self); err != nil {
+		return self, &domain.Error{Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", identityState), Err: err, Remedy: "restore a backup"}
+	}
+	return self, nil
+}
+
 // newIdentity returns an identity for an inbox without one. named exists if 0.5.0 has named the inbox.
-func newIdentity(ctx context.Context, in *app.Inbox, location string, named inbox.State) (self adoption.Identity, err error) {
+func newIdentity(ctx context.Context, in *app.Inbox, path string, named inbox.State) (self adoption.Identity, err error) {
 	self.ID = rand.Text()[:12] // 60 bits; each row has them three times, with its indexes
 	if named.Version != 0 {
 		self.FirstPath, self.CreatedAt = string(named.Data), named.ExpiresAt-int64(stateLifetime/time.Second)
 		return self, nil
 	}
-	if self.FirstPath, err = pathOf(location); err != nil {
-		return self, err
-	}
+	self.FirstPath = path
 	self.CreatedAt, err = in.Now(ctx)
 	return self, err
 }
 
+// pathOf returns the FirstPath of an inbox that is created in a file, or at the address of a server.
 func pathOf(location string) (string, error) {
 	if !address.Is(location) {
 		return filepath.Abs(location)
@@ -79,12 +87,25 @@ func pathOf(location string) (string, error) {
 }
 
 // takeUniqueName gives the inbox the name that has its id.
-func (r *Relay) takeUniqueName(ctx context.Context) error {
+func (r *Relay) takeUniqueName(ctx context.Context, self adoption.Identity) error {
 	named, err := r.inbox.State(ctx, nameState)
 	if err == nil {
-		_, err = replaceState(ctx, r.inbox, named, uniqueName(r.self))
+		_, err = replaceState(ctx, r.inbox, named, uniqueName(self))
 	}
 	return err
+}
+
+// isFirstDatabase reports whether the database with an id is the first that the inbox has used. The first call
+// for an inbox records the answer.
+func (r *Relay) isFirstDatabase(ctx context.Context, id string) (bool, error) {
+	recorded, err := r.inbox.State(ctx, firstDatabaseState)
+	if err == nil && recorded.Version == 0 {
+		var moved []string
+		if moved, err = r.databasesWithReceipts(ctx); err == nil {
+			recorded, err = replaceState(ctx, r.inbox, recorded, adoption.FirstDatabase(id, moved))
+		}
+	}
+	return string(recorded.Data) == id, err
 }
 
 // replaceState stores text in place of old, unless another process has come first. It returns the state

@@ -51,7 +51,7 @@ func (r *Relay) moveBatch(ctx context.Context, how move) (more bool, err error) 
 	if err != nil {
 		return false, err
 	}
-	name := r.member.Load().name
+	name := r.self.Load().name
 	batch, more, err := r.table.oldest(ctx, name)
 	if err != nil {
 		return false, err

@@ -26,7 +26,7 @@ func timeOfToken(token string) int64 {
 // named after the path, because release 0.5.0 looks for it there.
 func (r *Relay) receipts(ctx context.Context) (receipts []inbox.State, _ error) {
 	names := []string{fmt.Sprintf("%s%.8x", statePrefix, sha256.Sum256([]byte(r.path)))}
-	if id := r.member.Load().databaseID; id != "" {
+	if id := r.self.Load().databaseID; id != "" {
 		names = append(names, statePrefix+id)
 	}
 	for _, name := range names {
@@ -37,6 +37,18 @@ func (r *Relay) receipts(ctx context.Context) (receipts []inbox.State, _ error) 
 		receipts = append(receipts, receipt)
 	}
 	return receipts, nil
+}
+
+// databasesWithReceipts returns the ids of the databases from which the inbox has moved rows.
+func (r *Relay) databasesWithReceipts(ctx context.Context) (ids []string, _ error) {
+	states, err := r.inbox.States(ctx, statePrefix)
+	for _, state := range states {
+		// Only a result of rand.Text has capital letters.
+		if id := strings.TrimPrefix(state.Name, statePrefix); id != strings.ToLower(id) {
+			ids = append(ids, id)
+		}
+	}
+	return ids, err
 }
 
 func tokensIn(receipts []inbox.State) map[string]bool {

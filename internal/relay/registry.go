@@ -114,42 +114,58 @@ func (t table) giveSignOfLife(ctx context.Context, name string) error {
 // register gives the inbox its row in the registry, and creates the indexes. It writes nothing if an
 // earlier call of any process has done that.
 func (r *Relay) register(ctx context.Context) error {
-	if r.member.Load().databaseID != "" {
+	if r.self.Load().databaseID != "" {
 		return nil
 	}
 	if _, err := r.table.exec(ctx, "create", createRegistrySQL); err != nil {
 		return err
 	}
-	for {
+	for self := r.self.Load(); self.databaseID == ""; self = r.self.Load() {
 		s, err := r.table.survey(ctx)
 		if err != nil {
 			return err
 		}
-		name := r.member.Load().name
-		switch holder, isTaken := s.members[name]; {
+		if r.isTemporary { // it neither adopts nor warns, so it needs no traces
+			s.backlogs = nil
+		}
+		switch holder, isTaken := s.members[self.name]; {
 		case !isTaken:
-			err = r.table.addMember(ctx, name, r.self, s.backlogs)
-		case holder.ID != r.self.ID && name != uniqueName(r.self):
-			err = r.giveUpName(ctx, name)
+			err = r.table.addMember(ctx, self.name, self.Identity, s.backlogs)
+		case holder.ID != self.ID && self.name != uniqueName(self.Identity):
+			err = r.giveUpName(ctx, self)
 		default:
-			if err = r.table.createIndexes(ctx); err == nil {
-				r.member.Store(&holder)
-			}
-			return err
+			err = r.completeRegistration(ctx, self, holder)
 		}
 		if err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// completeRegistration makes the inbox's row in the registry a part of its standing, unless that has changed.
+func (r *Relay) completeRegistration(ctx context.Context, self *standing, own member) error {
+	isFirst, err := r.isFirstDatabase(ctx, own.databaseID)
+	if err == nil {
+		err = r.table.createIndexes(ctx)
+	}
+	if err == nil {
+		own.Identity = self.Identity
+		r.self.CompareAndSwap(self, &standing{member: own, isInFirstDatabase: isFirst, formerNames: self.formerNames})
+	}
+	return err
 }
 
 // giveUpName renames an inbox whose name belongs to another.
-func (r *Relay) giveUpName(ctx context.Context, name string) error {
-	if err := r.takeUniqueName(ctx); err != nil {
+func (r *Relay) giveUpName(ctx context.Context, self *standing) error {
+	if err := r.takeUniqueName(ctx, self.Identity); err != nil {
 		return err
 	}
-	r.member.Store(&member{name: uniqueName(r.self)})
-	r.log().WarnContext(ctx, "tundish: another inbox has this one's name in Options.AppDB, so this one takes a new name; "+
-		"restart its programs that still have tundish 0.5.0, because their messages go to the other inbox", "old", name, "new", uniqueName(r.self))
+	renamed := *self
+	renamed.name = uniqueName(self.Identity)
+	if r.self.CompareAndSwap(self, &renamed) {
+		r.log().WarnContext(ctx, "tundish: another inbox has this one's name in Options.AppDB, so this one takes a new name; "+
+			"restart its programs that still have tundish 0.5.0, because their messages go to the other inbox", "old", self.name, "new", renamed.name)
+	}
 	return nil
 }

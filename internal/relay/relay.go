@@ -1,6 +1,6 @@
 // Package relay lets an application publish in a transaction of its own SQLite database. A message
 // becomes a row of one table there, and is moved to the inbox after the commit (LIB-8). move.go
-// explains why each row is published once, and identity.go how it finds its own inbox.
+// explains why each row is published once, and identity.go and follow.go how it finds its own inbox.
 package relay
 
 import (
@@ -13,7 +13,6 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/domain/adoption"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -28,16 +27,19 @@ type Relay struct {
 	insert     *sql.Stmt // insertSQL; nil if it could not be prepared
 	lastInsert atomic.Pointer[boundInsert]
 
-	self   adoption.Identity
-	member atomic.Pointer[member] // has only a name until register has succeeded
+	self        atomic.Pointer[standing]
+	inboxPath   string // as pathOf returns it
+	isTemporary bool   // the inbox ends with a test
 
-	preparing  chan struct{} // a semaphore that admits one call of prepare, and guards isPrepared
-	isPrepared bool
+	preparing  chan struct{} // a semaphore that admits one call of prepare, and guards preparedID
+	preparedID string        // the last identity for which prepare has succeeded
+	adoptAgain chan struct{} // signals that the write lock has interrupted adopt
 
-	openedAt time.Time
-	addedAt  atomic.Pointer[time.Time] // nil before the first Add
-	watchdog *watchdog
-	warnings warningTimes
+	openedAt   time.Time
+	addedAt    atomic.Pointer[time.Time] // nil before the first Add
+	watchdog   *watchdog
+	warnings   warningTimes
+	lastFollow func() // followBeforeClose, with the values of Open's context
 
 	polling chan struct{} // a semaphore that admits one call of Run
 	added   chan struct{} // signals that a transaction of this process has added a row
@@ -48,6 +50,9 @@ type Relay struct {
 
 // registerTime is how long Open waits for the application's write lock, if it needs that.
 const registerTime = 5 * time.Second
+
+// closeTime is how long Close, and the end of a test, wait for either database.
+const closeTime = time.Second
 
 // Open creates the tables in db, unless they exist. inboxPath is the inbox's file, or the address
 // of its server. log returns the current logger. The caller must call Close before it closes the inbox.
@@ -66,32 +71,40 @@ func Open(ctx context.Context, db *sql.DB, in *app.Inbox, inboxPath string, log 
 	if err := t.create(ctx); err != nil {
 		return nil, err
 	}
-	self, name, err := ensureIdentity(ctx, in, inboxPath)
+	if inboxPath, err = pathOf(inboxPath); err != nil {
+		return nil, err
+	}
+	identity, name, err := ensureIdentity(ctx, in, inboxPath)
 	if err != nil {
 		return nil, err
 	}
 
 	r := &Relay{
-		table: t, path: s.path, inbox: in, port: private.InboxOf(in), log: log, self: self, openedAt: time.Now(),
-		preparing: make(chan struct{}, 1), warnings: warningTimes{byName: map[string]int64{}},
+		table: t, path: s.path, inbox: in, port: private.InboxOf(in), log: log, inboxPath: inboxPath, openedAt: time.Now(),
+		preparing: make(chan struct{}, 1), adoptAgain: make(chan struct{}, 1), warnings: warningTimes{byName: map[string]int64{}},
 		polling: make(chan struct{}, 1), added: make(chan struct{}, 1),
 		deleting: make(chan struct{}, 1), handover: make(chan movedRows),
 	}
 	r.insert, _ = db.PrepareContext(ctx, insertSQL) // a program may be forbidden to insert; Add reports that
-	r.member.Store(&member{name: name})
+	r.self.Store(&standing{member: member{name: name, Identity: identity}})
+	if cleanup := private.TestCleanup(ctx); cleanup != nil {
+		r.isTemporary, *cleanup = true, r.discard
+	}
 	r.port.CountOutside(r.countDue)
 	r.watchdog = newWatchdog(ctx, r.checkBacklogs)
+	r.lastFollow = func() { r.followBeforeClose(ctx) }
 
-	ctx, cancel := context.WithTimeout(ctx, registerTime)
+	limited, cancel := context.WithTimeout(ctx, registerTime)
 	defer cancel()
-	_ = r.register(ctx) // a program can publish and read without that, and the first move tries again
-	r.watchdog.arm(r.checkBacklogs(ctx))
+	_ = r.register(limited) // a program can publish and read without that, and the first move tries again
+	r.watchdog.arm(r.checkBacklogs(limited))
 	return r, nil
 }
 
-// Close ends the checks that run in the background.
+// Close ends the checks that run in the background, and follows the inbox for the last time.
 func (r *Relay) Close() {
 	r.watchdog.close()
+	r.lastFollow()
 	if r.insert == nil {
 		return
 	}

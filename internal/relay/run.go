@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/lib/walwatch"
 )
@@ -39,6 +40,7 @@ func (r *Relay) Run(ctx context.Context) error {
 	changed := make(chan struct{}, 1)
 	look := func() { trySignal(changed) }
 	watcher.Go(func() { walwatch.Run(ctx, r.path, look, look) })
+	watcher.Go(func() { r.keepAdopting(ctx) })
 
 	_ = r.prepare(ctx) // adopted rows must not wait for new ones; the first move tries again, and reports the error
 
@@ -53,7 +55,7 @@ func (r *Relay) Run(ctx context.Context) error {
 			return nil
 		case err == nil:
 			sleep(ctx, gatherTime)
-		case !trouble.Temporary(err):
+		case !trouble.Temporary(err) && domain.CodeOf(err) != domain.NotFound: // an inbox that is gone may be put back
 			return err
 		default:
 			if time.Since(warnedAt) >= warningInterval {
@@ -67,9 +69,18 @@ func (r *Relay) Run(ctx context.Context) error {
 
 // waitForRows returns nil once the table has a row to move. changed signals that another process may have added one.
 func (r *Relay) waitForRows(ctx context.Context, changed <-chan struct{}) error {
+	var followedAt time.Time
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
-		if found, err := r.table.hasRows(ctx, r.member.Load().name); found || err != nil {
+		waiting, err := r.table.waitingFor(ctx, r.self.Load().name)
+		if waiting.hasOwn || err != nil {
 			return err
+		}
+		if waiting.hasAny && time.Since(followedAt) >= maxPause { // they may be for the inbox's new identity, or for nobody
+			r.watchdog.arm(otherRowsInterval)
+			if err := r.follow(ctx); err != nil {
+				return err
+			}
+			followedAt = time.Now()
 		}
 		var lookAgain <-chan time.Time
 		if pause < maxPause {

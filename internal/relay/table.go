@@ -94,15 +94,36 @@ func databaseOf(ctx context.Context, tx *sql.Tx) (path string, err error) {
 	return path, wrapTransactionError(err)
 }
 
-func (t table) hasRows(ctx context.Context, name string) (bool, error) {
-	return t.finds(ctx, `SELECT 1 FROM tundish_relay WHERE inbox = ? AND error IS NULL LIMIT 1`, name)
+// waitingRows says whether any rows wait for one inbox, and for all inboxes together.
+type waitingRows struct{ hasOwn, hasAny bool }
+
+func (t table) waitingFor(ctx context.Context, name string) (waitingRows, error) {
+	const query = `SELECT EXISTS (SELECT 1 FROM tundish_relay WHERE inbox = ? AND error IS NULL) FROM tundish_relay WHERE error IS NULL LIMIT 1`
+	return first(collect(ctx, t.db, func(rows *sql.Rows) (waitingRows, error) {
+		waiting := waitingRows{hasAny: true}
+		err := rows.Scan(&waiting.hasOwn)
+		return waiting, err
+	}, query, name))
 }
 
-// selectSQL reads the rows that wait for an inbox. The casts keep a value of the wrong type from
+// readdressSQL returns the statement that gives the rows of one inbox to another. It has no parameters, because
+// a warning offers it to the operator.
+func readdressSQL(from, to string) string {
+	quote := func(name string) string { return "'" + strings.ReplaceAll(name, "'", "''") + "'" }
+	return "UPDATE tundish_relay SET inbox = " + quote(to) + " WHERE inbox = " + quote(from)
+}
+
+// takeWriteLock takes the database's write lock, and releases it without a change.
+func (t table) takeWriteLock(ctx context.Context) error {
+	_, err := t.exec(ctx, "update", `UPDATE tundish_relay SET inbox = inbox WHERE 0`)
+	return err
+}
+
+// selectSQL reads the rows that wait. The casts keep a value of the wrong type from
 // failing a whole batch.
 const selectSQL = `
 SELECT id, token, queue, key, CAST(release_at AS INTEGER), CAST(expires_at AS INTEGER), CAST(payload AS BLOB)
-FROM tundish_relay WHERE inbox = ? AND error IS NULL`
+FROM tundish_relay WHERE error IS NULL`
 
 // scanRow reads a row of selectSQL.
 func scanRow(rows *sql.Rows) (r row, _ error) {
@@ -110,9 +131,10 @@ func scanRow(rows *sql.Rows) (r row, _ error) {
 	return r, err
 }
 
-// newestWithKey returns the last row with a key, or the zero value.
-func (t table) newestWithKey(ctx context.Context, name, queue, key string) (row, error) {
-	return first(collect(ctx, t.db, scanRow, selectSQL+` AND queue = ? AND key = ? ORDER BY id DESC LIMIT 1`, name, queue, key))
+// newestWithKey returns the last row with a key under any of the names, or the zero value.
+func (t table) newestWithKey(ctx context.Context, names []string, queue, key string) (row, error) {
+	query := selectSQL + ` AND queue = ? AND key = ? AND inbox IN (` + placeholders(len(names)) + `) ORDER BY id DESC LIMIT 1`
+	return first(collect(ctx, t.db, scanRow, query, appendTexts([]any{queue, key}, names)...))
 }
 
 // oldest returns the next batch. full reports that more rows may follow it.
@@ -124,7 +146,7 @@ func (t table) oldest(ctx context.Context, name string) (batch []row, full bool,
 		bytes += len(r.payload)
 		return r, err
 	}
-	batch, err = collectUntil(ctx, t.db, scan, isFull, selectSQL+` ORDER BY id`, name)
+	batch, err = collectUntil(ctx, t.db, scan, isFull, selectSQL+` AND inbox = ? ORDER BY id`, name)
 	return batch, err == nil && isFull(batch), err
 }
 
@@ -138,11 +160,15 @@ func (t table) remove(ctx context.Context, rows movedRows) error {
 // these rows, and new ones may have their ids by now. The ids keep it from reading a neighbor's backlog, since
 // SQLite ignores the index once ANALYZE has found that most rows belong to one inbox.
 func deleteStatement(rows movedRows) (query string, args []any) {
-	args = []any{rows.name, rows.firstID, rows.lastID}
-	for _, token := range rows.tokens {
-		args = append(args, token)
-	}
+	args = appendTexts([]any{rows.name, rows.firstID, rows.lastID}, rows.tokens)
 	return `DELETE FROM tundish_relay WHERE inbox = ? AND error IS NULL AND id BETWEEN ? AND ? AND CAST(token AS TEXT) IN (` + placeholders(len(rows.tokens)) + `)`, args
+}
+
+func appendTexts(args []any, texts []string) []any {
+	for _, text := range texts {
+		args = append(args, text)
+	}
+	return args
 }
 
 func placeholders(n int) string { return strings.TrimSuffix(strings.Repeat("?,", n), ",") }

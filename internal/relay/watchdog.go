@@ -3,6 +3,7 @@ package relay
 import (
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -87,10 +88,17 @@ func (w *watchdog) close() {
 	defer w.checking.Unlock()
 }
 
-// checkBacklogs warns of rows that nobody moves, and keeps newcomers from adopting those of this inbox
-// (LIB-8.9). It returns the time until the next check, or 0 if none is needed.
+// checkBacklogs follows the inbox, warns of rows that nobody moves, and keeps newcomers from adopting those
+// of this inbox (LIB-8.9). It returns the time until the next check, or 0 if none is needed.
 func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 	s, now, err := r.survey(ctx)
+	if err == nil && len(s.backlogs) > 0 {
+		known := r.self.Load()
+		_ = r.follow(ctx) // the next check tries again
+		if r.self.Load() != known {
+			s, now, err = r.survey(ctx)
+		}
+	}
 	if err != nil { // the database may be locked; a mover reports what lasts
 		return ownRowsInterval // own rows may wait, and a newcomer may ask
 	}
@@ -101,7 +109,7 @@ func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 	}
 	seesOwnRows := false
 	for _, b := range s.backlogs {
-		isOwn := b.Name == r.member.Load().name
+		isOwn := slices.Contains(r.self.Load().names(), b.Name)
 		awaitsOurMove := isOwn || r.decide(b, now) == adoption.Adopt
 		if !isStarting && awaitsOurMove && b.IsStalled(now) && r.warnings.isDue(b.Name, now) {
 			r.log().WarnContext(ctx, "tundish: committed messages wait in Options.AppDB, and are not moved to the inbox; "+
@@ -147,8 +155,9 @@ func intervalFor(b adoption.Backlog, isOwn bool, now int64) time.Duration {
 func (r *Relay) warnOfOtherInboxes(ctx context.Context, s survey, now int64) {
 	for _, b := range s.backlogs {
 		if r.decide(b, now) == adoption.Warn && r.warnings.isDue(b.Name, now) {
-			r.log().WarnContext(ctx, "tundish: messages in Options.AppDB wait for another inbox; open that one, or set the column inbox of tundish_relay to this one",
-				"other", b.Name, "this", r.member.Load().name)
+			name := r.self.Load().name
+			r.log().WarnContext(ctx, "tundish: messages in Options.AppDB wait for another inbox; open that one, or if they are meant for this one, run the statement in AppDB",
+				"other", b.Name, "this", name, "statement", readdressSQL(b.Name, name))
 		}
 	}
 }

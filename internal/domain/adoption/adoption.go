@@ -2,6 +2,8 @@
 // application's database (LIB-8.5).
 package adoption
 
+import "slices"
+
 // StallSeconds is how long a row may wait before every program that sees it warns.
 const StallSeconds = 5 * 60
 
@@ -35,20 +37,36 @@ const (
 	Adopt               // take the rows, because their inbox is lost
 )
 
-// Decide returns what self does about the rows under another name. firstTrace is the backlog's Trace
-// when self first came to this database, or empty if there were no such rows then.
-func Decide(self Identity, other Backlog, firstTrace string, now int64) Action {
+// Arrival is how an inbox has found the application's database when it first came there.
+type Arrival struct {
+	Trace string // of the other backlog; empty if there were no such rows
+	// IsFirstDatabase says that the inbox had used no other database before. One that had is no replacement for
+	// a lost inbox. It has probably been given a copy of somebody else's database.
+	IsFirstDatabase bool
+}
+
+// Decide returns what self does about the rows under another name.
+func Decide(self Identity, other Backlog, arrival Arrival, now int64) Action {
 	isFormerName := other.Owner.ID == self.ID
 	// A backup that 0.5.0 has made has no identity, so it gets a second one after a restore.
 	isRestoredOwner := other.Owner.CreatedAt == self.CreatedAt
 	isSuccessor := other.Owner.FirstPath == self.FirstPath && (other.NewestAt <= self.CreatedAt || isRestoredOwner)
-	hasBeenSilent := other.Trace == firstTrace
-	wasThereFirst := firstTrace != "" && other.OldestAt <= self.CreatedAt
+	hasBeenSilent := other.Trace == arrival.Trace
+	wasThereFirst := arrival.Trace != "" && other.OldestAt <= self.CreatedAt
 	switch {
-	case isFormerName, isSuccessor && hasBeenSilent:
+	case isFormerName, isSuccessor && hasBeenSilent && arrival.IsFirstDatabase:
 		return Adopt
 	case wasThereFirst, other.IsStalled(now):
 		return Warn
 	}
 	return Leave
+}
+
+// FirstDatabase returns the id of the first database of an inbox that has not recorded it yet. current is the
+// one that it uses now. moved are those from which it has moved rows, which it can have done under 0.6.0.
+func FirstDatabase(current string, moved []string) string {
+	if len(moved) == 0 || slices.Contains(moved, current) {
+		return current
+	}
+	return moved[0]
 }

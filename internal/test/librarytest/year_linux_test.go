@@ -49,6 +49,8 @@ type shift struct {
 	First, Count                    int
 	HasWorkers                      bool
 	KillAfter                       int
+	Deletes                         bool
+	Restores, MovesIn               string
 }
 
 func (y *year) path(name string) string { return filepath.Join(y.folder, name) }
@@ -187,7 +189,33 @@ func (y *year) restore(after time.Duration, volumes ...string) {
 	}
 }
 
-// Rules: LIB-8.1, LIB-8.2, LIB-8.3, LIB-8.5
+// runAcrossInboxes runs a shift of the shop during which another inbox takes the place of its own. Only today's
+// library can follow that.
+func (y *year) runAcrossInboxes(s shift) {
+	y.rolledBack, s.Service, s.Count = false, "shop", 8
+	for line := range strings.Lines(y.run(s)) {
+		// A new replica at another first path sees the waiting rows before the others have readdressed them.
+		isNewReplicas := s.Deletes && strings.Contains(line, "wait for another inbox")
+		if !isNewReplicas && !strings.Contains(line, "another inbox has taken this one's place") {
+			y.Errorf("%+v has warned: %s", s, line)
+		}
+	}
+}
+
+// restoreAfterALoss starts the shop on an empty volume, and restores its backup while it runs.
+func (y *year) restoreAfterALoss() {
+	check(os.RemoveAll(y.path("lost")))
+	check(os.Rename(y.path("shop"), y.path("lost")))
+	y.runAcrossInboxes(shift{Restores: y.path("lost/inbox.db"), HasWorkers: y.random.IntN(2) == 0})
+}
+
+// replaceInbox gives the running shop the file of an inbox that was prepared elsewhere.
+func (y *year) replaceInbox() {
+	y.runQuietly(shift{Service: "spare", HasWorkers: true})
+	y.runAcrossInboxes(shift{MovesIn: y.path("spare/inbox.db"), HasWorkers: y.random.IntN(2) == 0})
+}
+
+// Rules: LIB-8.1, LIB-8.2, LIB-8.3, LIB-8.5, LIB-8.14
 func TestServicesYearLosesNoJobAndWarnsOfNothingHarmless(t *testing.T) {
 	short.Skip(t)
 	y := &year{
@@ -210,10 +238,13 @@ func TestServicesYearLosesNoJobAndWarnsOfNothingHarmless(t *testing.T) {
 		func() { y.interruptMove(); y.rolledBack = !y.rolledBack },
 		func() { y.restore(0, "app") },
 		func() { y.restore(7*24*time.Hour, "app", "shop") },
+		y.restoreAfterALoss,
+		y.replaceInbox,
+		func() { y.runAcrossInboxes(shift{Deletes: true}) },
 	}
 	for range 4 {
 		for _, event := range y.random.Perm(len(events)) {
-			y.now = y.now.Add(12 * 24 * time.Hour)
+			y.now = y.now.Add(8 * 24 * time.Hour)
 			events[event]()
 			y.deploy()
 			y.work("shop")

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -28,6 +29,10 @@ type shift struct {
 	First, Count int // the numbers of the orders to place; every third is rolled back
 	HasWorkers   bool
 	KillAfter    int64 // the process is killed at this commit or job; 0 means never
+
+	// Halfway through the orders, an operator can do one of these to the inbox.
+	Deletes           bool   // and starts another replica, which creates a new one
+	Restores, MovesIn string // a backup; the file of another inbox
 }
 
 func must[T any](value T, err error) T {
@@ -55,10 +60,7 @@ func (s shift) run(ctx context.Context) {
 	var replicas []*tundish.Inbox
 	var workers sync.WaitGroup
 	for range 2 {
-		box := must(tundish.Open(ctx, tundish.Options{
-			Database: s.Inbox, NoConfig: true, AppDB: db, Retention: &tundish.Retention{"orders": {MaxItems: 1_000_000}},
-			Log: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
-		}))
+		box := s.open(ctx, db)
 		defer box.Close()
 		replicas = append(replicas, box)
 		if !s.HasWorkers {
@@ -73,11 +75,44 @@ func (s shift) run(ctx context.Context) {
 		})
 	}
 	for number := s.First; number < s.First+s.Count; number++ {
+		if number == s.First+s.Count/2 {
+			s.operate(ctx, db)
+		}
 		s.place(ctx, db, replicas[number%2], number)
 		step()
 		time.Sleep(100 * time.Millisecond) // on the simulated clock
 	}
 	workers.Wait()
+}
+
+func (s shift) open(ctx context.Context, db *sql.DB) *tundish.Inbox {
+	return must(tundish.Open(ctx, tundish.Options{
+		Database: s.Inbox, NoConfig: true, AppDB: db, Retention: &tundish.Retention{"orders": {MaxItems: 1_000_000}},
+		Log: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})),
+	}))
+}
+
+// operate puts another inbox in the place of the one that the replicas have open, if the shift says so.
+func (s shift) operate(ctx context.Context, db *sql.DB) {
+	if !s.Deletes && s.Restores == "" && s.MovesIn == "" {
+		return
+	}
+	time.Sleep(3 * time.Second) // workers finish what they have moved, which would be lost with the inbox
+	defer time.Sleep(time.Second)
+	if s.Restores != "" {
+		operator := s.open(ctx, nil)
+		must(operator.Restore(ctx, s.Restores))
+		must(0, operator.Close())
+		return
+	}
+	for _, file := range must(filepath.Glob(s.Inbox + "*")) {
+		must(0, os.Remove(file))
+	}
+	if s.MovesIn != "" {
+		must(0, os.Rename(s.MovesIn, s.Inbox))
+	} else {
+		must(0, s.open(ctx, db).Close())
+	}
 }
 
 func (s shift) place(ctx context.Context, db *sql.DB, box *tundish.Inbox, number int) {
