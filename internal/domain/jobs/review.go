@@ -149,7 +149,8 @@ func (w Worker) withFailures(ended map[outcome][]Job, now int64) Worker {
 	for _, job := range counted {
 		w.Uncounted = slices.DeleteFunc(slices.Clone(w.Uncounted), func(id ID) bool { return id == job.ID })
 	}
-	if w.Failures += len(counted); w.Failures >= MaxFailures && w.BarredAt == 0 {
+	w.Failures += len(counted)
+	if w.Failures >= MaxFailures && len(w.Held) == 0 && w.BarredAt == 0 { // an ack of a job that it holds would end the row
 		w.BarredAt = now
 	}
 	return w

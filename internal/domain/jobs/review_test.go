@@ -177,6 +177,15 @@ func TestThreeFailedFirstAttemptsInARowBarAnAgent(t *testing.T) {
 		w, _ = w.Take(append(three, granted(4, 1))).Review([]Claim{ackedBy("ann", 1020), givenBack, givenBack, givenBack}, AtWork, 1020)
 		return w
 	}
+	nacksBeforeAnAck := func(w Worker) Worker {
+		givenBack := leased(lease(1, "", 1, 1010, 1010))
+		w, _ = w.Take(append(three, granted(4, 1))).Review([]Claim{givenBack, givenBack, givenBack, leased(granted(4, 1))}, AtWork, 1020)
+		if !w.IsFull(work(5)) {
+			t.Error("it gets more jobs before that ack")
+		}
+		w, _ = w.Review([]Claim{ackedBy("ann", 1021)}, AtWork, 1021)
+		return w
+	}
 	for name, c := range map[string]struct {
 		steps []step
 		want  bool
@@ -187,6 +196,7 @@ func TestThreeFailedFirstAttemptsInARowBarAnAgent(t *testing.T) {
 		"an ack between":               {[]step{nack, nack, ack, nack}, false},
 		"an ack afterwards":            {[]step{nack, nack, nack, ack}, true},
 		"an ack in the same tool call": {[]step{nacksAndAnAck}, false},
+		"an ack of the same batch":     {[]step{nacksBeforeAnAck}, false},
 		"later attempts":               {[]step{nack, nack, retry, retry, retry}, false},
 		"those end no row":             {[]step{nack, nack, retry, nack}, true},
 		"usage limits":                 {[]step{limit, limit, limit}, false},

@@ -107,9 +107,9 @@ func (w Worker) AllowanceFor(sub inbox.Subscription, now int64) Allowance {
 }
 
 // IsFull reports whether the worker holds as many jobs of a subscription as it may. Without a limit, that is
-// as soon as it holds any.
+// as soon as it holds any. After too many failures, it must first show with those that it can finish a job.
 func (w Worker) IsFull(sub inbox.Subscription) bool {
-	return w.countHeld(sub.Name) >= max(1, w.limitOf(sub))
+	return w.Failures >= MaxFailures || w.countHeld(sub.Name) >= max(1, w.limitOf(sub))
 }
 
 func (w Worker) limitOf(sub inbox.Subscription) int64 {
