@@ -1,6 +1,9 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // scaleCase is a command that should cost the same at every size.
 type scaleCase struct {
@@ -27,7 +30,7 @@ func nothingFirst(*yard, *site) error { return nil }
 func publishOne(*site, int) []string { return []string{"publish", "q", document(7), "--key", "repo7"} }
 
 // scaleCases lists the commands.
-func scaleCases() []scaleCase { return append(publishCases(), pullCases()...) }
+func scaleCases() []scaleCase { return slices.Concat(publishCases(), pullCases(), answerCases()) }
 
 func publishCases() []scaleCase {
 	later := func(*site, int) []string {

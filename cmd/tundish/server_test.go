@@ -54,7 +54,10 @@ func clientEnv(t *testing.T, address string) []string {
 }
 
 func sample() []string {
-	return []string{"ack-outcomes", "due-order", "lease-retry-first", "publish-ids", "retention-age", "one-on-ack", "outbox-run", "seek", "init-remove-status"}
+	return []string{
+		"ack-outcomes", "due-order", "lease-retry-first", "publish-ids", "retention-age", "one-on-ack", "outbox-run", "seek", "init-remove-status",
+		"answers", "outbox-show", "parked", "surprises",
+	}
 }
 
 // aboutFiles gives the reasons why scripts cannot run on a server.

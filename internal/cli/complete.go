@@ -7,12 +7,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
-// completeNames adds shell completions for the names of subscribers and subscriptions, to both the
-// flags and the first operand of a command.
+// completeNames adds shell completions for the names of subscribers, subscriptions and queues, to both
+// the flags and the first operand of a command.
 func (env *Env) completeNames(cmd *cobra.Command) {
-	for flag, names := range map[string]func(app.Overview) []string{"as": subscribers, "subscription": subscriptions} {
+	subscribers := func(all service.Directory) []string { return all.SubscribersOf("") }
+	subscriptions, queues := service.Directory.SubscriptionNames, service.Directory.QueueNames
+	for flag, names := range map[string]func(service.Directory) []string{"as": subscribers, "subscription": subscriptions, "queue": queues} {
 		if cmd.Flags().Lookup(flag) == nil {
 			continue
 		}
@@ -22,7 +25,7 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 	}
 	words := append(strings.Fields(cmd.Use), "")
 	firstOperand := strings.Trim(words[1], "[]")
-	namesByOperand := map[string]func(app.Overview) []string{"NAME": subscriptions, "WHO": subscribers}
+	namesByOperand := map[string]func(service.Directory) []string{"NAME": subscriptions, "WHO": subscribers, "QUEUE": queues}
 	if names := namesByOperand[firstOperand]; names != nil && cmd.ValidArgsFunction == nil {
 		named := env.completeFromInbox(names)
 		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -36,11 +39,11 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 
 // completeFromInbox returns a completion function that offers names from the database. It does not
 // create a database.
-func (env *Env) completeFromInbox(names func(app.Overview) []string) cobra.CompletionFunc {
+func (env *Env) completeFromInbox(names func(service.Directory) []string) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		var all app.Overview
+		var all service.Directory
 		err := env.WithInbox(cmd.Context(), func(in *app.Inbox) (err error) {
-			all, err = in.Overview(cmd.Context())
+			all, err = service.ReadDirectory(cmd.Context(), in)
 			return err
 		})
 		return CompleteFrom(names(all), prefix, err)
@@ -56,22 +59,6 @@ func CompleteFrom(names []string, prefix string, err error) ([]cobra.Completion,
 	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, prefix) })
 	slices.Sort(names)
 	return slices.Compact(names), cobra.ShellCompDirectiveNoFileComp
-}
-
-func subscriptions(all app.Overview) (names []string) {
-	for _, sub := range all.Subscriptions {
-		names = append(names, sub.Subscription)
-	}
-	return names
-}
-
-func subscribers(all app.Overview) (names []string) {
-	for _, sub := range all.Subscriptions {
-		for _, lag := range sub.Subscribers {
-			names = append(names, lag.Subscriber)
-		}
-	}
-	return names
 }
 
 // Completing reports whether this process was started by a shell to complete a command line.

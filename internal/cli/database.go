@@ -113,6 +113,11 @@ func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, 
 	})
 }
 
+// LimitsOwner returns the name under which the database remembers the retention limits of this run.
+func (env *Env) LimitsOwner(settings config.Config) string {
+	return config.Follow(settings, env.global.config, home.Folder).Owner()
+}
+
 // WithStore opens the database at path, calls do with it, and closes it.
 func (env *Env) WithStore(ctx context.Context, path string, warn func(string), do func(Store) error) (err error) {
 	store, err := env.Open(ctx, path, warn)

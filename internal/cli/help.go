@@ -32,7 +32,7 @@ func (env *Env) helpCommand() *cobra.Command {
 }
 
 // rejectHelpForUnknownCommand makes an unknown command an error even with --help. cobra's help
-// function cannot return an error, so the error is stored in env.helpErr.
+// function cannot return an error, so the error is stored in env.helpErr. Any other help is wrapped.
 func (env *Env) rejectHelpForUnknownCommand(root *cobra.Command) {
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
@@ -40,7 +40,10 @@ func (env *Env) rejectHelpForUnknownCommand(root *cobra.Command) {
 			env.helpErr = env.unknownCommand(cmd, words[0])
 			return
 		}
+		var text strings.Builder
+		cmd.SetOut(&text)
 		help(cmd, args)
+		env.PrintProse(text.String())
 	})
 }
 

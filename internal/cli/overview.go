@@ -21,16 +21,3 @@ func (env *Env) missingCommand() error {
 	env.Print("%s", overview)
 	return Silent(err)
 }
-
-// adviceForWord returns what to run in place of a word that people take for a command, or "".
-func adviceForWord(word string) string {
-	switch word {
-	case "ask":
-		return "to ask and wait for the answer, run tundish send WHO TEXT --wait 10m"
-	case "resume", "unpause":
-		return "tundish pause --lift ends a pause, and tundish status shows how to resume an agent that has work left"
-	case "completion", "completions":
-		return "tundish gen-completions SHELL prints the completions for bash, zsh or fish"
-	}
-	return ""
-}

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
@@ -198,20 +197,6 @@ func (env *Env) rejectMissingCommand(cmd *cobra.Command, args []string) error {
 	return env.unknownCommand(cmd, args[0])
 }
 
-func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
-	if owner := env.parentOfSubcommand(name); owner != "" && !parent.HasParent() {
-		return Usage("did you mean tundish "+owner+" "+name+"?", "there is no command %q", domain.Shorten(name))
-	}
-	if advice := adviceForWord(name); advice != "" && !parent.HasParent() {
-		return Usage(advice, "there is no command %q", name)
-	}
-	parent.SuggestionsMinimumDistance = 2
-	if near := parent.SuggestionsFor(name); len(near) > 0 {
-		return Usage("did you mean "+strings.Join(near, " or ")+"?", "there is no command %q", domain.Shorten(name))
-	}
-	return Usage(parent.CommandPath()+" --help lists the commands", "there is no command %q", domain.Shorten(name))
-}
-
 // parentOfSubcommand returns the name of the command that has a subcommand with this name, or "".
 func (env *Env) parentOfSubcommand(name string) string {
 	for _, group := range env.Commands {
@@ -232,33 +217,6 @@ func commandNames(root *cobra.Command) []string {
 		}
 	}
 	return names
-}
-
-// flagError returns the usage error for an invalid flag. If the real mistake is a subcommand
-// without its parent, such as a missing "outbox", it reports that instead.
-func (env *Env) flagError(cmd *cobra.Command, err error) error {
-	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.parentOfSubcommand(env.Args[at]) != "" {
-		return env.unknownCommand(cmd, env.Args[at])
-	}
-	remedy := cmd.CommandPath() + " --help lists the flags"
-	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		name := unknown.GetSpecifiedName()
-		if short := unknown.GetSpecifiedShortnames(); short != "" {
-			if len(short) > 1 && cmd.Flag(short) == nil {
-				remedy += "; a name that begins with a dash goes last, after --"
-			}
-			return Usage(remedy, "there is no flag -%s", name)
-		}
-		if near := nearFlags(cmd, name); len(near) > 0 {
-			remedy = "did you mean " + strings.Join(near, " or ") + "?"
-		}
-		return Usage(remedy, "there is no flag --%s", name)
-	}
-	text, needs := strings.CutPrefix(err.Error(), "flag needs an argument: ")
-	if needs {
-		text += " needs a value"
-	}
-	return Usage(remedy, "%s", text)
 }
 
 // nearFlags returns the flags of cmd that the user may have meant by name.

@@ -152,14 +152,16 @@ func (size Size) WrapAfter(head, indent, text string) string {
 	return b.String() + line + "\n"
 }
 
-// TableSection returns a table without notes as a section, with an entry for each row.
+// TableSection returns a table with headings and without notes as a section. Each row is an entry of one
+// line, so no column moves below its row.
 func (env *Env) TableSection(t Table) (section Section) {
-	for line := range strings.Lines(env.TableText(t)) {
-		if section.Head == "" {
-			section.Head = line
-		} else {
-			section.Entries = append(section.Entries, Entry{Text: line})
-		}
+	if len(t.Rows) == 0 {
+		return section
+	}
+	widths := t.narrowed(t.widths(), env.tableSize().Columns, minOneLineWidth)
+	section.Head = env.Bold(formatRow(t.Head, widths)) + "\n"
+	for _, row := range t.Rows {
+		section.Entries = append(section.Entries, Entry{Text: formatRow(row, widths) + "\n"})
 	}
 	return section
 }

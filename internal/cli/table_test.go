@@ -9,38 +9,30 @@ import (
 	"pgregory.net/rapid"
 )
 
-// A table keeps to the width of the terminal as long as its columns can be
-// cut, its columns stand under each other, and nothing is cut that fits.
+// A table keeps to the width of the terminal, its columns stand under each other, and only prose that does
+// not fit is cut.
 // Rules: VIEW-5.1, VIEW-5.3
 func TestTableFitsTheTerminal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		columns := rapid.IntRange(1, 8).Draw(t, "columns")
 		row := rapid.SliceOfN(rapid.StringMatching(`[a-zäß ]{0,40}`), columns, columns)
-		made := Table{Head: row.Draw(t, "head"), Rows: rapid.SliceOfN(row, 1, 5).Draw(t, "rows"), UncutColumns: rapid.IntRange(0, columns).Draw(t, "whole")}
-		if rapid.Bool().Draw(t, "two heads") {
-			made.Brief = rapid.SliceOfN(rapid.StringMatching(`[A-Z]{1,8}`), columns, columns).Draw(t, "brief")
-		}
+		made := Table{Head: row.Draw(t, "head"), Rows: rapid.SliceOfN(row, 1, 5).Draw(t, "rows"), Prose: rapid.SliceOf(rapid.IntRange(0, columns-1)).Draw(t, "prose")}
 		width := rapid.IntRange(1, 200).Draw(t, "width")
-		long := made.widths()
-		made, widths := made.fitTo(width)
-		total := sum(widths) + columnGap*(columns-1)
-		whole := made.widths()
-		if fits := sum(long)+columnGap*(columns-1) <= width; len(made.Brief) > 0 && fits == slices.Equal(made.Head, made.Brief) && !slices.Equal(long, whole) {
-			t.Fatalf("the head is %v, and the whole one fits: %t", made.Head, fits)
-		}
-		if slices.Equal(made.Head, made.Brief) && strings.ContainsRune(formatRow(made.Head, widths), '…') {
-			t.Fatalf("brief heads are cut: %s", formatRow(made.Head, widths))
-		}
-		if total > width && slices.Max(append(widths[made.UncutColumns:], 0)) > minColumnWidth {
+		whole, widths := made.widths(), made.fitTo(width)
+		total := sum(widths) + columnGap*(len(widths)-1)
+		if total > width && len(widths) > minColumnsInRow {
 			t.Fatalf("a line of %d characters for %d: %v", total, width, widths)
 		}
-		if !slices.Equal(whole[:made.UncutColumns], widths[:made.UncutColumns]) {
-			t.Fatalf("of %v, %d are Whole: %v", whole, made.UncutColumns, widths)
+		for i := range widths {
+			if widths[i] < cellsOf(made.Head[i]) || widths[i] < whole[i] && !slices.Contains(made.Prose, i) {
+				t.Fatalf("column %d of %v is cut: %v", i, whole, widths)
+			}
 		}
 		if sum(whole)+columnGap*(columns-1) <= width && !slices.Equal(whole, widths) {
 			t.Fatalf("columns of %v, which fit into %d, are cut to %v", whole, width, widths)
 		}
 		for _, row := range made.Rows {
+			row = row[:len(widths)]
 			text := formatRow(row, widths)
 			if n := utf8.RuneCountInString(text); n > total {
 				t.Fatalf("%d characters, more than %d: %q", n, total, text)

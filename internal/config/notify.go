@@ -6,6 +6,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 )
 
 // Notify holds the settings under the key notify (NOTIFY-1).
@@ -49,6 +50,9 @@ func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
 	}
 	if strings.Contains(n.Command[0], "://") { // the whole command was written as one word; each failed run would log its secret URL
 		return v.errorf("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
+	}
+	if warning := shellsyntax.Warning(n.Command); warning != "" && v.warnings != nil {
+		*v.warnings = append(*v.warnings, v.place()+": "+warning)
 	}
 	n.Command[0], err = UnderHome(n.Command[0], home)
 	return err

@@ -38,6 +38,7 @@ func TestToolsReturnTheNotesOfTheCommands(t *testing.T) {
 	want := []string{
 		"the rules of jobs now changed for v too",
 		"leased items that nobody gets again under share all: 1; read them with the tool show",
+		`rules of jobs that were not repeated are back at their defaults; to keep them, add: share "one", consume "on-ack"`,
 	}
 	if got := h.notesOf("subscribe", args{"name": "jobs", "queue": "jobs"}); !slices.Equal(got, want) {
 		t.Errorf("%q", got)

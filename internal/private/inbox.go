@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
@@ -40,6 +41,16 @@ type Inbox[StateChange, Job any] interface {
 	// transaction. If there are none, it takes no lock (LIB-13).
 	Cancel(ctx context.Context, queue, key string) (worker.Cancellation, error)
 
+	// Directory returns the queues, subscriptions and bindings. It counts no backlog.
+	Directory(ctx context.Context) (Directory, error)
+	// Deliveries says what has become of some items of one queue in the wanted subscriptions, by item.
+	// The filters get the time of VIEW-9.6.
+	Deliveries(ctx context.Context, items []inbox.Item, wanted func(inbox.Subscription) bool) (map[int64][]tracking.Delivery, error)
+	// CountLeases counts the items that are running, retrying or dead in a subscription.
+	CountLeases(ctx context.Context, subscription string) (int64, error)
+	// Rehearse runs the expressions of some rules on up to limit of the newest items, for the same time.
+	Rehearse(ctx context.Context, rules inbox.Rules, limit int) (Rehearsal, error)
+
 	// CountOutside makes the inbox's figures include the messages that count reports. Call it before the
 	// inbox is used.
 	CountOutside(count DueCounter)
@@ -52,6 +63,20 @@ type Inbox[StateChange, Job any] interface {
 	//
 	// Of a message for which discards returns true, only the dedupe id is stored. discards may be nil.
 	Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled, discards func(inbox.Scheduled) bool) (discarded int, err error)
+}
+
+// Directory has what has a name in an inbox.
+type Directory struct {
+	Queues        []inbox.QueueCount   // those that have items
+	Subscriptions []inbox.Subscription // by name
+	Bindings      []inbox.Binding
+}
+
+// Rehearsal is the result of Rehearse. app.Subscribed describes the fields about likely mistakes.
+type Rehearsal struct {
+	Trials                     []tracking.Trial // the oldest first
+	FilterStray, TemplateStray string
+	FilterAssigns              bool
 }
 
 // DueCounter counts the due messages that have not reached the inbox yet.

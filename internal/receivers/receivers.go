@@ -17,6 +17,7 @@ import (
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/routes"
@@ -58,17 +59,17 @@ func (r receivers) Check(form, rest string) (warning string, err error) {
 	return "", err
 }
 
-// checkProgram returns a warning if the program of a command cannot be run, or "". It splits the
-// command as the deliverer does.
+// checkProgram returns a warning if the program of a command cannot be run, or if the command needs a
+// shell. Otherwise it returns "". It splits the command as the deliverer does.
 func checkProgram(command string, allowQuotes bool) (warning string) {
-	program := ""
-	if words := win.SplitCommand(command, allowQuotes); len(words) > 0 {
+	program, words := "", win.SplitCommand(command, allowQuotes)
+	if len(words) > 0 {
 		program = words[0]
 	}
 	if _, err := exec.LookPath(program); err != nil {
 		return fmt.Sprintf("the program %q cannot be run now: %v", domain.Shorten(program), errors.Unwrap(err))
 	}
-	return ""
+	return shellsyntax.Warning(words)
 }
 
 // Deliverer implements [routes.Receivers].

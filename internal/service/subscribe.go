@@ -22,11 +22,12 @@ type Subscribed struct {
 // subscribers that the change affects, items that will not be delivered, and likely mistakes
 // (CMD-3, CMD-5, MCP-3).
 func (s *Service) Subscribe(ctx context.Context, request app.Subscribe) (Subscribed, error) {
+	aboutRules := s.ruleNotes(ctx, request, false)
 	done, err := s.Inbox.Subscribe(ctx, request)
 	if err != nil {
 		return Subscribed{}, err
 	}
-	return Subscribed{done, s.subscribeNotes(request, done)}, nil
+	return Subscribed{done, append(s.subscribeNotes(request, done), aboutRules...)}, nil
 }
 
 func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (lines []string) {

@@ -127,7 +127,7 @@ func moveDashedOperands(words []string) []string {
 	if slices.Equal(words, []string{"outbox", "unpark", "--in-doubt"}) { // this flag takes the operand's place
 		return words
 	}
-	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
+	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "subscriptions", "unsubscribe", "outbox unpark"} {
 		at := strings.Count(command, " ") + 1
 		if len(words) <= at || strings.Join(words[:at], " ") != command || !strings.HasPrefix(words[at], "-") {
 			continue

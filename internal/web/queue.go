@@ -13,26 +13,29 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
 // queueData is what the page of a queue shows, or the page of a search through all queues.
 type queueData struct {
-	Name        string
-	Row         queueRow
-	Known       bool
-	Items       []app.ItemView
-	Older       int64 // where the next page begins; 0 for none
-	OlderMail   int64 // like Older, for the messages that a search has found
-	Seen        int   // how many items the search has examined
-	SearchedAll bool  // the search has examined all items
-	Before      int64
-	Names       []string // agents whose names a search found
-	Queues      []string
-	ID          int64  // the item whose id was searched for; 0 for none
-	Subscribe   string // the command that subscribes to the queue
-	Purge       string // the command that deletes the queue's items
+	Name          string
+	Row           queueRow
+	Known         bool
+	Items         []app.ItemView
+	Subscriptions []service.SubscriptionInfo
+	Jobs          map[int64][]tracking.Delivery // by item
+	Older         int64                         // where the next page begins; 0 for none
+	OlderMail     int64                         // like Older, for the messages that a search has found
+	Seen          int                           // how many items the search has examined
+	SearchedAll   bool                          // the search has examined all items
+	Before        int64
+	Names         []string // agents whose names a search found
+	Queues        []string
+	ID            int64  // the item whose id was searched for; 0 for none
+	Subscribe     string // the command that subscribes to the queue
+	Purge         string // the command that deletes the queue's items
 }
 
 func (s *server) fillQueue(r *http.Request, p *page) error {
@@ -65,12 +68,27 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
 	data.Items, data.Seen = found.Items, found.Seen
 	data.Older, data.SearchedAll = found.Older, found.Older == 0
+	if err != nil {
+		return err
+	}
+	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, data.Name), map[int64][]tracking.Delivery{}
+	jobs, err := service.JobRows(r.Context(), s.Inbox, data.Items, "")
+	for _, job := range jobs {
+		if len(job.Deliveries) > 0 {
+			data.Jobs[job.ID] = job.Deliveries
+		}
+	}
 	return err
 }
 
-// Acked reports whether any of the items has been acked.
+// FirstSubscriptions returns as many subscriptions as the page describes.
+func (d *queueData) FirstSubscriptions() []service.SubscriptionInfo {
+	return d.Subscriptions[:min(len(d.Subscriptions), fewRows)]
+}
+
+// Acked reports whether any of the items has been acked, and no column of states shows that.
 func (d *queueData) Acked() bool {
-	return slices.ContainsFunc(d.Items, func(item app.ItemView) bool { return len(item.Acks) > 0 })
+	return len(d.Jobs) == 0 && slices.ContainsFunc(d.Items, func(item app.ItemView) bool { return len(item.Acks) > 0 })
 }
 
 // search fills data with everything that matches text: the item with that id, names of agents and
@@ -118,12 +136,14 @@ const maxPayload = 64 << 10
 // itemData is what the page of an item shows.
 type itemData struct {
 	app.Story
-	Letter   *app.Letter
-	News     string // the text of news of a branch, or of an answer of tundish ci
-	Text     string // the payload
-	Size     int
-	Cut      bool
-	Happened []event // the oldest first
+	Letter     *app.Letter
+	News       string // the text of news of a branch, or of an answer of tundish ci
+	Text       string // the payload
+	Size       int
+	Cut        bool
+	Happened   []event             // the oldest first
+	Deliveries []tracking.Delivery // those that reject the item come last
+	More       int                 // the number of deliveries that are left out
 }
 
 // event is one line in the history of an item.
@@ -158,7 +178,14 @@ func (s *server) fillItem(r *http.Request, p *page) error {
 	data.Happened = append(itemEvents(story, s.Now()), begin)
 	slices.SortStableFunc(data.Happened, func(a, b event) int { return cmp.Compare(a.At, b.At) })
 	p.Data = data
-	return nil
+
+	deliveries, err := service.Deliveries(r.Context(), s.Inbox, story.Item)
+	isRejected := func(d tracking.Delivery) bool { return d.State == tracking.Rejected }
+	rejected := slices.DeleteFunc(slices.Clone(deliveries), func(d tracking.Delivery) bool { return !isRejected(d) })
+	deliveries = append(slices.DeleteFunc(deliveries, isRejected), rejected...)
+	data.Deliveries = deliveries[:min(len(deliveries), fewRows)]
+	data.More = len(deliveries) - len(data.Deliveries)
+	return err
 }
 
 func (s *server) readStory(r *http.Request) (app.Story, error) {

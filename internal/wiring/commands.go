@@ -41,6 +41,7 @@ func mailCommands() []cli.Group {
 		}},
 		{Title: "Subscribe and read", Commands: []cli.Command{
 			{Name: "subscribe", New: inboxcmd.Subscribe},
+			{Name: "subscriptions", New: inboxcmd.Subscriptions},
 			{Name: "recipes", New: inboxcmd.Recipes},
 			{Name: "pull", New: inboxcmd.Pull},
 			{Name: "wait", New: inboxcmd.Wait},

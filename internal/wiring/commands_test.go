@@ -40,8 +40,8 @@ func guide(t *testing.T, topic string) string {
 // Rules: CMD-4.7
 func TestCommandsThatOnlyReadAreMarked(t *testing.T) {
 	want := []string{
-		"agents", "check", "docs", "doctor", "export", "gen-completions", "help", "list", "log", "outbox", "outbox list", "outbox status",
-		"prime", "recipes", "show", "status", "tundish", "version", "wait",
+		"agents", "check", "docs", "doctor", "export", "gen-completions", "help", "list", "log", "outbox", "outbox list", "outbox show", "outbox status",
+		"prime", "recipes", "show", "status", "subscriptions", "tundish", "version", "wait",
 	}
 	root := tree("nothing")
 	root.InitDefaultHelpCmd() // which running it does

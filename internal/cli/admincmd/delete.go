@@ -2,14 +2,18 @@ package admincmd
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Delete returns the command tundish delete.
@@ -31,6 +35,9 @@ copying the file.`,
 				return err
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
+				if err := requireSubscription(cmd.Context(), env, in, args[0]); err != nil {
+					return err
+				}
 				if err := confirmLoss(env, yes, "delete the subscription %s with its positions, acks and leases?", args[0]); err != nil {
 					return err
 				}
@@ -49,6 +56,23 @@ copying the file.`,
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask; needed without a terminal")
 	env.AddJSON(cmd)
 	return cmd
+}
+
+// requireSubscription returns an error if a subscription does not exist, so that nobody is asked about it
+// (SURE-5).
+func requireSubscription(ctx context.Context, env *cli.Env, in *app.Inbox, name string) error {
+	if _, exists, err := in.Subscription(ctx, name); err != nil || exists {
+		return err
+	}
+	all, err := service.ReadDirectory(ctx, in)
+	if err != nil {
+		return err
+	}
+	remedy := env.NoSubscriptionRemedy(all, name)
+	if slices.Contains(all.QueueNames(), name) {
+		remedy = name + " is a queue, whose items this deletes: " + env.CommandLine("purge", name)
+	}
+	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: remedy}
 }
 
 func printDeleted(env *cli.Env, d app.Deleted) {

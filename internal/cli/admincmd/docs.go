@@ -2,6 +2,7 @@ package admincmd
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -138,7 +139,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 			if i > 0 {
 				env.Print("\n")
 			}
-			env.Print("%s", g.text())
+			env.PrintProse(g.text())
 		}
 		return nil
 	case topic == "search":
@@ -151,7 +152,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 	name = cmp.Or(map[string]string{"claims": "acknowledge", "care": "maintenance"}[name], name) // names from the first release
 	for _, g := range topics() {
 		if g.topic == name || g.topic == "how-to-"+name {
-			env.Print("%s", g.text())
+			env.PrintProse(g.text())
 			return nil
 		}
 	}
@@ -173,7 +174,7 @@ func unknownGuideError(topic string) error {
 
 func listDocs(env *cli.Env, listed []guide) {
 	for _, g := range listed {
-		env.Print("  %-20s %s\n", g.topic, g.about)
+		env.PrintProse(fmt.Sprintf("  %-20s %s\n", g.topic, g.about))
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -126,6 +125,6 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
 	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
 	if queue != "" && isEmpty {
-		inboxcmd.NoteIfQueueMissing(ctx, env, in, queue)
+		env.NoteIfQueueMissing(ctx, in, queue)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
 	"github.com/tundish-go/tundish/internal/domain/localtime"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -102,7 +101,7 @@ func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Inbox, request ap
 		return err
 	}
 	if plan.Items == 0 && plan.Scheduled == 0 {
-		inboxcmd.NoteIfQueueMissing(ctx, env, in, request.Queue)
+		env.NoteIfQueueMissing(ctx, in, request.Queue)
 	}
 	unread := append([]app.Unread{}, plan.Unread...)
 	lines := fmt.Sprintf("would purge %s: %s, %s%s\n", domain.Escape(request.Queue),
@@ -141,7 +140,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 		if err != nil {
 			return err
 		}
-		noted := inboxcmd.NoteIfQueueMissing(ctx, env, in, request.Queue)
+		noted := env.NoteIfQueueMissing(ctx, in, request.Queue)
 		if noted && env.Tabular() { // on a terminal, the note replaces the count of 0
 			return nil
 		}

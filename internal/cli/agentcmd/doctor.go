@@ -98,7 +98,7 @@ func printDiagnosis(env *cli.Env, result doctor.Result, all bool) error {
 		env.PrintJSON(result)
 	} else {
 		if env.Tabular() {
-			printWithSummary(env, result.ProblemsFirst(), all)
+			printWithSummary(env, result, all)
 		} else {
 			for _, f := range result.Findings {
 				printFinding(env, f.About, f.Finding)
@@ -115,9 +115,9 @@ func printDiagnosis(env *cli.Env, result doctor.Result, all bool) error {
 }
 
 // printWithSummary prints the findings for a terminal, and then a line that counts them.
-func printWithSummary(env *cli.Env, findings []doctor.Finding, all bool) {
+func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
 	count, gap := map[settings.State]int64{}, ""
-	for _, f := range findings {
+	for _, f := range result.ProblemsFirst() {
 		count[f.State]++
 		if all || f.State != settings.Good {
 			printFinding(env, f.About, f.Finding)
@@ -132,6 +132,9 @@ func printWithSummary(env *cli.Env, findings []doctor.Finding, all bool) {
 		summary += ". " + humanize.Count(wrong, "problem") + ", listed first"
 	} else if notes := count[settings.Note] + count[settings.Unknown]; notes > 0 {
 		summary += ". " + humanize.Count(notes, "note") + ", listed first"
+	}
+	if result.IsDatabaseHealthy() {
+		gap += "The database is healthy.\n"
 	}
 	env.Print("%s%s.\n", gap, summary)
 }

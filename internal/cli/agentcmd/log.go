@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -75,6 +76,9 @@ separated by tabs.`,
 				if env.JSON {
 					return nil
 				}
+				if len(page.Entries) == 0 && query.Agent != "" {
+					noteIfQueue(cmd.Context(), env, s, query.Agent)
+				}
 				return noteAgenda(cmd.Context(), env, s, query.Agent)
 			})
 		},
@@ -83,6 +87,13 @@ separated by tabs.`,
 	cmd.Flags().BoolVarP(&follow, "follow", "f", false, "go on, and print each new event")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
 	return cmd
+}
+
+// noteIfQueue leads to the items of a queue whose name was given for an agent's (SURE-5).
+func noteIfQueue(ctx context.Context, env *cli.Env, s *service.Service, name string) {
+	if all, err := service.ReadDirectory(ctx, s.Inbox); err == nil && slices.Contains(all.QueueNames(), name) {
+		env.Note("%s", env.KindAdvice(all, name))
+	}
 }
 
 // followHistory prints the history, and then each new event, until a signal arrives (LOG-1.8).

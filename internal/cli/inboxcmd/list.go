@@ -2,7 +2,6 @@ package inboxcmd
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"time"
 
@@ -28,10 +27,14 @@ func List(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "list [QUEUE]",
 		Short: "List the queues, or the items of a queue",
-		Long: `List the queues and their item counts. With QUEUE, list its newest items as JSON
-lines, oldest first. Nothing is marked as read.
+		Long: `List the queues and their item counts. With QUEUE, list its newest items, oldest
+first. Nothing is marked as read. A terminal gets a table that says which jobs
+are waiting, running, done or dead, and a pipe gets JSON lines. With --json or
+--jq, each line also has that as "deliveries". --jq sees only the items within
+--limit.
 
---parked lists a subscription's dead letters: items whose last attempt failed.
+--parked lists dead letters: items whose last attempt failed. It looks at all
+subscriptions unless you name one, or a queue; --limit then counts for each.
 unpark makes them deliverable again.
 
 --scheduled lists items to be published later, soonest first. A terminal gets
@@ -40,12 +43,12 @@ to unschedule, and "at" is the time in Unix seconds.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds
-  tundish list ci --parked --subscription builds
+  tundish list --parked
   tundish list ci --key ci:web --since 2h --text '"ok":false'
   tundish list --scheduled`,
 		Args: cli.Operands("[QUEUE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.buildRequest(cmd, args)
+			request, err := flags.buildRequest(env, cmd, args)
 			if err == nil {
 				err = flags.applyFilters(env, cmd, &request)
 			}
@@ -54,43 +57,38 @@ to unschedule, and "at" is the time in Unix seconds.`,
 			}
 			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
 				if flags.scheduled {
+					defer noteIfMoreScheduled(cmd.Context(), env, in, request)
 					return listScheduled(cmd.Context(), env, in, request)
 				}
-				if len(args) == 0 {
+				if len(args) == 0 && !flags.selectsItems() {
+					noteIdleFlags(env, cmd)
 					return listQueues(cmd.Context(), env, in)
 				}
-				foundAny := false
-				err := in.List(cmd.Context(), request, func(item app.ItemView) error {
-					foundAny = true
-					return env.PrintRaw(item.JSON())
-				})
-				if err == nil && !foundAny && !env.Absent(cmd.Context()) {
-					NoteIfQueueMissing(cmd.Context(), env, in, request.Queue)
-				}
-				return err
+				return listItems(cmd.Context(), env, in, request)
 			})
 		},
 	})
 	cmd.Flags().BoolVar(&flags.unacked, "unacked", false, "only items that no subscription has acked")
-	cmd.Flags().BoolVar(&flags.parked, "parked", false, "only items that are parked in --subscription")
-	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "with --unacked or --parked: look at this subscription `NAME`")
+	cmd.Flags().BoolVar(&flags.parked, "parked", false, "only dead letters, which have failed on every attempt")
+	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "look only at the subscription `NAME`; QUEUE is then optional")
 	cmd.Flags().StringVar(&flags.key, "key", "", "only items with this `KEY`")
 	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a time")
 	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
 	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later")
 	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print queues and scheduled items as JSON, also on a terminal")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, also on a terminal")
 	return cmd
 }
 
-func (f listFlags) buildRequest(cmd *cobra.Command, args []string) (request app.List, err error) {
+func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string) (request app.List, err error) {
 	request = app.List{Unacked: f.unacked, Parked: f.parked, Subscription: f.subscription}
 	if f.parked && f.unacked {
 		return request, cli.Usage("leave one of them out", "--parked and --unacked were both given")
 	}
 	if cmd.Flags().Changed("subscription") {
-		if !f.unacked && !f.parked {
-			return request, cli.Usage("add --unacked or --parked", "--subscription %s selects nothing by itself", f.subscription)
+		showsStates := (env.JSON || env.Tabular()) && !f.scheduled
+		if !f.unacked && !f.parked && !showsStates {
+			return request, cli.Usage("add --unacked or --parked, or --json for the states of items", "--subscription %s selects nothing by itself", f.subscription)
 		}
 		if err := inbox.CheckSubscription(f.subscription); err != nil {
 			return request, err
@@ -124,30 +122,17 @@ func listQueues(ctx context.Context, env *cli.Env, in *app.Inbox) error {
 	return nil
 }
 
-// NoteIfQueueMissing prints a note if a queue has neither items nor subscriptions, because its name
-// may be mistyped (CARE-6). It reports whether it did. It ignores errors, because the command has
-// already read the database.
-func NoteIfQueueMissing(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) (missing bool) {
-	all, err := in.Overview(ctx)
-	if err != nil {
-		return false
+// selectsItems reports whether the flags name the items to list even without a queue. With --unacked,
+// earlier releases have listed the queues, and so that stays.
+func (f listFlags) selectsItems() bool { return f.parked || f.subscription != "" && !f.unacked }
+
+// noteIdleFlags names the flags that the list of queues ignores (SURE-1).
+func noteIdleFlags(env *cli.Env, cmd *cobra.Command) {
+	for _, name := range []string{"unacked", "limit"} {
+		if cmd.Flags().Changed(name) {
+			env.Note("--%s has no effect without a QUEUE, so these are all queues", name)
+		}
 	}
-	var names []string
-	for _, q := range all.Queues {
-		names = append(names, q.Queue)
-	}
-	for _, sub := range all.Subscriptions {
-		names = append(names, sub.Queue)
-	}
-	if slices.Contains(names, queue) {
-		return false
-	}
-	remedy := "tundish list names the queues"
-	if name := domain.Similar(queue, names); name != "" {
-		remedy = "did you mean " + domain.Shorten(name) + "?"
-	}
-	env.Note("there is no queue %q; %s", domain.Shorten(queue), remedy)
-	return true
 }
 
 // applyFilters checks the flags that select items, and copies them into request.
@@ -167,7 +152,7 @@ func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.L
 	switch {
 	case f.scheduled && len(filters) > 0:
 		return cli.Usage("leave one of them out", "%s is not for --scheduled", filters[0])
-	case request.Queue == "" && len(filters) > 0 && filters[0] != "--unacked":
+	case request.Queue == "" && !f.selectsItems() && len(filters) > 0 && filters[0] != "--unacked":
 		return cli.Usage("name a queue", "%s selects items of one queue", filters[0])
 	}
 	if cmd.Flags().Changed("key") {

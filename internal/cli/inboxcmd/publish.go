@@ -241,7 +241,10 @@ func payloadHint(queue, text string, isArgument bool) string {
 		return linesHint
 	case !isArgument:
 		return ""
-	case looksLikeFile(text):
+	case json.Valid([]byte(queue)) && strings.ContainsAny(queue[:1], `{["`):
+		return "the queue comes first: " + shell.Call(nil, "publish", text, queue)
+	case looksLikeFile(strings.TrimPrefix(text, "@")):
+		text = strings.TrimPrefix(text, "@")
 		return "to publish what is in the file: " + shell.Call(nil, "publish", queue, "-") + " <" + shell.Quote(text)
 	case strings.ContainsAny(text[:1], "{[") && !strings.ContainsAny(text, `"'`) && strings.ContainsFunc(text, unicode.IsLetter):
 		return "the shell may have removed the quotation marks: put the JSON in single quotes"

@@ -59,7 +59,7 @@ type recipeJSON struct {
 }
 
 func listRecipes(env *cli.Env) {
-	t := cli.Table{Head: []string{"RECIPE", "QUEUE", "WHAT IT SELECTS"}}
+	t := cli.Table{Head: []string{"RECIPE", "QUEUE", "WHAT IT SELECTS"}, Prose: []int{2}}
 	for _, r := range recipes.All() {
 		if env.JSON {
 			env.PrintJSON(recipeJSON{r.Name, r.Queue, r.About, r.Filter, r.TemplateFor(false)})

@@ -96,7 +96,7 @@ func scheduledTable(waiting []inbox.Scheduled, now time.Time) cli.Table {
 			about = message.From + ": " + humanize.OneLine(message.Text, service.MaxSummary)
 		}
 		t.Rows = append(t.Rows, []string{strconv.FormatInt(m.Number, 10), humanize.Moment(m.At, now), domain.Escape(m.Queue)})
-		t.Notes = append(t.Notes, domain.Escape(about))
+		t.Notes = append(t.Notes, []string{domain.Escape(about)})
 	}
 	return t
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/domain/localtime"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -28,13 +29,17 @@ the next pull starts:
     new    after all existing items
     2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
 
+--to subscription:OTHER starts where another subscription to the same queue is,
+so that a renamed worker repeats no job.
+
 Seeking backward redelivers items, including acked ones. Items skipped by
 seeking forward do not count as dropped. With --share one, all subscribers share
 the position, and acked, leased or parked items are not redelivered. Acks,
 leases and counters are unchanged.`,
 		Example: `  tundish seek builds --as reviewer --to 17
   tundish seek builds --as reviewer --to new
-  tundish seek builds --as reviewer --to 2h`,
+  tundish seek builds --as reviewer --to 2h
+  tundish seek dispatch --as worker --to subscription:shipping`,
 		Args: cli.Operands("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if !cmd.Flags().Changed("as") {
@@ -48,15 +53,25 @@ leases and counters are unchanged.`,
 			if err != nil {
 				return err
 			}
-			if request.To, err = parsePosition(to, now); err != nil {
-				return err
+			other, isOther := strings.CutPrefix(to, "subscription:")
+			if !isOther {
+				other = ""
+				if request.To, err = parsePosition(to, now); err != nil {
+					return err
+				}
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
+				if isOther {
+					if request.To, err = service.PlaceOf(cmd.Context(), in, other, request); err != nil {
+						return err
+					}
+				}
 				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(cmd.Context(), request) })
 				if err != nil {
 					return err
 				}
 				printSeekResult(env, request, done)
+				env.Notes(service.SeekNotes(cmd.Context(), in, request, done, other))
 				return nil
 			})
 		},
@@ -69,7 +84,7 @@ leases and counters are unchanged.`,
 
 // parsePosition parses the value of --to. A bare number is the id of an item.
 func parsePosition(text string, now int64) (inbox.Place, error) {
-	const forms = "use an item's id, new, all, @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2h for two hours ago"
+	const forms = "use an item's id, new, all, subscription:NAME, @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2h for two hours ago"
 	switch {
 	case text == "all":
 		return inbox.Place{}, nil

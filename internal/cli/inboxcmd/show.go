@@ -2,6 +2,7 @@ package inboxcmd
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 )
@@ -20,19 +22,21 @@ import (
 func Show(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "show ID",
-		Short: "Print one item",
-		Long: `Print one item as indented JSON, with its acks. On a terminal, a message or news
-of a branch is printed as text, unless you pass --json.
+		Short: "Print one item, and say what has become of it",
+		Long: `Print one item. On a terminal, also say what has become of it in each
+subscription, or why it has not arrived. Filters are tried as they are now,
+because no record says what an earlier one made of the item.
 
-On a terminal and with --json, "states" says what became of a job in each
-subscription with --share one: waiting, running, retrying, done, dead or skipped.`,
+A pipe gets the item as indented JSON, with its acks. --json adds "deliveries",
+with what a terminal shows, and "states", with a word for each subscription that
+has --share one: waiting, running, retrying, done, dead or skipped.`,
 		Example: "  tundish show 17",
 		Args:    cli.Operands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var tags Tags
 			id, err := tags.ID(args[0])
 			if err != nil {
-				return err
+				return explainOtherKind(cmd.Context(), env, args[0], err)
 			}
 			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
 				if err := tags.Check(cmd.Context(), in); err != nil {
@@ -45,30 +49,56 @@ subscription with --share one: waiting, running, retrying, done, dead or skipped
 				if err != nil {
 					return err
 				}
-				if env.JSON {
-					return env.PrintRaw(item.JSON())
-				}
-				if mail := service.TextOf(item.Item); mail != "" && env.Tabular() && !env.IsInAgent() {
-					printMail(env, item.Item, mail)
-					return nil
-				}
-				if !env.Tabular() {
-					item.States = nil // scripts compare this output (LIB-11.3)
-				}
-				text := env.EscapeJSON(item.JSON())
-				if !json.Valid(text) {
-					return &domain.Error{
-						Code: domain.Corrupt, Text: fmt.Sprintf("the payload of item %d is not JSON", id),
-						Remedy: "tundish check finds other damage",
-					}
-				}
-				env.PrintIndented(text)
-				return nil
+				return showItem(cmd.Context(), env, in, item)
 			})
 		},
 	})
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON on one line")
 	return cmd
+}
+
+// explainOtherKind gives the error about an operand that is no item's id a better remedy, if the operand
+// names something else.
+func explainOtherKind(ctx context.Context, env *cli.Env, name string, notAnID error) error {
+	advice := ""
+	_ = env.WithInbox(ctx, func(in *app.Inbox) error { // without names there is no advice
+		all, err := service.ReadDirectory(ctx, in)
+		advice = env.KindAdvice(all, name)
+		return err
+	})
+	if isNumber := strings.Trim(name, "0123456789") == ""; advice == "" || isNumber {
+		return notAnID
+	}
+	return cli.Usage(advice, "%q is not an item's id", domain.Shorten(name))
+}
+
+func showItem(ctx context.Context, env *cli.Env, in *app.Inbox, item app.Job) (err error) {
+	var deliveries []tracking.Delivery
+	if env.JSON || env.Tabular() { // scripts compare the output of a pipe (LIB-11.3)
+		if deliveries, err = service.Deliveries(ctx, in, item.Item); err != nil {
+			return err
+		}
+	} else {
+		item.States = nil
+	}
+	object := withDeliveries(item.JSON(), deliveries)
+	switch mail := service.TextOf(item.Item); {
+	case env.JSON:
+		return env.PrintRaw(object)
+	case !json.Valid(object):
+		return &domain.Error{
+			Code: domain.Corrupt, Text: fmt.Sprintf("the payload of item %d is not JSON", item.ID),
+			Remedy: "tundish check finds other damage",
+		}
+	case !env.Tabular() || env.IsInAgent():
+		env.PrintIndented(env.EscapeJSON(object))
+		return nil
+	case mail != "":
+		printMail(env, item.Item, mail)
+	default:
+		printItem(env, item.Item)
+	}
+	return printDeliveries(ctx, env, in, item.Item, deliveries)
 }
 
 // printMail prints the text of an item for a person, below a line that says where it is from (CMD-0.9).

@@ -61,7 +61,7 @@ func NoMailText(env *cli.Env) string {
 
 // AgentsText returns the tables of agents and of their sessions for a terminal (SES-8).
 func AgentsText(env *cli.Env, agents []service.Agent) string {
-	sessions := cli.Table{Head: []string{"SESSION", "STATE", "HOST", "BRANCH", "FOLDER"}, UncutColumns: 2}
+	sessions := cli.Table{Head: []string{"SESSION", "STATE", "HOST", "BRANCH", "FOLDER"}, Prose: []int{4}}
 	for _, a := range agents {
 		for _, s := range a.Wake.Sessions {
 			folder := humanize.Path(s.Folder, env.Getenv("HOME"))
@@ -95,7 +95,7 @@ func stateText(s session.Session, now time.Time) string {
 }
 
 func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
-	t := cli.Table{Head: []string{"AGENT", "UNREAD", "OLDEST", "LEASED", "LAST MAIL", "LISTENING", "WOKEN TODAY"}, UncutColumns: 1}
+	t := cli.Table{Head: []string{"AGENT", "UNREAD", "OLDEST", "LEASED", "LAST MAIL", "LISTENING", "WOKEN TODAY"}}
 	you := personName(env)
 	for _, a := range agents {
 		oldest, last := "", "never"
@@ -134,7 +134,7 @@ func listeningText(a service.Agent, you string) string {
 }
 
 func queueTable(queues []service.Queue, now int64) cli.Table {
-	t := cli.Table{Head: []string{"QUEUE", "ITEMS", "SCHEDULED", "READ BY"}}
+	t := cli.Table{Head: []string{"QUEUE", "ITEMS", "SCHEDULED", "READ BY"}, Prose: []int{3}}
 	for _, q := range queues {
 		scheduled := ""
 		if q.Scheduled > 0 {
@@ -153,14 +153,14 @@ func subscriptionTable(bindings []app.BindingStatus, all app.Overview, now int64
 		}
 	}
 	t := cli.Table{
-		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "CURSOR", "UNREAD", "DUE", "DROPPED", "ERRORS", "PARKED", "LAST ERROR"},
-		Brief: []string{"NAME", "WHO", "QUEUE", "POS", "UNREAD", "DUE", "DROP", "ERRS", "PARK", "LAST ERR"},
+		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "POSITION", "UNREAD", "DUE", "PARKED", "DROPPED", "ERRORS", "LAST ERROR"},
+		Prose: []int{9},
 	}
 	for _, b := range bindings {
 		b.Unread = unread[[2]string{b.Subscription, b.Subscriber}]
 		t.Rows = append(t.Rows, []string{
 			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), number(b.Unread), humanize.Distance(max(b.NextAt, now), now),
-			number(b.Counts.Dropped), number(b.Counts.Errors), number(b.Counts.Parked), statusError(b),
+			number(b.Counts.Parked), number(b.Counts.Dropped), number(b.Counts.Errors), statusError(b),
 		})
 	}
 	return t

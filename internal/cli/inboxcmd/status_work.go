@@ -34,7 +34,7 @@ type workRow struct {
 // workSection has a row for each watched branch, and for each open agent that has none (SEE-1.7).
 func (s screen) workSection() cli.Section {
 	rows, resting := s.workRows()
-	table := cli.Table{Head: []string{"AGENT", "STATE", "BRANCH", strings.ToUpper(pullWord(s.Branches)), "CHECKS"}, UncutColumns: 2, Uncut: []int{3}}
+	table := cli.Table{Head: []string{"AGENT", "STATE", "BRANCH", strings.ToUpper(pullWord(s.Branches)), "CHECKS"}, Prose: []int{2, 4}}
 	for _, row := range rows {
 		table.Rows = append(table.Rows, row.cells)
 	}

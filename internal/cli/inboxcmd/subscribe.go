@@ -23,6 +23,7 @@ type subscribeFlags struct {
 	filter, selection, limit, consume    string
 	share, every, template, lease, start string
 	attempts                             string
+	dryRun                               bool
 	recipe                               recipeFlags
 }
 
@@ -42,6 +43,9 @@ To spread work with --share one, add --limit 1. Otherwise the first subscriber
 to pull takes as many items as fit in its output. With --consume on-ack, an
 agent's hooks then bring it one job at a time, and renew its lease while it works.
 
+--dry-run stores nothing, and prints what the filter and the template make of
+the newest 20 items. It needs neither NAME nor --as.
+
 --recipe uses predefined rules and makes NAME optional. "tundish recipes" lists
 them.`,
 		Example: `  tundish subscribe builds --as reviewer --queue ci --filter '.payload.ok == false'
@@ -49,9 +53,10 @@ them.`,
   tundish subscribe digest --as lead --queue ci --select latest --limit 5 --every 1h
   tundish subscribe state --as fixer --queue ci --select latest-per-key
   tundish subscribe builds --as fixer
+  tundish subscribe --queue ci --filter '.payload.ok == false' --dry-run
   tundish subscribe --as fixer --recipe github-ci --here`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.printOnly { // useRecipe reports a missing --recipe
+			if flags.dryRun || cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.printOnly { // useRecipe reports a missing --recipe
 				return cli.Operands("[NAME]")(cmd, args)
 			}
 			return cli.Operands("NAME")(cmd, args)
@@ -78,6 +83,9 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 	rules, err := f.buildRules(cmd.Flags())
 	if err != nil {
 		return err
+	}
+	if f.dryRun && !f.recipe.printOnly {
+		return f.rehearse(cmd.Context(), env, wanted.name, rules)
 	}
 	if !cmd.Flags().Changed("as") {
 		return cli.Missing(cmd, "--as WHO")
@@ -131,6 +139,7 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.lease, "lease", "600s", "with --share one --consume on-ack: a pull leases its items for this `DURATION`")
 	flags.StringVar(&f.attempts, "max-attempts", "3", "park an item after `N` leases without an ack")
 	flags.StringVar(&f.start, "start", "all", "`WHERE` to begin: all to include existing items, new to skip them")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "store nothing, and try the rules on the newest items")
 	f.recipe.define(flags)
 }
 

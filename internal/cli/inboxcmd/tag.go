@@ -4,9 +4,11 @@ import (
 	"context"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
@@ -54,6 +56,9 @@ func (t *Tags) IDs(args []string) ([]int64, error) {
 	ids := make([]int64, 0, len(args))
 	for _, arg := range args {
 		id, err := t.ID(arg)
+		if err != nil && len(args) > 1 && inbox.CheckSubscription(arg) == nil && unicode.IsLetter(rune(arg[0])) {
+			err = cli.Usage("it is the number after # in [queue#id], and a subscription is named with --subscription", "%q is not an item's id", domain.Shorten(arg))
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -37,8 +37,11 @@ still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 			text := ""
 			if len(args) == 3 && args[2] != "-" {
 				text = args[2]
-			} else if text, err = readPrompt(env); err != nil {
-				return err
+			} else {
+				env.NoteTyping(fmt.Sprintf("the workspace is %q and the session %q; the text would be the third argument", args[0], args[1]))
+				if text, err = readPrompt(env); err != nil {
+					return err
+				}
 			}
 			return withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
 				entry, err := service.Accept(cmd.Context(), args[0], args[1], flags.user, flags.id, text, json.RawMessage(flags.model))

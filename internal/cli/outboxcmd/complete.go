@@ -36,3 +36,18 @@ func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 		return cli.CompleteFrom(names, begun, err)
 	}
 }
+
+// completeIDs returns a shell completion function for a command whose only operand is the id of a prompt.
+func completeIDs(env *cli.Env) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		var ids []string
+		err := withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
+			entries, err := service.List(cmd.Context(), "", "")
+			for i := 0; i < len(entries) && len(args) == 0; i++ {
+				ids = append(ids, domain.Escape(entries[i].ID))
+			}
+			return err
+		})
+		return cli.CompleteFrom(ids, begun, err)
+	}
+}

@@ -21,8 +21,10 @@ func list(env *cli.Env) *cobra.Command {
 		Long: `List undelivered prompts, oldest first, one per line: id, workspace, session,
 status, attempts= (failed sends), due=, unknown= (1 if the last send may have
 arrived), reason= (why it is in error or parked), blocked=, prior_since= (when
-the receiver began deciding on an earlier attempt) and last_error=. Only --json
-includes the text.`,
+the receiver began deciding on an earlier attempt) and last_error=. --json includes
+the text, and a terminal gets a table with its beginning.
+
+"outbox show ID" explains one prompt, also a delivered one.`,
 		Example:           "  tundish outbox list\n  tundish outbox list web ses_1 --json",
 		Args:              cli.Operands("[WORKSPACE]", "[SESSION]"),
 		ValidArgsFunction: completeEntries(env, 2),
@@ -75,19 +77,17 @@ func entryLine(e outbox.Entry, now time.Time) string {
 // entryTable returns the entries as a table for a terminal. What keeps an entry from being sent can
 // be long, so it goes into a note below the entry's row.
 func entryTable(entries []outbox.Entry, now time.Time) cli.Table {
-	t := cli.Table{
-		Head:  []string{"ID", "WORKSPACE", "SESSION", "STATUS", "ATTEMPTS", "DUE"},
-		Brief: []string{"ID", "SPACE", "SESSION", "STATUS", "TRIES", "DUE"}, UncutColumns: 1,
-	}
+	t := cli.Table{Head: []string{"WORKSPACE", "SESSION", "STATUS", "DUE", "ID", "ATTEMPTS", "PROMPT"}, Prose: []int{6}}
 	for _, e := range entries {
 		due := dueIn(e, now)
 		if e.Waits() && e.NextAttemptAt.After(now) {
 			due = humanize.Distance(e.NextAttemptAt.Unix(), now.Unix())
 		}
 		t.Rows = append(t.Rows, []string{
-			domain.Escape(e.ID), domain.Escape(e.WorkspaceID), domain.Escape(e.SessionID), domain.Escape(e.Status), strconv.Itoa(e.Attempts), due,
+			domain.Escape(e.WorkspaceID), domain.Escape(e.SessionID), domain.Escape(e.Status), due, domain.Escape(e.ID),
+			strconv.Itoa(e.Attempts), cli.Excerpt(e.Text),
 		})
-		t.Notes = append(t.Notes, strings.Join(entryProblems(e), "; "))
+		t.Notes = append(t.Notes, entryProblems(e))
 	}
 	return t
 }

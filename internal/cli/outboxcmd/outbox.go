@@ -39,7 +39,7 @@ independently of the others.`,
 func Commands() []cli.Command {
 	return []cli.Command{
 		{Name: "accept", New: accept}, {Name: "run", New: run, Net: true},
-		{Name: "status", New: status}, {Name: "list", New: list},
+		{Name: "status", New: status}, {Name: "list", New: list}, {Name: "show", New: show},
 		{Name: "retry", New: retry, Net: true}, {Name: "dismiss", New: dismiss},
 		{Name: "park", New: park}, {Name: "unpark", New: unpark},
 		{Name: "sweep", New: sweep, Net: true}, {Name: "cleanup", New: cleanup},

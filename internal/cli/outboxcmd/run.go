@@ -34,10 +34,10 @@ func run(env *cli.Env) *cobra.Command {
 
 A route's SPEC is mail:, exec:PROGRAM, an http:// or https:// URL, opencode:URL
 or inbox:QUEUE. mail: sends each prompt as a message to the agent whose name is
-the prompt's session. GLOB limits a route to matching workspaces. PROGRAM's
-arguments are split at spaces; only on Windows can double quotes join them. The
-first matching route wins, and --deliver takes precedence over the
-configuration. Prompts without a route wait.
+the prompt's session. GLOB limits a route to matching workspaces. PROGRAM runs
+without a shell. Its arguments are split at spaces; only on Windows can double
+quotes join them. The first matching route wins, and --deliver takes precedence
+over the configuration. Prompts without a route wait.
 
 --once prints four counts. "sent" and "verified" count sends and verifications,
 including those that have failed. "delivered" counts the prompts that are known

@@ -47,7 +47,7 @@ active worker.`,
 					for i, line := range lines {
 						lines[i] = []string{line[0], strings.Join(line[1:], "  ")}
 					}
-					env.PrintTable(cli.Table{Rows: lines, UncutColumns: 2}) // a long line wraps
+					env.PrintTable(cli.Table{Rows: lines}) // a long line wraps
 					return nil
 				}
 				for _, line := range lines {

@@ -53,6 +53,14 @@ type Result struct {
 	Roles    []string  `json:"roles,omitempty"` // SQL that makes roles for a database on a server
 }
 
+// IsDatabaseHealthy reports whether the database was checked, and nothing is wrong with it or its place.
+func (r Result) IsDatabaseHealthy() bool {
+	isChecked := slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.About == "database" && f.State == settings.Good })
+	return isChecked && !slices.ContainsFunc(r.Findings, func(f Finding) bool {
+		return f.State == settings.Bad && slices.Contains([]string{"database", "schema", "file system", "permissions", "locks", "server"}, f.About)
+	})
+}
+
 // ProblemsFirst returns the findings with those that are wrong first, and those that are ok last.
 func (r Result) ProblemsFirst() []Finding {
 	rank := map[settings.State]int{settings.Bad: 0, settings.Unknown: 1, settings.Note: 1, settings.Good: 2}
@@ -96,13 +104,14 @@ type diagnosis struct {
 	options  Options
 	findings []Finding
 
-	path         string // the database's path or address; empty if the configuration is invalid
-	bindings     []app.BindingStatus
-	bindingsRead bool                      // the database could be read, so bindings is complete
-	agentName    string                    // of the session in whose shell doctor runs; empty for none
-	roles        []string                  // as in Result
-	stuck        []string                  // the sessions that mail cannot wake
-	contacts     map[string]builds.Contact // by server
+	path           string // the database's path or address; empty if the configuration is invalid
+	bindings       []app.BindingStatus
+	bindingsRead   bool // the database could be read, so bindings is complete
+	usesOnlyQueues bool
+	agentName      string                    // of the session in whose shell doctor runs; empty for none
+	roles          []string                  // as in Result
+	stuck          []string                  // the sessions that mail cannot wake
+	contacts       map[string]builds.Contact // by server
 }
 
 // commandLine returns a call of tundish for the same database, for a remedy.
@@ -194,7 +203,11 @@ func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configu
 	if d.bindings, err = in.Status(ctx); err != nil {
 		return err
 	}
-	d.bindingsRead = true
+	names, err := service.ReadDirectory(ctx, in)
+	if err != nil {
+		return err
+	}
+	d.bindingsRead, d.usesOnlyQueues = true, usesOnlyQueues(names)
 	if err := d.checkClock(ctx, in); err != nil {
 		return err
 	}

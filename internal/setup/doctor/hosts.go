@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/setup"
 	"github.com/tundish-go/tundish/internal/setup/settings"
 	"github.com/tundish-go/tundish/internal/shell"
@@ -33,13 +34,25 @@ func (d *diagnosis) checkHosts(ctx context.Context, hosts []settings.Settings) e
 			anyHooked = true
 		}
 	}
-	if anyHooked {
+	switch {
+	case anyHooked:
 		d.checkRecordsWritable()
-	} else if d.options.Host == "" && !d.options.Restored { // an administrator's machine needs no hook
+	case d.options.Host != "" || d.options.Restored: // an administrator's machine needs no hook
+	case d.usesOnlyQueues:
+		d.add("hooks", settings.Note, "no host has a hook of tundish, and queues need none",
+			"to connect an agent, run "+firstInitLine(ctx, d.deps.Deps, place.ForUser()))
+	default:
 		d.bad("hooks", "no host has a hook of tundish, in your configuration or in this project's",
 			"for example, run "+firstInitLine(ctx, d.deps.Deps, place.ForUser()))
 	}
 	return nil
+}
+
+// usesOnlyQueues reports whether an inbox has queues, and none of them is for an agent (SETUP-6.9).
+func usesOnlyQueues(all service.Directory) bool {
+	queues := all.QueueNames()
+	isForAgents := func(queue string) bool { return inbox.MailboxOwner(queue) != "" || queue == inbox.WatchQueue }
+	return len(queues) > 0 && !slices.ContainsFunc(queues, isForAgents)
 }
 
 // checkHost checks the hooks of one host in the user's files and in the project's, and reports whether it has

@@ -1,0 +1,25 @@
+package outbox
+
+import (
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+var _ private.PromptReader = (*reader)(nil)
+
+// Prompt implements [private.PromptReader].
+func (r *reader) Prompt(id string) (storage.DeliveredRecord, bool, error) {
+	var entry entryRow
+	if ok, err := r.tx.Get(&entry, "SELECT "+entryColumns+" FROM outbox_entry WHERE id = ?", id); ok || err != nil {
+		return storage.DeliveredRecord{Entry: entry.entry().Readable()}, ok, err
+	}
+	var delivered deliveredRow
+	ok, err := r.tx.Get(&delivered, "SELECT "+deliveredColumns+" FROM outbox_delivered WHERE id = ?", id)
+	return delivered.record(), ok, err
+}
+
+// Figure implements [private.PromptReader].
+func (r *reader) Figure(name string) (value int64, err error) {
+	_, err = r.tx.Get(&value, "SELECT value FROM outbox_figure WHERE name = ?", name)
+	return value, err
+}

@@ -1,0 +1,34 @@
+package outbox
+
+import (
+	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+var _ private.PromptReader = reader{}
+
+// Prompt implements [private.PromptReader].
+func (r reader) Prompt(id string) (record storage.DeliveredRecord, ok bool, err error) {
+	entries, err := queryEntries(r.tx, entryColumns, "WHERE id = $1", id)
+	if len(entries) > 0 {
+		return storage.DeliveredRecord{Entry: entries[0]}, true, err
+	}
+	if err != nil {
+		return record, false, err
+	}
+	rows, err := db.Collect(r.tx, deliveredDest, "SELECT "+deliveredColumns+" FROM outbox_delivered WHERE id = $1", id)
+	if len(rows) == 0 {
+		return record, false, err
+	}
+	return rows[0].record(), true, err
+}
+
+// Figure implements [private.PromptReader].
+func (r reader) Figure(name string) (int64, error) {
+	values, err := db.Collect(r.tx, func(value *int64) []any { return []any{value} }, "SELECT value FROM outbox_figure WHERE name = $1", name)
+	if len(values) == 0 {
+		return 0, err
+	}
+	return values[0], err
+}

@@ -1,0 +1,142 @@
+package cli
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// meaning has the words that people know from other tools, and what to do here instead (SURE-4). They are
+// no aliases, so none of them is frozen. cobra's SuggestFor could name only a command, without its flags.
+type meaning struct{ words, advice string }
+
+func adviceFor(word string, meanings []meaning) string {
+	for _, m := range meanings {
+		if slices.Contains(strings.Fields(m.words), word) {
+			return m.advice
+		}
+	}
+	return ""
+}
+
+func commandMeanings() []meaning {
+	return []meaning{
+		{"ask", "to ask and wait for the answer, run tundish send WHO TEXT --wait 10m"},
+		{"resume unpause", "tundish pause --lift ends a pause, and tundish status shows how to resume an agent that has work left"},
+		{"completion completions", "tundish gen-completions SHELL prints the completions for bash, zsh or fish"},
+		{"queue queues topic topics stream streams ls", "tundish list names the queues, tundish list QUEUE shows the items of one, and tundish purge QUEUE deletes those"},
+		{"items jobs job messages events cat head browse search find grep pending count", "tundish list QUEUE shows the items of a queue, and what has become of them"},
+		{"peek", "tundish list QUEUE shows a queue's items, and tundish pull NAME --as WHO --peek what a subscriber gets next"},
+		{"tail", "tundish list QUEUE shows the newest items, and tundish follow NAME --as WHO prints new ones as they arrive"},
+		{"sub subs subscription subscribers consumer consumers readers groups rules filters lag backlog",
+			"tundish subscriptions lists the subscriptions with their rules, and tundish subscribe creates one"},
+		{"workers worker leases running", "tundish subscriptions names the workers, and tundish list QUEUE shows which job each has"},
+		{"get why explain describe inspect info view trace item",
+			"tundish show ID explains an item, tundish subscriptions NAME a subscription, and tundish outbox show ID a prompt"},
+		{"dead dlq parked failed failures errors deadletter deadletters dead-letter dead-letters", "tundish list --parked shows the items that have failed on every attempt"},
+		{"retry requeue redrive redeliver", "tundish unpark ID --subscription NAME retries a dead letter, and tundish outbox retry ID a prompt"},
+		{"replay rewind reset skip offset cursor", "tundish seek NAME --as WHO --to all|new|ID|TIME moves a reader back or forward"},
+		{"filter template test try preview dry-run", "tundish subscribe --queue QUEUE --filter EXPRESSION --dry-run tries a filter or a template on the newest items"},
+		{"config configuration settings", "tundish check checks ~/.config/tundish/config.yml, tundish retention QUEUE shows its limits, and tundish docs cli-reference explains it"},
+		{"limits limit ttl", "tundish retention QUEUE shows how long a queue keeps its items"},
+		{"rm remove del drop clear flush truncate empty", "tundish purge QUEUE deletes the items of a queue, and tundish delete NAME a subscription"},
+		{"push put enqueue add post produce emit", "tundish publish QUEUE JSON stores an item"},
+		{"create new", "tundish publish QUEUE JSON creates a queue with its first item, and tundish subscribe a subscription"},
+		{"consume receive read fetch pop dequeue next take", "tundish pull NAME --as WHO prints a subscription's next items"},
+		{"done complete finish acknowledge", "tundish ack ID --as WHO marks an item as done"},
+		{"fail reject release", "tundish nack ID --as WHO gives an item back"},
+		{"schedule scheduled cancel", "tundish publish --delay schedules an item, tundish list --scheduled shows those, and tundish unschedule cancels one"},
+		{"prompt prompts", "tundish outbox list shows the undelivered prompts, and tundish outbox show ID any one"},
+		{"health diagnose", "tundish doctor checks everything, and tundish check only the database"},
+		{"history logs", "tundish log shows what has happened to your agents, and tundish list QUEUE to a queue's items"},
+	}
+}
+
+func outboxMeanings() []meaning {
+	return []meaning{
+		{"send add publish push put enqueue submit", "tundish outbox accept WORKSPACE SESSION TEXT stores a prompt"},
+		{"get result describe inspect info why explain history log logs delivered reply",
+			"tundish outbox show ID says what has become of a prompt, and tundish outbox list shows the undelivered ones"},
+		{"ls pending failed dead errors", "tundish outbox list shows the undelivered prompts"},
+		{"rm remove delete cancel drop", "tundish outbox dismiss ID deletes a prompt"},
+		{"start worker deliver flush routes route", "tundish outbox run delivers prompts, by the routes of --deliver or outbox.routes"},
+		{"pause resume", "tundish outbox park WORKSPACE holds prompts back, and tundish outbox unpark releases them"},
+	}
+}
+
+// flagMeanings returns the advice for flags that a command lacks. One that is for this command comes first.
+func flagMeanings(cmd *cobra.Command) []meaning {
+	const pullsNoLimit = "a pull's limit is a rule: tundish subscribe takes --limit, and here --max-bytes limits the output"
+	meanings := map[string][]meaning{
+		"publish":       {{"queue", "the queue comes first: tundish publish QUEUE JSON"}, {"file f", "give a file as standard input: tundish publish QUEUE <FILE"}},
+		"pull":          {{"limit n count", pullsNoLimit}, {"dry-run", "did you mean --peek?"}, {"queue subscription", "name the subscription first: tundish pull NAME --as WHO"}},
+		"subscriptions": {{"queue all", "without a NAME it lists all subscriptions, each with its queue"}},
+		"list": {
+			{"queue", "name the queue first: tundish list QUEUE"}, {"subscriptions", "tundish subscriptions lists them"},
+			{"dead failed dlq errors", "did you mean --parked?"}, {"all a", "--limit -1 lists all items"},
+			{"filter", "--jq 'select(…)' filters the listed items, and tundish subscribe --dry-run tries a filter"},
+			{"state status", "--parked lists the dead letters, and --unacked the items that are not done"},
+		},
+	}[strings.TrimPrefix(cmd.CommandPath(), "tundish ")]
+	for flag, words := range map[string]string{"json": "o output format", "limit": "n count", "yes": "y force", "as": "worker consumer subscriber"} {
+		if cmd.Flags().Lookup(flag) != nil {
+			meanings = append(meanings, meaning{words, "did you mean --" + flag + "?"})
+		}
+	}
+	return meanings
+}
+
+func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
+	meanings, owner := outboxMeanings(), ""
+	if !parent.HasParent() {
+		meanings, owner = commandMeanings(), env.parentOfSubcommand(name)
+	}
+	parent.SuggestionsMinimumDistance = 2
+	remedy := parent.CommandPath() + " --help lists the commands"
+	if advice := adviceFor(name, meanings); advice != "" {
+		remedy = advice
+	} else if owner != "" {
+		remedy = "did you mean tundish " + owner + " " + name + "?"
+	} else if near := parent.SuggestionsFor(name); len(near) > 0 {
+		remedy = "did you mean " + strings.Join(near, " or ") + "?"
+	}
+	return Usage(remedy, "there is no command %q", domain.Shorten(name))
+}
+
+// flagError returns the usage error for an invalid flag. If the command itself does not exist, it reports
+// that instead.
+func (env *Env) flagError(cmd *cobra.Command, err error) error {
+	if words := cmd.Flags().Args(); cmd.HasSubCommands() && len(words) > 0 {
+		return env.unknownCommand(cmd, words[0])
+	}
+	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.parentOfSubcommand(env.Args[at]) != "" {
+		return env.unknownCommand(cmd, env.Args[at])
+	}
+	remedy := cmd.CommandPath() + " --help lists the flags"
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		name, short := unknown.GetSpecifiedName(), unknown.GetSpecifiedShortnames()
+		advice, near := adviceFor(name, flagMeanings(cmd)), nearFlags(cmd, name)
+		switch {
+		case len(short) > 1 && cmd.Flag(short) == nil:
+			remedy += "; a name that begins with a dash goes last, after --"
+		case advice != "" && len(short) <= 1:
+			remedy = advice
+		case len(near) > 0 && short == "":
+			remedy = "did you mean " + strings.Join(near, " or ") + "?"
+		}
+		if short != "" {
+			return Usage(remedy, "there is no flag -%s", name)
+		}
+		return Usage(remedy, "there is no flag --%s", name)
+	}
+	text, needs := strings.CutPrefix(err.Error(), "flag needs an argument: ")
+	if needs {
+		text += " needs a value"
+	}
+	return Usage(remedy, "%s", text)
+}

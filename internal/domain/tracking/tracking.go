@@ -1,0 +1,166 @@
+// Package tracking says what has become of an item in a subscription, and why it has not arrived (ASK-2).
+// It uses only what is stored: no record says that a pull has printed an item, or what an earlier filter
+// made of it.
+package tracking
+
+import "github.com/tundish-go/tundish/domain/inbox"
+
+// State is the word for what has become of an item.
+type State string
+
+// The states. The first five mean the same as for a job (LIB-11).
+const (
+	Waiting     State = "waiting"
+	Running     State = "running"
+	Retrying    State = "retrying"
+	Done        State = "done"
+	Dead        State = "dead"
+	Passed      State = "passed"       // every reader's position is past it, and its pull would have left no record
+	Skipped     State = "skipped"      // the position is past it, although it has never been leased
+	Rejected    State = "rejected"     // by the present filter
+	FilterError State = "filter_error" // the present filter fails on it
+	Expired     State = "expired"
+	Broken      State = "broken" // the subscription's rules cannot be used
+)
+
+// FilterOutcome is what the present filter makes of an item. The zero value is a match.
+type FilterOutcome struct {
+	Rejects   bool
+	Error     string
+	IsUntried bool // the time for filters ran out first
+}
+
+// Facts is what a subscription has stored about an item.
+type Facts struct {
+	Subscription inbox.Subscription
+	Bindings     []inbox.Binding
+	Item         inbox.Item
+	Ack          *inbox.Ack   // nil if there is none
+	Lease        *inbox.Lease // nil if there is none
+	LastError    string       // of the last attempt that gave a reason
+	Filter       FilterOutcome
+	Now          int64
+}
+
+// Delivery is what has become of an item in one subscription. Commands print it as JSON.
+type Delivery struct {
+	Subscription string   `json:"subscription"`
+	State        State    `json:"state"`
+	Owner        string   `json:"owner,omitempty"` // who has acked it, or had its last lease
+	At           int64    `json:"at,omitempty"`    // when it was acked, leased, given back or parked
+	Until        int64    `json:"until,omitempty"` // when its lease or the delay of its retry ends
+	Attempts     int64    `json:"attempts,omitempty"`
+	Note         string   `json:"note,omitempty"`
+	Error        string   `json:"error,omitempty"`     // of its last attempt, the filter or the rules
+	Filter       string   `json:"filter,omitempty"`    // if it rejects the item or fails on it
+	PassedBy     []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
+	WaitsFor     []string `json:"waits_for,omitempty"` // the other subscribers
+	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
+}
+
+// NeedsFilter reports whether the state depends on the filter, which decides nothing about an item that
+// has an ack or a lease.
+func (f Facts) NeedsFilter() bool {
+	return f.Ack == nil && f.Lease == nil && f.Subscription.Rules.Filter != ""
+}
+
+// State returns the word for what has become of the item.
+func (f Facts) State() State {
+	rules, hasLease := f.Subscription.Rules, f.Lease != nil
+	isPassed := f.isPassed()
+	switch {
+	case f.Ack != nil:
+		return Done
+	case hasLease && f.Lease.IsParked(rules, f.Now):
+		return Dead
+	case hasLease && f.Lease.Held(f.Now):
+		return Running
+	case f.Subscription.Broken != "":
+		return Broken
+	case f.Filter.Error != "":
+		return FilterError
+	case f.Filter.Rejects:
+		return Rejected
+	case isPassed && !hasLease && !GrantsLeases(rules):
+		return Passed
+	case f.Item.Expired(f.Now):
+		return Expired
+	case hasLease:
+		return Retrying
+	case isPassed:
+		return Skipped
+	}
+	return Waiting
+}
+
+// GrantsLeases reports whether a pull under these rules leases its items (PULL-5).
+func GrantsLeases(rules inbox.Rules) bool {
+	return rules.Share == inbox.One && rules.Consume == inbox.OnAck
+}
+
+// TracksWork reports whether a subscription's items are jobs: they go to one reader, or need an ack.
+func TracksWork(sub inbox.Subscription) bool {
+	return sub.Rules.Share == inbox.One || sub.Rules.Consume == inbox.OnAck
+}
+
+func (f Facts) isPassed() bool {
+	if f.Subscription.Rules.Share == inbox.One {
+		return f.Item.ID <= f.Subscription.Scan
+	}
+	passed, others := f.subscribers()
+	return len(passed) > 0 && len(others) == 0
+}
+
+// subscribers divides the subscribers into those whose positions are past the item, and the others.
+func (f Facts) subscribers() (passed, others []string) {
+	for _, b := range f.Bindings {
+		if bound := (inbox.BoundSubscription{Subscription: f.Subscription, Binding: b}); f.Item.ID <= bound.Position() {
+			passed = append(passed, b.Subscriber)
+		} else {
+			others = append(others, b.Subscriber)
+		}
+	}
+	return passed, others
+}
+
+// Delivery returns the state with its details.
+func (f Facts) Delivery() Delivery {
+	d := Delivery{Subscription: f.Subscription.Name, State: f.State(), Error: f.LastError}
+	if l := f.Lease; l != nil {
+		d.Owner, d.At, d.Attempts = l.Owner, l.Granted, l.Attempts
+		if l.Live(f.Now) {
+			d.Until = l.Until
+		}
+	}
+	switch d.State {
+	case Done:
+		d.Owner, d.At, d.Note = f.Ack.Owner, f.Ack.At, f.Ack.Note
+	case Dead:
+		d.At = f.Lease.Until
+	case Broken:
+		d.Error = f.Subscription.Broken
+	case FilterError:
+		d.Filter, d.Error = f.Subscription.Rules.Filter, f.Filter.Error
+	case Rejected:
+		d.Filter = f.Subscription.Rules.Filter
+	case Waiting, Passed:
+		d.PassedBy, d.WaitsFor = f.subscribers()
+	}
+	d.Explanation = f.explain(d)
+	return d
+}
+
+// Trial is what a filter and a template make of one item, for subscribe --dry-run (ASK-5).
+type Trial struct {
+	Item    int64  `json:"item"`
+	Result  string `json:"result"`          // Match, TemplateError, or the state Rejected, FilterError or Expired
+	Text    string `json:"text,omitempty"`  // what a pull would print
+	Error   string `json:"error,omitempty"` // of the filter or the template
+	Payload []byte `json:"-"`
+}
+
+// The results of a Trial whose item a pull would deliver.
+const (
+	Match         = "match"
+	TemplateError = "template_error"
+)

@@ -1,0 +1,97 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// Directory has the names of an inbox. It costs the same however many items there are.
+type Directory struct{ private.Directory }
+
+// ReadDirectory returns the names of an inbox.
+func ReadDirectory(ctx context.Context, in *app.Inbox) (Directory, error) {
+	all, err := private.InboxOf(in).Directory(ctx)
+	return Directory{all}, err
+}
+
+// QueueNames returns the queues that have items or subscriptions, sorted.
+func (d Directory) QueueNames() (names []string) {
+	for _, q := range d.Queues {
+		names = append(names, q.Queue)
+	}
+	for _, sub := range d.Subscriptions {
+		names = append(names, sub.Rules.Queue)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// SubscriptionNames returns the names of the subscriptions, sorted.
+func (d Directory) SubscriptionNames() (names []string) {
+	for _, sub := range d.Subscriptions {
+		names = append(names, sub.Name)
+	}
+	return names
+}
+
+// Subscription returns the subscription with a name, and whether it exists.
+func (d Directory) Subscription(name string) (inbox.Subscription, bool) {
+	at := slices.IndexFunc(d.Subscriptions, func(sub inbox.Subscription) bool { return sub.Name == name })
+	if at < 0 {
+		return inbox.Subscription{}, false
+	}
+	return d.Subscriptions[at], true
+}
+
+// SubscribersOf returns the subscribers of a subscription, or of all if its name is empty.
+func (d Directory) SubscribersOf(subscription string) (names []string) {
+	for _, b := range d.Bindings {
+		if subscription == "" || b.Subscription == subscription {
+			names = append(names, b.Subscriber)
+		}
+	}
+	return names
+}
+
+// UnreadQueueNote says that no subscription reads a queue, and names one that may have been meant to.
+func (d Directory) UnreadQueueNote(queue string) string {
+	note := "No subscription reads the queue " + queue + "."
+	for _, sub := range d.Subscriptions {
+		other := sub.Rules.Queue
+		if areAlike(queue, other) {
+			return fmt.Sprintf("%s The subscription %s reads %s, so one of the two names may be mistyped.", note, sub.Name, other)
+		}
+	}
+	return note
+}
+
+// emptyQueueNote returns a note if a queue has no items, but one with a similar name has (SURE-1).
+func emptyQueueNote(queue string, withItems []string) string {
+	if slices.Contains(withItems, queue) || inbox.MailboxOwner(queue) != "" {
+		return ""
+	}
+	for _, other := range withItems {
+		if inbox.MailboxOwner(other) == "" && areAlike(queue, other) {
+			return fmt.Sprintf("the queue %s has no items, but %s has; is the name mistyped?", queue, other)
+		}
+	}
+	return ""
+}
+
+func (d Directory) queuesWithItems() (names []string) {
+	for _, q := range d.Queues {
+		names = append(names, q.Queue)
+	}
+	return names
+}
+
+// areAlike reports whether either name may be a typo for the other.
+func areAlike(a, b string) bool {
+	return domain.Similar(a, []string{b}) != "" || domain.Similar(b, []string{a}) != ""
+}

@@ -1,0 +1,61 @@
+package service
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Limit is a retention limit with its source (ASK-6).
+type Limit struct {
+	app.QueueLimit
+	Source  string `json:"source"`
+	Applies bool   `json:"applies"` // to a publish with this configuration
+}
+
+// The values of Limit.Source.
+const (
+	LimitByDefault  = "default"
+	LimitConfigured = "configuration"
+	LimitRemembered = "remembered"
+)
+
+// LimitsInForce returns, for each of the queues, the limit of a configuration and those that the database
+// remembers for other owners. Without queues, it takes all that the inbox or the configuration names.
+func LimitsInForce(ctx context.Context, in *app.Inbox, configured map[string]inbox.Retention, owner string, queues []string) (limits []Limit, _ error) {
+	remembered, err := in.HeldLimits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if len(queues) == 0 {
+		all, err := ReadDirectory(ctx, in)
+		if err != nil {
+			return nil, err
+		}
+		queues = slices.AppendSeq(all.QueueNames(), maps.Keys(configured))
+		for _, limit := range remembered {
+			queues = append(queues, limit.Queue)
+		}
+		slices.Sort(queues)
+	}
+	for _, queue := range slices.Compact(queues) {
+		own, source, ownOwner := inbox.DefaultRetention(), LimitByDefault, ""
+		if listed, isListed := configured[queue]; isListed {
+			own, source, ownOwner = listed, LimitConfigured, owner
+		}
+		limits = append(limits, Limit{app.QueueLimit{Queue: queue, HeldLimit: inbox.HeldLimit{Owner: ownOwner, MaxItems: own.MaxItems, MaxAge: own.MaxAge}}, source, true})
+		for _, other := range remembered {
+			isOwn := other.Owner == domain.Escape(owner)
+			if other.Queue != queue || isOwn && other.Retention() == own {
+				continue
+			}
+			applies := !isOwn && len(inbox.HeldLimits{other.HeldLimit}.Over(own)) > 0 // the next publish replaces its own
+			limits = append(limits, Limit{other, LimitRemembered, applies})
+		}
+	}
+	return limits, nil
+}

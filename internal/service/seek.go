@@ -1,0 +1,60 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// PlaceOf returns the place at which the subscription other is, for a seek in another subscription to its
+// queue (SEEK-4). If each of its subscribers has a position, that of the seek's subscriber counts.
+func PlaceOf(ctx context.Context, in *app.Inbox, other string, seek app.Seek) (inbox.Place, error) {
+	all, err := ReadDirectory(ctx, in)
+	if err != nil {
+		return inbox.Place{}, err
+	}
+	refuse := func(remedy, format string, args ...any) (inbox.Place, error) {
+		return inbox.Place{}, &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf(format, args...), Remedy: remedy}
+	}
+	source, exists := all.Subscription(other)
+	target, targetExists := all.Subscription(seek.Subscription)
+	at := slices.IndexFunc(all.Bindings, func(b inbox.Binding) bool { return b.Subscription == other && b.Subscriber == seek.Subscriber })
+	switch {
+	case !exists:
+		return refuse("tundish subscriptions lists them", "there is no subscription %q", domain.Shorten(other))
+	case source.Broken != "":
+		return refuse("give an item's id instead", "the position of %s is unknown, because %s", other, source.Broken)
+	case targetExists && target.Rules.Queue != source.Rules.Queue:
+		return refuse("name a subscription to the same queue", "%s reads the queue %q, and %s reads %q", other, source.Rules.Queue, target.Name, target.Rules.Queue)
+	case source.Rules.Share == inbox.One:
+		return inbox.Place{Item: source.Scan + 1}, nil
+	case at < 0:
+		return refuse("each of its subscribers has its own, so use the same name in both", "%s has no position in %s", seek.Subscriber, other)
+	}
+	return inbox.Place{Item: all.Bindings[at].Position + 1}, nil
+}
+
+// SeekNotes names the jobs that a seek does not bring back (SURE-1). other is the subscription whose place
+// it has taken, or empty. After an error there are simply no notes.
+func SeekNotes(ctx context.Context, in *app.Inbox, seek app.Seek, done app.Sought, other string) []string {
+	if other != "" {
+		if open, _ := private.InboxOf(in).CountLeases(ctx, other); open > 0 {
+			return []string{fmt.Sprintf("%s still has %s running, retrying or dead, which %s does not take over", other, humanize.Count(open, "job"), seek.Subscription)}
+		}
+		return nil
+	}
+	if !done.Shared || done.Position >= done.From {
+		return nil
+	}
+	if sub, _, _ := in.Subscription(ctx, seek.Subscription); !tracking.GrantsLeases(sub.Rules) {
+		return nil
+	}
+	return []string{"acked items stay done, and dead letters stay parked; to run finished jobs again, publish them again or read them in a new subscription"}
+}
