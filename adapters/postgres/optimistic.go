@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/nullable"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
@@ -49,18 +50,16 @@ func (row *publishRow) call(p private.OptimisticPublish) oneshot.Call {
 	for i, item := range p.Items {
 		expires[i], keys[i], payloads[i] = item.ExpiresAt, item.Key, item.Payload
 	}
-	var dedupes []*string
-	if slices.ContainsFunc(p.Dedupes, func(id string) bool { return id != "" }) {
-		for _, id := range p.Dedupes {
-			dedupes = append(dedupes, nilIfEmpty(id))
-		}
+	dedupes := make([]*string, len(p.Dedupes))
+	for i, id := range p.Dedupes {
+		dedupes[i] = nilIfEmpty(id)
 	}
 	stateKeys, states := stateColumns(p.States)
 	return oneshot.Call{
 		Function: "publish_items",
 		Args: []any{
 			p.Queue, p.Now, inbox.DueAt(p.Now).MadeAfter,
-			expires, keys, payloads, dedupes, p.Now - inbox.DedupeTTL, p.MostForgotten,
+			expires, nullable.Array(keys), payloads, nullable.Array(dedupes), p.Now - inbox.DedupeTTL, p.MostForgotten,
 			inbox.MaxRelease, p.ReleaseBytes, stateKeys, states,
 			p.Room, p.Keep, p.SparedCount, p.After, inbox.Removal(0), inbox.MaxRemoval, p.Sparing, p.YoungAfter,
 		},

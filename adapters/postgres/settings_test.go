@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -63,7 +64,37 @@ func passAwkwardMessages(t *testing.T, address string) {
 	}
 }
 
-// Rules: PG-6.6, PG-6.10, PG-9.1
+// publishMixedBatches publishes messages with and without a key, a dedupe id and an expiry together. A
+// scheduled one makes the last batch take a usual transaction.
+func publishMixedBatches(t *testing.T, address string) {
+	in, later := newClient(t, address), inbox.When{In: 3600}
+	for round := range 4 {
+		messages := []app.Message{{}, {Key: new("k"), Dedupe: fmt.Sprint(round), Expires: later}, {}}
+		if round == 3 {
+			messages = append(messages, app.Message{Release: later})
+		}
+		drafts := make([]app.Draft, len(messages))
+		for i, m := range messages {
+			m.Queue, m.Payload = "mixed", []byte("1")
+			var err error
+			if drafts[i], err = in.Prepare(t.Context(), m); err != nil {
+				t.Fatal(err)
+			}
+		}
+		done, err := in.PublishAll(t.Context(), "mixed", drafts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, m := range messages[:3] {
+			item, err := in.Item(t.Context(), done[i].ID)
+			if err != nil || (item.Key == nil) != (m.Key == nil) || (item.ExpiresAt == 0) != (m.Key == nil) {
+				t.Errorf("message %d of batch %d became %+v: %v", i, round, item, err)
+			}
+		}
+	}
+}
+
+// Rules: PG-6.6, PG-6.10, PG-9.1, PG-9.7
 func TestKeysAndPayloadsStayWholeWithOtherDefaultsOfTheServer(t *testing.T) {
 	short.Skip(t)
 	server, schema := pgtest.Shared(t), url.PathEscape(`My-Team.x "a" 'b' %s $1 \ ü,$$`)
@@ -71,7 +102,7 @@ func TestKeysAndPayloadsStayWholeWithOtherDefaultsOfTheServer(t *testing.T) {
 		"usual": nil,
 		"other": {
 			"bytea_output = escape", "standard_conforming_strings = off", "default_transaction_isolation = serializable", "search_path = ''",
-			"statement_timeout = '1min'", "DateStyle = 'German, DMY'", "TimeZone = 'Asia/Kathmandu'", "extra_float_digits = -5",
+			"statement_timeout = '1min'", "DateStyle = 'German, DMY'", "TimeZone = 'Asia/Kathmandu'", "extra_float_digits = -5", "array_nulls = off",
 		},
 	} {
 		database := fmt.Sprintf("d%x", rand.Uint64())
@@ -81,7 +112,9 @@ func TestKeysAndPayloadsStayWholeWithOtherDefaultsOfTheServer(t *testing.T) {
 		}
 		for way, address := range map[string]string{"directly": server.Address(schema), "through pgbouncer": server.Pooled(schema + "2")} {
 			t.Run(name+" "+way, func(t *testing.T) {
-				passAwkwardMessages(t, strings.Replace(address, "/postgres?", "/"+database+"?", 1))
+				address := strings.Replace(address, "/postgres?", "/"+database+"?", 1)
+				passAwkwardMessages(t, address)
+				publishMixedBatches(t, address)
 			})
 		}
 	}

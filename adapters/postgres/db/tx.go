@@ -169,6 +169,7 @@ func (t *Tx) query(queries []Question, read func(pgx.BatchResults) error) error 
 // results are only checked for errors.
 func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, read func(pgx.BatchResults) error) error {
 	batch := t.queued
+	allowNullElements(&batch, resultCount)
 	// The transaction counts as idle while a large batch is on its way. So raise the idle timeout
 	// now, and let the batch's first statement lower it again.
 	if t.writes && estimatedSize(&batch) > largeBatchBytes {

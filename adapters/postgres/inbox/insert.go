@@ -3,6 +3,7 @@ package inbox
 import (
 	"cmp"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/nullable"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -57,7 +58,7 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 	w.facts.last.Item = max(w.facts.last.Item, ids[n-1]) // an import may have raised it further
 	w.facts.countersChanged = true
 	w.facts.recordInserts(queue, int64(n), ids[n-1])
-	return w.tx.Call("insert_items", queue, ids[n-1], ids, created, expires, keys, payloads)
+	return w.tx.Call("insert_items", queue, ids[n-1], ids, created, nullable.Array(expires), nullable.Array(keys), payloads)
 }
 
 // Remove implements [storage.ItemWriter]. Each condition is written so that only one index fits it.
