@@ -86,13 +86,16 @@ const firstCallFormat = "SELECT %[1]s.%[2]s(%[1]s.lock_inbox($1, $2, $3, $4, $5,
 // lock_inbox before its token. Each statement selects the function's result as one record, and then the
 // time. As a table in FROM, the result would cost the server a twentieth more for a publish.
 func (t *Tx) queueCalls(calls []oneshot.Call, token int64, opening ...any) {
-	format, schema := firstCallFormat, t.db.Quoted()
+	format, schema, suffix := firstCallFormat, t.db.Quoted(), ""
+	if t.db.canCallByQueue.Load() {
+		suffix = unversioned.ByQueue
+	}
 	for i, call := range calls {
 		var callToken *int64
 		if i == len(calls)-1 {
 			callToken = &token
 		}
-		sql, args := fmt.Appendf(make([]byte, 0, 512), format, schema, call.Function), slices.Concat(opening, []any{callToken}, call.Args)
+		sql, args := fmt.Appendf(make([]byte, 0, 512), format, schema, call.Function+suffix), slices.Concat(opening, []any{callToken}, call.Args)
 		for n := len(args) - len(call.Args); n < len(args); n++ {
 			sql = strconv.AppendInt(append(sql, ", $"...), int64(n+1), 10)
 		}

@@ -48,9 +48,9 @@ func (db *DB) checkSQL(p Purpose) string {
 		return ""
 	}
 	schema := Quote(db.Quoted())
-	return fmt.Sprintf(", %s, %s AND has_schema_privilege(%s, 'CREATE'), %s, %s",
-		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), Quote(db.location.schema),
-		unversioned.CanOpen(schema), unversioned.CanSendOneShots(schema))
+	return fmt.Sprintf(", %s, (%s OR %s) AND has_schema_privilege(%s, 'CREATE'), %s, %s, %s",
+		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), unversioned.LacksByQueue(schema), Quote(db.location.schema),
+		unversioned.CanOpen(schema), unversioned.CanSendOneShots(schema), unversioned.CanCallByQueue(schema))
 }
 
 // verifyTimeline returns nil if the transaction with this opening may write.
@@ -68,16 +68,18 @@ func (db *DB) verifyTimeline(opening Row) error {
 	}
 	db.canOpenFast.Store(opening.isTrue(canOpenFastColumn))
 	db.canSendOneShots.Store(opening.isTrue(canSendOneShotsColumn))
+	db.canCallByQueue.Store(opening.isTrue(canCallByQueueColumn))
 	db.timeline.checkedAt.Store(time.Now().UnixNano())
 	db.timeline.passed.Store(&run)
 	return nil
 }
 
-// hasOneShotFunctions reports whether this role can call the functions of one-shot transactions. If not,
-// it makes a check due once in functionsRecheck, because the schema's owner may have created them since.
+// hasOneShotFunctions reports whether this role can call the functions of one-shot transactions. If any
+// is missing, it makes a check due once in functionsRecheck, because the owner may have created it since.
 func (db *DB) hasOneShotFunctions() bool {
 	has := db.canOpenFast.Load() && db.canSendOneShots.Load()
-	if !has && time.Since(time.Unix(0, db.timeline.checkedAt.Load())) > functionsRecheck {
+	hasAll := has && db.canCallByQueue.Load()
+	if !hasAll && time.Since(time.Unix(0, db.timeline.checkedAt.Load())) > functionsRecheck {
 		db.timeline.passed.Store(nil)
 	}
 	return has
@@ -88,8 +90,9 @@ const functionsRecheck = time.Minute
 // adopt runs [timeline.Adopt] and renews the schema's functions, in a transaction of its own. It
 // changes nothing if another process has done so first.
 func (db *DB) adopt(ctx context.Context, op string) error {
-	_, err := db.runAlone(ctx, fmt.Sprintf("%s; SET LOCAL search_path TO %s, pg_temp; %s; %s; COMMIT",
-		db.beginLockedSQL(ctx), db.Quoted(), timeline.Adopt(db.Quoted(), db.timeline.hidden.Load()), unversioned.RenewIfPossible()), 0)
+	_, err := db.runAlone(ctx, fmt.Sprintf("%s; SET LOCAL search_path TO %s, pg_temp; %s; %s; %s; COMMIT",
+		db.beginLockedSQL(ctx), db.Quoted(), timeline.Adopt(db.Quoted(), db.timeline.hidden.Load()),
+		unversioned.RenewIfPossible(), unversioned.CreateByQueueIfPossible()), 0)
 	db.timeline.adopted.Store(err == nil)
 	if hasCode(err, "42P10") { // a primary key is missing; see [Tx.CheckIndexes]
 		return db.truncatedBackupError()

@@ -45,7 +45,9 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	if query.Number != 0 {
 		c.add("number = $%d", query.Number)
 	}
-	if due := query.DueBy; due != nil {
+	if due := query.DueBy; due != nil && r.facts.latestMade <= due.MadeAfter {
+		c.add("at <= $%d", due.AtMost) // alone, this bounds the scan of an index
+	} else if due != nil {
 		c.add("(at <= $%d OR delayed AND made > $%d)", due.AtMost, due.MadeAfter)
 	}
 	if last != nil {

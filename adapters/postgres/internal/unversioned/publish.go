@@ -9,8 +9,9 @@ const byIndex = " LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan SET 
 // come before the first write, so that a refusal needs no error, which the server would log. first_id
 // is then NULL. The states that exist are rows of the table ack, and are compared as their time, note and key.
 // Without [KeyIndex] it refuses the owner's items with keys, so that a usual transaction creates it.
-const publishFunction = `
-CREATE OR REPLACE FUNCTION publish_items(_token bigint, _queue text, _now bigint, _made_after bigint,
+func publishFunction(due dueSearch) string {
+	return `
+CREATE OR REPLACE FUNCTION publish_items` + due.suffix + `(_token bigint, _queue text, _now bigint, _made_after bigint,
   _expires bigint[], _keys text[], _payloads bytea[], _dedupes text[], _forget_before bigint, _most_forgotten bigint,
   _most_released bigint, _release_bytes bigint, _state_keys text[], _states text[],
   _room bigint, _keep bigint, _spared_count bigint, _after bigint, _extra_removed bigint, _most_removed bigint, _sparing boolean, _young_after bigint,
@@ -29,21 +30,7 @@ BEGIN
   INTO _had, states, _any_scheduled, _unusual;
   IF _unusual OR states IS NOT NULL THEN RETURN; END IF;
 
-  IF _any_scheduled THEN
-    SELECT array_agg(number), _keys || array_agg(key), bool_or(dedupe <> '') OR sum(bytes) > _release_bytes
-      OR (SELECT made FROM scheduled WHERE delayed AND made > _made_after ORDER BY made LIMIT 1) IS NOT NULL
-    INTO _due, _all_keys, _unusual
-    FROM (SELECT number, key, dedupe, octet_length(payload) AS bytes FROM scheduled
-      WHERE at <= _now AND (queue = _queue) IS TRUE ORDER BY at, number LIMIT _most_released) AS s;
-    IF _unusual THEN RETURN; END IF;
-    _all_keys := array_remove(_all_keys, NULL);
-    IF cardinality(_all_keys) > 0 AND to_regclass('` + KeyIndex + `') IS NOT NULL THEN
-      IF EXISTS (SELECT FROM unnest(_all_keys) AS k, LATERAL (SELECT FROM scheduled
-        WHERE queue = _queue AND key = k AND ` + NotOvertaken + ` = true AND (number = ANY(_due)) IS NOT TRUE LIMIT 1) AS s)
-      THEN RETURN; END IF;
-    ELSIF cardinality(array_remove(_keys, NULL)) > 0 THEN
-      IF pg_has_role((SELECT relowner FROM pg_class WHERE oid = to_regclass('scheduled')), 'USAGE') THEN RETURN; END IF;
-    END IF;
+  IF _any_scheduled THEN` + chooseDue(due) + `
   END IF;
   IF _dedupes IS NOT NULL THEN
     IF EXISTS (SELECT FROM unnest(_dedupes) AS d, LATERAL (SELECT FROM dedupe WHERE queue = _queue AND id = d LIMIT 1) AS r) THEN RETURN; END IF;
@@ -77,6 +64,27 @@ BEGIN
     SELECT _queue, d, first_id - 1 + n, 0, _now FROM unnest(_dedupes) WITH ORDINALITY AS u (d, n) WHERE d IS NOT NULL;
   END IF;
 END $$;`
+}
+
+// chooseDue is the part of publishFunction that sets _due to the messages to release. It refuses if one
+// has a dedupe id, if they are too large, if a clock was wrong, or if a message would be overtaken.
+func chooseDue(due dueSearch) string {
+	return `
+    SELECT array_agg(number), _keys || array_agg(key), bool_or(dedupe <> '') OR sum(bytes) > _release_bytes
+      OR (SELECT made FROM scheduled WHERE delayed AND made > _made_after ORDER BY made LIMIT 1) IS NOT NULL
+    INTO _due, _all_keys, _unusual
+    FROM (SELECT number, key, dedupe, octet_length(payload) AS bytes FROM scheduled
+      WHERE ` + due.condition + ` ORDER BY ` + due.order + `, number LIMIT _most_released) AS s;
+    IF _unusual THEN RETURN; END IF;
+    _all_keys := array_remove(_all_keys, NULL);
+    IF cardinality(_all_keys) > 0 AND to_regclass('` + KeyIndex + `') IS NOT NULL THEN
+      IF EXISTS (SELECT FROM unnest(_all_keys) AS k, LATERAL (SELECT FROM scheduled
+        WHERE queue = _queue AND key = k AND ` + NotOvertaken + ` = true AND (number = ANY(_due)) IS NOT TRUE LIMIT 1) AS s)
+      THEN RETURN; END IF;
+    ELSIF cardinality(array_remove(_keys, NULL)) > 0 THEN
+      IF pg_has_role((SELECT relowner FROM pg_class WHERE oid = to_regclass('scheduled')), 'USAGE') THEN RETURN; END IF;
+    END IF;`
+}
 
 // chooseOldest is the part of publishFunction that sets _old to the items to remove. They end at the
 // lowest position of an active reader, and before the first leased item. It refuses if an item would

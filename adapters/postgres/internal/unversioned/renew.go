@@ -35,7 +35,7 @@ CREATE OR REPLACE FUNCTION finish(token bigint, last_item bigint, last_pull bigi
 BEGIN
   UPDATE counter SET commits = commits + 1, item = last_item, pull = last_pull, scheduled = last_scheduled WHERE one;
   INSERT INTO token (id) VALUES (token);
-END $$;` + openingFunction + lockFunction + positionFunction + publishFunction + turnFunction
+END $$;` + openingFunction + lockFunction + positionFunction + publishFunction(searchByTime()) + turnFunction(searchByTime())
 }
 
 // NeedsRenewal returns an expression for whether Renew has yet to run in a schema. schema is an SQL

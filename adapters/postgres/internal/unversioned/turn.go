@@ -4,8 +4,9 @@ package unversioned
 // publishFunction, all checks come before the first write. After a refusal, scan_after is NULL. Without
 // the indexes on leases it refuses too, so that a usual turn creates them. [LeasesOn] and [PutAcks]
 // explain the queries for leases.
-const turnFunction = `
-CREATE OR REPLACE FUNCTION take_turn(_token bigint, _sub text, _who text, _queue text, _rules text, _now bigint, _granted_after bigint,
+func turnFunction(due dueSearch) string {
+	return `
+CREATE OR REPLACE FUNCTION take_turn` + due.suffix + `(_token bigint, _sub text, _who text, _queue text, _rules text, _now bigint, _granted_after bigint,
   _held bigint[], _held_granted bigint[], _held_until bigint[], _held_attempts bigint[], _acked bigint[],
   _put bigint[], _put_owner text[], _put_granted bigint[], _put_until bigint[], _put_attempts bigint[], _put_parked boolean[],
   _removed_states text[], _state_keys text[], _state_notes text[],
@@ -17,7 +18,7 @@ DECLARE
   _rows tid[]; _retry_rows tid[]; _retried bigint[]; _new bigint[] := '{}';
   _unusual boolean; _to bigint; _taken bigint; _pull bigint;
 BEGIN
-  SELECT s.scan, (SELECT at FROM scheduled WHERE at <= _now AND (queue = _queue) IS TRUE ORDER BY at LIMIT 1) IS NOT NULL,
+  SELECT s.scan, (SELECT at FROM scheduled WHERE ` + due.condition + ` ORDER BY ` + due.order + ` LIMIT 1) IS NOT NULL,
     _wanted > 0 AND (s.dropped + s.errors + s.parked + b.dropped + b.errors + b.parked > 0 OR s.scan < _after
       OR (SELECT granted FROM lease WHERE subscription = _sub AND NOT parked AND granted > _granted_after ORDER BY granted LIMIT 1) IS NOT NULL
       OR (SELECT attempts FROM lease WHERE subscription = _sub AND NOT parked AND attempts > 0 AND attempts >= _max_attempts
@@ -57,6 +58,7 @@ BEGIN
     SELECT _sub, i, _who, _now, _until, n, false FROM unnest(ids, tries) AS u (i, n);
   END IF;
 END $$;`
+}
 
 // chooseItems is the part of turnFunction that reads the next retries and new items. The kind that goes
 // first gets as many of the wanted places as it can fill. It refuses if one of the items is missing, has

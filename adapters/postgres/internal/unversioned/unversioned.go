@@ -11,7 +11,7 @@ import (
 )
 
 // IndexNames is a regular expression for the names of this package's indexes.
-const IndexNames = "open_lease_|" + KeyIndex + "|" + ReadyIndex
+const IndexNames = "open_lease_|" + KeyIndex + "|" + ReadyIndex + "|" + DueIndex
 
 // ReadyIndex lists the prompts that wait for no retry. A worker of the outbox creates it.
 const ReadyIndex = "outbox_entry_ready"
