@@ -30,6 +30,7 @@ import (
 // asks about later times. It fails only if none within a day gives a later run.
 //
 // A key has one schedule. Two calls with the same queue and key lose runs, so the second logs a warning.
+// The calls on one Inbox work one at a time, so next should return quickly.
 //
 // Runs are published only while some replica is in this call. After an outage, the first missed run
 // comes late. If others were missed too, they are skipped, and the next time is computed from the present.
@@ -105,6 +106,11 @@ func (j periodicJob) run(ctx context.Context) error {
 
 // advance publishes the run that is due, if there is one, and stores the time of the next.
 func (j periodicJob) advance(ctx context.Context) (periodic.Plan, error) {
+	if err := j.calls.acquire(ctx); err != nil {
+		return periodic.Plan{}, err
+	}
+	defer j.calls.release()
+
 	var stored periodic.Progress
 	state, err := j.in.State(ctx, fmt.Sprintf("tundish-periodic/%.16x", sha256.Sum256([]byte(j.queue+"\n"+j.key))))
 	if err != nil {

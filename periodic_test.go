@@ -3,8 +3,11 @@ package tundish_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -154,5 +157,29 @@ func TestSecondScheduleWithAKeyIsWarnedOf(t *testing.T) {
 		equal(t, "warnings after a restart, and of other queues and keys", s.warnings("already running"), 0)
 		publishFor(s.Inbox, time.Second, "k", every(week))
 		equal(t, "warnings", s.warnings("already running"), 1)
+	})
+}
+
+// Rules: LIB-12.7
+func TestSchedulesThatAreDueTogetherWorkOneAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		box, start := tundishtest.Open(t, tundish.Options{}), time.Now()
+		var working, overlaps atomic.Int32
+		slowly := func(t time.Time) time.Time {
+			if working.Add(1) > 1 {
+				overlaps.Add(1)
+			}
+			defer working.Add(-1)
+			time.Sleep(time.Second) // on the fake clock
+			return onTheHour(t)
+		}
+		var calls sync.WaitGroup
+		for n := range 20 {
+			calls.Go(func() { publishFor(box, 90*time.Minute, fmt.Sprint(n), slowly) })
+			calls.Go(func() { publishFor(box, 2500*time.Millisecond, fmt.Sprint("ends early ", n), slowly) })
+		}
+		calls.Wait()
+		equal(t, "overlaps", overlaps.Load(), 0)
+		equal(t, "the runs", runsSince(box, start), strings.TrimSpace(strings.Repeat("1h0m0s ", 20)))
 	})
 }
