@@ -1,9 +1,8 @@
 package main
 
 import (
-	"context"
-	"fmt"
-	"os/exec"
+	"os"
+	"path/filepath"
 	"strings"
 )
 
@@ -46,10 +45,10 @@ func acceptPrompt(at *site) (string, error) {
 	if err := at.step("send", "w", "hello", "--as", "ann"); err != nil {
 		return "", err
 	}
-	words := at.command("outbox", "accept", "web", "w", "run the tests")
-	id, err := exec.CommandContext(context.Background(), words[0], words[1:]...).Output()
-	if err != nil {
-		return "", fmt.Errorf("outbox accept: %w", err)
+	printed := filepath.Join(filepath.Dir(at.db), "prompt-id")
+	if _, err := run(command{args: at.command("outbox", "accept", "web", "w", "run the tests"), output: printed}); err != nil {
+		return "", err
 	}
-	return strings.TrimSpace(string(id)), nil
+	id, err := os.ReadFile(printed)
+	return strings.TrimSpace(string(id)), err
 }

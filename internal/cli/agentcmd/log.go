@@ -76,9 +76,7 @@ separated by tabs.`,
 				if env.JSON {
 					return nil
 				}
-				if len(page.Entries) == 0 && query.Agent != "" {
-					noteIfQueue(cmd.Context(), env, s, query.Agent)
-				}
+				noteIfQueue(cmd.Context(), env, s, query.Agent, page)
 				return noteAgenda(cmd.Context(), env, s, query.Agent)
 			})
 		},
@@ -90,7 +88,10 @@ separated by tabs.`,
 }
 
 // noteIfQueue leads to the items of a queue whose name was given for an agent's (SURE-5).
-func noteIfQueue(ctx context.Context, env *cli.Env, s *service.Service, name string) {
+func noteIfQueue(ctx context.Context, env *cli.Env, s *service.Service, name string, page service.History) {
+	if name == "" || len(page.Entries) > 0 {
+		return
+	}
 	if all, err := service.ReadDirectory(ctx, s.Inbox); err == nil && slices.Contains(all.QueueNames(), name) {
 		env.Note("%s", env.KindAdvice(all, name))
 	}

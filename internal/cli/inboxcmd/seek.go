@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"context"
 	"strings"
 	"time"
 
@@ -41,45 +42,49 @@ leases and counters are unchanged.`,
   tundish seek builds --as reviewer --to 2h
   tundish seek dispatch --as worker --to subscription:shipping`,
 		Args: cli.Operands("NAME"),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			if !cmd.Flags().Changed("as") {
 				return cli.Missing(cmd, "--as WHO")
 			}
 			if !cmd.Flags().Changed("to") {
 				return cli.Missing(cmd, "--to ID|new|all|TIME")
 			}
-			request := app.Seek{Subscription: args[0], Subscriber: as}
-			now, err := env.Now(cmd.Context())
-			if err != nil {
-				return err
-			}
-			other, isOther := strings.CutPrefix(to, "subscription:")
-			if !isOther {
-				other = ""
-				if request.To, err = parsePosition(to, now); err != nil {
-					return err
-				}
-			}
-			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
-				if isOther {
-					if request.To, err = service.PlaceOf(cmd.Context(), in, other, request); err != nil {
-						return err
-					}
-				}
-				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(cmd.Context(), request) })
-				if err != nil {
-					return err
-				}
-				printSeekResult(env, request, done)
-				env.Notes(service.SeekNotes(cmd.Context(), in, request, done, other))
-				return nil
-			})
+			return seek(cmd.Context(), env, app.Seek{Subscription: args[0], Subscriber: as}, to)
 		},
 	}
 	cmd.Flags().StringVar(&as, "as", "", "the subscriber `WHO`")
 	cmd.Flags().StringVar(&to, "to", "", "the `PLACE` where the next pull begins")
 	env.AddJSON(cmd)
 	return cmd
+}
+
+// seek carries out a request. to is the value of --to.
+func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error {
+	now, err := env.Now(ctx)
+	if err != nil {
+		return err
+	}
+	other, isOther := strings.CutPrefix(to, "subscription:")
+	if !isOther {
+		other = ""
+		if request.To, err = parsePosition(to, now); err != nil {
+			return err
+		}
+	}
+	return env.WithExisting(ctx, func(in *app.Inbox) error {
+		if isOther {
+			if request.To, err = service.PlaceOf(ctx, in, other, request); err != nil {
+				return err
+			}
+		}
+		done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(ctx, request) })
+		if err != nil {
+			return err
+		}
+		printSeekResult(env, request, done)
+		env.Notes(service.SeekNotes(ctx, in, request, done, other))
+		return nil
+	})
 }
 
 // parsePosition parses the value of --to. A bare number is the id of an item.
