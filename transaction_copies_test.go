@@ -107,6 +107,31 @@ func TestWaitForTheLockDelaysAdoptionButNoOwnRow(t *testing.T) {
 	})
 }
 
+// Rules: LIB-8.9
+func TestWarningHasTheStatementIfTheDatabaseIsTooBusyForAdoption(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := openAtSamePath(t)
+		p.shop.commit(order("1"))
+		check(p.shop.Close())
+		second := p.second()
+		defer inBackground(second.Relay)()
+
+		for end := time.Now().Add(6 * time.Minute); time.Now().Before(end); time.Sleep(1501 * time.Millisecond) {
+			tx := second.begin()
+			time.Sleep(500 * time.Millisecond)
+			check(tx.Commit())
+		}
+		equal(t, "orders", payloadsOf(second.Inbox, "orders"), "")
+		if second.warnings("too busy") != 1 {
+			t.Fatal("the log does not name the cause once:", second.log.String())
+		}
+
+		must(second.db.Exec(second.offeredStatement()))
+		time.Sleep(time.Second)
+		equal(t, "orders after the offered statement", payloadsOf(second.Inbox, "orders"), "1")
+	})
+}
+
 // openPatiently opens a database whose statements wait ten minutes for the lock.
 func openPatiently(t *testing.T, path string) *sql.DB {
 	const patient = "?_txlock=immediate&_busy_timeout=600000&_journal_mode=WAL&_pragma=busy_timeout(600000)&_pragma=journal_mode(wal)"

@@ -3,6 +3,8 @@ package relay
 import (
 	"context"
 	"database/sql"
+	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -109,8 +111,19 @@ func (t table) waitingFor(ctx context.Context, name string) (waitingRows, error)
 // readdressSQL returns the statement that gives the rows of one inbox to another. It has no parameters, because
 // a warning offers it to the operator.
 func readdressSQL(from, to string) string {
-	quote := func(name string) string { return "'" + strings.ReplaceAll(name, "'", "''") + "'" }
-	return "UPDATE tundish_relay SET inbox = " + quote(to) + " WHERE inbox = " + quote(from)
+	return "UPDATE tundish_relay SET inbox = " + textSQL(to) + " WHERE inbox = " + textSQL(from) + ";"
+}
+
+// textSQL returns an expression for text that can be copied from a log. It has no character that a logger would
+// escape, such as the backslashes of a path on Windows.
+func textSQL(text string) string {
+	expression := strings.ReplaceAll(text, "'", "''")
+	for _, c := range text {
+		if c == '\\' || c == '"' || !strconv.IsPrint(c) {
+			expression = strings.ReplaceAll(expression, string(c), fmt.Sprintf("' || char(%d) || '", c))
+		}
+	}
+	return "'" + expression + "'"
 }
 
 // takeWriteLock takes the database's write lock, and releases it without a change.

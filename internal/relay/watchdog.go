@@ -112,8 +112,7 @@ func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 		isOwn := slices.Contains(r.self.Load().names(), b.Name)
 		awaitsOurMove := isOwn || r.decide(b, now) == adoption.Adopt
 		if !isStarting && awaitsOurMove && b.IsStalled(now) && r.warnings.isDue(b.Name, now) {
-			r.log().WarnContext(ctx, "tundish: committed messages wait in Options.AppDB, and are not moved to the inbox; "+
-				"start a worker that has the same AppDB, or call Relay", "waiting", time.Duration(now-b.OldestAt)*time.Second)
+			r.warnOfStall(ctx, b, isOwn, now)
 		}
 		if isOwn {
 			seesOwnRows = true
@@ -149,6 +148,21 @@ func intervalFor(b adoption.Backlog, isOwn bool, now int64) time.Duration {
 		return ownRowsInterval
 	}
 	return otherRowsInterval
+}
+
+// warnOfStall reports rows that this inbox should have moved or adopted by now. A running worker cannot adopt
+// them while the application keeps taking the write lock, so the operator gets the statement for that.
+func (r *Relay) warnOfStall(ctx context.Context, b adoption.Backlog, isOwn bool, now int64) {
+	const text = "tundish: committed messages wait in Options.AppDB, and are not moved to the inbox; " +
+		"start a worker that has the same AppDB, or call Relay"
+	waiting := time.Duration(now-b.OldestAt) * time.Second
+	if isOwn {
+		r.log().WarnContext(ctx, text, "waiting", waiting)
+		return
+	}
+	name := r.self.Load().name
+	r.log().WarnContext(ctx, text+"; if one runs, AppDB is too busy for it to adopt them from an earlier inbox, so run the statement in AppDB",
+		"waiting", waiting, "other", b.Name, "this", name, "statement", readdressSQL(b.Name, name))
 }
 
 // warnOfOtherInboxes reports rows that this relay will not move, and that their own inbox may not either.
