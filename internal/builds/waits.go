@@ -5,8 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/domain/waiting"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -34,7 +36,9 @@ func (f buildFacts) statuses() []BranchStatus {
 			// Only now does it matter what the session is doing, which takes several files to find out.
 			state := f.observe(b.Session)
 			facts.Session.IsBusy, facts.Session.CannotWake = state.IsBusy, state.CannotWake
-			facts.Session.MayGoOn = state.MayGoOn || b.AwaitsVerdict && facts.IsWatched
+			isAboutBranch := func(item inbox.Item) bool { return stops.IsAbout(item, b.Repo, b.Branch) }
+			facts.Session.AwaitsNews = b.AwaitsVerdict && facts.IsWatched || slices.ContainsFunc(state.Mail, isAboutBranch)
+			facts.Session.MayGoOn, facts.Session.AwaitsReminder = state.MayGoOn || facts.Session.AwaitsNews, state.AwaitsReminder
 			wait = waiting.For(facts)
 		}
 		if wait.MayDependOnLocal() {

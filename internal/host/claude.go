@@ -36,7 +36,7 @@ func ClaudeCode() Host {
 			ShortName: "claude", Resume: "claude --resume", ConversationVariable: "CLAUDE_CODE_SESSION_ID", ProcessVariable: "CLAUDE_PID", FolderVariable: "CLAUDE_PROJECT_DIR",
 			ScriptArgs: []string{"--input-format"},
 			StartEvent: "SessionStart", EndEvent: EndEvent,
-			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure, ToolSteps: claudeToolSteps,
+			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, TurnBegan: claudeTurnBegan, Failure: claudeFailure, ToolSteps: claudeToolSteps,
 			WakesByStderr: true, TimesOut: true, HereDocuments: true,
 			MaxContinuations: 8, LimitVariable: "CLAUDE_CODE_STOP_HOOK_BLOCK_CAP", RecountEvents: []string{"PostToolUse", "PostToolBatch"},
 		},
@@ -115,6 +115,15 @@ func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
 		return false, ""
 	}
 	return now.Status == "busy" || now.WaitingFor != "", now.WaitingFor
+}
+
+// claudeTurnBegan implements Sessions.TurnBegan. The status file also changes after a dialog, so the turn may be older.
+func claudeTurnBegan(trace string) time.Time {
+	info, err := os.Stat(trace)
+	if busy, _ := claudeActivity(trace, time.Time{}); err != nil || !busy {
+		return time.Time{}
+	}
+	return info.ModTime()
 }
 
 // claudeFailure implements Sessions.Failure. It examines the model's last entry in the transcript,

@@ -42,7 +42,7 @@ func Codex() Host {
 			SharedServerArgs: []string{"--managed-daemon", "unix://"},
 			StartEvent:       "SessionStart", EndEvent: EndEvent, DialogEvent: "PermissionRequest", RunsGrantedCommand: true,
 			Trace:    func(_ string, _ func(string) string, _ int, in Input) string { return in.Transcript },
-			Activity: codexActivity, StillAsks: codexStillAsks, AnswersItself: codexReviewsItself, Failure: codexFailure, ToolSteps: codexToolSteps,
+			Activity: codexActivity, TurnBegan: codexTurnBegan, StillAsks: codexStillAsks, AnswersItself: codexReviewsItself, Failure: codexFailure, ToolSteps: codexToolSteps,
 			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, Notify: notifyCodex,
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
@@ -65,10 +65,47 @@ func (in *Input) Unattended() bool {
 
 // codexActivity reports whether the last turn in a transcript is still running. If the transcript
 // has not changed for 15 minutes, the turn counts as ended, because Codex's server may have died
-// during the turn.
+// during the turn. A question to the user, as in Plan mode, is a dialog for however long it is open.
 func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
 	turn, changed := codexLastTurn(transcript)
+	if turn == turnStarted && codexAsksQuestion(transcript) {
+		return true, "question"
+	}
 	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
+}
+
+// codexAsksQuestion reports whether the last turn has a call of request_user_input without a result.
+func codexAsksQuestion(transcript string) bool {
+	text, _ := transcriptTail(transcript, 64<<10)
+	text = text[max(0, bytes.LastIndex(text, []byte(turnStarted))):]
+	if !bytes.Contains(text, []byte(codexQuestionTool)) {
+		return false
+	}
+	open := map[string]bool{}
+	for line := range bytes.Lines(text) {
+		for _, step := range codexToolSteps(line) {
+			if step.IsResult {
+				delete(open, step.ID)
+			} else if step.Tool == codexQuestionTool {
+				open[step.ID] = true
+			}
+		}
+	}
+	return len(open) > 0
+}
+
+const codexQuestionTool = "request_user_input"
+
+// codexTurnBegan implements Sessions.TurnBegan.
+func codexTurnBegan(transcript string) time.Time {
+	text, _ := transcriptTail(transcript, 64<<10)
+	var entry struct{ Timestamp time.Time }
+	for line := range bytes.Lines(text) {
+		if bytes.Contains(line, []byte(turnStarted)) {
+			_ = json.Unmarshal(line, &entry) // the first line may be cut
+		}
+	}
+	return entry.Timestamp
 }
 
 // codexStillAsks reports whether a permission prompt that appeared at since is still unanswered.
@@ -176,9 +213,16 @@ func codexToolSteps(line []byte) []ToolStep {
 	_ = json.Unmarshal(line, &entry) // other lines have no steps
 	switch call := entry.Payload; call.Type {
 	case "function_call", "custom_tool_call":
-		var arguments struct{ Cmd, Command string }
+		var arguments struct {
+			Cmd, Command string
+			Questions    []struct{ Question string }
+		}
 		_ = json.Unmarshal([]byte(call.Arguments), &arguments) // other tools have no command
-		return []ToolStep{{ID: call.CallID, Tool: call.Name, Command: cmp.Or(arguments.Cmd, arguments.Command)}}
+		step := ToolStep{ID: call.CallID, Tool: call.Name, Command: cmp.Or(arguments.Cmd, arguments.Command)}
+		for _, asked := range arguments.Questions {
+			step.Questions += asked.Question + "\n"
+		}
+		return []ToolStep{step}
 	case "function_call_output", "custom_tool_call_output":
 		return []ToolStep{{ID: call.CallID, IsResult: true}}
 	}

@@ -206,7 +206,7 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 func (in *Input) readPrompt(value json.RawMessage) {
 	in.Notice = string(value) == `"`+WakeNotice+`"`
 	in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
-	in.HoldsMail = bytes.Contains(value, []byte(leadStart))
+	in.HoldsMail = bytes.Contains(value, []byte(leadStart)) || bytes.Contains(value, []byte("<summary>"+WakeSummary))
 	in.Relayed = in.Typed && (bytes.HasPrefix(value, []byte(`"<`)) || in.HoldsMail)
 	if in.Typed {
 		in.Prompt = jsonString(value)

@@ -38,6 +38,9 @@ type Sessions struct {
 	// Activity reports whether a turn is under way, and which dialog the host shows its user, if
 	// any.
 	Activity func(trace string, now time.Time) (busy bool, dialog string)
+	// TurnBegan returns when the current turn began, or the zero time if that is unknown. It is set if the user can
+	// begin a turn for which no hook runs.
+	TurnBegan func(trace string) time.Time
 	// TracesSubagents says that Activity and StillAsks can also read the transcript of a subagent.
 	TracesSubagents bool
 	// DialogEvent is the event that precedes a permission prompt. It is set only if Activity cannot

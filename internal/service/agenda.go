@@ -6,6 +6,11 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/builds"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/stops"
+	"github.com/tundish-go/tundish/internal/domain/waiting"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Agenda is the list of everything that waits for a person and causes a notification. status, the
@@ -26,15 +31,38 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 	if agenda.Stops, err = s.plainStops(ctx, report.branches, o.To); err != nil {
 		return agenda, err
 	}
+	agenda.Stops = slices.DeleteFunc(agenda.Stops, func(stop PlainStop) bool { return stop.IsSetAside })
 	now := s.options.Now().Local()
 	for _, blocked := range s.Sessions.Stopped(now) {
-		agenda.Alarms = append(agenda.Alarms, explainBlocker(blocked, now))
+		alarm := explainBlocker(blocked, now)
+		alarm.IsDelayed = blocked.Reason == rules.Dialog && s.isDelayedByTyping(&blocked.Record, blocked.DialogSince, now)
+		agenda.Alarms = append(agenda.Alarms, alarm)
 	}
 	agenda.Alarms = append(agenda.Alarms, s.healthAlarms(ctx, now)...)
 	notifiable, _ := SplitNotifiable(report.listed)
-	agenda.Alarms = append(agenda.Alarms, notifiable...)
+	for _, alarm := range notifiable {
+		alarm.IsDelayed = s.isEntryDelayed(alarm, report.branches, now)
+		agenda.Alarms = append(agenda.Alarms, alarm)
+	}
 	agenda.Messages, agenda.OpenMessages, err = s.WaitingMessages(ctx, o)
 	return agenda, err
+}
+
+// isDelayedByTyping reports whether a notification that is due since a time must wait for the user to stop typing
+// in a session (SEE-8.10).
+func (s *Service) isDelayedByTyping(own *session.Record, dueSince, now time.Time) bool {
+	return now.Sub(dueSince) < stops.MaxTypingDelay && stops.IsTyping(s.Sessions.LastInput(own), now)
+}
+
+// isEntryDelayed is isDelayedByTyping for an entry about an agent's branch, which stands for its stop (SEE-8.2).
+func (s *Service) isEntryDelayed(entry Finding, branches []builds.BranchStatus, now time.Time) bool {
+	i := slices.IndexFunc(branches, func(b builds.BranchStatus) bool { return b.Session != nil && b.Same(entry.Work.Branch) })
+	if i < 0 || entry.Wait.For != waiting.User || entry.Wait.Reason == waiting.BrokeBase {
+		return false
+	}
+	own := branches[i].Session
+	restedAt := time.UnixMicro(own.WorkedAt).Add(waiting.Rest)
+	return s.isDelayedByTyping(own, time.Unix(max(entry.Wait.Since, restedAt.Unix()), 0), now)
 }
 
 // SplitNotifiable separates the findings that belong on the agenda from the rest.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/shell"
@@ -43,7 +44,25 @@ func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.withSessions(all.Agents)
+	agents, err := s.withSessions(all.Agents)
+	s.addReminders(ctx, agents, all.Queues)
+	return agents, err
+}
+
+// addReminders tells the idle sessions of some agents when their next reminder is due.
+func (s *Service) addReminders(ctx context.Context, agents []Agent, queues []app.QueueStatus) {
+	for _, q := range queues {
+		i := slices.IndexFunc(agents, func(a Agent) bool { return q.Scheduled > 0 && a.Name == inbox.MailboxOwner(q.Queue) })
+		if i < 0 {
+			continue
+		}
+		dueAt, _ := session.NextReminder(ctx, s.Inbox, agents[i].Name) // without it, the session is shown as idle
+		for j, one := range agents[i].Wake.Sessions {
+			if dueAt != 0 && one.State == session.Idle {
+				agents[i].Wake.Sessions[j].ReminderAt = time.Unix(dueAt, 0)
+			}
+		}
+	}
 }
 
 // ClosedBuildNotes returns a note for each branch that needs the user, of those agents whose

@@ -132,7 +132,8 @@ func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 		entry := notify.Entry{
 			Key: finding.Key, Text: finding.NotificationText(), Once: finding.Once, Flickers: finding.Flickers,
 			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),
-			Group: finding.Wait.Notice.Group, HoldsAgent: finding.Topic == string(rules.Dialog), ToldSince: finding.ToldSince, IsEarly: finding.IsTooNewToNotify,
+			Group: finding.Wait.Notice.Group, HoldsAgent: finding.Topic == string(rules.Dialog) && !finding.IsDelayed,
+			ToldSince: finding.ToldSince, IsEarly: finding.IsTooNewToNotify || finding.IsDelayed,
 		}
 		entry.Link = finding.Wait.Link
 		if finding.Message.From != "" {

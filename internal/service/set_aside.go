@@ -15,9 +15,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Work says which branch a finding is about. Only a finding that has one can be set aside (SEE-7).
+// Work says which branch or plain stop a finding is about. Only a finding that has one can be set aside (SEE-7).
 type Work struct {
-	EntryID string // changes with the commit and the reason; empty if the finding is about no branch
+	EntryID string // changes with the commit and the reason, or with the last words of a plain stop
 	Branch  session.Upstream
 	Name    string // the shortest name that only this branch has among the findings
 }
@@ -91,9 +91,11 @@ func (s *Service) SetAside(ctx context.Context, name string, isAside bool) error
 	if err != nil {
 		return err
 	}
-	ids, err := report.entriesCalled(name)
-	if err != nil {
-		return err
+	ids := []string{name} // a stop that has ended meanwhile has another id, so nothing newer is hidden
+	if !strings.HasPrefix(name, stopEntryPrefix) {
+		if ids, err = report.entriesCalled(name); err != nil {
+			return err
+		}
 	}
 	return s.Sessions.EditSetAside(ctx, func(set rules.SetAside) rules.SetAside {
 		if isAside {

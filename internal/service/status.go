@@ -21,6 +21,7 @@ type Status struct {
 	WaitingMail []Finding // the findings with the weight Transient
 	SetAside    []Finding // those that the user has taken out of NeedsUser
 	Stops       []Finding // the plain stops, which a person sees after NeedsUser
+	StopsAside  []Finding // those that the user has set aside
 	Agents      []Agent
 	Branches    []builds.BranchStatus
 	Queues      []Queue // by name, without mailboxes, which belong to their agents
@@ -52,6 +53,7 @@ type Finding struct {
 	Work     Work
 
 	IsTooNewToNotify bool  // it counts on the agenda at once, but may end before the user is needed
+	IsDelayed        bool  // its notification waits, because the user is typing in the agent's terminal
 	ToldSince        int64 // as in notify.Entry
 }
 
@@ -133,7 +135,8 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue)...)
 	status.Branches, status.SetAside = report.branches, report.setAside
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
-	status.Stops = ListedStops(stopped)
+	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)
+	s.addReminders(ctx, status.Agents, all.Queues)
 	err = cmp.Or(err, buildErr, stopErr, s.offerUnsend(ctx, &status))
 	return status, err
 }

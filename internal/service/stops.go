@@ -20,12 +20,23 @@ type PlainStop struct {
 	// HasReason says that an entry about its branch, or its message, stands for the stop, which is then not listed. It is still
 	// notified, unless that entry has told of it, as one that IsNewReason does.
 	HasReason, IsNewReason bool
+	IsSetAside             bool // it is neither listed nor notified until the agent says something new
 }
 
 // ListedStops returns the findings of the stops that have an entry of their own.
 func ListedStops(all []PlainStop) (findings []Finding) {
 	for _, stop := range all {
-		if !stop.HasReason {
+		if !stop.HasReason && !stop.IsSetAside {
+			findings = append(findings, stop.Finding)
+		}
+	}
+	return findings
+}
+
+// stopsAside returns the findings of the stops that would have an entry, but are set aside.
+func stopsAside(all []PlainStop) (findings []Finding) {
+	for _, stop := range all {
+		if !stop.HasReason && stop.IsSetAside {
 			findings = append(findings, stop.Finding)
 		}
 	}
@@ -56,9 +67,12 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 		if err := s.addMail(ctx, &one, open, reader, settings.As); err != nil {
 			return nil, err
 		}
-		one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, one.Session, now).MayGoOn
+		state := s.Sessions.Availability(ctx, s.Inbox, one.Session, now)
+		one.MayGoOn, one.IsReminding = one.MayGoOn || state.MayGoOn, state.AwaitsReminder
 		if judged := stops.Of(one.Facts); judged.IsUsersTurn {
-			stop.Finding = stopFinding(one, judged, now)
+			stop.Finding = stopFinding(one, judged, state.HasReminder, now)
+			stop.IsDelayed = judged.IsDue && !judged.IsOverdue && stops.IsTyping(s.Sessions.LastInput(one.Session), now)
+			stop.IsSetAside = slices.Contains(s.Sessions.SetAside(), stop.Work.EntryID)
 			stop.HasReason, stop.IsNewReason = stop.HasReason || judged.IsMailed, stop.IsNewReason || judged.IsMailed
 			all = append(all, stop)
 		}
@@ -93,17 +107,21 @@ func withBranches(one *turns.Observed, branches []builds.BranchStatus) (stop Pla
 	return stop
 }
 
-func stopFinding(one turns.Observed, stop stops.Stop, now time.Time) Finding {
+func stopFinding(one turns.Observed, stop stops.Stop, hasReminder bool, now time.Time) Finding {
 	s := one.Session
 	repository := cmp.Or(s.Upstream.Repo, filepath.Base(s.Folder))
 	return Finding{
 		About: AboutStop, Weight: Attention, Agent: s.Name, Command: []string{"log", s.Name},
 		Text: fmt.Sprintf("%s in %s has waited for you since %s", s.Name, repository, humanize.Clock(time.UnixMicro(one.EndedAt).Unix(), now)),
 
-		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Falls), Topic: "stop", Once: true,
+		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Occasion(hasReminder)), Topic: "stop", Once: true,
 		IsTooNewToNotify: !stop.IsDue, ToldSince: time.UnixMicro(stop.ToldSince).Unix(),
+		Work: Work{EntryID: fmt.Sprint(stopEntryPrefix, s.Key, " ", one.SaidAt)},
 	}
 }
+
+// stopEntryPrefix begins the Work.EntryID of a plain stop. No branch has a space in its name.
+const stopEntryPrefix = "stop "
 
 // findOpen returns the open session that has last worked among those that read the mail of a name.
 func findOpen(open []turns.Observed, name string) (_ turns.Observed, exists bool) {

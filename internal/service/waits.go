@@ -5,16 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/domain/waiting"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/turns"
 )
-
-// maxScheduledMail is how many of an agent's next scheduled messages are searched for a reminder.
-const maxScheduledMail = 50
 
 // WaitsOf finds what a session waits for, from the facts that also decide whether its stop is the user's turn.
 // Its pushes and questions count from the Unix second since (JOB-2.1).
@@ -46,21 +41,6 @@ func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, s
 	}
 	one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, own, now).MayGoOn
 	waits.GoesOn = one.WaitsForOthers() || one.MayGoOn
-	waits.ReminderAt, err = nextReminder(ctx, s.Inbox, own.Name)
+	waits.ReminderAt, err = session.NextReminder(ctx, s.Inbox, own.Name)
 	return waits, err
-}
-
-// nextReminder returns the Unix second of the next message that an agent has scheduled for itself, or 0.
-func nextReminder(ctx context.Context, in *app.Inbox, name string) (dueAt int64, _ error) {
-	mailbox, noMailbox := inbox.Mailbox(name)
-	if noMailbox != nil {
-		return 0, nil
-	}
-	scheduled, err := in.ListScheduled(ctx, mailbox, maxScheduledMail)
-	for _, next := range scheduled {
-		if message, isMessage := inbox.ParseMessage(next.Queue, next.Payload); isMessage && message.From == name {
-			return next.At, err
-		}
-	}
-	return 0, err
 }

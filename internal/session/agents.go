@@ -64,6 +64,7 @@ type Session struct {
 	Pushed               []Upstream   // the branches that it has pushed, the latest first
 	LimitedUntil         time.Time    // when its usage limit resets; zero if it has none
 	PausedUntil          time.Time    // zero if it is not paused
+	ReminderAt           time.Time    // when its next reminder to itself is due; only the service sets it
 	StoppedBy            rules.Reason // the error that has stopped it until its user acts; else empty
 }
 

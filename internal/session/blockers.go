@@ -57,8 +57,9 @@ func mailboxOf(s *Record) inbox.Subscription {
 type BlockedSession struct {
 	rules.WakeBlocker
 	Record
-	Dialog  rules.OpenDialog
-	Command string // the shell command for which a dialog asks, if that is known
+	Dialog      rules.OpenDialog
+	DialogSince time.Time
+	Command     string // the shell command for which a dialog asks, if that is known
 }
 
 // blockedSession returns a session with a blocker.
@@ -66,6 +67,7 @@ func (r *Registry) blockedSession(s *Record, blocker rules.WakeBlocker) BlockedS
 	blocked := BlockedSession{WakeBlocker: blocker, Record: *s}
 	if blocker.Reason == rules.Dialog {
 		blocked.Dialog = r.traces.Activity(s).Dialog
+		blocked.DialogSince = r.traces.DialogSince(s, blocked.Dialog)
 		blocked.Command = r.traces.PendingCall(s, blocked.Dialog).Command
 	}
 	return blocked

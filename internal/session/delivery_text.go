@@ -172,7 +172,7 @@ func (l *deliveryText) origin(tracker turns.Tracker) (highest stops.Origin) {
 	for _, item := range l.items {
 		for _, batch := range l.batches {
 			if slices.Contains(batch.Items, item.ID) {
-				highest = max(highest, tracker.OriginOf(item, batch.Subscription.IsRoute()))
+				highest = max(highest, tracker.OriginOf(l.session, item, batch.Subscription.IsRoute()))
 			}
 		}
 	}

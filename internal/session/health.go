@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/process"
@@ -142,10 +141,7 @@ func (r *Registry) hasWakingMail(ctx context.Context, in *app.Inbox, s *Record, 
 	if r.hasFailedMail(s) {
 		return true
 	}
-	ready := rules.Facts{Session: s, Sessions: r.ObserveSharers(s), Now: now, Waiter: rules.Waiter{Runs: true, Only: only}}
-	watcher, err := in.WatchWaking(wakingPull(s, func(sub inbox.Subscription) bool {
-		return readsSubscription(s, sub, nil) && r.blockerFor(ready, sub).Reason == ""
-	}))
+	watcher, err := in.WatchWaking(r.pullOfWakingMail(s, only, now))
 	if err != nil {
 		return false
 	}

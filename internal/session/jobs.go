@@ -65,10 +65,10 @@ func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker
 		return
 	}
 	r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
-		switch worker = worker.AfterNote(told); origin {
-		case stops.User:
+		switch worker = worker.AfterNote(told); {
+		case origin == stops.User:
 			return worker.AfterUser()
-		case stops.Sequel:
+		case origin >= stops.Sequel:
 			return worker.AfterSequel()
 		default:
 			return worker

@@ -2,6 +2,7 @@ package session
 
 import (
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -24,14 +25,18 @@ type (
 )
 
 // Registry gives access to one user's sessions of one database on this machine. Its only state in
-// memory is a cache of unchanged files. It is safe for concurrent use.
+// memory is a cache of what has not changed. It is safe for concurrent use.
 type Registry struct {
 	*reconcile.Reconciler
 	polling.Supervisor
 	Turns turns.Tracker
+	// LastInput returns the latest time at which the terminal of a session may have had input, or the zero time if
+	// that is unknown.
+	LastInput func(*Record) time.Time
 
 	blockerFor func(rules.Facts, inbox.Subscription) rules.WakeBlocker // rules.WakeBlockerFor, for both the waiter and status
 	traces     *screen.Traces
+	coming     sync.Map                  // by name: the last result of comingMail
 	resumedAt  atomic.Pointer[time.Time] // when this process last found that it had been suspended
 }
 
@@ -43,5 +48,8 @@ func Open(home, local string, server bool) *Registry {
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
 	r := &reconcile.Reconciler{LockFiles: lockfiles.Beside(local, server), Records: records.Open(home, database), Home: home, Database: database, Server: server}
 	traces := new(screen.Traces)
-	return &Registry{Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), blockerFor: rules.WakeBlockerFor, traces: traces}
+	return &Registry{
+		Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), LastInput: lastInput,
+		blockerFor: rules.WakeBlockerFor, traces: traces,
+	}
 }

@@ -36,6 +36,7 @@ type homeData struct {
 	Needs      []findingRow // the findings that cause no notification, unlike Alarms
 	Stops      []stopRow
 	SetAside   []findingRow
+	StopsAside []stopRow
 	Total      int // the number of entries under "Needs you"
 	Agents     []repository
 	Queues     []queueRow
@@ -168,12 +169,16 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 			*list = append(*list, s.newFindingRow(finding, &state.Status, p.Button("aside", "Set aside")))
 		}
 	}
-	d.Stops = stopRows(state)
+	d.Stops = stopRows(state.Stops, state, p.Button("aside", "Set aside"))
+	d.StopsAside = stopRows(state.StopsAside, state, p.Button("relist", "List again"))
 	d.Total += len(d.Stops)
 	for _, finding := range state.SetAside {
 		d.SetAside = append(d.SetAside, s.newFindingRow(finding, &state.Status, p.Button("relist", "List again")))
 	}
 }
+
+// AsideCount returns how many entries are set aside.
+func (d *homeData) AsideCount() int { return len(d.SetAside) + len(d.StopsAside) }
 
 // readOpenMessages reads a page of the messages that wait for the person (WEB-2).
 func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err error) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -33,11 +34,15 @@ func addLastWords(groups []repository, state *snapshot, p *page) {
 }
 
 // stopRow is a plain stop, with the end of what its agent has said.
-type stopRow struct{ Agent, Text, Said string }
+type stopRow struct {
+	Agent, Text, Said string
+	Toggle            button // sets it aside, or lists it again
+}
 
-func stopRows(state *snapshot) (rows []stopRow) {
-	for _, stop := range state.Stops {
-		rows = append(rows, stopRow{stop.Agent, stop.Text, humanize.Ending(state.LastWords[stop.Agent].ForUser(), stopWordsBytes)})
+func stopRows(stops []service.Finding, state *snapshot, toggle button) (rows []stopRow) {
+	for _, stop := range stops {
+		toggle.Fields = []string{"entry", stop.Work.EntryID}
+		rows = append(rows, stopRow{stop.Agent, stop.Text, humanize.Ending(state.LastWords[stop.Agent].ForUser(), stopWordsBytes), toggle})
 	}
 	return rows
 }

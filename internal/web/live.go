@@ -105,12 +105,12 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	}
 	alarms := []map[string]any{}
 	for _, alarm := range agenda.Alarms {
-		if !alarm.IsTooNewToNotify {
+		if !alarm.IsTooNewToNotify && !alarm.IsDelayed {
 			alarms = append(alarms, map[string]any{"key": alarm.Key, "text": alarm.NotificationText(), "link": alarm.Wait.Link})
 		}
 	}
 	for _, stop := range agenda.Stops {
-		if !stop.IsTooNewToNotify || stop.IsNewReason { // the browser remembers a quiet one, and so does not notify of it later
+		if !stop.IsTooNewToNotify && !stop.IsDelayed || stop.IsNewReason { // the browser remembers a quiet one, and so does not notify of it later
 			alarms = append(alarms, map[string]any{"key": stop.Key, "text": stop.NotificationText(), "link": "", "quiet": stop.IsNewReason})
 		}
 	}

@@ -10,8 +10,8 @@ import (
 
 // Checks fail, hang and are cancelled. Agents give up and quit, reviewers object, and merges break main. In every
 // fourth seed, a colleague has broken main before the work begins. Other agents have tasks without a pull request, and
-// ask in their terminals.
-// Rules: SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-10.4
+// ask in their terminals, where the user sometimes stays at the keyboard.
+// Rules: SEE-8.10, SEE-8.2, SEE-8.4, SEE-4.6, SEE-4.7, SEE-4.8, SEE-4.10, SEE-4.11, SEE-4.12, SEE-10.4
 func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 	short.Skip(t)
 	seeds := uint64(4)
@@ -42,7 +42,7 @@ func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 						pulls, wakes = pulls+1, wakes+task.wakes
 					}
 					for _, c := range o.chores {
-						if !c.isDone || c.notifications != c.stops {
+						if !c.isDone || c.notifications+c.seenStops != c.stops {
 							r.Errorf("%s has stopped %d times, for %d notifications; the user knows that it is done: %t", c.agent.Name, c.stops, c.notifications, c.isDone)
 						}
 					}
@@ -59,6 +59,7 @@ func TestEveryPullRequestIsMergedAlthoughNobodyActsUnlessTold(t *testing.T) {
 // openOffice returns an office with three pull requests, a draft, and three tasks without either.
 func openOffice(r *rig, setting string, seed uint64) *office {
 	o := newOffice(r, seed)
+	r.service.Sessions.LastInput = o.lastInput
 	if o.mishaps, o.isTeam = 25, setting == "team"; o.isTeam {
 		r.repo.Protect("test")
 	}

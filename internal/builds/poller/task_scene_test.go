@@ -2,13 +2,16 @@ package poller
 
 import (
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // scene is an office in which a test says what happens.
@@ -83,4 +86,36 @@ func (s *scene) expectSome() {
 	if s.Helper(); len(s.notifications) == 0 {
 		s.Error("the user is notified too late")
 	}
+}
+
+// types has the user type in every terminal for some time.
+func (s *scene) types(length time.Duration) {
+	until := time.Now().Add(length)
+	s.service.Sessions.LastInput = func(*session.Record) time.Time { return time.Unix(min(time.Now().Unix(), until.Unix()), 0) }
+	for time.Now().Before(until) {
+		s.poll(min(20*time.Second, time.Until(until)))
+	}
+}
+
+// remind has the agent set a reminder and end its turn. The reminder then begins the next.
+func (s *scene) remind(delay time.Duration) {
+	_, err := s.service.Inbox.Send(s.Context(), app.Send{From: "app", To: "app", Text: "Look.", Release: inbox.When{In: int64(delay.Seconds())}})
+	if err != nil {
+		s.Fatal(err)
+	}
+	waiter, _, err := s.service.Sessions.Records.Register(records.NewWaiterInfo(s.agent), false)
+	if err != nil {
+		s.Fatal(err)
+	}
+	defer waiter.Close()
+	s.endTurn(s.agent)
+	for _, step := range []time.Duration{time.Minute, delay - time.Minute} {
+		time.Sleep(step) // on the fake clock
+		waiter.SaveProgress("")
+		s.poll(0)
+	}
+	if _, err := s.service.Inbox.Pull(s.Context(), app.Pull{Due: true, Subscriber: "app"}, io.Discard); err != nil {
+		s.Fatal(err)
+	}
+	s.wakeFor(s.agent, stops.Reminder)
 }

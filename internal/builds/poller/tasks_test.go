@@ -28,7 +28,9 @@ type chore struct {
 	endsAt    time.Time // of the turn that is under way; zero while the agent rests
 	isDone    bool      // and the user knows
 
-	stops, notifications int
+	typesUntil time.Time // the user is at its terminal until then, and then answers or knows that it is done
+
+	stops, notifications, seenStops int
 }
 
 // openAgent returns a session that has pushed nothing. Only hooks say whether its host works.
@@ -74,13 +76,30 @@ func (o *office) give(c *chore) {
 
 // work lets the agent of a chore stop, if its time has come.
 func (o *office) work(c *chore) {
+	if !c.typesUntil.IsZero() {
+		if o.isActive = true; time.Now().After(c.typesUntil) {
+			c.typesUntil, c.seenStops = time.Time{}, c.seenStops+1
+			o.answerChore(c)
+		}
+	}
 	if c.endsAt.IsZero() {
 		return
 	}
 	if o.isActive = true; time.Now().After(c.endsAt) {
 		o.endTurn(c.agent)
 		c.endsAt, c.stops = time.Time{}, c.stops+1
+		if staysAtKeyboard := c.questions > 0 && (c.stops+c.questions)%2 == 1; staysAtKeyboard {
+			c.typesUntil = time.Now().Add(3 * time.Minute)
+		}
 	}
+}
+
+// lastInput plays the terminals of the chores.
+func (o *office) lastInput(s *session.Record) time.Time {
+	if slices.ContainsFunc(o.chores, func(c *chore) bool { return c.agent.Key == s.Key && !c.typesUntil.IsZero() }) {
+		return time.Now()
+	}
+	return time.Time{}
 }
 
 // attendChore has the user look at an agent's terminal.
@@ -88,15 +107,21 @@ func (o *office) attendChore(c *chore) {
 	switch c.notifications++; {
 	case !c.endsAt.IsZero():
 		o.Errorf("the user is called to %s, which works", c.agent.Name)
-	case c.questions > 0:
-		c.questions--
-		o.give(c)
+	case !c.typesUntil.IsZero():
+		o.Errorf("the user is called to %s while they type there", c.agent.Name)
 	default:
-		c.isDone = true
+		o.answerChore(c)
 	}
 }
 
-// Rules: SEE-8.2, SEE-8.3, SEE-8.4, SEE-8.5, SEE-8.8
+func (o *office) answerChore(c *chore) {
+	if c.isDone = c.questions == 0; !c.isDone {
+		c.questions--
+		o.give(c)
+	}
+}
+
+// Rules: SEE-8.2, SEE-8.3, SEE-8.4, SEE-8.5, SEE-8.7, SEE-8.8, SEE-8.10
 func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 	short.Skip(t)
 	for name, c := range map[string]struct {
@@ -148,7 +173,56 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 				s.wakeFor(s.agent, stops.Sequel)
 			}
 			s.endTurn(s.agent)
+		}, slices.Repeat([]string{"app in "}, 6)},
+		"a reminder, and its result": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.remind(20 * time.Minute)
+			s.expectNone()
+			s.endTurn(s.agent)
+		}, []string{"app in "}},
+		"a reminder for tomorrow": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.remind(24 * time.Hour)
+			s.expectSome()
+			s.endTurn(s.agent)
 		}, []string{"app in ", "app in "}},
+		"a reminder every five minutes, all night": {func(s *scene) {
+			s.prompt(s.agent)
+			for round := range 96 {
+				if s.remind(5 * time.Minute); round < 11 {
+					s.expectNone()
+				}
+			}
+			s.endTurn(s.agent)
+		}, []string{"app in ", "app in "}},
+		"the user types for four minutes": {func(s *scene) {
+			s.turn(2 * time.Minute)
+			s.types(4 * time.Minute)
+			s.expectNone()
+		}, []string{"app in "}},
+		"something keeps typing": {func(s *scene) {
+			s.turn(2 * time.Minute)
+			s.types(7 * time.Minute)
+			s.expectSome()
+		}, []string{"app in "}},
+		"the user types while a pull request turns green": {func(s *scene) {
+			s.pushPull().run.End("success")
+			s.types(4 * time.Minute)
+			s.expectNone()
+		}, []string{"green"}},
+		"a stop that is set aside": {func(s *scene) {
+			s.turn(2 * time.Minute)
+			status, _ := s.service.Status(s.Context(), "")
+			if err := s.service.SetAside(s.Context(), status.Stops[0].Work.EntryID, true); err != nil {
+				s.Fatal(err)
+			}
+			s.pass(10 * time.Minute)
+			s.expectNone()
+			s.wakeFor(s.agent, stops.OwnNote)
+			s.endTurn(s.agent)
+		}, []string{"app in "}},
 		"tests in the background, after a subagent": {func(s *scene) {
 			s.prompt(s.agent)
 			s.hook(s.agent, host.Input{Event: "Stop", HasBackgroundAgents: true}, stops.Nobody)

@@ -90,6 +90,8 @@ func stateText(s session.Session, now time.Time) string {
 		return "stopped: " + string(s.StoppedBy)
 	case !s.PausedUntil.IsZero() && s.State == session.Idle:
 		return "paused until " + humanize.Clock(s.PausedUntil.Unix(), now)
+	case !s.ReminderAt.IsZero():
+		return "idle, reminder " + humanize.Clock(s.ReminderAt.Unix(), now)
 	}
 	return string(s.State)
 }

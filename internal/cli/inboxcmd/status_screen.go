@@ -70,10 +70,11 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 }
 
 // fitted returns what needs the user, the work, and the workers and queues that the user has made. If
-// that is too much for the screen, the plain stops give way first, and then long messages. The entries are
-// shortened further, the last first, only to keep an agent or its words (SEE-1.12).
+// that is too much for the screen, older last words give way first, then the plain stops, and then long messages.
+// The entries are shortened further, the last first, only to keep an agent or its words, and lose their commands only
+// to keep an open agent (SEE-1.12).
 func (s screen) fitted() string {
-	sections := []cli.Section{{}, s.workSection(), s.findingsSection("WAITING MAIL", s.WaitingMail, gists)}
+	sections := []cli.Section{{}, s.workSection(true), s.findingsSection("WAITING MAIL", s.WaitingMail, gists)}
 	if !s.all {
 		person := personName(s.env)
 		workers := slices.DeleteFunc(slices.Clone(s.Agents), func(a service.Agent) bool {
@@ -88,6 +89,10 @@ func (s screen) fitted() string {
 		return s.size.Fit(sections, "with --all")
 	}
 	text, dropped := fit(s.needsSection(inFull, len(s.Stops)))
+	if dropped != nil {
+		sections[1] = s.workSection(false)
+		text, dropped = fit(s.needsSection(inFull, len(s.Stops)))
+	}
 	for stops := len(s.Stops) - 1; stops >= 0 && dropped != nil; stops-- {
 		text, dropped = fit(s.needsSection(inFull, stops))
 	}
@@ -95,8 +100,10 @@ func (s screen) fitted() string {
 	if dropped != nil {
 		text, dropped = fit(needs)
 	}
-	isVital := func(entry cli.Entry) bool { return entry.IsVital }
 	for level := noDetails; level <= noCommands; level++ {
+		isVital := func(entry cli.Entry) bool {
+			return entry.IsVital && (level < noCommands || entry.Rank == rankOpenAgent)
+		}
 		shorter := s.needsSection(level, 0).Entries
 		for i := len(shorter) - 1; i >= 0 && slices.ContainsFunc(dropped, isVital); i-- {
 			needs.Entries[i] = shorter[i]

@@ -31,8 +31,9 @@ type workRow struct {
 	rank  int
 }
 
-// workSection has a row for each watched branch, and for each open agent that has none (SEE-1.7).
-func (s screen) workSection() cli.Section {
+// workSection has a row for each watched branch, and for each open agent that has none (SEE-1.7). Unless
+// hasAllWords is set, an agent has only one line of last words.
+func (s screen) workSection(hasAllWords bool) cli.Section {
 	rows, resting := s.workRows()
 	table := cli.Table{Head: []string{"AGENT", "STATE", "BRANCH", strings.ToUpper(pullWord(s.Branches)), "CHECKS"}, Prose: []int{2, 4}}
 	for _, row := range rows {
@@ -51,7 +52,11 @@ func (s screen) workSection() cli.Section {
 		}
 		section.Entries = append(section.Entries, cli.Entry{Text: lines[i].Text + row.note, Rank: row.rank, IsVital: isVital})
 		if hasWords {
-			for _, text := range slices.Concat(words.Earlier, []string{words.Text}) {
+			texts := []string{words.ForUser()}
+			if hasAllWords {
+				texts = slices.Concat(words.Earlier, []string{words.Text})
+			}
+			for _, text := range texts {
 				section.Entries = append(section.Entries, cli.Entry{Text: s.size.LineEnding("  > ", text), Rank: max(row.rank, rankLastWords), IsVital: isVital})
 			}
 		}

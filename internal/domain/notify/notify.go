@@ -45,6 +45,7 @@ type Entry struct {
 	// else since that Unix second (SEE-8.4).
 	ToldSince int64
 	// IsEarly is set for a plain stop that is not due yet, but that another notification may tell of meanwhile.
+	// It is also set for an entry that waits for the user to stop typing.
 	IsEarly bool
 	// HoldsAgent is set for a dialog, which calls the user to Agent for as long as it is listed.
 	HoldsAgent bool

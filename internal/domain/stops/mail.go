@@ -2,6 +2,7 @@ package stops
 
 import (
 	"encoding/json"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -17,7 +18,11 @@ func OriginOf(item inbox.Item, isBranchNews bool, isUsers func(inbox.Message) bo
 		return Nobody
 	case isMessage && isUsers(message):
 		return User
-	case isMessage && (message.Re != 0 || message.From == inbox.MailboxOwner(item.Queue)):
+	case isMessage && message.From == inbox.MailboxOwner(item.Queue) && message.SentAt != 0:
+		return Reminder
+	case isMessage && message.From == inbox.MailboxOwner(item.Queue):
+		return OwnNote
+	case isMessage && message.Re != 0:
 		return Sequel
 	}
 	answer, isAnswer := answerOfCI(item)
@@ -28,6 +33,16 @@ func OriginOf(item inbox.Item, isBranchNews bool, isUsers func(inbox.Message) bo
 		return Sequel
 	}
 	return Others
+}
+
+// IsAbout reports whether an item is news of a branch, or the answer of tundish ci about it.
+func IsAbout(item inbox.Item, repo, branch string) bool {
+	if inbox.MailboxOwner(item.Queue) != "" {
+		answer, _ := answerOfCI(item)
+		return strings.Contains(strings.ToLower(answer), strings.ToLower(repo)) && strings.Contains(answer, " "+branch+" ")
+	}
+	var news forge.Mail
+	return item.Queue == inbox.WatchQueue && json.Unmarshal(item.Payload, &news) == nil && strings.EqualFold(news.Repo, repo) && news.Branch == branch
 }
 
 // answerOfCI returns the text of an item that answers tundish ci. In a mailbox, that is a JSON string.

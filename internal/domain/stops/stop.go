@@ -24,6 +24,7 @@ type Facts struct {
 	ActiveAt       int64 // when it last worked, or the checks of its pushes last changed
 	IsUnderWay     bool  // as in waiting.Wait, for any of its branches
 	MayGoOn        bool  // as in waiting.Session
+	IsReminding    bool  // as Task.AwaitsReminder says
 	HasEarlyReason bool  // an entry about its work is listed, and its notification is not due yet
 
 	// CalledUntil is when the agent last sent the user a message in this task, or last waited for their answer to
@@ -46,6 +47,7 @@ type Stop struct {
 	IsUsersTurn bool
 	IsMailed    bool  // the agent's message to the user stands for the stop
 	IsDue       bool  // the user is to be notified
+	IsOverdue   bool  // and has been for MaxTypingDelay
 	ToldSince   int64 // another notification about the agent from this time on has told of the stop
 }
 
@@ -53,7 +55,7 @@ type Stop struct {
 // check of its work is running, it is the user's turn (SEE-8.2).
 func Of(f Facts) Stop {
 	hasStopped := f.IsIdle && f.EndedAt != 0
-	if !hasStopped || f.WaitsForOthers() || f.IsAnswered {
+	if !hasStopped || f.WaitsForOthers() || f.IsReminding || f.IsAnswered {
 		return Stop{}
 	}
 
@@ -62,8 +64,13 @@ func Of(f Facts) Stop {
 		return Stop{IsUsersTurn: true, IsMailed: true, ToldSince: afterPrompt}
 	}
 	toldSince := max(afterPrompt, f.EndedAt-shortTurn.Microseconds())
-	hasRested := waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn || f.awaitsMoreCommands())
-	return Stop{IsUsersTurn: true, IsDue: hasRested && !f.HasEarlyReason && f.mayBeUnseen(), ToldSince: toldSince}
+	earlier := f
+	earlier.Now -= MaxTypingDelay.Microseconds()
+	return Stop{IsUsersTurn: true, IsDue: f.isDue(), IsOverdue: f.isDue() && earlier.isDue(), ToldSince: toldSince}
+}
+
+func (f Facts) isDue() bool {
+	return waiting.HasRested(f.since(f.ActiveAt), f.MayGoOn) && !f.HasEarlyReason && f.mayBeUnseen()
 }
 
 // WaitsForOthers reports whether the agent's work goes on in its checks, or with another agent (SEE-8.3).

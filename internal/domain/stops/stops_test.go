@@ -43,6 +43,7 @@ func TestAStopAfterTheUsersWorkIsTheirTurn(t *testing.T) {
 	row("its reason is about to be notified", "listed", func(f *Facts) { f.HasEarlyReason = true })
 	row("it works, or was interrupted", "", func(f *Facts) { f.IsIdle = false })
 	row("no work of the user's has ended", "", func(f *Facts) { f.Task = Task{} })
+	row("its reminder is to come", "", func(f *Facts) { f.IsReminding = true })
 	row("its checks run", "", func(f *Facts) { f.IsUnderWay = true })
 	row("the user has answered", "", func(f *Facts) { f.IsAnswered = true })
 	row("it waits for the user's answer", "mailed", func(f *Facts) { f.CalledUntil = now })
@@ -109,6 +110,7 @@ func TestATaskHasTheTurnsThatContinueIt(t *testing.T) {
 		"in an interrupted turn": {given.WithSubagentsUntil(30), given},
 		"for a queue's item":     {ended.After(Others, true, 30).WithSubagentsUntil(40), {GivenAt: 10, EndedAt: 20, SaidAt: 20, IsOvertaken: true, Ends: 1}},
 	} {
+		c[0].IdleSince, c[1].IdleSince, c[0].Cause = 0, 0, Nobody // other tests cover these
 		if c[0] != c[1] {
 			t.Errorf("%s: got %+v, want %+v", name, c[0], c[1])
 		}
@@ -145,32 +147,68 @@ func TestHooksMayContinueATurnUpToTheLimit(t *testing.T) {
 }
 
 // Rules: SEE-8.8
-func TestATaskStopsAnewWhenFewerOfItsCommandsRun(t *testing.T) {
+func TestFurtherWorkMakesAStopANewOne(t *testing.T) {
 	for name, c := range map[string]struct {
-		origin          Origin // of the second turn
-		running         int64  // at its end
-		commands, ended int64
+		before  int64    // the commands that run at the first stop
+		origins []Origin // of the turns after it
+		after   int64
+		want    int64
 	}{
-		"one has ended":               {Sequel, 1, 1, 40},
-		"all go on":                   {Sequel, 2, 2, 40},
-		"the agent has started more":  {Sequel, 3, 2, 40},
-		"a timer has come in between": {Others, 1, 1, 40},
-		"only the timer has come":     {Others, 2, 2, 20},
+		"a command has ended beside a server": {2, []Origin{HostTask}, 1, 1},
+		"the host has listed none":            {0, []Origin{HostTask}, 0, 1},
+		"a monitor reports":                   {1, []Origin{HostTask, HostTask}, 1, 0},
+		"a note at the end of a long command": {0, []Origin{OwnNote}, 0, 1},
+		"two reminders":                       {0, []Origin{Reminder, Reminder}, 0, 2},
+		"a review":                            {0, []Origin{Sequel}, 0, 0},
+		"a pass":                              {0, []Origin{Pass}, 0, 0},
+		"a queue's item":                      {2, []Origin{Others}, 2, 0},
+		"the end of its command":              {0, []Origin{Others, HostTask, OwnNote}, 0, 0},
+		"a command has ended meanwhile":       {2, []Origin{Others}, 1, 1},
+		"a reminder after a queue's item":     {0, []Origin{Others, Reminder}, 0, 1},
 	} {
-		first := Task{GivenAt: 10}.AfterEnd(End{At: 20, Commands: 2})
-		if got := first.After(c.origin, true, 30).AfterEnd(End{At: 40, Commands: c.running}); got.Commands != c.commands || got.EndedAt != c.ended {
-			t.Errorf("%s: got %+v", name, got)
+		task := Task{GivenAt: 10}.AfterEnd(End{At: 20, Commands: c.before})
+		for _, origin := range c.origins {
+			task = task.After(origin, true, 30).AfterEnd(End{At: 40, Commands: c.after})
 		}
+		if task.Rounds != c.want {
+			t.Errorf("%s: got %+v", name, task)
+		}
+	}
+
+	overtaken := Task{GivenAt: 10, EndedAt: 20, IsOvertaken: true}
+	if overtaken.OriginOfReminder(20) != Reminder || overtaken.OriginOfReminder(21) != Sequel || (Task{EndedAt: 20}).OriginOfReminder(21) != Reminder {
+		t.Error("only a reminder from the user's work continues it")
 	}
 }
 
-// Rules: SEE-8.8
-func TestCommandsThatEndOneAfterAnotherDelayAStop(t *testing.T) {
-	row := table.Of(t, stopped(3600, 45), outcome)
-	row("the tests have ended beside a server", "notified", func(f *Facts) { f.Falls, f.Commands = 1, 1 })
-	row("a second command has ended", "listed", func(f *Facts) { f.Falls, f.Commands = 2, 1 })
-	row("ten minutes ago", "notified", func(f *Facts) { f.Falls, f.Commands, f.ActiveAt = 2, 1, ago(600) })
-	row("the last one has ended", "notified", func(f *Facts) { f.Falls = 3 })
+// Rules: SEE-4.16
+func TestRemindersPostponeRestForAnHourInAll(t *testing.T) {
+	type facts struct {
+		Task
+		dueAt int64
+	}
+	row := table.Of(t, facts{Task{IdleSince: ago(600)}, ago(-3000)}, func(f facts) bool { return f.AwaitsReminder(f.dueAt, now) })
+	row("it is due within the hour", true, nil)
+	row("after it", false, func(f *facts) { f.dueAt++ })
+	row("there is none", false, func(f *facts) { f.dueAt = 0 })
+	row("an earlier one has come", false, func(f *facts) {
+		f.Task = Task{IdleSince: ago(700)}.After(Reminder, true, ago(699)).AfterEnd(End{At: ago(600)})
+	})
+	row("the user has written since", true, func(f *facts) {
+		f.Task = Task{Awaited: time.Hour}.After(User, true, ago(699)).AfterEnd(End{At: ago(600)})
+	})
+	row("it has been due for ten minutes", false, func(f *facts) { f.dueAt = ago(600) })
+}
+
+// Rules: SEE-9.2
+func TestMailIsAboutItsBranch(t *testing.T) {
+	answer := inbox.Item{Queue: "mail:app", Payload: []byte(domain.JSON("me/app: " + verdict.Of(verdict.Facts{}).Text("on fix at abc")))}
+	news := inbox.Item{Queue: inbox.WatchQueue, Payload: []byte(`{"repo":"me/app","branch":"fix"}`)}
+	for _, item := range []inbox.Item{answer, news} {
+		if !IsAbout(item, "Me/App", "fix") || IsAbout(item, "me/app", "fi") || IsAbout(item, "me/blog", "fix") {
+			t.Errorf("%s is misjudged", item.Payload)
+		}
+	}
 }
 
 // Rules: SEE-8.2
@@ -214,7 +252,8 @@ func TestMailHasTheOriginOfItsSender(t *testing.T) {
 		{message(inbox.Message{From: "ann"}), false, User},
 		{message(inbox.Message{From: "cron"}), false, Others},
 		{message(inbox.Message{From: "blog", Re: 3}), false, Sequel},
-		{message(inbox.Message{From: "app"}), false, Sequel},
+		{message(inbox.Message{From: "app"}), false, OwnNote},
+		{message(inbox.Message{From: "app", SentAt: 1, DueAt: 2}), false, Reminder},
 		{answer(verdict.Succeeded), false, Pass},
 		{answer(), false, Pass},
 		{answer(verdict.HasFailed), false, Sequel},

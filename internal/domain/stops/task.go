@@ -2,20 +2,31 @@
 // session, and [Of] judges it. All times are Unix microseconds.
 package stops
 
-import "time"
+import (
+	"strconv"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/waiting"
+)
 
 // typedAhead is how soon after a turn a prompt must come to count as queued. Nobody reads and answers so fast.
 const typedAhead = 2 * time.Second
+
+// maxAwaited is how long in all reminders postpone the rest of an agent.
+const maxAwaited = time.Hour
 
 // Origin says who has put an agent to work. Of several that come together, the highest counts.
 type Origin uint8
 
 // The values of Origin.
 const (
-	Nobody Origin = iota // there is nothing that would wake the agent
-	Pass                 // the news that its checks have passed
-	Others               // a timer, a program, a queue or another agent
-	Sequel               // what continues its work: other news of its branch, an answer, or a job in the background
+	Nobody   Origin = iota // there is nothing that would wake the agent
+	Pass                   // the news that its checks have passed
+	Others                 // a timer, a program, a queue or another agent
+	Sequel                 // what continues its work: other news of its branch, or an answer
+	HostTask               // the host's report on a command or a subagent in the background
+	OwnNote                // a message that the agent has sent itself, as at the end of a long command
+	Reminder               // one that it has scheduled
 	User
 )
 
@@ -28,14 +39,18 @@ type Task struct {
 	WasLeft bool  // by then, the user had given work to another session, or had queued this behind long work
 	// IsOvertaken says that others have put the agent to work since. Later turns are not part of this task.
 	IsOvertaken bool
-	// Commands is the fewest commands that were running in the background at one of its stops. When it falls,
-	// something has ended that the work may have waited for, so the stop is a new one (SEE-8.8).
-	Commands      int64
-	Falls         int64 // how often Commands has fallen
-	LeftSubagents bool  // subagents went on after its last turn, so that was no stop
+	Commands    int64 // how many were running in the background at its last stop
+	// Rounds is how often further work has ended since its first stop, which makes a stop a new one (SEE-8.8).
+	Rounds       int64
+	EndsReminder bool // a reminder has begun the last of those
 
-	BeganAt     int64 // when the current turn began, or was last continued
-	FollowsPass bool  // nothing but a pass has begun the current turn
+	IdleSince int64         // when the session's last turn ended, whoever it was for
+	Awaited   time.Duration // how long the agent has been idle before its reminders came
+
+	Cause       Origin // the highest origin of what has reached the agent in the current turn
+	IsPrompted  bool   // a prompt, a wake-up or a hook has begun that turn
+	BeganAt     int64  // when the current turn began, or was last continued
+	FollowsPass bool   // nothing but a pass has begun the current turn
 	// Ends is how often the last turn has reached its end since the host began to count. If that turn still goes
 	// on, hooks have continued it as often.
 	Ends int64
@@ -48,10 +63,13 @@ func (t Task) After(origin Origin, beginsTurn bool, now int64) Task {
 	case origin == Nobody:
 		return t
 	case origin == User:
-		return Task{GivenAt: now, WasLeft: t.hasQueuedPromptAt(now), BeganAt: t.BeganAt, Ends: t.Ends}
+		return Task{GivenAt: now, WasLeft: t.hasQueuedPromptAt(now), BeganAt: t.BeganAt, Ends: t.Ends, IsPrompted: t.IsPrompted}
 	case origin == Others && beginsTurn:
 		t.IsOvertaken = true
+	case origin == Reminder && beginsTurn && t.IdleSince != 0:
+		t.Awaited += time.Duration(now-t.IdleSince) * time.Microsecond
 	}
+	t.Cause = max(t.Cause, origin)
 	t.FollowsPass = origin == Pass && beginsTurn
 	return t
 }
@@ -76,26 +94,44 @@ type End struct {
 	UserAt       int64 // when the user last gave work to any session
 	LastHookAt   int64 // when the session's previous hook ran
 	Commands     int64 // how many go on running in the background
-	HasSubagents bool  // some go on working there
 	WasContinued bool  // a hook has kept the turn from ending before
 }
 
-// Includes reports whether a turn is part of the task. The one after the end of its command is, even if others
-// have put the agent to work meanwhile (SEE-8.8).
+// Includes reports whether a turn is part of the task. The one after its reminder, or after the end of its command,
+// is, even if others have put the agent to work meanwhile (SEE-8.8).
 func (t Task) Includes(end End) bool {
-	return t.GivenAt != 0 && (!t.IsOvertaken || end.Commands < t.Commands)
+	return t.GivenAt != 0 && (!t.IsOvertaken || t.Cause == Reminder || end.Commands < t.Commands)
+}
+
+// OriginOfReminder returns the origin of a reminder that the agent has set at a time. One that it has set
+// while it worked for others is no work of the user's.
+func (t Task) OriginOfReminder(setAt int64) Origin {
+	if t.IsOvertaken && setAt > t.EndedAt {
+		return Sequel
+	}
+	return Reminder
+}
+
+// AwaitsReminder reports whether a reminder postpones the agent's rest. dueAt is 0 if there is none (SEE-4.16).
+func (t Task) AwaitsReminder(dueAt, now int64) bool {
+	wait, delay := time.Duration(dueAt-t.IdleSince)*time.Microsecond, time.Duration(now-dueAt)*time.Microsecond
+	return dueAt != 0 && t.Awaited+wait <= maxAwaited && delay < waiting.Patience
 }
 
 // AfterEnd returns the task at the end of a turn.
 func (t Task) AfterEnd(end End) Task {
 	if t.Includes(end) {
-		t = t.withCommandsAt(end)
+		if t.isFurtherWork(end) {
+			t.Rounds, t.EndsReminder = t.Rounds+1, t.Cause == Reminder
+		}
+		t.Commands = end.Commands
 		if !t.OnlyAcknowledgesPass(end.LastHookAt) {
 			t.SaidAt = end.At
 		}
 		t.EndedAt, t.WasLeft = end.At, t.WasLeft || end.UserAt > t.GivenAt
 	}
 	t.FollowsPass, t.Ends = false, t.continuations(end.WasContinued)+1
+	t.IdleSince, t.Cause, t.IsPrompted = end.At, Nobody, false
 	return t
 }
 
@@ -119,22 +155,21 @@ func (t Task) AfterRecount() Task {
 	return t
 }
 
-// withCommandsAt counts the commands that one of the task's turns leaves. Those that the agent starts after its
-// first stop do not count, or each round of a review could notify.
-func (t Task) withCommandsAt(end End) Task {
-	switch {
-	case t.EndedAt != 0 && end.Commands < t.Commands:
-		t.Commands, t.Falls = end.Commands, t.Falls+1
-	case t.EndedAt == 0 || t.LeftSubagents:
-		t.Commands = end.Commands
-	}
-	t.LeftSubagents = end.HasSubagents
-	return t
+// isFurtherWork reports whether a turn has followed up something that the agent had left running or waiting. A monitor
+// reports many times while it runs, so a host's report counts only if fewer commands run than before, or none.
+func (t Task) isFurtherWork(end End) bool {
+	hasEnded := end.Commands < t.Commands || t.Cause == HostTask && end.Commands == 0
+	return t.EndedAt != 0 && (hasEnded || t.Cause == OwnNote || t.Cause == Reminder)
 }
 
-// awaitsMoreCommands reports whether the task's commands end one after another. Those that still run are then
-// likely to end too (SEE-8.8).
-func (t Task) awaitsMoreCommands() bool { return t.Falls > 1 && t.Commands > 0 }
+// Occasion tells the stops of a task apart that notify. An agent that keeps reminding itself does so once, and
+// once more when it has set no further reminder (SEE-8.8).
+func (t Task) Occasion(hasReminder bool) string {
+	if t.EndsReminder && hasReminder {
+		return "reminding"
+	}
+	return strconv.FormatInt(t.Rounds, 10)
+}
 
 // RestsSince returns when the work on the task ended, if the session last worked at a time. What the agent does
 // for others does not count, or a frequent timer would keep it from ever coming to rest.

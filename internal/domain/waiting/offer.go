@@ -44,7 +44,8 @@ func (f Facts) worker() string {
 	if own.IsClosed || own.isAsking {
 		return f.Local.Coworker
 	}
-	goesOn := own.IsOnBranch && (own.IsBusy || own.MayGoOn && !f.hasRested(f.StillSince()))
+	isAboutToWake := (own.MayGoOn || own.AwaitsReminder) && !f.hasRested(f.StillSince())
+	goesOn := own.IsOnBranch && (own.IsBusy || isAboutToWake) || own.AwaitsNews && isAboutToWake
 	isReviewFresh := len(f.Told.Reviewers) > 0 && f.Now.Unix()-f.Open.Since < wakeSeconds
 	hasYetToAnswer := isReviewFresh && !own.CannotWake && (own.IsBusy || own.ActiveAt < f.Open.Since)
 	if goesOn || hasYetToAnswer {

@@ -50,7 +50,7 @@ func (h Hook) PromptOrigin(s *rules.Session) stops.Origin {
 	case !h.isOwnPrompt(), in.Notice, in.HoldsMail:
 		return stops.Nobody
 	case !in.Typed: // a task of the host has ended
-		return stops.Sequel
+		return stops.HostTask
 	case in.Relayed, s.Headless, s.Timers.MaySubmit(in.Prompt, time.Now().Unix()):
 		return stops.Others
 	}
@@ -93,9 +93,10 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 	records := t.sessions.Records
 	task := records.Task(s)
 	if h.EndsTurn {
+		task = t.withUnpromptedTurn(h, before, task)
 		end := stops.End{
 			At: time.Now().UnixMicro(), UserAt: records.UserAt(), LastHookAt: before.WorkedAt,
-			Commands: int64(h.Input.BackgroundCommands), HasSubagents: h.Input.HasBackgroundAgents, WasContinued: h.Input.WasContinued,
+			Commands: int64(h.Input.BackgroundCommands), WasContinued: h.Input.WasContinued,
 		}
 		t.saveLastWords(h, s, task, end)
 		task = task.AfterEnd(end)
@@ -110,15 +111,35 @@ func (t Tracker) AfterMail(h Hook, before, s *rules.Session, mail stops.Origin) 
 		}
 	}
 	if beginsTurn {
-		task.BeganAt = s.WorkedAt
+		task.BeganAt, task.IsPrompted = s.WorkedAt, task.IsPrompted || h.isOwnPrompt() || h.EndsTurn
 	}
 	records.SetTask(s, task)
+}
+
+// withUnpromptedTurn returns the task at the end of a turn. If nothing that tundish has seen began that turn, the
+// user did, as with /goal in Codex or ! in Claude Code (SEE-8.1). s is the record before the hook.
+func (t Tracker) withUnpromptedTurn(h Hook, s *rules.Session, task stops.Task) stops.Task {
+	turnBegan := h.Host.Sessions.TurnBegan
+	if turnBegan == nil || task.IsPrompted || h.Input.WasContinued || s.Headless {
+		return task
+	}
+	beganAt := time.Now().UnixMicro()
+	if s.Working && task.BeganAt != 0 {
+		beganAt = task.BeganAt
+	}
+	if byHost := turnBegan(s.Trace); !byHost.IsZero() {
+		beganAt = max(min(beganAt, byHost.UnixMicro()), task.IdleSince)
+	}
+	t.sessions.Records.SetLastWords(s, rules.LastWords{})
+	return task.After(stops.User, true, beganAt)
 }
 
 // AfterWakeUp records the origin of the mail with which a waiter has woken a session.
 func (t Tracker) AfterWakeUp(s *rules.Session, mail stops.Origin) {
 	if records := t.sessions.Records; s.Key != "" {
-		records.SetTask(s, t.after(s, records.Task(s), mail, true))
+		task := t.after(s, records.Task(s), mail, true)
+		task.IsPrompted = true
+		records.SetTask(s, task)
 	}
 }
 
@@ -141,8 +162,13 @@ func (t Tracker) withSubagents(s *rules.Session, origin stops.Origin) stops.Orig
 
 // OriginOf returns the origin of an item that a session has received. isBranchNews says that a branch
 // subscription has brought it.
-func (t Tracker) OriginOf(item inbox.Item, isBranchNews bool) stops.Origin {
-	return stops.OriginOf(item, isBranchNews, func(m inbox.Message) bool { return t.IsUsers(m, item.CreatedAt) })
+func (t Tracker) OriginOf(s *rules.Session, item inbox.Item, isBranchNews bool) stops.Origin {
+	origin := stops.OriginOf(item, isBranchNews, func(m inbox.Message) bool { return t.IsUsers(m, item.CreatedAt) })
+	if origin == stops.Reminder {
+		reminder, _ := inbox.ParseMessage(item.Queue, item.Payload)
+		return t.sessions.Records.Task(s).OriginOfReminder(time.Unix(reminder.SentAt, 0).UnixMicro())
+	}
+	return origin
 }
 
 // MarkAsUsers must be called before the user sends a text from the page or a terminal. now is the inbox's time.
