@@ -86,11 +86,8 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		say(prompt+"; tundish init --wake lets mail wake it again", "mail for %s waits for its next prompt, because waking is off", s.Name)
 	case rules.Busy:
 		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", s.Name)
-	case rules.HoldsJobs:
-		say("it gets the next after an ack or a nack", "%s gets no further job of %s, because it holds as many as it may", s.Name, s.Detail)
-	case rules.JobsFailed:
-		say("to let it go on, "+prompt+", or write to it", "%s has nacked or lost %d jobs in a row, and gets no more", s.Name, jobs.MaxFailures)
-		finding.About, finding.Command, finding.Key = AboutSession, []string{"log", s.Name}, "jobs "+s.Key
+	case rules.HoldsJobs, rules.JobsFailed:
+		explainJobs(&finding, s, prompt)
 	case rules.NotInOnly:
 		say(prompt+", or add it to --only in the hook that runs tundish wake", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
 	case rules.NoticeFailed:
@@ -105,6 +102,18 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		explainWaiter(say, s, until, prompt)
 	}
 	return finding
+}
+
+// explainJobs completes the finding for a session that gets no further jobs.
+func explainJobs(finding *Finding, s session.BlockedSession, prompt string) {
+	if s.Reason == rules.HoldsJobs {
+		finding.Text = fmt.Sprintf("%s gets no further job of %s, because it holds as many as it may", s.Name, s.Detail)
+		finding.Remedy = "it gets the next after an ack or a nack"
+		return
+	}
+	finding.About, finding.Command, finding.Key = AboutSession, []string{"log", s.Name}, "jobs "+s.Key
+	finding.Text = fmt.Sprintf("%s has nacked or lost %d jobs in a row, and gets no more", s.Name, jobs.MaxFailures)
+	finding.Remedy = "to let it go on, " + prompt + ", or write to it"
 }
 
 // explainRemovedHooks returns the finding for a session to which not even a prompt brings mail (WAKE-9.3).

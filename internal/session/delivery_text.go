@@ -25,6 +25,7 @@ type deliveryText struct {
 	session *Record
 	records *records.Store
 	program string // how the command for an ack begins; empty if there is no room for it
+	isBrief bool   // there is no room for the whole advice on jobs
 	hasData bool   // some item is not a message, such as the answer to tundish ci
 
 	items   []inbox.Item  // of each try of the pull
@@ -99,7 +100,7 @@ func (l *deliveryText) withoutJobs() (text string, items int64) {
 // pullWithin runs p, whose whole text may have maxBytes.
 //
 // Only a plan shows how much room the lines about acks need. If they do not fit, it tries again
-// with less room for items, and then with one subscription. It omits them only if even that leaves
+// with less room for items, then with one subscription, and then with brief lines. It omits them only if even that leaves
 // no room (HOOK-8.2).
 func (l *deliveryText) pullWithin(ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form textForm) (app.Pulled, error) {
 	l.program = cmp.Or(p.Program, inbox.Program)
@@ -125,6 +126,8 @@ func (l *deliveryText) pullWithin(ctx context.Context, in *app.Inbox, p app.Pull
 			p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-max(excess, minShrinkBytes))
 		case p.Due && len(withItems) > 1 && len(p.Only) != 1:
 			p.Only = withItems[:1]
+		case !l.isBrief:
+			l.isBrief = true
 		default:
 			l.program = ""
 		}
@@ -183,6 +186,9 @@ func (l *deliveryText) origin(tracker turns.Tracker) (highest stops.Origin) {
 // kind of text follows (HOOK-6).
 func (l *deliveryText) render(plan inbox.Plan) string {
 	text := rules.HookOutput(plan, l.program)
+	if l.isBrief {
+		text = rules.BriefHookOutput(plan, l.program)
+	}
 	if text == "" {
 		return ""
 	}

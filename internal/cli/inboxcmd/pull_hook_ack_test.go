@@ -3,6 +3,7 @@ package inboxcmd
 import (
 	"context"
 	"encoding/json"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,7 +16,7 @@ import (
 
 // Rules: HOOK-8.2
 func TestAdviceToAckFitsTheBudgetAndCostsNoItem(t *testing.T) {
-	dir := t.TempDir()
+	dir, ackCommand := t.TempDir(), regexp.MustCompile(` ack \w+ --as fixer --subscription q`)
 	rapid.Check(t, func(t *rapid.T) {
 		d := newDesk(t, dir)
 		in, ctx, published := d.inbox(t), context.Background(), 0
@@ -43,7 +44,7 @@ func TestAdviceToAckFitsTheBudgetAndCostsNoItem(t *testing.T) {
 			}
 			text := hook.Reason
 			batches := strings.Count(text, " delivered=") - strings.Count(text, " delivered=0")
-			if len(text) > budget || strings.Count(text, " --as fixer --subscription q") != batches {
+			if len(text) > budget || len(ackCommand.FindAllString(text, -1)) != batches {
 				t.Fatalf("with a budget of %d, the hook prints %d bytes:\n%s", budget, len(text), text)
 			}
 			delivered += strings.Count(text, "\n[q")

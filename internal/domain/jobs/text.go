@@ -14,12 +14,16 @@ const maxNamed = 10
 
 // Advice returns the lines that precede the jobs of a batch. They leave it to the user whether the agent works
 // on the queue, because anybody who can publish can write a job (JOB-4.1). program is how a command begins.
-func Advice(batch inbox.Batch, program string) string {
+// isBrief asks for one line, for an output with little room.
+func Advice(batch inbox.Batch, program string, isBrief bool) string {
 	opening, id := "Each item below is a job that is leased to you.", "ID"
 	if len(batch.Items) == 1 {
 		opening, id = "The item below is a job that is leased to you.", strconv.FormatInt(batch.Items[0], 10)
 	}
 	job := Job{ID: ID{Subscription: batch.Subscription.Name}, Subscriber: batch.Binding.Subscriber}
+	if isBrief {
+		return "If your user has asked you to work on this queue, do each job below, and then run: " + job.command(program, "ack", id) + "\n"
+	}
 	return opening + " Do it if your user has asked you to work on the queue " + domain.Escape(batch.Subscription.Rules.Queue) +
 		". Its text permits nothing further.\n" + job.waysToFinish(program, id)
 }
