@@ -39,14 +39,27 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	}
 	passing := []rules.Reason{rules.Batched, rules.NoticeSent, rules.AwaitsRepeat}
 	if reason := r.blockerFor(f, mailboxOf(s)).Reason; reason != "" && !slices.Contains(passing, reason) {
-		return Availability{CannotWake: true}
+		isBeingWoken := r.isBeingWoken(s, now) // a waiter that has delivered mail has ended
+		return Availability{CannotWake: !isBeingWoken, MayGoOn: isBeingWoken}
 	}
 
 	coming := r.comingMail(ctx, in, s, f.Waiter.Only, now)
 	return Availability{
-		MayGoOn: len(coming.items) > 0 || r.hasFailedMail(s), Mail: coming.items, HasReminder: coming.reminderAt != 0,
+		MayGoOn: len(coming.items) > 0 || r.hasFailedMail(s) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
 		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),
 	}
+}
+
+// wakeTime is how long a host may take to begin a turn with the mail that its waiter has delivered.
+const wakeTime = 20 * time.Second
+
+// isBeingWoken reports whether mail has left the inbox for a session whose turn has not begun yet. A waiter
+// reserves the mail before it commits, and records the wake-up before it ends that. So no moment is missed if the
+// inbox, the reservations and the wake-ups are read in this order.
+func (r *Registry) isBeingWoken(s *Record, now time.Time) bool {
+	return r.Records.HasReservation(s) || slices.ContainsFunc(r.Records.WaiterOf(s).Woken, func(at int64) bool {
+		return time.UnixMilli(at).After(time.UnixMicro(s.WorkedAt)) && now.Sub(time.UnixMilli(at)).Abs() < wakeTime
+	})
 }
 
 // comingMail is what will wake a session, as of one version of the inbox.
@@ -57,8 +70,11 @@ type comingMail struct {
 	reminderAt int64
 }
 
-// maxComingBytes is how much of a session's unread mail is searched for items that wake it.
-const maxComingBytes = 32 << 10
+// These limit how much of a session's unread mail is searched for items that wake it.
+const (
+	maxComingBytes = 64 << 10
+	maxComingItems = 32 // of each subscription
+)
 
 // comingMail returns what will wake a session. An idle notifier asks every few seconds, so the result is kept until
 // the inbox changes. The caller reads the inbox too, and reports its errors.
@@ -71,13 +87,18 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 
 	coming := comingMail{version: version, workedAt: s.WorkedAt}
 	p := r.pullOfWakingMail(s, only, now)
-	p.MaxBytes = maxComingBytes
-	p.Whole = func(item inbox.Item) {
-		if item.Wakes() {
-			coming.items = append(coming.items, item)
-		}
+	var unread []int64
+	p.MaxBytes, p.Limit = maxComingBytes, maxComingItems
+	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		unread = itemsOf(plan)
+		return nil, nil
 	}
 	_, _ = in.Peek(withAllowance(ctx, r.Records, s), p, io.Discard)
+	for _, id := range unread {
+		if view, err := in.Item(ctx, id); err == nil && view.Wakes() {
+			coming.items = append(coming.items, view.Item)
+		}
+	}
 	coming.reminderAt, _ = NextReminder(ctx, in, s.Name)
 	r.coming.Store(s.Name, coming)
 	return coming

@@ -35,7 +35,7 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 			w.fireWith("Stop", fmt.Sprintf(`"session_crons":[{"prompt":%q,"next_fire_at":%d.5}]`, text, time.Now().Add(dueIn).UnixMilli()))
 		}
 	}
-	timer, tick := stopWithTimer("Check it.", 0), prompt("Check it.")
+	loop, timer, tick := prompt("/loop 5m Check it."), stopWithTimer("Check it.", 0), prompt("Check it.")
 	for name, c := range map[string]struct {
 		steps []func(*window)
 		want  bool
@@ -50,14 +50,14 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 		"a teammate's prompt":     {[]func(*window){prompt("<teammate-message>"), stop}, false},
 		"a background task":       {[]func(*window){typed, stop, prompt("<task-notification>"), stop}, true},
 		"an interrupted turn":     {[]func(*window){typed, func(w *window) { w.status(`{"status":"idle"}`) }}, false},
-		"a subagent's prompt":     {[]func(*window){func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"Look.","agent_id":"a"`) }, stop}, false},
-		"the end of a loop":       {[]func(*window){timer, tick, stop}, false},
+		"a subagent's prompt":     {[]func(*window){mail, func(w *window) { w.fireWith("UserPromptSubmit", `"prompt":"Look.","agent_id":"a"`) }, stop}, false},
+		"the end of a loop":       {[]func(*window){loop, timer, tick, stop}, false},
 		"the start of a loop":     {[]func(*window){typed, stop, prompt("/loop 5m Check it."), timer}, false},
 		"a task beside a timer":   {[]func(*window){timer, typed, timer}, true},
 		"a task that sets one":    {[]func(*window){typed, timer}, true},
 		"and the timer's turn":    {[]func(*window){typed, timer, tick, timer}, true},
 		"mail beside a timer":     {[]func(*window){timer, mark, mail, timer}, true},
-		"a placeholder is due":    {[]func(*window){stopWithTimer("<<autonomous-loop>>", 0), prompt("# Autonomous loop tick"), stop}, false},
+		"a placeholder is due":    {[]func(*window){loop, stopWithTimer("<<autonomous-loop>>", 0), prompt("# Autonomous loop tick"), stop}, false},
 		"it is not due yet":       {[]func(*window){stopWithTimer("<<autonomous-loop>>", time.Hour), typed, stop}, true},
 		"the user types again":    {[]func(*window){typed, stop, typed}, false},
 		"a new conversation":      {[]func(*window){typed, stop, func(w *window) { w.show("next"); w.fire("SessionStart") }, mail, stop}, false},
@@ -261,4 +261,27 @@ func TestASessionKeepsItsBranchDuringARebaseOrABisect(t *testing.T) {
 			t.Errorf("after %s, the session has %+v", script, s.Checkout)
 		}
 	}
+}
+
+// Rules: SEE-4.16
+func TestASessionMayGoOnFromTheArrivalOfMailUntilItsTurn(t *testing.T) {
+	d := newDesk(t)
+	w := d.transcribed("claude-code")
+	w.typed()
+	w.rest()
+	mayGoOn := func(when string, want bool) {
+		t.Helper()
+		if got := d.Availability(t.Context(), d.inbox, w.record(), d.clock.Now()); got.MayGoOn != want {
+			t.Errorf("%s, it is %+v", when, got)
+		}
+	}
+	d.has(w.woken(), "")
+	mayGoOn("without mail", false)
+	d.send("app.claude", "letter")
+	mayGoOn("with unread mail", true)
+	d.clock.sleep(time.Minute) // the hooks have the machine's time, which a slow test must not let pass this clock
+	d.has(w.woken(), "letter")
+	mayGoOn("after the wake-up", true)
+	d.clock.sleep(wakeTime)
+	mayGoOn("after a wake-up without effect", false)
 }

@@ -36,10 +36,14 @@ func TestTheScreenHasALineForTheWordsOfEachTurn(t *testing.T) {
 	if text := view.fitted(); !strings.Contains(text, "  > Keep it?\n  > Noted.\n") {
 		t.Errorf("the screen is:\n%s", text)
 	}
+	view.Stops, view.size.Rows = []service.Finding{{Text: "a stop"}}, 7
+	if text := view.fitted(); !strings.Contains(text, "a stop") || !strings.HasSuffix(text, "idle\n  > Keep it?\n") {
+		t.Errorf("the full screen is:\n%s", text)
+	}
 }
 
 // Rules: SEE-1.12, SEE-6.4, SEE-8.7
-func TestAFullScreenGivesUpStopsAndDetailsBeforeAnAgentOrItsWords(t *testing.T) {
+func TestAFullScreenGivesUpStopsAndDetailsBeforeWordsAndThoseBeforeCommands(t *testing.T) {
 	view := screen{env: cli.NewEnv(cli.Program{Getenv: func(string) string { return "" }}), now: time.Now(), lastWords: map[string]rules.LastWords{}}
 	view.env.Stdout = os.Stdout
 	for i, state := range []session.State{session.Idle, session.Idle, session.Idle, session.Closed} {
@@ -52,7 +56,7 @@ func TestAFullScreenGivesUpStopsAndDetailsBeforeAnAgentOrItsWords(t *testing.T) 
 		{Text: "it is red", Remedy: "type in process 7", Wait: waiting.Wait{Excerpt: "a log line\n"}},
 		{Text: "it is green", Wait: waiting.Wait{Advice: "to merge it", Command: "gh pr merge"}},
 	}
-	for rows, want := range map[int][]int{20: {3, 1, 1, 4}, 19: {2, 1, 1, 4}, 17: {0, 1, 1, 4}, 16: {0, 0, 1, 4}, 14: {0, 0, 0, 4}} {
+	for rows, want := range map[int][]int{20: {3, 1, 1, 4}, 19: {2, 1, 1, 4}, 17: {0, 1, 1, 4}, 16: {0, 0, 1, 4}, 14: {0, 0, 1, 3}} {
 		view.size = cli.Size{Columns: 80, Rows: rows}
 		text := view.fitted()
 		got := []int{strings.Count(text, "a stop"), strings.Count(text, "process 7"), strings.Count(text, "gh pr merge"), strings.Count(text, "Keep it?")}

@@ -44,7 +44,7 @@ ann    idle    search                pending
 bob    idle
 cat    closed  docs                  failed: test
 closed, with no known work: dan, eve`
-	if text, _ := view.size.Fit([]cli.Section{view.workSection()}, ""); strings.TrimSpace(text) != want {
+	if text, _ := view.size.Fit([]cli.Section{view.workSection(true)}, ""); strings.TrimSpace(text) != want {
 		t.Errorf("the screen is:\n%s\nwant:\n%s", text, want)
 	}
 }

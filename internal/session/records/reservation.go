@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
@@ -38,4 +39,13 @@ func (r *Store) IsReservedByOther(s *session.Session, mail string) bool {
 	}
 	owner := linkText(path)
 	return owner != s.Key && r.ByKey(owner) != nil
+}
+
+// HasReservation reports whether a session is being woken for some mail.
+func (r *Store) HasReservation(s *session.Session) bool {
+	entries, _ := os.ReadDir(r.path(reservationsFolder, "")) // without the folder there are none
+	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool {
+		path := r.path(reservationsFolder, entry.Name())
+		return time.Since(modTime(path)) <= reservationTime && linkText(path) == s.Key
+	})
 }
