@@ -87,6 +87,7 @@ func (h History) CourseOf(own forge.Check, redAt string) verdict.Course {
 func (h History) follow(isSame func(forge.Check) bool, redAt string) (course verdict.Course) {
 	var reds []string // the newest first
 	var greenAt string
+	var isAtStart bool
 	head, isKnown := h.Head()
 	isRead := h.walk(head, maxFollowed, func(commit string) bool {
 		var check forge.Check
@@ -95,7 +96,7 @@ func (h History) follow(isSame func(forge.Check) bool, redAt string) (course ver
 		} else if isKnown && check.Result == forge.Green {
 			greenAt = commit
 		}
-		isAtStart := commit == redAt || redAt == "" && len(reds) > 0
+		isAtStart = commit == redAt || redAt == "" && len(reds) > 0
 		return isKnown && greenAt == "" && !isAtStart
 	})
 
@@ -108,12 +109,21 @@ func (h History) follow(isSame func(forge.Check) bool, redAt string) (course ver
 
 	course.RedAt = redAt
 	if isRead && isKnown && len(reds) > 0 {
-		course.RedAt = reds[0]
 		if course.HasPassed {
 			course.Relapse = reds[len(reds)-1]
 		}
+		if isAtStart || course.HasPassed || reds[0] == head || !h.mayPrecede(reds[0], redAt) {
+			course.RedAt = reds[0]
+		}
 	}
 	return course
+}
+
+// mayPrecede reports whether a commit is among the first parents of another, or those cannot be read. A failure there must not
+// replace the other's, or a pass between the two would count as a repair (SEE-10.7).
+func (h History) mayPrecede(commit, other string) bool {
+	commits, isRead := h.between(commit, other)
+	return len(commits) > 0 || !isRead
 }
 
 // since returns a commit and those after it, the oldest first. The result is empty if it is not among the newest ones.

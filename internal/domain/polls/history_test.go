@@ -93,6 +93,32 @@ func TestARepairNeedsEvidenceHoweverTheBaseMoves(t *testing.T) {
 	}
 }
 
+// The check has failed at b, passed at c, and failed again at m. Then the base moves, so that b is its newest result.
+// Rules: SEE-10.7
+func TestAnOlderFailureDoesNotStandForTheKnownOne(t *testing.T) {
+	const past = "a:+ b:- c:+ m:- "
+	own := forge.Check{Details: verdict.CheckDetails{Definition: "test"}}
+	for name, c := range map[string]struct {
+		first, second string
+		isRepaired    bool
+	}{
+		"a second pull brings the old pass back": {"f^b n:~", "f^b n:~ g^c o:~", false},
+		"a forced push brings it back":           {"n^b:~", "o^c:~", false},
+		"the pull passes":                        {"f^b n:~", "f^b n:+", true},
+		"the pull fails, and is repaired":        {"f^b n:- o:~", "f^b n:- o:+ p", true},
+		"the old failure has been the head":      {"b", "n^b:+ o", true},
+	} {
+		course := historyOf(past+c.first).CourseOf(own, "m")
+		if course = historyOf(past+c.second).CourseOf(own, course.RedAt); course.HasPassed != c.isRepaired {
+			t.Errorf("%s: a branch gets %+v", name, course)
+		}
+		got := followed(Landing{Pull: 7, Commit: "m"}, 60, past, past, past+c.first, past+c.second)
+		if isOver := got == "over"; isOver != c.isRepaired {
+			t.Errorf("%s: the landing is %q", name, got)
+		}
+	}
+}
+
 // Rules: SEE-10.7
 func TestOnlyTheHeadRepairsAFailureWhoseCommitWasNotStored(t *testing.T) {
 	own := forge.Check{Details: verdict.CheckDetails{Definition: "test"}}
