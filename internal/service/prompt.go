@@ -57,7 +57,7 @@ type PromptMail struct {
 	To     string `json:"to"`
 	At     int64  `json:"at"`
 	Text   string `json:"text"`
-	Unread bool   `json:"unread"`
+	Unread *bool  `json:"unread,omitempty"` // nil if no position or ack can tell
 }
 
 // maxPromptMail is how many of the newest messages of a conversation are searched for replies.
@@ -87,11 +87,23 @@ func mailWithKey(ctx context.Context, in *app.Inbox, to, key string, re int64) (
 			return nil
 		}
 		deliveries, err := Deliveries(ctx, in, item.Item)
-		isUnread := slices.ContainsFunc(deliveries, func(d tracking.Delivery) bool { return d.Subscription == mailbox && slices.Contains(d.WaitsFor, to) })
-		found = append(found, PromptMail{ID: item.ID, From: m.From, To: to, At: item.CreatedAt, Text: m.Text, Unread: isUnread})
+		found = append(found, PromptMail{ID: item.ID, From: m.From, To: to, At: item.CreatedAt, Text: m.Text, Unread: unreadBy(to, mailbox, deliveries)})
 		return err
 	})
 	return found, err
+}
+
+// unreadBy says whether a message still waits for its reader. It returns nil if that cannot be told, as after
+// the reader has unsubscribed.
+func unreadBy(reader, mailbox string, deliveries []tracking.Delivery) *bool {
+	for _, d := range deliveries {
+		waits := slices.Contains(d.WaitsFor, reader)
+		isBehindReader := slices.Contains(d.PassedBy, reader) || d.State == tracking.Done && d.Owner == reader
+		if d.Subscription == mailbox && (waits || isBehindReader) {
+			return &waits
+		}
+	}
+	return nil
 }
 
 // Explain says in sentences what has become of the prompt, or what it waits for. hasRoute says whether

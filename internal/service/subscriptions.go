@@ -99,6 +99,8 @@ const RehearsedItems = 20
 type Rehearsal struct {
 	Trials []tracking.Trial // the oldest first
 	Notes  []string         // as those of Subscribe
+
+	untried string // the rules that can leave out an item that matches, as the user gives them
 }
 
 // Summary says how many of the items match.
@@ -112,6 +114,9 @@ func (r Rehearsal) Summary() string {
 	if len(r.Trials) == 0 {
 		return "the queue has no items to try"
 	}
+	if r.untried != "" && matching > 0 {
+		return fmt.Sprintf("the matches are %d of the newest %d, but %s may leave them out", matching, len(r.Trials), r.untried)
+	}
 	return fmt.Sprintf("the rules select %d of the newest %d", matching, len(r.Trials))
 }
 
@@ -123,5 +128,6 @@ func (s *Service) Rehearse(ctx context.Context, name string, rules inbox.Rules) 
 	}
 	request := app.Subscribe{Name: name, Rules: &rules}
 	notes := s.subscribeNotes(request, app.Subscribed{FilterStray: done.FilterStray, TemplateStray: done.TemplateStray, FilterAssigns: done.FilterAssigns})
-	return Rehearsal{done.Trials, append(notes, s.ruleNotes(ctx, request, true)...)}, nil
+	untried := slices.DeleteFunc(ruleflags.Of(rules), func(f ruleflags.Flag) bool { return f.Name != "select" && f.Name != "start" })
+	return Rehearsal{done.Trials, append(notes, s.ruleNotes(ctx, request, true)...), s.spellRules(untried)}, nil
 }

@@ -148,15 +148,23 @@ func (s promptStory) print(env *cli.Env) {
 	for i, mail := range s.mail {
 		label, about := "Reply", fmt.Sprintf("mail %d from %s, %s", mail.ID, mail.From, env.LocalTime(mail.At))
 		if i == 0 {
-			label, about = "Message", fmt.Sprintf("mail %d to %s, who has read it", mail.ID, mail.To)
-		}
-		if i == 0 && mail.Unread {
-			about = fmt.Sprintf("mail %d to %s, who has not read it yet", mail.ID, mail.To)
+			label, about = "Message", fmt.Sprintf("mail %d to %s, %s", mail.ID, mail.To, readingClause(mail.Unread))
 		}
 		fields.Add(label, about+":\n"+mail.Text)
 	}
 	if len(s.mail) == 1 {
-		fields.Add("Reply", "none yet")
+		fields.Add("Reply", "none is stored")
 	}
 	env.PrintFields("", fields)
+}
+
+// readingClause says what is known of a message's reader. A position does not tell a pull from a seek.
+func readingClause(unread *bool) string {
+	switch {
+	case unread == nil:
+		return "with no record of whether it was read"
+	case *unread:
+		return "who has not read it yet"
+	}
+	return "who has read or skipped it"
 }

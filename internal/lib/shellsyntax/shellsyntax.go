@@ -12,26 +12,38 @@ import (
 )
 
 // Warning returns a warning about the first argument that only a shell would understand, or "". words
-// are the program and its arguments. A command that starts a shell with -c gets none.
+// are the program and its arguments. The script of a shell or another interpreter gets none.
 func Warning(words []string) string {
-	if len(words) < 2 || startsShell(words) {
+	if len(words) < 2 || slices.Contains([]string{"cmd", "powershell", "pwsh"}, programName(words[0])) {
 		return ""
 	}
-	syntax := regexp.MustCompile("^([0-9&]?>|<|\\||&&?$|;$|~/|`)|\\$(\\(|\\{?[A-Z_]{2})")
-	at := slices.IndexFunc(words[1:], syntax.MatchString)
-	if at < 0 {
-		return ""
+	syntax := regexp.MustCompile("^([0-9&]?>|<[^>]*$|\\||&&?$|;$|~/|`)|\\$(\\(|\\{?[A-Z_]{2})")
+	for at := 1; at < len(words); at++ {
+		if syntax.MatchString(words[at]) && !scriptFollows(words[:at]) {
+			return fmt.Sprintf("%s runs without a shell, so it gets %q as an argument, just as it is written; put the command into a script",
+				domain.Shorten(words[0]), domain.Shorten(words[at]))
+		}
 	}
-	return fmt.Sprintf("%s runs without a shell, so it gets %q as an argument, just as it is written; put the command into a script",
-		domain.Shorten(words[0]), domain.Shorten(words[at+1]))
+	return ""
 }
 
-// startsShell reports whether the words hand one script to a shell, which then understands the syntax.
-func startsShell(words []string) bool {
-	program := strings.TrimSuffix(strings.ToLower(path.Base(strings.ReplaceAll(words[0], `\`, "/"))), ".exe")
-	if slices.Contains([]string{"cmd", "powershell", "pwsh"}, program) {
-		return true
+// scriptFollows reports whether the words end with the option after which an interpreter takes its script.
+// The interpreter may have other options, and may be started by a program such as env or timeout.
+func scriptFollows(words []string) bool {
+	last := len(words) - 1
+	option := words[last]
+	if !strings.HasPrefix(option, "-") || strings.HasPrefix(option, "--") {
+		return false
 	}
-	hasScript := len(words) == 3 && strings.HasPrefix(words[1], "-") && strings.HasSuffix(words[1], "c")
-	return hasScript && strings.HasSuffix(program, "sh")
+	return slices.ContainsFunc(words[:last], func(word string) bool {
+		program := programName(word)
+		if slices.Contains([]string{"perl", "ruby", "node"}, program) {
+			return strings.HasSuffix(option, "e")
+		}
+		return (strings.HasSuffix(program, "sh") || strings.HasPrefix(program, "python")) && strings.Contains(option, "c")
+	})
+}
+
+func programName(word string) string {
+	return strings.TrimSuffix(strings.ToLower(path.Base(strings.ReplaceAll(word, `\`, "/"))), ".exe")
 }
