@@ -31,7 +31,8 @@ the next pull starts:
     2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
 
 --to subscription:OTHER starts where another subscription to the same queue is,
-so that a renamed worker repeats no job.
+as a renamed worker needs. It takes over no acks, so a job that was acked beyond
+that position is delivered again.
 
 Seeking backward redelivers items, including acked ones. Items skipped by
 seeking forward do not count as dropped. With --share one, all subscribers share
