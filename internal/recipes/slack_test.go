@@ -80,6 +80,46 @@ func TestSlackAttachmentsAreNamedFirstAndShownLast(t *testing.T) {
 	}
 }
 
+// Rules: HOOK-IN-4.5
+func TestSlackBlocksKeepTheirTextsApartAndComeOnce(t *testing.T) {
+	section := func(text string) string {
+		return `{"type":"rich_text_section","elements":[{"type":"text","text":"` + text + `"}]}`
+	}
+	const alert = `[{"type":"header","text":{"type":"plain_text","text":"Disk full"}},{"type":"section","text":{"type":"mrkdwn","text":"free &lt; 5"},` +
+		`"fields":[{"type":"mrkdwn","text":"Priority: 1"},{"type":"mrkdwn","text":"2 hosts"}]}]`
+	const alertLines = "> Disk full\n> free < 5\n> Priority: 1\n> 2 hosts"
+	list := `[{"type":"rich_text","elements":[{"type":"rich_text_list","elements":[` + section("build") + "," + section("/tmp") + `]}]}]`
+	for attachment, want := range map[string]string{
+		`"blocks":` + alert: alertLines,
+		`"blocks":` + list:  "> build\n> /tmp",
+		`"is_share":true,"text":"New alert","message_blocks":[{"message":{"blocks":` + alert + `}}]`: "> New alert\n" + alertLines,
+		`"is_share":true,"text":"Disk full","message_blocks":[{"message":{"blocks":` + alert + `}}]`: alertLines,
+		`"is_share":true,"text":"• build\n• /tmp","blocks":` + list:                                  "> • build\n> • /tmp",
+	} {
+		got := slackMail(t, `"attachments":[{`+attachment+`}]`)
+		if _, quoted, _ := strings.Cut(got, "\n> "); "> "+quoted != want {
+			t.Errorf("%s gives\n%q, want\n%q", attachment, got, want)
+		}
+	}
+}
+
+// Rules: HOOK-IN-4.5
+func TestLargeSlackBlocksFitTheBudgetOfATemplate(t *testing.T) {
+	array := func(element string, length int) string {
+		return "[" + strings.Join(slices.Repeat([]string{element}, length), ",") + "]"
+	}
+	const cell = `{"type":"rich_text","elements":[{"type":"rich_text_section","elements":[{"type":"text","text":"c"}]}]}`
+	for blocks, wantEnd := range map[string]string{
+		`[{"type":"table","rows":` + array(array(cell, 5), 100) + `}]`:                        "\n> c | c | c | c | c",
+		`[{"type":"table","rows":` + array(array(cell, 20), 100) + `}]`:                       "| c\n> … and 75 more in the payload",
+		array(`{"type":"section","fields":`+array(`{"type":"mrkdwn","text":"f"}`, 4)+`}`, 50): "\n> f",
+	} {
+		if got := slackMail(t, `"attachments":[{"blocks":`+blocks+`}]`); !strings.HasSuffix(got, wantEnd) {
+			t.Errorf("%.80s gives %.200q", blocks, got)
+		}
+	}
+}
+
 // Rules: REC-6.2
 func TestSlackSubscriptionsThatJoinLinesAreRenewed(t *testing.T) {
 	current, _ := Find("slack")
