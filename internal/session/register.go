@@ -30,13 +30,16 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
 	}
 	err = h.Inbox(ctx, func(in *app.Inbox) error {
+		// This call may have to connect to a server, so it comes before LockNames, which makes
+		// other new sessions wait.
+		now, err := in.Now(ctx)
+		if err != nil {
+			return err
+		}
+		if goesOn := h.Input.Source == "resume" || h.Input.Source == "compact"; !goesOn {
+			a.ConversationBegan = now
+		}
 		if a.Name == "" {
-			// This call may have to connect to a server, so it comes before LockNames, which makes
-			// other new sessions wait.
-			now, err := in.Now(ctx)
-			if err != nil {
-				return err
-			}
 			a.Began += now
 			defer r.LockNames(ctx)()
 		}

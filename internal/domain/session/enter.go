@@ -93,13 +93,21 @@ func (a *Arrival) switches(s *Session) bool {
 	return a.Conversation != "" && !a.resumes(s) && !a.Subagent
 }
 
+// conversationBegan returns when the arrival's conversation began. One that is resumed keeps its time.
+func (a *Arrival) conversationBegan() int64 {
+	if a.Last != nil {
+		return a.Last.ConversationBegan
+	}
+	return a.ConversationBegan
+}
+
 // switchTo makes an open session show the conversation of an arrival.
 func (s *Session) switchTo(a *Arrival) {
 	if a.switches(s) {
 		s.Conversation, s.Trace, s.Transcript = a.Conversation, a.Trace, a.Transcript
 		s.Notified = ""
 		s.Greeted = false
-		s.ShownAt = a.Now
+		s.ShownAt, s.ConversationBegan = a.Now, a.conversationBegan()
 		s.resumePushes(a.Last)
 	}
 	if s.Script && !a.Script {
@@ -114,7 +122,7 @@ func (set *KnownSessions) begin(a *Arrival) *Session {
 		before.Ended = before.Ended || before.Key == a.Key
 	}
 	s := &a.Session
-	s.ShownAt, s.Rebind = a.Now, true
+	s.ShownAt, s.ConversationBegan, s.Rebind = a.Now, a.conversationBegan(), true
 	s.resumePushes(a.Last)
 	switch previousName := set.reusableName(a); {
 	case s.Name != "": // it was given a role, which is its only name

@@ -30,6 +30,10 @@ type Session struct {
 	Branch     string // the branch that was checked out when it was closed
 	Began      int64  // Unix second, by the inbox's clock; 0 if it is unknown
 
+	// ConversationBegan is like Began, but for the first hook of the current conversation. It is later after /clear,
+	// and is also known for a session that a role names.
+	ConversationBegan int64
+
 	Headless bool // no person attends it
 	Script   bool // a program drives it, and may end it after the first prompt
 	App      bool // it is one of the conversations in an app's server process
@@ -175,7 +179,7 @@ func LikeliestCaller(sessions []*Session, namespace, conversation string) *Sessi
 
 // Inherits reports whether an item is a message that was sent to the session's name before the
 // session began, and so may be meant for an earlier session. Mail to a role is meant for whoever has
-// the role, unless it is the role's own reminder (SES-12).
+// the role. A reminder is meant only for the conversation that has set it (SES-12).
 func (s *Session) Inherits(item inbox.Item) bool {
 	if inbox.MailboxOwner(item.Queue) != s.Name {
 		return false
@@ -184,5 +188,5 @@ func (s *Session) Inherits(item inbox.Item) bool {
 	if message, isMessage := inbox.ParseMessage(item.Queue, item.Payload); isMessage && message.SentAt != 0 {
 		sentAt, isOwnReminder = message.SentAt, message.From == s.Name
 	}
-	return sentAt < s.Began && (s.HasOwnName() || isOwnReminder)
+	return s.HasOwnName() && sentAt < s.Began || isOwnReminder && sentAt < s.ConversationBegan
 }

@@ -82,7 +82,7 @@ func TestAScheduledMessageIsInheritedIfItWasSentBeforeItsSession(t *testing.T) {
 		Session
 		inbox.Message
 	}
-	reminder := facts{Session{Name: "a", Role: "claude", Began: 100}, inbox.Message{From: "a", Text: "go", SentAt: 99, DueAt: 200}}
+	reminder := facts{Session{Name: "a", Role: "claude", Began: 100, ConversationBegan: 100}, inbox.Message{From: "a", Text: "go", SentAt: 99, DueAt: 200}}
 	row := table.Of(t, reminder, func(f facts) bool {
 		return f.Inherits(inbox.Item{Queue: "mail:a", Payload: f.Message.JSON(), CreatedAt: 200})
 	})
@@ -90,7 +90,9 @@ func TestAScheduledMessageIsInheritedIfItWasSentBeforeItsSession(t *testing.T) {
 	row("sent since", false, func(f *facts) { f.SentAt++ })
 	row("not scheduled", false, func(f *facts) { f.SentAt, f.DueAt = 0, 0 })
 	row("from another agent", true, func(f *facts) { f.From = "b" })
-	row("a role's own", true, func(f *facts) { f.Role = "" })
+	row("a role's own", true, func(f *facts) { f.Role, f.Began = "", 0 })
+	row("its own from before /clear", true, func(f *facts) { f.Began = 50 })
+	row("from another agent before /clear", false, func(f *facts) { f.Began, f.From = 50, "b" })
 	row("to a role from another agent", false, func(f *facts) { f.Role, f.From = "", "b" })
 }
 

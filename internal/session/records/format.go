@@ -28,7 +28,7 @@ func fields(s *session.Session) map[string]any {
 		"forge": &s.Upstream.Server, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.BranchSubscriptions, "doubt": &s.AwaitPollUntil,
 		"expects-waiter": &s.ExpectsWaiter, "by-server": &s.SelectsByServer, "told-unwatched": &s.ToldUnwatched, "subagent": &s.Subagents,
 		"scheduled-prompts": &s.Timers.AreSet, "timer": &s.Timers.Hashes, "timers-known-until": &s.Timers.KnownUntil,
-		"settled-through": &s.SettledThrough,
+		"settled-through": &s.SettledThrough, "conversation-began": &s.ConversationBegan,
 	}
 }
 
