@@ -92,16 +92,18 @@ func (s *Service) failedInPassing(err error) bool {
 		return false
 	}
 	code := domain.CodeOf(err)
-	return code == domain.Busy || code == domain.IO && s.onServer && !s.clock.Now().IsZero()
+	return code == domain.Busy || code == domain.IO && s.serverAccepts != nil && !s.clock.Now().IsZero()
 }
 
 // commitAccept stores one prompt. If the store supports it, the prompt shares a commit with those
 // of concurrent calls (OUT-1.9).
 func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
+	bytes := len(c.Text) + len(c.Model)
 	if s.accepts == nil {
-		return s.store.UpdateLane(ctx, c.Lane, func(w storage.LaneWriter) error { return s.admit(w, c) })
+		reads := private.LaneReads{Dedupe: c.ClientMessageID}
+		return s.updateLane(ctx, s.serverAccepts, c.Lane, reads, bytes, func(w storage.LaneWriter) error { return s.admit(w, c) })
 	}
-	if err := s.accepts.Do(ctx, c, 1, len(c.Text)+len(c.Model)); err != nil {
+	if err := s.accepts.Do(ctx, c, 1, bytes); err != nil {
 		return err
 	}
 	return c.refusal

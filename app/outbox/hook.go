@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -148,7 +149,7 @@ func (s *Service) recordHookResult(ctx context.Context, record storage.Delivered
 	defer cancel()
 	retryAt := s.now().Add(outbox.Backoff(s.config.RetryBackoff, s.config.MaxBackoff, record.HookRuns))
 	for pause := firstRetryPause; ; pause *= 2 {
-		err := s.store.SettleHook(ctx, record.Entry.ID, s.owner, succeeded, retryAt)
+		err := s.settleHook(ctx, record.Entry, succeeded, retryAt)
 		if err == nil {
 			s.clearLocalHookState(record.Entry.ID)
 			return
@@ -163,6 +164,15 @@ func (s *Service) recordHookResult(ctx context.Context, record storage.Delivered
 	} else {
 		s.clearLocalHookState(record.Entry.ID)
 	}
+}
+
+// settleHook is the store's SettleHook, but shares the commit with concurrent changes if it can.
+func (s *Service) settleHook(ctx context.Context, e Entry, done bool, again time.Time) error {
+	settle := func(w private.LaneWriter) error { return w.SettleHook(e.ID, s.owner, done, again) }
+	if shared, err := commitShared(ctx, s.serverWork, private.LaneChange{Lane: e.Lane(), Apply: settle}, 0); shared {
+		return err
+	}
+	return s.store.SettleHook(ctx, e.ID, s.owner, done, again)
 }
 
 // reserveLocalHook reports whether this process has started the hook of an entry without having

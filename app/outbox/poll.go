@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/ports/storage"
@@ -33,11 +34,11 @@ func (w *worker) pollForNewEntries(ctx context.Context, store storage.OutboxWatc
 }
 
 // startNewlyDue scans the store between two ticks, and starts a job for each lane that it finds. It
-// does so only if a lane may have become due and a slot is free. The upkeep (see startUpkeep) is
-// left to the next tick.
+// does so only if a lane may have become due, and a slot is free that no queued lane can take. The upkeep
+// (see startUpkeep) is left to the next tick.
 func (w *worker) startNewlyDue(ctx, jobCtx context.Context) {
 	w.mu.Lock()
-	shouldScan := w.scanNeeded && w.freeSlots() > 0
+	shouldScan := w.scanNeeded && w.freeSlots() > 0 && !slices.ContainsFunc(w.queue, w.admits)
 	if shouldScan {
 		w.scanNeeded = false
 	}

@@ -48,7 +48,7 @@ func (w *worker) admits(lane outbox.Lane) bool {
 func (w *worker) replaceQueue(lanes []outbox.Lane, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.queue, w.moreInStore = lanes, more
+	w.queue, w.moreInStore, w.misses = lanes, more, 0
 }
 
 // dequeue takes as many lanes from the queue as there are free slots. A lane stays queued if its
@@ -58,9 +58,9 @@ func (w *worker) replaceQueue(lanes []outbox.Lane, more bool) {
 func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.queue, w.notified = append(w.notified, w.queue...), nil
 	slots := w.freeSlots()
 	if slots > 0 {
+		w.queueNotified(slots)
 		load := w.load.Clone()
 		w.moveSlowLanesLast()
 		w.queue = slices.DeleteFunc(w.queue, func(lane outbox.Lane) bool {
@@ -76,6 +76,20 @@ func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 		})
 	}
 	return lanes, len(lanes) == 0 && len(w.queue) == 0 && w.moreInStore
+}
+
+// queueNotified moves the notified lanes into the queue. As many as there are free slots go to its front,
+// but only every second time, so that a stream of new prompts cannot starve the lanes that wait. The caller
+// holds w.mu.
+func (w *worker) queueNotified(slots int) {
+	ahead := min(slots, len(w.notified))
+	if w.overtaken {
+		ahead = 0
+	}
+	w.overtaken = ahead > 0 && len(w.queue) > 0
+	if len(w.notified) > 0 {
+		w.queue, w.notified = slices.Concat(w.notified[:ahead], w.queue, w.notified[ahead:]), nil
+	}
 }
 
 // moveSlowLanesLast moves a lane to the end of the queue if its workspace or route has more running
@@ -112,7 +126,9 @@ func (s *Service) notifyWorkers(lane outbox.Lane) {
 	for _, w := range workers {
 		if route, ok := w.routeIfEligible(lane); ok && route.Deliverer != nil {
 			w.mu.Lock()
-			w.notified = append(w.notified, lane)
+			if len(w.notified) < maxQueue { // a scan finds the others
+				w.notified = append(w.notified, lane)
+			}
 			w.wakeUp()
 			w.mu.Unlock()
 		}
@@ -123,7 +139,7 @@ func (s *Service) notifyWorkers(lane outbox.Lane) {
 func (w *worker) hasWaitingLanes() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.moreInStore || len(w.queue) > 0
+	return w.moreInStore || len(w.queue)+len(w.notified) > 0
 }
 
 // wakeUp signals the worker's loop without blocking. The caller holds w.mu.
@@ -188,7 +204,7 @@ func (w *worker) finishJob(lane outbox.Lane, delivered bool) {
 // wakeIfLanesWait wakes the worker's loop if a lane may be waiting for a free slot. The caller
 // holds w.mu.
 func (w *worker) wakeIfLanesWait() {
-	if w.scanNeeded || w.moreInStore || len(w.queue) > 0 {
+	if w.scanNeeded || w.moreInStore || len(w.queue)+len(w.notified) > 0 {
 		w.wakeUp()
 	}
 }
@@ -211,7 +227,10 @@ func (w *worker) serveLane(ctx, jobCtx context.Context, lane outbox.Lane, route 
 	defer w.mu.Unlock()
 	w.counts.Recovered += recovered
 	switch {
-	case err != nil || j == nil:
+	case err != nil:
+		return false
+	case j == nil:
+		w.countMiss()
 		return false
 	case j.action == outbox.StartSend:
 		w.counts.Sent++

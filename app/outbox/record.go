@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/failover"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -124,7 +125,8 @@ func (j *job) commitEvent(
 	stopWatchingParent := context.AfterFunc(parent, cancelSoon)
 	defer stopWatchingParent()
 
-	err = j.s.store.UpdateLane(ctx, j.lane, func(w storage.LaneWriter) (err error) {
+	reads, bytes := private.LaneReads{Entry: j.entry.ID}, len(j.entry.Text)+len(j.entry.Model)
+	err = j.s.updateLane(ctx, j.s.serverWork, j.lane, reads, bytes, func(w storage.LaneWriter) (err error) {
 		result, err = j.applyAndRelease(w, event, ledger)
 		return err
 	})

@@ -58,6 +58,7 @@ func (w *worker) scan(ctx context.Context, forUpkeep bool) (found scanResult, er
 func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, parked map[string]bool, now time.Time) (startable []outbox.Lane, err error) {
 	var candidates laneCandidates
 	err = w.collectDueLanes(r, orphaned, parked, now, &candidates)
+	w.spreadOut(candidates.withinShare[min(len(orphaned), len(candidates.withinShare)):])
 	w.replaceQueue(append(candidates.withinShare, candidates.overShare...), candidates.more)
 	startable, _ = w.dequeue()
 	return startable, err

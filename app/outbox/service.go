@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tundish-go/tundish/app/internal/group"
@@ -68,8 +69,10 @@ type Service struct {
 	log    *slog.Logger
 	drain  time.Duration
 
-	accepts  group.Committer[*acceptCall] // nil if the store cannot share commits
-	onServer bool                         // the store is ours, unwrapped, and on a server
+	accepts group.Committer[*acceptCall] // nil unless the store has one writer at a time
+	// On a server, accepts do not wait for the commits of jobs.
+	serverAccepts, serverWork laneGroup
+	rivalsUntil               atomic.Int64 // a time of the monotonic clock; see hasRivals
 
 	verifier        delivery.Verifier
 	ledger          LedgerProbe
@@ -134,7 +137,9 @@ func New(o Options) (*Service, error) {
 	if store, ok := o.Store.(storage.OutboxBatcher); ok {
 		s.accepts = s.newAcceptGroup(store)
 	}
-	s.offer, s.onServer = private.StoreOf(o.Store).Outbox, private.StoreOf(o.Store).Publish != nil
+	if s.offer = private.StoreOf(o.Store).Outbox; s.offer.UpdateLanes != nil {
+		s.serverAccepts, s.serverWork = s.newLaneGroup(), s.newLaneGroup()
+	}
 	return s, nil
 }
 

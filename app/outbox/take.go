@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/evidence"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -35,7 +36,7 @@ var errLaneTaken = errors.New("another worker has the lane")
 // next job, all in one commit (OUT-5, OUT-6). The job is nil if nothing is due, or if another
 // worker holds the lane. Recovered is the number of interrupted sends.
 func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (j *job, recovered int, err error) {
-	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) (err error) {
+	err = s.updateLane(ctx, s.serverWork, lane, private.LaneReads{Heads: true}, 0, func(w storage.LaneWriter) (err error) {
 		j, recovered, err = s.takeLaneInTx(w, lane, route)
 		return err
 	})
@@ -90,6 +91,9 @@ func (s *Service) checkLaneFree(w storage.LaneReader, lane outbox.Lane) (hasLeas
 	seen, free := s.config.Observe(s.leaseObservations[lane], lease, s.now(), s.clock.Elapsed())
 	if !free {
 		s.leaseObservations[lane] = seen
+		if lease.Owner != s.owner {
+			s.rivalsUntil.Store(int64(s.clock.Elapsed() + rivalMemory))
+		}
 		return true, errLaneTaken
 	}
 	delete(s.leaseObservations, lane) // the lease will be replaced or deleted

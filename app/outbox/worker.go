@@ -36,7 +36,9 @@ type worker struct {
 	slotsInUse  int                  // running jobs that count against Config.Workers
 	load        *lanes.Load          // counts the lanes in busy
 	queue       []outbox.Lane        // lanes from the last scan that wait for a slot
-	notified    []outbox.Lane        // lanes from notifyWorkers, which go to the front of the queue
+	notified    []outbox.Lane        // lanes from notifyWorkers, which are not in the queue yet
+	overtaken   bool                 // the last notified lanes went before others
+	misses      int                  // jobs since the last scan that found no work
 	moreInStore bool                 // the last scan found more lanes than the queue holds
 	scanNeeded  bool                 // a lane may have become due since the last scan
 	counts      Round

@@ -2,6 +2,7 @@ package private
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -17,6 +18,10 @@ type Outbox struct {
 	KeepsOrder bool
 	// AddIndexes creates the optional indexes that make scans cheap, if they are missing and it can.
 	AddIndexes func(context.Context) error
+	// UpdateLanes applies changes in order, in one transaction, and sets their Err. Only a store on a server has
+	// it. A change that fails before it has written leaves the others alone. Otherwise nothing is stored, and its
+	// error is returned. After an error that does not wrap storage.ErrUnknown, nothing was stored.
+	UpdateLanes func(context.Context, []*LaneChange) error
 }
 
 // OutboxScope says what a reader of the outbox needs. The zero value means everything.
@@ -40,4 +45,31 @@ type OutboxScan struct {
 	IsStrict func(workspace string) bool
 	// AllStrict says that IsStrict holds for each workspace that the worker wants.
 	AllStrict bool
+}
+
+// ErrLaneLocked means that a shared transaction has left out a change, because another one has its lane.
+var ErrLaneLocked = errors.New("another transaction has locked the lane")
+
+// LaneChange is one caller's part of [Outbox.UpdateLanes].
+type LaneChange struct {
+	Lane  outbox.Lane // both names must be valid
+	Reads LaneReads
+	Apply func(LaneWriter) error
+	// Err is set by the store. It is the result of Apply, or ErrLaneLocked if that was not called.
+	Err error
+}
+
+// LaneReads says what a change will probably read, so that a store can fetch it ahead. The change may
+// read anything.
+type LaneReads struct {
+	Dedupe string // the client message id of a dedupe record
+	Entry  string // the id of an entry
+	Heads  bool   // the heads and the first entry, unless the lane is leased
+}
+
+// LaneWriter is a lane in a shared transaction.
+type LaneWriter interface {
+	storage.LaneWriter
+	// SettleHook is [storage.OutboxUpkeep.SettleHook] for an entry of the lane.
+	SettleHook(entryID, owner string, done bool, again time.Time) error
 }

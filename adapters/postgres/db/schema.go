@@ -136,7 +136,7 @@ func (db *DB) lockName(name string) string {
 	if name == "" {
 		return "NULL"
 	}
-	return Quote(db.location.schema + "/" + name)
+	return Quote(unversioned.LockName(db.location.schema, name))
 }
 
 // beginLockedSQL returns statements that begin a transaction and take InboxLock. They work without

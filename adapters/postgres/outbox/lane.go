@@ -2,10 +2,12 @@ package outbox
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -18,9 +20,11 @@ type laneWriter struct {
 	lease      *outbox.Lease // nil if the lane is not leased
 	hold       *outbox.Hold  // nil unless the workspace is parked
 	entryCount int
+	writes     int        // statements so far
+	ahead      prefetched // the zero value once the lane has changed
 }
 
-var _ storage.LaneWriter = (*laneWriter)(nil)
+var _ private.LaneWriter = (*laneWriter)(nil)
 
 // laneFactsSQL returns the query whose single row newLaneWriter parses.
 func laneFactsSQL(lane outbox.Lane) string {
@@ -30,9 +34,11 @@ FROM (SELECT) AS one LEFT JOIN outbox_lease AS l ON ` + in + `
 LEFT JOIN outbox_hold AS h ON h.workspace = ` + db.Quote(lane.Workspace)
 }
 
-func newLaneWriter(t *db.Tx, lane outbox.Lane) *laneWriter {
-	const holdReasonColumn, holdSinceColumn, countColumn = 9, 10, 11 // these follow leaseColumns
-	w, row := &laneWriter{tx: t, lane: lane}, t.Facts()[0]
+// In the row of laneFactsSQL, these columns follow leaseColumns.
+const holdReasonColumn, holdSinceColumn, countColumn = 9, 10, 11
+
+func newLaneWriter(t *db.Tx, lane outbox.Lane, row db.Row) *laneWriter {
+	w := &laneWriter{tx: t, lane: lane}
 	if row[0] != nil { // without a lease, all leaseColumns are NULL
 		lease := leaseFrom(row).Lease
 		w.lease = &lease
@@ -42,6 +48,12 @@ func newLaneWriter(t *db.Tx, lane outbox.Lane) *laneWriter {
 	}
 	w.entryCount = int(row.Int(countColumn))
 	return w
+}
+
+// write queues a statement that changes the lane.
+func (w *laneWriter) write(query string, args ...any) error {
+	w.writes, w.ahead = w.writes+1, prefetched{}
+	return w.tx.Later(query, args...)
 }
 
 // Lease implements [storage.LaneReader].
@@ -64,7 +76,13 @@ func (w *laneWriter) WorkspaceHold() (hold outbox.Hold, ok bool, err error) {
 func (w *laneWriter) Held() (int, error) { return w.entryCount, nil }
 
 // Heads implements [storage.LaneReader].
-func (w *laneWriter) Heads() ([]outbox.Entry, error) {
+func (w *laneWriter) Heads() (heads []outbox.Entry, err error) {
+	if w.ahead.Heads {
+		for _, row := range w.ahead.entries {
+			heads = append(heads, row.Readable())
+		}
+		return heads, nil
+	}
 	return queryEntries(w.tx, headColumns, "WHERE workspace = $1 AND session = $2 ORDER BY seq", w.lane.Workspace, w.lane.Session)
 }
 
@@ -74,6 +92,11 @@ const ofLane = "WHERE id = $1 AND workspace = $2 AND session = $3"
 
 // Entry implements [storage.LaneReader].
 func (w *laneWriter) Entry(id string) (entry outbox.Entry, ok bool, err error) {
+	for _, row := range w.ahead.entries {
+		if row.ID == id && row.prompt != nil {
+			return row.entry().Readable(), true, nil
+		}
+	}
 	found, err := queryEntries(w.tx, entryColumns, ofLane, id, w.lane.Workspace, w.lane.Session)
 	if err != nil || len(found) == 0 {
 		return entry, false, err
@@ -83,6 +106,9 @@ func (w *laneWriter) Entry(id string) (entry outbox.Entry, ok bool, err error) {
 
 // Dedupe implements [storage.LaneReader].
 func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error) {
+	if clientMessageID != "" && clientMessageID == w.ahead.Dedupe && w.ahead.facts.Int(hasDedupeColumn) == 0 {
+		return outbox.Dedupe{}, false, nil
+	}
 	record = outbox.Dedupe{Lane: w.lane, ClientMessageID: clientMessageID}
 	ok, err = w.tx.Row([]any{&record.EntryID, &record.Digest, millisColumn{&record.AcceptedAt}, &record.Final}, `
 SELECT entry_id, digest, accepted_ms, final FROM outbox_dedupe
@@ -96,7 +122,7 @@ WHERE workspace = $1 AND session = $2 AND client_message_id = $3`, w.lane.Worksp
 // PutLease implements [storage.LaneTurn].
 func (w *laneWriter) PutLease(l outbox.Lease) error {
 	w.lease = &l
-	return w.tx.Later(`
+	return w.write(`
 INSERT INTO outbox_lease (workspace, session, token, owner, acquired_ms, until_ms, length_ms, renewals, entry_id)
 VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)
 ON CONFLICT (workspace, session) DO UPDATE SET token = excluded.token, owner = excluded.owner, acquired_ms = excluded.acquired_ms,
@@ -110,7 +136,7 @@ func (w *laneWriter) DropLease() error {
 		return nil
 	}
 	w.lease = nil
-	return w.tx.Later("DELETE FROM outbox_lease WHERE workspace = $1 AND session = $2", w.lane.Workspace, w.lane.Session)
+	return w.write("DELETE FROM outbox_lease WHERE workspace = $1 AND session = $2", w.lane.Workspace, w.lane.Session)
 }
 
 // Insert implements [storage.LaneWriter].
@@ -120,7 +146,7 @@ func (w *laneWriter) Insert(e outbox.Entry) error {
 	}
 	w.entryCount++
 	values := append(stateFields(&e), waitingSince(e), []byte(e.Text), []byte(e.Model))
-	return w.tx.Later("INSERT INTO outbox_entry ("+stateColumns+", since_ms, prompt, model) VALUES ("+placeholders(len(values))+")", values...)
+	return w.write("INSERT INTO outbox_entry ("+stateColumns+", since_ms, prompt, model) VALUES ("+placeholders(len(values))+")", values...)
 }
 
 // Put implements [storage.LaneWriter].
@@ -129,18 +155,18 @@ func (w *laneWriter) Put(e outbox.Entry) error {
 		return err
 	}
 	values := append(stateFields(&e), waitingSince(e))
-	return w.tx.Later(db.FailIfNone("UPDATE outbox_entry SET version = version + 1, ("+stateColumns+", since_ms) = ("+placeholders(len(values))+") "+ofLane), values...)
+	return w.write(db.FailIfNone("UPDATE outbox_entry SET version = version + 1, ("+stateColumns+", since_ms) = ("+placeholders(len(values))+") "+ofLane), values...)
 }
 
 // Remove implements [storage.LaneWriter].
 func (w *laneWriter) Remove(entryID, final string) error {
 	w.entryCount--
-	err := w.tx.Later("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND workspace = $2 AND session = $3",
+	err := w.write("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND workspace = $2 AND session = $3",
 		entryID, w.lane.Workspace, w.lane.Session, final)
 	if err != nil {
 		return err
 	}
-	return w.tx.Later(db.FailIfNone("DELETE FROM outbox_entry "+ofLane), entryID, w.lane.Workspace, w.lane.Session)
+	return w.write(db.FailIfNone("DELETE FROM outbox_entry "+ofLane), entryID, w.lane.Workspace, w.lane.Session)
 }
 
 // PutDedupe implements [storage.LaneWriter].
@@ -148,7 +174,7 @@ func (w *laneWriter) PutDedupe(d outbox.Dedupe) error {
 	if d.Lane != w.lane || d.ClientMessageID == "" {
 		return misuseError("the dedupe record %q is not of this lane", d.ClientMessageID)
 	}
-	return w.tx.Later(`
+	return w.write(`
 INSERT INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final) VALUES ($1, $2, $3, $4, $5, $6, $7)
 ON CONFLICT (workspace, session, client_message_id) DO UPDATE SET entry_id = excluded.entry_id, digest = excluded.digest,
   accepted_ms = excluded.accepted_ms, final = excluded.final`,
@@ -166,7 +192,13 @@ func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 	}
 	values := append(stateFields(&e), e.Seq, e.Version, []byte(e.Text), []byte(e.Model),
 		toMS(record.At), record.HookDone, record.HookOwner, toMS(record.HookUntil), record.HookRuns)
-	return w.tx.Later("INSERT INTO outbox_delivered ("+deliveredColumns+") VALUES ("+placeholders(len(values))+")", values...)
+	return w.write("INSERT INTO outbox_delivered ("+deliveredColumns+") VALUES ("+placeholders(len(values))+")", values...)
+}
+
+// SettleHook implements [private.LaneWriter].
+func (w *laneWriter) SettleHook(entryID, owner string, done bool, again time.Time) error {
+	query, args := settleHookSQL(entryID, owner, done, again)
+	return w.write(query, args...)
 }
 
 // checkEntry returns an error if the entry is invalid or belongs to another lane.

@@ -29,7 +29,7 @@ var _ storage.Outbox = Store{}
 // New returns the outbox in the schema of d.
 func New(d *db.DB) Store {
 	s := Store{db: d}
-	s.privateOffer = private.New(private.Outbox{View: s.view, KeepsOrder: true, AddIndexes: s.addIndexes})
+	s.privateOffer = private.New(private.Outbox{View: s.view, KeepsOrder: true, AddIndexes: s.addIndexes, UpdateLanes: s.updateLanes})
 	return s
 }
 
@@ -70,10 +70,13 @@ const (
 func (s Store) withLane(ctx context.Context, lane outbox.Lane, skipIfNoSchema bool, fn func(*laneWriter) error) error {
 	p := db.Purpose{
 		Op: "write to", Writes: true, Keeps: skipIfNoSchema, Facts: laneFactsSQL(lane),
-		Shared: workspaceLock(lane.Workspace), Lock: "lane " + lane.Workspace + " " + lane.Session,
+		Shared: workspaceLock(lane.Workspace), Lock: laneLock(lane),
 	}
-	return s.db.Update(ctx, p, func(t *db.Tx) error { return fn(newLaneWriter(t, lane)) })
+	return s.db.Update(ctx, p, func(t *db.Tx) error { return fn(newLaneWriter(t, lane, t.Facts()[0])) })
 }
+
+// laneLock returns the name of a lane's advisory lock.
+func laneLock(lane outbox.Lane) string { return "lane " + lane.Workspace + " " + lane.Session }
 
 // workspaceLock returns the name of a workspace's advisory lock. A change to one lane takes it in
 // shared mode, and a change to the whole workspace takes it exclusively.

@@ -51,14 +51,16 @@ RETURNING `+deliveredColumns, seen.Entry.ID, owner, toMS(until), seen.HookOwner,
 
 // SettleHook implements [storage.OutboxUpkeep].
 func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error {
+	query, args := settleHookSQL(entryID, owner, done, again)
+	return s.update(ctx, skipWithoutSchema, func(t *db.Tx) error { return t.Later(query, args...) })
+}
+
+func settleHookSQL(entryID, owner string, done bool, again time.Time) (query string, args []any) {
 	set := "hook_until_ms = $3"
 	if done {
 		set, again = "hook_until_ms = $3, hook_done = true, prompt = '', model = NULL", time.Time{}
 	}
-	return s.update(ctx, skipWithoutSchema, func(t *db.Tx) error {
-		return t.Later("UPDATE outbox_delivered SET hook_owner = '', "+set+" WHERE id = $1 AND NOT hook_done AND hook_owner = $2",
-			entryID, owner, toMS(again))
-	})
+	return "UPDATE outbox_delivered SET hook_owner = '', " + set + " WHERE id = $1 AND NOT hook_done AND hook_owner = $2", []any{entryID, owner, toMS(again)}
 }
 
 // DueHooks implements [storage.OutboxReader].

@@ -1,0 +1,140 @@
+//go:build unix
+
+package outbox_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/domain"
+	rules "github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Rules: PG-8.1, PG-8.3
+func TestSharedTransactionLeavesOutLockedLanesAndLocksItsOwn(t *testing.T) {
+	store := open(t, pgtest.Shared(t).Address(newSchema()))
+	locked, free := rules.Lane{Workspace: "w", Session: `it's \ locked`}, rules.Lane{Workspace: "other", Session: "free"}
+	refusal := errors.New("refused")
+	changes := []*private.LaneChange{
+		{Lane: locked, Apply: func(private.LaneWriter) error { return errors.New("it ran") }},
+		{Lane: free, Apply: func(private.LaneWriter) error { return refusal }},
+		{Lane: free, Apply: func(w private.LaneWriter) error {
+			brief, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+			defer cancel()
+			if err := store.Hold(brief, free.Workspace, rules.Hold{}); domain.CodeOf(err) != domain.Deadline {
+				t.Errorf("a hold does not wait for the lane: %v", err)
+			}
+			return w.PutLease(rules.Lease{Token: "stored"})
+		}},
+	}
+	must(0, store.UpdateLane(t.Context(), locked, func(storage.LaneWriter) error {
+		return private.StoreOf(store).Outbox.UpdateLanes(t.Context(), changes)
+	}))
+	lease, _, err := must(outbox.New(outbox.Options{Store: store})).Holder(t.Context(), free.Workspace, free.Session)
+	if !errors.Is(changes[0].Err, private.ErrLaneLocked) || !errors.Is(changes[1].Err, refusal) || changes[2].Err != nil || lease.Token != "stored" {
+		t.Errorf("the changes got %v, %v and %v, and stored %+v (%v)", changes[0].Err, changes[1].Err, changes[2].Err, lease, err)
+	}
+}
+
+// gatedClock holds up the first transaction that reads it, so that later calls queue and share a commit.
+type gatedClock struct {
+	ports.Clock
+	once             sync.Once
+	entered, proceed chan struct{}
+}
+
+func (c *gatedClock) Now() time.Time {
+	c.once.Do(func() { close(c.entered); <-c.proceed })
+	return c.Clock.Now()
+}
+
+// Rules: OUT-1.9, PG-8.3
+func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
+	for _, poisoned := range []bool{false, true} {
+		server, schema := pgtest.Shared(t), newSchema()
+		store := open(t, server.Address(schema))
+		must(must(outbox.New(outbox.Options{Store: store})).Accept(t.Context(), "w", "full", "", "", "text", nil))
+		server.Query(t, "ALTER TABLE "+schema+".outbox_entry ADD CHECK (session <> 'poisoned')")
+		clock := &gatedClock{Clock: store.Clock(), entered: make(chan struct{}), proceed: make(chan struct{})}
+		s := must(outbox.New(outbox.Options{Store: store, Clock: clock, Config: outbox.Config{Cap: 1}}))
+		sessions := strings.Fields("first full gone twice twice a b c d e f g h i j k l m n o p q r s t u v w x y z")
+		if poisoned {
+			sessions = append(sessions, "poisoned")
+		}
+		gone, giveUp := context.WithCancel(t.Context())
+		var callers sync.WaitGroup
+		var duplicates atomic.Int32
+		before := store.Trips()
+		for _, session := range sessions {
+			callers.Go(func() {
+				ctx := t.Context()
+				if session == "gone" {
+					ctx = gone
+				}
+				_, err := s.Accept(ctx, "w", session, "", "id", "text", nil)
+				if _, ok := errors.AsType[*outbox.Duplicate](err); ok {
+					duplicates.Add(1)
+				} else if fails := session == "full" || session == "gone" || session == "poisoned"; fails != (err != nil) {
+					t.Errorf("%s got %v", session, err)
+				}
+			})
+			<-clock.entered
+		}
+		<-time.After(100 * time.Millisecond) // nothing signals that the calls have queued
+		giveUp()
+		close(clock.proceed)
+		callers.Wait()
+		trips := store.Trips() - before
+		if stored := len(must(s.List(t.Context(), "w", ""))); stored != 29 || duplicates.Load() != 1 || !poisoned && trips > int64(len(sessions)) {
+			t.Errorf("%d entries, %d duplicates, %d round trips", stored, duplicates.Load(), trips)
+		}
+	}
+}
+
+// Rules: OUT-1.10, OUT-6.2
+func TestAcceptStoresOnceWhateverIsLostOfItsCommit(t *testing.T) {
+	proxy := pgtest.Shared(t).Proxy(t)
+	s := must(outbox.New(outbox.Options{Store: open(t, proxy.Address(newSchema()))}))
+	for n, loss := range []pgtest.Loss{pgtest.Nothing, pgtest.Request, pgtest.Answer} {
+		proxy.Lose(loss)
+		_, err := s.Accept(t.Context(), "w", "s", "", "", "text", nil)
+		if stored := len(must(s.List(t.Context(), "w", "s"))); err != nil || stored != n+1 {
+			t.Errorf("loss %d: %d entries, and the error %v", loss, stored, err)
+		}
+	}
+}
+
+// Rules: PG-8.3
+func TestSendsGetWholePromptsWhetherOrNotTheyWereFetchedAhead(t *testing.T) {
+	s := must(outbox.New(outbox.Options{Store: open(t, pgtest.Shared(t).Address(newSchema()))}))
+	var texts []string
+	for n, size := range []int{1, 90 << 10, 1, 1} {
+		texts = append(texts, fmt.Sprint(n, strings.Repeat(`\`, size)))
+		must(s.Accept(t.Context(), "w", "s", "", "", texts[n], []byte(`{"name":"small"}`)))
+	}
+	for n, text := range texts {
+		sent := s.DeliverOnce(t.Context(), "w", "s", func(_ context.Context, _, _ string, e outbox.Entry) error {
+			if e.Text != text || string(e.Model) != `{"name":"small"}` {
+				t.Errorf("prompt %d has %d bytes, and the model %s", n, len(e.Text), e.Model)
+			}
+			if n == 2 { // the last one then overtakes it
+				return outbox.Pointless(errors.New("no"))
+			}
+			return nil
+		})
+		if !sent {
+			t.Errorf("prompt %d was not sent", n)
+		}
+	}
+}
