@@ -15,6 +15,7 @@ type delayProxy struct {
 	socket string
 	trip   time.Duration
 	trips  atomic.Int64 // the writes of clients
+	bytes  atomic.Int64 // of the answers
 }
 
 // startDelayProxy serves a Unix socket until ctx ends.
@@ -57,6 +58,7 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 	}()
 	for a := range answers {
 		time.Sleep(time.Until(a.due)) // the distance
+		p.bytes.Add(int64(len(a.data)))
 		_, _ = client.Write(a.data)
 	}
 }

@@ -75,23 +75,29 @@ func buildReplicas(ctx context.Context, dir string, o options) (programs fleetPr
 	if programs.river, err = riverProgram(ctx, dir, o); err != nil {
 		return programs, err
 	}
-	var found bool
-	if programs.ours, found = o.prebuilt("replica"); !found {
-		programs.ours = filepath.Join(dir, "replica")
-		err = buildGo(ctx, true, programs.ours, "./bench/replica")
+	programs.ours, programs.earlier, err = buildBeside(ctx, dir, "replica", o)
+	return programs, err
+}
+
+// buildBeside builds a program of this folder with today's library, and with that of -beside if it is set.
+func buildBeside(ctx context.Context, dir, name string, o options) (ours, earlier string, err error) {
+	ours, found := o.prebuilt(name)
+	if !found {
+		ours = filepath.Join(dir, name)
+		err = buildGo(ctx, true, ours, "./bench/"+name)
 	}
 	if err != nil || o.beside == "" {
-		return programs, err
+		return ours, "", err
 	}
-	if programs.earlier, found = o.prebuilt("replica-" + o.beside); found {
-		return programs, nil
+	if earlier, found = o.prebuilt(name + "-" + o.beside); found {
+		return ours, earlier, nil
 	}
 	source := filepath.Join(dir, "earlier")
-	programs.earlier = filepath.Join(dir, "replica-earlier")
-	if err := unpackCommit(ctx, o.beside, source, "bench/replica"); err != nil {
-		return programs, err
+	earlier = filepath.Join(dir, name+"-earlier")
+	if err := unpackCommit(ctx, o.beside, source, "bench/"+name); err != nil {
+		return "", "", err
 	}
-	return programs, buildGoIn(ctx, source, true, programs.earlier, "./bench/replica")
+	return ours, earlier, buildGoIn(ctx, source, true, earlier, "./bench/"+name)
 }
 
 // unpackCommit puts the files of a commit into a new folder, with today's version of one benchmark.

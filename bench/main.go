@@ -29,6 +29,7 @@ type options struct {
 	server     string
 	load       bool
 	fleet      int
+	chat       bool
 	beside     string
 	soak       time.Duration
 	web        string
@@ -54,6 +55,7 @@ func main() {
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.IntVar(&o.fleet, "fleet", 0, "with -server: so many rounds of up to 16 replicas at a distance, beside River")
+	flag.BoolVar(&o.chat, "chat", false, "with -fleet: measure the replicas of a chat service, which share an outbox")
 	flag.StringVar(&o.beside, "beside", "", "with -fleet: also measure the library of this commit")
 	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, then let River do the same, and print the rate of each tenth")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
@@ -85,6 +87,9 @@ func bench(ctx context.Context, o options) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if o.load {
 		return underLoad(ctx, dir, o)
+	}
+	if o.fleet > 0 && o.chat {
+		return chatFleet(ctx, dir, o)
 	}
 	if o.fleet > 0 {
 		return fleet(ctx, dir, o)

@@ -148,7 +148,7 @@ func checkAttempts(t *testing.T, events []fleetEvent) (retries int) {
 func TestFleetOfTwoReleasesOutlastsKillsCutsAndACrash(t *testing.T) {
 	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{})
-	today, earlier := buildWithBothLibraries(t, "bench/replica")
+	today, earlier := buildWithBothLibraries(t, "bench/replica", release050)
 	programs := []string{today, earlier}
 	box := must(tundish.Open(t.Context(), tundish.Options{Database: server.Address("fleet"), NoConfig: true}))
 	defer box.Close()

@@ -223,7 +223,7 @@ func TestServicesYearLosesNoJobAndWarnsOfNothingHarmless(t *testing.T) {
 		hasContainers: inContainer(exec.Command("true")).Run() == nil, rolledBack: true,
 		committed: map[int]string{}, handled: map[int]int64{}, mayRepeat: map[int]bool{}, restored: map[int]bool{},
 	}
-	y.today, y.old = buildWithBothLibraries(t, "internal/test/librarytest/testdata/shop")
+	y.today, y.old = buildWithBothLibraries(t, "internal/test/librarytest/testdata/shop", release050)
 	y.work("shop") // 0.5.0 names the shop's inbox
 	y.work("neighbor")
 	y.rolledBack = false
