@@ -98,7 +98,7 @@ func (r reader) dueSQL() string {
 	}
 	return inRange("since_ms", "(since_ms, seq) > ($5, $6) AND since_ms <= $1") +
 		" UNION ALL " + inRange("accepted_ms", "since_ms = accepted_ms AND (accepted_ms, seq) > ($7, $8) AND accepted_ms <= $2") +
-		" UNION ALL " + inRange("since_ms", "(since_ms, seq) > ($9, $10)") + " ORDER BY 1, 2 LIMIT $3"
+		" UNION ALL " + inRange("since_ms", "since_ms IS NOT NULL AND (since_ms, seq) > ($9, $10)") + " ORDER BY 1, 2 LIMIT $3"
 }
 
 // addIndexes implements [private.Outbox]. It does nothing if the role does not own the table, or if writers
