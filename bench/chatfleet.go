@@ -53,7 +53,10 @@ func chatFleet(ctx context.Context, dir string, o options) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn\n\n| the outbox | tundish | %s |\n|---|---:|---:|\n", machine(), o.fleet, cmp.Or(o.beside, "-beside"))
+	const head = "%s, medians of %d rounds in turn\n\n| the outbox | tundish | %s |\n|---|---:|---:|\n"
+	if _, err := fmt.Fprintf(os.Stdout, head, machine(), o.fleet, cmp.Or(o.beside, "-beside")); err != nil {
+		return err
+	}
 	for _, scene := range chatScenes() {
 		if !slices.ContainsFunc(scene.rows, only.MatchString) {
 			continue
@@ -87,7 +90,9 @@ func (s chatScene) print(ctx context.Context, dir string, programs []string, o o
 		for i := range programs {
 			cells[i] = fmt.Sprintf("%.1f", median(figures[row][i]))
 		}
-		fmt.Fprintf(os.Stdout, "| %s | %s | %s |\n", name, cells[0], cells[1])
+		if _, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s |\n", name, cells[0], cells[1]); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -138,10 +143,10 @@ func measureList(ctx context.Context, r *chatRun) []float64 {
 // measureIdleTick counts the rows and index entries that the server reads during a worker's first ticks.
 func measureIdleTick(ctx context.Context, r *chatRun) []float64 {
 	const ticks = 4
-	work := func(ticks time.Duration) {
+	work := func(ticks int) {
 		r.start(ctx, 1, r.distant, "later")
 		r.tell("run")
-		time.Sleep(ticks*time.Second - time.Second/2) // the first tick is at once
+		time.Sleep(time.Duration(ticks)*time.Second - time.Second/2) // the first tick is at once
 		r.stop()
 	}
 	r.fill(ctx, r.direct, 1)

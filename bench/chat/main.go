@@ -110,7 +110,7 @@ func (r *replica) serve(ctx context.Context) (err error) {
 			}
 		}
 		if err == nil {
-			fmt.Fprintln(os.Stdout, "ok")
+			_, err = fmt.Fprintln(os.Stdout, "ok")
 		}
 	}
 	return err

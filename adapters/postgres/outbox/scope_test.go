@@ -117,11 +117,11 @@ func TestScopesNarrowLeasesAndHoldsOnBothStores(t *testing.T) {
 	defer file.Close()
 	now := time.Unix(1_800_000_000, 0)
 	for _, store := range []storage.Outbox{file, open(t, pgtest.Shared(t).Address(newSchema()))} {
-		for name, left := range map[string]time.Duration{"a/fresh": 60, "a/half": 30, "b/renewed": 31, "b/ended": -1, "b/far": 61} {
+		for name, left := range map[string]int{"a/fresh": 60, "a/half": 30, "b/renewed": 31, "b/ended": -1, "b/far": 61} {
 			workspace, session, _ := strings.Cut(name, "/")
 			must(0, store.Hold(t.Context(), workspace, rules.Hold{Reason: failover.HoldReason}))
 			must(0, store.UpdateLane(t.Context(), rules.Lane{Workspace: workspace, Session: session}, func(w storage.LaneWriter) error {
-				return w.PutLease(rules.Lease{Token: name, Until: now.Add(left * time.Second), Length: time.Minute})
+				return w.PutLease(rules.Lease{Token: name, Until: now.Add(time.Duration(left) * time.Second), Length: time.Minute})
 			}))
 		}
 		for want, scope := range map[string]private.OutboxScope{

@@ -78,10 +78,7 @@ func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
 		before := store.Trips()
 		for _, session := range sessions {
 			callers.Go(func() {
-				ctx := t.Context()
-				if session == "gone" {
-					ctx = gone
-				}
+				ctx := map[bool]context.Context{true: gone, false: t.Context()}[session == "gone"]
 				_, err := s.Accept(ctx, "w", session, "", "id", "text", nil)
 				if _, ok := errors.AsType[*outbox.Duplicate](err); ok {
 					duplicates.Add(1)
