@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -30,7 +31,10 @@ func commandMeanings() []meaning {
 		{"resume unpause", "tundish pause --lift ends a pause, and tundish status shows how to resume an agent that has work left"},
 		{"completion completions", "tundish gen-completions SHELL prints the completions for bash, zsh or fish"},
 		{"queue queues topic topics stream streams ls", "tundish list names the queues, tundish list QUEUE shows the items of one, and tundish purge QUEUE deletes those"},
-		{"items jobs job messages events cat head browse search find grep pending count", "tundish list QUEUE shows the items of a queue, and what has become of them"},
+		{"items jobs job messages events cat head browse pending", "tundish list QUEUE shows the items of a queue, and what has become of them"},
+		{"len llen xlen length size count depth stats", "tundish list names the queues with their sizes, and tundish subscriptions gives each backlog"},
+		{"search find grep", "tundish list QUEUE --text TEXT finds the items that contain a text"},
+		{"rename mv", "a queue cannot be renamed; for a subscription, subscribe under the new name, and run tundish seek NEW --as WHO --to subscription:OLD"},
 		{"peek", "tundish list QUEUE shows a queue's items, and tundish pull NAME --as WHO --peek what a subscriber gets next"},
 		{"tail", "tundish list QUEUE shows the newest items, and tundish follow NAME --as WHO prints new ones as they arrive"},
 		{"sub subs subscription subscribers consumer consumers readers groups rules filters lag backlog",
@@ -45,7 +49,7 @@ func commandMeanings() []meaning {
 		{"config configuration settings", "tundish check checks ~/.config/tundish/config.yml, tundish retention QUEUE shows its limits, and tundish docs cli-reference explains it"},
 		{"limits limit ttl", "tundish retention QUEUE shows how long a queue keeps its items"},
 		{"rm remove del drop clear flush truncate empty", "tundish purge QUEUE deletes the items of a queue, and tundish delete NAME a subscription"},
-		{"push put enqueue add post produce emit", "tundish publish QUEUE JSON stores an item"},
+		{"pub push lpush rpush xadd put enqueue add post produce emit", "tundish publish QUEUE JSON stores an item"},
 		{"create new", "tundish publish QUEUE JSON creates a queue with its first item, and tundish subscribe a subscription"},
 		{"consume receive read fetch pop dequeue next take", "tundish pull NAME --as WHO prints a subscription's next items"},
 		{"done complete finish acknowledge", "tundish ack ID --as WHO marks an item as done"},
@@ -53,7 +57,7 @@ func commandMeanings() []meaning {
 		{"schedule scheduled cancel", "tundish publish --delay schedules an item, tundish list --scheduled shows those, and tundish unschedule cancels one"},
 		{"prompt prompts", "tundish outbox list shows the undelivered prompts, and tundish outbox show ID any one"},
 		{"health diagnose", "tundish doctor checks everything, and tundish check only the database"},
-		{"history logs", "tundish log shows what has happened to your agents, and tundish list QUEUE to a queue's items"},
+		{"history logs", "tundish log shows what has happened to your agents, tundish list QUEUE shows a queue's items, and tundish follow NAME --as WHO prints new ones"},
 	}
 }
 
@@ -98,7 +102,11 @@ func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
 	}
 	parent.SuggestionsMinimumDistance = 2
 	remedy := parent.CommandPath() + " --help lists the commands"
-	if advice := adviceFor(name, meanings); advice != "" {
+	advice := adviceFor(name, meanings)
+	if !parent.HasParent() {
+		advice = cmp.Or(adviceForPhrase(env.Args, name), advice)
+	}
+	if advice != "" {
 		remedy = advice
 	} else if owner != "" {
 		remedy = "did you mean tundish " + owner + " " + name + "?"

@@ -66,7 +66,19 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 	case list.isTable:
 		env.Note("there are no such items")
 	}
+	if list.isTable && request.Queue != "" && !request.Parked {
+		noteScheduled(ctx, env, in, request.Queue)
+	}
 	return nil
+}
+
+// noteScheduled says if a queue has scheduled items, which a list leaves out until they are due.
+func noteScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) {
+	if next, _ := in.ListScheduled(ctx, queue, 1); len(next) > 0 { // after an error there is simply no note
+		_ = env.Flush() // so that the note follows the list; the command's last flush reports an error
+		env.Note("the next scheduled item is due %s; %s lists those",
+			humanize.Distance(next[0].At, env.Clock.Now().Unix()), env.CommandLine("list", queue, "--scheduled"))
+	}
 }
 
 // noteCutList says that --limit has left out items (SURE-2). which is "newest" or "next".

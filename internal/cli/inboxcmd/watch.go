@@ -42,7 +42,13 @@ you. See "tundish docs how-to-ci".`,
 		Example: `  tundish watch
   tundish watch --once --repo me/app --branch fix/login
   tundish watch --once --repo gitlab.com/group/team/app --branch main`,
-		Args: cli.Operands(),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				const remedy = "watch polls builds; tundish follow NAME --as WHO prints a subscription's items as they arrive"
+				return cli.Usage(remedy, "unexpected argument %q", domain.Shorten(args[0]))
+			}
+			return cli.Operands()(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			configuration, _, err := env.Configuration()
 			if err != nil {

@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -79,6 +80,10 @@ func (f Facts) explainPassed(d Delivery) string {
 		who = subject(d.PassedBy, "is", "are")
 	}
 	text := who + " past it. It was delivered, unless it was skipped because of " + strings.Join(causes, ", ") + " or earlier rules."
+	hasGotItems := func(b inbox.Binding) bool { return b.LastPull != 0 && slices.Contains(d.PassedBy, b.Subscriber) }
+	if rules.Share == inbox.All && rules.Start == inbox.StartNew && !slices.ContainsFunc(f.Bindings, hasGotItems) {
+		text = who + " past it, without any delivery since subscribing. --start new skips the items that were published before that."
+	}
 	if rules.Consume == inbox.OnAck {
 		text += " Nobody has acked it."
 	}
