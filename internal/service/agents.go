@@ -56,7 +56,7 @@ func (s *Service) addReminders(ctx context.Context, agents []Agent, queues []app
 		if i < 0 {
 			continue
 		}
-		dueAt, _ := session.NextReminder(ctx, s.Inbox, agents[i].Name) // without it, the session is shown as idle
+		dueAt, _ := session.NextReminder(ctx, s.Inbox, agents[i].Name, 0) // without it, the session is shown as idle
 		for j, one := range agents[i].Wake.Sessions {
 			if dueAt != 0 && one.State == session.Idle {
 				agents[i].Wake.Sessions[j].ReminderAt = time.Unix(dueAt, 0)

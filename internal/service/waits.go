@@ -12,7 +12,7 @@ import (
 )
 
 // WaitsOf finds what a session waits for, from the facts that also decide whether its stop is the user's turn.
-// Its pushes and questions count from the Unix second since (JOB-2.1).
+// Its pushes, questions and reminders count from the Unix second since (JOB-2.1).
 func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, since int64) (waits session.Waits, err error) {
 	s := &Service{Inbox: watched.Inbox, Sessions: watched.Sessions, options: Options{Now: watched.Now}} // a hook has no Service
 	now := watched.Now()
@@ -41,6 +41,6 @@ func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, s
 	}
 	one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, own, now).MayGoOn
 	waits.GoesOn = one.WaitsForOthers() || one.MayGoOn
-	waits.ReminderAt, err = session.NextReminder(ctx, s.Inbox, own.Name)
+	waits.ReminderAt, err = session.NextReminder(ctx, s.Inbox, own.Name, since)
 	return waits, err
 }

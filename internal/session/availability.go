@@ -57,7 +57,12 @@ const wakeTime = 20 * time.Second
 // reserves the mail before it commits, and records the wake-up before it ends that. So no moment is missed if the
 // inbox, the reservations and the wake-ups are read in this order.
 func (r *Registry) isBeingWoken(s *Record, now time.Time) bool {
-	return r.Records.HasReservation(s) || slices.ContainsFunc(r.Records.WaiterOf(s).Woken, func(at int64) bool {
+	return r.Records.HasReservation(s) || wasJustWoken(s, r.Records.WaiterOf(s).Woken, now)
+}
+
+// wasJustWoken reports whether one of some recent wake-ups, in Unix milliseconds, has yet to bring about a hook.
+func wasJustWoken(s *Record, woken []int64, now time.Time) bool {
+	return slices.ContainsFunc(woken, func(at int64) bool {
 		return time.UnixMilli(at).After(time.UnixMicro(s.WorkedAt)) && now.Sub(time.UnixMilli(at)).Abs() < wakeTime
 	})
 }
@@ -99,7 +104,7 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 			coming.items = append(coming.items, view.Item)
 		}
 	}
-	coming.reminderAt, _ = NextReminder(ctx, in, s.Name)
+	coming.reminderAt, _ = NextReminder(ctx, in, s.Name, time.UnixMicro(r.Records.Task(s).RemindersCountFrom()).Unix())
 	r.coming.Store(s.Name, coming)
 	return coming
 }
@@ -115,15 +120,16 @@ func (r *Registry) pullOfWakingMail(s *Record, only []string, now time.Time) app
 // maxScheduledMail is how many of an agent's next scheduled messages are searched for a reminder.
 const maxScheduledMail = 50
 
-// NextReminder returns the Unix second of the next message that an agent has scheduled for itself, or 0.
-func NextReminder(ctx context.Context, in *app.Inbox, name string) (dueAt int64, _ error) {
+// NextReminder returns the Unix second of the next message that an agent has scheduled for itself since a Unix
+// second, or 0.
+func NextReminder(ctx context.Context, in *app.Inbox, name string, since int64) (dueAt int64, _ error) {
 	mailbox, noMailbox := inbox.Mailbox(name)
 	if noMailbox != nil {
 		return 0, nil
 	}
 	scheduled, err := in.ListScheduled(ctx, mailbox, maxScheduledMail)
 	for _, next := range scheduled {
-		if message, isMessage := inbox.ParseMessage(next.Queue, next.Payload); isMessage && message.From == name {
+		if message, isMessage := inbox.ParseMessage(next.Queue, next.Payload); isMessage && message.From == name && max(message.SentAt, next.MadeAt) >= since {
 			return next.At, err
 		}
 	}

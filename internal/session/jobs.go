@@ -25,7 +25,7 @@ type Waits struct {
 	ReminderAt int64 // the Unix second of its next reminder to itself; 0 for none
 }
 
-// WaitsFunc finds what a session waits for. Its pushes and questions count from the Unix second since.
+// WaitsFunc finds what a session waits for. Its pushes, questions and reminders count from the Unix second since.
 // It must use the given registry, because a waiter would lose its lock if another one read its file.
 type WaitsFunc func(ctx context.Context, in *app.Inbox, r *Registry, s *Record, since int64) (Waits, error)
 

@@ -30,6 +30,11 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 	mark := func(w *window) { w.Turns.MarkAsUsers("Migrate it.", w.clock.Now()) }
 	mail := func(w *window) { w.send("app.claude", "Migrate it."); w.wakeUp() }
 	typed := prompt("Migrate it.")
+	interrupt := func(w *window) {
+		w.status(`{"status":"idle"}`)
+		w.clock.now = time.Now().Add(time.Minute)
+		w.woken()
+	}
 	stopWithTimer := func(text string, dueIn time.Duration) func(*window) {
 		return func(w *window) {
 			w.fireWith("Stop", fmt.Sprintf(`"session_crons":[{"prompt":%q,"next_fire_at":%d.5}]`, text, time.Now().Add(dueIn).UnixMilli()))
@@ -45,6 +50,7 @@ func TestOnlyTheUsersWorkEndsInAStop(t *testing.T) {
 		"a turn without a prompt": {[]func(*window){stop}, true},
 		"after a script's mail":   {[]func(*window){mail, stop, func(w *window) { w.fire("PostToolBatch") }, stop}, true},
 		"that another hook began": {[]func(*window){mail, stop, func(w *window) { w.fireWith("Stop", `"stop_hook_active":true`) }}, false},
+		"after Esc in that mail":  {[]func(*window){mail, interrupt, stop}, true},
 		"a script's mail":         {[]func(*window){mail, stop}, false},
 		"that with an old text":   {[]func(*window){mark, func(w *window) { w.clock.sleep(time.Hour) }, mail, stop}, false},
 		"a teammate's prompt":     {[]func(*window){prompt("<teammate-message>"), stop}, false},

@@ -90,6 +90,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 		return app.Rest, err
 	}
 	w.registry.recordFailedTurn(ctx, w.session)
+	w.noteInterruption()
 	w.reviewJobs(ctx, in)
 	return w.probeMail(private.WithAllowance(ctx, w.allowanceFor), in)
 }
@@ -119,6 +120,13 @@ func (w *Waiter) probeMail(ctx context.Context, in *app.Inbox) (app.Step, error)
 		err = w.advancePositions(ctx, in)
 	}
 	return app.Rest, err
+}
+
+// noteInterruption looks for a turn that has ended without a hook. A wake-up may be about to begin the next one.
+func (w *Waiter) noteInterruption() {
+	if s, now := w.session, w.hook.Now(); s.Working && !wasJustWoken(s, w.Woken, now) {
+		w.registry.Turns.NoteInterruption(s, now)
+	}
 }
 
 // beat records the waiter's progress, if that is due. It reports false if another waiter has taken its

@@ -99,10 +99,16 @@ func (s *scene) types(length time.Duration) {
 
 // remind has the agent set a reminder and end its turn. The reminder then begins the next.
 func (s *scene) remind(delay time.Duration) {
-	_, err := s.service.Inbox.Send(s.Context(), app.Send{From: "app", To: "app", Text: "Look.", Release: inbox.When{In: int64(delay.Seconds())}})
-	if err != nil {
+	s.schedule(delay)
+	s.idle(delay)
+	if _, err := s.service.Inbox.Pull(s.Context(), app.Pull{Due: true, Subscriber: "app"}, io.Discard); err != nil {
 		s.Fatal(err)
 	}
+	s.wakeFor(s.agent, stops.Reminder)
+}
+
+// idle ends the agent's turn, and lets over a minute pass in which it has a waiter.
+func (s *scene) idle(delay time.Duration) {
 	waiter, _, err := s.service.Sessions.Records.Register(records.NewWaiterInfo(s.agent), false)
 	if err != nil {
 		s.Fatal(err)
@@ -114,8 +120,11 @@ func (s *scene) remind(delay time.Duration) {
 		waiter.SaveProgress("")
 		s.poll(0)
 	}
-	if _, err := s.service.Inbox.Pull(s.Context(), app.Pull{Due: true, Subscriber: "app"}, io.Discard); err != nil {
+}
+
+func (s *scene) schedule(delay time.Duration) {
+	_, err := s.service.Inbox.Send(s.Context(), app.Send{From: "app", To: "app", Text: "Look.", Release: inbox.When{In: int64(delay.Seconds())}})
+	if err != nil {
 		s.Fatal(err)
 	}
-	s.wakeFor(s.agent, stops.Reminder)
 }

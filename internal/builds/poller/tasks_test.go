@@ -181,6 +181,21 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 			s.expectNone()
 			s.endTurn(s.agent)
 		}, []string{"app in "}},
+		"a reminder from earlier work": {func(s *scene) {
+			s.schedule(50 * time.Minute)
+			s.pass(time.Minute)
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.idle(2 * time.Minute)
+			s.expectSome()
+		}, []string{"app in "}},
+		"the result of the first of two reminders": {func(s *scene) {
+			s.prompt(s.agent)
+			s.schedule(50 * time.Minute)
+			s.remind(5 * time.Minute)
+			s.idle(2 * time.Minute)
+			s.expectSome()
+		}, []string{"app in "}},
 		"a reminder for tomorrow": {func(s *scene) {
 			s.prompt(s.agent)
 			s.pass(2 * time.Minute)

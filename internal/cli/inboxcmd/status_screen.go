@@ -110,6 +110,11 @@ func (s screen) fitted() string {
 			text, dropped = fit(needs)
 		}
 	}
+	if slices.ContainsFunc(needs.Entries, func(entry cli.Entry) bool { return slices.Contains(dropped, entry) }) {
+		s.lastWords = nil
+		sections[1] = s.workSection(false)
+		text, _ = fit(needs)
+	}
 	if text == "" && !s.all && len(s.Agents)+len(s.Queues) > 0 {
 		return "Nothing needs you, and no agent is open. " + s.env.CommandLine("status", "--all") + " shows the rest.\n"
 	}

@@ -44,8 +44,9 @@ type Task struct {
 	Rounds       int64
 	EndsReminder bool // a reminder has begun the last of those
 
-	IdleSince int64         // when the session's last turn ended, whoever it was for
-	Awaited   time.Duration // how long the agent has been idle before its reminders came
+	IdleSince  int64         // when the session's last turn ended, whoever it was for
+	RemindedAt int64         // when a reminder last began a turn
+	Awaited    time.Duration // how long the agent has been idle before its reminders came
 
 	Cause       Origin // the highest origin of what has reached the agent in the current turn
 	IsPrompted  bool   // a prompt, a wake-up or a hook has begun that turn
@@ -67,7 +68,7 @@ func (t Task) After(origin Origin, beginsTurn bool, now int64) Task {
 	case origin == Others && beginsTurn:
 		t.IsOvertaken = true
 	case origin == Reminder && beginsTurn && t.IdleSince != 0:
-		t.Awaited += time.Duration(now-t.IdleSince) * time.Microsecond
+		t.Awaited, t.RemindedAt = t.Awaited+time.Duration(now-t.IdleSince)*time.Microsecond, now
 	}
 	t.Cause = max(t.Cause, origin)
 	t.FollowsPass = origin == Pass && beginsTurn
@@ -111,6 +112,10 @@ func (t Task) OriginOfReminder(setAt int64) Origin {
 	}
 	return Reminder
 }
+
+// RemindersCountFrom returns since when a reminder must have been set to be one that the agent waits for. An older
+// one must not hide the result of newer work (SEE-4.16).
+func (t Task) RemindersCountFrom() int64 { return max(t.GivenAt, t.RemindedAt) }
 
 // AwaitsReminder reports whether a reminder postpones the agent's rest. dueAt is 0 if there is none (SEE-4.16).
 func (t Task) AwaitsReminder(dueAt, now int64) bool {

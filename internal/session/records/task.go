@@ -19,22 +19,22 @@ func (r *Store) Task(s *session.Session) stops.Task {
 	if len(f) < 12 || f[0] != hash(s.Conversation) {
 		return stops.Task{}
 	}
-	f = append(f, "0", "0", "0", "true", "false") // earlier releases end their line before these
+	f = append(f, "0", "0", "0", "true", "false", "0") // earlier releases end their line before these
 	return stops.Task{
 		GivenAt: number(f[1]), EndedAt: number(f[2]), WasLeft: f[3] == "true", IsOvertaken: f[4] == "true",
 		BeganAt: number(f[5]), FollowsPass: f[6] == "true", Ends: number(f[7]), SaidAt: number(f[8]),
 		Commands: number(f[9]), Rounds: number(f[10]), // only earlier releases read the field after this
 		IdleSince: number(f[12]), Awaited: time.Duration(number(f[13])) * time.Second, Cause: stops.Origin(number(f[14])),
-		IsPrompted: f[15] == "true", EndsReminder: f[16] == "true",
+		IsPrompted: f[15] == "true", EndsReminder: f[16] == "true", RemindedAt: number(f[17]),
 	}
 }
 
 // SetTask replaces a session's task. Its line has a fixed length, so it is overwritten in place, and needs no
 // lock. If that fails, the user may not be told of a stop.
 func (r *Store) SetTask(s *session.Session, t stops.Task) {
-	overwrite(r.path(tasksFolder, ID(s)), fmt.Appendf(nil, "%s %017d %017d %5t %5t %017d %5t %09d %017d %09d %09d false %017d %012d %02d %5t %5t\n",
+	overwrite(r.path(tasksFolder, ID(s)), fmt.Appendf(nil, "%s %017d %017d %5t %5t %017d %5t %09d %017d %09d %09d false %017d %012d %02d %5t %5t %017d\n",
 		hash(s.Conversation), t.GivenAt, t.EndedAt, t.WasLeft, t.IsOvertaken, t.BeganAt, t.FollowsPass, t.Ends, t.SaidAt,
-		t.Commands, t.Rounds, t.IdleSince, int64(t.Awaited.Seconds()), t.Cause, t.IsPrompted, t.EndsReminder))
+		t.Commands, t.Rounds, t.IdleSince, int64(t.Awaited.Seconds()), t.Cause, t.IsPrompted, t.EndsReminder, t.RemindedAt))
 }
 
 // UserAt returns the Unix microsecond at which the user last gave work to any session, or 0.

@@ -6,6 +6,7 @@ package turns
 import (
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"time"
 
@@ -132,6 +133,24 @@ func (t Tracker) withUnpromptedTurn(h Hook, s *rules.Session, task stops.Task) s
 	}
 	t.sessions.Records.SetLastWords(s, rules.LastWords{})
 	return task.After(stops.User, true, beganAt)
+}
+
+// interruptionDelay is how long after a hook its host may still be reported as idle.
+const interruptionDelay = 5 * time.Second
+
+// NoteInterruption records that a session's turn has ended without a hook, if its host says so. The next turn is
+// then the user's, unless something else is seen to begin it (SEE-8.1).
+func (t Tracker) NoteInterruption(s *rules.Session, now time.Time) {
+	if !s.Working || now.Sub(time.UnixMicro(s.WorkedAt)) < interruptionDelay || t.traces.Activity(s).InTurn {
+		return
+	}
+	if _, err := os.Stat(s.Trace); err != nil { // the host says nothing
+		return
+	}
+	if task := t.sessions.Records.Task(s); task.IsPrompted {
+		task.IsPrompted = false
+		t.sessions.Records.SetTask(s, task)
+	}
 }
 
 // AfterWakeUp records the origin of the mail with which a waiter has woken a session.
