@@ -90,8 +90,6 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		explainJobs(&finding, s, prompt)
 	case rules.NotInOnly:
 		say(prompt+", or add it to --only in the hook that runs tundish wake", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
-	case rules.NoticeFailed:
-		say("check that "+s.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", s.Name, s.Detail)
 	case rules.RateLimit:
 		say("it can wake again at "+until+"; before that, "+prompt, "mail has woken %s %d times in an hour; further mail waits for its next turn", s.Name, inbox.MaxWakes)
 	case rules.Batched:
@@ -139,6 +137,8 @@ func explainWaiter(say func(remedy, format string, args ...any), s session.Block
 		say(fmt.Sprintf("to restore it, type a prompt in %s (process %d)", s.Host, s.Process), "mail cannot wake %s, because its record is damaged", s.Name)
 	case rules.NoticeSent:
 		say("the notice is repeated at "+until+" if it has no effect", "mail for %s waits for the turn that a notice has asked for", s.Name)
+	case rules.NoticeFailed:
+		say("check that "+s.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", s.Name, s.Detail)
 	case rules.NoticeIgnored:
 		say(prompt+"; tundish log says if a hook has failed", "mail does not reach %s, although it was sent %d notices", s.Name, rules.MaxNotices)
 	case rules.NoWaiter:

@@ -78,8 +78,16 @@ func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
 		before := store.Trips()
 		for _, session := range sessions {
 			callers.Go(func() {
-				ctx := map[bool]context.Context{true: gone, false: t.Context()}[session == "gone"]
-				_, err := s.Accept(ctx, "w", session, "", "id", "text", nil)
+				accept := func(ctx context.Context) error {
+					_, err := s.Accept(ctx, "w", session, "", "id", "text", nil)
+					return err
+				}
+				var err error
+				if session == "gone" {
+					err = accept(gone)
+				} else {
+					err = accept(t.Context())
+				}
 				if _, ok := errors.AsType[*outbox.Duplicate](err); ok {
 					duplicates.Add(1)
 				} else if fails := session == "full" || session == "gone" || session == "poisoned"; fails != (err != nil) {

@@ -46,11 +46,6 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 
 		plan := set.Reconcile(user)
 		err = r.bind(ctx, in, plan, user)
-		for _, s := range plan.Close {
-			if err == nil {
-				err = workers.Release(ctx, in, r.Records, s)
-			}
-		}
 		if err == nil {
 			err = r.close(plan)
 		} else if len(plan.Close) > 0 {
@@ -100,8 +95,13 @@ func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session
 	return err
 }
 
-// bind applies a plan to the inbox.
+// bind applies a plan to the inbox. That includes freeing the jobs of the sessions that it closes.
 func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, user string) error {
+	for _, s := range plan.Close {
+		if err := workers.Release(ctx, in, r.Records, s); err != nil {
+			return err
+		}
+	}
 	for _, name := range plan.Suspend {
 		if err := in.CloseSession(ctx, name); err != nil {
 			return err
