@@ -136,7 +136,7 @@ func (t Tracker) withUnpromptedTurn(h Hook, s *rules.Session, task stops.Task) s
 }
 
 // interruptionDelay is how long after a hook its host may still be reported as idle.
-const interruptionDelay = 5 * time.Second
+const interruptionDelay = time.Second
 
 // NoteInterruption records that a session's turn has ended without a hook, if its host says so. The next turn is
 // then the user's, unless something else is seen to begin it (SEE-8.1).
