@@ -47,7 +47,8 @@ type OutboxScan struct {
 	AllStrict bool
 }
 
-// ErrLaneLocked means that a shared transaction has left out a change, because another one has its lane.
+// ErrLaneLocked means that a shared transaction has left out a change, because another one has its lane,
+// or a row that the shared one needs. Nothing of the change was stored.
 var ErrLaneLocked = errors.New("another transaction has locked the lane")
 
 // LaneChange is one caller's part of [Outbox.UpdateLanes].
@@ -55,7 +56,7 @@ type LaneChange struct {
 	Lane  outbox.Lane // both names must be valid
 	Reads LaneReads
 	Apply func(LaneWriter) error
-	// Err is set by the store. It is the result of Apply, or ErrLaneLocked if that was not called.
+	// Err is set by the store. It is the result of Apply, or ErrLaneLocked if the change was left out.
 	Err error
 }
 

@@ -7,12 +7,17 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
 // maxPrefetchedPrompt is the size in bytes up to which a prompt is fetched before it has been chosen.
 const maxPrefetchedPrompt = 32 << 10
+
+// shortLockWaitSQL limits for how many milliseconds a shared transaction waits for a row that another has
+// locked, such as an operator's open transaction. All changes behind it wait that long too.
+const shortLockWaitSQL = "SELECT set_config('lock_timeout', '50', true)"
 
 // prefetched is what the opening of a shared transaction has read for one change.
 type prefetched struct {
@@ -27,8 +32,12 @@ const hasDedupeColumn = countColumn + 1
 // that it has not announced. It waits for no lock of a lane, so it cannot deadlock with another call.
 func (s Store) updateLanes(ctx context.Context, changes []*private.LaneChange) error {
 	ahead := make([]prefetched, len(changes))
-	p := db.Purpose{Op: "write to", Writes: true, Facts: s.tryLocksSQL(changes), Ahead: func() []db.Question { return prefetch(changes, ahead) }}
-	return s.db.Update(ctx, p, func(t *db.Tx) error {
+	p := db.Purpose{Op: "write to", Writes: true, Facts: s.tryLocksSQL(changes), Ahead: func() []db.Question {
+		return append(prefetch(changes, ahead), db.Question{SQL: shortLockWaitSQL, Dest: []any{new([]byte)}, Next: func() {}})
+	}}
+	begun := false
+	err := s.db.Update(ctx, p, func(t *db.Tx) error {
+		begun = true
 		writers := map[outbox.Lane]*laneWriter{}
 		for i, c := range changes {
 			if locked := t.Facts()[0].Int(i) == 1; !locked {
@@ -50,6 +59,13 @@ func (s Store) updateLanes(ctx context.Context, changes []*private.LaneChange) e
 		}
 		return nil
 	})
+	if mayHaveMetLockedRow := begun && domain.CodeOf(err) == domain.Busy; !mayHaveMetLockedRow {
+		return err
+	}
+	for _, c := range changes { // nothing was stored, and the server does not say whose row it was
+		c.Err = private.ErrLaneLocked
+	}
+	return nil
 }
 
 // tryLocksSQL returns a query with a column for each change, which is 1 if it has got the locks of withLane.

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
@@ -44,6 +46,34 @@ func TestSharedTransactionLeavesOutLockedLanesAndLocksItsOwn(t *testing.T) {
 	lease, _, err := must(outbox.New(outbox.Options{Store: store})).Holder(t.Context(), free.Workspace, free.Session)
 	if !errors.Is(changes[0].Err, private.ErrLaneLocked) || !errors.Is(changes[1].Err, refusal) || changes[2].Err != nil || lease.Token != "stored" {
 		t.Errorf("the changes got %v, %v and %v, and stored %+v (%v)", changes[0].Err, changes[1].Err, changes[2].Err, lease, err)
+	}
+}
+
+// Rules: PG-8.3
+func TestSharedTransactionDoesNotWaitForALockedRow(t *testing.T) {
+	address, schema := pgtest.Shared(t).Address, newSchema()
+	store := open(t, address(schema))
+	s := must(outbox.New(outbox.Options{Store: store}))
+	entry := must(s.Accept(t.Context(), "w", "locked", "", "", "text", nil))
+	free := rules.Lane{Workspace: "w", Session: "free"}
+	changes := []*private.LaneChange{
+		{Lane: free, Apply: func(w private.LaneWriter) error { return w.PutLease(rules.Lease{Token: "stored"}) }},
+		{Lane: entry.Lane(), Apply: func(w private.LaneWriter) error { return w.Put(*entry) }},
+	}
+	operator := must(pgx.Connect(t.Context(), strings.Replace(address(schema), "schema=", "search_path=", 1)))
+	defer func() { _ = operator.Close(context.Background()) }()
+	must(operator.Exec(t.Context(), "BEGIN; SELECT FROM outbox_entry FOR UPDATE"))
+
+	err := private.StoreOf(store).Outbox.UpdateLanes(t.Context(), changes)
+	if err != nil || !errors.Is(changes[0].Err, private.ErrLaneLocked) || !errors.Is(changes[1].Err, private.ErrLaneLocked) {
+		t.Errorf("the transaction got %v, and its changes %v and %v", err, changes[0].Err, changes[1].Err)
+	}
+	if lease, held, err := s.Holder(t.Context(), free.Workspace, free.Session); held || err != nil {
+		t.Errorf("a change that was left out has stored %+v (%v)", lease, err)
+	}
+	must(operator.Exec(t.Context(), "ROLLBACK"))
+	if err := private.StoreOf(store).Outbox.UpdateLanes(t.Context(), changes); errors.Join(err, changes[0].Err, changes[1].Err) != nil {
+		t.Errorf("without the lock, the transaction got %v, and its changes %v and %v", err, changes[0].Err, changes[1].Err)
 	}
 }
 
