@@ -102,22 +102,16 @@ func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
 		if poisoned {
 			sessions = append(sessions, "poisoned")
 		}
-		gone, giveUp := context.WithCancel(t.Context())
+		giveUps := map[string]context.CancelFunc{}
 		var callers sync.WaitGroup
 		var duplicates atomic.Int32
 		before := store.Trips()
 		for _, session := range sessions {
+			ctx, giveUp := context.WithCancel(t.Context())
+			t.Cleanup(giveUp)
+			giveUps[session] = giveUp
 			callers.Go(func() {
-				accept := func(ctx context.Context) error {
-					_, err := s.Accept(ctx, "w", session, "", "id", "text", nil)
-					return err
-				}
-				var err error
-				if session == "gone" {
-					err = accept(gone)
-				} else {
-					err = accept(t.Context())
-				}
+				_, err := s.Accept(ctx, "w", session, "", "id", "text", nil)
 				if _, ok := errors.AsType[*outbox.Duplicate](err); ok {
 					duplicates.Add(1)
 				} else if fails := session == "full" || session == "gone" || session == "poisoned"; fails != (err != nil) {
@@ -127,7 +121,7 @@ func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
 			<-clock.entered
 		}
 		<-time.After(100 * time.Millisecond) // nothing signals that the calls have queued
-		giveUp()
+		giveUps["gone"]()
 		close(clock.proceed)
 		callers.Wait()
 		trips := store.Trips() - before
