@@ -67,14 +67,18 @@ func TestOneGlanceShowsFiveAgentsAndKeepsTheirWordsPrivate(t *testing.T) {
 	o.await("the page has the agents", func() bool { page = browser.text("GET /"); return strings.Contains(page, "legacy_id") })
 	o.wantAll(page, "<title>(3) ", "users.claude in me/app has waited for you", "#1 Fix &lt;img", `/pull/1" target="_blank" rel="noreferrer">merge it`, "Write to users.claude", "1 set aside until it changes")
 	o.wantNone(page, "<img", "\x1b", strings.Repeat("x", 200), strings.Repeat("long ", 60), "gh pr merge")
-	for _, entry := range regexp.MustCompile(`name="entry" value="(.*?)"`).FindAllStringSubmatch(page, -1) {
-		for id, want := range map[string]int{html.UnescapeString(entry[1]): http.StatusOK, "outdated": http.StatusConflict} {
-			response, err := browser.client.PostForm(browser.origin+"/do/aside", url.Values{"entry": {id}})
-			if err != nil || response.Body.Close() != nil || response.StatusCode != want {
-				t.Fatalf("setting %q aside: %v, %v", id, response, err)
-			}
+	press := func(action, id string, want int) {
+		response, err := browser.client.PostForm(browser.origin+"/do/"+action, url.Values{"entry": {html.UnescapeString(id)}})
+		if err != nil || response.Body.Close() != nil || response.StatusCode != want {
+			t.Fatalf("%s %q: %v, %v", action, id, response, err)
 		}
 	}
+	for _, entry := range regexp.MustCompile(`name="entry" value="(.*?)"`).FindAllStringSubmatch(page, -1) {
+		press("aside", entry[1], http.StatusOK)
+	}
+	press("aside", "outdated", http.StatusConflict)
+	o.wantNone(o.onTerminal("tundish status"), "NEEDS YOU")
+	press("relist", regexp.MustCompile(`name="entry" value="(stop .*?)"`).FindStringSubmatch(page)[1], http.StatusOK)
 	status = o.onTerminal("tundish status")
 	o.wantAll(status, "NEEDS YOU\n  users.claude in me/app has waited for you")
 	if strings.Count(status, "has waited") != 1 {

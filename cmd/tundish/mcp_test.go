@@ -62,7 +62,7 @@ func TestMCPServerWorksBesideCommands(t *testing.T) {
 		dir := t.TempDir()
 		session := host(t, b, dir, "--as", "w")
 		list, err := session.ListTools(t.Context(), nil)
-		if err != nil || len(list.Tools) != 12 {
+		if err != nil || len(list.Tools) != 14 {
 			t.Fatalf("%+v, %v", list, err)
 		}
 		_, help, _ := strings.Cut(run(t, b, dir, "", "mcp", "--help"), "The tools are")
