@@ -2,7 +2,7 @@ package inbox
 
 import (
 	"cmp"
-	"slices"
+	"sort"
 )
 
 // DueOrder returns the bindings that are due at now, in the order in which a pull visits them: by
@@ -21,12 +21,14 @@ func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 			due = append(due, b)
 		}
 	}
-	slices.SortStableFunc(due, func(a, b BoundSubscription) int {
+	// Unlike the functions of slices, those of sort add no code for each type to a service (LIB-14.1).
+	sort.SliceStable(due, func(i, j int) bool {
+		a, b := &due[i], &due[j]
 		return cmp.Or(
 			cmp.Compare(a.Binding.NextAt, b.Binding.NextAt),
 			cmp.Compare(a.Binding.LastPull, b.Binding.LastPull),
 			cmp.Compare(a.Binding.Subscription, b.Binding.Subscription),
-		)
+		) < 0
 	})
 	return due
 }

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"time"
@@ -69,24 +70,37 @@ func collect[T any](ctx context.Context, db querier, scan func(*sql.Rows) (T, er
 
 // collectUntil is collect, but stops once isEnough returns true for the values so far.
 func collectUntil[T any](ctx context.Context, db querier, scan func(*sql.Rows) (T, error), isEnough func([]T) bool, query string, args ...any) ([]T, error) {
-	all, err := await(ctx, func() (all []T, _ error) {
+	var all []T
+	err := eachRow(ctx, db, query, args, func(rows *sql.Rows) (isLast bool, _ error) {
+		value, err := scan(rows)
+		if err != nil {
+			return true, err
+		}
+		all = append(all, value)
+		return isEnough(all), nil
+	})
+	if err != nil {
+		return nil, err // the query may still be adding to all
+	}
+	return all, nil
+}
+
+// eachRow calls read for the rows of a query. It has no type parameter, so that a service links it only once.
+func eachRow(ctx context.Context, db querier, query string, args []any, read func(*sql.Rows) (isLast bool, _ error)) error {
+	_, err := await(ctx, func() (none int64, _ error) {
 		rows, err := db.QueryContext(ctx, query, args...)
 		if err != nil {
-			return nil, err
+			return none, err
 		}
 		defer rows.Close()
 		for rows.Next() {
-			value, err := scan(rows)
-			if err != nil {
-				return nil, err
-			}
-			if all = append(all, value); isEnough(all) {
-				break
+			if isLast, err := read(rows); isLast || err != nil {
+				return none, cmp.Or(err, rows.Err())
 			}
 		}
-		return all, rows.Err()
+		return none, rows.Err()
 	})
-	return all, wrapTableError("read", err)
+	return wrapTableError("read", err)
 }
 
 // first returns the first of some values, or the zero value.
