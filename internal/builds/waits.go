@@ -39,6 +39,8 @@ func (f buildFacts) statuses() []BranchStatus {
 			isAboutBranch := func(item inbox.Item) bool { return stops.IsAbout(item, b.Repo, b.Branch) }
 			facts.Session.AwaitsNews = b.AwaitsVerdict && facts.IsWatched || slices.ContainsFunc(state.Mail, isAboutBranch)
 			facts.Session.MayGoOn, facts.Session.AwaitsReminder = state.MayGoOn || facts.Session.AwaitsNews, state.AwaitsReminder
+			givesWork := func(item inbox.Item) bool { return !stops.IsBareApproval(item) }
+			facts.Session.AwaitsOnlyApproval = len(state.Mail) > 0 && !slices.ContainsFunc(state.Mail, givesWork) && !b.AwaitsVerdict && !state.AwaitsReminder
 			wait = waiting.For(facts)
 		}
 		if wait.MayDependOnLocal() {

@@ -45,6 +45,13 @@ func IsAbout(item inbox.Item, repo, branch string) bool {
 	return item.Queue == inbox.WatchQueue && json.Unmarshal(item.Payload, &news) == nil && strings.EqualFold(news.Repo, repo) && news.Branch == branch
 }
 
+// IsBareApproval reports whether an item only says that a pull request was approved, without any text of the reviewer.
+func IsBareApproval(item inbox.Item) bool {
+	var news forge.Mail
+	isReview := item.Queue == inbox.WatchQueue && json.Unmarshal(item.Payload, &news) == nil && news.Kind == "review"
+	return isReview && strings.Contains(news.Text, news.Author+" approved ") && !strings.Contains(strings.TrimSpace(news.Text), "\n")
+}
+
 // answerOfCI returns the text of an item that answers tundish ci. In a mailbox, that is a JSON string.
 func answerOfCI(item inbox.Item) (text string, isAnswer bool) {
 	if inbox.MailboxOwner(item.Queue) != "" {

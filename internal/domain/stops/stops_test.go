@@ -268,3 +268,17 @@ func TestMailHasTheOriginOfItsSender(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SEE-9.2
+func TestOnlyAnApprovalWithoutTextIsBare(t *testing.T) {
+	for payload, want := range map[string]bool{
+		`{"kind":"review","author":"ann","text":"me/app: ann approved pull request #7"}`:               true,
+		`{"kind":"review","author":"ann","text":"me/app: ann approved pull request #7\n> Rename it."}`: false,
+		`{"kind":"review","author":"ann","text":"me/app: ann requested changes"}`:                      false,
+		`{"kind":"failed","author":"ann","text":"me/app: ann approved it"}`:                            false,
+	} {
+		if IsBareApproval(inbox.Item{Queue: inbox.WatchQueue, Payload: []byte(payload)}) != want {
+			t.Errorf("%s is a bare approval: %t", payload, !want)
+		}
+	}
+}

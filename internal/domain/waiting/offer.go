@@ -45,6 +45,9 @@ func (f Facts) worker() string {
 		return f.Local.Coworker
 	}
 	isAboutToWake := (own.MayGoOn || own.AwaitsReminder) && !f.hasRested(f.StillSince())
+	if own.IsOnBranch && own.AwaitsOnlyApproval { // the offer stands, and its notification waits for the agent's rest
+		isAboutToWake = false
+	}
 	goesOn := own.IsOnBranch && (own.IsBusy || isAboutToWake) || own.AwaitsNews && isAboutToWake
 	isReviewFresh := len(f.Told.Reviewers) > 0 && f.Now.Unix()-f.Open.Since < wakeSeconds
 	hasYetToAnswer := isReviewFresh && !own.CannotWake && (own.IsBusy || own.ActiveAt < f.Open.Since)

@@ -114,6 +114,7 @@ type Session struct {
 	IsOnBranch                   bool  // it has the branch checked out
 	MayGoOn                      bool  // its host works on after a stop, or waking mail or a verdict that it has asked for is still to come
 	AwaitsNews                   bool  // that mail or verdict is about this branch
+	AwaitsOnlyApproval           bool  // nothing but an approval is about to wake it, which gives it no work
 	AwaitsReminder               bool  // its own reminder postpones its rest
 
 	isAsking bool // it is about to read the wait, as the answer of tundish ci
