@@ -47,7 +47,7 @@ func (s *Service) settleHooksUntil(ctx context.Context) {
 }
 
 // distrustClaims is called after a scan that has failed or stalled. Other workers may have been unable to
-// renew their claims on hooks, or to mark them as done. So it starts observing them anew, and returns
+// renew their claims on hooks, or to mark them as done. So it restarts its timer for each claim, and returns
 // only those of the runnable hooks that nobody has claimed (OUT-7.10).
 func (s *Service) distrustClaims(runnable []storage.DeliveredRecord) []storage.DeliveredRecord {
 	s.mu.Lock()

@@ -77,7 +77,7 @@ type Sessions struct {
 	// MaxContinuations is how often in a row the host lets hooks continue a turn. It drops the text of a
 	// further one. 0 means no limit. See [Host.ContinuationLimit].
 	MaxContinuations int64
-	// RecountEvents are the events at which the host begins to count those continuations anew, although its input
+	// RecountEvents are the events at which the host resets its count of those continuations, although its input
 	// goes on saying that the turn was continued.
 	RecountEvents []string
 	// HereDocuments says that the permission rules that init --allow installs also cover a command

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/host"
@@ -82,7 +83,7 @@ const (
 )
 
 // comingMail returns what will wake a session. An idle notifier asks every few seconds, so the result is kept until
-// the inbox changes. The caller reads the inbox too, and reports its errors.
+// the inbox changes, unless a read has failed. The caller reads the inbox too, and reports its errors.
 func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, only []string, now time.Time) comingMail {
 	version, _ := in.Version(ctx)
 	value, _ := r.coming.Load(s.Name)
@@ -98,14 +99,20 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 		unread = itemsOf(plan)
 		return nil, nil
 	}
-	_, _ = in.Peek(withAllowance(ctx, r.Records, s), p, io.Discard)
+	_, err := in.Peek(withAllowance(ctx, r.Records, s), p, io.Discard)
+	errs := []error{err}
 	for _, id := range unread {
-		if view, err := in.Item(ctx, id); err == nil && view.Wakes() {
+		view, err := in.Item(ctx, id)
+		if err == nil && view.Wakes() {
 			coming.items = append(coming.items, view.Item)
 		}
+		errs = append(errs, err)
 	}
-	coming.reminderAt, _ = NextReminder(ctx, in, s.Name, time.UnixMicro(r.Records.Task(s).RemindersCountFrom()).Unix())
-	r.coming.Store(s.Name, coming)
+	coming.reminderAt, err = NextReminder(ctx, in, s.Name, time.UnixMicro(r.Records.Task(s).RemindersCountFrom()).Unix())
+	isFailure := func(err error) bool { return err != nil && domain.CodeOf(err) != domain.NotFound } // an agent may have no subscription
+	if !slices.ContainsFunc(append(errs, err), isFailure) {
+		r.coming.Store(s.Name, coming)
+	}
 	return coming
 }
 

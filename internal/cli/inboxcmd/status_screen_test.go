@@ -65,3 +65,24 @@ func TestAFullScreenGivesUpStopsAndDetailsBeforeWordsAndThoseBeforeCommands(t *t
 		}
 	}
 }
+
+// Rules: SEE-1.12
+func TestAFullScreenGivesUpLastWordsBeforeAnEntryThatNeedsTheUser(t *testing.T) {
+	view := screen{env: cli.NewEnv(cli.Program{Getenv: func(string) string { return "" }}), now: time.Now(), lastWords: map[string]rules.LastWords{}}
+	view.env.Stdout = os.Stdout
+	for i := range 4 {
+		name := fmt.Sprint("agent", i)
+		view.Agents = append(view.Agents, service.Agent{Agent: app.Agent{Name: name}, Wake: session.Agent{Sessions: []session.Session{{State: session.Idle}}}})
+		view.lastWords[name] = rules.LastWords{Text: "Keep it?", At: view.now}
+	}
+	green := service.Finding{Text: "it is green", Wait: waiting.Wait{Advice: "to merge it", Command: "gh pr merge"}}
+	view.NeedsUser = slices.Repeat([]service.Finding{green}, 8)
+	for rows := 10; rows <= 30; rows++ {
+		view.size = cli.Size{Columns: 80, Rows: rows}
+		text := view.fitted()
+		lacksEntry := strings.Count(text, green.Text) < len(view.NeedsUser)
+		if lacksEntry && strings.Contains(text, "Keep it?") {
+			t.Errorf("%d rows have last words, but lack an entry:\n%s", rows, text)
+		}
+	}
+}

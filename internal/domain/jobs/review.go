@@ -115,7 +115,7 @@ func (w Worker) afterEnd(job Job, result outcome, claim Claim, now int64) Worker
 		w = w.withGone(job, result == nacked)
 	}
 	hasFailed := result == nacked || result == lost
-	if l := claim.Lease; hasFailed && l != nil && !l.IsParked(claim.Rules, now) { // whoever unparks a dead letter wants it to run at once
+	if l := claim.Lease; hasFailed && l != nil && !l.IsParked(claim.Rules, now) { // a dead letter gets no delay, so that it runs as soon as it is unparked
 		w.Declined = append(w.Declined, Declined{ID: job.ID, Until: now + claim.Rules.Lease})
 	}
 	return w

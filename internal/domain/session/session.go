@@ -178,8 +178,8 @@ func LikeliestCaller(sessions []*Session, namespace, conversation string) *Sessi
 }
 
 // Inherits reports whether an item is a message that was sent to the session's name before the
-// session began, and so may be meant for an earlier session. Mail to a role is meant for whoever has
-// the role. A reminder is meant only for the conversation that has set it (SES-12).
+// session began, and so may be meant for an earlier session. Mail to a role is meant for any session
+// in that role. A reminder is meant only for the conversation that has set it (SES-12).
 func (s *Session) Inherits(item inbox.Item) bool {
 	if inbox.MailboxOwner(item.Queue) != s.Name {
 		return false

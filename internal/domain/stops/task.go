@@ -44,7 +44,7 @@ type Task struct {
 	Rounds       int64
 	EndsReminder bool // a reminder has begun the last of those
 
-	IdleSince  int64         // when the session's last turn ended, whoever it was for
+	IdleSince  int64         // when the session's last turn ended, whether or not it was the user's work
 	RemindedAt int64         // when a reminder last began a turn
 	Awaited    time.Duration // how long the agent has been idle before its reminders came
 
@@ -154,7 +154,7 @@ func (t Task) MayContinue(limit int64, wasContinued bool) bool {
 	return limit == 0 || t.continuations(wasContinued) < limit
 }
 
-// AfterRecount returns the task after its host has begun to count continuations anew within a turn.
+// AfterRecount returns the task after its host has reset its count of continuations within a turn.
 func (t Task) AfterRecount() Task {
 	t.Ends = 0
 	return t

@@ -72,7 +72,7 @@ func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules
 	return !h.endsOwnTurn() || t.sessions.Records.Task(s).MayContinue(h.Host.ContinuationLimit(h.Getenv), h.Input.WasContinued), err
 }
 
-// trackRecount records that the host counts the continuations of a turn anew. The time of the last hook could not
+// trackRecount records that the host has reset its count of a turn's continuations. The time of the last hook could not
 // show that, because subagents run hooks too, and the hooks of other programs continue turns.
 func (t Tracker) trackRecount(h Hook, s *rules.Session) {
 	if h.Input.Subagent || !slices.Contains(h.Host.Sessions.RecountEvents, h.Input.Event) {

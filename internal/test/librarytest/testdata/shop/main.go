@@ -97,8 +97,8 @@ func (s shift) operate(ctx context.Context, db *sql.DB) {
 	if !s.Deletes && s.Restores == "" && s.MovesIn == "" {
 		return
 	}
-	time.Sleep(3 * time.Second) // workers finish what they have moved, which would be lost with the inbox
-	defer time.Sleep(time.Second)
+	time.Sleep(3 * time.Second)   // workers finish what they have moved, which would be lost with the inbox
+	defer time.Sleep(time.Second) // the shop runs on for a moment with the replaced inbox
 	if s.Restores != "" {
 		operator := s.open(ctx, nil)
 		must(operator.Restore(ctx, s.Restores))
