@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
-// The README shows the morning's status. This test plays the three agents on that screen, and
+// Getting started shows the morning's status. This test plays the three agents on that screen, and
 // compares it with what status prints on a terminal, apart from the age of the question.
-func TestReadmeShowsWhatStatusPrints(t *testing.T) {
+func TestGettingStartedShowsWhatStatusPrints(t *testing.T) {
 	t.Parallel()
 	u := newUnattended(t, builds[0], "claude-code")
 	repo := u.github.Repo("me/app")
@@ -41,15 +41,16 @@ func TestReadmeShowsWhatStatusPrints(t *testing.T) {
 	u.startIdleAgent("app-cart", "The totals are now rounded once. Shall I do the same for refunds?", "")
 	u.startIdleAgent("app-docs", "", "tundish send ann --wait 10m 'Should the guide cover Homebrew too?'")
 
-	readme, err := os.ReadFile("../../README.md")
+	page, err := os.ReadFile("../../docs/guides/getting-started.md")
 	u.must(err)
+	blocks := fences(string(page))
 	age := regexp.MustCompile(`asks \(\w+\)`)
-	shown, printed := fences(string(readme))[2].body, ""
+	shown, printed := blocks[len(blocks)-1].body, ""
 	if !holdsWithinAMinute(func() bool {
 		printed = u.statusOnATerminal("ann")
 		return age.ReplaceAllString(printed, "") == age.ReplaceAllString(shown, "")
 	}) {
-		t.Errorf("the README shows\n%s\nbut status prints\n%s", shown, printed)
+		t.Errorf("the guide shows\n%s\nbut status prints\n%s", shown, printed)
 	}
 }
 
