@@ -29,8 +29,10 @@ install: build ## build, and copy the programs to PREFIX/bin (~/.local/bin), and
 	@sh dist/completions.sh "$(PREFIX)"
 	@case ":$$PATH:" in *":$(PREFIX)/bin:"*) ;; *) echo "Add $(PREFIX)/bin to the PATH in your shell's profile." ;; esac
 
-demo: build ## show a lease, a prompt of the outbox, and how a failed build wakes an agent
-	@sh demo/run.sh $(BIN)/tundish
+demo: ## show a lease, a prompt of the outbox, and how a failed build wakes an agent
+	@echo "Compiling tundish and SQLite. This happens once, and takes about a minute."
+	@$(MAKE) -s demo-tundish
+	@sh demo/run.sh $(BIN)/demo/tundish $(MAKE) -s demo-tundish-net
 
 quick: export TMPDIR ?= $(MEMORY)
 quick: ## test only the pure packages, app, service and the plans of init, in under a minute

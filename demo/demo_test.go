@@ -63,6 +63,7 @@ func TestReadmeCommandsWork(t *testing.T) {
 	t.Setenv("PREFIX", t.TempDir()) // must be ignored
 	binary := install(t)
 	t.Run("demo", func(t *testing.T) { tryDemo(t, binary) })
+	t.Run("make demo", tryMakeDemo)
 	database := filepath.Join(t.TempDir(), "tour.db")
 	t.Run("commands", func(t *testing.T) { tryCommands(t, binary, database) })
 	t.Run("worker", func(t *testing.T) { tryWorker(t, database) })
@@ -98,6 +99,18 @@ func tryDemo(t *testing.T, binary string) {
 	shown, printed := events(blocks(t, "../docs/guides/how-to-web.md", "```text\n")[0]), events(morning)
 	if len(shown) == 0 || !slices.Equal(shown, printed) {
 		t.Errorf("the guide shows the log\n%s\nbut the demo prints\n%s", strings.Join(shown, "\n"), strings.Join(printed, "\n"))
+	}
+}
+
+// tryMakeDemo demands that make demo says what it compiles, and plays the first scene before it
+// compiles the second program.
+func tryMakeDemo(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), "make", "-C", "..", "demo", "BIN="+t.TempDir())
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=")
+	out, err := cmd.CombinedOutput()
+	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*acked 1.*Compiling tundish-net .*Now restart the server.*finished and passed`)
+	if err != nil || !inOrder.Match(out) {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 

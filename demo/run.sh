@@ -1,31 +1,36 @@
 #!/bin/sh
-# run.sh BINARY: a job outlives a crashed agent, and a prompt goes through the outbox. Then a build
+# run.sh BINARY [COMMAND...]: a job outlives a crashed agent, and a prompt goes through the outbox. Then a build
 # fails, two agents get it green, and tundish log tells the story. The commands and their output are
 # real. A test server plays GitHub, and functions play the agents, in a temporary folder.
+# COMMAND compiles tundish-net. It runs after the first scene, which does not need that program.
 set -eu
 
-if [ $# -ne 1 ]; then
-	echo "usage: demo/run.sh BINARY" >&2
+if [ $# -lt 1 ]; then
+	echo "usage: demo/run.sh BINARY [COMMAND...]" >&2
 	exit 2
 fi
 binary=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
+shift
 PATH=${binary%/*}:$PATH # otherwise mail would name the program by its path
 folder=$(mktemp -d)
 played=
 trap 'kill $played 2>/dev/null || true; rm -rf "$folder"' EXIT
 trap 'exit 1' HUP INT TERM
-CGO_ENABLED=0 "${GO:-go}" build -C "$(dirname "$0")" -o "$folder/github" ./github
-cd "$folder"
-export HOME="$folder" # sessions are recorded there
-export GH_TOKEN=made-up-token-for-tests GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL="$folder/gitconfig"
-unset TUNDISH_AS CLAUDE_PID CLAUDE_CODE_SESSION_ID
-export CLAUDE_CODE_ENTRYPOINT=cli # as in an interactive session
 bold='' plain=''
 if [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; then
 	bold=$(printf '\033[1m') plain=$(printf '\033[0m')
 fi
 
 tundish() { "$binary" --config "$folder/config.yml" "$@"; }
+
+# isolate moves into the temporary folder, away from the user's settings and Go's cache.
+isolate() {
+	cd "$folder"
+	export HOME="$folder" # sessions are recorded there
+	export GH_TOKEN=made-up-token-for-tests GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL="$folder/gitconfig"
+	unset TUNDISH_AS CLAUDE_PID CLAUDE_CODE_SESSION_ID
+	export CLAUDE_CODE_ENTRYPOINT=cli # as in an interactive session
+}
 
 # commit makes a commit that is the same in each run.
 commit() {
@@ -57,11 +62,16 @@ runs() {
 	shows "$(printf '%s\n' "$out" | sed '/^tundish: /d; s| --config [^ ]*/tour.yml||')"
 }
 
-# tour shows the inbox and the outbox. It has a database of its own, and runs in a subshell.
-tour() (
+# enter_tour gives a subshell the database of the first two scenes.
+enter_tour() {
+	isolate
 	printf 'format: 1\ndatabase: tour.db\n' >tour.yml
 	tundish() { "$binary" --config "$folder/tour.yml" "$@"; }
 	export TUNDISH_AS=program
+}
+
+show_lease() (
+	enter_tour
 	scene program 'A program publishes a job, for two agents that share a subscription:'
 	types "tundish publish jobs '{\"task\":\"Renew the certificate.\"}'"
 	types 'tundish subscribe work --as builder --queue jobs --share one --consume on-ack --lease 2s --template .payload.task'
@@ -72,6 +82,10 @@ tour() (
 	scene deployer 'The lease ends, so the job comes again. The deployer does it, and acks it:'
 	runs 'tundish pull work --as deployer'
 	runs 'tundish ack 1 --as deployer'
+)
+
+show_outbox() (
+	enter_tour
 	scene program 'The outbox keeps a prompt until its worker has delivered it, once:'
 	types "tundish outbox accept web deployer 'Now restart the server.'"
 	runs 'tundish outbox run --once --log-level warn --deliver mail:'
@@ -139,7 +153,14 @@ morning() {
 	return "$code"
 }
 
-tour
+show_lease
+if [ $# -gt 0 ]; then
+	printf '\n%s\n\n' 'Compiling tundish-net for the other scenes. That too happens only once.'
+	"$@"
+fi
+CGO_ENABLED=0 "${GO:-go}" build -C "$(dirname "$0")" -o "$folder/github" ./github
+show_outbox
+isolate
 
 # git's command for ssh leads to the folder me/app.git.
 export GIT_SSH_COMMAND="sh $folder/ssh" GIT_SSH_VARIANT=simple

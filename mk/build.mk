@@ -1,6 +1,6 @@
 # The two builds, and the flags of every go command.
 
-.PHONY: build-cgo build-wasm
+.PHONY: build-cgo build-wasm demo-tundish demo-tundish-net
 
 # Where a C compiler works, the first build uses it; everywhere else, and with
 # CGO_ENABLED=0, SQLite comes as translated Go code ("wasm").
@@ -49,6 +49,11 @@ build-cgo: $(PATCHED) ## build bin/tundish-cgo and bin/tundish-cgo-net, SQLite i
 build-wasm: $(PATCHED) ## build bin/tundish-wasm and bin/tundish-wasm-net, with Go alone
 	$(BUILD_WASM) -o $(BIN)/tundish-wasm ./cmd/tundish
 	$(BUILD_WASM) -o $(BIN)/tundish-wasm-net ./cmd/tundish-net
+
+# The demo has programs of its own, because SQLite's C code compiles several times sooner without
+# optimization. The Go packages get the usual flags, so make install and make test find them in the cache.
+demo-tundish demo-tundish-net: demo-%: $(PATCHED)
+	CGO_ENABLED=$(CGO) CGO_CFLAGS='$(CGO_CFLAGS) -O0' GOGC=400 $(GO) build -modfile $(PATCHED) -o $(BIN)/demo/$* ./cmd/$*
 
 $(PATCHED): go.mod go.sum $(wildcard patches/*)
 	$(GO) run ./patches $(@D)
