@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/capture"
 )
 
 // When the time is over, the whole group is ended, also if it ignores SIGTERM. The
@@ -130,7 +131,7 @@ func TestTheErrorHidesSecrets(t *testing.T) {
 		"echo $TUNDISH_DELIVER_TOKEN >&2",
 		"env >&2",
 		// Only the end of the secret lies in what could be quoted.
-		fmt.Sprintf("printf '%%s%%0%dd' $TUNDISH_DELIVER_TOKEN 0 >&2", maxQuote-5),
+		fmt.Sprintf("printf '%%s%%0%dd' $TUNDISH_DELIVER_TOKEN 0 >&2", capture.MaxQuote-5),
 		": argument",
 	} {
 		d, err := New(shell(line+"; exit 9") + " argument")

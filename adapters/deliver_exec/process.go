@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/internal/lib/capture"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -29,8 +30,7 @@ type process struct {
 	cmd          *exec.Cmd
 	timeouts     timeouts
 	stdin        io.WriteCloser
-	stderr       tailBuffer
-	secrets      [][]byte        // values that an error must not show
+	stderr       *capture.Stderr
 	readers      []io.Closer     // our ends of the output pipes
 	copiers      sync.WaitGroup  // goroutines that write and read the pipes
 	cancelled    bool            // its context ended before it did
@@ -42,7 +42,7 @@ type exitStatus struct {
 	code      int    // -1 if a signal has ended it
 	cancelled bool   // it was stopped because its context ended, so the code has no meaning
 	state     string // such as "exit status 1"
-	stderr    string // the result of quoteStderr
+	stderr    string // the end of its standard error, on one line
 }
 
 // startProcess starts a program as the leader of a new process group. Its standard output goes to
@@ -52,8 +52,7 @@ type exitStatus struct {
 // Linux kills the program when the thread that started it ends, so the goroutine stays locked to
 // its thread until wait or abandon returns.
 func startProcess(ctx context.Context, words command, env []string, stdout io.Writer, limits timeouts) (*process, error) {
-	secrets, longest := secretValues()
-	p := &process{timeouts: limits, secrets: secrets, stderr: tailBuffer{limit: maxQuote + longest}}
+	p := &process{timeouts: limits, stderr: capture.NewStderr()}
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Env = env
 	cmd.SysProcAttr = processAttributes()
@@ -69,7 +68,7 @@ func startProcess(ctx context.Context, words command, env []string, stdout io.Wr
 		return nil, err
 	}
 	p.stdin = stdin
-	errW, err := p.pipeTo(&p.stderr)
+	errW, err := p.pipeTo(p.stderr)
 	if err != nil {
 		return nil, errors.Join(err, stdin.Close())
 	}
@@ -156,7 +155,7 @@ func (p *process) wait() exitStatus {
 		p.drain(p.timeouts.drainOutput)
 	}
 	state := p.cmd.ProcessState
-	return exitStatus{code: state.ExitCode(), cancelled: p.cancelled, state: state.String(), stderr: quoteStderr(p.stderr.kept, p.secrets)}
+	return exitStatus{code: state.ExitCode(), cancelled: p.cancelled, state: state.String(), stderr: p.stderr.Quote()}
 }
 
 // abandon kills the group and waits for its leader.
