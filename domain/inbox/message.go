@@ -199,6 +199,9 @@ func messageText(item Item, m Message, program string, now int64) string {
 	if isNoteToSelf := m.From == MailboxOwner(item.Queue) && m.Until == 0; isNoteToSelf {
 		head, howToAnswer = head+" to itself", "" // an answer would wake its own sender again
 	}
+	if isFromSource := item.Key != nil && *item.Key == m.From && strings.HasPrefix(m.From, "source:"); isFromSource {
+		howToAnswer = "" // nobody would read it (SRC-2.3)
+	}
 	if m.Re != 0 {
 		head += ", re message " + strconv.FormatInt(m.Re, 10)
 	}

@@ -25,7 +25,7 @@ func (env *Env) ConfigurationFile() (string, error) {
 }
 
 func (env *Env) readConfiguration() (config.Config, string, error) {
-	settings, err := config.Load(env.global.config, home.Folder)
+	settings, err := config.Load(env.global.config, env.home)
 	usesConfigured := env.global.database == "" && settings.Database != ""
 	if err != nil || usesConfigured {
 		return settings, settings.Database, err

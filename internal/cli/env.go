@@ -2,9 +2,11 @@ package cli
 
 import (
 	"bufio"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
@@ -26,7 +28,8 @@ type Env struct {
 	KeepLog bool
 
 	global  struct{ database, config, now string }
-	text    *bufio.Writer // writes to Out; flushed at the end of the run
+	text    *bufio.Writer          // writes to Out; flushed at the end of the run
+	home    func() (string, error) // home.Folder, read only once
 	jq      jqFlag
 	helpErr error // set if --help was given for a command that does not exist
 
@@ -42,5 +45,5 @@ type Env struct {
 // NewEnv returns the Env for one run of a program.
 func NewEnv(p Program) *Env {
 	out := &stdio.Output{File: p.Stdout, State: p.Output}
-	return &Env{Program: p, Begun: time.Now(), Out: out, text: bufio.NewWriter(out)}
+	return &Env{Program: p, Begun: time.Now(), Out: out, text: bufio.NewWriter(out), home: sync.OnceValues(home.Folder)}
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/filecache"
-	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -31,7 +30,7 @@ func (env *Env) userHome() (string, error) {
 	if env.global.config != "" {
 		return env.hostsHome()
 	}
-	return home.Folder()
+	return env.home()
 }
 
 // Notifications is like NotifySettings, but ignores errors, and reuses the configuration if that

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
@@ -47,6 +49,7 @@ func (env *Env) Sessions() *session.Registry {
 	folder, _ := env.hostsHome() // without one, no session is recorded
 	sessions := session.Open(folder, env.LocalPath(database), address.Is(database))
 	sessions.Release = env.Version
+	sessions.Sources.ReadFile = func() source.File { return config.ReadSources(env.userHome) }
 	return sessions
 }
 

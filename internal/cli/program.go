@@ -77,7 +77,7 @@ type Command struct {
 	Name string
 	New  func(*Env) *cobra.Command
 	Net  bool      // only tundish-net can run it
-	Sub  []Command // if there are subcommands, the command does nothing itself
+	Sub  []Command // a command that has subcommands takes no operands
 	// OpensNothing says that the command opens neither the configuration nor the database, unless --as is
 	// given.
 	OpensNothing bool

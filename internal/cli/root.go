@@ -152,8 +152,10 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName stri
 	cmd := c.New(env)
 	parent.AddCommand(cmd)
 	env.addJQ(cmd)
-	if len(c.Sub) > 0 {
+	if len(c.Sub) > 0 && cmd.RunE == nil {
 		cmd.Args, cmd.RunE = env.rejectMissingCommand, func(*cobra.Command, []string) error { return nil }
+	} else if len(c.Sub) > 0 {
+		cmd.Args = env.rejectUnknownCommand
 	}
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -197,9 +199,17 @@ func (env *Env) rejectMissingCommand(cmd *cobra.Command, args []string) error {
 	return env.unknownCommand(cmd, args[0])
 }
 
-// parentOfSubcommand returns the name of the command that has a subcommand with this name, or "".
+// rejectUnknownCommand is the argument validator of a command that also works without a subcommand.
+func (env *Env) rejectUnknownCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 && !cmd.Flags().Changed("version") {
+		return nil
+	}
+	return env.rejectMissingCommand(cmd, args)
+}
+
+// parentOfSubcommand returns the name of the last command that has a subcommand with this name, or "".
 func (env *Env) parentOfSubcommand(name string) string {
-	for _, group := range env.Commands {
+	for _, group := range slices.Backward(env.Commands) {
 		for _, c := range group.Commands {
 			if slices.ContainsFunc(c.Sub, func(sub Command) bool { return sub.Name == name }) {
 				return c.Name

@@ -1,7 +1,7 @@
 // Package config reads tundish's configuration file: where the database is, how long queues keep
 // their items, and the settings of the outbox, webhooks, the poller and notifications. Start
 // reading at keys.go, which lists the keys. value.go reads the YAML and builds errors that name the
-// file, the line and the key.
+// file, the line and the key. sources.go reads sources.yml in the same way.
 package config
 
 import (

@@ -19,42 +19,48 @@ type Notify struct {
 
 func (n *Notify) keys(home func() (string, error)) keys {
 	return keys{
-		{"command", func(v value) error { return n.readCommand(v, home) }},
+		{"command", func(v value) error { return v.readCommand(&n.Command, `[curl, -d, "@-", ADDRESS]`, home) }},
 		{"plain_stops", func(v value) error {
 			isOn := true
 			err := v.read(&isOn)
 			n.NoPlainStops = !isOn
 			return err
 		}},
-		{"as", func(v value) error {
-			if err := v.read(&n.As); err != nil {
-				return err
-			}
-			if _, err := inbox.Mailbox(n.As); err != nil {
-				return v.errorf("%v", err)
-			}
-			return nil
-		}},
+		{"as", func(v value) error { return v.readMailboxOwner(&n.As) }},
 	}
 }
 
-func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
-	if v.node.Kind != yaml.SequenceNode || len(v.node.Content) == 0 {
-		return v.errorf("%s is not a program with its arguments; write a list such as [curl, -d, \"@-\", ADDRESS]", v.describeDiscreetly())
+// readMailboxOwner reads a name that can get messages.
+func (v value) readMailboxOwner(name *string) error {
+	if err := v.read(name); err != nil {
+		return err
 	}
+	if _, err := inbox.Mailbox(*name); err != nil {
+		return v.errorf("%v", err)
+	}
+	return nil
+}
+
+// readCommand reads a program with its arguments. Its errors show the example.
+func (v value) readCommand(command *[]string, example string, home func() (string, error)) (err error) {
+	if v.node.Kind != yaml.SequenceNode || len(v.node.Content) == 0 {
+		return v.errorf("%s is not a program with its arguments; write a list such as %s", v.describeDiscreetly(), example)
+	}
+	var words []string
 	for i, node := range v.node.Content {
 		if node.Kind != yaml.ScalarNode || i == 0 && node.Value == "" {
 			return v.errorf("%s is not a word of a command; put it in quotation marks", value{node: node}.describe())
 		}
-		n.Command = append(n.Command, node.Value)
+		words = append(words, node.Value)
 	}
-	if strings.Contains(n.Command[0], "://") { // the whole command was written as one word; each failed run would log its secret URL
-		return v.errorf("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
+	if strings.Contains(words[0], "://") { // the whole command was written as one word; each failed run would log its secret URL
+		return v.errorf("the first word is not a program; put commas between the words, as in %s", example)
 	}
-	if warning := shellsyntax.Warning(n.Command); warning != "" && v.warnings != nil {
+	if warning := shellsyntax.Warning(words); warning != "" && v.warnings != nil {
 		*v.warnings = append(*v.warnings, v.place()+": "+warning)
 	}
-	n.Command[0], err = UnderHome(n.Command[0], home)
+	words[0], err = UnderHome(words[0], home)
+	*command = words
 	return err
 }
 

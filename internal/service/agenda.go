@@ -39,6 +39,7 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 		agenda.Alarms = append(agenda.Alarms, alarm)
 	}
 	agenda.Alarms = append(agenda.Alarms, s.healthAlarms(ctx, now)...)
+	agenda.Alarms = append(agenda.Alarms, SourceFindings(s.Sessions)...)
 	notifiable, _ := SplitNotifiable(report.listed)
 	for _, alarm := range notifiable {
 		alarm.IsDelayed = s.isEntryDelayed(alarm, report.branches, now)

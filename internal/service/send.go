@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -132,6 +133,12 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 // Reply answers a message. It adds a note if that message was addressed to somebody else, because
 // the caller may be using the wrong name (MSG-4).
 func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error) {
+	if item, err := s.Inbox.Item(ctx, r.Message); err == nil && source.HasSent(item.Item) { // Reply reports the error
+		return sent, &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("message %d is from %s, which reads no answers", r.Message, *item.Key),
+			Remedy: "report where its request says, or send a message to your user",
+		}
+	}
 	r.Asks = s.Sessions.MayAsk
 	if sent.Sent, err = s.Inbox.Reply(ctx, r); sent.Asked != "" {
 		sent.Notes = []string{fmt.Sprintf("message %d was sent to %s, and the answer went out as %s", r.Message, sent.Asked, sent.From)}

@@ -85,6 +85,7 @@ const (
 	AboutPoller      = "watch"
 	AboutNotifier    = "notify"
 	AboutBuild       = "builds"
+	AboutSource      = "sources"
 )
 
 // Weight says how serious a finding is.
@@ -132,7 +133,7 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	}
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
-	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue)...)
+	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions))...)
 	status.Branches, status.SetAside = report.branches, report.setAside
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)

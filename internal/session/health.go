@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -17,10 +18,16 @@ import (
 // judge corrects the health of another process for a time in which this one was suspended too, as in a
 // paused container. The other may not have had its turn since.
 func (r *Registry) judge(health rules.Health) rules.Health {
-	if resumed := r.resumedAt.Load(); resumed != nil {
-		health.Silence = min(health.Silence, time.Since(*resumed))
-	}
+	health.Silence = min(health.Silence, r.awakeFor())
 	return health
+}
+
+// awakeFor returns the time since this process was last suspended, or the longest duration if it never was.
+func (r *Registry) awakeFor() time.Duration {
+	if resumed := r.resumedAt.Load(); resumed != nil {
+		return time.Since(*resumed)
+	}
+	return math.MaxInt64
 }
 
 // Trouble is a fault of the poller or the notifier that a restart has not cured (HEAL-3).
@@ -110,8 +117,9 @@ func (r *Registry) observeWaiter(agentHost host.Host, s *Record) rules.Waiter {
 	return w
 }
 
-// Unreachable returns the sessions whose waiters fail them while mail waits that would wake them, and
-// those whose records are damaged (HEAL-3). It reads the inbox only for a session with such a waiter.
+// Unreachable returns the sessions whose waiters fail them while mail waits that would wake them, or a
+// source is due, and those whose records are damaged (HEAL-3). It reads the inbox only for a session with
+// such a waiter.
 func (r *Registry) Unreachable(ctx context.Context, in *app.Inbox, now time.Time) (all []BlockedSession) {
 	for _, s := range r.Records.Sessions() {
 		agentHost, _ := host.Find(s.Host)
@@ -126,7 +134,7 @@ func (r *Registry) Unreachable(ctx context.Context, in *app.Inbox, now time.Time
 			f.Waiter.Only = nil
 			blocker = r.blockerFor(f, mailboxOf(s))
 		}
-		if blocker.Reason.IsAboutWaiter() && !blocker.Quiet && r.hasWakingMail(ctx, in, s, waiter.Only, now) {
+		if blocker.Reason.IsAboutWaiter() && !blocker.Quiet && (r.Sources.HasOverdue(s) || r.hasWakingMail(ctx, in, s, waiter.Only, now)) {
 			all = append(all, BlockedSession{WakeBlocker: blocker, Record: *s})
 		}
 	}

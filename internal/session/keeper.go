@@ -67,13 +67,14 @@ func (r *Registry) NewKeeper(launch Launch, self Part) *Keeper {
 }
 
 // tendInHook looks after the processes that a hook's session needs. s is nil if that is unknown. To keep
-// hooks fast, those within a turn look only at the poller.
+// hooks fast, those within a turn look only at the poller and the sources.
 func (r *Registry) tendInHook(ctx context.Context, h *Hook, s *Record, turnEnds bool) error {
 	startEvent := h.Host.Sessions.StartEvent
 	mayBeginSession := h.Input.Event == startEvent || startEvent == "" && h.Input.Conversation != ""
 	isPrompt := h.Input.Typed || h.Input.Notice
 	k := &Keeper{Launch: h.Launch, registry: r, byPrompt: isPrompt || startEvent != "" && mayBeginSession}
 	s = cmp.Or(s, &Record{})
+	k.tendSources(ctx, s)
 	if s.Polled() {
 		k.tendPoller(ctx, k.byPrompt)
 	}
@@ -120,6 +121,7 @@ func (k *Keeper) Tend(ctx context.Context, own *Record) {
 	k.lastLook = now
 
 	if own != nil {
+		k.tendSources(ctx, own)
 		if own.Polled() {
 			// A prompt has just offered the environment of a new waiter, and a second offer is of no use.
 			offersLogin := !k.offeredLogin && now.Sub(k.began) > rules.StuckAfter
@@ -139,6 +141,18 @@ func (k *Keeper) Tend(ctx context.Context, own *Record) {
 		if mayRestartWaiter(s) && r.Alive(s) {
 			_ = k.tendWaiter(ctx, s) // status reports a waiter that stays away
 		}
+	}
+}
+
+// tendSources starts a process for each source of a session that is due (SRC-4.1).
+func (k *Keeper) tendSources(ctx context.Context, s *Record) {
+	if k.Program == "" || s.Name == "" {
+		return
+	}
+	r := k.registry
+	for _, name := range r.Sources.Tend(ctx, s, r.awakeFor()) {
+		command := slices.Concat([]string{k.Program, "sources", "run", "--due"}, k.Flags, []string{"--", name})
+		_ = process.Spawn(context.WithoutCancel(ctx), command, r.Home, nil) // the source stays due
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/screen"
+	"github.com/tundish-go/tundish/internal/session/sources"
 	"github.com/tundish-go/tundish/internal/session/turns"
 )
 
@@ -29,7 +30,8 @@ type (
 type Registry struct {
 	*reconcile.Reconciler
 	polling.Supervisor
-	Turns turns.Tracker
+	Turns   turns.Tracker
+	Sources sources.Tracker
 	// LastInput returns the latest time at which the terminal of a session may have had input, or the zero time if
 	// that is unknown.
 	LastInput func(*Record) time.Time
@@ -49,7 +51,7 @@ func Open(home, local string, server bool) *Registry {
 	r := &reconcile.Reconciler{LockFiles: lockfiles.Beside(local, server), Records: records.Open(home, database), Home: home, Database: database, Server: server}
 	traces := new(screen.Traces)
 	return &Registry{
-		Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), LastInput: lastInput,
+		Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), Sources: sources.For(r), LastInput: lastInput,
 		blockerFor: rules.WakeBlockerFor, traces: traces,
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
@@ -136,14 +137,15 @@ const maxPayload = 64 << 10
 // itemData is what the page of an item shows.
 type itemData struct {
 	app.Story
-	Letter     *app.Letter
-	News       string // the text of news of a branch, or of an answer of tundish ci
-	Text       string // the payload
-	Size       int
-	Cut        bool
-	Happened   []event             // the oldest first
-	Deliveries []tracking.Delivery // those that reject the item come last
-	More       int                 // the number of deliveries that are left out
+	Letter       *app.Letter
+	IsFromSource bool   // nobody would read an answer
+	News         string // the text of news of a branch, or of an answer of tundish ci
+	Text         string // the payload
+	Size         int
+	Cut          bool
+	Happened     []event             // the oldest first
+	Deliveries   []tracking.Delivery // those that reject the item come last
+	More         int                 // the number of deliveries that are left out
 }
 
 // event is one line in the history of an item.
@@ -166,7 +168,7 @@ func (s *server) fillItem(r *http.Request, p *page) error {
 	p.Title = "#" + strconv.FormatInt(story.ID, 10)
 	data := &itemData{Story: story, Size: len(story.Payload)}
 	if l := messageOf(story.Item); l.ID != 0 {
-		data.Letter = &l
+		data.Letter, data.IsFromSource = &l, source.HasSent(story.Item)
 	} else if len(story.Payload) <= maxPayload {
 		data.News = service.TextOf(story.Item)
 	}

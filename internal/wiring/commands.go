@@ -37,6 +37,7 @@ func mailCommands() []cli.Group {
 			{Name: "publish", New: inboxcmd.Publish},
 			{Name: "watch", New: inboxcmd.Watch, Net: true},
 			{Name: "listen", New: inboxcmd.Listen, Net: true},
+			{Name: "sources", New: inboxcmd.Sources, Sub: []cli.Command{{Name: "run", New: inboxcmd.SourcesRun}}},
 			{Name: "unschedule", New: inboxcmd.Unschedule},
 		}},
 		{Title: "Subscribe and read", Commands: []cli.Command{

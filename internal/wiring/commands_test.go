@@ -41,7 +41,7 @@ func guide(t *testing.T, topic string) string {
 func TestCommandsThatOnlyReadAreMarked(t *testing.T) {
 	want := []string{
 		"agents", "check", "docs", "doctor", "export", "gen-completions", "help", "list", "log", "outbox", "outbox list", "outbox show", "outbox status",
-		"prime", "recipes", "show", "status", "subscriptions", "tundish", "version", "wait",
+		"prime", "recipes", "show", "sources", "status", "subscriptions", "tundish", "version", "wait",
 	}
 	root := tree("nothing")
 	root.InitDefaultHelpCmd() // which running it does

@@ -27,6 +27,7 @@ func topics() []guide {
 		{"getting-started", "Start here to run agents: a build, a review, the morning"},
 		{"how-to-ci", "Builds and reviews on GitHub, GitLab and Gitea"},
 		{"how-to-messages", "Send messages between agents, and ask questions"},
+		{"how-to-sources", "Send issues, alerts and chat messages to an agent"},
 		{"how-to-web", "See your agents in a browser, and get notified"},
 		{"how-to-sessions", "Run several sessions: names, roles and branches"},
 		{"how-to-wake", "Wake idle agents, and limit the cost"},

@@ -25,7 +25,7 @@ func Run(ctx context.Context, command []string, folder, text, link string) error
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir, cmd.Env = folder, append(os.Environ(), notify.TextVariable+"="+text, notify.LinkVariable+"="+link)
 	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &stderr, time.Second
-	switch err := process.RunInGroup(cmd); {
+	switch err := process.RunInGroup(cmd, nil); {
 	case cmd.ProcessState != nil && cmd.ProcessState.Success(): // also if it has left a child behind
 		return nil
 	case ctx.Err() != nil:

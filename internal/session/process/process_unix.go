@@ -54,9 +54,22 @@ func LastInput(terminal string) time.Time {
 }
 
 // RunInGroup runs a command that was made by [exec.CommandContext]. If the context ends first, the
-// command is killed together with all of its descendants.
-func RunInGroup(cmd *exec.Cmd) error {
+// command is killed together with all of its descendants. onStart, which may be nil, gets the id of its process.
+func RunInGroup(cmd *exec.Cmd, onStart func(id int)) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	return cmd.Run()
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	if onStart != nil {
+		onStart(cmd.Process.Pid)
+	}
+	return cmd.Wait()
+}
+
+// KillGroup kills a command of RunInGroup whose caller has died, together with its descendants.
+func KillGroup(id int) {
+	if id > 1 {
+		_ = syscall.Kill(-id, syscall.SIGKILL) // it may have ended meanwhile
+	}
 }

@@ -72,8 +72,8 @@ func Spawn(ctx context.Context, command []string, folder string, log *os.File) (
 func LastInput(string) time.Time { return time.Time{} }
 
 // RunInGroup runs a command that was made by [exec.CommandContext]. If the context ends first, the
-// command is killed together with all of its descendants.
-func RunInGroup(cmd *exec.Cmd) error {
+// command is killed together with all of its descendants. onStart, which may be nil, gets the id of its process.
+func RunInGroup(cmd *exec.Cmd, onStart func(id int)) error {
 	var cancelled atomic.Bool
 	cmd.Cancel = func() error {
 		cancelled.Store(true)
@@ -83,7 +83,13 @@ func RunInGroup(cmd *exec.Cmd) error {
 		return err
 	}
 	release := win.Group(cmd.Process.Pid)
+	if onStart != nil {
+		onStart(cmd.Process.Pid)
+	}
 	err := cmd.Wait()
 	release(cancelled.Load())
 	return err
 }
+
+// KillGroup does nothing, because a command of RunInGroup dies with its caller here.
+func KillGroup(int) {}

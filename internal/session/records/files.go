@@ -23,6 +23,7 @@ const (
 	jobsFolder          = "jobs"          // the jobs of each conversation; see Store.EditWorker
 	fromUserFolder      = "from-user"     // when the user has sent each text from the page or a terminal, by its hash
 	waitersFolder       = "waiters"       // see Registration
+	sourceLocksFolder   = "source-locks"  // see Store.OpenSourceLock
 	reservationsFolder  = "claims"        // the mail for which a session is being woken
 )
 
@@ -34,6 +35,7 @@ const (
 	userFile            = "user"             // see Store.User; the folder above has one too
 	userAtFile          = "user-at"          // when the user last gave work to any session
 	pausesFile          = "pauses"           // until when mail wakes nobody, or not one name
+	sourcesFile         = "sources"          // when each source has run and is due, and why it has failed
 	setAsideFile        = "set-aside"        // the entries that the user has taken out of "Needs you"
 	closedPushesFile    = "closed-pushes"    // the pushes of closed sessions that are still watched, red, or in an open pull request
 	lookedFile          = "looked"           // its time is that of the last Store.ClaimLook that succeeded

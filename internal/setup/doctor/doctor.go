@@ -89,6 +89,7 @@ func Run(ctx context.Context, deps Deps, options Options) (Result, error) {
 	d.checkInbox(ctx)
 	d.checkSessions()
 	d.checkPoller()
+	d.checkSources()
 	d.checkLogins(ctx)
 	d.checkNotifications(ctx)
 	if err := d.checkHosts(ctx, hosts); err != nil {

@@ -1,0 +1,140 @@
+package inboxcmd
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/session/sources"
+)
+
+// Sources returns the command tundish sources.
+func Sources(env *cli.Env) *cobra.Command {
+	return cli.ReadOnly(&cobra.Command{
+		Use:   "sources",
+		Short: "List the commands and timers that send news to agents",
+		Long: `List the sources in ~/.config/tundish/sources.yml. A source repeats a command that
+lists things, such as issues or alerts, and sends an agent what is new. Without a
+command, it is a timer. It runs while its recipient has an open session on this
+machine. "tundish docs how-to-sources" has entries to copy.
+
+For each source, the list shows the recipient, the last run, the number of events
+that the last successful run has listed, and any error. Its layout may change.
+
+Exits 2 if the file is wrong.`,
+		Example: "  tundish sources\n  tundish sources run issues --dry-run",
+		RunE: func(*cobra.Command, []string) error {
+			if _, _, err := env.Configuration(); err != nil {
+				return err
+			}
+			all, err := env.Sessions().Sources.List()
+			if err == nil && len(all) == 0 {
+				env.Note("there are no sources in %s; to add one, see tundish docs how-to-sources", config.SourcesFile)
+			}
+			printSources(env, all, time.Now().Unix())
+			return err
+		},
+	})
+}
+
+func printSources(env *cli.Env, all []sources.Status, now int64) {
+	table := cli.Table{Head: []string{"SOURCE", "TO", "LAST RUN", "EVENTS", "STATE"}}
+	for _, s := range all {
+		lastRun := "never"
+		if s.Began != 0 {
+			lastRun = humanize.Span(max(0, now-s.Began)) + " ago"
+		}
+		row := []string{s.Name, s.To, lastRun, strconv.FormatInt(s.Listed, 10), stateOfSource(s, now)}
+		var notes []string
+		if s.Error != "" {
+			notes = []string{humanize.Count(s.Failures, "failure") + ": " + s.Error}
+		}
+		table.Rows, table.Notes = append(table.Rows, row), append(table.Notes, notes)
+	}
+	if env.Tabular() {
+		env.PrintTable(table)
+		return
+	}
+	for i, row := range table.Rows {
+		env.Print("%s\n", strings.Join(append(row, table.Notes[i]...), "\t"))
+	}
+}
+
+func stateOfSource(s sources.Status, now int64) string {
+	switch {
+	case s.IsRunning:
+		return "running"
+	case !s.HasSession:
+		return "waits for a session"
+	case s.IsDue(now):
+		return "due"
+	case s.IsSlowed():
+		return "slowed, due in " + humanize.Span(s.Due-now)
+	}
+	return "due in " + humanize.Span(s.Due-now)
+}
+
+// SourcesRun returns the command tundish sources run.
+func SourcesRun(env *cli.Env) *cobra.Command {
+	var isDry, onlyIfDue bool
+	cmd := &cobra.Command{
+		Use:   "run NAME",
+		Short: "Run a source once",
+		Long: `Run a source once, even if its recipient has no open session. If the run sends a
+message, print its id. A timer ticks only if it is due.
+
+A run that fails exits 1, and sends and forgets nothing.`,
+		Example: "  tundish sources run issues --dry-run\n  tundish sources run issues",
+		Args:    cli.Operands("NAME"),
+		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) (names []cobra.Completion, _ cobra.ShellCompDirective) {
+			if schedule, err := env.Sessions().Sources.Schedule(); err == nil && len(args) == 0 {
+				for _, runs := range schedule.Runs {
+					names = append(names, runs.Name)
+				}
+			}
+			return names, cobra.ShellCompDirectiveNoFileComp
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			runner, err := env.Sessions().Sources.Runner(args[0], env.Expressions())
+			if err != nil {
+				return err
+			}
+			for _, warning := range runner.Source.Warnings {
+				env.Note("%s", warning)
+			}
+			ctx, stop := cli.UntilSignal(cmd.Context())
+			defer stop()
+			if isDry {
+				return previewSource(ctx, env, runner)
+			}
+			return env.WithInbox(ctx, func(in *app.Inbox) error {
+				id, err := runner.Run(ctx, in, onlyIfDue)
+				if id != 0 {
+					env.Print("%d\n", id)
+				}
+				return err
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&isDry, "dry-run", false, "print the message as if everything were new, and store nothing")
+	cmd.Flags().BoolVar(&onlyIfDue, "due", false, "do nothing unless a run is due, as for hooks and waiters")
+	cmd.Flags().Lookup("due").Hidden = true
+	return cmd
+}
+
+func previewSource(ctx context.Context, env *cli.Env, runner *sources.Runner) error {
+	text, err := runner.Preview(ctx, env.Clock.Now().Unix())
+	if text != "" {
+		env.Print("%s\n", text)
+	} else if err == nil {
+		env.Note("the source %s lists nothing now", runner.Source.Name)
+	}
+	return err
+}

@@ -1,0 +1,93 @@
+package config
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/source"
+)
+
+func savedSources(t *testing.T, home, text string) source.File {
+	t.Helper()
+	path := filepath.Join(home, ".config", "tundish", "sources.yml")
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return ReadSources(func() (string, error) { return home, nil })
+}
+
+// Rules: SRC-1.1, SRC-1.2
+func TestSourcesAreReadAsPeopleSaveThem(t *testing.T) {
+	const text = "issues:\n  to: app.claude\n  every: 1m\n  command: [~/bin/list, 7, '']\n  jq: .[]\n  id: .number\n  start: new\n" +
+		"  text: |\n    Fix each.\n    Then tell me.\ndeploy: {to: ops, every: 1h, text: Look.}\n"
+	home := t.TempDir()
+	if !ReadSources(func() (string, error) { return home, nil }).IsMissing() {
+		t.Error("a missing file is there")
+	}
+	want := []source.Source{
+		{
+			Name: "issues", To: "app.claude", Every: 60, Command: []string{filepath.Join(home, "bin", "list"), "7", ""},
+			JQ: ".[]", ID: ".number", OnlyNew: true, Text: "Fix each.\nThen tell me.",
+		},
+		{Name: "deploy", To: "ops", Every: 3600, Text: "Look."},
+	}
+	digests := map[string]bool{}
+	for _, variant := range []string{text, "\uFEFF" + text, strings.ReplaceAll(text, "\n", "\r\n"), "# mine\n---\n" + text + "\n\n", strings.TrimSpace(text)} {
+		file := savedSources(t, home, variant)
+		if got, err := file.Parse(); err != nil || !reflect.DeepEqual(got, want) || digests[file.Digest] {
+			t.Errorf("%q: got %+v, %v", variant, got, err)
+		}
+		digests[file.Digest] = true
+	}
+	for _, empty := range []string{"", "# none yet\n", "{}"} {
+		if got, err := savedSources(t, home, empty).Parse(); got != nil || err != nil {
+			t.Errorf("%q: got %+v, %v", empty, got, err)
+		}
+	}
+}
+
+// Rules: SRC-1.2, SRC-1.3
+func TestAWrongSourceIsNamedWithItsLineAndKey(t *testing.T) {
+	const good = "a:\n  to: app\n  every: 1m\n"
+	for text, want := range map[string]string{
+		"- a":                                         ":1: the file holds a list",
+		"format: 1":                                   ":1: format: 1 is not a source",
+		"a:\nto: app":                                 ":1: a: an empty value is not a source",
+		"my issues: {}":                               ":1: my issues: this cannot be the name",
+		strings.Repeat("n", 53) + ": {}":              "use 1 to 52 of",
+		"a: {every: 1m, text: x}":                     ":1: a.to: the recipient is missing",
+		"a: {to: 'x, y'}":                             ":1: a.to: ",
+		"a: {to: [x, y]}":                             ":1: a.to: a list is not a text",
+		"a: {to: app, text: x}":                       ":1: a.every: the pause between runs is missing",
+		"a: {to: app, every: 59s, text: x}":           ":1: a.every: 59s is too short for a timer",
+		"a: {to: app, every: 4s, command: [x]}":       ":1: a.every: 4s is too short",
+		good:                                          ":1: a.command: the command is missing",
+		good + "  text: x\n  jq: .":                   "a.command: the command is missing",
+		good + "  text: x\n  id: .":                   "a.command: the command is missing",
+		good + "  text: x\n  start: all":              "a.command: the command is missing",
+		good + "  text: " + strings.Repeat("x", 2001): ":4: a.text: the text has 2001 bytes",
+		good + "  evrey: 1m":                          ":4: a.evrey: this key is not known",
+		good + "  command: curl -H SECRET":            ":4: a.command: a single value is not a program",
+		good + "  command: [curl https://example.com/SECRET]": ":4: a.command: the first word is not a program",
+		good + "  command: [./list SECRET]":                   `:4: a.command: "./list" is neither`,
+		good + "  command: [x]\n  id: .a":                     ":5: a.id: an id needs the key jq",
+		good + "  command: [x]\n  start: old":                 `:5: a.start: the text "old" is not a start`,
+		good + "  text: x\n" + good:                           ":5: a: the key was set in line 1 already",
+		"a:\n\tto: app":                                       "line 2 has a tab",
+		"\xff\xfea\x00":                                       "UTF-16",
+	} {
+		got, err := savedSources(t, t.TempDir(), text).Parse()
+		if got != nil || domain.CodeOf(err) != domain.Invalid {
+			t.Errorf("%q: got %+v, %v", text, got, err)
+		} else if said := err.Error(); !strings.Contains(said, want) || !strings.Contains(said, "sources.yml") || strings.Contains(said, "SECRET") {
+			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}

@@ -1,0 +1,43 @@
+package source
+
+import "slices"
+
+// Schedule has the runs of all entries of one version of sources.yml, in their order. So a hook can see from the
+// file's digest and the schedule that nothing is due, without parsing the file.
+type Schedule struct {
+	FileDigest string
+	Runs       []Runs
+}
+
+// Follow returns the schedule for another version of the file. A new or edited entry starts afresh, and is due
+// at once. Only its last run, which may still go on, is kept.
+func (all Schedule) Follow(fileDigest string, entries []Source) Schedule {
+	next := Schedule{FileDigest: fileDigest}
+	for _, s := range entries {
+		r := all.Of(s.Name)
+		if digest := s.Digest(); r.Digest != digest {
+			r = Runs{Name: s.Name, To: s.To, Digest: digest, Began: r.Began, BeganAwake: r.BeganAwake, IsRunning: r.IsRunning}
+		}
+		next.Runs = append(next.Runs, r)
+	}
+	return next
+}
+
+// Of returns the runs of a source, or the zero value if the schedule does not have it.
+func (all Schedule) Of(name string) Runs {
+	if i := slices.IndexFunc(all.Runs, func(r Runs) bool { return r.Name == name }); i >= 0 {
+		return all.Runs[i]
+	}
+	return Runs{}
+}
+
+// With returns the schedule with new runs for one of its sources. It adds no source.
+func (all Schedule) With(runs Runs) Schedule {
+	all.Runs = slices.Clone(all.Runs)
+	for i, r := range all.Runs {
+		if r.Name == runs.Name {
+			all.Runs[i] = runs
+		}
+	}
+	return all
+}

@@ -1,0 +1,130 @@
+// Package sources runs the entries of sources.yml, by the rules of package source.
+//
+// Start with [Tracker] in sources.go, which hooks and waiters ask what is due. [Runner] in run.go is one run.
+// command.go runs its command, and events.go turns the output into events.
+package sources
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+)
+
+// Tracker knows the sources of one user and one database, and their runs on this machine.
+type Tracker struct {
+	sessions *reconcile.Reconciler
+
+	// ReadFile reads sources.yml as it is now.
+	ReadFile func() source.File
+	// Now reads the clocks of this machine, by which runs are due.
+	Now func() rules.Instant
+}
+
+// For returns a Tracker that has no sources until its ReadFile is replaced.
+func For(sessions *reconcile.Reconciler) Tracker {
+	return Tracker{sessions: sessions, ReadFile: func() source.File { return source.File{} }, Now: process.Now}
+}
+
+// Schedule returns the runs of the sources that the file has now, or why the file cannot be used. It stores nothing.
+func (t Tracker) Schedule() (source.Schedule, error) {
+	schedule, _, err := t.load()
+	return schedule, err
+}
+
+// load is Schedule. If the file has changed since the schedule was stored, it also returns the edit that updates it.
+func (t Tracker) load() (_ source.Schedule, update func(source.Schedule) source.Schedule, err error) {
+	file := t.ReadFile()
+	if file.IsMissing() {
+		return source.Schedule{}, nil, nil
+	}
+	stored := t.sessions.Records.SourceSchedule()
+	if file.Digest != "" && file.Digest == stored.FileDigest {
+		return stored, nil, nil
+	}
+	entries, err := file.Parse()
+	if err != nil {
+		return source.Schedule{}, nil, err
+	}
+	update = func(s source.Schedule) source.Schedule { return s.Follow(file.Digest, entries) }
+	return update(stored), update, nil
+}
+
+// isRecipient reports whether a session reads the mail of a source.
+func isRecipient(s *rules.Session, runs source.Runs) bool {
+	return runs.To == s.Name || slices.Contains(s.SharedRoles(), runs.To)
+}
+
+// Tend returns the names of a session's sources that the caller must start now, and kills runs that are stuck
+// (SRC-4). awakeFor is the longest time for which the caller knows that no process was suspended.
+func (t Tracker) Tend(ctx context.Context, s *rules.Session, awakeFor time.Duration) (due []string) {
+	schedule, update, _ := t.load() // status reports the error
+	if update != nil && t.sessions.Records.EditSourceSchedule(ctx, update) != nil {
+		return nil // a run could not be recorded either
+	}
+	if len(schedule.Runs) == 0 {
+		return nil
+	}
+	now := t.Now()
+	for _, runs := range schedule.Runs {
+		if !runs.IsDue(now.Unix) || !isRecipient(s, runs) {
+			continue
+		}
+		holder, err := t.holderOf(runs.Name)
+		if err != nil { // as in a sandbox
+			continue
+		}
+		age := min(awakeFor, rules.Progress{At: rules.Instant{Unix: runs.Began, Awake: runs.BeganAwake}}.SilenceAt(now))
+		switch runs.ActionWhenDue(holder != 0, int64(age.Seconds())) {
+		case source.Start:
+			due = append(due, runs.Name)
+		case source.Kill:
+			process.Kill(holder)
+		}
+	}
+	return due
+}
+
+// holderOf returns the process that runs a source, as [filelock.Holder] does. That process must not call it.
+func (t Tracker) holderOf(name string) (int, error) {
+	lock, err := t.sessions.Records.OpenSourceLock(name)
+	if err != nil {
+		return 0, err
+	}
+	defer lock.Close()
+	return filelock.Holder(lock), nil
+}
+
+// HasOverdue reports whether a source waits for a session to start it (SRC-6.2).
+func (t Tracker) HasOverdue(s *rules.Session) bool {
+	schedule, _ := t.Schedule() // a wrong file has its own finding
+	now := t.Now().Unix
+	return slices.ContainsFunc(schedule.Runs, func(runs source.Runs) bool { return isRecipient(s, runs) && runs.IsOverdue(now) })
+}
+
+// Status is a source as the user sees it.
+type Status struct {
+	source.Runs
+	HasSession bool // its recipient has an open session on this machine
+}
+
+// List describes all sources, in the order of the file.
+func (t Tracker) List() (all []Status, err error) {
+	schedule, err := t.Schedule()
+	living := t.sessions.Living()
+	for _, runs := range schedule.Runs {
+		if runs.IsRunning {
+			if holder, err := t.holderOf(runs.Name); err == nil && holder == 0 {
+				runs = t.sessions.Records.SourceSchedule().Of(runs.Name).WithoutProcess() // it may have ended just now
+			}
+		}
+		hasSession := slices.ContainsFunc(living, func(s *rules.Session) bool { return isRecipient(s, runs) })
+		all = append(all, Status{Runs: runs, HasSession: hasSession})
+	}
+	return all, err
+}
