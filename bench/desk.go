@@ -19,6 +19,7 @@ type desk struct {
 	closed            int    // sessions that were open in other folders before
 	pushes            int    // branches that the session has pushed; the last one is checked out
 	userMail          int    // open messages of another agent to the user
+	sources           int    // entries of sources.yml, which have run and are not due
 }
 
 // open installs the program and begins the session.
@@ -26,7 +27,7 @@ func (d desk) open(ctx context.Context) error {
 	_, err := d.shell(ctx, `mkdir "$HOME"; cp "$0" "$HOME/tundish"; cp "$0-net" "$HOME/tundish-net"; cd
 		git config --global user.name me; git config --global user.email me@example.com
 		git init -q --bare me/app.git; git init -qb topic app; git -C app remote add origin git@example.com:me/app.git
-		./tundish --db "$1" init claude-code --yes `+d.flags)
+		echo 'format: 1' >c.yml; ./tundish --db "$1" init claude-code --yes `+d.flags)
 	if err != nil {
 		return err
 	}
@@ -53,9 +54,32 @@ func (d desk) open(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := d.defineSources(ctx); err != nil {
+		return err
+	}
 	// A publish empties SQLite's log. Reading a long one would hide a difference between two hooks.
 	_, err = d.shell(ctx, `~/tundish --db "$1" publish other {}`)
 	return err
+}
+
+// defineSources writes sources.yml, and runs each of its entries once.
+func (d desk) defineSources(ctx context.Context) error {
+	for i := range d.sources {
+		_, err := d.shell(ctx, fmt.Sprintf(`mkdir -p ~/.config/tundish; cat >>~/.config/tundish/sources.yml <<-END
+			issues%[1]d:
+			  to: app.claude
+			  every: 1d
+			  command: [echo, '[]']
+			  jq: '.[] | {number, title, url}'
+			  id: .number
+			  text: Read each issue, and propose a fix. Send me your proposal with tundish send.
+			END
+			~/tundish --config ~/c.yml --db "$1" sources run issues%[1]d`, i))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func branch(i int) string { return fmt.Sprintf("fix/issue-%03d", i) }

@@ -13,10 +13,13 @@ import (
 )
 
 const (
-	hookBound = 1.05 // the highest ratio to the earlier release
-	warmUps   = 20   // untimed runs, in which a session also catches up with its pushes
+	hookBound    = 1.05 // the highest ratio to the earlier release
+	sourcesBound = 1.10 // the highest ratio to the same program without sources
+	warmUps      = 20   // untimed runs, in which a session also catches up with its pushes
 
 	ciRecipe = "--recipe github-ci"
+	// ownHome makes a hook look for sources.yml in its desk, and not in the home folder of the real user.
+	ownHome = " --config c.yml"
 )
 
 // hookCase is a row of the table. Without an event, it times a publish.
@@ -37,6 +40,7 @@ func hookCases() []hookCase {
 		{"Stop, 100 pushed branches", desk{flags: "--github", pushes: 100}, event{Name: "Stop"}},
 		{"UserPromptSubmit, 100 pushed branches", desk{flags: "--github", pushes: 100}, prompt()},
 		{"UserPromptSubmit, 300 messages to the user", desk{flags: ciRecipe, userMail: 300}, prompt()},
+		{"with ten sources, beside this build without any", desk{flags: ciRecipe + ownHome, sources: 10}, tool},
 		{"publish", desk{flags: ciRecipe}, event{}},
 	}
 }
@@ -52,6 +56,10 @@ func hooks(ctx context.Context, dir string, programs []program, o options) error
 			}
 			desks := [2]desk{c.desk.ofRelease(ctx, filepath.Join(o.hooks, "tundish-"+p.name)), c.desk}
 			desks[1].program = p.path
+			bound := hookBound
+			if c.desk.sources > 0 {
+				desks[0], bound = desk{program: p.path, flags: c.desk.flags}, sourcesBound
+			}
 			for i := range desks {
 				name := fmt.Sprintf("%s%02d", p.name, n*2+i)
 				desks[i].home, desks[i].db = filepath.Join(dir, name), filepath.Join(dir, name, "state", "t.db")
@@ -63,8 +71,8 @@ func hooks(ctx context.Context, dir string, programs []program, o options) error
 			if err != nil {
 				return fmt.Errorf("%s, %s: %w", c.name, p.name, err)
 			}
-			if ratio > hookBound {
-				fmt.Fprintf(os.Stderr, "bench: %s, %s: the ratio %.3f is above %.2f\n", c.name, p.name, ratio, hookBound)
+			if ratio > bound {
+				fmt.Fprintf(os.Stderr, "bench: %s, %s: the ratio %.3f is above %.2f\n", c.name, p.name, ratio, bound)
 			}
 			table = fmt.Appendf(table, "| %s | %s | %.2f | %.2f | %.3f |\n", c.name, p.name, before, now, ratio)
 		}
