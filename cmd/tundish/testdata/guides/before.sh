@@ -6,8 +6,6 @@ BODY='{"type":"deploy","ok":true}'
 prepare() {
 	printf '%s\n' "$BODY" >event.json
 	printf '%s\n' '{"type":"deploy","repo":"web"}' '{"type":"deploy","repo":"api"}' >events.ndjson
-	printf '#!/bin/sh\necho '"'"'{"event":{"channel":"C1","text":"hi"}}'"'"'\n' >slack-events
-	chmod +x slack-events
 	cat >bin/gh <<'EOF'
 #!/bin/sh
 case $1 in
