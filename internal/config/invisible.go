@@ -32,6 +32,9 @@ func findInvisibleCharacter(line string) (name, remedy string) {
 	if strings.HasPrefix(strings.TrimLeft(line, " "), "\t") {
 		return "a tab at its start", "indent it with spaces"
 	}
+	if strings.HasPrefix(line, "```") { // a rendered page hides it, but it is copied from the page's text
+		return "the ``` of a Markdown block", "delete that line"
+	}
 	line, _, _ = strings.Cut(line, "#")
 	for _, r := range line {
 		if name, remedy = humanize.Lookalike(r); name != "" {

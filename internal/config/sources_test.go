@@ -1,12 +1,16 @@
 package config
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/docs/guides"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/source"
 )
@@ -80,6 +84,7 @@ func TestAWrongSourceIsNamedWithItsLineAndKey(t *testing.T) {
 		good + "  command: [x]\n  id: .a":                     ":5: a.id: an id needs the key jq",
 		good + "  command: [x]\n  start: old":                 `:5: a.start: the text "old" is not a start`,
 		good + "  text: x\n" + good:                           ":5: a: the key was set in line 1 already",
+		"```yaml\n" + good + "```":                            "line 1 has the ``` of a Markdown block",
 		"a:\n\tto: app":                                       "line 2 has a tab",
 		"\xff\xfea\x00":                                       "UTF-16",
 	} {
@@ -88,6 +93,28 @@ func TestAWrongSourceIsNamedWithItsLineAndKey(t *testing.T) {
 			t.Errorf("%q: got %+v, %v", text, got, err)
 		} else if said := err.Error(); !strings.Contains(said, want) || !strings.Contains(said, "sources.yml") || strings.Contains(said, "SECRET") {
 			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestTheGuidesEntriesAreValid(t *testing.T) {
+	guide, err := guides.Pages.ReadFile("how-to-sources.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(guide, -1) {
+		text.Write(block[1])
+	}
+	entries, err := savedSources(t, t.TempDir(), text.String()).Parse()
+	if err != nil || len(entries) != 4 {
+		t.Fatalf("%d entries, %v", len(entries), err)
+	}
+	for _, s := range entries {
+		for _, expression := range []string{s.JQ, s.ID} {
+			if _, err := jq.New().Query(cmp.Or(expression, ".")); err != nil || s.Warnings != nil {
+				t.Errorf("%s: %v, %q", s.Name, err, s.Warnings)
+			}
 		}
 	}
 }
