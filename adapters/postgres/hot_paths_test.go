@@ -1,16 +1,13 @@
 package postgres_test
 
 import (
-	"bufio"
+	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
-	"net"
-	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -21,71 +18,10 @@ import (
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/adapters/postgres"
-	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
-
-// lockSpy stands before a server. Whenever that waits for its client inside a transaction, the spy asks
-// whether the inbox's lock is held meanwhile.
-type lockSpy struct {
-	address     string
-	lockedTrips atomic.Int64
-}
-
-func newLockSpy(t *testing.T, p place) *lockSpy {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	spy := &lockSpy{address: fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable&schema=%s", pgtest.User, listener.Addr(), p.schema)}
-	socket := filepath.Join(socketFolder(t, p.server), map[bool]string{false: ".s.PGSQL.5432", true: ".s.PGSQL.6432"}[p.pooled])
-	var mu sync.Mutex
-	conn := connectTo(t, p)
-	inspect := func() {
-		mu.Lock()
-		defer mu.Unlock()
-		var locks int64
-		err := conn.QueryRow(context.Background(), `SELECT count(*) FROM pg_locks JOIN pg_stat_activity USING (pid)
-WHERE locktype = 'advisory' AND objid = hashtext($1)::oid AND granted AND state = 'idle in transaction'`, p.schema+"/inbox").Scan(&locks)
-		if spy.lockedTrips.Add(locks); err != nil {
-			t.Error(err)
-		}
-	}
-	var all sync.WaitGroup
-	all.Go(func() {
-		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
-			all.Go(func() { relay(client, socket, inspect) })
-		}
-	})
-	t.Cleanup(func() { _ = listener.Close(); all.Wait() })
-	return spy
-}
-
-// relay calls inspect before it passes on the message that the server is ready inside a transaction.
-func relay(client net.Conn, socket string, inspect func()) {
-	defer client.Close()
-	server, err := net.Dial("unix", socket)
-	if err != nil {
-		return
-	}
-	go func() { _, _ = io.Copy(server, client); _ = server.Close() }()
-	for answers := bufio.NewReader(server); ; {
-		head, err := answers.Peek(5)
-		if err != nil {
-			return
-		}
-		message := make([]byte, 1+binary.BigEndian.Uint32(head[1:]))
-		if _, err := io.ReadFull(answers, message); err != nil {
-			return
-		}
-		if message[0] == 'Z' && message[5] == 'T' {
-			inspect()
-		}
-		_, _ = client.Write(message)
-	}
-}
 
 // service publishes jobs, and has four workers. A job's payload says what its handler does.
 type service struct {
@@ -97,15 +33,15 @@ type service struct {
 	stop  func() // ends the workers
 }
 
-func newService(t *testing.T, p place, address string, limit int64, filter string) *service {
+func newService(t *testing.T, p place, address string, limits inbox.Retention, filter string) *service {
 	store, err := postgres.Open(address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s := &service{t: t, store: store, conn: connectTo(t, p), seen: make(chan app.Delivery, 20_000)}
 	o := app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New(), Log: slog.New(slog.DiscardHandler)}
-	if limit != 0 {
-		o.Retention = func(string) inbox.Retention { return inbox.Retention{MaxItems: limit} }
+	if limits != (inbox.Retention{}) {
+		o.Retention = func(string) inbox.Retention { return limits }
 	}
 	if s.Inbox, err = app.New(o); err != nil {
 		t.Fatal(err)
@@ -139,12 +75,14 @@ func (s *service) handle(_ context.Context, d app.Delivery) error {
 		if d.Attempt == 1 {
 			return errors.New("once")
 		}
+	case `"dies"`:
+		return app.Park(errors.New("for good"))
 	}
 	return nil
 }
 
 func (s *service) publish(m app.Message) {
-	if m.Queue = "q"; m.Payload == nil {
+	if m.Queue = cmp.Or(m.Queue, "q"); m.Payload == nil {
 		m.Payload = []byte("1")
 	}
 	if _, err := s.Publish(s.t.Context(), m); err != nil {
@@ -169,9 +107,16 @@ func (s *service) publishInTransaction() {
 	}
 }
 
+func (s *service) count(query string) (n int64) {
+	if err := s.conn.QueryRow(s.t.Context(), query).Scan(&n); err != nil {
+		s.t.Fatal(err)
+	}
+	return n
+}
+
 func (s *service) awaitAcks() {
 	eventually(s.t, "all jobs are acked", func() (done bool) {
-		err := s.conn.QueryRow(s.t.Context(), `SELECT scan >= (SELECT newest FROM queue) AND NOT EXISTS (SELECT FROM lease)
+		err := s.conn.QueryRow(s.t.Context(), `SELECT scan >= (SELECT newest FROM queue WHERE name = 'q') AND NOT EXISTS (SELECT FROM lease WHERE NOT parked)
   AND NOT EXISTS (SELECT FROM scheduled) FROM subscription`).Scan(&done)
 		return err == nil && done
 	})
@@ -193,30 +138,73 @@ func TestHotPathsHoldNoLockAcrossARoundTrip(t *testing.T) {
 	withPayload := func(text string) func(*service) {
 		return func(s *service) { s.publish(app.Message{Payload: []byte(text)}) }
 	}
+	// among publishes a job, and then so many plain ones that it reaches the end of a full queue.
+	among := func(text string, others int) func(*service) {
+		return func(s *service) {
+			for _, step := range []func(*service){withPayload(text), func(s *service) { s.publishBatch(others) }, repeat(3, publish)} {
+				step(s)
+				s.awaitAcks()
+			}
+		}
+	}
+	large := `"` + strings.Repeat("x", 256<<10) + `"`
 	for name, c := range map[string]struct {
-		limit   int64
+		limits  inbox.Retention
 		filter  string
 		prefill int
 		run     func(*service)
 	}{
-		"a publish":               {run: repeat(20, publish)},
-		"a key and a dedupe id":   {run: repeat(5, func(s *service) { s.publish(app.Message{Key: new("k"), Dedupe: time.Now().String()}) })},
-		"a batch":                 {run: func(s *service) { s.publishBatch(50) }},
-		"a filter":                {filter: ".payload != 2", run: func(s *service) { repeat(9, publish)(s); withPayload("2")(s) }},
-		"retries":                 {run: repeat(5, withPayload(`"fails"`))},
-		"retries and a filter":    {filter: ".payload != 2", run: repeat(5, withPayload(`"fails"`))},
-		"a renewal":               {run: withPayload(`"slow"`)},
-		"a transaction":           {run: repeat(5, (*service).publishInTransaction)},
-		"a filtered transaction":  {filter: ".payload != 2", run: repeat(5, (*service).publishInTransaction)},
-		"a low limit":             {limit: 5, run: repeat(30, publish)},
-		"a limit that is kept":    {limit: 50_000, run: repeat(5, publish)},
-		"the default limit":       {filter: ".id > 10000", prefill: 9_999, run: repeat(220, publish)},
+		"a publish":              {run: repeat(20, publish)},
+		"a key and a dedupe id":  {run: repeat(5, func(s *service) { s.publish(app.Message{Key: new("k"), Dedupe: time.Now().String()}) })},
+		"a batch":                {run: func(s *service) { s.publishBatch(50) }},
+		"a filter":               {filter: ".payload != 2", run: func(s *service) { repeat(9, publish)(s); withPayload("2")(s) }},
+		"retries":                {run: repeat(5, withPayload(`"fails"`))},
+		"retries and a filter":   {filter: ".payload != 2", run: repeat(5, withPayload(`"fails"`))},
+		"a renewal":              {run: withPayload(`"slow"`)},
+		"a transaction":          {run: repeat(5, (*service).publishInTransaction)},
+		"a filtered transaction": {filter: ".payload != 2", run: repeat(5, (*service).publishInTransaction)},
+		"a low limit":            {limits: inbox.Retention{MaxItems: 5}, run: repeat(30, publish)},
+		"a limit that is kept":   {limits: inbox.Retention{MaxItems: 50_000}, run: repeat(5, publish)},
+		"the default limit":      {filter: ".id > 10000", prefill: 9_999, run: repeat(220, publish)},
+		"several queues": {run: func(s *service) {
+			var next atomic.Int64
+			together(6, func() {
+				repeat(5, func(s *service) { s.publish(app.Message{Queue: []string{"q", "r", "s"}[next.Add(1)%3]}) })(s)
+			})
+		}},
+		"a delay": {limits: inbox.Retention{MaxItems: 50_000}, run: repeat(3, func(s *service) {
+			s.publish(app.Message{Key: new("k"), Dedupe: time.Now().String(), Release: inbox.When{In: 1}})
+		})},
+		"a duplicate":              {run: repeat(5, func(s *service) { s.publish(app.Message{Dedupe: "same"}) })},
+		"large payloads":           {run: repeat(5, withPayload(large))},
+		"large and a filter":       {filter: ".payload != 2", run: repeat(5, withPayload(large))},
+		"a dead letter is removed": {limits: inbox.Retention{MaxItems: 5}, run: among(`"dies"`, 5)},
+		"an age limit is reached": {limits: inbox.Retention{MaxAge: 2}, run: func(s *service) {
+			among(`"dies"`, 5)(s)
+			for s.count("SELECT count(*) FROM lease") > 0 {
+				time.Sleep(100 * time.Millisecond) // the dead letter ages by the server's clock
+				publish(s)
+			}
+		}},
+		"an item expires": {run: func(s *service) {
+			for s.publish(app.Message{Expires: inbox.When{In: 2}}); s.count("SELECT count(expires) FROM item") > 0; publish(s) {
+				time.Sleep(100 * time.Millisecond) // it expires by the server's clock
+			}
+		}},
+		"a dead letter is spared": {limits: inbox.Retention{MaxItems: 10_001, MaxAge: 3600}, filter: ".id > 10000", prefill: 9_999, run: func(s *service) {
+			const lowestUnclaimed = "(SELECT min(id) FROM item WHERE id NOT IN (SELECT item FROM lease))"
+			id := s.count("INSERT INTO lease SELECT 's', " + lowestUnclaimed + " + 3, 'w', 1, extract(epoch FROM now()), 1, true RETURNING item")
+			repeat(20, publish)(s)
+			if s.count(fmt.Sprintf("SELECT count(*) FROM item WHERE id BETWEEN %d AND %d", id-1, id+1)) != 1 {
+				s.t.Error("the items around the dead letter are still there, or it is gone")
+			}
+		}},
 		"publishes that share it": {run: func(s *service) { together(8, func() { repeat(10, publish)(s) }) }},
 	} {
 		for _, p := range []place{direct(t).(place), pooled(t).(place)} {
 			t.Run(fmt.Sprint(name, map[bool]string{true: " through pgbouncer"}[p.pooled]), func(t *testing.T) {
 				spy := newLockSpy(t, p)
-				s := newService(t, p, spy.address, c.limit, c.filter)
+				s := newService(t, p, spy.address, c.limits, c.filter)
 				if c.prefill > 0 {
 					s.publishBatch(c.prefill)
 					s.awaitAcks()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -19,7 +20,7 @@ func TestOptimisticTransactionsReadFewRowsOfGrownTables(t *testing.T) {
 		p := direct(t).(place)
 		run := func(sql string) { p.server.Query(t, strings.ReplaceAll(sql, "S.", p.schema+".")) }
 		t.Run(statistics[:6], func(t *testing.T) { // its end closes the connections, so that the server counts their reads
-			s := newService(t, p, p.address, 5, "")
+			s := newService(t, p, p.address, inbox.Retention{MaxItems: 5}, "")
 			work := func() {
 				for n := range 4 {
 					s.publishInTransaction()

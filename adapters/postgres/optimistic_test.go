@@ -77,8 +77,8 @@ func TestBusyPublisherNeedsOneRoundTrip(t *testing.T) {
 // Rules: RET-8.1
 func TestScheduledPublishRecordsItsLimitsInItsOwnTransaction(t *testing.T) {
 	b := newBusy(t, direct(t).(place).address, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 20_000} }})
-	if n := b.fewest(func() app.Message { return app.Message{Release: inbox.When{In: 60}} }); n > 3 {
-		t.Errorf("%d round trips, want at most 3", n)
+	if n := b.fewest(func() app.Message { return app.Message{Release: inbox.When{In: 60}} }); n != 1 {
+		t.Errorf("%d round trips, want 1", n)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestOptimisticPublishSkipsNoRule(t *testing.T) {
 		"due":       {"INSERT INTO scheduled VALUES (1, 'q', 1000, 0, false, 0, '', NULL, '2')", "", "payload = '2' FROM item WHERE id = 81"},
 		"delayed":   {"INSERT INTO scheduled VALUES (1, 'q', 9000, 2000, true, 0, '', NULL, '2')", "", "count(*) = 0 FROM scheduled"},
 		"expired":   {"UPDATE item SET expires = 1000 WHERE id = 5", "", "count(*) = 80 FROM item"},
-		"forgotten": {"DELETE FROM ack WHERE item = 0", "", "count(*) = 1 FROM ack"},
+		"forgotten": {"DELETE FROM ack WHERE item = 0", "", "count(*) = 1 FROM ack WHERE subscription LIKE ' %'"},
 		"duplicate": {"SELECT FROM item", "warm2", "count(*) = 80 FROM item"},
 		"old id":    {"UPDATE dedupe SET at = -1000000 WHERE id = 'warm2'", "new", "count(*) = 40 FROM dedupe"},
 		"full":      {"UPDATE queue SET kept = 20000", "", "count(*) = 80 FROM item"},

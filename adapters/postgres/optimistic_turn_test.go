@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -21,7 +22,7 @@ func TestOptimisticTurnOutlivesALostCommit(t *testing.T) {
 	for _, loss := range []pgtest.Loss{pgtest.Answer, pgtest.Request, pgtest.Late} {
 		p := direct(t).(place)
 		proxy := p.server.Proxy(t)
-		s := newService(t, p, proxy.Address(p.schema), 0, "")
+		s := newService(t, p, proxy.Address(p.schema), inbox.Retention{}, "")
 		other := &service{Inbox: newClient(t, p.address).Inbox, t: t}
 		proxy.Lose(loss)
 		other.publishBatch(9)
@@ -55,6 +56,42 @@ func TestOptimisticBatchFindsItsIDsAfterALostAnswer(t *testing.T) {
 	}
 }
 
+// The results cannot be read from the messages' rows, which another process may have released or removed.
+// Rules: PG-3.1, PG-6.6
+func TestMixedBatchFindsItsResultsAfterALostAnswer(t *testing.T) {
+	p := direct(t).(place)
+	proxy := p.server.Proxy(t)
+	b := newBusy(t, proxy.Address(p.schema), app.Options{})
+	var drafts []app.Draft
+	for _, m := range []app.Message{{Release: inbox.When{At: 5}}, {Dedupe: "warm2"}, {Dedupe: "new"}, {Dedupe: "new"}, {Release: inbox.When{In: 5}}} {
+		m.Queue, m.Payload = "q", []byte("1")
+		draft, _ := b.Prepare(t.Context(), m)
+		drafts = append(drafts, draft)
+	}
+	proxy.Lose(pgtest.Answer)
+	done, err := b.PublishAll(t.Context(), "q", drafts)
+	want := []app.Published{{Scheduled: 1}, {ID: 3, Duplicate: true}, {ID: 81}, {ID: 81, Duplicate: true}, {Scheduled: 2}}
+	if err != nil || !slices.Equal(done, want) {
+		t.Errorf("got %v, want %v: %v", done, want, err)
+	}
+}
+
+// Rules: PG-3.5
+func TestReceiptsOfEndedProcessesAreDeleted(t *testing.T) {
+	p := direct(t).(place)
+	receipts := func() string {
+		return p.server.Query(t, "SELECT count(*) FROM "+p.schema+`.ack WHERE subscription LIKE E'\treceipt%'`)
+	}
+	newBusy(t, p.address, app.Options{})
+	newBusy(t, p.address, app.Options{})
+	ofTwo := receipts()
+	c := newClient(t, p.address) // its clock is the server's, and far past that of the others
+	eventually(t, "only one receipt is left", func() bool { c.publish(t); return receipts() == "1" })
+	if ofTwo != "2" {
+		t.Errorf("two processes had %s receipts", ofTwo)
+	}
+}
+
 // Rules: PG-6.10
 func TestWrapperSeesEachTurn(t *testing.T) {
 	p := direct(t).(place)
@@ -78,7 +115,7 @@ func TestWrapperSeesEachTurn(t *testing.T) {
 func TestMembersPublishInOneRoundTripOnceTheOwnerHasWritten(t *testing.T) {
 	owner := direct(t).(place)
 	owner.subscribeWorker(t)
-	owner.server.Query(t, fmt.Sprintf("DROP FUNCTION %s.lock_inbox, %[1]s.position_after, %[1]s.publish_items, %[1]s.take_turn", owner.schema))
+	owner.server.Query(t, fmt.Sprintf("DROP FUNCTION %s.lock_inbox, %[1]s.position_after, %[1]s.publish_items_2, %[1]s.take_turn_2", owner.schema))
 	member := owner.asMember(t)
 	trips := func() int64 {
 		return newBusy(t, member.address, app.Options{}).fewest(func() app.Message { return app.Message{} })
@@ -177,7 +214,7 @@ func TestOptimisticTurnPassesOverRemovedItemsAtTheEnd(t *testing.T) {
 }
 
 // The worker has judged the jobs with the old filter, and learns of the new one in a usual turn that only
-// renews a lease. The large jobs make it take such turns.
+// renews a lease. A count that is not reported yet makes it take such turns.
 // Rules: PG-6.10
 func TestOptimisticTurnUsesNoResultsOfAnEarlierFilter(t *testing.T) {
 	short.Skip(t)

@@ -23,11 +23,11 @@ func (p place) loadReleased(t *testing.T, release string) {
 }
 
 // Rules: STO-6.7, PG-6.6
-func TestOptionalFunctionsOfAReleaseAreUsedAsTheyAre(t *testing.T) {
+func TestOptionalFunctionsOfAReleaseStayForItsPrograms(t *testing.T) {
 	p := direct(t).(place)
 	p.loadReleased(t, "0.6.0")
 	p.server.Query(t, "UPDATE "+p.schema+".scheduled SET made = 0") // the clock of these tests would seem to have been set back
-	functions := "SELECT string_agg(proname || ' ' || xmin, ', ' ORDER BY proname) FROM pg_proc WHERE pronamespace = '" + p.schema + "'::regnamespace" +
+	functions := "SELECT string_agg(proname || ' ' || md5(prosrc), ', ' ORDER BY proname) FROM pg_proc WHERE pronamespace = '" + p.schema + "'::regnamespace" +
 		" AND proname IN ('lock_inbox', 'position_after', 'publish_items', 'take_turn')"
 	released := p.server.Query(t, functions)
 
@@ -38,7 +38,7 @@ func TestOptionalFunctionsOfAReleaseAreUsedAsTheyAre(t *testing.T) {
 		t.Errorf("a publish takes %d round trips, want 1", n)
 	}
 	if today := p.server.Query(t, functions); today != released {
-		t.Errorf("the functions and their transactions were %s, and are %s", released, today)
+		t.Errorf("the functions were %s, and are %s", released, today)
 	}
 }
 

@@ -26,6 +26,7 @@ type Store struct {
 	db         *db.DB
 	lastLookup atomic.Pointer[inbox.Lookup] // the bindings that the last View read, which the next one prefetches
 	limits     inbox.LimitsCache
+	receipts   receiptKeys
 
 	// tablesExist saves ScheduleIn a transaction of its own. Behind a pooler, that may get no connection
 	// while the callers' transactions hold them all.
@@ -48,7 +49,7 @@ func Open(address string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{Store: outbox.New(d), db: d}
+	s := &Store{Store: outbox.New(d), db: d, receipts: make(receiptKeys, maxIdleReceipts)}
 	s.privateOffer = private.New(private.Store{Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn})
 	return s, nil
 }
@@ -56,7 +57,7 @@ func Open(address string) (*Store, error) {
 // migrations returns one SQL script for each version of the schema. Never change a released script,
 // except for the parts from the packages unversioned and timeline.
 func migrations() []string {
-	return []string{inbox.Schema + outbox.Schema + unversioned.Create + unversioned.Renew() + unversioned.CreateByQueue() + timeline.Record}
+	return []string{inbox.Schema + outbox.Schema + unversioned.Create + unversioned.Renew() + unversioned.CreateByQueue + timeline.Record}
 }
 
 // Clock returns the server's clock (PG-5). Its time is known after the first transaction.

@@ -57,6 +57,9 @@ type Inbox[StateChange, Job any] interface {
 	// LeaveLimits records the publisher's retention limits for a message that it is about to store in the
 	// application's transaction (RET-8). It waits for the inbox only briefly, and logs a failure.
 	LeaveLimits(ctx context.Context, queue string)
+	// CommitKnownState is app.Inbox.CommitState for a change that withdraws nothing, and whose Data ignores the
+	// ids. old is the state on which it is based. A server can store such a change in one round trip.
+	CommitKnownState(ctx context.Context, old inbox.State, change StateChange) error
 	// Publish commits states together with at least one message, as app.Inbox.CommitState does.
 	// But the messages may be for several queues, may be scheduled, and may have expired since their
 	// publisher committed them. The caller has validated them. An At of 0 means at once (LIB-8).

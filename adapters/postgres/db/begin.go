@@ -146,7 +146,6 @@ const (
 	renewColumn
 	canOpenFastColumn
 	canSendOneShotsColumn
-	canCallByQueueColumn
 )
 
 // openingSQL returns the statements for a transaction's first round trip: BEGIN, a call of the SQL

@@ -36,7 +36,6 @@ type DB struct {
 	behindPooler    atomic.Bool  // a connection pooler was detected, so no statements are prepared
 	canOpenFast     atomic.Bool  // the optional SQL function opening_2 can be called
 	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
-	canCallByQueue  atomic.Bool  // so can their forms with the suffix unversioned.ByQueue
 	lastOpening     atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
 	timeline        timelineCheck
 	writers         *gate // has a slot for each open write transaction

@@ -67,7 +67,7 @@ func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	}
 	if row.isTrue(6) {
 		s.Warnings = append(s.Warnings, &domain.Error{
-			Text:   "the SQL functions are those of an earlier release, with which a long backup can slow the inbox for good",
+			Text:   "the SQL functions are those of an earlier release, with which busy publishers and workers are several times slower",
 			Remedy: "the schema's owner must publish once: " + address.FirstPublish(db.location.label),
 		})
 	}

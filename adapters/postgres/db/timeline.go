@@ -48,9 +48,9 @@ func (db *DB) checkSQL(p Purpose) string {
 		return ""
 	}
 	schema := Quote(db.Quoted())
-	return fmt.Sprintf(", %s, (%s OR %s) AND has_schema_privilege(%s, 'CREATE'), %s, %s, %s",
+	return fmt.Sprintf(", %s, (%s OR %s) AND has_schema_privilege(%s, 'CREATE'), %s, %s",
 		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), unversioned.LacksByQueue(schema), Quote(db.location.schema),
-		unversioned.CanOpen(schema), unversioned.CanSendOneShots(schema), unversioned.CanCallByQueue(schema))
+		unversioned.CanOpen(schema), unversioned.CanSendOneShots(schema))
 }
 
 // verifyTimeline returns nil if the transaction with this opening may write.
@@ -68,7 +68,6 @@ func (db *DB) verifyTimeline(opening Row) error {
 	}
 	db.canOpenFast.Store(opening.isTrue(canOpenFastColumn))
 	db.canSendOneShots.Store(opening.isTrue(canSendOneShotsColumn))
-	db.canCallByQueue.Store(opening.isTrue(canCallByQueueColumn))
 	db.timeline.checkedAt.Store(time.Now().UnixNano())
 	db.timeline.passed.Store(&run)
 	return nil
@@ -78,8 +77,7 @@ func (db *DB) verifyTimeline(opening Row) error {
 // is missing, it makes a check due once in functionsRecheck, because the owner may have created it since.
 func (db *DB) hasOneShotFunctions() bool {
 	has := db.canOpenFast.Load() && db.canSendOneShots.Load()
-	hasAll := has && db.canCallByQueue.Load()
-	if !hasAll && time.Since(time.Unix(0, db.timeline.checkedAt.Load())) > functionsRecheck {
+	if !has && time.Since(time.Unix(0, db.timeline.checkedAt.Load())) > functionsRecheck {
 		db.timeline.passed.Store(nil)
 	}
 	return has

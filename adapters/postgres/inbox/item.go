@@ -3,8 +3,10 @@ package inbox
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -146,9 +148,15 @@ func (r Reader) Expired(queue string, at int64, limit int) ([]int64, error) {
 	if r.facts.earliestExpiry > at {
 		return nil, nil
 	}
-	return r.queryIDs(`
-SELECT id FROM (SELECT id FROM item WHERE queue = $1 AND expires <= $2 ORDER BY expires, id LIMIT $3) AS e ORDER BY id`,
-		queue, at, sqlLimit(limit))
+	var ids []int64
+	var id int64
+	expired := db.Question{
+		SQL: unversioned.SearchExpired("$1", "$2", "(SELECT $3::bigint)"), Args: []any{queue, at, sqlLimit(limit)},
+		Dest: []any{&id}, Next: func() { ids = append(ids, id) },
+	}
+	err := r.tx.Ask(db.Question{SQL: sortsOff}, expired, db.Question{SQL: sortsOn})
+	slices.Sort(ids)
+	return ids, err
 }
 
 // Expiries implements [storage.ItemReader].

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -38,21 +39,6 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 // scheduledPage returns the next page of messages after last, which is nil for the first page. A
 // positive limit restricts the size of the page.
 func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled, limit int) ([]inbox.Scheduled, error) {
-	c := &conditions{}
-	if query.Queue != "" {
-		c.add("queue = $%d", query.Queue)
-	}
-	if query.Number != 0 {
-		c.add("number = $%d", query.Number)
-	}
-	if due := query.DueBy; due != nil && r.facts.latestMade <= due.MadeAfter {
-		c.add("at <= $%d", due.AtMost) // alone, this bounds the scan of an index
-	} else if due != nil {
-		c.add("(at <= $%d OR delayed AND made > $%d)", due.AtMost, due.MadeAfter)
-	}
-	if last != nil {
-		c.add("(at, number) > ($%d, $%d)", last.At, last.Number)
-	}
 	size := largePageRows
 	if limit > 0 {
 		size = min(size, limit)
@@ -61,7 +47,16 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	if query.HeadsOnly {
 		payload = "NULL::bytea AS payload"
 	}
-	rows := fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY at, number LIMIT %d", payload, c, size)
+	var c *conditions
+	search := func(condition, at string) string {
+		c = r.scheduleConditions(query, last, at)
+		c.add(condition)
+		return fmt.Sprintf("SELECT number, queue, key, %s, dedupe, at, made, delayed, expires FROM scheduled%s ORDER BY %s, number LIMIT %d", payload, c, at, size)
+	}
+	rows := search("true", "at")
+	if query.Queue != "" && query.DueBy != nil {
+		rows = unversioned.EitherSearch(unversioned.DueIndex, "at", search)
+	}
 	dest := func(s *inbox.Scheduled) []any {
 		return []any{&s.Number, &s.Queue, &s.Key, &s.Payload, &s.Dedupe, &s.At, &s.MadeAt, &s.Delayed, &s.ExpiresAt}
 	}
@@ -69,6 +64,26 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 		return db.Collect(r.tx, dest, rows, c.args...)
 	}
 	return db.Collect(r.tx, func(s *inbox.Scheduled) []any { return append(dest(s), nil) }, limitPageBytes(rows, "at, number"), c.args...)
+}
+
+// scheduleConditions selects the messages of a query that follow last. at spells the column with their time.
+func (r Reader) scheduleConditions(query storage.ScheduleQuery, last *inbox.Scheduled, at string) *conditions {
+	c := &conditions{}
+	if query.Queue != "" {
+		c.add("queue = $%d", query.Queue)
+	}
+	if query.Number != 0 {
+		c.add("number = $%d", query.Number)
+	}
+	if due := query.DueBy; due != nil && r.facts.latestMade <= due.MadeAfter {
+		c.add(at+" <= $%d", due.AtMost) // alone, this bounds the scan of an index
+	} else if due != nil {
+		c.add("("+at+" <= $%d OR delayed AND made > $%d)", due.AtMost, due.MadeAfter)
+	}
+	if last != nil {
+		c.add("("+at+", number) > ($%d, $%d)", last.At, last.Number)
+	}
+	return c
 }
 
 // ScheduledCounts implements [storage.ScheduleReader].

@@ -6,20 +6,28 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
+// PostgreSQL's function trim_queue repeats [SplitOldest] and [Spared.With], so change them together.
 const (
-	hour = 60 * 60
-	day  = 24 * hour
-	week = 7 * day
+	LongLeaseSeconds    = 60 * 60          // a job that has run for so long is spared
+	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for so long
+	SparedRecordSeconds = 24 * 60 * 60     // the longest life of a [Spared] record
+
+	// SparedPrefix and a queue name the state that stores its [Spared] record. The name begins with
+	// [inbox.FailurePrefix], because publishers cannot use that prefix for their own states. It cannot
+	// collide with the name of a failure, because no subscription's name has a slash.
+	SparedPrefix = inbox.FailurePrefix + "spared/"
 )
 
 // Spares reports whether the lease's item is a dead letter whose last attempt ended at most a week
 // ago. The count limit keeps such an item if [Limits.Sparing] is set (RET-6).
-func Spares(l inbox.Lease, now int64) bool { return l.Parked && now-l.Until <= week }
+func Spares(l inbox.Lease, now int64) bool { return l.Parked && now-l.Until <= DeadLetterSeconds }
 
 // isLongLived reports whether an open lease may remain for a long time: its item waits for a retry,
 // or its handler has been running for an hour. Other leases end soon, so removal simply stops at
 // their items.
-func isLongLived(l inbox.Lease, now int64) bool { return !l.Held(now) || now-l.Granted >= hour }
+func isLongLived(l inbox.Lease, now int64) bool {
+	return !l.Held(now) || now-l.Granted >= LongLeaseSeconds
+}
 
 // SplitOldest divides the oldest items of a queue into the items that the count limit removes and
 // the items that it spares. items must be ascending, and every reader's position must be past them.
@@ -92,7 +100,7 @@ type Renewal struct {
 func NewSpared(now int64) Spared { return Spared{Since: now, Renewal: &Renewal{}} }
 
 // Until returns the Unix second at which s ends at the latest.
-func (s Spared) Until() int64 { return s.Since + day }
+func (s Spared) Until() int64 { return s.Since + SparedRecordSeconds }
 
 // ValidAt returns s if it is still valid at now, and otherwise an empty record that begins now.
 // Publishes must then read the spared items again. Growth discards a record only once its count has
@@ -101,7 +109,7 @@ func (s Spared) ValidAt(now int64) Spared {
 	const slack = 1000 // items; a small record is not worth renewing
 	outdated := now < s.Since || now >= s.Until()
 	doubled := s.Renewal != nil && s.Count > 2*s.Renewal.Kept+slack
-	aged := s.Renewal != nil && s.Renewal.LastParked != 0 && now-s.Renewal.LastParked > week
+	aged := s.Renewal != nil && s.Renewal.LastParked != 0 && now-s.Renewal.LastParked > DeadLetterSeconds
 	if outdated || doubled || aged {
 		return Spared{Since: now, Renewal: &Renewal{Through: s.Through}}
 	}

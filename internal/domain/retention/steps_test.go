@@ -52,6 +52,9 @@ func TestRoomExceedsTheLimitOnlyForTheDefaultAlone(t *testing.T) {
 		{10000, 10500, inbox.HeldLimits{{}}, none, none},
 		{10000, 10500, inbox.HeldLimits{{MaxItems: 30000}, {MaxItems: 20000}}, 30000, 30000},
 		{10000, 10500, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}}, 10000, 0},
+		{20000, 0, inbox.HeldLimits{{MaxAge: 9}}, 20000, 0},
+		{20000, 0, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}}, 20000, 20000},
+		{10000, 0, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}, {MaxItems: 30000}}, 30000, 30000},
 	} {
 		trim := retention.Trim{Limits: limitsOf(c.maxItems), Remembered: c.owners}
 		from, inSteps := trim.Schedule(true, retention.Previous{Step: retention.Step{Left: c.left}, Recent: true})

@@ -1,56 +1,71 @@
 package unversioned
 
-// The released index of scheduled messages is ordered by time alone, so a search for one queue's due
-// messages passes over those of all others. With DueIndex it does not (PG-6.13). That index can be created
-// only while no publisher's transaction is open. So publish_items and take_turn stay, and have a second
-// form that is created together with it.
+import "fmt"
+
+// The released indexes of scheduled messages and of expiry times are ordered by time alone, so a search in
+// one queue passes over the backlog of all others. These two indexes begin with the queue (PG-6.13). They
+// cannot always be created, so each search has a second form that does without them: see [EitherSearch].
+//
+// They index the time plus 0. A search that writes it so fits no other index, whatever the statistics say.
 const (
-	DueIndex = "scheduled_due"
-	// ByQueue is the suffix of the functions that use DueIndex.
-	ByQueue = "_by_queue"
+	DueIndex    = "scheduled_by_queue"
+	ExpiryIndex = "item_expires_by_queue"
+
+	createDueIndex = `
+CREATE INDEX IF NOT EXISTS ` + DueIndex + ` ON scheduled (queue, (at + 0), number) WHERE at + 0 IS NOT NULL;`
+	createExpiryIndex = `
+CREATE INDEX IF NOT EXISTS ` + ExpiryIndex + ` ON item (queue, (expires + 0), id) WHERE expires + 0 IS NOT NULL;`
+
+	// CreateByQueue creates both indexes.
+	CreateByQueue = createDueIndex + createExpiryIndex
+
+	// largestIndexedTable is the size in bytes up to which a table of an earlier release gets its index. The
+	// server must read the whole table, and all writers wait meanwhile.
+	largestIndexedTable = "256 * 1024 * 1024"
 )
 
-// dueSearch is how a function finds the due messages of _queue.
-type dueSearch struct {
-	suffix    string // of the function's name
-	condition string
-	order     string // the first columns of the index
+// EitherSearch returns a query that uses an index of this file if that exists. search returns a SELECT
+// that ends with its ORDER BY and LIMIT, given one more condition for its WHERE clause and the spelling of
+// the column with the time. The server runs only one of the two forms.
+func EitherSearch(index, column string, search func(condition, time string) string) string {
+	exists := "to_regclass('" + index + "') IS NOT NULL"
+	return "(" + search(exists, column+" + 0") + ") UNION ALL (" + search("NOT "+exists, column) + ")"
 }
 
-func searchByTime() dueSearch {
-	return dueSearch{condition: "at <= _now AND (queue = _queue) IS TRUE", order: "at"}
+// searchDue selects columns of up to limit due messages of _queue, in their order.
+func searchDue(columns, limit string) string {
+	return EitherSearch(DueIndex, "at", func(condition, at string) string {
+		return fmt.Sprintf("SELECT %s FROM scheduled WHERE %s AND queue = _queue AND %s <= _now ORDER BY %[3]s, number LIMIT %s", columns, condition, at, limit)
+	})
 }
 
-// searchByQueue fits no index but DueIndex: see byIndex.
-func searchByQueue() dueSearch {
-	return dueSearch{suffix: ByQueue, condition: "queue = ANY(ARRAY[_queue]) AND at <= _now", order: "queue, at"}
+// SearchExpired selects the ids of up to limit items of a queue that have expired by now, the earliest
+// first. Its arguments are SQL expressions. The planner must avoid sorting.
+func SearchExpired(queue, now, limit string) string {
+	return EitherSearch(ExpiryIndex, "expires", func(condition, expires string) string {
+		return fmt.Sprintf("SELECT id FROM item WHERE %s AND queue = %s AND %s <= %s ORDER BY %[3]s, id LIMIT %[5]s", condition, queue, expires, now, limit)
+	})
 }
 
-// CreateByQueue creates DueIndex and the functions that use it. Only a search by time implies the index's
-// condition, so the planner cannot choose it to look up a key.
-func CreateByQueue() string {
-	return `
-CREATE INDEX IF NOT EXISTS ` + DueIndex + ` ON scheduled (queue, at, number) WHERE at IS NOT NULL;` + publishFunction(searchByQueue()) + turnFunction(searchByQueue())
-}
-
-// LacksByQueue is like [NeedsRenewal] for [CreateByQueue].
+// LacksByQueue is like [NeedsRenewal] for [CreateByQueueIfPossible].
 func LacksByQueue(schema string) string {
-	return "to_regproc(" + schema + " || '.take_turn" + ByQueue + "') IS NULL"
+	return canAddIndex(schema, "scheduled", DueIndex) + " OR " + canAddIndex(schema, "item", ExpiryIndex)
 }
 
-// CanCallByQueue is like [CanOpen] for the functions of [CreateByQueue].
-func CanCallByQueue(schema string) string {
-	return canCall(schema, "publish_items"+ByQueue) + " AND " + canCall(schema, "take_turn"+ByQueue)
+func canAddIndex(schema, table, index string) string {
+	return fmt.Sprintf("CASE WHEN to_regclass(%s || '.%s') IS NULL THEN pg_relation_size(to_regclass(%[1]s || '.%[3]s')) <= %s ELSE false END",
+		schema, index, table, largestIndexedTable)
 }
 
 // CreateByQueueIfPossible is CreateByQueue for a schema of an earlier release. Like [CreateIfPossible], it
-// does nothing if the role does not own the table, or would have to wait for it.
+// leaves out an index if the role does not own the table, or would have to wait for it.
 func CreateByQueueIfPossible() string {
-	return `
-DO $create$ BEGIN
-  IF ` + LacksByQueue("quote_ident(current_schema())") + ` THEN
-    LOCK TABLE scheduled IN SHARE MODE NOWAIT;` + CreateByQueue() + `
-  END IF;
-EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
-END $create$`
+	ifPossible := func(table, index, create string) string {
+		return `
+  IF (` + canAddIndex(currentSchema, table, index) + `) THEN BEGIN
+    LOCK TABLE ` + table + ` IN SHARE MODE NOWAIT;` + create + `
+  EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
+  END; END IF;`
+	}
+	return "DO $create$ BEGIN" + ifPossible("scheduled", DueIndex, createDueIndex) + ifPossible("item", ExpiryIndex, createExpiryIndex) + " END $create$"
 }
