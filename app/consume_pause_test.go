@@ -79,7 +79,7 @@ func TestLoneConsumerPausesOnlyAfterItHasReleasedSeveralMessages(t *testing.T) {
 				if turns = append(turns, time.Now()); len(turns) == 1 {
 					other.publish("q", "2")
 				}
-				release := private.PublishOutcome{Released: released}
+				release := private.PublishOutcome{Queues: []private.QueueOutcome{{Released: released}}}
 				return private.TurnOutcome{Tried: true, Stored: true, Before: turn.Judged.After, After: turn.Judged.Through, Release: release}
 			}
 

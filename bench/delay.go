@@ -16,6 +16,7 @@ type delayProxy struct {
 	trip   time.Duration
 	trips  atomic.Int64 // the writes of clients
 	bytes  atomic.Int64 // of the answers
+	locked atomic.Int64 // the answers after which a write transaction stayed open
 }
 
 // startDelayProxy serves a Unix socket until ctx ends.
@@ -45,6 +46,7 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 		due  time.Time
 	}
 	answers := make(chan answer, 256)
+	var writes atomic.Bool // the last transaction is not read-only
 	go func() {
 		defer close(answers)
 		readEach(server, func(data []byte) { answers <- answer{bytes.Clone(data), time.Now().Add(p.trip)} })
@@ -53,11 +55,18 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 		defer server.Close()
 		readEach(client, func(data []byte) {
 			p.trips.Add(1)
+			if bytes.Contains(data, []byte("BEGIN")) {
+				writes.Store(!bytes.Contains(data, []byte("READ ONLY")))
+			}
 			_, _ = server.Write(data)
 		})
 	}()
 	for a := range answers {
 		time.Sleep(time.Until(a.due)) // the distance
+		const readyInTransaction = "Z\x00\x00\x00\x05T"
+		if writes.Load() && bytes.HasSuffix(a.data, []byte(readyInTransaction)) {
+			p.locked.Add(1)
+		}
 		p.bytes.Add(int64(len(a.data)))
 		_, _ = client.Write(a.data)
 	}

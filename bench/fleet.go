@@ -22,7 +22,12 @@ type fleetRow struct {
 }
 
 func fleetRows() (rows []fleetRow) {
-	for _, trip := range []time.Duration{time.Millisecond, 5 * time.Millisecond} {
+	const far = 5 * time.Millisecond
+	rows = []fleetRow{
+		{name: "5 ms, a mixed service", words: "publish mixed", replicas: 8, trip: far, river: true},
+		{name: "5 ms, a mixed service at 100 jobs a second", words: "publish mixed steady", replicas: 8, trip: far, river: true},
+	}
+	for _, trip := range []time.Duration{time.Millisecond, far} {
 		for _, row := range []fleetRow{
 			{name: "all publish and work", words: "publish", replicas: 16, river: true},
 			{name: "one full queue", words: "drain", replicas: 16, river: true},
@@ -34,7 +39,6 @@ func fleetRows() (rows []fleetRow) {
 			rows = append(rows, row)
 		}
 	}
-	const far = 5 * time.Millisecond
 	return append(rows,
 		fleetRow{name: "5 ms, through pgbouncer", words: "publish", replicas: 16, trip: far, pooled: true},
 		fleetRow{name: "5 ms, four replicas", words: "publish", replicas: 4, trip: far, river: true},
@@ -56,7 +60,8 @@ func fleet(ctx context.Context, dir string, o options) error {
 	if err != nil {
 		return err
 	}
-	const head = "| jobs a second | tundish | River | tundish ÷ River | round trips a job | ms to start | %s |\n|---|---:|---:|---:|---:|---:|---:|\n"
+	const head = "| jobs a second | tundish | River | tundish ÷ River | round trips a job | under the lock | ms to start | ms to publish | with River | %s |\n" +
+		"|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n"
 	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn\n\n"+head, machine(), o.fleet, cmp.Or(o.beside, "-beside")); err != nil {
 		return err
 	}
@@ -112,8 +117,8 @@ func unpackCommit(ctx context.Context, commit, folder, benchmark string) error {
 // measure prints the row, and the rates of its rounds on standard error.
 func (r fleetRow) measure(ctx context.Context, dir string, programs fleetPrograms, o options) error {
 	const ours, river, earlier = 0, 1, 2
-	var rates [3][]float64
-	var ratios, trips, delays []float64
+	var rates, publishTimes [3][]float64
+	var ratios, trips, lockedTrips, delays []float64
 	for range o.fleet {
 		for i, program := range []string{ours: programs.ours, river: programs.river, earlier: programs.earlier} {
 			if program == "" || i == river && !r.river {
@@ -124,24 +129,25 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 			if err != nil {
 				return fmt.Errorf("%s: %w", filepath.Base(program), err)
 			}
-			rates[i] = append(rates[i], got.rate)
+			rates[i], publishTimes[i] = append(rates[i], got.rate), append(publishTimes[i], got.publishTime)
 			if i == ours {
-				trips, delays = append(trips, got.tripsPerJob), append(delays, got.delay)
+				trips, lockedTrips, delays = append(trips, got.tripsPerJob), append(lockedTrips, got.lockedTrips), append(delays, got.delay)
 			}
 		}
 	}
 	for round, rate := range rates[river] {
 		ratios = append(ratios, rates[ours][round]/rate)
 	}
-	besideRiver, besideEarlier := "|", ""
+	besideRiver, publishWithRiver, besideEarlier := "|", "", ""
 	if r.river {
 		besideRiver = fmt.Sprintf("%s | %.2f", rounded(rates[river]), median(ratios))
+		publishWithRiver = fmt.Sprintf("%.1f", median(publishTimes[river]))
 	}
 	if programs.earlier != "" {
 		besideEarlier = rounded(rates[earlier])
 	}
 	fmt.Fprintf(os.Stderr, "bench: %s: %.0f, at a load of %s\n", r.name, rates, load())
-	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %.1f | %.0f | %s |\n",
-		r.name, rounded(rates[ours]), besideRiver, median(trips), median(delays), besideEarlier)
+	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %.1f | %.2f | %.0f | %.1f | %s | %s |\n", r.name, rounded(rates[ours]), besideRiver,
+		median(trips), median(lockedTrips), median(delays), median(publishTimes[ours]), publishWithRiver, besideEarlier)
 	return err
 }

@@ -37,12 +37,19 @@ func (r *fleetRun) warmUp() time.Duration {
 	return time.Second + time.Duration(r.replicas)*time.Second/4
 }
 
-func (r *fleetRun) length() time.Duration { return r.warmUp() + fleetCounted }
+func (r *fleetRun) length() time.Duration {
+	if strings.Contains(r.words, "mixed") { // its delayed jobs come in waves
+		return r.warmUp() + 5*fleetCounted
+	}
+	return r.warmUp() + fleetCounted
+}
 
 // fleetFigures are the results of a run.
 type fleetFigures struct {
 	rate        float64 // handled jobs a second
 	tripsPerJob float64
+	lockedTrips float64 // for each job that was published after the warm-up: round trips inside a write transaction
+	publishTime float64 // the median milliseconds of those publishes
 	delay       float64 // the median milliseconds from the end of a publish to its handler
 }
 
@@ -75,7 +82,7 @@ func (r *fleetRun) run(ctx context.Context, dir, server string) (got fleetFigure
 	}
 
 	distant := fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable", parsed.User, proxy.Addr())
-	began, err := r.runReplicas(ctx, distant+schema)
+	began, err := r.runReplicas(ctx, distant+schema, func() { proxy.locked.Store(0) })
 	if err != nil {
 		return got, err
 	}
@@ -86,11 +93,18 @@ func (r *fleetRun) run(ctx context.Context, dir, server string) (got fleetFigure
 	if log.repeated > 0 {
 		return got, fmt.Errorf("%d jobs were handled twice", log.repeated)
 	}
-	var delays []float64
+	var delays, publishTimes []float64
 	for job, published := range log.published {
 		delays = append(delays, float64(log.handled[job]-published)/1000)
+		if begun := log.begun[job]; begun > began.Add(r.warmUp()).UnixMicro() {
+			publishTimes = append(publishTimes, float64(published-begun)/1000)
+		}
 	}
-	return fleetFigures{r.rate(log, began), float64(proxy.trips.Load()) / float64(len(log.handled)), median(delays)}, nil
+	got = fleetFigures{rate: r.rate(log, began), tripsPerJob: float64(proxy.trips.Load()) / float64(len(log.handled)), delay: median(delays)}
+	if len(publishTimes) > 0 {
+		got.lockedTrips, got.publishTime = float64(proxy.locked.Load())/float64(len(publishTimes)), median(publishTimes)
+	}
+	return got, nil
 }
 
 func (r *fleetRun) command(ctx context.Context, address, words string, firstJob, amount int) *exec.Cmd {
@@ -99,8 +113,9 @@ func (r *fleetRun) command(ctx context.Context, address, words string, firstJob,
 	return cmd
 }
 
-// runReplicas lets all replicas begin together, and stops them when each job has been handled.
-func (r *fleetRun) runReplicas(ctx context.Context, address string) (began time.Time, err error) {
+// runReplicas lets all replicas begin together, and stops them when each job has been handled. It
+// calls warmedUp at the end of the warm-up.
+func (r *fleetRun) runReplicas(ctx context.Context, address string, warmedUp func()) (began time.Time, err error) {
 	inputs := map[*exec.Cmd]io.WriteCloser{}
 	defer func() {
 		for _, input := range inputs {
@@ -131,6 +146,7 @@ func (r *fleetRun) runReplicas(ctx context.Context, address string) (began time.
 			return began, err
 		}
 	}
+	defer time.AfterFunc(r.warmUp(), warmedUp).Stop()
 	if r.publishes() {
 		time.Sleep(r.length()) // reading the events meanwhile would take processor time
 	}
@@ -168,6 +184,7 @@ func (r *fleetRun) rate(log fleetLog, began time.Time) float64 {
 type fleetLog struct {
 	ready, done        int              // replicas
 	published, handled map[string]int64 // when that happened to each job, in Unix microseconds
+	begun              map[string]int64 // when the publish of each job began
 	repeated           int
 }
 
@@ -181,7 +198,7 @@ func (log fleetLog) unhandled() (jobs int) {
 }
 
 func (r *fleetRun) readEvents() (fleetLog, error) {
-	log := fleetLog{published: map[string]int64{}, handled: map[string]int64{}}
+	log := fleetLog{published: map[string]int64{}, handled: map[string]int64{}, begun: map[string]int64{}}
 	text, err := os.ReadFile(r.events.Name())
 	for line := range strings.Lines(string(text)) {
 		if !strings.HasSuffix(line, "\n") {
@@ -194,6 +211,9 @@ func (r *fleetRun) readEvents() (fleetLog, error) {
 			log.done++
 		case "published":
 			log.published[words[1]], _ = strconv.ParseInt(words[2], 10, 64)
+			if len(words) > 5 {
+				log.begun[words[1]], _ = strconv.ParseInt(words[5], 10, 64)
+			}
 		case "handled":
 			if log.handled[words[1]] != 0 {
 				log.repeated++

@@ -6,7 +6,7 @@
 // of its input, and stops at the input's end. Its other lines are events, with times in Unix
 // microseconds:
 //
-//	published JOB TIME ID
+//	published JOB TIME ID 0 BEGUN
 //	handled JOB TIME ID ATTEMPT BEGUN
 //	failed JOB TIME ID ATTEMPT BEGUN
 //	cancelled JOB TIME ID ATTEMPT BEGUN
@@ -18,9 +18,11 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -36,7 +38,8 @@ const (
 	workers = 16
 )
 
-// replica is a process with workers. Its words say what else it does: fill, publish, tx, seldom, filter, fail and faults.
+// replica is a process with workers. Its words say what else it does: fill, publish, tx, seldom, steady, mixed,
+// filter, fail and faults.
 type replica struct {
 	*tundish.Inbox
 	words string
@@ -58,12 +61,13 @@ func run(ctx context.Context, args []string) (err error) {
 		return errors.New("give an address, what to do, the first job, and the milliseconds or jobs")
 	}
 	r := replica{words: args[1]}
-	if r.Inbox, err = tundish.Open(ctx, tundish.Options{Database: args[0], NoConfig: true, Log: slog.New(slog.DiscardHandler)}); err != nil {
+	o := tundish.Options{Database: args[0], NoConfig: true, Retention: r.retention(), Log: slog.New(slog.DiscardHandler)}
+	if r.Inbox, err = tundish.Open(ctx, o); err != nil {
 		return err
 	}
 	defer r.Close()
 	if r.does("fill") {
-		return r.fill(ctx, first, amount)
+		return r.fill(ctx, args[0], first, amount)
 	}
 	if r.does("tx") {
 		server, _, _ := strings.Cut(args[0], "&schema=")
@@ -80,20 +84,37 @@ func run(ctx context.Context, args []string) (err error) {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		stop()
 	}()
-	published := make(chan error, 1)
-	go func() {
-		err := r.publish(ctx, first, time.Duration(amount)*time.Millisecond)
-		if published <- err; err != nil {
+	tasks := []func(context.Context) error{func(context.Context) error { return r.publish(ctx, first, time.Duration(amount)*time.Millisecond) }}
+	for _, queue := range r.queues() {
+		tasks = append(tasks, func(ctx context.Context) error { return r.Consume(ctx, r.consumer(queue), r.handle) })
+	}
+	if r.does("mixed") {
+		tasks = append(tasks, r.chores()...)
+	}
+	return together(len(tasks), func(i int) error {
+		err := tasks[i](running)
+		if err != nil {
 			stop()
 		}
-	}()
-	return errors.Join(r.Consume(running, r.consumer(), r.handle), <-published)
+		return err
+	})
+}
+
+// together runs n calls of do concurrently, and waits for them.
+func together(n int, do func(i int) error) error {
+	failures := make([]error, n)
+	var calls sync.WaitGroup
+	for i := range n {
+		calls.Go(func() { failures[i] = do(i) })
+	}
+	calls.Wait()
+	return errors.Join(failures...)
 }
 
 func report(words ...any) { _, _ = fmt.Fprintln(os.Stdout, words...) }
 
 // message returns a job that passes the filter, except for every seventh among faults.
-func (r replica) message(job int) tundish.Message {
+func (r replica) message(queue string, job int) tundish.Message {
 	action := "opened"
 	if r.does("faults") && job%7 == 0 {
 		action = "closed"
@@ -101,12 +122,24 @@ func (r replica) message(job int) tundish.Message {
 	return tundish.Message{Queue: queue, Payload: fmt.Appendf(nil, `{"action":%q,"number":%d,"text":"%0160d"}`, action, job, 0)}
 }
 
-// fill stores jobs in one batch. For replicas that publish, these only bring the queue to its limit,
-// and the subscription begins after them.
-func (r replica) fill(ctx context.Context, first, jobs int) (err error) {
+// fill stores jobs in one batch for each queue. For replicas that publish, these only bring the queues to
+// their limits, and the subscriptions begin after them.
+func (r replica) fill(ctx context.Context, address string, first, jobs int) error {
+	if !r.does("mixed") {
+		return r.fillQueue(ctx, queue, first, jobs)
+	}
+	for _, queue := range r.queues() {
+		if err := r.fillQueue(ctx, queue, first, mixedMaxItems); err != nil {
+			return err
+		}
+	}
+	return ageItems(ctx, address)
+}
+
+func (r replica) fillQueue(ctx context.Context, queue string, first, jobs int) (err error) {
 	drafts := make([]app.Draft, jobs)
 	for i := range drafts {
-		if drafts[i], err = r.Prepare(ctx, r.message(first+i)); err != nil {
+		if drafts[i], err = r.Prepare(ctx, r.message(queue, first+i)); err != nil {
 			return err
 		}
 	}
@@ -114,7 +147,7 @@ func (r replica) fill(ctx context.Context, first, jobs int) (err error) {
 	if err == nil && r.does("publish") {
 		rules := inbox.DefaultRules(queue)
 		rules.Share, rules.Consume, rules.Start = inbox.One, inbox.OnAck, inbox.StartNew
-		_, err = r.Subscribe(ctx, app.Subscribe{Name: r.consumer().Subscription, Subscriber: "worker", Rules: &rules})
+		_, err = r.Subscribe(ctx, app.Subscribe{Name: r.consumer(queue).Subscription, Subscriber: "worker", Rules: &rules})
 		return err
 	}
 	for i, p := range done {
@@ -123,24 +156,51 @@ func (r replica) fill(ctx context.Context, first, jobs int) (err error) {
 	return err
 }
 
-// publish stores one job after the other. Among faults it pauses, and goes on after an error,
-// unless that may have ended its own connection.
-func (r replica) publish(ctx context.Context, job int, length time.Duration) error {
-	for end := time.Now().Add(length); r.does("publish") && time.Now().Before(end); job++ {
-		done, err := r.publishOne(ctx, r.message(job))
-		if err == nil {
-			report("published", job, time.Now().UnixMicro(), done.ID)
-		}
-		lockedOut := domain.CodeOf(err) == domain.Busy // nothing was stored, which only lowers the rate
-		if goesOn := lockedOut || r.does("faults") && r.conn == nil; err != nil && !goesOn {
-			return err
-		}
-		if r.does("faults") || r.does("seldom") {
-			time.Sleep(100 * time.Millisecond) // ten jobs a second
-		}
+// publish stores one job after the other, or several at a time in a mixed service. Among faults it pauses,
+// and goes on after an error, unless that may have ended its own connection.
+func (r replica) publish(ctx context.Context, first int, length time.Duration) error {
+	publishers, end := 1, time.Now().Add(length)
+	if r.does("mixed") && r.conn == nil {
+		publishers = mixedPublishers
 	}
-	report("done")
-	return nil
+	err := together(publishers, func(i int) error {
+		for job := first + i; r.does("publish") && time.Now().Before(end); job += publishers {
+			begun := time.Now()
+			err := r.publishJob(ctx, job)
+			lockedOut := domain.CodeOf(err) == domain.Busy // nothing was stored, which only lowers the rate
+			if goesOn := lockedOut || r.does("faults") && r.conn == nil; err != nil && !goesOn {
+				return err
+			}
+			switch {
+			case r.does("faults") || r.does("seldom"):
+				time.Sleep(time.Duration(publishers) * 100 * time.Millisecond) // ten jobs a second
+			case r.does("steady"):
+				time.Sleep(time.Until(begun.Add(rand.N(640 * time.Millisecond)))) // 12.5 jobs a second from four publishers
+			}
+		}
+		return nil
+	})
+	if err == nil {
+		report("done")
+	}
+	return err
+}
+
+func (r replica) publishJob(ctx context.Context, job int) error {
+	m := r.message(queue, job)
+	if r.does("mixed") {
+		m = r.mix(job, m)
+	}
+	begun := time.Now().UnixMicro()
+	done, err := r.publishOne(ctx, m)
+	if err != nil {
+		return err
+	}
+	report("published", job, time.Now().UnixMicro(), done.ID, 0, begun)
+	if m.Dedupe != "" && rand.N(repeatedEvery) == 0 {
+		_, err = r.publishOne(ctx, m)
+	}
+	return err
 }
 
 func (r replica) publishOne(ctx context.Context, m tundish.Message) (done tundish.Published, err error) {
@@ -153,10 +213,10 @@ func (r replica) publishOne(ctx context.Context, m tundish.Message) (done tundis
 	})
 }
 
-func (r replica) consumer() tundish.Consumer {
-	c := tundish.Consumer{Subscription: "work", Queue: queue, Workers: workers, Backoff: func(int) time.Duration { return time.Second }}
+func (r replica) consumer(queue string) tundish.Consumer {
+	c := tundish.Consumer{Subscription: "work-" + queue, Queue: queue, Workers: workers, Backoff: func(int) time.Duration { return time.Second }}
 	if r.does("filter") {
-		c.Subscription, c.Filter = "filtered", `.payload.action == "opened"`
+		c.Subscription, c.Filter = "filtered-"+queue, `.payload.action == "opened"`
 	}
 	if r.does("faults") {
 		c.Lease, c.MaxAttempts = 5*time.Second, 100
@@ -165,6 +225,9 @@ func (r replica) consumer() tundish.Consumer {
 }
 
 func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
+	if isPeriodic := d.Key != ""; isPeriodic {
+		return nil
+	}
 	begun, event := time.Now().UnixMicro(), "handled"
 	_, rest, _ := strings.Cut(string(d.Payload), `"number":`)
 	number, _, _ := strings.Cut(rest, ",")
@@ -173,6 +236,12 @@ func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
 		select {
 		case <-ctx.Done():
 		case <-time.After(1500 * time.Millisecond):
+		}
+	}
+	if r.does("mixed") {
+		time.Sleep(5*time.Millisecond + rand.N(45*time.Millisecond))
+		if job%deadEvery == 3 {
+			err = tundish.Park(errors.New("it cannot succeed"))
 		}
 	}
 	if r.does("fail") && job%20 == 0 && d.Attempt == 1 {

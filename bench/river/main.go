@@ -31,7 +31,7 @@ import (
 
 type event struct {
 	Action string `json:"action"`
-	Number int    `json:"number"`
+	Number int    `json:"number" river:"unique"`
 	Text   string `json:"text"`
 }
 
@@ -206,11 +206,15 @@ const betweenNotifications = time.Second
 // workingClient returns a client that is set up for throughput. It does not listen.
 // After a full batch it fetches again as soon as River allows, and otherwise lets jobs gather.
 func workingClient(pool *pgxpool.Pool, workers *river.Workers, maxWorkers int) (*river.Client[pgx.Tx], error) {
+	return river.NewClient(riverpgxv5.New(pool), workingConfig(workers, maxWorkers))
+}
+
+func workingConfig(workers *river.Workers, maxWorkers int) *river.Config {
 	queue := river.QueueConfig{MaxWorkers: maxWorkers, FetchCooldown: river.FetchCooldownMin, FetchPollInterval: 100 * time.Millisecond}
-	return river.NewClient(riverpgxv5.New(pool), &river.Config{
+	return &river.Config{
 		Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: queue},
 		PollOnly: true, FetchCooldown: betweenNotifications,
-	})
+	}
 }
 
 // clientWithJobs returns a working client that has so many jobs waiting.

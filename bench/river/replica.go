@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -26,12 +28,7 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 		return err
 	}
 	defer pool.Close()
-	workers := river.NewWorkers()
-	river.AddWorker(workers, river.WorkFunc(func(_ context.Context, job *river.Job[event]) error {
-		printEvent("handled", job.Args.Number)
-		return nil
-	}))
-	client, err := workingClient(pool, workers, 16)
+	client, err := replicaClient(pool, strings.Contains(words, "mixed"))
 	if err != nil {
 		return err
 	}
@@ -44,15 +41,59 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 
 	fmt.Println("ready")
 	_, _ = os.Stdin.Read(make([]byte, 1))
-	end := time.Now().Add(time.Duration(amount) * time.Millisecond)
-	err = client.Start(ctx)
-	for job := first; err == nil && strings.Contains(words, "publish") && time.Now().Before(end); job++ {
-		err = insert(ctx, pool, client, numbered(job), nil, strings.Contains(words, "tx"))
-		printEvent("published", job)
+	if strings.Contains(words, "mixed") {
+		go scrape(ctx, pool)
+	}
+	if err = client.Start(ctx); err == nil && strings.Contains(words, "publish") {
+		err = publishJobs(ctx, pool, client, words, first, time.Now().Add(time.Duration(amount)*time.Millisecond))
 	}
 	fmt.Println("done")
 	_, _ = io.Copy(io.Discard, os.Stdin)
 	return errors.Join(err, client.Stop(ctx))
+}
+
+func replicaClient(pool *pgxpool.Pool, isMixed bool) (*river.Client[pgx.Tx], error) {
+	workers := river.NewWorkers()
+	if isMixed {
+		river.AddWorker(workers, river.WorkFunc(workMixed))
+		return mixedClient(pool, workers)
+	}
+	river.AddWorker(workers, river.WorkFunc(func(_ context.Context, job *river.Job[event]) error {
+		printEvent("handled", job.Args.Number)
+		return nil
+	}))
+	return workingClient(pool, workers, 16)
+}
+
+// publishJobs inserts jobs until end, from one goroutine, or from several in a mixed service.
+func publishJobs(ctx context.Context, pool *pgxpool.Pool, client *river.Client[pgx.Tx], words string, first int, end time.Time) error {
+	isMixed, inTransaction := strings.Contains(words, "mixed"), strings.Contains(words, "tx")
+	failures := make([]error, 1)
+	if isMixed {
+		failures = make([]error, mixedPublishers)
+	}
+	var publishers sync.WaitGroup
+	for i := range failures {
+		publishers.Go(func() {
+			for number := first + i; failures[i] == nil && time.Now().Before(end); number += len(failures) {
+				job, options, isRepeated := numbered(number), (*river.InsertOpts)(nil), false
+				if isMixed {
+					job, options, isRepeated = mixedJob(number)
+				}
+				begun := time.Now()
+				failures[i] = insert(ctx, pool, client, job, options, inTransaction)
+				fmt.Println("published", number, time.Now().UnixMicro(), 0, 0, begun.UnixMicro())
+				if isRepeated && failures[i] == nil {
+					failures[i] = insert(ctx, pool, client, job, options, inTransaction)
+				}
+				if strings.Contains(words, "steady") {
+					time.Sleep(time.Until(begun.Add(rand.N(640 * time.Millisecond)))) // 12.5 jobs a second from four publishers
+				}
+			}
+		})
+	}
+	publishers.Wait()
+	return errors.Join(failures...)
 }
 
 // fill replaces all jobs. Finished ones give the server the statistics of a queue in use, as ours at its limit.

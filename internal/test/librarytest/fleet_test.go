@@ -63,8 +63,8 @@ func (n *badNetwork) cut() {
 	}
 }
 
-// fleet keeps sixteen replicas running. Half of them are of the earlier release, and half of each kind
-// share a subscription with a filter.
+// fleet keeps sixteen replicas of a mixed service running. Half of them are of earlier releases, and half of
+// each kind share subscriptions with a filter.
 type fleet struct {
 	events    [2]*os.File // of the replicas without and with the filter
 	processes [16]atomic.Pointer[os.Process]
@@ -73,7 +73,7 @@ type fleet struct {
 }
 
 func (f *fleet) keepRunning(ctx context.Context, i int, program, address string) {
-	words := []string{"faults fail", "faults fail filter"}[i/2%2] + []string{"", " tx"}[i/12]
+	words := []string{"mixed faults fail", "mixed faults fail filter"}[i/2%2] + []string{"", " tx"}[i/12]
 	for ctx.Err() == nil {
 		publish := map[bool]string{true: " publish"}[f.publishes.Load()]
 		cmd := exec.CommandContext(ctx, program, address, words+publish, fmt.Sprint(f.started.Add(1)*1_000_000), "3600000")
@@ -148,15 +148,18 @@ func checkAttempts(t *testing.T, events []fleetEvent) (retries int) {
 func TestFleetOfTwoReleasesOutlastsKillsCutsAndACrash(t *testing.T) {
 	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{})
-	today, earlier := buildWithBothLibraries(t, "bench/replica", release050)
-	programs := []string{today, earlier}
+	today, last := buildWithBothLibraries(t, "bench/replica", release060)
+	_, earlier := buildWithBothLibraries(t, "bench/replica", release050)
+	programs := []string{today, last, today, last, today, earlier, today, earlier}
 	box := must(tundish.Open(t.Context(), tundish.Options{Database: server.Address("fleet"), NoConfig: true}))
 	defer box.Close()
-	must(box.Subscribe(t.Context(), app.Subscribe{Name: "all", Subscriber: "reader", Rules: new(inbox.DefaultRules("jobs"))}))
+	for _, queue := range []string{"jobs", "jobs1", "jobs2", "jobs3", "jobs4"} {
+		must(box.Subscribe(t.Context(), app.Subscribe{Name: "all-" + queue, Subscriber: "reader", Rules: new(inbox.DefaultRules(queue))}))
+	}
 	read := map[int64]bool{}
 	await := func(what string, holds func() bool) {
 		t.Helper()
-		pull := app.Pull{Subscription: "all", Subscriber: "reader", MaxBytes: 1 << 24, Whole: func(item inbox.Item) { read[item.ID] = true }}
+		pull := app.Pull{Subscriber: "reader", MaxBytes: 1 << 24, Whole: func(item inbox.Item) { read[item.ID] = true }}
 		for end := time.Now().Add(3 * time.Minute); !holds(); time.Sleep(100 * time.Millisecond) { // nothing signals it
 			if _, err := box.Pull(t.Context(), pull, io.Discard); time.Now().After(end) {
 				t.Fatalf("gave up waiting until %s: %v", what, err)
@@ -176,7 +179,7 @@ func TestFleetOfTwoReleasesOutlastsKillsCutsAndACrash(t *testing.T) {
 	f.publishes.Store(true)
 	for i := range f.processes {
 		address := fmt.Sprintf("postgres://%s@%s/postgres?sslmode=disable&schema=fleet", pgtest.User, network.Addr())
-		supervisors.Go(func() { f.keepRunning(ctx, i, programs[i%2], address) })
+		supervisors.Go(func() { f.keepRunning(ctx, i, programs[i%len(programs)], address) })
 	}
 	kill := func(i int) {
 		if process := f.processes[i%len(f.processes)].Load(); process != nil {
