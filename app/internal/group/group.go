@@ -45,8 +45,9 @@ type Group[T any] struct {
 	// single request. Each request is then repeated alone.
 	Commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
 	// Shortcut is optional. It is tried before Commit whenever ShortcutIsOpen returns true. It gets its
-	// requests before any lock is taken, so it must not wait long. If it returns false and no error, the
-	// calls queue again, and Commit stores them.
+	// requests before any lock is taken, so its context ends if one of their calls gives up during a long
+	// wait. If it returns false and no error, the calls queue again. Commit then stores them, unless the
+	// context had ended.
 	Shortcut       func(ctx context.Context, requests []T) (stored bool, err error)
 	ShortcutIsOpen func() bool
 	// Yield makes the leader of a shared transaction yield the processor before it takes the queued
@@ -166,7 +167,7 @@ func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err err
 			c.result <- outcome
 		}
 	}()
-	rolledBack, err := g.commitOrShortcut(txCtx, sync.OnceValue(func() (requests []T) {
+	rolledBack, err := g.commitOrShortcut(txCtx, sync.OnceValue(func() []*groupCall[T] {
 		if g.Yield {
 			g.yielder.yield()
 		}
@@ -177,10 +178,7 @@ func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err err
 				cancel(context.Cause(leaderCtx))
 			})
 		}
-		for _, c := range calls {
-			requests = append(requests, c.request)
-		}
-		return requests
+		return calls
 	}))
 	outcome = err
 	if rolledBack && len(calls) > 1 {

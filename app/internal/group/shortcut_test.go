@@ -48,3 +48,49 @@ func TestCallsQueueAgainAfterTheShortcutAndCanBeWithdrawn(t *testing.T) {
 		}
 	})
 }
+
+// Rules: LIB-1.2, PG-6.14
+func TestCallThatGivesUpLeavesAWaitingShortcutAndTheOthersTryItAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var stored []int
+		lockIsFree := time.Now().Add(4 * time.Second)
+		g := &Group[int]{
+			ShortcutIsOpen: func() bool { return true },
+			Shortcut: func(ctx context.Context, requests []int) (bool, error) {
+				wait := time.Until(lockIsFree)
+				if requests[0] == 0 {
+					wait = time.Millisecond
+				}
+				select {
+				case <-ctx.Done():
+					return false, nil
+				case <-time.After(wait):
+				}
+				stored = append(stored, requests...)
+				return true, nil
+			},
+			Commit: func(ctx context.Context, take func() []int) (bool, error) {
+				if ctx.Err() == nil {
+					t.Errorf("the calls %v did without the shortcut", take())
+				}
+				return false, ctx.Err()
+			},
+		}
+		var all sync.WaitGroup
+		for request, patience := range []time.Duration{time.Hour, time.Hour, 2 * time.Second, time.Hour} {
+			all.Go(func() {
+				ctx, cancel := context.WithTimeout(t.Context(), patience)
+				defer cancel()
+				began := time.Now()
+				if err := g.Do(ctx, request, 1, 1); (err != nil) != (request == 2) || time.Since(began) > patience {
+					t.Errorf("call %d returned %v after %v", request, err, time.Since(began))
+				}
+			})
+			synctest.Wait()
+		}
+		all.Wait()
+		if slices.Sort(stored); !slices.Equal(stored, []int{0, 1, 3}) {
+			t.Errorf("the shortcut has stored %v", stored)
+		}
+	})
+}

@@ -21,9 +21,6 @@ type Call struct {
 // Transaction is a one-shot transaction.
 type Transaction struct {
 	Calls []Call // at least one
-	// Patience limits the wait for a connection and for the lock. After that, the outcome is not an
-	// error, but [NotSent] or [RolledBack]. With 0, the usual limits apply.
-	Patience time.Duration
 	// MaxDelay is how long the times in the arguments stay good. If the transaction gets the lock later, it
 	// is [RolledBack] (PG-5.1). The usual wait for the lock is the default and the maximum.
 	MaxDelay time.Duration
