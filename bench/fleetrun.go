@@ -34,11 +34,17 @@ type fleetRun struct {
 // warmUp is the time that is not counted. Replicas start one after the other, because the first transactions
 // of each hold the lock across round trips, and each new connection makes its plans under the lock.
 func (r *fleetRun) warmUp() time.Duration {
-	return time.Second + time.Duration(r.replicas)*time.Second/4
+	forEach := time.Second / 4
+	if r.isMixed() { // each has several subscriptions
+		forEach *= 3
+	}
+	return time.Second + time.Duration(r.replicas)*forEach
 }
 
+func (r *fleetRun) isMixed() bool { return strings.Contains(r.words, "mixed") }
+
 func (r *fleetRun) length() time.Duration {
-	if strings.Contains(r.words, "mixed") { // its delayed jobs come in waves
+	if r.isMixed() { // its delayed jobs come in waves
 		return r.warmUp() + 5*fleetCounted
 	}
 	return r.warmUp() + fleetCounted

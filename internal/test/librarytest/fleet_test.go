@@ -159,7 +159,7 @@ func TestFleetOfTwoReleasesOutlastsKillsCutsAndACrash(t *testing.T) {
 	read := map[int64]bool{}
 	await := func(what string, holds func() bool) {
 		t.Helper()
-		pull := app.Pull{Subscriber: "reader", MaxBytes: 1 << 24, Whole: func(item inbox.Item) { read[item.ID] = true }}
+		pull := app.Pull{Due: true, Subscriber: "reader", MaxBytes: 1 << 24, Whole: func(item inbox.Item) { read[item.ID] = true }}
 		for end := time.Now().Add(3 * time.Minute); !holds(); time.Sleep(100 * time.Millisecond) { // nothing signals it
 			if _, err := box.Pull(t.Context(), pull, io.Discard); time.Now().After(end) {
 				t.Fatalf("gave up waiting until %s: %v", what, err)
