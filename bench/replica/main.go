@@ -239,7 +239,7 @@ func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
 		}
 	}
 	if r.does("mixed") {
-		time.Sleep(5*time.Millisecond + rand.N(45*time.Millisecond))
+		time.Sleep(5*time.Millisecond + rand.N(45*time.Millisecond)) // the job's work
 		if job%deadEvery == 3 {
 			err = tundish.Park(errors.New("it cannot succeed"))
 		}

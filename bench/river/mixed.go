@@ -40,7 +40,7 @@ func workMixed(_ context.Context, job *river.Job[event]) error {
 	if isPeriodic := job.Args.Number == 0; isPeriodic {
 		return nil
 	}
-	time.Sleep(5*time.Millisecond + rand.N(45*time.Millisecond))
+	time.Sleep(5*time.Millisecond + rand.N(45*time.Millisecond)) // the job's work
 	printEvent("handled", job.Args.Number)
 	if job.Args.Number%deadEvery == 0 {
 		return river.JobCancel(errors.New("it cannot succeed"))
