@@ -92,7 +92,7 @@ func ageItems(ctx context.Context, address string) error {
 	}
 	_, err = conn.Exec(ctx, fmt.Sprintf(`
 UPDATE item SET created = extract(epoch FROM now()) - %d + seq / 200 WHERE queue IN ('%[2]s1', '%[2]s2');
-INSERT INTO lease SELECT s.name, i.id, 'worker', created, created, 1, true FROM item AS i JOIN subscription AS s USING (queue) WHERE seq %% %d = 0;
+INSERT INTO lease SELECT s.name, i.id, 'worker', created - 1, created, 1, true FROM item AS i JOIN subscription AS s USING (queue) WHERE seq %% %d = 0;
 ANALYZE item, lease`, int(mixedMaxAge.Seconds()), queue, deadEvery))
 	return errors.Join(err, conn.Close(ctx))
 }
