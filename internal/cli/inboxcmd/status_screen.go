@@ -138,7 +138,7 @@ func (s screen) needsSection(level brevity, stops int) cli.Section {
 		section.Entries[i].Rank = -1
 	}
 	if level == inFull && slices.ContainsFunc(s.NeedsUser, func(f service.Finding) bool { return f.Work.EntryID != "" }) {
-		section.Foot = "  To set one aside until it changes: " + domain.Escape(s.env.CommandLine("ack", "--branch", "BRANCH")) + "\n"
+		section.Foot = "  To hide a branch until it changes: " + domain.Escape(s.env.CommandLine("ack", "--branch", "BRANCH")) + "\n"
 	}
 	return section
 }
