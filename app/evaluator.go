@@ -7,6 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobmail"
 	"github.com/tundish-go/tundish/internal/domain/stalebuild"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -84,7 +85,7 @@ func (e *evaluator) requiredKey() *string {
 // instead recorded as an error of the expression (PULL-15).
 func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (outcome evaluation, ok bool) {
 	outcome.result = inbox.Matched
-	ignored := item.Held() || e.wakingOnly && !item.Wakes()
+	ignored := item.Held() || e.wakingOnly && (!item.Wakes() || private.IsQuiet(ctx, item))
 	if ignored {
 		outcome.result = inbox.NotMatched
 	} else if e.filter != nil {

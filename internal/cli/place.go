@@ -49,7 +49,11 @@ func (env *Env) Sessions() *session.Registry {
 	folder, _ := env.hostsHome() // without one, no session is recorded
 	sessions := session.Open(folder, env.LocalPath(database), address.Is(database))
 	sessions.Release = env.Version
-	sessions.Sources.ReadFile = func() source.File { return config.ReadSources(env.userHome) }
+	compile := func(text string) error {
+		_, err := env.Expressions().Query(text)
+		return err
+	}
+	sessions.Sources.ReadFile = func() source.File { return config.ReadSources(env.userHome, compile) }
 	return sessions
 }
 

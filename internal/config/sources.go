@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"hash/fnv"
 	"io/fs"
@@ -20,8 +21,8 @@ import (
 const SourcesFile = "~/.config/tundish/sources.yml"
 
 // ReadSources reads the user's sources.yml, but does not parse it yet. The errors of the result's Parse are
-// *domain.Error values.
-func ReadSources(home func() (string, error)) source.File {
+// *domain.Error values. compile returns the mistake in a jq expression, if there is one.
+func ReadSources(home func() (string, error), compile func(string) error) source.File {
 	path, err := UnderHome(SourcesFile, home)
 	if err != nil { // without a home folder, there is no such file
 		return source.File{}
@@ -36,7 +37,7 @@ func ReadSources(home func() (string, error)) source.File {
 	digest := fnv.New64a()
 	_, _ = digest.Write(text) // it never fails
 	return source.File{Path: path, Digest: strconv.FormatUint(digest.Sum64(), 36), Parse: func() ([]source.Source, error) {
-		all, err := parseSources(path, text, home)
+		all, err := parseSources(path, text, home, compile)
 		if err != nil {
 			return nil, addInvisibleCharacterHint(err, text)
 		}
@@ -44,7 +45,7 @@ func ReadSources(home func() (string, error)) source.File {
 	}}
 }
 
-func parseSources(file string, text []byte, home func() (string, error)) (all []source.Source, err error) {
+func parseSources(file string, text []byte, home func() (string, error), compile func(string) error) (all []source.Source, err error) {
 	if len(text) > maxFileBytes {
 		return nil, value{file: file}.errorf("the file is longer than %d bytes, which is too long for a list of sources", maxFileBytes)
 	}
@@ -58,9 +59,23 @@ func parseSources(file string, text []byte, home func() (string, error)) (all []
 	err = root.forEachKey(func(name string, v value) error {
 		s, err := readSource(name, v, home)
 		all = append(all, s)
-		return err
+		if err != nil {
+			return err
+		}
+		return cmp.Or(checkExpression(s.JQ, v.child("jq"), compile), checkExpression(s.ID, v.child("id"), compile))
 	})
 	return all, err
+}
+
+// checkExpression checks that the text of v is empty, or can be compiled.
+func checkExpression(text string, v value, compile func(string) error) error {
+	if text == "" {
+		return nil
+	}
+	if err := compile(text); err != nil {
+		return v.errorf("%w", err)
+	}
+	return nil
 }
 
 // readSource reads one entry (SRC-1.2).

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -24,7 +23,7 @@ func savedSources(t *testing.T, home, text string) source.File {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return ReadSources(func() (string, error) { return home, nil })
+	return ReadSources(func() (string, error) { return home, nil }, compileJQ)
 }
 
 // Rules: SRC-1.1, SRC-1.2
@@ -32,7 +31,7 @@ func TestSourcesAreReadAsPeopleSaveThem(t *testing.T) {
 	const text = "issues:\n  to: app.claude\n  every: 1m\n  command: [~/bin/list, 7, '']\n  jq: .[]\n  id: .number\n  start: new\n" +
 		"  text: |\n    Fix each.\n    Then tell me.\ndeploy: {to: ops, every: 1h, text: Look.}\n"
 	home := t.TempDir()
-	if !ReadSources(func() (string, error) { return home, nil }).IsMissing() {
+	if !ReadSources(func() (string, error) { return home, nil }, compileJQ).IsMissing() {
 		t.Error("a missing file is there")
 	}
 	want := []source.Source{
@@ -82,6 +81,8 @@ func TestAWrongSourceIsNamedWithItsLineAndKey(t *testing.T) {
 		good + "  command: [curl https://example.com/SECRET]": ":4: a.command: the first word is not a program",
 		good + "  command: [./list SECRET]":                   `:4: a.command: "./list" is neither`,
 		good + "  command: [x]\n  id: .a":                     ":5: a.id: an id needs the key jq",
+		good + "  command: [x]\n  jq: .[":                     ":5: a.jq: the expression ends too early",
+		good + "  command: [x]\n  jq: .\n  id: nosuch":        ":6: a.id: ",
 		good + "  command: [x]\n  start: old":                 `:5: a.start: the text "old" is not a start`,
 		good + "  text: x\n" + good:                           ":5: a: the key was set in line 1 already",
 		"```yaml\n" + good + "```":                            "line 1 has the ``` of a Markdown block",
@@ -111,10 +112,13 @@ func TestTheGuidesEntriesAreValid(t *testing.T) {
 		t.Fatalf("%d entries, %v", len(entries), err)
 	}
 	for _, s := range entries {
-		for _, expression := range []string{s.JQ, s.ID} {
-			if _, err := jq.New().Query(cmp.Or(expression, ".")); err != nil || s.Warnings != nil {
-				t.Errorf("%s: %v, %q", s.Name, err, s.Warnings)
-			}
+		if s.Warnings != nil {
+			t.Errorf("%s: %q", s.Name, s.Warnings)
 		}
 	}
+}
+
+func compileJQ(text string) error {
+	_, err := jq.New().Query(text)
+	return err
 }

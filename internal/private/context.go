@@ -17,6 +17,7 @@ type (
 	notesKey     struct{}
 	allowanceKey struct{}
 	cleanupKey   struct{}
+	quietKey     struct{}
 )
 
 // WithUrgency tells a store that a lease depends on the calls with the returned context, from start
@@ -89,6 +90,18 @@ func Allowance(ctx context.Context, sub inbox.Subscription, now int64) jobs.Allo
 		return allowance(sub, now)
 	}
 	return jobs.Allowance{}
+}
+
+// WithQuietItems names further items that wake no session, for a watcher of waking mail that looks with the returned
+// context. A watcher caches its results, so each of its looks needs the same function.
+func WithQuietItems(ctx context.Context, isQuiet func(inbox.Item) bool) context.Context {
+	return context.WithValue(ctx, quietKey{}, isQuiet)
+}
+
+// IsQuiet reports whether the function that was given to [WithQuietItems] names an item.
+func IsQuiet(ctx context.Context, item inbox.Item) bool {
+	isQuiet, ok := ctx.Value(quietKey{}).(func(inbox.Item) bool)
+	return ok && isQuiet(item)
 }
 
 // WithTestCleanup says that the inbox that is opened with the returned context ends with a test. If it has an

@@ -123,6 +123,8 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	case len(reader.Sessions) > 0:
 		s.recordBlocker(sent, rules.Closed)
 		return Sent{Sent: sent, Notes: []string{closedNote(sent.To, reader)}}
+	case sent.Unknown && s.Sessions.Sources.HasSender(sent.To):
+		return Sent{Sent: sent, Notes: []string{sent.To + " is a source, so nobody reads this message; write to an agent or to your user"}, IsStray: true}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // the user's name is valid even if unused
 		agents, _ := s.Inbox.Agents(ctx) // after an error, the note suggests no name
 		return Sent{Sent: sent, Notes: unknownRecipientNote(sent, agents), IsStray: true}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/sources"
 )
 
 // SourceFindings returns the faults of sources, of which the user is notified (SRC-6.1). They quote nothing that a
@@ -27,8 +28,31 @@ func SourceFindings(sessions *session.Registry) (findings []Finding) {
 		case runs.IsSlowed():
 			add("slowed "+runs.Name, Attention,
 				fmt.Sprintf("the source %s had news in %d runs in a row, so it now runs only every %d minutes", runs.Name, source.NoisyRuns, source.SlowedPause/60),
-				"if its events only look new, give it an id in sources.yml that stays the same")
+				"if the same events come again, their id changes between runs; correct that in sources.yml, or else select fewer events")
 		}
 	}
 	return findings
+}
+
+// StallFindings returns the sources that nothing starts. They notify nobody, because the user may have turned waking
+// off, or may be about to open the recipient's first session (SRC-6.3).
+func StallFindings(all []sources.Status) (findings []Finding) {
+	for _, s := range all {
+		if s.IsStalled {
+			cause, remedy := ExplainStall(s)
+			findings = append(findings, Finding{
+				About: AboutSource, Weight: Attention, Command: []string{"sources"},
+				Text: "the source " + s.Name + " does not run, because " + cause, Remedy: remedy,
+			})
+		}
+	}
+	return findings
+}
+
+// ExplainStall says why nothing starts a stalled source, and what helps.
+func ExplainStall(s sources.Status) (cause, remedy string) {
+	if s.Recipient == source.Unknown {
+		return "no session on this machine is known as " + s.To, "start that session, or correct the recipient in sources.yml; tundish agents lists the names"
+	}
+	return s.To + " has no waiter that starts it", "run tundish init --wake unless you have, and type a prompt in that session"
 }

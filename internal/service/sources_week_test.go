@@ -161,7 +161,8 @@ func (w *week) run(m *machine, name string) {
 		listed = w.open
 		return w.listIssues(m, &listed) //nolint:contextcheck // the other machine may run meanwhile
 	}
-	if _, err := runner.Run(w.Context(), w.inbox, true); err == nil {
+	withInbox := func(_ context.Context, do func(*app.Inbox) error) error { return do(w.inbox) }
+	if _, err := runner.Run(w.Context(), withInbox, true); err == nil {
 		for _, number := range listed {
 			w.listed[number]++
 			w.wasEmpty = false

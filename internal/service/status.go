@@ -133,7 +133,9 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	}
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
-	status := StatusOf(all, present, slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions))...)
+	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
+	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions), StallFindings(sources))
+	status := StatusOf(all, present, findings...)
 	status.Branches, status.SetAside = report.branches, report.setAside
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)

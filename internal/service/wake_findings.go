@@ -90,16 +90,27 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		explainJobs(&finding, s, prompt)
 	case rules.NotInOnly:
 		say(prompt+", or add it to --only in the hook that runs tundish wake", "%s does not wake %s, because --only leaves it out", s.Detail, s.Name)
-	case rules.RateLimit:
-		say("it can wake again at "+until+"; before that, "+prompt, "mail has woken %s %d times in an hour; further mail waits for its next turn", s.Name, inbox.MaxWakes)
-	case rules.Batched:
-		say("it wakes at "+until+"; init --wake --every sets the pause", "mail for %s waits, because it was woken a moment ago", s.Name)
+	case rules.RateLimit, rules.SourcesLimit, rules.Batched:
+		explainPacing(say, s, until, prompt)
 	case rules.ScreenUnknown:
 		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", s.Name)
 	default:
 		explainWaiter(say, s, until, prompt)
 	}
 	return finding
+}
+
+// explainPacing says how earlier wake-ups hold back a session's mail. Its arguments are those of explainWaiter.
+func explainPacing(say func(remedy, format string, args ...any), s session.BlockedSession, until, prompt string) {
+	switch s.Reason {
+	case rules.RateLimit:
+		say("it can wake again at "+until+"; before that, "+prompt, "mail has woken %s %d times in an hour; further mail waits for its next turn", s.Name, inbox.MaxWakes)
+	case rules.SourcesLimit:
+		say("it wakes at "+until+", or comes with the next turn; other mail still wakes it",
+			"mail from sources waits for %s, because it was woken at least %d times in an hour", s.Name, rules.MaxWakesForSources)
+	case rules.Batched:
+		say("it wakes at "+until+"; init --wake --every sets the pause", "mail for %s waits, because it was woken a moment ago", s.Name)
+	}
 }
 
 // explainJobs completes the finding for a session that gets no further jobs.

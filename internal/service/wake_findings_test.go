@@ -20,6 +20,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.UsageLimit: {"limited until 03:00", Attention}, rules.Busy: {"busy", Transient}, rules.NoWaiter: {"no waiter", Transient},
 		rules.NotInOnly: {"--only", Transient}, rules.Batched: {"a moment ago", Transient}, rules.ScreenUnknown: {"which conversation", Transient},
 		rules.FolderGone: {"removed on 2026-12-16", Attention}, rules.RateLimit: {"60 times", Attention},
+		rules.SourcesLimit: {"mail from sources waits", Transient},
 		rules.LoginRefused: {"login has expired", Wrong}, rules.NoCredit: {"names no reset", Wrong}, rules.APIError: {"failed (DETAIL)", Wrong},
 		rules.AwaitsRepeat: {"has ended its turn", Transient}, rules.Paused: {"paused", Transient}, rules.WakingOff: {"waking is off", Transient},
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},

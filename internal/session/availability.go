@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/process"
 )
@@ -45,6 +46,9 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	}
 
 	coming := r.comingMail(ctx, in, s, f.Waiter.Only, now)
+	if f.SourcesBlocker().Reason != "" {
+		coming.items = slices.DeleteFunc(slices.Clone(coming.items), source.HasSent)
+	}
 	return Availability{
 		MayGoOn: len(coming.items) > 0 || r.hasFailedMail(s) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
 		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),

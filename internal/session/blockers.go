@@ -152,9 +152,14 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 	add(rules.Stoppage(f))
 	add(f.JobsBlocker())
 	for _, sub := range mail {
-		if readsSubscription(s, sub, nil) {
-			add(r.blockerFor(f, sub))
+		if !readsSubscription(s, sub, nil) {
+			continue
 		}
+		blocker := r.blockerFor(f, sub)
+		if blocker.Reason == "" && inbox.MailboxOwner(sub.Name) != "" { // any other message would not stay unread
+			blocker = f.SourcesBlocker()
+		}
+		add(blocker)
 	}
 	// Some blockers are reported even without mail. To find them, ask what would block a message,
 	// and what would block the news of a branch.

@@ -1,12 +1,17 @@
 package session
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/domain/source"
 )
 
@@ -37,7 +42,7 @@ func TestOnlyItsRecipientsStartASourceAndTheyParseTheFileOnce(t *testing.T) {
 
 	runner, err := d.Sources.Runner("own", nil)
 	d.must(err)
-	_, err = runner.Run(t.Context(), d.inbox, true)
+	_, err = runner.Run(t.Context(), d.withInbox, true)
 	d.must(err)
 	d.is(due(app), "shared")
 	d.define("2", own)
@@ -67,4 +72,87 @@ func TestAMissingWaiterNotifiesIfASourceWaitsForIt(t *testing.T) {
 			t.Errorf("with a source for %s, %d sessions notify", to, got)
 		}
 	}
+}
+
+func (d desk) withInbox(_ context.Context, do func(*app.Inbox) error) error { return do(d.inbox) }
+
+// Rules: SRC-5.2, SRC-5.5
+func TestARunFailsWithoutItsDatabaseOrItsEntry(t *testing.T) {
+	d := newDesk(t)
+	d.define("1", source.Source{Name: "issues", To: "app.claude", Every: 3600, Command: []string{"list"}})
+	file := d.Sources.ReadFile()
+	d.Sources.ReadFile = func() source.File { return file }
+	runner, err := d.Sources.Runner("issues", nil)
+	d.must(err)
+	_, err = runner.Run(t.Context(), func(context.Context, func(*app.Inbox) error) error { return errors.New("no database") }, true)
+	if runs := d.Records.SourceSchedule().Of("issues"); err == nil || runs.Error != "no database" || runs.IsDue(time.Now().Unix()) {
+		t.Errorf("%v: %+v", err, runs)
+	}
+
+	runner.Output = func(context.Context) ([]byte, error) { file = source.File{}; return []byte("late"), nil }
+	if id, err := runner.Run(t.Context(), d.withInbox, false); id != 0 || err == nil {
+		t.Errorf("the removed source has sent %d: %v", id, err)
+	}
+}
+
+// Rules: SRC-2.4
+func TestSourcesLeaveHalfOfTheWakeUpsToOtherMail(t *testing.T) {
+	d := newDesk(t)
+	d.clock.now = time.Now()
+	w := d.claude(d.clone("app", "me/app", "fix"), "app.claude")
+	d.has(w.woken(), "")
+	wasWoken := func(times int) {
+		for range times {
+			d.must(w.waiter.SaveWakeUp(d.clock.Now()))
+		}
+	}
+	report := func(text string) {
+		sender := "source:issues"
+		_, err := d.inbox.Publish(t.Context(), app.Message{Queue: "mail:app.claude", Key: &sender, Payload: inbox.Message{From: sender, Text: text}.JSON()})
+		d.must(err)
+	}
+	wasWoken(rules.MaxWakesForSources - 1)
+	report("First.")
+	d.has(w.woken(), "First.")
+	w.fire("Stop")
+	report("Second.")
+	d.has(w.woken(), "")
+
+	overview, err := d.inbox.FilteredOverview(t.Context())
+	d.must(err)
+	if blocked := d.BlockedSessions(t.Context(), overview, d.clock.Now()); len(blocked) != 1 || blocked[0].Reason != rules.SourcesLimit {
+		t.Errorf("status says %+v", blocked)
+	}
+	if coming := d.Availability(t.Context(), d.inbox, w.waiter.session, d.clock.Now()).Mail; len(coming) > 0 {
+		t.Errorf("%d items are said to wake the session", len(coming))
+	}
+
+	d.send("app.claude", "Urgent.")
+	mail := w.woken()
+	d.has(mail, "Urgent.")
+	d.has(mail, "Second.")
+	w.fire("Stop")
+	report("Third.")
+	d.has(w.woken(), "")
+	d.clock.sleep(time.Hour)
+	d.has(w.woken(), "Third.")
+}
+
+// Rules: SRC-6.3, SRC-7.1
+func TestASourceThatNothingStartsIsStalledUnlessItsSessionIsClosed(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "fix"), "app.claude")
+	expect := func(to string, want source.Recipient) {
+		t.Helper()
+		d.define(to, source.Source{Name: "issues", To: to})
+		if all, err := d.Sources.List(); err != nil || all[0].Recipient != want || all[0].IsStalled != (want != source.Closed) {
+			t.Errorf("%s: %+v, %v", to, all, err)
+		}
+	}
+	expect("app.claude", source.Open)
+	expect("app.claud", source.Unknown)
+	w.kill()
+	expect("app.claude", source.Closed)
+	d.Sweep(t.Context(), d.inbox)
+	expect("app.claude", source.Closed)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/history"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
@@ -37,6 +38,7 @@ type Waiter struct {
 	follower           reconcile.Follower
 	sharers            *rules.KnownSessions // the sessions that share its branch subscriptions; empty while there is no mail
 	allMail, readyMail *app.Watcher         // all mail that can wake this session, and the part that wakes it now
+	readyOtherMail     *app.Watcher         // readyMail without the mail of sources
 	facts              rules.Facts          // the facts by which readyMail filters
 	nextBlocker        rules.WakeBlocker    // of the blockers that readyMail has met, the one that ends first
 	shown              string               // the conversation on the screen
@@ -223,22 +225,40 @@ func (w *Waiter) wakesWhenReady(sub inbox.Subscription, only []string) bool {
 // nextBlocker.
 func (w *Waiter) wakesNow(sub inbox.Subscription) bool {
 	blocker := w.registry.blockerFor(w.facts, sub)
-	if blocker.Reason == "" {
-		return true
+	if blocker.Reason != "" {
+		w.noteBlocker(blocker)
 	}
+	return blocker.Reason == ""
+}
+
+func (w *Waiter) noteBlocker(blocker rules.WakeBlocker) {
 	endsSooner := !blocker.Until.IsZero() && blocker.Until.Before(w.nextBlocker.Until)
 	if w.nextBlocker.Until.IsZero() || endsSooner {
 		w.nextBlocker = blocker
 	}
-	return false
 }
 
 func (w *Waiter) createWatchers(in *app.Inbox) (err error) {
 	if w.allMail, err = in.WatchWaking(wakingPull(w.session, func(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, w.Only) })); err != nil {
 		return err
 	}
-	w.readyMail, err = in.WatchWaking(wakingPull(w.session, func(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, w.Only) && w.wakesNow(sub) }))
+	ready := wakingPull(w.session, func(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, w.Only) && w.wakesNow(sub) })
+	if w.readyMail, err = in.WatchWaking(ready); err != nil {
+		return err
+	}
+	w.readyOtherMail, err = in.WatchWaking(ready)
 	return err
+}
+
+// findReady returns the mail that wakes the session now, and updates nextBlocker.
+func (w *Waiter) findReady(ctx context.Context) (app.Pending, error) {
+	ready, err := w.readyMail.Look(ctx)
+	blocker := w.facts.SourcesBlocker()
+	if ready.Items == 0 || blocker.Reason == "" {
+		return ready, err
+	}
+	w.noteBlocker(blocker)
+	return w.readyOtherMail.Look(private.WithQuietItems(ctx, source.HasSent))
 }
 
 // wakeUnlessBlocked wakes the session for its mail, or records why it cannot. During a turn, hooks
@@ -260,7 +280,7 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 		if w.wakesNow(mailboxOf(w.session)) {
 			return w.wake(ctx, in, mail.key, nil)
 		}
-	} else if ready, err := w.readyMail.Look(ctx); err != nil {
+	} else if ready, err := w.findReady(ctx); err != nil {
 		return app.Rest, err
 	} else if ready.Items > 0 {
 		return w.wake(ctx, in, mail.key, []int64{ready.First})

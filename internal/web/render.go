@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/web/markdown"
@@ -187,6 +188,7 @@ func placeholderHint(command string) string {
 func templateFuncs(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
 		"until":    func(at time.Time) string { return humanize.Clock(at.Unix(), now().Local()) },
+		"isSource": source.IsSender,
 		"span":     humanize.Span,
 		"count":    func(n any, thing string) string { return humanize.Count(toInt64(n), thing) },
 		"clock":    func(at int64) string { return humanize.Clock(at, now()) },

@@ -17,6 +17,9 @@ func TestThePageOffersNoAnswerToASource(t *testing.T) {
 		if text := r.get(fmt.Sprint("/item?id=", id)); strings.Contains(text, `action="/do/reply"`) != wantsForm {
 			t.Errorf("with the key %s: %s", key, text)
 		}
+		if text := r.get(fmt.Sprint("/item?id=", id)) + r.get("/history"); !wantsForm && strings.Contains(text, "/agent?name=source") {
+			t.Errorf("a link leads to a form: %s", text)
+		}
 	}
 }
 

@@ -8,10 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session/sources"
 )
 
@@ -26,7 +27,8 @@ command, it is a timer. It runs while its recipient has an open session on this
 machine. "tundish docs how-to-sources" has entries to copy.
 
 For each source, the list shows the recipient, the last run, the number of events
-that the last successful run has listed, and any error. Its layout may change.
+that the last successful run has listed, any error or warning, and why it does not
+run. Its layout may change.
 
 Exits 2 if the file is wrong.`,
 		Example: "  tundish sources\n  tundish sources run issues --dry-run",
@@ -56,6 +58,11 @@ func printSources(env *cli.Env, all []sources.Status, now int64) {
 		if s.Error != "" {
 			notes = []string{humanize.Count(s.Failures, "failure") + ": " + s.Error}
 		}
+		if s.IsStalled {
+			cause, remedy := service.ExplainStall(s)
+			notes = append(notes, cause+"; "+remedy)
+		}
+		notes = append(notes, s.Warnings...)
 		table.Rows, table.Notes = append(table.Rows, row), append(table.Notes, notes)
 	}
 	if env.Tabular() {
@@ -71,7 +78,9 @@ func stateOfSource(s sources.Status, now int64) string {
 	switch {
 	case s.IsRunning:
 		return "running"
-	case !s.HasSession:
+	case s.IsStalled:
+		return "does not run"
+	case s.Recipient != source.Open:
 		return "waits for a session"
 	case s.IsDue(now):
 		return "due"
@@ -114,13 +123,14 @@ A run that fails exits 1, and sends and forgets nothing.`,
 			if isDry {
 				return previewSource(ctx, env, runner)
 			}
-			return env.WithInbox(ctx, func(in *app.Inbox) error {
-				id, err := runner.Run(ctx, in, onlyIfDue)
-				if id != 0 {
-					env.Print("%d\n", id)
-				}
+			if _, _, err := env.Configuration(); err != nil { // without it, the place of the records is unknown
 				return err
-			})
+			}
+			id, err := runner.Run(ctx, env.WithInbox, onlyIfDue)
+			if id != 0 {
+				env.Print("%d\n", id)
+			}
+			return err
 		},
 	}
 	cmd.Flags().BoolVar(&isDry, "dry-run", false, "print the message as if everything were new, and store nothing")

@@ -106,6 +106,7 @@ func (e Entry) blockerWords() string {
 		"dialog":                      "it was waiting at a dialog",
 		"usage limit":                 "it had hit a usage limit",
 		heldRateLimit:                 "it had reached the limit of wake-ups in an hour",
+		"limit for sources":           "it had been woken too often in an hour for the mail of sources to wake it",
 		heldBatched:                   "it had just been woken",
 		"notice failed":               "the notice to its host had failed",
 		"notice ignored":              "three notices had brought it no mail; it stays so until you type a prompt",

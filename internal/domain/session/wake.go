@@ -39,7 +39,8 @@ const (
 	NotInOnly     Reason = "not in --only" // the waiter's flag --only leaves out the subscription
 	NoticeFailed  Reason = "notice failed"
 	RateLimit     Reason = "rate limit"
-	Batched       Reason = "batched" // too little time has passed since the last wake-up
+	SourcesLimit  Reason = "limit for sources" // only the mail of sources waits
+	Batched       Reason = "batched"           // too little time has passed since the last wake-up
 	ScreenUnknown Reason = "screen unknown"
 )
 
@@ -159,4 +160,20 @@ func (f Facts) pacingBlocker(urgent bool) WakeBlocker {
 // atRateLimit reports whether the session has used up its wake-ups for the hour.
 func (w Waiter) atRateLimit(now time.Time) bool {
 	return inbox.NextWake(w.Woken, now.UnixMilli(), true, 0)-now.UnixMilli() > inbox.WakePause
+}
+
+// MaxWakesForSources is the number of wake-ups in an hour from which the mail of sources causes no more. The rest
+// is kept for messages, builds and jobs.
+const MaxWakesForSources = inbox.MaxWakes / 2
+
+// SourcesBlocker returns what keeps the mail of sources from waking a session that other mail would wake, or the
+// zero value (SRC-2.4).
+func (f Facts) SourcesBlocker() WakeBlocker {
+	now := f.Now.UnixMilli()
+	isOld := func(at int64) bool { return at > now || at <= now-inbox.WakeHour }
+	recent := slices.DeleteFunc(slices.Sorted(slices.Values(f.Waiter.Woken)), isOld)
+	if len(recent) < MaxWakesForSources {
+		return WakeBlocker{}
+	}
+	return WakeBlocker{Reason: SourcesLimit, Until: time.UnixMilli(recent[len(recent)-MaxWakesForSources] + inbox.WakeHour)}
 }

@@ -91,3 +91,18 @@ func TestANeighborHoldsItsNameWhileItShowsSignsOfLife(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SRC-2.4
+func TestSourcesWakeASessionOnlyBelowHalfOfItsLimit(t *testing.T) {
+	now := time.UnixMilli(1_800_000_000_000)
+	for oldest, wait := range map[time.Duration]time.Duration{-time.Minute: 0, 50 * time.Minute: 10 * time.Minute, time.Hour: 0} {
+		woken := append(slices.Repeat([]int64{now.UnixMilli()}, inbox.MaxWakes/2-1), now.Add(-oldest).UnixMilli())
+		var want WakeBlocker
+		if wait > 0 {
+			want = WakeBlocker{Reason: SourcesLimit, Until: now.Add(wait)}
+		}
+		if got := (Facts{Now: now, Waiter: Waiter{Woken: woken}}).SourcesBlocker(); got != want {
+			t.Errorf("with the thirtieth wake-up %v ago: %+v", oldest, got)
+		}
+	}
+}

@@ -38,16 +38,20 @@ type Memory struct {
 	// Known has the hash of each id that is not new. The value says since when the id is missing, and is 0 while it
 	// is listed. After a successful run of a command, Known is not nil.
 	Known map[string]int64 `json:"known,omitzero"`
+	// Backlog is a hash of the new ids for which the last message had no room. It is empty if there were none.
+	Backlog string `json:"backlog,omitzero"`
 
 	Timer    periodic.Progress `json:"timer,omitzero"`
+	Every    int64             `json:"every,omitzero"`     // the interval by which Timer.Due was set
 	LastTick int64             `json:"last_tick,omitzero"` // the item id of a timer's last message
 }
 
 // Plan is what a successful run must store, all in one transaction.
 type Plan struct {
-	Memory   Memory
-	Message  string  // the text to send; empty for none
-	Withdraw []int64 // earlier messages, unless they have been read
+	Memory    Memory
+	Message   string  // the text to send; empty for none
+	Withdraw  []int64 // earlier messages, unless they have been read
+	IsBacklog bool    // nothing is new, except what the last message had no room for
 }
 
 // Next returns the plan of a run at now that has listed some events. A timer lists none (SRC-2, SRC-3).
@@ -58,17 +62,32 @@ func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 	isBaseline := s.OnlyNew && m.Known == nil
 	known := make(map[string]int64, len(listed))
 	var news batch
+	var sent, left []string
 	for _, event := range listed {
 		id := hash(event.ID)
 		_, wasKnown := m.Known[id]
 		_, isRepeated := known[id]
-		if wasKnown || isRepeated || isBaseline || news.add(event) {
+		switch {
+		case wasKnown || isRepeated || isBaseline:
 			known[id] = 0
+		case news.add(event):
+			known[id], sent = 0, append(sent, id)
+		default:
+			left = append(left, id)
 		}
 	}
+	isBacklog := m.Backlog != "" && m.Backlog == hashOfSet(slices.Concat(sent, left))
 	addMissing(known, m.Known, now)
-	m.Known = known
-	return Plan{Memory: m, Message: news.message(s.Text)}
+	m.Known, m.Backlog = known, hashOfSet(left)
+	return Plan{Memory: m, Message: news.message(s.Text), IsBacklog: isBacklog}
+}
+
+// hashOfSet returns a hash of some ids in any order, or "" if there are none.
+func hashOfSet(ids []string) string {
+	if len(ids) == 0 {
+		return ""
+	}
+	return hash(strings.Join(slices.Compact(slices.Sorted(slices.Values(ids))), " "))
 }
 
 // Preview returns the text that a run would send if everything were new, and a timer were due.
@@ -94,9 +113,12 @@ func addMissing(known, before map[string]int64, now int64) {
 
 // tick is Next for a timer.
 func (s Source) tick(m Memory, now int64) Plan {
+	if m.Every != 0 { // an edited interval counts from the last tick too
+		m.Timer.Due += s.Every - m.Every
+	}
 	every := periodic.Schedule(func(t time.Time) time.Time { return time.Unix(t.Unix()+s.Every, 0) })
 	next, _ := every.Next(m.Timer, now) // only a schedule that does not advance fails
-	m.Timer = next.Progress
+	m.Timer, m.Every = next.Progress, s.Every
 	plan := Plan{Memory: m}
 	if next.IsDue {
 		plan.Message = s.Text

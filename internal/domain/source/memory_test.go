@@ -176,3 +176,34 @@ func TestOnlyMailWithItsSenderAsKeyIsFromASource(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SRC-3.3
+func TestAnEditedIntervalCountsFromTheLastTick(t *testing.T) {
+	memory := stored(t, Source{Every: 600, Text: "Look."}.Next(Memory{}, nil, start).Memory)
+	for _, row := range []struct {
+		every, at int64
+		ticks     bool
+	}{{hour, 700, false}, {hour, hour, true}, {60, 59, false}, {60, 60, true}} {
+		if plan := (Source{Every: row.every, Text: "Look."}).Next(memory, nil, start+row.at); plan.Message != "" != row.ticks {
+			t.Errorf("%+v: %+v", row, plan)
+		}
+	}
+}
+
+// Rules: SRC-4.3
+func TestOnlyAnUnchangedRestIsABacklog(t *testing.T) {
+	s, memory := Source{Command: []string{"list"}}, Memory{}
+	for _, row := range []struct {
+		ids  string
+		want bool
+	}{{"a b c d", false}, {"d b c b a", true}, {"a b c d e", false}, {"a b c d e", true}, {"e", true}, {"e", false}, {"f", false}} {
+		listed := events(strings.Fields(row.ids)...)
+		for i := range listed {
+			listed[i].Text = strings.Repeat("x", maxQuoteBytes*2/3) // a message has room for one
+		}
+		plan := s.Next(memory, listed, start)
+		if memory = stored(t, plan.Memory); plan.IsBacklog != row.want {
+			t.Errorf("%s: a backlog: %v", row.ids, plan.IsBacklog)
+		}
+	}
+}

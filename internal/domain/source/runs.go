@@ -11,6 +11,7 @@ const (
 	maxRetryPause = 5 * 60
 	failingRuns   = 3
 	overdueAfter  = 10 // a working waiter has started a due source by then
+	stalledAfter  = 30 // also on a busy machine
 )
 
 // Runs is what one machine knows about the runs of a source. A source that has never run is due.
@@ -40,6 +41,27 @@ func (r Runs) IsFailing() bool { return r.Failures >= failingRuns }
 
 // IsSlowed reports whether the source runs less often than its entry says.
 func (r Runs) IsSlowed() bool { return r.NewsRuns >= NoisyRuns }
+
+// Recipient says what one machine knows about the sessions that read a source's mail.
+type Recipient uint8
+
+// The values of Recipient.
+const (
+	Unknown Recipient = iota // no session has its name or role
+	Closed
+	Open
+)
+
+// IsStalled reports whether nothing starts a source, for another reason than a closed session. savedAt is when
+// sources.yml was last saved, which may have made the source due (SRC-6.3).
+func (r Runs) IsStalled(to Recipient, savedAt, now int64) bool {
+	if r.IsRunning || to == Closed {
+		return false
+	}
+	wasJustSaved := savedAt <= now && now < savedAt+stalledAfter
+	mayStartSoon := to == Open && wasJustSaved
+	return now >= r.Due+stalledAfter && !mayStartSoon
+}
 
 // Action is what the keeper does about a source.
 type Action uint8
@@ -86,6 +108,7 @@ type Outcome struct {
 	Error     string // empty after a success
 	Listed    int64
 	HasSent   bool
+	IsBacklog bool  // see Plan
 	UntilTick int64 // the time until a timer's next tick
 }
 
@@ -101,10 +124,10 @@ func (r Runs) End(s Source, o Outcome, now int64) Runs {
 	}
 
 	r.Failures, r.Listed = 0, o.Listed
-	if mayFlood := !s.IsTimer() && s.Every < SlowedPause; mayFlood && o.HasSent {
-		r.NewsRuns++
-	} else {
+	if mayFlood := !s.IsTimer() && s.Every < SlowedPause; !mayFlood || !o.HasSent {
 		r.NewsRuns = 0
+	} else if !o.IsBacklog {
+		r.NewsRuns++
 	}
 	switch {
 	case s.IsTimer():

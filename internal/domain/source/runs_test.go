@@ -57,6 +57,8 @@ func TestThePauseAfterARun(t *testing.T) {
 	})
 	row("the tenth run with news", result{SlowedPause, true}, nil)
 	row("the ninth", result{600, false}, func(f *facts) { f.newsRuns-- })
+	row("only a backlog", result{600, false}, func(f *facts) { f.IsBacklog = true })
+	row("a backlog of a slowed source", result{SlowedPause, true}, func(f *facts) { f.IsBacklog, f.newsRuns = true, NoisyRuns })
 	row("no news", result{600, false}, func(f *facts) { f.HasSent, f.newsRuns = false, 50 })
 	row("slow enough already", result{SlowedPause, false}, func(f *facts) { f.Every = SlowedPause })
 	row("a timer", result{40, false}, func(f *facts) { f.Command, f.UntilTick = nil, 40 })
@@ -109,4 +111,22 @@ func TestOnlyAnEditedEntryStartsAfresh(t *testing.T) {
 	if r = r.End(old, Outcome{Error: "no"}, start); !r.IsDue(start) || r.IsRunning || r.Error != "" {
 		t.Errorf("after the end of the old entry's run: %+v", r)
 	}
+}
+
+// Rules: SRC-6.3
+func TestWhenASourceIsStalled(t *testing.T) {
+	type facts struct {
+		Runs
+		to      Recipient
+		savedAt int64
+	}
+	row := table.Of(t, facts{Runs{Due: start - 30}, Open, start - 30}, func(f facts) bool { return f.IsStalled(f.to, f.savedAt, start) })
+	row("long overdue", true, nil)
+	row("late", false, func(f *facts) { f.Due++ })
+	row("running", false, func(f *facts) { f.IsRunning = true })
+	row("closed", false, func(f *facts) { f.to = Closed })
+	row("just saved", false, func(f *facts) { f.savedAt++ })
+	row("saved by a wrong clock", true, func(f *facts) { f.savedAt = start + hour })
+	row("just saved with an unknown name", true, func(f *facts) { f.to, f.savedAt = Unknown, start })
+	row("run by hand for an unknown name", false, func(f *facts) { f.to, f.Due = Unknown, start })
 }

@@ -55,10 +55,13 @@ func hash(text string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
+// IsSender reports whether a name has the form of a source's sender.
+func IsSender(name string) bool { return strings.HasPrefix(name, senderPrefix) }
+
 // HasSent reports whether an item is the mail of a source. A message from an agent that only has such a name has
 // another key, or none (SRC-2.3).
 func HasSent(item inbox.Item) bool {
-	if item.Key == nil || !strings.HasPrefix(*item.Key, senderPrefix) {
+	if item.Key == nil || !IsSender(*item.Key) {
 		return false
 	}
 	message, isMessage := inbox.ParseMessage(item.Queue, item.Payload)

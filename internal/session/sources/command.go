@@ -1,13 +1,16 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,7 +28,9 @@ const (
 // runCommand runs the source's command in the home folder, with empty input and without a shell. Its errors name
 // no argument, because those may be secret.
 func (r *Runner) runCommand(ctx context.Context) ([]byte, error) {
-	program, err := r.findProgram()
+	guarded := r.newGuard()
+	searchPath := guarded.searchPath()
+	program, err := guarded.findProgram(r.Source.Command[0], searchPath)
 	if err != nil {
 		return nil, err
 	}
@@ -39,6 +44,7 @@ func (r *Runner) runCommand(ctx context.Context) ([]byte, error) {
 	stderr := capture.NewStderr()
 	cmd := exec.CommandContext(ctx, program, r.Source.Command[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = r.tracker.sessions.Home, stdout, stderr, time.Second
+	cmd.Env = append(cmd.Environ(), "PATH="+cmp.Or(strings.Join(searchPath, string(os.PathListSeparator)), os.DevNull)) // an empty PATH is relative
 	err = process.RunInGroup(cmd, r.noteCommand)
 	r.noteCommand(0)
 	switch {
@@ -87,25 +93,61 @@ func killOrphan(lock *os.File) {
 	}
 }
 
-// findProgram returns the path of the source's program. It refuses one that a sandboxed command could replace,
-// unless that command could edit sources.yml anyway (SRC-5.3).
-func (r *Runner) findProgram() (string, error) {
-	word, sessions := r.Source.Command[0], r.tracker.sessions
-	path, err := exec.LookPath(word)
+// guard holds the folders in which a sandboxed command could replace a program (SRC-5.3).
+type guard map[string]os.FileInfo
+
+// newGuard leaves out a folder in which such a command could edit sources.yml anyway.
+func (r *Runner) newGuard() guard {
+	sessions, g := r.tracker.sessions, guard{}
+	folders := []string{filepath.Dir(sessions.Database)}
+	for _, s := range sessions.Living() {
+		folders = append(folders, s.Folder)
+	}
+	for _, folder := range folders {
+		if info, err := os.Stat(folder); err == nil && !leadsThrough(r.file.Path, info, 0) {
+			g[folder] = info
+		}
+	}
+	return g
+}
+
+// folderOnWayTo returns a guarded folder that a path leads through, or "".
+func (g guard) folderOnWayTo(path string) string {
+	for _, folder := range slices.Sorted(maps.Keys(g)) {
+		if leadsThrough(path, g[folder], 0) {
+			return folder
+		}
+	}
+	return ""
+}
+
+// searchPath returns the entries of PATH that are neither relative nor guarded.
+func (g guard) searchPath() (folders []string) {
+	for _, entry := range filepath.SplitList(os.Getenv("PATH")) {
+		if entry = filepath.Clean(entry); filepath.IsAbs(entry) && g.folderOnWayTo(entry) == "" {
+			folders = append(folders, entry)
+		}
+	}
+	return folders
+}
+
+// findProgram returns the path of the program that a command's first word names, unless that is guarded.
+func (g guard) findProgram(word string, searchPath []string) (string, error) {
+	path, err := exec.LookPath(word) // if searchPath lacks the program, this says why
+	for _, folder := range searchPath {
+		if found, missing := exec.LookPath(filepath.Join(folder, word)); missing == nil && !filepath.IsAbs(word) {
+			path, err = found, nil
+			break
+		}
+	}
 	if failure, ok := errors.AsType[*exec.Error](err); ok {
 		if first, _, hasSpace := strings.Cut(word, " "); hasSpace {
 			return "", fmt.Errorf("there is no program %q; put commas between the words of the command", first+" …")
 		}
 		return "", fmt.Errorf("the program %s cannot be run: %w; install it, or write its whole path", word, failure.Err)
 	}
-	folders := []string{filepath.Dir(sessions.Database)}
-	for _, s := range sessions.Living() {
-		folders = append(folders, s.Folder)
-	}
-	for _, folder := range folders {
-		if info, err := os.Stat(folder); err == nil && leadsThrough(path, info, 0) && !leadsThrough(r.file.Path, info, 0) {
-			return "", fmt.Errorf("the program %s is in %s, where agents can change it; move it to a folder such as ~/bin", path, folder)
-		}
+	if folder := g.folderOnWayTo(path); folder != "" {
+		return "", fmt.Errorf("the program %s is in %s, where agents can change it; use a copy outside that folder", path, folder)
 	}
 	return path, err
 }

@@ -60,10 +60,7 @@ type selection struct {
 // compile returns the selection of a source, or nil if it has no expressions.
 func compile(expressions ports.Expressions, s source.Source) (compiled *selection, err error) {
 	pipe := func(key, text, next string) (ports.Query, error) {
-		query, err := expressions.Query(text) // alone first, so that an error quotes the user's own text
-		if err == nil {
-			query, err = expressions.Query("(" + text + "\n) | " + next) // the text may end with a comment
-		}
+		query, err := expressions.Query("(" + text + "\n) | " + next) // the text may end with a comment
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", key, err)
 		}

@@ -65,8 +65,9 @@ func (r *Runner) Preview(ctx context.Context, now int64) (string, error) {
 }
 
 // Run runs the source once, and returns the item id of its message, or 0 if there was no news. It first waits for
-// the end of another run. With onlyIfDue it does nothing instead, and nothing if the source is not due.
-func (r *Runner) Run(ctx context.Context, in *app.Inbox, onlyIfDue bool) (id int64, err error) {
+// the end of another run. With onlyIfDue it does nothing instead, and nothing if the source is not due. withInbox
+// opens the database within the run, so that a failure to open it is recorded like any other.
+func (r *Runner) Run(ctx context.Context, withInbox func(context.Context, func(*app.Inbox) error) error, onlyIfDue bool) (id int64, err error) {
 	s, records := r.Source, r.tracker.sessions.Records
 	lock, err := records.OpenSourceLock(s.Name)
 	if err != nil {
@@ -93,7 +94,11 @@ func (r *Runner) Run(ctx context.Context, in *app.Inbox, onlyIfDue bool) (id int
 		return 0, err
 	}
 
-	id, outcome, failure := r.listAndSend(ctx, in)
+	var outcome source.Outcome
+	failure := withInbox(ctx, func(in *app.Inbox) (err error) {
+		id, outcome, err = r.listAndSend(ctx, in)
+		return err
+	})
 	if failure != nil {
 		outcome.Error = domain.Escape(domain.Truncate(failure.Error(), maxErrorBytes))
 	}
@@ -142,6 +147,9 @@ func (r *Runner) listAndSend(ctx context.Context, in *app.Inbox) (id int64, _ so
 	if err != nil {
 		return 0, source.Outcome{}, err
 	}
+	if schedule, _ := r.tracker.Schedule(); schedule.Of(r.Source.Name).Digest != r.Source.Digest() { // a wrong file has no entries
+		return 0, source.Outcome{}, errors.New("its entry was edited or removed during the run")
+	}
 	for {
 		id, outcome, err := r.send(ctx, in, events, began)
 		if !errors.Is(err, app.ErrStateChanged) { // otherwise another machine was faster
@@ -167,7 +175,7 @@ func (r *Runner) send(ctx context.Context, in *app.Inbox, events []source.Event,
 	var memory source.Memory
 	_ = json.Unmarshal(state.Data, &memory) // there is none before the first run
 	plan := s.Next(memory, events, now)
-	outcome = source.Outcome{Listed: int64(len(events)), HasSent: plan.Message != "", UntilTick: plan.Memory.Timer.Due - now}
+	outcome = source.Outcome{Listed: int64(len(events)), HasSent: plan.Message != "", IsBacklog: plan.IsBacklog, UntilTick: plan.Memory.Timer.Due - now}
 	if domain.JSON(plan.Memory) == string(state.Data) {
 		return 0, outcome, nil
 	}

@@ -6,6 +6,7 @@ package sources
 
 import (
 	"context"
+	"os"
 	"slices"
 	"time"
 
@@ -107,24 +108,54 @@ func (t Tracker) HasOverdue(s *rules.Session) bool {
 	return slices.ContainsFunc(schedule.Runs, func(runs source.Runs) bool { return isRecipient(s, runs) && runs.IsOverdue(now) })
 }
 
+// HasSender reports whether a name is that under which one of the sources sends.
+func (t Tracker) HasSender(name string) bool {
+	schedule, _ := t.Schedule() // a wrong file has its own finding
+	return slices.ContainsFunc(schedule.Runs, func(runs source.Runs) bool { return source.Source{Name: runs.Name}.Sender() == name })
+}
+
 // Status is a source as the user sees it.
 type Status struct {
 	source.Runs
-	HasSession bool // its recipient has an open session on this machine
+	Recipient source.Recipient
+	IsStalled bool
+	Warnings  []string // about its entry
 }
 
-// List describes all sources, in the order of the file.
+// List describes all sources, in the order of the file. Unlike Schedule, it always parses the file.
 func (t Tracker) List() (all []Status, err error) {
-	schedule, err := t.Schedule()
-	living := t.sessions.Living()
-	for _, runs := range schedule.Runs {
+	file := t.ReadFile()
+	if file.IsMissing() {
+		return nil, nil
+	}
+	entries, err := file.Parse()
+	if err != nil {
+		return nil, err
+	}
+	var savedAt int64
+	if info, err := os.Stat(file.Path); err == nil {
+		savedAt = info.ModTime().Unix()
+	}
+	records, living := t.sessions.Records, t.sessions.Living()
+	for i, runs := range records.SourceSchedule().Follow(file.Digest, entries).Runs {
 		if runs.IsRunning {
 			if holder, err := t.holderOf(runs.Name); err == nil && holder == 0 {
-				runs = t.sessions.Records.SourceSchedule().Of(runs.Name).WithoutProcess() // it may have ended just now
+				runs = records.SourceSchedule().Follow(file.Digest, entries).Runs[i].WithoutProcess() // it may have ended just now
 			}
 		}
-		hasSession := slices.ContainsFunc(living, func(s *rules.Session) bool { return isRecipient(s, runs) })
-		all = append(all, Status{Runs: runs, HasSession: hasSession})
+		to := t.recipientOf(runs, living)
+		all = append(all, Status{Runs: runs, Recipient: to, IsStalled: runs.IsStalled(to, savedAt, t.Now().Unix), Warnings: entries[i].Warnings})
 	}
-	return all, err
+	return all, nil
+}
+
+func (t Tracker) recipientOf(runs source.Runs, living []*rules.Session) source.Recipient {
+	records, reads := t.sessions.Records, func(s *rules.Session) bool { return isRecipient(s, runs) }
+	switch {
+	case slices.ContainsFunc(living, reads):
+		return source.Open
+	case records.ClosedAs(runs.To) != nil, slices.ContainsFunc(records.Sessions(), reads), slices.ContainsFunc(records.Closed(), reads):
+		return source.Closed
+	}
+	return source.Unknown
 }

@@ -4,6 +4,7 @@ package sources_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -130,5 +131,25 @@ func TestAProgramThatAgentsCanReplaceIsRefused(t *testing.T) {
 	must(os.Symlink("state/sources.yml", filepath.Join(home, "sources.yml")))
 	if !runs("state/list") {
 		t.Error("a program beside sources.yml is refused")
+	}
+}
+
+// Rules: SRC-4.4, SRC-5.3
+func TestNeitherACommandNorItsChildrenAreFoundWhereAgentsCanWrite(t *testing.T) {
+	home := t.TempDir()
+	for path, text := range map[string]string{
+		"bin/tool": "#!/bin/sh\necho mine\n", "state/tool": "#!/bin/sh\necho planted\n", "state/other": "#!/bin/sh\necho planted\n",
+		"relative/tool": "#!/bin/sh\necho relative\n", "bin/list": "#!/bin/sh\ntool\n",
+	} {
+		path = filepath.Join(home, path)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o700)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", "relative:"+home+"/state:"+home+"/bin")
+	for program, want := range map[string]string{"tool": "mine", "list": "mine", "other": "use a copy outside that folder"} {
+		if got := preview(t, newRunner(t, home, source.Source{Name: "x", Command: []string{program}})); !strings.HasSuffix(got, want) {
+			t.Errorf("%s: got %q, want %q", program, got, want)
+		}
 	}
 }

@@ -1,8 +1,12 @@
 package doctor
 
 import (
+	"fmt"
+
+	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
 // checkSources checks sources.yml and the runs of its entries. It says nothing if there are none.
@@ -11,15 +15,25 @@ func (d *diagnosis) checkSources() {
 		return
 	}
 	sessions := d.deps.Database.Sessions()
-	schedule, err := sessions.Sources.Schedule()
+	all, err := sessions.Sources.List()
 	if err != nil {
 		d.bad(service.AboutSource, "no source runs, because "+err.Error(), "")
 		return
 	}
-	for _, finding := range service.SourceFindings(sessions) {
+	for _, finding := range append(service.SourceFindings(sessions), service.StallFindings(all)...) {
 		d.addStatusFinding(finding)
 	}
-	if count := int64(len(schedule.Runs)); count > 0 {
-		d.goodIfNoneSince(0, service.AboutSource, "sources.yml has "+humanize.Count(count, "source")+", and none keeps failing")
+	withSession := 0
+	for _, s := range all {
+		for _, warning := range s.Warnings {
+			d.add(service.AboutSource, settings.Note, warning, "")
+		}
+		if s.Recipient == source.Open {
+			withSession++
+		}
+	}
+	if count := int64(len(all)); count > 0 {
+		d.goodIfNoneSince(0, service.AboutSource,
+			fmt.Sprintf("sources.yml has %s, %d with an open session; none keeps failing", humanize.Count(count, "source"), withSession))
 	}
 }
