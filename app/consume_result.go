@@ -94,9 +94,16 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 	return l, nil
 }
 
-// runHandler calls the handler, and sends the job to c.returned even after a panic or
-// runtime.Goexit. It runs in the job's own goroutine.
-func (c *consumerRun) runHandler(ctx context.Context, j *job, d Delivery) {
+// runHandler calls the handler once the item is complete, and sends the job to c.returned even after a
+// panic or runtime.Goexit. It runs in the job's own goroutine.
+func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem, lease inbox.Lease) {
+	if !item.await(ctx) {
+		j.handlerResult = handlerResult{disposition: deferred, reason: "its payload was not read", delay: 1}
+		j.cancel(nil)
+		c.returned <- j
+		return
+	}
+	d := newDelivery(item.Item, lease)
 	j.handlerResult = handlerResult{disposition: failed, reason: "the handler has ended its goroutine"}
 	defer func() {
 		if value := recover(); value != nil {

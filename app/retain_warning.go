@@ -66,6 +66,12 @@ func (s *queueSet) add(queue string) (isNew bool) {
 	return isNew
 }
 
+func (s *queueSet) has(queue string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.names[queue]
+}
+
 // warn passes a warning to the function that a command has put into ctx, or else to the logger.
 func (in *Inbox) warn(ctx context.Context, format string, args ...any) {
 	if note := private.NotePrinter(ctx); note != nil {

@@ -38,6 +38,7 @@ type onlyWrapped struct{ *postgres.Store }
 // program runs seeded operations on one inbox, and notes all that they return.
 type program struct {
 	*app.Inbox
+	options   app.Options
 	t         *testing.T
 	store     *postgres.Store
 	conn      *pgx.Conn // with the schema in its search path
@@ -81,6 +82,7 @@ func newProgram(t *testing.T, at place, seed uint64, limits inbox.Retention, wra
 		p.filter = ".payload + 1 | . % 3 > 0"
 	}
 	var err error
+	p.options = o
 	if p.Inbox, err = app.New(o); err != nil {
 		t.Fatal(err)
 	}

@@ -50,7 +50,9 @@ func Open(address string) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{Store: outbox.New(d), db: d, receipts: make(receiptKeys, maxIdleReceipts)}
-	s.privateOffer = private.New(private.Store{Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn})
+	s.privateOffer = private.New(private.Store{
+		Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn, ReadContents: s.readContents,
+	})
 	return s, nil
 }
 

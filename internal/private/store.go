@@ -1,6 +1,10 @@
 package private
 
-import "context"
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
 
 // Store is what one of our stores offers in addition to the released ports. Each of them embeds an
 // Offer[Store], so a user's type that embeds the store inherits the offer. A function is nil if the
@@ -14,6 +18,9 @@ type Store struct {
 	// error that does not wrap storage.ErrUnknown, nothing was stored.
 	Publish  func(context.Context, OptimisticPublish) (PublishOutcome, error)
 	TakeTurn func(context.Context, OptimisticTurn) (TurnOutcome, error)
+	// ReadContents reads the keys and payloads that a [TurnOutcome] lacks. It returns them for the first few of
+	// the ids, and at least for one. An item that has been removed has no payload.
+	ReadContents func(ctx context.Context, ids []int64) ([]inbox.Item, error)
 
 	// Outbox is the zero value in the store in memory.
 	Outbox Outbox

@@ -45,10 +45,10 @@ type Group[T any] struct {
 	// single request. Each request is then repeated alone.
 	Commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
 	// Shortcut is optional. It is tried before Commit whenever ShortcutIsOpen returns true. It gets its
-	// requests before any lock is taken, so its context ends if one of their calls gives up during a long
-	// wait. If it returns false and no error, the calls queue again. Commit then stores them, unless the
-	// context had ended.
-	Shortcut       func(ctx context.Context, requests []T) (stored bool, err error)
+	// requests before any lock is taken, so it must stop waiting when one of their calls gives up. patience is
+	// the time until their first deadline, or 0 if there is none, and ctx ends if one is cancelled. If it
+	// returns false and no error, the calls queue again.
+	Shortcut       func(ctx context.Context, requests []T, patience time.Duration) (stored bool, err error)
 	ShortcutIsOpen func() bool
 	// Yield makes the leader of a shared transaction yield the processor before it takes the queued
 	// calls. That gives the callers of the previous commit time to join with their next calls.
@@ -58,8 +58,9 @@ type Group[T any] struct {
 
 	// Only the leader uses these fields.
 	yielder yielder
-	skips   int // so many shared transactions do without Shortcut
-	penalty int // added to skips after its next failure
+	skips   int           // so many shared transactions do without Shortcut
+	penalty int           // added to skips after its next failure
+	waited  time.Duration // by the last calls of Shortcut, all of which were interrupted
 
 	mu            sync.Mutex      // guards the following fields
 	queue         []*groupCall[T] // the calls that are not yet in a transaction
@@ -72,9 +73,10 @@ type Group[T any] struct {
 type groupCall[T any] struct {
 	request      T
 	items, bytes int
-	ctxDone      <-chan struct{} // the Done channel of the caller's context
-	elected      chan struct{}   // closed when the call becomes the leader
-	result       chan error      // receives the outcome once the call was taken from the queue
+	ctxDone      <-chan struct{}          // the Done channel of the caller's context
+	ctxDeadline  func() (time.Time, bool) // and its Deadline method
+	elected      chan struct{}            // closed when the call becomes the leader
+	result       chan error               // receives the outcome once the call was taken from the queue
 }
 
 // gaveUp reports whether the caller's context has ended.
@@ -93,7 +95,7 @@ func (c *groupCall[T]) gaveUp() bool {
 func (g *Group[T]) Do(ctx context.Context, request T, items, bytes int) error {
 	err := errRetryAlone
 	for joins := items < groupItems && bytes < groupBytes; joins; joins = errors.Is(err, errQueueAgain) {
-		c := &groupCall[T]{request, items, bytes, ctx.Done(), make(chan struct{}), make(chan error, 1)}
+		c := &groupCall[T]{request, items, bytes, ctx.Done(), ctx.Deadline, make(chan struct{}), make(chan error, 1)}
 		err = g.commitShared(ctx, c)
 	}
 	if errors.Is(err, errRetryAlone) { // if ctx has ended, the store returns the error for that
@@ -141,7 +143,7 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 // commitAlone stores one request, through Shortcut if possible.
 func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
 	if g.hasShortcut() {
-		if stored, err := g.Shortcut(ctx, []T{request}); stored || err != nil {
+		if stored, err := g.Shortcut(ctx, []T{request}, 0); stored || err != nil {
 			return err
 		}
 	}

@@ -9,9 +9,11 @@ const (
 	// maxSkips is the most shared transactions that do without Shortcut after it has failed. Their number
 	// doubles with each failure in a row.
 	maxSkips = 64
-	// shortcutGrace is how long Shortcut runs before a call that has given up interrupts it. That costs a
+	// shortcutGrace is how long Shortcut runs before a call that was cancelled interrupts it. That costs a
 	// connection, and the other calls lose their place in the queue for the lock.
 	shortcutGrace = time.Second
+	// deadlineMargin is how long Shortcut waits beyond a deadline, so that the call has given up by then.
+	deadlineMargin = 10 * time.Millisecond
 )
 
 func (g *Group[T]) hasShortcut() bool { return g.Shortcut != nil && g.ShortcutIsOpen() }
@@ -20,7 +22,8 @@ func (g *Group[T]) hasShortcut() bool { return g.Shortcut != nil && g.ShortcutIs
 // tried Shortcut in vain.
 //
 // A long wait for the lock is no reason to do without Shortcut. Commit holds the lock for longer, so processes
-// that turned to it would keep each other waiting for good.
+// that turned to it would keep each other waiting for good. Only if impatient calls interrupt Shortcut again
+// and again does Commit take over once, because it keeps its place in the queue for the lock.
 func (g *Group[T]) commitOrShortcut(ctx context.Context, take func() []*groupCall[T]) (rolledBack bool, err error) {
 	if g.skips > 0 || !g.hasShortcut() {
 		g.skips = max(0, g.skips-1)
@@ -34,14 +37,30 @@ func (g *Group[T]) commitOrShortcut(ctx context.Context, take func() []*groupCal
 	ctx, interrupt := context.WithCancel(ctx)
 	defer interrupt()
 	defer time.AfterFunc(shortcutGrace, func() { interruptForAny(ctx, calls, interrupt) }).Stop()
-	if stored, err := g.Shortcut(ctx, requestsOf(calls)); stored || err != nil {
-		g.penalty = 0
+	began, patience := time.Now(), patienceOf(calls)
+	if stored, err := g.Shortcut(ctx, requestsOf(calls), patience); stored || err != nil {
+		g.penalty, g.waited = 0, 0
 		return false, err
 	}
-	if wasRefused := ctx.Err() == nil; wasRefused {
-		g.skips, g.penalty = 1+g.penalty, min(2*g.penalty+1, maxSkips)
+	took := time.Since(began)
+	wasInterrupted := ctx.Err() != nil || patience > 0 && took >= patience-deadlineMargin
+	if g.waited += took; !wasInterrupted {
+		g.skips, g.penalty, g.waited = 1+g.penalty, min(2*g.penalty+1, maxSkips), 0
+	} else if g.waited >= groupWait/2 {
+		g.skips, g.waited = 1, 0
 	}
 	return false, errQueueAgain
+}
+
+// patienceOf returns the time until just after the first deadline of the calls, or 0 if none has one.
+func patienceOf[T any](calls []*groupCall[T]) (patience time.Duration) {
+	for _, c := range calls {
+		deadline, hasDeadline := c.ctxDeadline()
+		if left := max(0, time.Until(deadline)) + deadlineMargin; hasDeadline && (patience == 0 || left < patience) {
+			patience = left
+		}
+	}
+	return patience
 }
 
 func requestsOf[T any](calls []*groupCall[T]) (requests []T) {
@@ -51,13 +70,16 @@ func requestsOf[T any](calls []*groupCall[T]) (requests []T) {
 	return requests
 }
 
-// interruptForAny arranges a call of interrupt as soon as one of the calls has given up, until ctx ends.
+// interruptForAny arranges a call of interrupt as soon as one of the calls is cancelled, until ctx ends. At a
+// deadline, Shortcut returns by itself.
 func interruptForAny[T any](ctx context.Context, calls []*groupCall[T], interrupt func()) {
 	for _, c := range calls {
 		go func() {
 			select {
 			case <-c.ctxDone:
-				interrupt()
+				if deadline, hasDeadline := c.ctxDeadline(); !hasDeadline || time.Now().Before(deadline) {
+					interrupt()
+				}
 			case <-ctx.Done():
 			}
 		}()

@@ -15,7 +15,7 @@ func TestCallsQueueAgainAfterTheShortcutAndCanBeWithdrawn(t *testing.T) {
 		var tried, committed []int
 		g := &Group[int]{
 			ShortcutIsOpen: func() bool { return true },
-			Shortcut: func(_ context.Context, requests []int) (bool, error) {
+			Shortcut: func(_ context.Context, requests []int, _ time.Duration) (bool, error) {
 				time.Sleep(time.Millisecond)
 				tried = append(tried, requests...)
 				return requests[0] == 0, nil
@@ -49,48 +49,81 @@ func TestCallsQueueAgainAfterTheShortcutAndCanBeWithdrawn(t *testing.T) {
 	})
 }
 
+// lockedGroup has a lock that becomes free after a while. Request 0 needs none.
+type lockedGroup struct {
+	Group[int]
+	byShortcut, byCommit []int
+}
+
+func newLockedGroup(lockedFor time.Duration) *lockedGroup {
+	g, free := new(lockedGroup), time.Now().Add(lockedFor)
+	await := func(ctx context.Context, until time.Time) bool {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(time.Until(until)):
+			return true
+		}
+	}
+	g.ShortcutIsOpen = func() bool { return true }
+	g.Shortcut = func(ctx context.Context, requests []int, patience time.Duration) (bool, error) {
+		if requests[0] == 0 {
+			return await(ctx, time.Now().Add(time.Millisecond)), nil
+		}
+		if end := time.Now().Add(patience); patience > 0 && end.Before(free) {
+			await(ctx, end)
+			return false, nil
+		}
+		if !await(ctx, free) {
+			return false, nil
+		}
+		g.byShortcut = append(g.byShortcut, requests...)
+		return true, nil
+	}
+	g.Commit = func(ctx context.Context, take func() []int) (bool, error) {
+		if ctx.Err() != nil || !await(ctx, free) {
+			return false, ctx.Err()
+		}
+		g.byCommit = append(g.byCommit, take()...)
+		return false, nil
+	}
+	return g
+}
+
 // Rules: LIB-1.2, PG-6.14
 func TestCallThatGivesUpLeavesAWaitingShortcutAndTheOthersTryItAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var stored []int
-		lockIsFree := time.Now().Add(4 * time.Second)
-		g := &Group[int]{
-			ShortcutIsOpen: func() bool { return true },
-			Shortcut: func(ctx context.Context, requests []int) (bool, error) {
-				wait := time.Until(lockIsFree)
-				if requests[0] == 0 {
-					wait = time.Millisecond
-				}
-				select {
-				case <-ctx.Done():
-					return false, nil
-				case <-time.After(wait):
-				}
-				stored = append(stored, requests...)
-				return true, nil
-			},
-			Commit: func(ctx context.Context, take func() []int) (bool, error) {
-				if ctx.Err() == nil {
-					t.Errorf("the calls %v did without the shortcut", take())
-				}
-				return false, ctx.Err()
-			},
-		}
-		var all sync.WaitGroup
-		for request, patience := range []time.Duration{time.Hour, time.Hour, 2 * time.Second, time.Hour} {
-			all.Go(func() {
-				ctx, cancel := context.WithTimeout(t.Context(), patience)
-				defer cancel()
-				began := time.Now()
-				if err := g.Do(ctx, request, 1, 1); (err != nil) != (request == 2) || time.Since(began) > patience {
-					t.Errorf("call %d returned %v after %v", request, err, time.Since(began))
-				}
-			})
-			synctest.Wait()
-		}
-		all.Wait()
-		if slices.Sort(stored); !slices.Equal(stored, []int{0, 1, 3}) {
-			t.Errorf("the shortcut has stored %v", stored)
-		}
-	})
+	for name, c := range map[string]struct {
+		hasDeadline       bool
+		givesUp, returns  time.Duration
+		stillUsesShortcut bool
+	}{
+		"a deadline":            {true, 200 * time.Millisecond, 200*time.Millisecond + deadlineMargin, true},
+		"an early cancellation": {false, 200 * time.Millisecond, shortcutGrace + time.Millisecond, true},
+		"a late cancellation":   {false, 2 * time.Second, 2 * time.Second, true},
+		"most of the time":      {true, 3 * time.Second, 3*time.Second + deadlineMargin, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			g, began := newLockedGroup(4*time.Second), time.Now()
+			impatient, cancel := context.WithCancel(t.Context())
+			if c.hasDeadline {
+				impatient, cancel = context.WithTimeout(t.Context(), c.givesUp)
+			}
+			time.AfterFunc(c.givesUp, cancel)
+			var all sync.WaitGroup
+			for request, ctx := range []context.Context{t.Context(), t.Context(), impatient, t.Context()} {
+				all.Go(func() {
+					err := g.Do(ctx, request, 1, 1)
+					if took := time.Since(began); (err != nil) != (request == 2) || request == 2 && took != c.returns {
+						t.Errorf("%s: call %d returned %v after %v", name, request, err, took)
+					}
+				})
+				synctest.Wait()
+			}
+			all.Wait()
+			stored := map[bool][]int{true: g.byShortcut, false: g.byCommit}[c.stillUsesShortcut]
+			if slices.Sort(stored); !slices.Equal(stored, []int{1, 3}) {
+				t.Errorf("%s: the shortcut has stored %v, and the commits %v", name, g.byShortcut, g.byCommit)
+			}
+		})
+	}
 }

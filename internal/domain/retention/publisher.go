@@ -1,6 +1,7 @@
 package retention
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -60,6 +61,16 @@ func (p Publisher) LimitsFor(own Limits, remembered inbox.HeldLimits) Limits {
 
 func explicitLimits(limits inbox.Retention) Limits {
 	return Limits{Retention: limits, Sparing: limits.KeepsMore()}
+}
+
+// Displaces reports whether after, the result of [inbox.HeldLimits.With], has a new owner in place of another
+// with the same limit.
+func Displaces(before, after inbox.HeldLimits) bool {
+	if len(after) != len(before) || len(after) == 0 {
+		return false
+	}
+	newest := after[len(after)-1]
+	return !slices.ContainsFunc(before, func(l inbox.HeldLimit) bool { return l.Owner == newest.Owner })
 }
 
 // EarlierOwners returns the owners whose higher count limits apply in place of the publisher's own, and

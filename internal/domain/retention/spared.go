@@ -6,11 +6,12 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// PostgreSQL's function trim_queue repeats [SplitOldest] and [Spared.With], so change them together.
+// PostgreSQL's function trim_queue repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them together.
 const (
 	LongLeaseSeconds    = 60 * 60          // a job that has run for so long is spared
 	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for so long
 	SparedRecordSeconds = 24 * 60 * 60     // the longest life of a [Spared] record
+	SparedSlack         = 1000             // items; a small record is not worth renewing
 
 	// SparedPrefix and a queue name the state that stores its [Spared] record. The name begins with
 	// [inbox.FailurePrefix], because publishers cannot use that prefix for their own states. It cannot
@@ -106,9 +107,8 @@ func (s Spared) Until() int64 { return s.Since + SparedRecordSeconds }
 // Publishes must then read the spared items again. Growth discards a record only once its count has
 // doubled, so on average each item is read again only a few times.
 func (s Spared) ValidAt(now int64) Spared {
-	const slack = 1000 // items; a small record is not worth renewing
 	outdated := now < s.Since || now >= s.Until()
-	doubled := s.Renewal != nil && s.Count > 2*s.Renewal.Kept+slack
+	doubled := s.Renewal != nil && s.Count > 2*s.Renewal.Kept+SparedSlack
 	aged := s.Renewal != nil && s.Renewal.LastParked != 0 && now-s.Renewal.LastParked > DeadLetterSeconds
 	if outdated || doubled || aged {
 		return Spared{Since: now, Renewal: &Renewal{Through: s.Through}}

@@ -51,15 +51,45 @@ func TestRoomExceedsTheLimitOnlyForTheDefaultAlone(t *testing.T) {
 		{0, 0, inbox.HeldLimits{{MaxItems: 20000}}, none, none},
 		{10000, 10500, inbox.HeldLimits{{}}, none, none},
 		{10000, 10500, inbox.HeldLimits{{MaxItems: 30000}, {MaxItems: 20000}}, 30000, 30000},
-		{10000, 10500, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}}, 10000, 0},
-		{20000, 0, inbox.HeldLimits{{MaxAge: 9}}, 20000, 0},
+		{10000, 10500, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}}, 10000, 10000},
+		{20000, 0, inbox.HeldLimits{{MaxAge: 9}}, 20000, 20000},
 		{20000, 0, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}}, 20000, 20000},
 		{10000, 0, inbox.HeldLimits{{MaxItems: 20000, MaxAge: 9}, {MaxItems: 30000}}, 30000, 30000},
 	} {
 		trim := retention.Trim{Limits: limitsOf(c.maxItems), Remembered: c.owners}
 		from, inSteps := trim.Schedule(true, retention.Previous{Step: retention.Step{Left: c.left}, Recent: true})
-		if got := trim.Bounds(from, inSteps, retention.Spared{}); got.Room != c.room || got.Keep != c.keep {
+		if got := trim.Bounds(from, inSteps); got.Room != c.room || got.Keep != c.keep {
 			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
+
+// Rules: RET-5.2
+func TestBoundsListTheLimitsThatKeepMoreWhileItemsAreYoung(t *testing.T) {
+	owners := inbox.HeldLimits{{MaxItems: 30000}, {MaxItems: 30000, MaxAge: 7}, {MaxItems: 30001, MaxAge: 8}, {MaxAge: 9}}
+	got := retention.Trim{Limits: limitsOf(20000), Remembered: owners}.Bounds(retention.Step{}, false).WhileYoung
+	if len(got) != 2 || got[0] != owners[2] || got[1] != (inbox.HeldLimit{MaxItems: math.MaxInt64, MaxAge: 9}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestOnlyANewOwnerInAFullListDisplacesAnother(t *testing.T) {
+	high, higher := inbox.Retention{MaxItems: 20000}, inbox.Retention{MaxItems: 30000}
+	var full inbox.HeldLimits
+	for _, owner := range "abcdefghijklmnop" {
+		full = full.With(string(owner), high)
+	}
+	for _, c := range []struct {
+		before inbox.HeldLimits
+		owner  string
+		own    inbox.Retention
+		want   bool
+	}{
+		{full, "new", high, true}, {full[1:], "new", high, false}, {full, "new", higher, false},
+		{full, "c", high, false}, {full, "c", higher, false}, {nil, "new", inbox.DefaultRetention(), false},
+	} {
+		if got := retention.Displaces(c.before, c.before.With(c.owner, c.own)); got != c.want {
+			t.Errorf("%d owners, then %s with %v: got %t", len(c.before), c.owner, c.own, got)
 		}
 	}
 }

@@ -21,8 +21,8 @@ type Call struct {
 // Transaction is a one-shot transaction.
 type Transaction struct {
 	Calls []Call // at least one
-	// MaxDelay is how long the times in the arguments stay good. If the transaction gets the lock later, it
-	// is [RolledBack] (PG-5.1). The usual wait for the lock is the default and the maximum.
+	// MaxDelay is how long the caller can wait for the lock, or the times in the arguments stay good (PG-5.1).
+	// After that, nothing is stored, and there is no error. The usual wait is the default and the maximum.
 	MaxDelay time.Duration
 	// Run is nil, or the timeline.RunID of the snapshot from which the arguments were computed.
 	Run any
@@ -42,10 +42,10 @@ type Outcome int
 
 // The values of Outcome. After the first two, nothing was stored, and nothing will be.
 const (
-	NotSent    Outcome = iota
-	RolledBack         // a usual transaction reports the cause, if that lasts
-	Answered           // each Dest has its row, which says whether the function has refused
-	Recovered          // the last call was stored, and only RecoveryDest is valid
+	NotSent    Outcome = iota // or it has not got the lock within MaxDelay
+	RolledBack                // a usual transaction reports the cause, if that lasts
+	Answered                  // each Dest has its row, which says whether the function has refused
+	Recovered                 // the last call was stored, and only RecoveryDest is valid
 )
 
 // Func runs a one-shot transaction. A db.DB offers a Func through package private.
