@@ -82,11 +82,12 @@ func TestOptimisticPublishAppliesLimitsAsAUsualOneDoes(t *testing.T) {
 	}
 }
 
-// publishesTheUsualWay publishes an item, and reports whether that has left no receipt.
+// publishesTheUsualWay publishes an item, and reports whether that has left no receipt. The item has a dedupe id,
+// since a plain one needs no receipt.
 func (p *program) publishesTheUsualWay() bool {
 	ctx := p.t.Context()
 	_, err := p.State(ctx, "any") // the server has answered lately
-	done, failed := p.Publish(ctx, app.Message{Queue: "q", Payload: []byte("1")})
+	done, failed := p.Publish(ctx, app.Message{Queue: "q", Payload: []byte("1"), Dedupe: fmt.Sprint(p.random.Int())})
 	if err != nil || failed != nil {
 		p.t.Fatal(err, failed)
 	}

@@ -86,7 +86,10 @@ func TestReceiptsOfEndedProcessesAreDeleted(t *testing.T) {
 	newBusy(t, p.address, app.Options{})
 	ofTwo := receipts()
 	c := newClient(t, p.address) // its clock is the server's, and far past that of the others
-	eventually(t, "only one receipt is left", func() bool { c.publish(t); return receipts() == "1" })
+	eventually(t, "only one receipt is left", func() bool {
+		_, err := c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1"), Dedupe: "the same"})
+		return err == nil && receipts() == "1"
+	})
 	if ofTwo != "2" {
 		t.Errorf("two processes had %s receipts", ofTwo)
 	}
