@@ -51,6 +51,7 @@ type handlerResult struct {
 	disposition disposition
 	reason      string
 	delay       int64 // seconds until the next attempt
+	neverBegan  bool  // the handler was not called
 }
 
 // resultOf interprets the error that a handler returned. cause is the cause of the handler's
@@ -98,7 +99,7 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 // panic or runtime.Goexit. It runs in the job's own goroutine.
 func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem, lease inbox.Lease) {
 	if !item.await(ctx) {
-		j.handlerResult = handlerResult{disposition: deferred, reason: "its payload was not read", delay: 1}
+		j.handlerResult = handlerResult{disposition: deferred, reason: "its payload was not read", delay: 1, neverBegan: true}
 		j.cancel(nil)
 		c.returned <- j
 		return

@@ -156,8 +156,9 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 			continue
 		}
 		blocker := r.blockerFor(f, sub)
-		if blocker.Reason == "" && inbox.MailboxOwner(sub.Name) != "" { // any other message would not stay unread
-			blocker = f.SourcesBlocker()
+		isUnblockedMessage := blocker.Reason == "" && inbox.MailboxOwner(sub.Name) != ""
+		if ofSources := f.SourcesBlocker(); isUnblockedMessage && ofSources.Reason != "" && r.Sources.SendsTo(s) {
+			blocker = ofSources // any other message would not stay unread
 		}
 		add(blocker)
 	}

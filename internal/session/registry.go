@@ -51,7 +51,7 @@ func Open(home, local string, server bool) *Registry {
 	r := &reconcile.Reconciler{LockFiles: lockfiles.Beside(local, server), Records: records.Open(home, database), Home: home, Database: database, Server: server}
 	traces := new(screen.Traces)
 	return &Registry{
-		Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), Sources: sources.For(r), LastInput: lastInput,
+		Reconciler: r, Supervisor: polling.For(r), Turns: turns.For(r, traces), Sources: sources.For(r, traces), LastInput: lastInput,
 		blockerFor: rules.WakeBlockerFor, traces: traces,
 	}
 }

@@ -120,6 +120,10 @@ func TestSourcesLeaveHalfOfTheWakeUpsToOtherMail(t *testing.T) {
 
 	overview, err := d.inbox.FilteredOverview(t.Context())
 	d.must(err)
+	if blocked := d.BlockedSessions(t.Context(), overview, d.clock.Now()); len(blocked) > 0 {
+		t.Errorf("without a source, status says %+v", blocked)
+	}
+	d.define("one", source.Source{Name: "issues", To: "app.claude"})
 	if blocked := d.BlockedSessions(t.Context(), overview, d.clock.Now()); len(blocked) != 1 || blocked[0].Reason != rules.SourcesLimit {
 		t.Errorf("status says %+v", blocked)
 	}
@@ -145,12 +149,14 @@ func TestASourceThatNothingStartsIsStalledUnlessItsSessionIsClosed(t *testing.T)
 	expect := func(to string, want source.Recipient) {
 		t.Helper()
 		d.define(to, source.Source{Name: "issues", To: to})
-		if all, err := d.Sources.List(); err != nil || all[0].Recipient != want || all[0].IsStalled != (want != source.Closed) {
+		if all, err := d.Sources.List(); err != nil || all[0].Recipient != want || all[0].IsStalled != (want == source.Open || want == source.Unknown) {
 			t.Errorf("%s: %+v, %v", to, all, err)
 		}
 	}
 	expect("app.claude", source.Open)
 	expect("app.claud", source.Unknown)
+	w.begin()
+	expect("app.claude", source.Working)
 	w.kill()
 	expect("app.claude", source.Closed)
 	d.Sweep(t.Context(), d.inbox)

@@ -12,6 +12,8 @@ const (
 	// shortcutGrace is how long Shortcut runs before a call that was cancelled interrupts it. That costs a
 	// connection, and the other calls lose their place in the queue for the lock.
 	shortcutGrace = time.Second
+	// answerGrace is how long an interruption waits. At a deadline, Shortcut returns by itself unless the server is silent.
+	answerGrace = 100 * time.Millisecond
 	// deadlineMargin is how long Shortcut waits beyond a deadline, so that the call has given up by then.
 	deadlineMargin = 10 * time.Millisecond
 )
@@ -56,7 +58,7 @@ func (g *Group[T]) commitOrShortcut(ctx context.Context, take func() []*groupCal
 func patienceOf[T any](calls []*groupCall[T]) (patience time.Duration) {
 	for _, c := range calls {
 		deadline, hasDeadline := c.ctxDeadline()
-		if left := max(0, time.Until(deadline)) + deadlineMargin; hasDeadline && (patience == 0 || left < patience) {
+		if left := min(max(0, time.Until(deadline)), time.Hour) + deadlineMargin; hasDeadline && (patience == 0 || left < patience) {
 			patience = left
 		}
 	}
@@ -70,16 +72,17 @@ func requestsOf[T any](calls []*groupCall[T]) (requests []T) {
 	return requests
 }
 
-// interruptForAny arranges a call of interrupt as soon as one of the calls is cancelled, until ctx ends. At a
-// deadline, Shortcut returns by itself.
+// interruptForAny arranges a call of interrupt soon after one of the calls has given up, until ctx ends.
 func interruptForAny[T any](ctx context.Context, calls []*groupCall[T], interrupt func()) {
 	for _, c := range calls {
 		go func() {
 			select {
 			case <-c.ctxDone:
-				if deadline, hasDeadline := c.ctxDeadline(); !hasDeadline || time.Now().Before(deadline) {
-					interrupt()
-				}
+			case <-ctx.Done():
+			}
+			select {
+			case <-time.After(answerGrace):
+				interrupt()
 			case <-ctx.Done():
 			}
 		}()

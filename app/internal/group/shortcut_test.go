@@ -98,8 +98,8 @@ func TestCallThatGivesUpLeavesAWaitingShortcutAndTheOthersTryItAgain(t *testing.
 		stillUsesShortcut bool
 	}{
 		"a deadline":            {true, 200 * time.Millisecond, 200*time.Millisecond + deadlineMargin, true},
-		"an early cancellation": {false, 200 * time.Millisecond, shortcutGrace + time.Millisecond, true},
-		"a late cancellation":   {false, 2 * time.Second, 2 * time.Second, true},
+		"an early cancellation": {false, 200 * time.Millisecond, shortcutGrace + answerGrace + time.Millisecond, true},
+		"a late cancellation":   {false, 2 * time.Second, 2*time.Second + answerGrace, true},
 		"most of the time":      {true, 3 * time.Second, 3*time.Second + deadlineMargin, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session/sources"
@@ -80,7 +79,7 @@ func stateOfSource(s sources.Status, now int64) string {
 		return "running"
 	case s.IsStalled:
 		return "does not run"
-	case s.Recipient != source.Open:
+	case !s.Recipient.HasSession():
 		return "waits for a session"
 	case s.IsDue(now):
 		return "due"

@@ -49,13 +49,17 @@ type Recipient uint8
 const (
 	Unknown Recipient = iota // no session has its name or role
 	Closed
-	Open
+	Open    // and idle
+	Working // in a turn, so its next hook starts what is due
 )
 
-// IsStalled reports whether nothing starts a source, for another reason than a closed session. savedAt is when
-// sources.yml was last saved, which may have made the source due (SRC-6.3).
+// HasSession reports whether one of the sessions is open.
+func (r Recipient) HasSession() bool { return r == Open || r == Working }
+
+// IsStalled reports whether nothing starts a source, for another reason than a closed or busy session. savedAt
+// is when sources.yml was last saved, which may have made the source due (SRC-6.3).
 func (r Runs) IsStalled(to Recipient, savedAt, now int64) bool {
-	if r.IsRunning || to == Closed {
+	if r.IsRunning || to == Closed || to == Working {
 		return false
 	}
 	wasJustSaved := savedAt <= now && now < savedAt+stalledAfter

@@ -125,6 +125,7 @@ func TestWhenASourceIsStalled(t *testing.T) {
 	row("late", false, func(f *facts) { f.Due++ })
 	row("running", false, func(f *facts) { f.IsRunning = true })
 	row("closed", false, func(f *facts) { f.to = Closed })
+	row("in a long tool call", false, func(f *facts) { f.to = Working })
 	row("just saved", false, func(f *facts) { f.savedAt++ })
 	row("saved by a wrong clock", true, func(f *facts) { f.savedAt = start + hour })
 	row("just saved with an unknown name", true, func(f *facts) { f.to, f.savedAt = Unknown, start })

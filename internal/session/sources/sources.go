@@ -15,11 +15,13 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Tracker knows the sources of one user and one database, and their runs on this machine.
 type Tracker struct {
 	sessions *reconcile.Reconciler
+	traces   *screen.Traces
 
 	// ReadFile reads sources.yml as it is now.
 	ReadFile func() source.File
@@ -28,8 +30,8 @@ type Tracker struct {
 }
 
 // For returns a Tracker that has no sources until its ReadFile is replaced.
-func For(sessions *reconcile.Reconciler) Tracker {
-	return Tracker{sessions: sessions, ReadFile: func() source.File { return source.File{} }, Now: process.Now}
+func For(sessions *reconcile.Reconciler, traces *screen.Traces) Tracker {
+	return Tracker{sessions: sessions, traces: traces, ReadFile: func() source.File { return source.File{} }, Now: process.Now}
 }
 
 // Schedule returns the runs of the sources that the file has now, or why the file cannot be used. It stores nothing.
@@ -59,6 +61,12 @@ func (t Tracker) load() (_ source.Schedule, update func(source.Schedule) source.
 // isRecipient reports whether a session reads the mail of a source.
 func isRecipient(s *rules.Session, runs source.Runs) bool {
 	return runs.To == s.Name || slices.Contains(s.SharedRoles(), runs.To)
+}
+
+// SendsTo reports whether a source has a session as its recipient.
+func (t Tracker) SendsTo(s *rules.Session) bool {
+	schedule, _ := t.Schedule() // a wrong file has no sources
+	return slices.ContainsFunc(schedule.Runs, func(runs source.Runs) bool { return isRecipient(s, runs) })
 }
 
 // Tend returns the names of a session's sources that the caller must start now, and kills runs that are stuck
@@ -151,7 +159,10 @@ func (t Tracker) List() (all []Status, err error) {
 
 func (t Tracker) recipientOf(runs source.Runs, living []*rules.Session) source.Recipient {
 	records, reads := t.sessions.Records, func(s *rules.Session) bool { return isRecipient(s, runs) }
+	works := func(s *rules.Session) bool { return reads(s) && t.traces.Activity(s).InTurn }
 	switch {
+	case slices.ContainsFunc(living, works):
+		return source.Working
 	case slices.ContainsFunc(living, reads):
 		return source.Open
 	case records.ClosedAs(runs.To) != nil, slices.ContainsFunc(records.Sessions(), reads), slices.ContainsFunc(records.Closed(), reads):

@@ -3,7 +3,6 @@ package doctor
 import (
 	"fmt"
 
-	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/setup/settings"
@@ -28,7 +27,7 @@ func (d *diagnosis) checkSources() {
 		for _, warning := range s.Warnings {
 			d.add(service.AboutSource, settings.Note, warning, "")
 		}
-		if s.Recipient == source.Open {
+		if s.Recipient.HasSession() {
 			withSession++
 		}
 	}
