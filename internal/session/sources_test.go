@@ -155,7 +155,7 @@ func TestASourceThatNothingStartsIsStalledUnlessItsSessionIsClosed(t *testing.T)
 	}
 	expect("app.claude", source.Open)
 	expect("app.claud", source.Unknown)
-	w.begin()
+	w.status(`{"status":"busy"}`)
 	expect("app.claude", source.Working)
 	w.kill()
 	expect("app.claude", source.Closed)
