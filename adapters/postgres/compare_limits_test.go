@@ -40,7 +40,7 @@ func limitScenes() map[string]limitScene {
 		"dead letters are spared":   {high, deadLetters, false},
 		"one is a week old":         {high, lease("1, 'w', 1, 395200, 3, true"), false},
 		"one is older":              {high, lease("1, 'w', 1, 395199, 3, true"), true},
-		"a retry waits":             {high, lease("2, '', 999999, 1000009, 1, false"), false},
+		"a retry waits":             {high, lease("1, '', 999999, 1000009, 1, false"), false},
 		"a job has run for an hour": {high, lease("1, 'w', 996400, 1000009, 1, false") + lease("3, 'w', 996401, 1000009, 1, false"), false},
 		"a record is a day old":     {high, deadLetters + stateRow(spared, `{"through":2,"count":2,"since":913600,"renewal":{}}`), false},
 		"a record has doubled":      {high, deadLetters + stateRow(spared, `{"through":2,"count":1003,"since":999000,"renewal":{"through":0,"kept":1,"last_parked":0}}`), false},

@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // The server has chosen the items, so the store must find them again. Otherwise each would lose an attempt.
@@ -53,6 +55,28 @@ func TestOptimisticBatchFindsItsIDsAfterALostAnswer(t *testing.T) {
 	done := (&service{Inbox: b.Inbox, t: t}).publishBatch(3)
 	if want := []app.Published{{ID: 82}, {ID: 83}, {ID: 84}}; !slices.Equal(done, want) || count(t, b.store) != 84 {
 		t.Errorf("got %v, of %d items", done, count(t, b.store))
+	}
+}
+
+// The trigger removes the batch's last item just when the store asks whether its commit has happened.
+// Rules: PG-3.1, PG-6.6
+func TestPlainBatchGetsNoWrongIDsIfAnItemIsGoneAfterALostAnswer(t *testing.T) {
+	p := direct(t).(place)
+	proxy := p.server.Proxy(t)
+	b := newBusy(t, proxy.Address(p.schema), app.Options{})
+	_, err := connectTo(t, p).Exec(t.Context(), `
+CREATE FUNCTION remove_last() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS 'BEGIN DELETE FROM item WHERE id = 83; RETURN NEW; END';
+CREATE TRIGGER remove_last BEFORE INSERT ON token FOR EACH ROW WHEN (NEW.lost) EXECUTE FUNCTION remove_last()`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	draft, _ := b.Prepare(t.Context(), app.Message{Queue: "q", Payload: []byte("1")})
+	b.publish(app.Message{Dedupe: "warm2"}) // a duplicate; the server has answered lately
+	proxy.Lose(pgtest.Answer)
+	done, err := b.PublishAll(t.Context(), "q", []app.Draft{draft, draft, draft})
+	hasRightIDs := slices.Equal(done, []app.Published{{ID: 81}, {ID: 82}, {ID: 83}})
+	if !hasRightIDs && !errors.Is(err, storage.ErrUnknown) {
+		t.Errorf("got %v: %v", done, err)
 	}
 }
 
