@@ -1,7 +1,7 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
-.PHONY: skip-log check-build check-builds check-tests check-all-tests check-python python test-root test-windows
-.PHONY: check-process-tests check-package-tests check-script-tests test-386
+.PHONY: skip-log check-build check-builds check-tests check-other-tests check-python python test-root test-windows
+.PHONY: check-fleet-test check-process-tests check-package-tests check-script-tests test-386
 
 # TIMEOUT is how long the tests of one package may take.
 TIMEOUT ?= 10m
@@ -62,14 +62,21 @@ NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build
 # make test does not compile SQLite a second time.
 OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 
-# These two and check-python run through test or test-all, which build what they need.
-check-tests check-all-tests: export TMPDIR ?= $(MEMORY)
+# These three and check-python run through test or test-all, which build what they need.
+check-tests check-fleet-test check-other-tests: export TMPDIR ?= $(MEMORY)
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
-# The tests of make test-all come in three parts, the longest first.
-check-all-tests: check-process-tests check-package-tests check-script-tests
+# This test overloads the machine with sixteen replicas and over a hundred server processes, so it runs alone.
+# A test beside it can wait so long for the processor that its server takes it for frozen (PG-4).
+FLEET := ^TestFleetOfTwoReleases
+
+check-fleet-test:
+	@$(RUN_TESTS) -run '$(FLEET)' ./internal/test/librarytest
+
+# The other tests of make test-all come in three parts, the longest first.
+check-other-tests: check-process-tests check-package-tests check-script-tests
 
 # These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT beside
 # the other two packages, or in one piece. So they run before those, and their scripts are a part of their own.
@@ -82,7 +89,7 @@ KILLS         := Kill|Monkey|PowerCut
 check-process-tests:
 	@status=0; \
 	$(RUN_TESTS) -skip '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
-	$(RUN_TESTS) -run '$(KILLS)' $(PROCESS_TESTS) || status=1; \
+	$(RUN_TESTS) -run '$(KILLS)' -skip '$(FLEET)' $(PROCESS_TESTS) || status=1; \
 	$(RUN_TESTS) -skip '$(KILLS)' $(PROCESS_TESTS) && exit $$status
 
 check-script-tests:
