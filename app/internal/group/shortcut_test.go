@@ -127,3 +127,46 @@ func TestCallThatGivesUpLeavesAWaitingShortcutAndTheOthersTryItAgain(t *testing.
 		})
 	}
 }
+
+// Rules: LIB-1.2, PG-6.14
+func TestDeadlineInterruptsAShortcutWhoseServerIsSilent(t *testing.T) {
+	const silence = time.Minute
+	for name, c := range map[string]struct{ deadline, returns time.Duration }{
+		"an early deadline":              {200 * time.Millisecond, time.Millisecond + shortcutGrace + answerGrace},
+		"a late deadline":                {2 * time.Second, 2*time.Second + answerGrace},
+		"a deadline that is not reached": {2 * silence, time.Millisecond + silence},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			g, began := newLockedGroup(0), time.Now()
+			answer := g.Shortcut
+			g.Shortcut = func(ctx context.Context, requests []int, patience time.Duration) (bool, error) {
+				if slices.Contains(requests, 2) { // a silent server does not keep to patience
+					select {
+					case <-ctx.Done():
+						return false, nil
+					case <-time.After(silence):
+					}
+				}
+				return answer(ctx, requests, patience)
+			}
+			impatient, cancel := context.WithTimeout(t.Context(), c.deadline)
+			defer cancel()
+			givesUp := c.deadline < silence
+			var all sync.WaitGroup
+			for request, ctx := range []context.Context{t.Context(), t.Context(), impatient, t.Context()} {
+				all.Go(func() {
+					err := g.Do(ctx, request, 1, 1)
+					if took := time.Since(began); (err != nil) != (request == 2 && givesUp) || request > 0 && took != c.returns {
+						t.Errorf("%s: call %d returned %v after %v", name, request, err, took)
+					}
+				})
+				synctest.Wait()
+			}
+			all.Wait()
+			want := map[bool][]int{true: {1, 3}, false: {1, 2, 3}}[givesUp]
+			if slices.Sort(g.byShortcut); !slices.Equal(g.byShortcut, want) || len(g.byCommit) > 0 {
+				t.Errorf("%s: the shortcut has stored %v, and the commits %v", name, g.byShortcut, g.byCommit)
+			}
+		})
+	}
+}
