@@ -95,11 +95,11 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 	return l, nil
 }
 
-// runHandler calls the handler once the item is complete, and sends the job to c.returned even after a
-// panic or runtime.Goexit. It runs in the job's own goroutine.
+// runHandler calls the handler once the item is complete, unless its lease has ended by then. It sends the job
+// to c.returned even after a panic or runtime.Goexit, and runs in the job's own goroutine.
 func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem, lease inbox.Lease) {
-	if !item.await(ctx) {
-		j.handlerResult = handlerResult{disposition: deferred, reason: "its payload was not read", delay: 1, neverBegan: true}
+	if !item.await(ctx) || errors.Is(context.Cause(ctx), ErrLeaseLost) {
+		j.handlerResult = handlerResult{disposition: deferred, reason: "it did not arrive in time", delay: 1, neverBegan: true}
 		j.cancel(nil)
 		c.returned <- j
 		return

@@ -36,7 +36,7 @@ func (g *Group[T]) commitOrShortcut(ctx context.Context, take func() []*groupCal
 		return false, nil
 	}
 
-	ctx, interrupt := context.WithCancel(ctx)
+	ctx, interrupt := withLastDeadline(ctx, calls)
 	defer interrupt()
 	defer time.AfterFunc(shortcutGrace, func() { interruptForAny(ctx, calls, interrupt) }).Stop()
 	began, patience := time.Now(), patienceOf(calls)
@@ -52,6 +52,22 @@ func (g *Group[T]) commitOrShortcut(ctx context.Context, take func() []*groupCal
 		g.skips, g.waited = 1, 0
 	}
 	return false, errQueueAgain
+}
+
+// withLastDeadline returns a context that ends just after the last deadline of the calls, if each has one. That
+// tells the store how long it may take to find out what has become of an interrupted commit.
+func withLastDeadline[T any](ctx context.Context, calls []*groupCall[T]) (context.Context, context.CancelFunc) {
+	var last time.Time
+	for _, c := range calls {
+		deadline, hasDeadline := c.ctxDeadline()
+		if !hasDeadline {
+			return context.WithCancel(ctx)
+		}
+		if deadline.After(last) {
+			last = deadline
+		}
+	}
+	return context.WithDeadline(ctx, last.Add(answerGrace))
 }
 
 // patienceOf returns the time until just after the first deadline of the calls, or 0 if none has one.

@@ -170,3 +170,46 @@ func TestDeadlineInterruptsAShortcutWhoseServerIsSilent(t *testing.T) {
 		})
 	}
 }
+
+// A store limits its search for the outcome of an interrupted commit by the deadline of its context.
+// Rules: PG-6.14
+func TestShortcutHasTheLastDeadlineOfItsCalls(t *testing.T) {
+	for name, c := range map[string]struct {
+		timeouts []time.Duration // 0 means none
+		want     time.Duration
+	}{
+		"all have one": {[]time.Duration{2 * time.Second, 3 * time.Second, time.Second}, 3*time.Second + answerGrace},
+		"one has none": {[]time.Duration{2 * time.Second, 0, time.Second}, 0},
+		"none has one": {[]time.Duration{0, 0}, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			g, began := newLockedGroup(0), time.Now()
+			answer := g.Shortcut
+			var got time.Duration
+			g.Shortcut = func(ctx context.Context, requests []int, patience time.Duration) (bool, error) {
+				if deadline, hasDeadline := ctx.Deadline(); hasDeadline {
+					got = deadline.Sub(began)
+				}
+				return answer(ctx, requests, patience)
+			}
+			var all sync.WaitGroup
+			for request, timeout := range append([]time.Duration{0}, c.timeouts...) { // the others queue behind the first
+				all.Go(func() {
+					ctx := t.Context()
+					if timeout > 0 {
+						var cancel context.CancelFunc
+						ctx, cancel = context.WithTimeout(ctx, timeout)
+						defer cancel()
+					}
+					if err := g.Do(ctx, request, 1, 1); err != nil {
+						t.Errorf("%s: call %d: %v", name, request, err)
+					}
+				})
+				synctest.Wait()
+			}
+			if all.Wait(); got != c.want {
+				t.Errorf("%s: the deadline is after %v, want %v", name, got, c.want)
+			}
+		})
+	}
+}
