@@ -3,6 +3,7 @@ package app_test
 import (
 	"context"
 	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -61,8 +62,10 @@ func TestLateAnswerToATurnStartsNoHandlerWithoutALease(t *testing.T) {
 			other, _ := slowHouse(t, memory.New(), 0)
 			other.publish("q", "7")
 			events := make(chan string, 10)
+			var log strings.Builder
+			consumer := app.Consumer{Lease: lease, Log: slog.New(slog.NewTextHandler(&log, nil))}
 			consume := func(h *house, who string) (stop func() error) {
-				return h.consume(app.Consumer{Lease: lease}, func(ctx context.Context, _ app.Delivery) error {
+				return h.consume(consumer, func(ctx context.Context, _ app.Delivery) error {
 					events <- who + " begins"
 					select {
 					case <-ctx.Done():
@@ -80,6 +83,9 @@ func TestLateAnswerToATurnStartsNoHandlerWithoutALease(t *testing.T) {
 			other.must(stopWorker())
 			other.must(stopRival())
 
+			if warned := strings.Contains(log.String(), "the handler was not called"); warned != (c.delay > lease) {
+				t.Errorf("%s: the log is %q", name, log.String())
+			}
 			close(events)
 			var got []string
 			for event := range events {

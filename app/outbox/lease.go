@@ -22,10 +22,9 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		disarm := j.armExpiry(j.s.config.LeaseTTL, onExpired)
+		disarm := j.armExpiry(j.leaseLeft(), onExpired)
 		defer func() { disarm() }()
-		tick := time.NewTicker(j.s.config.LeaseTTL * 3 / 10)
-		defer tick.Stop()
+		started := time.Duration(j.leasedAt.Load())
 		var drainBegins <-chan struct{}
 		if j.slot != nil {
 			drainBegins = j.slot.w.draining
@@ -34,11 +33,11 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 			select {
 			case <-ctx.Done():
 				return
-			case <-tick.C:
+			case <-time.After(started + j.s.config.LeaseTTL*3/10 - j.s.clock.Elapsed()):
 			case <-drainBegins:
 				drainBegins = nil
 			}
-			started := j.s.clock.Elapsed()
+			started = j.s.clock.Elapsed()
 			renewed, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.nextLeaseLength()))
 			switch {
 			case ctx.Err() != nil:
@@ -49,8 +48,9 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 				onLost(ErrLeaseLost)
 				return
 			default:
+				j.leasedAt.Store(int64(started))
 				disarm()
-				disarm = j.armExpiry(j.s.config.LeaseTTL-(j.s.clock.Elapsed()-started), onExpired)
+				disarm = j.armExpiry(j.leaseLeft(), onExpired)
 			}
 		}
 	}()
@@ -58,6 +58,11 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 		cancel()
 		<-stopped
 	}
+}
+
+// leaseLeft returns the remaining time of the lease. It counts from the request, because the answer may have been delayed.
+func (j *job) leaseLeft() time.Duration {
+	return time.Duration(j.leasedAt.Load()) + j.s.config.LeaseTTL - j.s.clock.Elapsed()
 }
 
 // nextLeaseLength returns how long a renewal makes the lease last. A shortened lease needs no earlier
@@ -115,6 +120,8 @@ func (j *job) checkLease(ctx context.Context) error {
 		return outbox.Transient(fmt.Errorf("the lease could not be looked at: %w", err))
 	case !ok || lease.Token != j.lease.Token:
 		return ErrLeaseLost
+	case j.leaseLeft() <= 0: // another worker may have taken the lane while the answer was on its way
+		return outbox.Transient(errLeaseExpired)
 	}
 	return nil
 }

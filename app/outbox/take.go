@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -19,7 +20,8 @@ type job struct {
 	route            Route
 	lane             outbox.Lane
 	lease            outbox.Lease
-	entry            Entry // as it was stored with the lease
+	leasedAt         atomic.Int64 // when the last successful grant or renewal began, as a time of Clock.Elapsed
+	entry            Entry        // as it was stored with the lease
 	action           outbox.Action
 	newAttempt       bool            // the entry was pending, so this send is not the repetition of an unresolved attempt
 	priorSendRunning bool            // the process of the last send is still running, so nothing can be verified yet
@@ -148,6 +150,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 		s: s, route: route, lane: lane, entry: entry, action: action,
 		newAttempt: entry.Status == StatusPending, stopRenewing: func() {},
 	}
+	j.leasedAt.Store(int64(s.clock.Elapsed()))
 	j.lease = outbox.Lease{
 		Token: newToken(), Owner: s.owner, EntryID: entry.ID,
 		Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL,

@@ -9,6 +9,12 @@ func Rest(trip time.Duration) time.Duration {
 	return min(max(4*trip, 25*time.Millisecond), 200*time.Millisecond)
 }
 
+// NextRenewal returns how long a consumer waits to renew its leases, after a turn that took the given time. It
+// renews them four times in a lease, but always pauses, so that other writers get the lock of a slow database.
+func NextRenewal(lease, took time.Duration) time.Duration {
+	return max(lease/4-took, lease/16)
+}
+
 // lookInterval is the longest that a consumer waits before it looks for the messages of transactions.
 const lookInterval = 10 * time.Millisecond
 

@@ -38,3 +38,12 @@ func TestLooksForAnExpectedMessageSlowDownAndEnd(t *testing.T) {
 		t.Error("it still looks after a second")
 	}
 }
+
+// Rules: LIB-2.1
+func TestRenewalsCountFromTheStartOfATurnButLeaveAPause(t *testing.T) {
+	for took, want := range map[time.Duration]time.Duration{0: 1000 * ms, 300 * ms: 700 * ms, 750 * ms: 250 * ms, time.Minute: 250 * ms} {
+		if got := worker.NextRenewal(4*time.Second, took); got != want {
+			t.Errorf("after a turn of %v: got %v, want %v", took, got, want)
+		}
+	}
+}
