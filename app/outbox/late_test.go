@@ -48,13 +48,14 @@ func (l *stallingLink) Renew(ctx context.Context, lease storage.LaneLease, until
 func TestLateAnswersStartNoSendWithoutALease(t *testing.T) {
 	const lease = 30 * time.Second
 	for name, c := range map[string]struct {
-		grant, stall, sendTakes time.Duration
-		want                    []string
+		grant, stall, sendTakes, rivalWaits time.Duration
+		want                                []string
 	}{
-		"a late grant":                  {grant: lease - time.Second, sendTakes: 2 * lease, want: []string{"first"}},
-		"a short stall":                 {stall: lease / 2, sendTakes: 2 * lease, want: []string{"first"}},
-		"a late grant and a stall":      {grant: 22 * time.Second, stall: 22 * time.Second, want: []string{"rival"}},
-		"a stall just beyond the lease": {grant: lease - time.Second, stall: 5 * time.Second, want: []string{"rival"}},
+		"a late grant":                {grant: lease - time.Second, sendTakes: 2 * lease, want: []string{"first"}},
+		"a short stall":               {stall: lease / 2, sendTakes: 2 * lease, want: []string{"first"}},
+		"a late grant and a stall":    {grant: 22 * time.Second, stall: 22 * time.Second, want: []string{"rival"}},
+		"a takeover during the check": {grant: lease - time.Second, stall: 5 * time.Second, want: []string{"rival"}},
+		"the same without a takeover": {grant: lease - time.Second, stall: 5 * time.Second, rivalWaits: time.Minute, want: []string{"first"}},
 	} {
 		bubble(t, func(r *rig) {
 			config := Config{LeaseTTL: lease, VerifyDelay: time.Second}
@@ -75,7 +76,7 @@ func TestLateAnswersStartNoSendWithoutALease(t *testing.T) {
 			}
 			var once sync.WaitGroup
 			once.Go(func() { first.DeliverOnce(r.Context(), "w", "s", sendAs("first")) })
-			wait(time.Second)
+			wait(time.Second + c.rivalWaits)
 			stop := r.runBy(rival, sendAs("rival"))
 			wait(10 * time.Minute)
 			once.Wait()

@@ -38,7 +38,7 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 				drainBegins = nil
 			}
 			started = j.s.clock.Elapsed()
-			renewed, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.nextLeaseLength()))
+			renewed, err := j.renewOnce(ctx)
 			switch {
 			case ctx.Err() != nil:
 				return
@@ -48,7 +48,6 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 				onLost(ErrLeaseLost)
 				return
 			default:
-				j.leasedAt.Store(int64(started))
 				disarm()
 				disarm = j.armExpiry(j.leaseLeft(), onExpired)
 			}
@@ -58,6 +57,16 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 		cancel()
 		<-stopped
 	}
+}
+
+// renewOnce extends the lease. renewed is false if another worker has taken the lane.
+func (j *job) renewOnce(ctx context.Context) (renewed bool, err error) {
+	began := j.s.clock.Elapsed()
+	renewed, err = j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.nextLeaseLength()))
+	if renewed && err == nil {
+		j.leasedAt.Store(int64(began))
+	}
+	return renewed, err
 }
 
 // leaseLeft returns the remaining time of the lease. It counts from the request, because the answer may have been delayed.
@@ -109,18 +118,22 @@ func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (
 }
 
 // checkLease implements delivery.Send.Held. It returns ErrLeaseLost if the job no longer holds its
-// lane, and a transient error if that cannot be checked.
+// lane, and a transient error if that cannot be checked, or if the lease has run out and cannot be renewed in time.
 func (j *job) checkLease(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return outbox.Transient(context.Cause(ctx))
 	}
 	lease, ok, err := j.s.leaseOf(ctx, j.lane)
+	isHeld := ok && lease.Token == j.lease.Token
+	if err == nil && isHeld && j.leaseLeft() <= 0 { // another worker may have taken the lane while the answer was on its way
+		isHeld, err = j.renewOnce(ctx)
+	}
 	switch {
 	case err != nil:
 		return outbox.Transient(fmt.Errorf("the lease could not be looked at: %w", err))
-	case !ok || lease.Token != j.lease.Token:
+	case !isHeld:
 		return ErrLeaseLost
-	case j.leaseLeft() <= 0: // another worker may have taken the lane while the answer was on its way
+	case j.leaseLeft() <= 0:
 		return outbox.Transient(errLeaseExpired)
 	}
 	return nil

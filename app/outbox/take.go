@@ -137,7 +137,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	if _, parked, err := w.WorkspaceHold(); err != nil || parked {
 		return nil, err
 	}
-	policy, now := s.policyFor(route), s.now()
+	policy, began, now := s.policyFor(route), s.clock.Elapsed(), s.now()
 	if err := s.decideAfterFailover(w, lane, policy.Policy, heads); err != nil {
 		return nil, err
 	}
@@ -150,7 +150,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 		s: s, route: route, lane: lane, entry: entry, action: action,
 		newAttempt: entry.Status == StatusPending, stopRenewing: func() {},
 	}
-	j.leasedAt.Store(int64(s.clock.Elapsed()))
+	j.leasedAt.Store(int64(began))
 	j.lease = outbox.Lease{
 		Token: newToken(), Owner: s.owner, EntryID: entry.ID,
 		Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL,

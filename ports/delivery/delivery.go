@@ -30,7 +30,8 @@ type Deliverer interface {
 type Send struct {
 	Entry outbox.Entry
 	// Held returns nil while this worker still has the lease on the entry's lane, and otherwise
-	// outbox.ErrLeaseLost. A deliverer calls Held just before it sends its first byte.
+	// outbox.ErrLeaseLost, or a transient error if that is in doubt. A deliverer calls Held just
+	// before it sends its first byte.
 	Held func(ctx context.Context) error
 	// Note stores a PeerID that was not known before the send, such as a process id. It
 	// fails like Held.
