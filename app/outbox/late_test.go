@@ -13,13 +13,14 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// stallingLink is a store behind a bad link. The answer that grants a lane takes the time grant. Then the link
-// stalls: answers to reads are held up, and renewals do not get through.
+// stallingLink is a store behind a bad link. In the transaction that grants a lane, reading the entry takes
+// the time read, and the answer to the commit takes the time grant. Then the link stalls: answers to reads are
+// held up, and renewals do not get through. Later renewals take the time renewal.
 type stallingLink struct {
 	storage.Outbox
-	grant, stall time.Duration
-	granted      sync.Once
-	recovers     time.Time
+	read, grant, stall, renewal time.Duration
+	granted                     sync.Once
+	recovers                    time.Time
 }
 
 func (l *stallingLink) Clock() ports.Clock { return storage.ClockOf(l.Outbox) }
@@ -29,7 +30,17 @@ func (l *stallingLink) UpdateLane(ctx context.Context, lane outbox.Lane, fn func
 		<-time.After(l.grant) // under synctest
 		l.recovers = time.Now().Add(l.stall)
 	})
-	return l.Outbox.UpdateLane(ctx, lane, fn)
+	return l.Outbox.UpdateLane(ctx, lane, func(w storage.LaneWriter) error { return fn(slowEntries{w, l.read}) })
+}
+
+type slowEntries struct {
+	storage.LaneWriter
+	delay time.Duration
+}
+
+func (w slowEntries) Entry(id string) (Entry, bool, error) {
+	<-time.After(w.delay) // under synctest
+	return w.LaneWriter.Entry(id)
 }
 
 func (l *stallingLink) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) error) error {
@@ -41,6 +52,7 @@ func (l *stallingLink) Renew(ctx context.Context, lease storage.LaneLease, until
 	if time.Now().Before(l.recovers) {
 		return false, errCut
 	}
+	defer func() { <-time.After(l.renewal) }() // under synctest
 	return l.Outbox.Renew(ctx, lease, until)
 }
 
@@ -48,18 +60,23 @@ func (l *stallingLink) Renew(ctx context.Context, lease storage.LaneLease, until
 func TestLateAnswersStartNoSendWithoutALease(t *testing.T) {
 	const lease = 30 * time.Second
 	for name, c := range map[string]struct {
-		grant, stall, sendTakes, rivalWaits time.Duration
-		want                                []string
+		read, grant, stall, renewal, sendTakes, rivalWaits time.Duration
+		want                                               []string
 	}{
 		"a late grant":                {grant: lease - time.Second, sendTakes: 2 * lease, want: []string{"first"}},
 		"a short stall":               {stall: lease / 2, sendTakes: 2 * lease, want: []string{"first"}},
 		"a late grant and a stall":    {grant: 22 * time.Second, stall: 22 * time.Second, want: []string{"rival"}},
+		"a slow read and a stall":     {read: 22 * time.Second, stall: 22 * time.Second, want: []string{"rival"}},
 		"a takeover during the check": {grant: lease - time.Second, stall: 5 * time.Second, want: []string{"rival"}},
 		"the same without a takeover": {grant: lease - time.Second, stall: 5 * time.Second, rivalWaits: time.Minute, want: []string{"first"}},
+		"a long send after that check": {
+			grant: lease - time.Second, stall: 2 * time.Second, renewal: 2 * time.Second, sendTakes: lease, rivalWaits: 2 * time.Minute,
+			want: []string{"first"},
+		},
 	} {
 		bubble(t, func(r *rig) {
 			config := Config{LeaseTTL: lease, VerifyDelay: time.Second}
-			link := &stallingLink{Outbox: r.other(), grant: c.grant, stall: c.stall}
+			link := &stallingLink{Outbox: r.other(), read: c.read, grant: c.grant, stall: c.stall, renewal: c.renewal}
 			first, rival := r.service(Options{Store: link, Config: config}), r.service(Options{Config: config})
 			r.accept(rival, "s", "text")
 			r.peer.hang(c.sendTakes)

@@ -63,7 +63,7 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 func (j *job) renewOnce(ctx context.Context) (renewed bool, err error) {
 	began := j.s.clock.Elapsed()
 	renewed, err = j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.nextLeaseLength()))
-	if renewed && err == nil {
+	if isNewest := int64(began) > j.leasedAt.Load(); renewed && err == nil && isNewest {
 		j.leasedAt.Store(int64(began))
 	}
 	return renewed, err
@@ -88,28 +88,35 @@ func (j *job) nextLeaseLength() time.Duration {
 }
 
 // armExpiry calls onExpired once left, the remaining time of the lease, has passed, unless disarm
-// is called first.
+// is called first. If checkLease has renewed the lease meanwhile, it waits for the new end.
 //
 // The wait is split into two consecutive timers. If the process is suspended past the end of its
 // lease, only the first timer fires when the process resumes. While the second timer runs, the job
 // can still renew the lease.
 //
 // The second timer normally runs for half of LeaseTTL. If a slow renewal has left less than that,
-// the timer runs for the remaining time, but at least for TakeoverDelay. So it fires no later than
-// another worker may take over (OUT-5).
+// the timer runs for the remaining time, but at least for TakeoverDelay. That leaves time for one
+// more renewal, although another worker may take over meanwhile (OUT-4.5).
 func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (disarm func()) {
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup
+	leasedAt := j.leasedAt.Load()
 	waiting.Go(func() {
-		secondWait := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
-		for _, step := range []time.Duration{left - secondWait, secondWait} {
-			select {
-			case <-disarmed:
-				return
-			case <-time.After(step):
+		for atLeast := j.s.config.TakeoverDelay(j.lease); ; atLeast = 0 {
+			secondWait := min(max(left, atLeast), j.s.config.LeaseTTL/2)
+			for _, step := range []time.Duration{left - secondWait, secondWait} {
+				select {
+				case <-disarmed:
+					return
+				case <-time.After(step):
+				}
 			}
+			if wasRenewed := j.leasedAt.Load() > leasedAt; !wasRenewed {
+				onExpired(errLeaseExpired)
+				return
+			}
+			leasedAt, left = j.leasedAt.Load(), j.leaseLeft()
 		}
-		onExpired(errLeaseExpired)
 	})
 	return func() {
 		close(disarmed)
@@ -130,9 +137,11 @@ func (j *job) checkLease(ctx context.Context) error {
 	}
 	switch {
 	case err != nil:
-		return outbox.Transient(fmt.Errorf("the lease could not be looked at: %w", err))
+		return outbox.Transient(fmt.Errorf("the lease could not be checked: %w", err))
 	case !isHeld:
 		return ErrLeaseLost
+	case ctx.Err() != nil:
+		return outbox.Transient(context.Cause(ctx))
 	case j.leaseLeft() <= 0:
 		return outbox.Transient(errLeaseExpired)
 	}
