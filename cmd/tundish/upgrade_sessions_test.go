@@ -188,7 +188,7 @@ func TestUpgradeKeepsHistoryPausesWorkAndClosedPushes(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.4.0", "0.5.0", "0.6.0") { // earlier releases stored none
+		if !h.isFrom("0.4.0", "0.5.0", "0.6.0", "0.7.0") { // earlier releases stored none
 			return
 		}
 		pushes := h.store.ClosedPushes()
@@ -207,7 +207,7 @@ func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.5.0", "0.6.0") { // earlier releases stored none
+		if !h.isFrom("0.5.0", "0.6.0", "0.7.0") { // earlier releases stored none
 			return
 		}
 		if words := h.store.LastWords(h.store.ClosedAs("shop.claude")); words.Text != "Shall I add a checkout too?" {
@@ -224,11 +224,51 @@ func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheWorkThatTheUserHasGiven(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.6.0") { // earlier releases stored none
+		if !h.isFrom("0.6.0", "0.7.0") { // earlier releases stored none
 			return
 		}
 		if task := h.store.Task(h.store.ByConversation("claude-code", "app")); task.GivenAt == 0 || task.GivenAt > h.store.UserAt() {
 			h.Errorf("the task is %+v, and the user last gave work at %d", task, h.store.UserAt())
+		}
+	})
+}
+
+// Rules: STO-6.7
+func TestUpgradeKeepsTheJobThatASessionHolds(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		if !h.isFrom("0.7.0") { // earlier releases stored none
+			return
+		}
+		folder := h.clone("farm")
+		h.sh("rm .config/tundish/sources.yml") // its run would outlive the test
+		h.adopt("farm")
+		held := h.store.Worker(h.store.ByConversation("claude-code", "farm")).Held
+		if len(held) != 1 || held[0].Subscription != "night" {
+			h.Fatalf("the session holds %+v", held)
+		}
+		if text := h.prompt("farm", folder, ""); strings.Contains(text, "sow the wheat") {
+			h.Errorf("the session gets a second job: %s", text)
+		}
+		h.sh(`tundish --db "$1" --now 1800003600 ack --as farm.claude "$2"`, h.path+recordedDatabase, strconv.FormatInt(held[0].Item, 10))
+		if text := h.prompt("farm", folder, ""); !strings.Contains(text, "sow the wheat") {
+			h.Errorf("the next job does not follow the ack: %s", text)
+		}
+	})
+}
+
+// Rules: STO-6.7
+func TestUpgradeKeepsWhatASourceHasSent(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		if !h.isFrom("0.7.0") { // earlier releases had no sources
+			return
+		}
+		mail := h.sh(`printf '"%s issue"\n' first second >issues.json
+			printf 'format: 1\ndatabase: %s\n' "$1" >.config/tundish/config.yml
+			set -- --config "$HOME/.config/tundish/config.yml" --now 1800000060
+			tundish "$@" sources run issues >/dev/null
+			tundish "$@" list mail:farm.claude`, h.path+recordedDatabase)
+		if strings.Count(mail, "first issue") != 1 || strings.Count(mail, "second issue") != 1 {
+			h.Errorf("want each issue once in\n%s", mail)
 		}
 	})
 }

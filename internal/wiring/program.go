@@ -13,7 +13,7 @@ import (
 )
 
 // version is the newest one in CHANGELOG.md. The Makefile and the Python build read this line.
-const version = "0.7.0"
+const version = "0.8.0"
 
 // Program returns the parts of the program that tundish and tundish-net have in common.
 func Program() cli.Program {

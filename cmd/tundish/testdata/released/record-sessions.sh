@@ -47,12 +47,16 @@ mail() {
 	t publish github-watch "$(jq -nc --arg text "$2 news for $folder" --arg repo "me/$folder" '{kind: "review", $repo, branch: "topic", wake: true, $text}')"
 }
 
+start_waiter() {
+	hook UserPromptSubmit 1 &
+	until [ -s "$(echo .local/state/tundish-sessions/*/waiters/"$host"-*)" ]; do sleep 1; done
+}
+
 # leave NAME gives the session mail that it reads, a waiter, and mail that it does not read.
 leave() {
 	mail "$1" old
 	hook PostToolBatch
-	hook UserPromptSubmit 1 &
-	until [ -s "$(echo .local/state/tundish-sessions/*/waiters/"$host"-*)" ]; do sleep 1; done
+	start_waiter
 	mail "$1" unread
 }
 
@@ -68,6 +72,20 @@ push_and_pause() {
 	until [ -s "$(echo .local/state/tundish-sessions/*/closed-pushes)" ]; do sleep 1; done
 	[ -z "$keeps_pulls" ] || until grep -q '"open_pull":true' .local/state/tundish-sessions/*/closed-pushes; do sleep 1; done
 	t pause 2h shop.claude
+}
+
+# job_and_source leaves a session that holds a job, and has been sent the first issue of a source.
+job_and_source() {
+	begin farm
+	t subscribe night --as farm.claude --queue jobs --share one --consume on-ack --limit 1 --lease 2h
+	t publish jobs '"plough the field"'
+	t publish jobs '"sow the wheat"'
+	echo '"first issue"' >issues.json
+	printf 'issues:\n  to: farm.claude\n  every: 1h\n  command: [cat, issues.json]\n  text: Read each issue.\n' >.config/tundish/sources.yml
+	t sources run issues
+	hook UserPromptSubmit
+	start_waiter
+	more_files=.config/tundish/sources.yml
 }
 
 # answer PATH JSON stores GitHub's answer to a request about me/shop.
@@ -121,5 +139,9 @@ c245ae9 | 1d0d1505) ;;
 0.3.0 | 0.4.0) push_and_pause ;;
 *) push_and_pause && until tundish ack --branch topic; do sleep 2; done ;; # ack fails until the poller has listed the branch
 esac
+case $2 in
+c245ae9 | 1d0d1505 | 0.[3-6].0) more_files='' ;;
+*) job_and_source ;;
+esac
 t agents
-tar -c --owner=0 --group=0 --numeric-owner --sort=name --exclude='*-shm' .claude/settings.json .local | gzip -9n >&3
+tar -c --owner=0 --group=0 --numeric-owner --sort=name --exclude='*-shm' .claude/settings.json .local $more_files | gzip -9n >&3
