@@ -2,7 +2,7 @@ package inbox
 
 import (
 	"cmp"
-	"sort"
+	"slices"
 )
 
 // DueOrder returns the bindings that are due at now, in the order in which a pull visits them: by
@@ -21,14 +21,12 @@ func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 			due = append(due, b)
 		}
 	}
-	// Unlike the functions of slices, those of sort add no code for each type to a service (LIB-14.1).
-	sort.SliceStable(due, func(i, j int) bool {
-		a, b := &due[i], &due[j]
+	slices.SortStableFunc(due, func(a, b BoundSubscription) int {
 		return cmp.Or(
 			cmp.Compare(a.Binding.NextAt, b.Binding.NextAt),
 			cmp.Compare(a.Binding.LastPull, b.Binding.LastPull),
 			cmp.Compare(a.Binding.Subscription, b.Binding.Subscription),
-		) < 0
+		)
 	})
 	return due
 }

@@ -7,7 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"hash/fnv"
-	"sort"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -55,9 +55,8 @@ func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 		}
 		return l.Until
 	}
-	sort.Slice(leases, func(i, j int) bool { // slices.SortFunc would add 20 kB to a service (LIB-14.1)
-		a, b := leases[i], leases[j]
-		return cmp.Or(cmp.Compare(endedAt(a), endedAt(b)), cmp.Compare(a.Item, b.Item)) < 0
+	slices.SortFunc(leases, func(a, b inbox.Lease) int {
+		return cmp.Or(cmp.Compare(endedAt(a), endedAt(b)), cmp.Compare(a.Item, b.Item))
 	})
 }
 

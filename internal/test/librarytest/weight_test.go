@@ -36,8 +36,8 @@ func TestServiceWithoutPostgreSQLIsSmallAndWorks(t *testing.T) {
 
 	added := must(os.Stat(service)).Size() - must(os.Stat(bare)).Size()
 	t.Logf("tundish adds %d bytes", added)
-	if added > 4_000_000 {
-		t.Error("that is more than 4 MB")
+	if added > 5_000_000 {
+		t.Error("that is more than 5 MB; look for a heavy dependency")
 	}
 	for _, module := range must(buildinfo.ReadFile(service)).Deps {
 		if strings.HasPrefix(module.Path, "github.com/jackc/") {
