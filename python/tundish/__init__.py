@@ -16,7 +16,8 @@ from __future__ import annotations
 import os
 from typing import Any
 
-from ._box import AsyncBox, Box
+from ._async_box import AsyncBox
+from ._box import Box
 from ._errors import Error, Invalid, Leased, NotFound, TooLate
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._job import Job

@@ -1,16 +1,15 @@
 from __future__ import annotations
 
-import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from types import TracebackType
 from typing import Any, Literal
 
 from ._consumer import Consumer
-from ._handlers import DeadLetter, Delivery, Tasks, Threads
+from ._handlers import DeadLetter, Delivery, Threads
 from ._job import Job, cancel_jobs, find_job
-from ._mail import AsyncMail, Mail, _fields
-from ._run import _await, _run
+from ._mail import Mail, _fields
+from ._run import _run
 from ._scheduled import Scheduled, list_scheduled
 from ._steps import Core, Item, T
 from ._values import Duration, Path
@@ -175,121 +174,3 @@ class Box:
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, at: TracebackType | None) -> None:
         self.close()
-
-
-class AsyncBox:
-    """An inbox for asyncio. Tasks may share it, and a fork gets a child of its own."""
-
-    def __init__(
-        self, database: Path | None, name: str | None, program: str | None, config: Path | None = None
-    ) -> None:
-        self._core = Core(database, name, program, config)
-
-    async def publish(
-        self, queue: str, payload: Any, *, key: str | None = None, dedupe: str | None = None,
-        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
-    ) -> Item:  # fmt: skip
-        """Do as Box.publish."""
-        return await _await(self._core.publish(queue, payload, key, dedupe, delay, at, expires))
-
-    async def publish_many(
-        self, queue: str, payloads: Iterable[T], *, key: str | Callable[[T], str | None] | None = None,
-        dedupe: Callable[[T], str | None] | None = None,
-        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
-    ) -> list[Item]:  # fmt: skip
-        """Do as Box.publish_many."""
-        return await _await(self._core.publish_many(queue, payloads, key, dedupe, delay=delay, at=at, expires=expires))
-
-    async def send(
-        self, to: str, text: str, *, sender: str | None = None, dedupe: str | None = None,
-        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
-    ) -> Item:  # fmt: skip
-        """Do as Box.send."""
-        options = {"as": sender, "dedupe": dedupe, "delay": delay, "at": at, "expires": expires}
-        return await _await(self._core.write("send", to=to, text=text, **options))
-
-    async def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
-        """Do as Box.ask."""
-        return await _await(self._core.ask(to, text, sender, wait))
-
-    async def reply(self, id: int, text: str, *, sender: str | None = None) -> Item:
-        """Do as Box.reply."""
-        return await _await(self._core.write("reply", id=id, text=text, **{"as": sender}))
-
-    async def subscribe(
-        self, subscription: str, *, subscriber: str | None = None, queue: str | None = None,
-        filter: str | None = None, template: str | None = None, limit: int | None = None,
-        select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
-        share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
-        lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
-        start: Literal["all", "new"] | None = None,
-    ) -> None:  # fmt: skip
-        """Do as Box.subscribe."""
-        await _await(self._core.subscribe(
-            subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
-            share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
-        ))  # fmt: skip
-
-    async def consume(
-        self, subscription: str, handler: Callable[[Delivery], Awaitable[object]], *, subscriber: str | None = None,
-        queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
-        max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
-        drain: Duration | None = None,
-    ) -> None:  # fmt: skip
-        """Do as Box.consume, with a task for each item, until close or until this task is cancelled.
-
-        A handler's task is cancelled when its Delivery.cancelled is set.
-        """
-        consumer = Consumer(
-            self._core, subscriber, workers, backoff,
-            subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
-        )  # fmt: skip
-        await _await(consumer.run(Tasks(handler)))
-
-    async def job(self, id: int) -> Job:
-        """Do as Box.job."""
-        return await _await(find_job(self._core, id=id))
-
-    async def job_by_key(self, queue: str, key: str) -> Job:
-        """Do as Box.job_by_key."""
-        return await _await(find_job(self._core, queue=queue, key=key))
-
-    async def cancel(self, queue: str, key: str) -> int:
-        """Do as Box.cancel."""
-        return await _await(cancel_jobs(self._core, queue, key))
-
-    async def list_scheduled(self, queue: str | None = None, *, limit: int | None = 100) -> list[Scheduled]:
-        """Do as Box.list_scheduled."""
-        return await _await(list_scheduled(self._core, queue, limit))
-
-    async def unschedule(self, number: int) -> None:
-        """Do as Box.unschedule."""
-        await _await(self._core.call("unschedule", False, number=number))
-
-    async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
-        """Do as Box.dead_letters."""
-        return await _await(self._core.dead_letters(subscription, limit))
-
-    async def unpark(self, subscription: str, ids: Iterable[int] | None = None) -> list[int]:
-        """Do as Box.unpark."""
-        return await _await(self._core.unpark(subscription, ids))
-
-    async def pull(
-        self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0
-    ) -> AsyncIterator[AsyncMail]:
-        """Do as Box.pull."""
-        closes = self._core.closes if wait else None
-        while row := await _await(self._core.next(subscription, subscriber, wait, closes)):
-            yield AsyncMail(*_fields(self._core, subscription, subscriber, row))
-
-    async def close(self) -> None:
-        """Do as Box.close."""
-        await asyncio.to_thread(self._core.close)
-
-    async def __aenter__(self) -> AsyncBox:
-        return self
-
-    async def __aexit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, at: TracebackType | None
-    ) -> None:
-        await self.close()
