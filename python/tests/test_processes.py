@@ -186,3 +186,32 @@ def test_program_of_a_user_install(tmp_path: pathlib.Path, path: pathlib.Path, m
     monkeypatch.setenv("PATH", str(tmp_path / "none"))
     done = python("print(box.publish('q', 1).id)", path)
     assert (done.stdout, done.stderr) == ("1\n", "")
+
+
+# Rules: PY-8.3
+@pytest.mark.parametrize("option", [{"database": "t.db"}, {"config": "c.yml"}])
+def test_relative_paths_outlast_a_change_of_folder(
+    tmp_path: pathlib.Path, command: Command, monkeypatch: pytest.MonkeyPatch, option: dict[str, str]
+) -> None:
+    (tmp_path / "c.yml").write_text("format: 1\ndatabase: t.db\n")
+    (tmp_path / "program").symlink_to(os.environ["TUNDISH_PROGRAM"])
+    (tmp_path / "checkout").mkdir()
+    monkeypatch.chdir(tmp_path)
+    with tundish.open(program="./program", **option) as box:
+        monkeypatch.chdir("checkout")
+        box.publish("q", 1)
+    assert (payloads(command), os.listdir()) == ([1], [])
+
+
+# Rules: PY-8.3
+def test_only_a_relative_path_needs_its_folder(
+    tmp_path: pathlib.Path, path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "release").mkdir()
+    monkeypatch.chdir(tmp_path / "release")
+    with tundish.open(path) as absolute, tundish.open("t.db") as relative:
+        monkeypatch.chdir(tmp_path)
+        os.rmdir("release")
+        assert absolute.publish("q", 1).id == 1
+        with pytest.raises(tundish.Error, match=r"No such file.*release"):
+            relative.publish("q", 2)

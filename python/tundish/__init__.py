@@ -47,6 +47,7 @@ def open(
     of the agent that runs this program, or the login name.
     program is the path of tundish, if it is neither beside Python nor on PATH.
     config is the path of a configuration file to read instead of the user's.
+    Relative paths keep their meaning if the working folder changes later.
     Nothing is started or opened before the first call. Threads may share a box.
     """
     return Box(database, name, program, config)

@@ -35,7 +35,7 @@ class Child:
     of Ctrl-C, never leaves half a message in the pipe.
     """
 
-    def __init__(self, command: list[str]) -> None:
+    def __init__(self, command: list[str], folder: str | None) -> None:
         self.notified: Callable[[str, dict[str, Any]], None] | None = None  # called in the thread that reads
         self.closed = False
         self.exited: Future[None] = Future()
@@ -60,7 +60,7 @@ class Child:
         try:
             # Ctrl-C goes to the terminal's group, and must not reach the child.
             self.process = subprocess.Popen(
-                command, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True
+                command, cwd=folder, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True
             )
         except BaseException:
             for fd in (self.to, self.out, self.err):
@@ -202,8 +202,8 @@ class Single:
     ended = False
     checked = True  # by the child of the box
 
-    def __init__(self, command: list[str]) -> None:
-        self.command = command
+    def __init__(self, command: list[str], folder: str | None) -> None:
+        self.command, self.folder = command, folder
         self.process: Any = None
 
     def call(self, future: Future[Any], method: str, params: dict[str, Any]) -> Future[Any]:
@@ -212,7 +212,7 @@ class Single:
         pipe = subprocess.PIPE
         with starting():
             process = self.process = subprocess.Popen(
-                self.command, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True
+                self.command, cwd=self.folder, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True
             )
             _children.add(self)
         with process:

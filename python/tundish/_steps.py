@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
-from ._values import Duration, Path, parameters, seconds, whole_seconds
+from ._values import Duration, Path, anchored, is_relative, parameters, seconds, whole_seconds
 
 if TYPE_CHECKING:
     from ._consumer import Consumer
@@ -69,7 +69,9 @@ class Core:
             self.options += ["--as", name]
         if config is not None:
             self.options += ["--config", os.fspath(config)]
-        self.program = program
+        self.program = program and anchored(program)
+        # Each child starts here, so that the program reads and checks the paths as the caller wrote them.
+        self.folder = os.getcwd() if is_relative(database) or is_relative(config) else None
         self.closes = 0  # how often close was called
         self.on_close: set[Callable[[], None]] = set()
         self.consumers: list[Consumer] = []  # those that take items, the oldest first
@@ -135,7 +137,7 @@ class Core:
         with starting():
             self.program = self.program or find()
             try:
-                return Child([self.program, *self.options])
+                return Child([self.program, *self.options], self.folder)
             except OSError as wrong:
                 raise Error(f"{self.program} cannot be started: {wrong}") from wrong
 
@@ -146,7 +148,7 @@ class Core:
         """Return the same for a signal handler that has interrupted a call."""
         core = copy.copy(self)
         core.program = core.program or find()
-        core.single = Single([core.program, *core.options])
+        core.single = Single([core.program, *core.options], core.folder)
         return core
 
     def close(self) -> None:
@@ -272,7 +274,7 @@ def find() -> str:
     found = found or shutil.which("tundish", path=sysconfig.get_path("scripts", sysconfig.get_preferred_scheme("user")))
     if not found:
         raise Error("there is no program tundish beside Python or on PATH; install it, or give program=")
-    return found
+    return anchored(found)
 
 
 def check(answer: dict[str, Any], program: str | None) -> None:

@@ -23,6 +23,19 @@ def parameters(**params: Any) -> dict[str, Any]:
     return given
 
 
+def is_relative(path: Path | None) -> bool:
+    """Report whether the meaning of a path depends on the working folder. That of a server's address does not."""
+    if path is None:
+        return False
+    text = os.fsdecode(path)
+    return not (os.path.isabs(text) or text.startswith("~/") or "://" in text)
+
+
+def anchored(program: str) -> str:
+    """Return a name that means the same program in any working folder. A bare name is left to PATH."""
+    return os.path.join(os.getcwd(), program) if os.path.dirname(program) and is_relative(program) else program
+
+
 def seconds(duration: float | timedelta) -> float:
     return duration.total_seconds() if isinstance(duration, timedelta) else duration
 
