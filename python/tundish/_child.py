@@ -18,6 +18,7 @@ from concurrent.futures import Future
 from typing import Any
 
 from ._errors import Gone, Invalid, from_answer
+from ._pipe import Pipe, close_now
 
 try:
     import fcntl
@@ -45,34 +46,33 @@ class Child:
         self.begun = 0  # the last request of which the child may have got a part
         self.last = 0
         self.ended = False
+        self.inherited = False  # this process is a fork of the one that started the child
         self.checked = False  # its version is right
         self.said: collections.deque[str] = collections.deque(maxlen=5)
         self.requests: queue.SimpleQueue[tuple[int, bytes] | None] = queue.SimpleQueue()
-        # Plain descriptors: after a fork they can be closed whatever a thread did with them.
-        stdin, self.to = os.pipe()
-        self.out, stdout = os.pipe()
+        (stdin, to), (out, stdout), (err, stderr) = os.pipe(), os.pipe(), os.pipe()
+        self.to, self.out, self.err = Pipe(to), Pipe(out), Pipe(err)
         if fcntl and hasattr(fcntl, "F_SETPIPE_SZ"):
             try:  # the program must write an answer of 16 MiB in half a second
                 fcntl.fcntl(self.out, fcntl.F_SETPIPE_SZ, 1 << 20)
             except OSError:
                 pass  # the user has too many large pipes
-        self.err, stderr = os.pipe()
         try:
             # Ctrl-C goes to the terminal's group, and must not reach the child.
             self.process = subprocess.Popen(
                 command, cwd=folder, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True
             )
         except BaseException:
-            for fd in (self.to, self.out, self.err):
-                os.close(fd)
+            for pipe in (self.to, self.out, self.err):
+                pipe.close()
             raise
         finally:
             for fd in (stdin, stdout, stderr):
-                os.close(fd)
+                close_now(fd)
         _children.add(self)
-        self.noting = threading.Thread(target=self._notes, daemon=True)
-        self.writing = threading.Thread(target=self._write, daemon=True)
-        self.reading = threading.Thread(target=self._read, daemon=True)  # which joins the others
+        self.noting = self._thread(self._notes)
+        self.writing = self._thread(self._write)
+        self.reading = self._thread(self._read)  # which joins the others
         for thread in (self.noting, self.writing, self.reading):
             thread.start()
 
@@ -94,7 +94,7 @@ class Child:
             if len(self.calls) == 1 and len(line) <= PIPE_BUF:
                 # The pipe is empty, so this is written at once and whole. Waking a thread takes longer.
                 with contextlib.suppress(OSError):  # the child has ended, which the reader notices too
-                    os.write(self.to, line)
+                    self.to.write(line)
                     self.begun = number
             else:
                 self.requests.put((number, line))
@@ -110,44 +110,52 @@ class Child:
         """End the child when it has answered, and wait for that."""
         self.closed = True
         self.requests.put(None)
-        if wait:
+        if wait and not self.inherited:
             self.reading.join()
 
     def forget(self) -> None:
         """Leave the child to the process that started it. This one is a fork."""
-        for fd in (self.to, self.out, self.err):
-            if fd >= 0:
-                os.close(fd)
+        self.inherited = True
+        for pipe in (self.to, self.out, self.err):
+            pipe.close()
         self.process.returncode = 0  # it is no child of this process
         self.ended = True
+
+    def _thread(self, work: Callable[[], None]) -> threading.Thread:
+        def run() -> None:
+            work()
+            if self.inherited:  # a greenlet outlives a fork, but threading has forgotten it, and would fail at its end
+                threading.Event().wait()
+
+        return threading.Thread(target=run, daemon=True)
 
     def _write(self) -> None:
         while (request := self.requests.get()) is not None:
             number, rest = request[0], memoryview(request[1])
             try:
                 while rest:
-                    rest = rest[os.write(self.to, rest) :]
+                    rest = rest[self.to.write(rest) :]
                     with self.lock:
                         self.begun = max(self.begun, number)
             except OSError:
                 break  # the child has ended, which the reader notices too
         with self.lock:
-            fd, self.to = self.to, -1
-            os.close(fd)
+            self.to.close()
 
     def _read(self) -> None:
         line = bytearray()
-        while chunk := os.read(self.out, 1 << 16):  # a larger buffer would be mapped anew each time
+        while chunk := self.out.read():
             *lines, rest = chunk.split(b"\n")
             for end in lines:
                 line += end
                 self._answer(bytes(line))
                 line = bytearray()
             line += rest
+        if self.inherited:
+            return  # the open calls are the parent's, and must not be repeated here
         self.noting.join()
         self.process.wait()
-        fd, self.out = self.out, -1
-        os.close(fd)
+        self.out.close()
         with self.lock:
             self.ended = True
         self.requests.put(None)
@@ -178,14 +186,13 @@ class Child:
 
     def _notes(self) -> None:
         rest = b""
-        while chunk := os.read(self.err, 1 << 16):
+        while chunk := self.err.read():
             *lines, rest = (rest + chunk).split(b"\n")
             for line in lines:
                 text = line.decode(errors="replace").strip()
                 self.said.append(text)
                 logging.getLogger("tundish").warning("%s", text)
-        fd, self.err = self.err, -1
-        os.close(fd)
+        self.err.close()
 
     def _why(self) -> str:
         return " ".join(self.said) or f"it ended with {self.process.returncode}"
@@ -259,17 +266,21 @@ def _settle(future: Future[Any], answer: dict[str, Any]) -> None:
 
 
 _children: weakref.WeakSet[Child | Single] = weakref.WeakSet()
-_forks = threading.RLock()  # nobody forks while a child is started
+_forks: list[threading.RLock] = []  # only the first counts, if two threads add one at once
 
 
 def starting() -> threading.RLock:
-    """Return the lock under which children are started."""
-    return _forks
+    """Return the lock under which children are started, and which a fork waits for.
+
+    It is made at its first use, because gevent may replace the locks after the import or a fork.
+    """
+    if not _forks:
+        _forks.append(threading.RLock())
+    return _forks[0]
 
 
 def _forked() -> None:
-    global _forks
-    _forks = threading.RLock()
+    _forks.clear()
     for child in list(_children):
         child.forget()
     _children.clear()
@@ -282,6 +293,6 @@ def _close_all() -> None:
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(
-        before=lambda: _forks.acquire(), after_in_parent=lambda: _forks.release(), after_in_child=_forked
+        before=lambda: starting().acquire(), after_in_parent=lambda: starting().release(), after_in_child=_forked
     )
 atexit.register(_close_all)

@@ -12,7 +12,6 @@ import re
 import shutil
 import sys
 import sysconfig
-import threading
 import time
 import weakref
 from collections.abc import Callable, Generator, Iterable
@@ -25,6 +24,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
+from ._here import Here
 from ._values import Duration, Path, anchored, is_relative, parameters, seconds, whole_seconds
 
 if TYPE_CHECKING:
@@ -50,12 +50,6 @@ class Item:
     id: int
     scheduled: int = 0
     duplicate: bool = False
-
-
-class Here(threading.local):
-    """What is true in one thread only."""
-
-    calling = False  # it waits in a call, so that only a signal handler can make another one
 
 
 class Core:
