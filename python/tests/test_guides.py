@@ -64,7 +64,7 @@ def test_readme(home: pathlib.Path) -> None:
 
 # Rules: PY-7.1, PY-7.2, PY-8.1
 def test_workers_of_the_guide(home: pathlib.Path) -> None:
-    _, threads, tasks, asker, _ = blocks("docs/guides/how-to-python.md", "py")
+    _, threads, tasks, _, asker, _ = blocks("docs/guides/how-to-python.md", "py")
     for program, stop, status in (threads, signal.SIGTERM, 0), (tasks, signal.SIGINT, -signal.SIGINT):
         for action in "closed", "opened":
             item = run("tundish", "publish", "github", json.dumps({"action": action, "issue": {"title": action}}))
@@ -80,6 +80,22 @@ def test_workers_of_the_guide(home: pathlib.Path) -> None:
             question = next(box.pull("mail:fixer", wait=60))
             box.reply(question.id, question.payload["text"] + " Yes.")
         assert asking.communicate()[0] == b"Roll back 8? Yes.\n"
+
+
+# Rules: PY-7.8
+def test_fastapi_worker_finishes_its_job_after_sigterm(home: pathlib.Path) -> None:
+    (program,) = (block for block in blocks("docs/guides/how-to-python.md", "py") if "FastAPI" in block)
+    (home / "service.py").write_text(program)
+    run("tundish", "publish", "orders", "7")
+    command = [sys.executable, "-m", "uvicorn", "--host=127.0.0.1", "--port=0", "service:app"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as server:
+        assert server.stdout and server.stderr
+        is_serving = any("running on" in line for line in server.stderr)
+        began = server.stdout.readline()
+        server.terminate()
+        server.communicate()
+    with tundish.open() as box:
+        assert (is_serving, began, box.job(1).states) == (True, "billing order 7\n", {"billing": "done"})
 
 
 class Slack:

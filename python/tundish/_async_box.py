@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from datetime import datetime, timedelta
 from types import TracebackType
@@ -15,6 +16,9 @@ from ._scheduled import Scheduled, list_scheduled
 from ._steps import Core, Item, T
 from ._values import Duration, Path
 
+# The boxes whose handlers have started the current task, directly or not.
+_handling: contextvars.ContextVar[tuple[Core, ...]] = contextvars.ContextVar("tundish_handling", default=())
+
 
 class AsyncBox:
     """An inbox for asyncio. Tasks may share it, and a fork gets a child of its own."""
@@ -23,6 +27,7 @@ class AsyncBox:
         self, database: Path | None, name: str | None, program: str | None, config: Path | None = None
     ) -> None:
         self._core = Core(database, name, program, config)
+        self._consuming: set[asyncio.Future[None]] = set()  # each is done when its call of consume ends
 
     async def publish(
         self, queue: str, payload: Any, *, key: str | None = None, dedupe: str | None = None,
@@ -83,7 +88,15 @@ class AsyncBox:
             self._core, subscriber, workers, backoff,
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
         )  # fmt: skip
-        await _await(consumer.run(Tasks(handler)))
+        tasks = Tasks(handler)
+        tasks.context.run(_handling.set, (*_handling.get(), self._core))
+        ended = tasks.loop.create_future()
+        self._consuming.add(ended)
+        try:
+            await _await(consumer.run(tasks))
+        finally:
+            self._consuming.discard(ended)
+            ended.set_result(None)
 
     async def job(self, id: int) -> Job:
         """Do as Box.job."""
@@ -122,8 +135,19 @@ class AsyncBox:
             yield AsyncMail(*_fields(self._core, subscription, subscriber, row))
 
     async def close(self) -> None:
-        """Do as Box.close."""
-        await asyncio.to_thread(self._core.close)
+        """Do as Box.close, and wait until the consumers in this event loop have stored their last results.
+
+        If one of the box's handlers calls this, it does not wait, because the consumer waits for the handler.
+        """
+        loop = asyncio.get_running_loop()
+        try:
+            await asyncio.sleep(0)  # a consumer whose task was just created must begin, or it would miss the close
+        finally:
+            consumers = [ended for ended in self._consuming.copy() if ended.get_loop() is loop]
+            await asyncio.to_thread(self._core.close)
+        if consumers and self._core not in _handling.get():
+            await asyncio.wait(consumers)
+            await asyncio.to_thread(self._core.end_child)  # the handlers may have started another one
 
     async def __aenter__(self) -> AsyncBox:
         return self

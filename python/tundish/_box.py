@@ -166,7 +166,10 @@ class Box:
             yield Mail(*_fields(self._core, subscription, subscriber, row))
 
     def close(self) -> None:
-        """End the child and the calls that wait, and tell consumers to stop. The next call starts another child."""
+        """End the child and the calls that wait, and tell consumers to stop. The next call starts another child.
+
+        This does not wait for the consumers, so that a signal handler can call it. Join their threads for that.
+        """
         self._core.close()
 
     def __enter__(self) -> Box:

@@ -146,10 +146,14 @@ class Core:
         return core
 
     def close(self) -> None:
-        """End the child. A signal handler that has interrupted a call, or this one, does not wait for that."""
+        """Tell the consumers to stop, and end the child."""
         self.closes += 1
         for stop in self.on_close.copy():
             stop()
+        self.end_child()
+
+    def end_child(self) -> None:
+        """End the child. A signal handler that has interrupted a call, or this one, does not wait for that."""
         if self.child is None:
             return
         calling, self.here.calling = self.here.calling, True
