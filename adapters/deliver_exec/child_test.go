@@ -23,7 +23,7 @@ import (
 // The test binary is the programs of these tests, too.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 2 && os.Args[1] == "child" {
-		os.Exit(child(os.Args[2], os.Args[3:]))
+		os.Exit(playRole(os.Args[2], os.Args[3:]))
 	}
 	// A program with the race detector sleeps for a second before it ends.
 	os.Setenv("GORACE", "atexit_sleep_ms=0")
@@ -37,7 +37,7 @@ type seen struct {
 	Stdin string
 }
 
-func child(role string, args []string) int {
+func playRole(role string, args []string) int {
 	switch role {
 	case "record":
 		input, err := io.ReadAll(os.Stdin)
@@ -55,7 +55,7 @@ func child(role string, args []string) int {
 	case "after-input": // plays another role once the entry has begun to arrive
 		_, err := os.Stdin.Read(make([]byte, 1))
 		must(err)
-		return child(args[0], args[1:])
+		return playRole(args[0], args[1:])
 	case "hang":
 		return obey(dial(args[0]))
 	case "stubborn": // survives SIGTERM

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/child"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -58,11 +59,11 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err != nil {
 		return outbox.Transient(err)
 	}
-	if err := registerSend(ctx, send, processIdentity(p.cmd.Process.Pid)); err != nil {
-		p.abandon()
+	if err := registerSend(ctx, send, child.Identity(p.PID())); err != nil {
+		p.Abandon()
 		return outbox.Transient(fmt.Errorf("%s was stopped before it got the entry: %w", d.command.name(), err))
 	}
-	p.writeInput(line)
+	p.WriteInput(line)
 	return d.classifyExit(p.wait())
 }
 
@@ -93,15 +94,15 @@ func encodeEntry(entry outbox.Entry) ([]byte, error) {
 func (d *Deliverer) classifyExit(e exitStatus) error {
 	err := e.err(d.command)
 	switch {
-	case e.cancelled || e.code < 0:
+	case e.WasStopped || e.Code < 0:
 		return outbox.Ambiguous(err)
-	case e.code == 0:
+	case e.Code == 0:
 		return nil
-	case e.code == codeTransient:
+	case e.Code == codeTransient:
 		return outbox.Transient(err)
-	case e.code == codeUnknown:
+	case e.Code == codeUnknown:
 		return outbox.Ambiguous(err)
-	case e.code == codePriorPending:
+	case e.Code == codePriorPending:
 		return outbox.PriorAttemptPending(err)
 	}
 	return err
@@ -110,5 +111,5 @@ func (d *Deliverer) classifyExit(e exitStatus) error {
 // Running reports whether the process of the entry's last send, or another one in its group, is
 // still running on this machine. Such a process may still deliver the entry.
 func (d *Deliverer) Running(entry outbox.Entry) bool {
-	return entry.Deliverer == Kind && groupAlive(entry.PeerID)
+	return entry.Deliverer == Kind && child.IsGroupAlive(entry.PeerID)
 }

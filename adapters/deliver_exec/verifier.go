@@ -68,10 +68,10 @@ func runForOutput(ctx context.Context, words command, env []string, input []byte
 	if err != nil {
 		return "", exitStatus{}, err
 	}
-	p.writeInput(input)
+	p.WriteInput(input)
 	exit := p.wait()
 	switch {
-	case exit.cancelled || exit.code != 0:
+	case exit.WasStopped || exit.Code != 0:
 		return "", exit, exit.err(words)
 	case len(printed.kept) > maxOutput:
 		return "", exit, fmt.Errorf("%s printed more than %d bytes", words.name(), maxOutput)

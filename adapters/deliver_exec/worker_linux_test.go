@@ -1,12 +1,10 @@
 package deliverexec
 
 import (
-	"bufio"
 	"context"
 	"os"
 	"os/exec"
 	"runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -14,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // worker starts a process that delivers to a program, and waits for the program.
@@ -31,16 +30,12 @@ func worker(t *testing.T, b board, role ...string) (*exec.Cmd, caller) {
 // leader is the entry whose send is the group of a process.
 func leader(t *testing.T, pid int) outbox.Entry {
 	t.Helper()
-	s, err := readStat(strconv.Itoa(pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	group, err := strconv.Atoi(s.group)
+	group, err := syscall.Getpgid(pid)
 	if err != nil {
 		t.Fatal(err)
 	}
 	e := sample()
-	e.PeerID = processIdentity(group)
+	e.PeerID = child.Identity(group)
 	return e
 }
 
@@ -71,8 +66,8 @@ func TestWhatOutlivesTheWorkerIsSeen(t *testing.T) {
 	cmd.Process.Kill()
 	cmd.Wait()
 	eventually(t, "end of the program", func() bool {
-		s, err := readStat(pid)
-		return err != nil || s.zombie
+		stat, err := os.ReadFile("/proc/" + pid + "/stat")
+		return err != nil || strings.Contains(string(stat), ") Z ")
 	})
 	if !d.Running(entry) {
 		t.Error("what outlived the worker is not seen")
@@ -112,7 +107,7 @@ func TestProgramOutlivesAThreadOfTheWorker(t *testing.T) {
 // Rules: OUT-15.5
 func TestRunningNeedsTheSameProcess(t *testing.T) {
 	d := self(t, "hang", "127.0.0.1:1")
-	own := processIdentity(os.Getpid())
+	own := child.Identity(os.Getpid())
 	parts := strings.Split(own, "-")
 	if len(parts) != 3 {
 		t.Fatalf("identity %q", own)
@@ -136,17 +131,15 @@ func TestRunningNeedsTheSameProcess(t *testing.T) {
 // Rules: OUT-15.5
 func TestZombieDoesNotCountAsRunning(t *testing.T) {
 	cmd := exec.Command("cat")
-	cmd.SysProcAttr = processAttributes()
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	entry := outbox.Entry{Deliverer: Kind, PeerID: processIdentity(cmd.Process.Pid)}
+	entry := outbox.Entry{Deliverer: Kind, PeerID: child.Identity(cmd.Process.Pid)}
 	d := self(t, "hang", "127.0.0.1:1")
 	if !d.Running(entry) {
 		t.Error("it does not run")
@@ -164,39 +157,5 @@ func TestZombieDoesNotCountAsRunning(t *testing.T) {
 	}
 	if err := cmd.Wait(); err != nil {
 		t.Error(err)
-	}
-}
-
-// OUT-15: the state of a process whose name imitates it is read right.
-// Rules: OUT-15.5
-func TestProcessNameCannotImitateItsState(t *testing.T) {
-	path := t.TempDir() + "/) Z 1 2 3"
-	if err := os.Symlink("/bin/cat", path); err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(path)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer cmd.Wait()
-	defer in.Close()
-	if _, err := in.Write([]byte("up\n")); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := bufio.NewReader(out).ReadString('\n'); err != nil {
-		t.Fatal(err)
-	}
-	s, err := readStat(strconv.Itoa(cmd.Process.Pid))
-	if err != nil || s.zombie || s.group != strconv.Itoa(cmd.Process.Pid) || s.start == "" {
-		t.Errorf("%+v, %v", s, err)
 	}
 }

@@ -1,56 +1,84 @@
-// Package capture keeps the end of a program's standard error, for an error that shows no secret.
+// Package capture keeps the end of a program's output, for an error or a note that shows no secret.
 package capture
 
 import (
 	"bytes"
 	"os"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // MaxQuote is how many bytes of a program's standard error are quoted in an error. It keeps the
 // whole error below outbox.MaxErrorBytes.
 const MaxQuote = 768
 
-// Stderr is a writer that keeps the end of its text.
-type Stderr struct {
+// Tail is a writer that keeps the end of its text.
+type Tail struct {
 	kept    []byte
 	limit   int      // enough to hold the whole of any secret that overlaps the last MaxQuote bytes
 	secrets [][]byte // values that an error must not show
 }
 
-// NewStderr returns the writer for a program that inherits the environment of this process.
-func NewStderr() *Stderr {
+// NewTail returns the writer for a program that inherits the environment of this process.
+func NewTail() *Tail {
 	secrets, longest := secretValues()
-	return &Stderr{limit: MaxQuote + longest, secrets: secrets}
+	return &Tail{limit: MaxQuote + longest, secrets: secrets}
 }
 
-func (s *Stderr) Write(p []byte) (int, error) {
-	s.kept = append(s.kept, p[max(0, len(p)-s.limit):]...)
-	if extra := len(s.kept) - s.limit; extra > 0 {
-		s.kept = append(s.kept[:0], s.kept[extra:]...)
+func (t *Tail) Write(p []byte) (int, error) {
+	t.kept = append(t.kept, p[max(0, len(p)-t.limit):]...)
+	if extra := len(t.kept) - t.limit; extra > 0 {
+		t.kept = append(t.kept[:0], t.kept[extra:]...)
 	}
 	return len(p), nil
 }
 
 // Quote returns the end of the text as one line of at most MaxQuote bytes. If that end contains a secret, it
 // returns a placeholder instead.
-func (s *Stderr) Quote() string { return s.quote(s.kept) }
+func (t *Tail) Quote() string { return t.quote(t.kept) }
 
 // LastLine is like Quote, but returns only the last line that is not blank.
-func (s *Stderr) LastLine() string {
-	text := bytes.TrimSpace(s.kept)
-	return s.quote(text[bytes.LastIndexAny(text, "\r\n")+1:])
+func (t *Tail) LastLine() string {
+	text := bytes.TrimSpace(t.kept)
+	return t.quote(text[bytes.LastIndexAny(text, "\r\n")+1:])
+}
+
+// Text returns the last MaxQuote bytes without escape sequences and hidden characters. A carriage return ends a
+// line. The text may show a secret: see Censor.
+func (t *Tail) Text() string {
+	text := string(t.kept[max(0, len(t.kept)-MaxQuote):])
+	return inbox.Strip(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n"))
+}
+
+// LastLines returns up to count lines from the end of Text. It leaves out blank ones.
+func (t *Tail) LastLines(count int) []string {
+	lines := slices.DeleteFunc(strings.Split(t.Text(), "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
+	return lines[max(0, len(lines)-count):]
+}
+
+// EndsInMidLine reports whether the last line lacks its newline.
+func (t *Tail) EndsInMidLine() bool { return len(t.kept) > 0 && t.kept[len(t.kept)-1] != '\n' }
+
+// Censor returns an excerpt of Text, or a placeholder if the end of the output contains a secret.
+func (t *Tail) Censor(excerpt string) string {
+	if t.showsSecret(t.kept) || t.showsSecret([]byte(t.Text())) { // colors may have divided it
+		return "(the output shows a secret and is withheld)"
+	}
+	return excerpt
+}
+
+func (t *Tail) showsSecret(text []byte) bool {
+	return slices.ContainsFunc(t.secrets, func(secret []byte) bool { return bytes.Contains(text, secret) })
 }
 
 // quote quotes the part at the end of what was kept.
-func (s *Stderr) quote(part []byte) string {
-	for _, value := range s.secrets {
-		if bytes.Contains(s.kept, value) {
-			return "(its error text shows a secret and is withheld)"
-		}
+func (t *Tail) quote(part []byte) string {
+	if t.showsSecret(t.kept) {
+		return "(its error text shows a secret and is withheld)"
 	}
 	part = bytes.TrimSpace(part[max(0, len(part)-MaxQuote):])
 	text := domain.Escape(string(bytes.ToValidUTF8(part, []byte("\uFFFD"))))

@@ -1,6 +1,6 @@
 //go:build unix
 
-package deliverexec
+package child
 
 import (
 	"errors"

@@ -1,6 +1,6 @@
 //go:build unix && !linux
 
-package deliverexec
+package child
 
 import (
 	"errors"
@@ -11,21 +11,26 @@ import (
 )
 
 // processAttributes makes the program the leader of a process group. On these systems, it does not
-// die with the worker.
+// die with this process.
 func processAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
-// processIdentity returns the process id and the current time in Unix milliseconds. The time is
-// only informational: the standard library cannot read a process's start time, so groupAlive has
+// Identity returns the process id and the current time in Unix milliseconds. The time is
+// only informational: the standard library cannot read a process's start time, so IsGroupAlive has
 // nothing to compare it with.
-func processIdentity(pid int) string {
+func Identity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// groupAlive reports whether the process group of id, a result of processIdentity, has members. If
+// IsGroupAlive reports whether the process group of id, a result of Identity, has members. If
 // the group id has been reused, the new group counts too, which can only delay a verification.
-func groupAlive(id string) bool {
+func IsGroupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
-	pid, err := strconv.Atoi(first)
+	return groupHasMembers(first)
+}
+
+// groupHasMembers reports whether a process is in the group.
+func groupHasMembers(group string) bool {
+	pid, err := strconv.Atoi(group)
 	if err != nil || pid <= 0 {
 		return false
 	}

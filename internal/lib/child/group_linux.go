@@ -1,4 +1,4 @@
-package deliverexec
+package child
 
 import (
 	"bytes"
@@ -11,7 +11,7 @@ import (
 )
 
 // processAttributes makes the program the leader of a process group, and has it killed when the
-// thread that started it ends. Its own children survive that, so groupAlive checks for them too.
+// thread that started it ends. Its own children survive that, so IsGroupAlive checks for them too.
 func processAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
@@ -49,9 +49,9 @@ func bootID() string {
 	return string(id[:8])
 }
 
-// processIdentity returns PID-START-BOOT, which identifies a process even after its id has been
+// Identity returns PID-START-BOOT, which identifies a process even after its id has been
 // reused. Without /proc, it returns only the id.
-func processIdentity(pid int) string {
+func Identity(pid int) string {
 	text := strconv.Itoa(pid)
 	s, err := readStat(text)
 	if err != nil {
@@ -60,9 +60,9 @@ func processIdentity(pid int) string {
 	return text + "-" + s.start + "-" + bootID()
 }
 
-// groupAlive reports whether the process of id, a result of processIdentity, or another process in
+// IsGroupAlive reports whether the process of id, a result of Identity, or another process in
 // its group is running. Zombies do not count, because in a container they may never be reaped.
-func groupAlive(id string) bool {
+func IsGroupAlive(id string) bool {
 	parts := strings.Split(id, "-")
 	pid, err := strconv.Atoi(parts[0])
 	if err != nil || pid <= 0 {

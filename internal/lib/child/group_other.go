@@ -1,6 +1,6 @@
 //go:build !unix
 
-package deliverexec
+package child
 
 import (
 	"os"
@@ -19,16 +19,16 @@ func terminate(p *os.Process) error { return p.Kill() }
 // kill kills the process, if it still exists.
 func kill(p *os.Process) { _ = p.Kill() }
 
-// processIdentity returns the process id and the current time in Unix milliseconds. The time is
-// only informational: the standard library cannot read a process's start time, so groupAlive has
+// Identity returns the process id and the current time in Unix milliseconds. The time is
+// only informational: the standard library cannot read a process's start time, so IsGroupAlive has
 // nothing to compare it with.
-func processIdentity(pid int) string {
+func Identity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// groupAlive reports whether the process of id, a result of processIdentity, exists. If its process
+// IsGroupAlive reports whether the process of id, a result of Identity, exists. If its process
 // id has been reused, the new process counts too, which can only delay a verification.
-func groupAlive(id string) bool {
+func IsGroupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)
 	if err != nil || pid <= 0 {
@@ -41,3 +41,6 @@ func groupAlive(id string) bool {
 	_ = p.Release()
 	return true
 }
+
+// groupHasMembers returns false, because there are no process groups here.
+func groupHasMembers(string) bool { return false }
