@@ -50,8 +50,9 @@ const (
 type handlerResult struct {
 	disposition disposition
 	reason      string
-	delay       int64 // seconds until the next attempt
-	neverBegan  bool  // the handler was not called
+	note        string // for the ack
+	delay       int64  // seconds until the next attempt
+	neverBegan  bool   // the handler was not called
 }
 
 // resultOf interprets the error that a handler returned. cause is the cause of the handler's
@@ -62,6 +63,9 @@ func resultOf(err, cause error) handlerResult {
 	if err == nil {
 		return handlerResult{}
 	}
+	if done, ok := errors.AsType[trouble.DoneError](err); ok {
+		return handlerResult{note: done.Note}
+	}
 	r := handlerResult{disposition: failed, reason: fmt.Sprint(err)}
 	var retry retryError
 	shuttingDown := cause != nil && !errors.Is(cause, ErrLeaseLost)
@@ -70,7 +74,7 @@ func resultOf(err, cause error) handlerResult {
 		r.disposition = failedForGood
 	case errors.As(err, &retry):
 		r.disposition, r.delay = deferred, retry.seconds
-	case shuttingDown && !errors.Is(err, trouble.ErrHandlerGone):
+	case errors.Is(err, trouble.ErrGivenBack), shuttingDown && !errors.Is(err, trouble.ErrHandlerGone):
 		r.disposition = deferred
 	}
 	return r

@@ -21,6 +21,15 @@ func Temporary(err error, except ...domain.Code) bool {
 // program ends without responding.
 var ErrHandlerGone = errors.New("the handler's program has ended")
 
+// ErrGivenBack is the result of a consumer's handler that frees its item at once, without using an attempt.
+var ErrGivenBack = errors.New("the item was given back")
+
+// DoneError is the result of a consumer's handler that has succeeded, and has a note for the ack. Like
+// [fs.SkipDir], it reports no failure. Note must be empty or pass inbox.CheckNote.
+type DoneError struct{ Note string }
+
+func (DoneError) Error() string { return "the item is done" }
+
 // Warning is a store's warning for a person. All fields but Text are optional.
 type Warning struct {
 	Text, Remedy     string
