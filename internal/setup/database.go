@@ -7,6 +7,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/setup/settings"
@@ -72,7 +73,7 @@ func leasingSubscriptions(ctx context.Context, store storage.Store) (names []str
 		return err
 	})
 	for _, sub := range all {
-		if sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck {
+		if tracking.GrantsLeases(sub.Rules) {
 			names = append(names, sub.Name)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -70,7 +71,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 		return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name)}
 	}
 	w.names.add(sub.Name)
-	if sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck {
+	if tracking.GrantsLeases(sub.Rules) {
 		w.facts.wantsIndexes = true
 	}
 	return w.tx.Later(`

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
 const (
@@ -82,7 +83,7 @@ type Declined struct {
 
 // AreLeased reports whether the items of a subscription are jobs.
 func AreLeased(sub inbox.Subscription) bool {
-	return sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck
+	return tracking.GrantsLeases(sub.Rules)
 }
 
 // Allowance says which jobs of a subscription a session may get now. The zero value allows all.
