@@ -121,6 +121,20 @@ func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem,
 		j.cancel(nil)
 		c.returned <- j
 	}()
+	j.handlerResult = c.callHandler(ctx, d)
+}
+
+// callHandler calls the handler within the consumer's time limit. An attempt that fails after that limit
+// counts even if a shutdown has begun since (LIB-15).
+func (c *consumerRun) callHandler(ctx context.Context, d Delivery) handlerResult {
+	if c.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, c.Timeout)
+		defer cancel()
+	}
 	err := c.handle(ctx, d)
-	j.handlerResult = resultOf(err, context.Cause(ctx))
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) { // a handler's context has no other deadline
+		return resultOf(fmt.Errorf("timed out after %s: %w", c.Timeout, err), nil)
+	}
+	return resultOf(err, context.Cause(ctx))
 }
