@@ -21,7 +21,7 @@ func jobRules() *inbox.Rules {
 func (h *house) crash(subscription string, times int) {
 	h.subscribe(subscription, "worker", jobRules())
 	for range times {
-		h.pull(subscription, "worker")
+		h.pullAs(app.Pull{Subscription: subscription, Subscriber: "worker", MaxBytes: 1 << 20})
 		elapse(3 * time.Second)
 	}
 }
@@ -37,7 +37,7 @@ func TestJobsRunOneAtATimeOnlyAfterTheirSecondCrash(t *testing.T) {
 			handle := func(context.Context, app.Delivery) error { calls.Add(1); <-time.After(10 * time.Second); return nil }
 			ctx, stopOther := context.WithCancel(h.Context())
 			ended := make(chan error)
-			go func() { ended <- h.Consume(ctx, app.Consumer{Subscription: "other", Workers: 8}, handle) }()
+			go func() { ended <- h.Consume(ctx, app.Consumer{Subscription: "other", Queue: "q", Workers: 8}, handle) }()
 			stop := h.consume(app.Consumer{Workers: 8}, handle)
 			var begun []int64
 			for range want {

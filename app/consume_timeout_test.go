@@ -3,6 +3,8 @@ package app_test
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,5 +66,16 @@ func TestShutdownByADeadlineIsNoTimeout(t *testing.T) {
 		h.code(h.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q", Timeout: -1}, wait), domain.Invalid)
 		h.must(h.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q", Timeout: time.Hour}, wait))
 		h.equal("its attempts", h.fate(id), "0")
+	})
+}
+
+// Rules: LIB-15.2
+func TestHandlerIsLoggedAsSlowOnlyAfterItsTimeout(t *testing.T) {
+	inBubble(t, func(h *house, _ *slowStore) {
+		h.publish("q", "1")
+		var log strings.Builder
+		c := app.Consumer{Timeout: 30 * time.Second, Lease: 3 * time.Second, Log: slog.New(slog.NewTextHandler(&log, nil))}
+		h.must(h.consume(c, func(context.Context, app.Delivery) error { <-time.After(40 * time.Second); return nil })())
+		h.equal("warnings", strings.Count(log.String(), "still running after its timeout"), 1)
 	})
 }
