@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -37,7 +38,8 @@ func TestJobsRunOneAtATimeOnlyAfterTheirSecondCrash(t *testing.T) {
 			handle := func(context.Context, app.Delivery) error { calls.Add(1); <-time.After(10 * time.Second); return nil }
 			ctx, stopOther := context.WithCancel(h.Context())
 			ended := make(chan error)
-			go func() { ended <- h.Consume(ctx, app.Consumer{Subscription: "other", Queue: "q", Workers: 8}, handle) }()
+			other := app.Consumer{Subscription: "other", Workers: 8, Log: slog.New(slog.DiscardHandler)}
+			go func() { ended <- h.Consume(ctx, other, handle) }()
 			stop := h.consume(app.Consumer{Workers: 8}, handle)
 			var begun []int64
 			for range want {

@@ -12,7 +12,8 @@ import (
 const (
 	formatName    = "tundish-export"
 	plainVersion  = 1 // without limits and failures, so that earlier releases can read it
-	formatVersion = 2
+	limitsVersion = 2 // without pauses
+	formatVersion = 3
 
 	typeHeader       = "header"
 	typeSubscription = "subscription"
@@ -42,6 +43,7 @@ type (
 		inbox.Counts
 		LastError string        `json:"last_error"`
 		Bindings  []bindingLine `json:"bindings"`
+		Paused    bool          `json:"paused,omitempty"`
 	}
 	bindingLine struct {
 		Subscriber string `json:"subscriber"`
@@ -92,10 +94,10 @@ type (
 	}
 )
 
-func newSubscriptionLine(sub inbox.Subscription, bindings []inbox.Binding) subscriptionLine {
+func newSubscriptionLine(sub inbox.Subscription, bindings []inbox.Binding, paused bool) subscriptionLine {
 	line := subscriptionLine{
 		Type: typeSubscription, Name: sub.Name, Rules: json.RawMessage(sub.Rules.JSON()), Scan: sub.Scan,
-		Counts: sub.Unreported, LastError: sub.LastError, Bindings: []bindingLine{},
+		Counts: sub.Unreported, LastError: sub.LastError, Bindings: []bindingLine{}, Paused: paused,
 	}
 	for _, b := range bindings {
 		line.Bindings = append(line.Bindings, bindingLine{

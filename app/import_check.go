@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
 // The parser does not validate the names of queues and keys. An old database may have names that
@@ -53,8 +54,12 @@ func (p *exportParser) parseSubscription(text []byte) error {
 		return malformed("a number is out of range")
 	case furthest > p.maxItemID: // later items would be skipped
 		return malformed("a position is ahead of the last item, %d", p.maxItemID)
+	case line.Paused && p.version <= limitsVersion:
+		return malformed("an export of version %d has no pauses", p.version)
+	case line.Paused && !worker.CanPause(rules):
+		return malformed("the subscription %s is paused, although it has no jobs", line.Name)
 	}
-	return p.sink.subscription(sub, bindings)
+	return p.sink.subscription(sub, bindings, line.Paused)
 }
 
 func (p *exportParser) parseItem(ctx context.Context, text []byte) error {

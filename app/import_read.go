@@ -25,7 +25,7 @@ const maxBlank = 1 << 20
 // importSink receives the validated lines of an export, in their order.
 type importSink interface {
 	header(headerLine) error
-	subscription(inbox.Subscription, []inbox.Binding) error
+	subscription(sub inbox.Subscription, bindings []inbox.Binding, paused bool) error
 	limit(QueueLimit) error
 	item(context.Context, itemLine) error
 	dedupe(inbox.Dedupe) error
@@ -176,7 +176,7 @@ func (p *exportParser) parseHeader(text []byte) error {
 	if err := json.Unmarshal(text, &line); err != nil || line.Format != formatName {
 		return notExport("it is no header of an export")
 	}
-	if line.Version != plainVersion && line.Version != formatVersion {
+	if line.Version < plainVersion || line.Version > formatVersion {
 		return &domain.Error{
 			Code: domain.Newer, Remedy: "install a newer tundish",
 			Text: fmt.Sprintf("the export has version %d, and this tundish knows %d", line.Version, formatVersion),

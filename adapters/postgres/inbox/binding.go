@@ -43,6 +43,7 @@ func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, er
 		var row boundRow
 		var found []inbox.BoundSubscription
 		err := r.tx.Rows(row.dest(), func() { found = append(found, row.parse()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
+		r.facts.hasUnreadJobs = hasUnreadJobs(found)
 		return found, err
 	}
 	const withItems = true

@@ -57,7 +57,8 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 		heads.SQL, leases.SQL = unversioned.NextHeads, unversioned.LeasesOn
 		queries = []db.Question{binding, heads, leases, {SQL: unversioned.HasFunctions, Dest: []any{&r.facts.hasFunctions}, Next: func() {}}}
 	}
-	err := r.tx.Ask(queries...)
+	mayLease := n > 1 // a turn asks for one item more than it can take
+	err := r.askWithPauses(mayLease, queries...)
 	return u, err
 }
 

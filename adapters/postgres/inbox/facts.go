@@ -26,6 +26,9 @@ type facts struct {
 	// the state that stores them. It is nil if they are unknown.
 	limits map[string]inbox.State
 
+	pauses        map[string]inbox.State // see [Reader.knownPauses]
+	hasUnreadJobs bool                   // one of the bindings that were read last has some
+
 	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
 	hasFunctions bool // the functions of package unversioned are known to exist
 

@@ -126,11 +126,17 @@ func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit 
 	if found, known := r.prefetchedLeases(subscription, storage.LeaseQuery{State: storage.OpenLease, Ended: &ended}); known {
 		return found, nil
 	}
-	return db.Collect(r.tx, leaseDest, `
-(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND until <= $2 ORDER BY until, item`+hiddenLimit("$4")+`)
+	var lease inbox.Lease
+	var leases []inbox.Lease
+	query := `
+(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND until <= $2 ORDER BY until, item` + hiddenLimit("$4") + `)
 UNION ALL
-(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND granted > $3 AND (until > $2) IS TRUE ORDER BY granted`+hiddenLimit("$4")+")",
-		subscription, ended.UntilAtMost, ended.GrantedAfter, limit)
+(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND granted > $3 AND (until > $2) IS TRUE ORDER BY granted` + hiddenLimit("$4") + ")"
+	err := r.askWithPauses(r.facts.hasUnreadJobs, db.Question{
+		SQL: query, Args: []any{subscription, ended.UntilAtMost, ended.GrantedAfter, limit},
+		Dest: leaseDest(&lease), Next: func() { leases = append(leases, lease) },
+	})
+	return leases, err
 }
 
 // CountLeases implements [storage.LeaseReader].
@@ -139,7 +145,10 @@ func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (int6
 		return int64(len(found)), nil
 	}
 	c := leaseConditions(subscription, query)
-	return r.queryNumber("SELECT count(*) FROM lease"+c.String(), c.args...)
+	var count int64
+	precedesRetries := query.MinAttempts > 0 // a pull that has found ended leases first counts the exhausted ones
+	err := r.askWithPauses(precedesRetries, db.Question{SQL: "SELECT count(*) FROM lease" + c.String(), Args: c.args, Dest: []any{&count}, Next: func() {}})
+	return count, err
 }
 
 // LeasesOn implements [storage.LeaseReader].

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -53,6 +54,7 @@ type prefetchedBindings struct {
 	leases map[string][]inbox.Lease        // by subscription; incomplete if longer than maxPrefetchedClaims
 	acks   map[string]rowRange[inbox.Ack]  // by subscription
 	items  map[string]rowRange[inbox.Item] // by queue
+	pauses map[string]inbox.State          // see [Reader.knownPauses]
 
 	earlier *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
 }
@@ -63,7 +65,7 @@ func (b *prefetchedBindings) leaseOwnerQueries(item int64) []db.Question {
 	return b.buildQueries(fmt.Sprintf("NULL, NULL, %d", item), false)
 }
 
-// queries returns the queries that fill b for its lookup. Acks and items, which only pulls need,
+// queries returns the queries that fill b for its lookup. Acks, items and pauses, which only pulls need,
 // are included if withItems is true.
 func (b *prefetchedBindings) queries(withItems bool) []db.Question {
 	name := "NULL"
@@ -108,7 +110,8 @@ func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Ques
 	}
 	var ack inbox.Ack
 	var item inbox.Item
-	return append(queries,
+	b.pauses = map[string]inbox.State{}
+	return append(queries, prefetchStates(worker.PausePrefix, b.pauses),
 		call("* FROM prefetch_acks", ackDest(&ack), func() {
 			s := b.acks[ack.Subscription]
 			s.add(ack.Item, ack, len(s.rows) < maxPrefetchedClaims)
@@ -160,7 +163,7 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 	if b.earlier != nil {
 		b.earlier.earlier = nil
 	}
-	r.facts.prefetched = b
+	r.facts.prefetched, r.facts.hasUnreadJobs = b, hasUnreadJobs(b.found)
 	return slices.Clone(b.found), nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -30,17 +31,28 @@ const maxLimits = 100
 
 // limitsQuery returns the query that fills the map limits with the states that hold each queue's
 // remembered limits. It is sent in a transaction's first round trip, so that a publish needs no
-// extra one. It is planned each time, under the lock, so its bounds are hidden from the planner. To
-// estimate a visible range, the server would look up the ends of the index eight times.
+// extra one.
 func limitsQuery(limits map[string]inbox.State) db.Question {
+	query := prefetchStates(inbox.LimitsPrefix, limits)
+	query.SQL += fmt.Sprintf(" LIMIT %d", maxLimits)
+	return query
+}
+
+// prefetchStates returns the query that fills a map with the states under a constant prefix. It may be
+// planned each time, under the lock, so its bounds are hidden from the planner. To estimate a visible
+// range, the server would look up the ends of the index eight times.
+func prefetchStates(prefix string, byName map[string]inbox.State) db.Question {
 	var s inbox.State
-	bounds := stateRange(inbox.LimitsPrefix)
-	query := fmt.Sprintf("%ssubscription >= (SELECT '%s') AND subscription < (SELECT '%s') LIMIT %d", stateQuery, bounds[0], bounds[1], maxLimits)
-	return db.Question{SQL: query, Dest: stateDest(&s), Next: func() { limits[s.Name] = s }}
+	bounds := stateRange(prefix)
+	query := fmt.Sprintf("%ssubscription >= (SELECT '%s') AND subscription < (SELECT '%s')", stateQuery, bounds[0], bounds[1])
+	return db.Question{SQL: query, Dest: stateDest(&s), Next: func() { byName[s.Name] = s }}
 }
 
 // State implements [storage.StateReader].
 func (r Reader) State(name string) (inbox.State, error) {
+	if pauses := r.knownPauses(); pauses != nil && strings.HasPrefix(name, worker.PausePrefix) {
+		return pauses[name], nil
+	}
 	complete := r.facts.limits != nil && len(r.facts.limits) < maxLimits
 	if s, known := r.facts.limits[name]; known {
 		return s, nil
@@ -87,8 +99,8 @@ func (w Writer) ForgetStates(at int64) error {
 	return w.changeStates("DELETE FROM ack WHERE item = 0 AND at <> 0 AND at <= $1", at)
 }
 
-// changeStates queues a write to states. It drops the cached limits, which are states too.
+// changeStates queues a write to states. It drops the cached limits and pauses, which are states too.
 func (w Writer) changeStates(query string, args ...any) error {
-	w.facts.limits = nil
+	w.facts.limits, w.facts.pauses = nil, nil
 	return w.tx.Later(query, args...)
 }

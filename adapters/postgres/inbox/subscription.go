@@ -60,8 +60,11 @@ func (r Reader) SubscribedInstead(queue string) (queues []string, err error) {
 
 func (r Reader) subscriptions(where string, args ...any) (subs []inbox.Subscription, err error) {
 	var row subscriptionRow
-	err = r.tx.Rows(row.dest(), func() { subs = append(subs, row.parse()) },
-		"SELECT "+subscriptionColumns+" FROM subscription AS s "+where+" ORDER BY s.name", args...)
+	isSurvey := where == ""
+	err = r.askWithPauses(isSurvey, db.Question{
+		SQL: "SELECT " + subscriptionColumns + " FROM subscription AS s " + where + " ORDER BY s.name", Args: args,
+		Dest: row.dest(), Next: func() { subs = append(subs, row.parse()) },
+	})
 	return subs, err
 }
 

@@ -1,0 +1,28 @@
+package txn
+
+import (
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
+)
+
+// IsPaused reports whether a subscription is paused (SUB-9). It reads nothing for one that cannot be.
+func IsPaused(r StateFinder, sub inbox.Subscription) (bool, error) {
+	if !worker.CanPause(sub.Rules) {
+		return false, nil
+	}
+	state, err := r.State(worker.PausePrefix + sub.Name)
+	return state.Version != 0, err
+}
+
+// PutPause stores that a subscription is paused.
+func PutPause(tx Writer, subscription string) error {
+	if err := tx.RequireStates(); err != nil {
+		return err
+	}
+	return tx.PutState(inbox.State{Name: worker.PausePrefix + subscription, Version: 1, Data: []byte("{}")})
+}
+
+// RemovePause deletes the pause of a subscription, if it has one.
+func RemovePause(tx Writer, subscription string) error {
+	return tx.RemoveState(worker.PausePrefix + subscription)
+}
