@@ -7,14 +7,9 @@
 package inboxcmd
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"os"
 	"strings"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +17,6 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/shell"
 )
@@ -31,7 +25,7 @@ type publishFlags struct {
 	key, keySelector       string
 	dedupe, dedupeSelector string
 	times                  TimeFlags
-	lines                  bool
+	lines, raw             bool
 }
 
 // Publish returns the command tundish publish.
@@ -45,6 +39,9 @@ func Publish(env *cli.Env) *cobra.Command {
 Without JSON, or with -, the item is read from standard input. With --lines,
 each line is an item; invalid lines are reported and the others are stored.
 
+With --raw, the input is plain text, which is stored as a JSON string. Together
+with --lines, each line that is not blank becomes an item.
+
 With --delay or --at, the item is published later and the command prints
 "scheduled N", on a terminal with the local time. "list --scheduled" shows such
 items, and "unschedule N" cancels one. An item is not delivered after --expires;
@@ -52,11 +49,13 @@ subscribers who missed it see it counted in dropped=.`,
 		Example: `  tundish publish ci '{"repo":"web","ok":false}' --key ci:web
   curl -s https://example.com/event.json | tundish publish events
   tundish publish events --lines --key-jq .repo <events.ndjson
+  tundish publish jobs --raw 'Fix the login page.'
+  tundish publish jobs --lines --raw <tasks.txt
   gh run list --json databaseId,name,url --jq '.[]' |
     tundish publish runs --lines --dedupe-jq .databaseId
   tundish publish reviews '"look again"' --delay 2h --expires 1d
   tundish publish standup '"begins"' --at 2099-07-29T09:00:00Z`,
-		Args: publishOperands,
+		Args: flags.checkOperands,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			message, err := flags.buildMessage(env, cmd, args[0])
 			if err != nil {
@@ -69,9 +68,9 @@ subscribers who missed it see it counted in dropped=.`,
 					}
 					env.Notes(s.DurationNotes(message))
 					env.Notes(s.QueueNameNotes(cmd.Context(), message.Queue))
-					return publishLines(cmd.Context(), env, s, message)
+					return publishLines(cmd.Context(), env, s, message, flags.raw)
 				}
-				return publishOne(cmd.Context(), env, s, message, args[1:])
+				return publishOne(cmd.Context(), env, s, message, args[1:], flags.raw)
 			})
 		},
 	}
@@ -80,34 +79,43 @@ subscribers who missed it see it counted in dropped=.`,
 	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "store nothing if the queue got an item with this `ID` in the last 24 hours")
 	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "take the ID for --dedupe from the payload with this jq `EXPRESSION`; a duplicate restarts the 24 hours")
 	flags.times.Define(cmd, "publish", "item")
-	cmd.Flags().BoolVar(&flags.lines, "lines", false, "read one JSON document per line from standard input")
+	cmd.Flags().BoolVar(&flags.lines, "lines", false, "publish each line of standard input as an item")
+	cmd.Flags().BoolVar(&flags.raw, "raw", false, "take plain text instead of JSON, and store it as a string")
 	env.AddJSON(cmd)
 	return cmd
 }
 
-// publishOperands checks the arguments. If there are too many, the JSON probably lacked quotation
+// checkOperands checks the arguments. If there are too many, the payload probably lacked quotation
 // marks and was split by the shell (CMD-5).
-func publishOperands(cmd *cobra.Command, args []string) error {
+func (f *publishFlags) checkOperands(cmd *cobra.Command, args []string) error {
 	if err := cli.Operands("QUEUE", "[JSON]")(cmd, args[:min(len(args), 2)]); err != nil {
 		return err
 	}
 	if len(args) > 2 {
-		if args[1] == "-" || args[2] == "-" {
-			return cli.Usage("give one of them", "- and JSON were both given")
+		what, example := "JSON", `'{"a": 1}'`
+		if f.raw {
+			what, example = "text", "--raw 'Fix the login page.'"
 		}
-		return cli.Usage(`put the whole JSON in single quotes: tundish publish `+domain.Escape(args[0])+` '{"a": 1}'`,
+		if args[1] == "-" || args[2] == "-" {
+			return cli.Usage("give one of them", "- and %s were both given", what)
+		}
+		return cli.Usage("put the whole "+what+" in single quotes: tundish publish "+domain.Escape(args[0])+" "+example,
 			"unexpected argument %q after %q", domain.Shorten(args[2]), domain.Shorten(args[1]))
 	}
 	hasPayload := len(args) == 2 && args[1] != "-"
-	if lines, err := cmd.Flags().GetBool("lines"); err == nil && lines && hasPayload {
-		return cli.Usage("leave it out, or leave --lines out", "--lines reads standard input, and %q was given too", domain.Shorten(args[1]))
+	if f.lines && hasPayload {
+		remedy := "leave it out, or leave --lines out"
+		if looksLikeFile(args[1]) {
+			remedy = "to read that file, write <" + shell.Quote(args[1])
+		}
+		return cli.Usage(remedy, "--lines reads standard input, and %q was given too", domain.Shorten(args[1]))
 	}
 	return nil
 }
 
 // buildMessage returns the message that the flags describe, without its payload. It checks
 // everything that needs neither the input nor the database.
-func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue string) (message app.Message, err error) {
+func (f *publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue string) (message app.Message, err error) {
 	message = app.Message{Queue: queue, KeySelector: f.keySelector, Dedupe: f.dedupe, DedupeSelector: f.dedupeSelector}
 	if err := inbox.CheckQueue(queue); err != nil {
 		return message, err
@@ -140,11 +148,19 @@ func (f publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue strin
 	return message, nil
 }
 
-func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, payload []string) (err error) {
+func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, payload []string, isRaw bool) (err error) {
 	isArgument := len(payload) == 1 && payload[0] != "-"
-	if isArgument {
+	switch {
+	case isArgument && isRaw:
+		message.Payload, err = textPayload([]byte(payload[0]))
+	case isArgument:
 		message.Payload = []byte(payload[0])
-	} else if message.Payload, err = readPayload(env); err != nil {
+	case isRaw:
+		message.Payload, err = readTextPayload(env)
+	default:
+		message.Payload, err = readPayload(env)
+	}
+	if err != nil {
 		return err
 	}
 	published, err := s.Publish(ctx, message)
@@ -177,100 +193,4 @@ func dedupeFlag(m app.Message) string {
 type publishedJSON struct {
 	ID        int64 `json:"id"`
 	Duplicate bool  `json:"duplicate"`
-}
-
-// readPayload reads standard input to its end.
-func readPayload(env *cli.Env) ([]byte, error) {
-	payload, err := env.ReadInput("JSON", app.MaxPayloadBytes)
-	if err != nil {
-		return nil, err
-	}
-	if len(payload) > app.MaxPayloadBytes {
-		return nil, longInputError(env.Stdin, payload)
-	}
-	stdio.FreeLargeBuffers(len(payload))
-	return payload, nil
-}
-
-// longInputError returns the error for an input that exceeds the limit; start is what has been
-// read. It reads no more to find the size, because the input may never end (IN-2).
-func longInputError(input *os.File, start []byte) error {
-	var size int64
-	if info, err := input.Stat(); err == nil && info.Mode().IsRegular() {
-		size = info.Size()
-	}
-	err := tooLongError("the payload", size)
-	if hasLines(start) {
-		err.Remedy = linesHint
-	}
-	return err
-}
-
-// tooLongError returns the error for a payload that exceeds the size limit. size is 0 if it is
-// unknown.
-func tooLongError(what string, size int64) *domain.Error {
-	length := fmt.Sprintf("at least %d bytes", app.MaxPayloadBytes+1)
-	if size > 0 {
-		length = fmt.Sprintf("%d bytes", size)
-	}
-	return &domain.Error{
-		Code:   domain.Payload,
-		Text:   fmt.Sprintf("%s is %s long, and an item holds at most %d", what, length, app.MaxPayloadBytes),
-		Remedy: "store it in a file and publish the path",
-	}
-}
-
-const linesHint = "to publish each line as an item, add --lines"
-
-// hasLines reports whether the first of several lines is a JSON document by itself.
-func hasLines(text []byte) bool {
-	first, rest, _ := bytes.Cut(domain.TrimBOM(text), []byte("\n"))
-	return len(rest) > 0 && json.Valid(first)
-}
-
-// payloadHint guesses why a payload is not JSON, and returns a remedy, or "" if it has none
-// (CMD-5). isArgument says that the payload came from the command line and not from standard input.
-func payloadHint(queue, text string, isArgument bool) string {
-	text = strings.TrimSpace(text)
-	switch {
-	case text == "" && isArgument:
-		return `give one JSON value in single quotes, such as '{"a": 1}', or - for standard input`
-	case text == "":
-		return "standard input held nothing"
-	case !isArgument && hasLines([]byte(text)):
-		return linesHint
-	case !isArgument:
-		return ""
-	case json.Valid([]byte(queue)) && strings.ContainsAny(queue[:1], `{["`):
-		return "the queue comes first: " + shell.Call(nil, "publish", text, queue)
-	case looksLikeFile(strings.TrimPrefix(text, "@")):
-		text = strings.TrimPrefix(text, "@")
-		return "to publish what is in the file: " + shell.Call(nil, "publish", queue, "-") + " <" + shell.Quote(text)
-	case strings.ContainsAny(text[:1], "{[") && !strings.ContainsAny(text, `"'`) && strings.ContainsFunc(text, unicode.IsLetter):
-		return "the shell may have removed the quotation marks: put the JSON in single quotes"
-	case !strings.ContainsAny(text, "{}[]\"',"):
-		return `as text, in a shell: '"` + text + `"'`
-	}
-	return ""
-}
-
-// looksLikeFile reports whether an argument names an existing file, or ends with ".json".
-func looksLikeFile(word string) bool {
-	if strings.ContainsAny(word, "{}[]\"'\n") {
-		return false
-	}
-	info, err := os.Stat(word)
-	return err == nil && info.Mode().IsRegular() || strings.HasSuffix(word, ".json")
-}
-
-// withHint sets the remedy of an error about a payload, unless it has one already.
-func withHint(err error, hint string) error {
-	var e *domain.Error
-	isAboutPayload := errors.As(err, &e) && e.Code == domain.Payload
-	if hint == "" || !isAboutPayload || e.Remedy != "" {
-		return err
-	}
-	hinted := *e
-	hinted.Remedy = hint
-	return &hinted
 }

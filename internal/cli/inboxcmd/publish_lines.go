@@ -1,16 +1,12 @@
 package inboxcmd
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -31,6 +27,8 @@ const (
 // lineBatch holds the lines that wait for the next commit, and counts the outcomes of all earlier
 // lines.
 type lineBatch struct {
+	format lineFormat
+
 	drafts      []app.Draft
 	bytes       int
 	first, last int64 // line numbers
@@ -50,11 +48,15 @@ type refusedLine struct {
 const maxPreamble = 5
 
 // publishLines publishes each line of standard input as an item (PUB-3).
-func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message app.Message) error {
-	env.NoteTyping("waiting for one JSON document a line from the terminal; end them with Ctrl-D")
+func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, isRaw bool) error {
+	what := "JSON document"
+	if isRaw {
+		what = "text"
+	}
+	env.NoteTyping("waiting for one " + what + " a line from the terminal; end them with Ctrl-D")
 	defer env.ClearProgress()
-	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes}
-	var batch lineBatch
+	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes, SplitsAtCR: isRaw}
+	batch := lineBatch{format: lineFormat{isRaw: isRaw}}
 	for {
 		var until time.Time // block for the first line of a batch, and then take only lines that are already there
 		if len(batch.drafts) > 0 {
@@ -86,25 +88,34 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 // total returns how many lines have an outcome so far.
 func (b *lineBatch) total() int64 { return b.stored + b.refused + b.duplicates }
 
+// isAtStart reports whether there have been only blank lines and a preamble so far.
+func (b *lineBatch) isAtStart() bool { return b.total() == 0 && len(b.drafts) == 0 }
+
 func (b *lineBatch) isFull() bool { return len(b.drafts) >= batchLines || b.bytes >= batchBytes }
 
 // addLine adds a valid line to the batch, and reports an invalid one. It returns an error only if
-// no further line could be stored either: the input has the wrong encoding, an expression does not
+// no further line could be stored either: the input has the wrong format, an expression does not
 // compile, or the failure is unrelated to the line.
 func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, b *lineBatch, line stdio.Line, number int64) error {
-	if err := domain.CheckEncoding("standard input", line.Text); err != nil && number == 1 {
-		return &domain.Error{Code: domain.Payload, Text: "nothing was stored", Err: err}
+	if b.isAtStart() {
+		if err := b.format.checkStart(line.Text); err != nil {
+			return newRefusedInputError(err)
+		}
 	}
 	if line.Long {
 		return refuseLine(env, b, refusedLine{number, tooLongError("the line", 0)}, nil)
 	}
-	if len(bytes.TrimSpace(line.Text)) == 0 {
+	payload, err := b.format.payloadOf(line.Text)
+	if err != nil {
+		return refuseLine(env, b, refusedLine{number, err}, nil)
+	}
+	if payload == nil {
 		return nil
 	}
-	message.Payload = line.Text
+	message.Payload = payload
 	draft, err := s.Inbox.Prepare(ctx, message)
 	if err != nil {
-		return refuseLine(env, b, refusedLine{number, err}, line.Text)
+		return refuseLine(env, b, refusedLine{number, err}, payload)
 	}
 	if n := len(b.preamble); n > 0 {
 		b.preamble = nil
@@ -113,7 +124,7 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 	if len(b.drafts) == 0 {
 		b.first = number
 	}
-	b.drafts, b.last, b.bytes = append(b.drafts, draft), number, b.bytes+len(line.Text)
+	b.drafts, b.last, b.bytes = append(b.drafts, draft), number, b.bytes+len(payload)
 	return nil
 }
 
@@ -130,20 +141,10 @@ func refuseLine(env *cli.Env, b *lineBatch, line refusedLine, text []byte) error
 		return line.err
 	}
 	b.preamble = append(b.preamble, line)
-	isAtStart := b.total()+int64(len(b.drafts)) == 0
-	if !isAtStart || !isProse(text) || len(b.preamble) > maxPreamble {
+	if !b.isAtStart() || !isProse(text) || len(b.preamble) > maxPreamble {
 		reportRefused(env, b)
 	}
 	return nil
-}
-
-// isProse reports whether a line is text for a person, and not JSON or a fragment of JSON.
-func isProse(line []byte) bool {
-	line = bytes.TrimSpace(line)
-	first, _ := utf8.DecodeRune(line)
-	hasOpenString := bytes.Count(line, []byte(`"`))%2 != 0
-	isFragment := hasOpenString || bytes.ContainsAny(line, "{}") || bytes.HasSuffix(line, []byte("]"))
-	return unicode.IsLetter(first) && !isFragment && !json.Valid(line)
 }
 
 // reportRefused prints and counts the refused lines that have been held back.
@@ -206,8 +207,13 @@ func (b *lineBatch) finalError() error {
 	}
 	accepted := b.stored + b.duplicates
 	remedy := fmt.Sprintf("the other %d are stored", accepted)
-	if accepted == 0 {
-		remedy = "with --lines, each line is a JSON document; leave it out to publish one document of several lines"
+	switch {
+	case accepted == 0 && b.format.isRaw:
+		remedy = "nothing was stored"
+	case accepted == 0:
+		remedy = "with --lines, each line is a JSON document; " + rawHint
+	case b.refused > accepted && !b.format.isRaw: // a line of a text file may happen to be JSON, such as 404
+		remedy += "; " + rawHint
 	}
 	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("%d of %d lines were refused", b.refused, b.total()), Remedy: remedy}
 }

@@ -17,10 +17,13 @@ type LineReader struct {
 	File     *os.File
 	MaxBytes int   // the most bytes of a line that are returned
 	Number   int64 // the number of the last returned line, from 1
+	// SplitsAtCR makes CR and CRLF end a line too. They are then no part of its text.
+	SplitsAtCR bool
 
 	unread     []byte // read from File, but not returned yet
 	inLongLine bool   // the rest of a line that was too long must still be skipped
 	atEOF      bool
+	isAfterCR  bool // the last byte that was read is a carriage return
 }
 
 // Line is a line without its newline. If Long is set, the line exceeded LineReader.MaxBytes, and Text
@@ -105,6 +108,9 @@ func (r *LineReader) fill(until time.Time) error {
 		FreeLargeBuffers(len(r.unread))
 	}
 	n, err := r.File.Read(r.unread[len(r.unread) : len(r.unread)+step])
+	if r.SplitsAtCR {
+		n = r.convertLineEnds(r.unread[len(r.unread) : len(r.unread)+n])
+	}
 	r.unread = r.unread[:len(r.unread)+n]
 	switch {
 	case errors.Is(err, io.EOF):
@@ -113,6 +119,20 @@ func (r *LineReader) fill(until time.Time) error {
 		return &domain.Error{Code: domain.IO, Text: "standard input cannot be read", Err: err}
 	}
 	return nil
+}
+
+// convertLineEnds replaces CR and CRLF by LF in place, and returns the new length. A CRLF may span two reads.
+func (r *LineReader) convertLineEnds(read []byte) int {
+	converted := read[:0]
+	for _, c := range read {
+		if c == '\r' {
+			converted = append(converted, '\n')
+		} else if c != '\n' || !r.isAfterCR {
+			converted = append(converted, c)
+		}
+		r.isAfterCR = c == '\r'
+	}
+	return len(converted)
 }
 
 // FreeLargeBuffers runs the garbage collector if an input of size bytes is large, to free the

@@ -1,0 +1,66 @@
+package inboxcmd
+
+import (
+	"bytes"
+	"encoding/json"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// lineFormat turns the lines of publish --lines into payloads.
+type lineFormat struct {
+	isRaw        bool
+	isInDocument bool // the last line that was not indented has begun a JSON document of several lines
+}
+
+// checkStart returns an error if a line at the start of the input shows that all of it has another format.
+func (f *lineFormat) checkStart(line []byte) error {
+	if f.isRaw {
+		return checkNotBinary("standard input", line)
+	}
+	if hasOnlyBrackets := len(bytes.Trim(line, "{[ \t\r")) == 0; hasOnlyBrackets && opensDocument(line) {
+		return newIndentedError()
+	}
+	return domain.CheckEncoding("standard input", line)
+}
+
+// payloadOf returns the payload of the next line, or nil for a blank one. It refuses the inner lines of an indented
+// document, some of which are valid JSON by themselves (PUB-3.15).
+func (f *lineFormat) payloadOf(line []byte) ([]byte, error) {
+	switch {
+	case len(bytes.TrimSpace(line)) == 0, f.isRaw && isBlank(line):
+		return nil, nil
+	case f.isRaw:
+		return textPayload(line)
+	}
+	isIndented := line[0] == ' ' || line[0] == '\t'
+	if f.isInDocument && isIndented {
+		return nil, newIndentedError()
+	}
+	f.isInDocument = !isIndented && opensDocument(line)
+	return line, nil
+}
+
+// opensDocument reports whether a line begins an object or an array, and ends where a formatter would break it.
+func opensDocument(line []byte) bool {
+	line = bytes.TrimSpace(line)
+	return len(line) > 0 && bytes.ContainsAny(line[:1], "{[") && bytes.ContainsAny(line[len(line)-1:], "{[,")
+}
+
+func newIndentedError() error {
+	return &domain.Error{
+		Code: domain.Payload, Text: "a JSON document is spread over several lines",
+		Remedy: "pipe the input through jq -c ., or through jq -c '.[]' to publish each element of an array",
+	}
+}
+
+// isProse reports whether a line is text for a person, and not JSON or a fragment of JSON.
+func isProse(line []byte) bool {
+	line = bytes.TrimSpace(line)
+	first, _ := utf8.DecodeRune(line)
+	hasOpenString := bytes.Count(line, []byte(`"`))%2 != 0
+	isFragment := hasOpenString || bytes.ContainsAny(line, "{}") || bytes.HasSuffix(line, []byte("]"))
+	return unicode.IsLetter(first) && !isFragment && !json.Valid(line)
+}
