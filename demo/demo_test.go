@@ -178,13 +178,13 @@ func tryCommands(t *testing.T, binary, database string) {
 	}
 	for _, s := range steps {
 		run := script + s.command + "\ncode=$?; [ $code -eq 0 ] || echo \"(exit $code)\"\n"
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", run)
-		cmd.Dir, cmd.Env = folder, append(os.Environ(), "BINARY="+binary)
+		cmd := onATerminal(t, run)
+		cmd.Dir, cmd.Env = folder, append(os.Environ(), "BINARY="+binary, "SHELL=/bin/sh")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, want := string(out), s.output; got != want {
+		if got, want := strings.ReplaceAll(string(out), "\r\n", "\n"), s.output; got != want {
 			t.Errorf("$ %s\nprints\n%s\nand not\n%s", s.command, got, want)
 		}
 	}

@@ -1,7 +1,6 @@
 package inboxcmd
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -113,9 +112,7 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 		} else {
 			PrintSubscribed(env, name, f.as, done.Subscribed)
 			usesRecipe := cmd.Flags().Changed("recipe") || f.recipe.renew
-			if !usesRecipe || !cli.IsTerminal(env.Stdout) { // the rules of a recipe fill a screen
-				env.Print("rules: %s\n", done.Rules.JSON())
-			}
+			printRules(env, done.Rules, usesRecipe)
 		}
 		env.Notes(done.Notes)
 		isUnlimited := rules != nil && rules.Limit == 0 && jobs.AreLeased(inbox.Subscription{Rules: *rules})
@@ -246,43 +243,4 @@ func (f *subscribeFlags) withExpressionFlag(err error) error {
 		flag = "--filter"
 	}
 	return &domain.Error{Code: domain.CodeOf(err), Text: flag, Err: err}
-}
-
-// PrintSubscribed prints what a subscribe has changed, without the rules.
-func PrintSubscribed(env *cli.Env, name, who string, done app.Subscribed) {
-	switch {
-	case done.Created:
-		env.Print("created %s\n", name)
-	case done.MovedFrom != "":
-		env.Print("moved %s from %s; its positions, acks, and leases were reset\n", name, domain.Escape(done.MovedFrom))
-	case done.Same && cli.IsTerminal(env.Stdout): // programs always get "replaced the rules" (CMD-0)
-		if !done.Bound {
-			env.Print("nothing has changed\n")
-		}
-	case done.Replaced:
-		env.Print("replaced the rules of %s\n", name)
-	}
-	if done.Bound {
-		env.Print("bound %s to %s\n", who, name)
-	}
-}
-
-type subscribedJSON struct {
-	Subscription string          `json:"subscription"`
-	Subscriber   string          `json:"subscriber"`
-	Created      bool            `json:"created"`
-	Replaced     bool            `json:"replaced"`
-	MovedFrom    string          `json:"moved_from,omitempty"`
-	Bound        bool            `json:"bound"` // this call added the subscriber
-	Rules        json.RawMessage `json:"rules"`
-	SharedWith   []string        `json:"shared_with,omitempty"` // the other subscribers, whose rules were replaced too
-	Lost         []int64         `json:"lost,omitempty"`        // leased items that will not be delivered again
-	Notes        []string        `json:"notes,omitempty"`       // as on standard error
-}
-
-func subscribedOf(request app.Subscribe, done app.Subscribed, notes []string) subscribedJSON {
-	return subscribedJSON{
-		request.Name, request.Subscriber, done.Created, done.Replaced, done.MovedFrom, done.Bound,
-		json.RawMessage(done.Rules.JSON()), done.SharedWith, done.Lost, notes,
-	}
 }

@@ -116,13 +116,7 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 
 	var fields cli.Fields
 	fields.AddVerbatim("Subscription", info.Subscription)
-	fields.AddVerbatim("Queue", info.Queue)
-	fields.Add("Delivery", deliveryMode(info.Rules))
-	for _, flag := range info.Flags() {
-		if flag.Name != "share" && flag.Name != "consume" {
-			fields.AddVerbatim(ruleLabel(flag), flag.Value)
-		}
-	}
+	addRules(&fields, info)
 	fields.Add("Subscribers", subscriberLines(env, info))
 	if tracking.GrantsLeases(info.Rules) || info.Parked > 0 {
 		fields.Add("Jobs", fmt.Sprintf("%d leased, %d parked", info.Leased, info.Parked))
@@ -140,6 +134,17 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 			env.Print("\nTo create it again:\n")
 		}
 		env.PrintCommand("  ", words...)
+	}
+}
+
+// addRules describes the queue and the rules of a subscription in words.
+func addRules(fields *cli.Fields, info service.SubscriptionInfo) {
+	fields.AddVerbatim("Queue", info.Queue)
+	fields.Add("Delivery", deliveryMode(info.Rules))
+	for _, flag := range info.Flags() {
+		if flag.Name != "share" && flag.Name != "consume" {
+			fields.AddVerbatim(ruleLabel(flag), flag.Value)
+		}
 	}
 }
 
