@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -110,9 +109,7 @@ type FileOptions struct {
 
 // Run runs one command and returns the exit code of the process (CMD-4).
 func (p Program) Run() (code int) {
-	// A closed pipe must make the write fail, so that a pull rolls back (PULL-12). By default it
-	// would end the process silently.
-	signal.Ignore(syscall.SIGPIPE)
+	reportClosedPipes()
 	cobra.EnableCommandSorting = false // Commands has the order of the help
 	home.CorrectWorkingFolder()
 	env := NewEnv(p)

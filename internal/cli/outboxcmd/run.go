@@ -7,7 +7,6 @@ import (
 	"os/signal"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -65,7 +64,6 @@ timeout send each signal twice.`,
 			if flags.once && flags.metrics != "" {
 				return cli.Usage("leave one of them out", "--metrics was given with --once")
 			}
-			reportClosedPipes()
 			return withReceivers(cmd.Context(), env, options, func(service *outbox.Service, _ []outbox.Route) error {
 				return withMetrics(cmd.Context(), env, service, flags.metrics, func() error {
 					return runOutbox(cmd.Context(), env, service, flags.once)
@@ -186,8 +184,3 @@ func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelF
 		wg.Wait()
 	}
 }
-
-// reportClosedPipes makes a write to a closed pipe return an error instead of ending the process.
-// It catches SIGPIPE rather than ignoring it, because the programs that deliver would inherit an
-// ignored signal.
-func reportClosedPipes() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
