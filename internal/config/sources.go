@@ -56,15 +56,44 @@ func parseSources(file string, text []byte, home func() (string, error), compile
 	if root.node.Kind != yaml.MappingNode {
 		return nil, root.errorf("the file holds %s; begin each source with its name, such as issues:, and indent its keys below that", root.describeDiscreetly())
 	}
+	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n")
 	err = root.forEachKey(func(name string, v value) error {
 		s, err := readSource(name, v, home)
-		all = append(all, s)
 		if err != nil {
 			return err
 		}
+		if s.CutLine = findCutLine(v, lines); s.CutLine != 0 {
+			place := value{file: file, line: s.CutLine, key: v.childKey("text")}.place()
+			s.Warnings = append(s.Warnings, place+": "+source.CutCause+"; "+source.CutRemedy)
+		}
+		all = append(all, s)
 		return cmp.Or(checkExpression(s.JQ, v.child("jq"), compile), checkExpression(s.ID, v.child("id"), compile))
 	})
 	return all, err
+}
+
+// findCutLine returns the number of the line in which an entry's unquoted text runs into a comment that has no
+// space after its #, as in "Merge #482". It returns 0 if there is none (SRC-1.4).
+func findCutLine(entry value, lines []string) int {
+	text := entry.child("text")
+	isUnquoted := text.node != nil && text.node.Style == 0
+	if !isUnquoted || entry.node.Style == yaml.FlowStyle {
+		return 0
+	}
+	keyIndent := entry.node.Content[0].Column - 1
+	for number := text.line; number <= len(lines); number++ {
+		line := strings.ReplaceAll(lines[number-1], "\t", " ")
+		content := strings.TrimLeft(line, " ")
+		isAfterText := number > text.line && content != "" && len(line)-len(content) <= keyIndent
+		if isAfterText {
+			break
+		}
+		_, comment, _ := strings.Cut(line, " #")
+		if comment = strings.TrimLeft(comment, "#"); comment != "" && comment[0] != ' ' {
+			return number
+		}
+	}
+	return 0
 }
 
 // checkExpression checks that the text of v is empty, or can be compiled.

@@ -98,6 +98,38 @@ func TestAWrongSourceIsNamedWithItsLineAndKey(t *testing.T) {
 	}
 }
 
+// Rules: SRC-1.4
+func TestARequestThatACommentCutsGetsAWarning(t *testing.T) {
+	for text, line := range map[string]int{
+		"Merge #482 if it passes.":                            5,
+		"Merge\t#482":                                         5,
+		"#482 needs a review.":                                5,
+		"Merge the\n\n    pull request #482.":                 7,
+		"Merge\n    #482 if it passes.":                       6,
+		"Merge it. # see #482":                                0,
+		"Merge it. ## later":                                  0,
+		"Merge it. #":                                         0,
+		"Merge me/app#482.":                                   0,
+		"'Merge #482.' #soon":                                 0,
+		">-\n    Merge #482.":                                 0,
+		"Merge it.\n  #id: .url":                              0,
+		"Merge it.\nb: {to: a, every: 1m, text: Look.} #soon": 0,
+	} {
+		for _, lineEnd := range []string{"\n", "\r\n", "\r"} {
+			file := strings.ReplaceAll("a:\n  to: a #me\n  every: 1m\n  command: [ls]\n  text: "+text, "\n", lineEnd)
+			entries, err := savedSources(t, t.TempDir(), file).Parse()
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, s := range entries {
+				if s.CutLine != line || (s.Warnings == nil) != (line == 0) {
+					t.Errorf("%q: got line %d and %q, want line %d", file, s.CutLine, s.Warnings, line)
+				}
+			}
+		}
+	}
+}
+
 func TestTheGuidesEntriesAreValid(t *testing.T) {
 	guide, err := guides.Pages.ReadFile("how-to-sources.md")
 	if err != nil {

@@ -56,3 +56,16 @@ func ExplainStall(s sources.Status) (cause, remedy string) {
 	}
 	return s.To + " has no waiter that starts it", "run tundish init --wake unless you have, and type a prompt in that session"
 }
+
+// cutRequestFindings returns the sources that probably send only a part of their request (SRC-1.4).
+func cutRequestFindings(all []sources.Status) (findings []Finding) {
+	for _, s := range all {
+		if s.CutLine != 0 {
+			findings = append(findings, Finding{
+				About: AboutSource, Weight: Attention, Command: []string{"sources"}, Remedy: source.CutRemedy,
+				Text: fmt.Sprintf("in the source %s, %s (line %d of sources.yml)", s.Name, source.CutCause, s.CutLine),
+			})
+		}
+	}
+	return findings
+}

@@ -134,7 +134,7 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
-	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions), StallFindings(sources))
+	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
 	status := StatusOf(all, present, findings...)
 	status.Branches, status.SetAside = report.branches, report.setAside
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)

@@ -26,6 +26,12 @@ const (
 // senderPrefix begins the sender and the key of a source's mail. Package inbox knows it too, and offers no reply.
 const senderPrefix = "source:"
 
+// The words of the warning about a source that has a CutLine.
+const (
+	CutCause  = "the request ends before the #, which begins a comment in YAML"
+	CutRemedy = "put the text in quotation marks, or a space after the # of a comment"
+)
+
 // Source is an entry of sources.yml.
 type Source struct {
 	Name, To string
@@ -36,6 +42,7 @@ type Source struct {
 	OnlyNew  bool     // the first successful run only remembers
 
 	Warnings []string `json:"-"` // about what is valid, but may not mean what its author meant
+	CutLine  int      `json:"-"` // the line in which a comment has probably cut Text short, or 0
 }
 
 // IsTimer reports whether the source has no command.
