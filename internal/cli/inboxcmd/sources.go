@@ -2,12 +2,14 @@ package inboxcmd
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -40,6 +42,10 @@ Exits 2 if the file is wrong.`,
 				env.Note("there are no sources in %s; to add one, see tundish docs how-to-sources", config.SourcesFile)
 			}
 			printSources(env, all, time.Now().Unix())
+			if at := slices.IndexFunc(all, func(s sources.Status) bool { return s.Error != "" }); at >= 0 {
+				err = env.Flush() // the note belongs below the list
+				env.Note("%s", sources.DryRunAdvice(all[at].Name))
+			}
 			return err
 		},
 	})
@@ -98,7 +104,8 @@ func SourcesRun(env *cli.Env) *cobra.Command {
 		Long: `Run a source once, even if its recipient has no open session. If the run sends a
 message, print its id. A timer ticks only if it is due.
 
-A run that fails exits 1, and sends and forgets nothing.`,
+A run that fails exits 1, and sends and forgets nothing. --dry-run also shows
+the command's standard error, and says if different events share an id.`,
 		Example: "  tundish sources run issues --dry-run\n  tundish sources run issues",
 		Args:    cli.Operands("NAME"),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) (names []cobra.Completion, _ cobra.ShellCompDirective) {
@@ -139,9 +146,19 @@ A run that fails exits 1, and sends and forgets nothing.`,
 }
 
 func previewSource(ctx context.Context, env *cli.Env, runner *sources.Runner) error {
-	text, err := runner.Preview(ctx, env.Clock.Now().Unix())
-	if text != "" {
-		env.Print("%s\n", text)
+	preview, err := runner.Preview(ctx, env.Clock.Now().Unix())
+	for i, line := range preview.Stderr {
+		if i == 0 {
+			env.Note("the command has printed this on standard error:")
+		}
+		env.Note("> %s", line)
+	}
+	if shadowed := preview.Shadowed; len(shadowed) > 0 {
+		env.Note("different events share an id, such as %s, so %s would not be sent; choose an id that is unique to each event",
+			domain.Shorten(shadowed[0].ID), humanize.Count(int64(len(shadowed)), "event"))
+	}
+	if preview.Text != "" {
+		env.Print("%s\n", preview.Text)
 	} else if err == nil {
 		env.Note("the source %s lists nothing now", runner.Source.Name)
 	}

@@ -99,6 +99,19 @@ func (s Source) Preview(listed []Event) string {
 	return s.Next(Memory{}, listed, 0).Message
 }
 
+// Shadowed returns the events that are not sent, because an earlier event with another text has their id (SRC-7.5).
+func Shadowed(listed []Event) (shadowed []Event) {
+	firstTexts := make(map[string]string, len(listed))
+	for _, event := range listed {
+		if first, isRepeated := firstTexts[event.ID]; !isRepeated {
+			firstTexts[event.ID] = event.Text
+		} else if event.Text != first {
+			shadowed = append(shadowed, event)
+		}
+	}
+	return shadowed
+}
+
 // addMissing copies to known the ids of before that it lacks, and that are not to be forgotten yet (SRC-3.2).
 func addMissing(known, before map[string]int64, now int64) {
 	missingSince := func(id string) int64 { return cmp.Or(before[id], now) }

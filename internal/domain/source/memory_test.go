@@ -207,3 +207,11 @@ func TestOnlyAnUnchangedRestIsABacklog(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SRC-7.5
+func TestOnlyADifferentEventWithATakenIDIsShadowed(t *testing.T) {
+	got := Shadowed([]Event{{"1", "a"}, {"2", "a"}, {"1", "b"}, {"1", "a"}, {"3", "b"}})
+	if len(got) != 1 || got[0] != (Event{"1", "b"}) {
+		t.Errorf("got %v", got)
+	}
+}

@@ -1,4 +1,4 @@
-// Package capture keeps the end of a program's output, for an error or a note that shows no secret.
+// Package capture keeps a part of a program's output, for an error or a note that shows no secret.
 package capture
 
 import (
@@ -65,20 +65,20 @@ func (t *Tail) EndsInMidLine() bool { return len(t.kept) > 0 && t.kept[len(t.kep
 
 // Censor returns an excerpt of Text, or a placeholder if the end of the output contains a secret.
 func (t *Tail) Censor(excerpt string) string {
-	if t.showsSecret(t.kept) || t.showsSecret([]byte(t.Text())) { // colors may have divided it
+	if showsSecret(t.kept, t.secrets) || showsSecret([]byte(t.Text()), t.secrets) { // colors may have divided it
 		return "(the output shows a secret and is withheld)"
 	}
 	return excerpt
 }
 
-func (t *Tail) showsSecret(text []byte) bool {
-	return slices.ContainsFunc(t.secrets, func(secret []byte) bool { return bytes.Contains(text, secret) })
+func showsSecret(text []byte, secrets [][]byte) bool {
+	return slices.ContainsFunc(secrets, func(secret []byte) bool { return bytes.Contains(text, secret) })
 }
 
 // quote quotes the part at the end of what was kept.
 func (t *Tail) quote(part []byte) string {
-	if t.showsSecret(t.kept) {
-		return "(its error text shows a secret and is withheld)"
+	if showsSecret(t.kept, t.secrets) {
+		return withheld
 	}
 	part = bytes.TrimSpace(part[max(0, len(part)-MaxQuote):])
 	text := domain.Escape(string(bytes.ToValidUTF8(part, []byte("\uFFFD"))))

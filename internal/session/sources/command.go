@@ -43,7 +43,7 @@ func (r *Runner) runCommand(ctx context.Context) ([]byte, error) {
 	stdout := &limitedBuffer{onOverflow: func() { stop(fmt.Errorf("%s was stopped after it had printed 16 MiB", name)) }}
 	stderr := capture.NewTail()
 	cmd := exec.CommandContext(ctx, program, r.Source.Command[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = r.tracker.sessions.Home, stdout, stderr, time.Second
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = r.tracker.sessions.Home, stdout, io.MultiWriter(stderr, r.stderrCopy), time.Second
 	cmd.Env = append(cmd.Environ(), "PATH="+cmp.Or(strings.Join(searchPath, string(os.PathListSeparator)), os.DevNull)) // an empty PATH is relative
 	err = process.RunInGroup(cmd, r.noteCommand)
 	r.noteCommand(0)

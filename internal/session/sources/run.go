@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/internal/lib/capture"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -36,12 +38,13 @@ type Runner struct {
 	expressions ports.Expressions
 	file        source.File
 	entries     []source.Source
-	lock        *os.File // nil unless Run holds the source's lock
+	lock        *os.File  // nil unless Run holds the source's lock
+	stderrCopy  io.Writer // also gets the command's standard error
 }
 
 // Runner returns the Runner of the source with a name. It fails if the file is wrong, or has no such source.
 func (t Tracker) Runner(name string, expressions ports.Expressions) (r *Runner, err error) {
-	r = &Runner{tracker: t, expressions: expressions, file: t.ReadFile()}
+	r = &Runner{tracker: t, expressions: expressions, file: t.ReadFile(), stderrCopy: io.Discard}
 	if !r.file.IsMissing() {
 		if r.entries, err = r.file.Parse(); err != nil {
 			return nil, err
@@ -55,13 +58,27 @@ func (t Tracker) Runner(name string, expressions ports.Expressions) (r *Runner, 
 	return r, nil
 }
 
-// Preview returns the text that a run at now would send if everything were new. It stores nothing.
-func (r *Runner) Preview(ctx context.Context, now int64) (string, error) {
+// Preview is the result of a dry run.
+type Preview struct {
+	Text     string         // what a run would send if everything were new
+	Stderr   []string       // the first lines of the command's standard error, escaped; also set after a failure
+	Shadowed []source.Event // see [source.Shadowed]
+}
+
+// Preview runs the source's command as a run at now would. It stores nothing.
+func (r *Runner) Preview(ctx context.Context, now int64) (Preview, error) {
+	stderr := capture.NewHead()
+	r.stderrCopy = stderr
 	events, err := r.list(ctx, now)
 	if err != nil {
-		return "", r.newFailedError(err)
+		return Preview{Stderr: stderr.Lines()}, r.newFailedError(err, "")
 	}
-	return r.Source.Preview(events), nil
+	return Preview{Text: r.Source.Preview(events), Stderr: stderr.Lines(), Shadowed: source.Shadowed(events)}, nil
+}
+
+// DryRunAdvice says how to learn more about a source's failure than its short error says.
+func DryRunAdvice(name string) string {
+	return "to see the command's error messages, run tundish sources run " + name + " --dry-run"
 }
 
 // Run runs the source once, and returns the item id of its message, or 0 if there was no news. It first waits for
@@ -106,13 +123,13 @@ func (r *Runner) Run(ctx context.Context, withInbox func(context.Context, func(*
 		return schedule.With(schedule.Of(s.Name).End(s, outcome, r.tracker.Now().Unix))
 	})
 	if failure != nil {
-		return 0, r.newFailedError(failure)
+		return 0, r.newFailedError(failure, DryRunAdvice(s.Name))
 	}
 	return id, err
 }
 
-func (r *Runner) newFailedError(cause error) error {
-	return &domain.Error{Code: domain.IO, Text: "the source " + r.Source.Name + " has failed: " + domain.Escape(cause.Error())}
+func (r *Runner) newFailedError(cause error, remedy string) error {
+	return &domain.Error{Code: domain.IO, Text: "the source " + r.Source.Name + " has failed: " + domain.Escape(cause.Error()), Remedy: remedy}
 }
 
 // takeLock locks a source. If another process has the lock, it waits for that or gives up.

@@ -32,11 +32,11 @@ func newRunner(t *testing.T, home string, s source.Source) *sources.Runner {
 
 // preview returns the events of a run between bars, or its error.
 func preview(t *testing.T, r *sources.Runner) string {
-	text, err := r.Preview(t.Context(), 1000)
+	dry, err := r.Preview(t.Context(), 1000)
 	if err != nil {
 		return err.Error()
 	}
-	return strings.Join(strings.Split(text, "\n> ")[1:], "|")
+	return strings.Join(strings.Split(dry.Text, "\n> ")[1:], "|")
 }
 
 // Rules: SRC-2.1, SRC-5.1, SRC-5.2
