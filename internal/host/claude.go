@@ -37,7 +37,7 @@ func ClaudeCode() Host {
 			ScriptArgs: []string{"--input-format"},
 			StartEvent: "SessionStart", EndEvent: EndEvent,
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, TurnBegan: claudeTurnBegan, Failure: claudeFailure, ToolSteps: claudeToolSteps,
-			WakesByStderr: true, TimesOut: true, HereDocuments: true,
+			WakesByStderr: true, TimesOut: true, HereDocuments: true, PollsTerminal: claudePollsTerminal,
 			MaxContinuations: 8, LimitVariable: "CLAUDE_CODE_STOP_HOOK_BLOCK_CAP", RecountEvents: []string{"PostToolUse", "PostToolBatch"},
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}, readMember: readClaudeMember},
@@ -100,6 +100,12 @@ func claudeMode(getenv func(string) string) Mode {
 		return Headless
 	}
 	return Unstated
+}
+
+// claudePollsTerminal implements Sessions.PollsTerminal. Claude Code asks iTerm2 for the cursor's position five
+// times a second.
+func claudePollsTerminal(getenv func(string) string) bool {
+	return getenv("TERM_PROGRAM") == "iTerm.app"
 }
 
 // claudeActivity implements Sessions.Activity. It reads the status file that the command "claude

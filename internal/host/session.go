@@ -32,6 +32,9 @@ type Sessions struct {
 
 	// Mode reports whether the host is interactive, as far as the environment shows.
 	Mode func(getenv func(string) string) Mode
+	// PollsTerminal reports whether the host keeps querying its terminal while it is idle. The answers look
+	// like typing (SEE-8.11).
+	PollsTerminal func(getenv func(string) string) bool
 	// Trace returns the path of a file that the host keeps about a session, such as its transcript. The
 	// functions below get that path as trace.
 	Trace func(home string, getenv func(string) string, process int, in Input) string

@@ -152,7 +152,7 @@ const linuxInputBlock = 8 * time.Second
 
 // lastInput implements Registry.LastInput. Reading a terminal sets its access time, and writing does not.
 func lastInput(s *Record) time.Time {
-	if s.App || s.PIDNamespace != process.PIDNamespace() {
+	if s.App || s.PollsTerminal || s.PIDNamespace != process.PIDNamespace() {
 		return time.Time{}
 	}
 	p, _ := process.Of(s.Process)

@@ -156,6 +156,9 @@ func (r *Registry) observeSession(h *Hook) *Record {
 		// Began is relative to now, until register adds the inbox's current time.
 		s.Began = -int64(time.Since(p.Started).Seconds())
 	}
+	if polls := agentHost.Sessions.PollsTerminal; polls != nil {
+		s.PollsTerminal = polls(h.Getenv)
+	}
 	if trace := agentHost.Sessions.Trace; trace != nil {
 		s.Trace = trace(r.Home, h.Getenv, p.ID, h.Input)
 	}

@@ -113,7 +113,7 @@ func (s *Session) switchTo(a *Arrival) {
 	if s.Script && !a.Script {
 		s.Script, s.Headless = false, false
 	}
-	s.Roles, s.Rebind = a.Roles, true
+	s.Roles, s.PollsTerminal, s.Rebind = a.Roles, a.PollsTerminal, true
 }
 
 // begin opens a new session for an arrival. It ends any earlier session with the same key.

@@ -44,6 +44,8 @@ type Session struct {
 	StartTime    string // the start time of that process, to detect a reused id
 	PIDNamespace string // the namespace in which that id is valid
 
+	PollsTerminal bool // that process keeps querying its terminal, so input there does not show that the user types
+
 	Conversation  string // the host's id of the current conversation
 	Notified      string // another conversation that the waiter found on the screen and sent a notice to
 	Trace         string // the file in which the host reports whether it is busy

@@ -20,7 +20,7 @@ func fields(s *session.Session) map[string]any {
 		"folder": &s.Folder, "named-after": &s.NamedAfter, "mount": &s.Mount, "machine": &s.Machine, "branch": &s.Branch,
 		"headless": &s.Headless, "script": &s.Script, "app": &s.App, "remote": &s.Remote,
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
-		"process": &s.Process, "birth": &s.StartTime, "space": &s.PIDNamespace,
+		"process": &s.Process, "birth": &s.StartTime, "space": &s.PIDNamespace, "polls-terminal": &s.PollsTerminal,
 		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.DialogAt,
 		"failed": &s.FailedAt, "waking-off": &s.WakingOff, "hooks-removed": &s.HooksRemoved,
 		"recipe": &s.Recipes, "watched": &s.GitFiles, "stamp": &s.Fingerprint, "git-error": &s.GitError, "retry": &s.RetryAt,
