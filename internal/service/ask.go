@@ -41,7 +41,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	}
 	s.hasConnected.Store(true)
 	unlockQuestion := s.Sessions.LockQuestion(sent.ID)
-	return Question{Sent: s.withNotes(ctx, sent), release: func(answered bool) {
+	return Question{Sent: s.withNotes(sent, s.knownNamesOnce(ctx)), release: func(answered bool) {
 		unlockQuestion(answered)
 		release()
 	}}, nil

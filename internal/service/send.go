@@ -47,12 +47,13 @@ func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	if m.To == Everybody {
 		return s.otherOpenAgents(m.From)
 	}
+	isListed := map[string]bool{}
 	for name := range strings.SplitSeq(m.To, ",") {
 		if _, err := inbox.Mailbox(name); err != nil {
 			return nil, err
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
+		if !isListed[name] {
+			names, isListed[name] = append(names, name), true
 		}
 	}
 	return names, nil
@@ -93,8 +94,9 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 		return nil, err
 	}
 	sent := make([]Sent, len(stored))
+	knownNames := s.knownNamesOnce(ctx)
 	for i, one := range stored {
-		sent[i] = s.withNotes(ctx, one)
+		sent[i] = s.withNotes(one, knownNames)
 	}
 	sent[0].Notes = append(sent[0].Notes, s.DurationNotes(app.Message{Release: m.Release, Expires: m.Expires})...)
 	if s.isScheduledForThePast(m.Release) && !sent[0].Duplicate {
@@ -105,7 +107,7 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 
 // withNotes adds a note if the recipient is paused, closed or unknown, and records in the history
 // why the message will wake nobody (MSG-6, SES-12).
-func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
+func (s *Service) withNotes(sent app.Sent, knownNames func() []string) Sent {
 	if sent.Duplicate {
 		return Sent{Sent: sent, Notes: []string{"duplicate: " + sent.To + " was sent a message with this " + s.flagName("dedupe") + " before"}}
 	}
@@ -126,8 +128,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	case sent.Unknown && s.Sessions.Sources.HasSender(sent.To):
 		return Sent{Sent: sent, Notes: []string{sent.To + " is a source, so nobody reads this message; write to an agent or to your user"}, IsStray: true}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // the user's name is valid even if unused
-		agents, _ := s.Inbox.Agents(ctx) // after an error, the note suggests no name
-		return Sent{Sent: sent, Notes: unknownRecipientNote(sent, agents), IsStray: true}
+		return Sent{Sent: sent, Notes: unknownRecipientNote(sent, knownNames()), IsStray: true}
 	}
 	return Sent{Sent: sent}
 }

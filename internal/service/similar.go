@@ -5,26 +5,51 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// LikelyRecipient returns the agent that was probably meant by a name that nobody has ever used. It
-// returns "" if the name is in use, or if no agent has a similar one (MSG-6.5).
-func (s *Service) LikelyRecipient(ctx context.Context, name string) (string, error) {
+// LikelyRecipients returns, for each name that nobody has ever used, the agent that was probably meant. It has
+// "" for a name that is in use, or that no agent's name is similar to (MSG-6.5).
+func (s *Service) LikelyRecipients(ctx context.Context, names []string) ([]string, error) {
 	agents, err := s.Roster(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var known []string
 	for _, a := range agents {
 		if !a.IsUnknown() {
 			known = append(known, a.Name)
 		}
 	}
-	if err != nil || slices.Contains(known, name) || name == s.Sessions.Person() || s.Sessions.IsRoleShared(name) {
-		return "", err
+	likely := make([]string, len(names))
+	for i, name := range names {
+		if isInUse := slices.Contains(known, name) || name == s.Sessions.Person() || s.Sessions.IsRoleShared(name); !isInUse {
+			likely[i] = similarAgent(name, known)
+		}
 	}
-	return similarAgent(name, known), nil
+	return likely, nil
+}
+
+// knownNamesOnce returns a function that lists the names under which somebody reads mail. Only its first call reads
+// the inbox, because a message may have thousands of unknown recipients.
+func (s *Service) knownNamesOnce(ctx context.Context) func() []string {
+	return sync.OnceValue(func() []string {
+		agents, _ := s.Inbox.Agents(ctx) // after an error, no name is suggested
+		return knownNamesOf(agents)
+	})
+}
+
+func knownNamesOf(agents []app.Agent) (known []string) {
+	for _, a := range agents {
+		if !a.Unknown {
+			known = append(known, a.Name)
+		}
+	}
+	return known
 }
 
 func similarAgent(name string, known []string) string {
@@ -36,15 +61,9 @@ func similarAgent(name string, known []string) string {
 
 // unknownRecipientNote returns a note if nobody has ever read mail under the recipient's name. That
 // name may be mistyped, so the note suggests a similar one (MSG-6).
-func unknownRecipientNote(sent app.Sent, agents []app.Agent) []string {
+func unknownRecipientNote(sent app.Sent, known []string) []string {
 	if !sent.Unknown {
 		return nil
-	}
-	var known []string
-	for _, a := range agents {
-		if !a.Unknown {
-			known = append(known, a.Name)
-		}
 	}
 	line := fmt.Sprintf("nobody has read mail as %s yet; the message waits", sent.To)
 	if name := similarAgent(sent.To, known); name != "" {

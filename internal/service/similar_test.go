@@ -21,7 +21,7 @@ func TestNoteOnAnUnknownAgentSuggestsASimilarName(t *testing.T) {
 		{app.Sent{To: "nobody-like-this", Unknown: true}, agents, []string{"nobody has read mail as nobody-like-this yet; the message waits"}},
 		{app.Sent{To: "reviwer", Unknown: true}, agents[2:], []string{"nobody has read mail as reviwer yet; the message waits"}},
 	} {
-		if got := unknownRecipientNote(tt.sent, tt.agents); !slices.Equal(got, tt.want) {
+		if got := unknownRecipientNote(tt.sent, knownNamesOf(tt.agents)); !slices.Equal(got, tt.want) {
 			t.Errorf("%+v: %q", tt.sent, got)
 		}
 	}

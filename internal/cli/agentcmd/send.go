@@ -116,11 +116,12 @@ func confirmRecipients(ctx context.Context, env *cli.Env, s *service.Service, re
 	if err != nil || request.To == service.Everybody || !env.CanAsk() || env.IsInAgent() {
 		return request.To, err
 	}
+	suggestions, err := s.LikelyRecipients(ctx, names)
+	if err != nil {
+		return "", err
+	}
 	for i, name := range names {
-		likely, err := s.LikelyRecipient(ctx, name)
-		if err != nil {
-			return "", err
-		}
+		likely := suggestions[i]
 		if likely == "" {
 			continue
 		}
