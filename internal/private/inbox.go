@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 )
@@ -26,6 +27,15 @@ type Inbox[StateChange, Job any] interface {
 	// ReviewJobs calls review with what is stored about each of a session's jobs. If that returns leases, it calls
 	// review again under the write lock, and stores those. now is the inbox's Unix second (JOB-2).
 	ReviewJobs(ctx context.Context, held []jobs.Job, review func(claims []jobs.Claim, now int64) []inbox.Lease) error
+
+	// CountJobs counts the jobs of those of the subscriptions that exist, on one snapshot. Each count reads about
+	// limit rows at most (JOB-5).
+	CountJobs(ctx context.Context, subscriptions []string, limit int) (map[string]progress.Counts, error)
+	// HasOpenJobs returns [progress.Counts.HasOpen] for a subscription, usually from a few rows.
+	HasOpenJobs(ctx context.Context, subscription string) (hasOpen, exists bool, err error)
+	// ReportIfFinished updates the [progress.Ledger] of a subscription that has no open job. isNew says that this
+	// call has added a report. It takes no lock unless a job has ended since the last update (JOB-6).
+	ReportIfFinished(ctx context.Context, subscription string) (isNew bool, err error)
 
 	// Expect makes the consumers of a queue look for a message that a caller's transaction is about to
 	// commit (LIB-4.3).

@@ -3,7 +3,6 @@ package service
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
@@ -59,7 +58,7 @@ func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.Su
 	}
 	subs := slices.DeleteFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool { return !worker.MadeFor(name, sub.Subscription, sub.Queue) })
 	if len(subs) == 0 {
-		return nil, &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: "tundish status --all lists them"}
+		return nil, newMissingSubscriptionError(name)
 	}
 	return subs, nil
 }

@@ -116,7 +116,11 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 	if err != nil {
 		return 0, err
 	}
-	entries := NotifyEntries(agenda.Findings(s.options.Now().Local()))
+	finished, err := s.finishedQueueEntries(ctx)
+	if err != nil {
+		return 0, err
+	}
+	entries := append(NotifyEntries(agenda.Findings(s.options.Now().Local())), finished...)
 	return agenda.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.options.Now)
 }
 

@@ -120,6 +120,9 @@ func (w Worker) limitOf(sub inbox.Subscription) int64 {
 	return sub.Rules.Limit
 }
 
+// HoldsAnyOf reports whether the worker holds a job of a subscription.
+func (w Worker) HoldsAnyOf(subscription string) bool { return w.countHeld(subscription) > 0 }
+
 func (w Worker) countHeld(subscription string) (count int64) {
 	for _, job := range w.Held {
 		if job.Subscription == subscription {

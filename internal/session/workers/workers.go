@@ -4,6 +4,7 @@ package workers
 
 import (
 	"context"
+	"slices"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -21,6 +22,7 @@ func Review(ctx context.Context, in *app.Inbox, store *records.Store, s *rules.S
 	if len(worker.Held) == 0 || isResumedElsewhere(store, s) {
 		return worker, nil
 	}
+	var ended []jobs.Job
 	err := store.EditWorker(ctx, s, func(before jobs.Worker) (after jobs.Worker, err error) {
 		err = private.InboxOf(in).ReviewJobs(ctx, before.Held, func(claims []jobs.Claim, now int64) (changed []inbox.Lease) {
 			after, changed = before.Review(claims, state, now)
@@ -28,10 +30,24 @@ func Review(ctx context.Context, in *app.Inbox, store *records.Store, s *rules.S
 		})
 		if err == nil {
 			worker = after
+			ended = slices.DeleteFunc(slices.Clone(before.Held), func(job jobs.Job) bool { return after.HoldsAnyOf(job.Subscription) })
 		}
 		return after, err
 	})
-	return worker, err
+	if err != nil {
+		return worker, err
+	}
+	return worker, reportFinishedQueues(ctx, in, ended)
+}
+
+// reportFinishedQueues has the user told of each subscription in which one of the ended jobs was the last (JOB-6.1).
+func reportFinishedQueues(ctx context.Context, in *app.Inbox, ended []jobs.Job) error {
+	for _, job := range slices.CompactFunc(ended, func(a, b jobs.Job) bool { return a.Subscription == b.Subscription }) {
+		if _, err := private.InboxOf(in).ReportIfFinished(ctx, job.Subscription); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // isResumedElsewhere reports whether another open session has taken over the conversation, and with it the jobs.
