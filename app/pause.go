@@ -1,6 +1,9 @@
 package app
 
 import (
+	"context"
+	"strings"
+
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/worker"
@@ -14,4 +17,23 @@ func dropOutdatedPause(tx txn.Writer, name string, old inbox.Subscription, rules
 		return nil
 	}
 	return txn.RemovePause(tx, name)
+}
+
+// PausedSubscriptions implements [private.Inbox].
+func (p privateAPI) PausedSubscriptions(ctx context.Context) (names []string, err error) {
+	err = p.in.store.View(ctx, func(r txn.Reader) error {
+		names = nil
+		pauses, err := r.States(worker.PausePrefix)
+		for _, pause := range pauses {
+			sub, _, err := r.Subscription(strings.TrimPrefix(pause.Name, worker.PausePrefix))
+			if err != nil {
+				return err
+			}
+			if worker.CanPause(sub.Rules) {
+				names = append(names, sub.Name)
+			}
+		}
+		return err
+	})
+	return names, err
 }

@@ -51,6 +51,8 @@ type Inbox[StateChange, Job any] interface {
 	// transaction. If there are none, it takes no lock (LIB-13).
 	Cancel(ctx context.Context, queue, key string) (worker.Cancellation, error)
 
+	// PausedSubscriptions returns the names of the subscriptions that are paused, in order (SUB-9).
+	PausedSubscriptions(ctx context.Context) ([]string, error)
 	// Directory returns the queues, subscriptions and bindings. It counts no backlog.
 	Directory(ctx context.Context) (Directory, error)
 	// Deliveries says what has become of some items of one queue in the wanted subscriptions, by item.
