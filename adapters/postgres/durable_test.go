@@ -1,6 +1,7 @@
 package postgres_test
 
 import (
+	"cmp"
 	"errors"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // The synchronous standby is missing. Each call must wait for it, although its change is visible.
@@ -67,6 +69,40 @@ func TestNothingCountsAsStoredBeforeTheStandbyHasIt(t *testing.T) {
 		if err := <-result; err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+// The store repeats its question after a failure of a kept connection, and that must wait again.
+// Rules: PG-3.4
+func TestPublishWaitsForTheStandbyHoweverOftenItIsCancelled(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	server := pgtest.Start(t, pgtest.Settings{Config: []string{"wal_level=replica", "max_wal_senders=4"}})
+	c := newClient(t, server.Address("s"))
+	c.publish(t)
+	keepSecondConnection := func(storage.Reader) error { return onlyError(c.store.Commits(t.Context())) }
+	if err := c.store.View(t.Context(), keepSecondConnection); err != nil {
+		t.Fatal(err)
+	}
+
+	requireStandby(t, server)
+	result := make(chan error, 1)
+	go func() { result <- onlyError(c.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1")})) }()
+	cancelled := ""
+	for cancels := range 3 {
+		eventually(t, "another commit waits", func() bool {
+			if len(result) > 0 {
+				t.Fatalf("after %d cancels, the publish has returned without the standby: %v", cancels, <-result)
+			}
+			pid := server.Query(t, "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND pid::text <> $1", cancelled)
+			cancelled = cmp.Or(pid, cancelled)
+			return pid != ""
+		})
+		server.Query(t, "SELECT pg_cancel_backend("+cancelled+")")
+	}
+	configure(t, server, "synchronous_standby_names", "")
+	if err := <-result; err != nil {
+		t.Error(err)
 	}
 }
 

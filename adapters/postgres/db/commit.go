@@ -103,15 +103,17 @@ func capToDeadline(ctx context.Context, limit time.Duration) time.Duration {
 // It tries to insert the transaction's token, marked as lost. If that succeeds, the transaction has
 // not been committed and never will be, because a commit that is still in flight now fails on the
 // duplicate token. It inserts a new token too, so that it always has something to commit, and so
-// waits until a synchronous standby has all earlier commits (PG-3.4).
+// waits until a synchronous standby has all earlier commits (PG-3.4). The server draws that token,
+// because runAlone may send the same statements twice.
 func (db *DB) resolveCommit(ctx context.Context, token, begun int64) error {
 	const format = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL synchronous_commit = on; SET LOCAL lock_timeout = %d;
-INSERT INTO %[2]s.token (id, lost) VALUES (%[3]d, true), (%[5]d, true) ON CONFLICT (id) DO NOTHING;
+SET LOCAL client_min_messages = warning;
+INSERT INTO %[2]s.token (id, lost) VALUES (%[3]d, true), (%[5]d + floor(random() * %[6]d)::bigint, true) ON CONFLICT (id) DO NOTHING;
 SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`
-	const selectStatement = 4 // the index of the SELECT in sql
+	const selectStatement = 5 // the index of the SELECT in sql
 	const lostColumn, timeColumn = 0, 1
+	sql := fmt.Sprintf(format, lockWait.Milliseconds(), db.Quoted(), token, serverTime, lowestTokenAt(begun), 1<<tokenRandomBits)
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
-		sql := fmt.Sprintf(format, lockWait.Milliseconds(), db.Quoted(), token, serverTime, newToken(begun))
 		rows, err := db.runAlone(private.WithUrgency(ctx, time.Now()), sql, selectStatement)
 		switch {
 		case err != nil || len(rows) == 0: // try again
