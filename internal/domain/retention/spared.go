@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// PostgreSQL's function trim_queue repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them together.
+// PostgreSQL's function trim_queue_2 repeats [SplitOldest], [Spared.ValidAt] and [Spared.With], so change them together.
 const (
 	LongLeaseSeconds    = 60 * 60          // a job that has run for so long is spared
 	DeadLetterSeconds   = 7 * 24 * 60 * 60 // a dead letter is spared for so long

@@ -19,7 +19,7 @@ DECLARE
   _most bigint := LEAST(_added + ` + literal(int64(inbox.Removal(0))) + `, ` + literal(inbox.MaxRemoval) + `);
   _outdated bigint[] := '{}'; _oldest bigint[] := '{}'; _removed bigint[]; _newly_spared bigint[];
   _count bigint; _floor bigint; _unread_after bigint; _through bigint; _decided bigint; _highest bigint; _stop bigint; _last_parked bigint := 0;
-  _subscribed boolean; _unusual boolean; _has_leases boolean; _holding text[]; _record json;
+  _subscribed boolean; _unusual boolean; _has_leases boolean; _holding text[]; _record json; _subscription_rows tid[]; _binding_rows tid[];
   _spared_through bigint := 0; _spared_count bigint := 0; _since bigint := _now; _renewed_through bigint := 0; _still_spared bigint := 0;
 BEGIN
   IF _max_age > 0 THEN
@@ -53,7 +53,7 @@ BEGIN
     _highest := (SELECT max(id) FROM unnest(_removed) AS id);
     IF _highest > LEAST(_floor, _unread_after) OR _before < ANY(_outdated) THEN ` + refuse + ` END IF;
     IF _has_leases THEN` + removeDeadLetters + `
-    END IF;` + removeItems + `
+    END IF;` + removeItems() + `
   END IF;
   _kept := _kept - cardinality(_removed);
   RETURN ARRAY[_kept, cardinality(_oldest), _subscribed::int, CASE WHEN cardinality(_outdated) + _decided < _most THEN _kept ELSE 0 END, _through, _spared_through];
@@ -66,13 +66,15 @@ END $$;`
 func readReaders() string {
 	return `
   SELECT min(at) FILTER (WHERE active), min(at) FILTER (WHERE NOT active), count(*) > 0, bool_or(unusual),
-    array_agg(name) FILTER (WHERE active AND share = 'one')
-  INTO _floor, _unread_after, _subscribed, _unusual, _holding
-  FROM (SELECT s.name, share, CASE share WHEN 'one' THEN s.scan ELSE b.position END AS at, COALESCE(b.next_at <> -1, false) AS active,
+    array_agg(name) FILTER (WHERE active AND share = 'one'), array_agg(subscription_row), array_agg(binding_row)
+  INTO _floor, _unread_after, _subscribed, _unusual, _holding, _subscription_rows, _binding_rows
+  FROM (SELECT s.row_id AS subscription_row, b.row_id AS binding_row, s.name, share,
+      CASE share WHEN 'one' THEN s.scan ELSE b.position END AS at, COALESCE(b.next_at <> -1, false) AS active,
       share IS NULL OR share = 'one' AND (b.judged_through <> 0 OR (SELECT attempts FROM lease WHERE subscription = s.name AND NOT parked
         AND attempts > 0 AND attempts >= s.most AND (until <= _now OR granted > ` + wrongClock() + `) IS TRUE ORDER BY attempts LIMIT 1) IS NOT NULL) AS unusual
-    FROM (SELECT name, scan, rules::json->>'share' AS share, (rules::json->>'max_attempts')::bigint AS most FROM subscription WHERE queue = _queue OFFSET 0) AS s
-    LEFT JOIN LATERAL (SELECT * FROM binding WHERE subscription = s.name OFFSET 0) AS b ON true) AS readers;`
+    FROM (SELECT row_id, name, scan, rules::json->>'share' AS share, (rules::json->>'max_attempts')::bigint AS most
+      FROM ` + subscriptionsOf("_queue") + ` AS s OFFSET 0) AS s
+    LEFT JOIN LATERAL ` + bindingsOf("s.name") + ` AS b ON true) AS readers;`
 }
 
 // sparedKey is the key of the state with the queue's retention.Spared record.
@@ -143,14 +145,16 @@ const removeDeadLetters = `
       IF _unusual THEN ` + refuse + ` END IF;`
 
 // removeItems is the part of trimFunction that deletes _removed, and moves positions as inbox.Advance does.
-const removeItems = `
+func removeItems() string {
+	return `
     WITH i AS (DELETE FROM item WHERE id = ANY(_removed)),
       a AS (DELETE FROM ack WHERE ctid = ANY(ARRAY(SELECT ctid FROM ack WHERE item = ANY(_removed) ORDER BY item))),
       s AS (DELETE FROM shown WHERE ctid = ANY(ARRAY(SELECT ctid FROM shown WHERE item = ANY(_removed) ORDER BY item)))
-    UPDATE queue SET kept = kept - cardinality(_removed) WHERE name = _queue;
-    WITH s AS (UPDATE subscription SET scan = position_after(_queue, scan, _removed) WHERE queue = _queue AND scan < _highest)
+    UPDATE queue SET kept = kept - cardinality(_removed) WHERE ctid = ` + queueRow("_queue") + `;
+    WITH s AS (UPDATE subscription SET scan = position_after(_queue, scan, _removed) WHERE ctid = ANY(_subscription_rows) AND scan < _highest)
     UPDATE binding SET position = position_after(_queue, position, _removed)
-    WHERE subscription = ANY(ARRAY(SELECT name FROM subscription WHERE queue = _queue)) AND position < _highest;`
+    WHERE ctid = ANY(_binding_rows) AND position < _highest;`
+}
 
 const positionFunction = `
 CREATE OR REPLACE FUNCTION position_after(_queue text, _position bigint, _removed bigint[]) RETURNS bigint` + byIndex + `
