@@ -15,7 +15,7 @@ import (
 // them, and after a restore only the owner may be allowed to call them.
 // Rules: PG-6.8
 func TestARunningWorkerOutlastsTheLossOfItsFunctions(t *testing.T) {
-	const functions = "FUNCTION S.opening_2, S.lock_inbox, S.publish_items_3, S.take_turn_3, S.next_heads, S.leases_on, S.put_leases, S.put_acks"
+	const functions = "ROUTINE S.opening_2, S.share_commit, S.publish_items_3, S.take_turn_3, S.next_heads, S.leases_on, S.put_leases, S.put_acks"
 	for name, loss := range map[string]string{
 		"dropped": "DROP " + functions,
 		"revoked": "REVOKE EXECUTE ON " + functions + " FROM PUBLIC",

@@ -52,6 +52,7 @@ func Open(address string) (*Store, error) {
 	s := &Store{Store: outbox.New(d), db: d, receipts: make(receiptKeys, maxIdleReceipts)}
 	s.privateOffer = private.New(private.Store{
 		Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn, ReadContents: s.readContents,
+		DropRequests: s.dropRequests,
 	})
 	return s, nil
 }

@@ -21,6 +21,8 @@ type Store struct {
 	// ReadContents reads the keys and payloads that a [TurnOutcome] lacks. It returns them for the first few of
 	// the ids, and at least for one. An item that has been removed has no payload.
 	ReadContents func(ctx context.Context, ids []int64) ([]inbox.Item, error)
+	// DropRequests deletes the copies of payloads that interrupted calls of Publish and TakeTurn have left on the server.
+	DropRequests func(context.Context) error
 
 	// Outbox is the zero value in the store in memory.
 	Outbox Outbox

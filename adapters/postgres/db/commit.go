@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -21,8 +22,7 @@ import (
 const (
 	tokenRandomBits   = 22
 	tokenLifetime     = time.Hour
-	commitsPerCleanup = 1024                  // on average, one commit in this many deletes old tokens
-	tokensPerCleanup  = 4 * commitsPerCleanup // the most that it deletes, since it may hold the inbox's lock
+	commitsPerCleanup = 1024 // on average, one commit in this many deletes old tokens
 	// tokenMargin is a safety margin before the end of tokenLifetime. From then on, a missing token
 	// may have been deleted, so it does not prove that the commit failed.
 	tokenMargin = 10 * time.Minute
@@ -55,7 +55,10 @@ func (t *Tx) commit() error {
 	} else {
 		t.queued.Queue("INSERT INTO token (id) VALUES ($1)", token)
 	}
-	t.queueCommit(token)
+	if oldest := cleanupBound(token, t.begun); oldest != nil {
+		t.queued.Queue(unversioned.DeleteTokens("$1"), *oldest)
+	}
+	t.queued.Queue("COMMIT")
 
 	var commandTag string
 	ctx := context.WithoutCancel(t.ctx)
@@ -78,13 +81,12 @@ func (t *Tx) commit() error {
 	return t.db.describeError(ctx, "commit to", err)
 }
 
-// queueCommit queues COMMIT. Occasionally it first queues the deletion of expired tokens.
-func (t *Tx) queueCommit(token int64) {
-	if token%commitsPerCleanup == 0 {
-		const deleteOldest = "DELETE FROM %[1]s.token WHERE ctid = ANY(ARRAY(SELECT ctid FROM %[1]s.token WHERE id < $1 ORDER BY id LIMIT %[2]d))"
-		t.queued.Queue(fmt.Sprintf(deleteOldest, t.db.Quoted(), tokensPerCleanup), lowestTokenAt(t.begun-tokenLifetime.Microseconds()))
+// cleanupBound returns the lowest token to keep if the commit with this token should delete old ones, or else nil.
+func cleanupBound(token, begun int64) *int64 {
+	if token%commitsPerCleanup != 0 {
+		return nil
 	}
-	t.queued.Queue("COMMIT")
+	return new(lowestTokenAt(begun - tokenLifetime.Microseconds()))
 }
 
 // capToDeadline shortens limit so that it ends at most one second after the deadline of ctx, or one

@@ -167,7 +167,7 @@ func (conn *connection) roundTrip(ctx context.Context, limit time.Duration, do f
 
 	connectionFailed := err != nil && !isStatementError(err)
 	serverIsReadOnly := hasCode(err, "25006") // a new connection may reach a new primary
-	if connectionFailed || serverIsReadOnly {
+	if connectionFailed || serverIsReadOnly || conn.notReplicated {
 		conn.broken = true
 	}
 	return err

@@ -26,7 +26,7 @@ type Tx struct {
 	db     *DB
 	conn   *connection // nil if the inbox does not exist
 	op     string      // Purpose.Op
-	writes bool        // Purpose.Writes; false for a one-shot write, whose batch also begins the transaction
+	writes bool        // Purpose.Writes; false for a one-shot write, which is a single statement
 	facts  []Row
 	plain  bool  // the opening used Purpose.Plain
 	begun  int64 // the server's time at the opening, in Unix microseconds

@@ -84,7 +84,8 @@ func (p *Proxy) Deliver() {
 func (p *Proxy) next(data []byte) Loss {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !bytes.Contains(data, []byte("COMMIT\x00")) {
+	// The procedure that commits may be a prepared statement, so only its argument with the lock's name shows it.
+	if !bytes.Contains(data, []byte("COMMIT\x00")) && !bytes.Contains(data, []byte("/inbox\x00")) {
 		return Nothing
 	}
 	loss := p.loss

@@ -53,6 +53,14 @@ func (s *Store) UpdateWithStates(ctx context.Context, fn func(Writer) error) err
 	})
 }
 
+// DropRequests is that of [private.Store]. It does nothing if the store keeps no requests.
+func (s *Store) DropRequests(ctx context.Context) error {
+	if s.Store.DropRequests == nil {
+		return nil
+	}
+	return s.Store.DropRequests(ctx)
+}
+
 // Check is that of [storage.Store].
 func (s *Store) Check(ctx context.Context) ([]string, error) { return s.base.Check(ctx) }
 

@@ -1,5 +1,5 @@
-// Package oneshot describes a write transaction that takes one round trip. BEGIN, the inbox's lock,
-// calls of optional SQL functions and COMMIT are sent together, so the lock is never held while the
+// Package oneshot describes a write transaction that takes one round trip. One call of a procedure
+// takes the inbox's lock, calls optional SQL functions and commits, so the lock is never held while the
 // server waits for the client (PG-6.6). Package db implements it, and the optimistic publishes and
 // turns of package postgres use it.
 package oneshot
@@ -11,16 +11,15 @@ import (
 
 // Call is a call of a function of the schema, which returns one row.
 type Call struct {
-	Function string
-	// Args follow the first argument. That is the commit token in the last call, which must insert it
-	// if it changes anything. In earlier calls it is NULL.
+	// Args follow the commit token, and are nil if the function is not called. Arrays must have no NULL
+	// elements, because no statement can precede the call to set array_nulls (PG-9.7).
 	Args []any
 	Dest []any
 }
 
 // Transaction is a one-shot transaction.
 type Transaction struct {
-	Calls []Call // at least one
+	Publish, Turn Call // at least one; they run in this order
 	// MaxDelay is how long the caller can wait for the lock, or the times in the arguments stay good (PG-5.1).
 	// After that, nothing is stored, and there is no error. The usual wait is the default and the maximum.
 	MaxDelay time.Duration
