@@ -49,6 +49,19 @@ func TestUnreadLeavesOutWhatTheFilterRejects(t *testing.T) {
 	h.wantUnread("worker", 2, 99)
 }
 
+// Rules: VIEW-9.5
+func TestUnreadLeavesOutAWithheldAnswerAsAPullDoes(t *testing.T) {
+	h := newHouse(t)
+	h.at(1000)
+	copies := rules("filter=true")
+	copies.Queue = "mail:ann"
+	h.subscribe("copies", "auditor", copies)
+	h.publish("mail:ann", string(inbox.Message{From: "bob", Text: "withheld", Re: 1, Held: 1100}.JSON()))
+	h.publish("mail:ann", string(inbox.Message{From: "bob", Text: "ordinary"}.JSON()))
+	h.wantUnread("auditor", 1, 0)
+	h.equal("the pull", status(h.pull("copies", "auditor")), line("copies", "auditor", 1, 0, 0, 0, 0, 0, 0))
+}
+
 // stalling has filters that never finish the second item.
 type stalling struct {
 	ports.Expressions

@@ -302,3 +302,17 @@ func requireOneState(t *rapid.T, l Lease, rules Rules, now int64) {
 		t.Fatalf("%+v at %d is in %d states", l, now, n)
 	}
 }
+
+func TestOnlyTheCurrentAttemptMayChangeALease(t *testing.T) {
+	for attempt, isAllowed := range map[int64]bool{0: true, 1: false, 2: true, 3: false} {
+		facts := ClaimFacts{Item: 7, Attempt: attempt, Lease: &Lease{Item: 7, Owner: "ann", Granted: 990, Until: 1050, Attempts: 2}}
+		facts.Bound.Binding.Subscriber = "ann"
+		facts.Bound.Subscription.Rules = Rules{Share: One, Consume: OnAck, Lease: 60, MaxAttempts: 3}
+		if _, err := DecideNack(facts, 0, 1000); (err == nil) != isAllowed {
+			t.Errorf("a nack by attempt %d: %v", attempt, err)
+		}
+		if _, err := DecideExtend(facts, 60, 1000); (err == nil) != isAllowed {
+			t.Errorf("an extension by attempt %d: %v", attempt, err)
+		}
+	}
+}

@@ -63,6 +63,8 @@ func TestEachOutcomeLeadsToItsState(t *testing.T) {
 			[]change{idle, says("said so"), status(StatusPending), transients(19), due(2 * time.Minute)}, Store, nil},
 		{"transient, the 20th", policy(), sending(transients(19)), settled(TransientOutcome),
 			[]change{idle, says("said so"), status(StatusError), reason(ReasonUnreachable), transients(20)}, Store, nil},
+		{"transient, the 20th, while the receiver may still admit it", policy(), waiting(transients(19), func(e *Entry) { e.SendToken = token }), settled(TransientOutcome),
+			[]change{idle, unknown, notPrior, says("said so"), status(StatusError), reason(ReasonUnreachable), transients(20), dueNow}, Store, nil},
 		{"definitive", policy(), sending(attempts(0)), settled(Definitive),
 			[]change{idle, says("said so"), status(StatusPending), attempts(1), failedNo(2), due(10 * time.Second)}, Store, nil},
 		{"definitive, the 4th", policy(), sending(attempts(3)), settled(Definitive),

@@ -33,6 +33,16 @@ func TestALimitCountsTheJobsThatASessionHolds(t *testing.T) {
 	}
 }
 
+func TestAWorkerHasFinishedOnlyUntilItsNextJob(t *testing.T) {
+	finished := Worker{HasFinished: true}
+	if !finished.Take(nil).HasFinished {
+		t.Error("a pull without a job has reset it")
+	}
+	if finished.Take([]inbox.Lease{granted(1, 1)}).HasFinished {
+		t.Error("a new job has not reset it")
+	}
+}
+
 // Rules: JOB-2.2
 func TestRemindersCountForAnHourInAll(t *testing.T) {
 	worker := holding(granted(1, 1))
