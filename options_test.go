@@ -33,7 +33,24 @@ func publishAll(box *tundish.Inbox, queue string, payloads ...string) (kept stri
 	for _, payload := range payloads {
 		must(box.Publish(context.Background(), tundish.Message{Queue: queue, Payload: []byte(payload)}))
 	}
-	return payloadsOf(box, queue)
+	var all []string
+	check(box.List(context.Background(), app.List{Queue: queue, Limit: -1}, func(v app.ItemView) error {
+		all = append(all, string(v.Payload))
+		return nil
+	}))
+	return strings.Join(all, " ")
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func equal[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s: got %v, want %v", what, got, want)
+	}
 }
 
 // Rules: LIB-9.1
@@ -93,7 +110,7 @@ func TestLogGetsTheWarningsOfRetentionAndOfWorkers(t *testing.T) {
 	defer stop()
 	var log bytes.Buffer
 	box := tundishtest.Open(t, tundish.Options{Log: slog.New(slog.NewTextHandler(&log, nil))})
-	must(box.PublishAll(ctx, "orders", slices.Repeat([]app.Draft{must(box.Prepare(ctx, order("1")))}, 10_001)))
+	must(box.PublishAll(ctx, "orders", slices.Repeat([]app.Draft{must(box.Prepare(ctx, tundish.Message{Queue: "orders", Payload: []byte("1")}))}, 10_001)))
 	check(box.Consume(ctx, tundish.Consumer{Subscription: "s", Queue: "orders"}, func(context.Context, tundish.Delivery) error {
 		stop()
 		return errors.New("out of stock")

@@ -1,4 +1,4 @@
-// Records a service's data folder with messages in its own database, for transaction_upgrade_test.go.
+// Records a service's data folder with messages in its own database, for internal/test/shoptest.
 // Orders 1 to 3 are in the inbox, but their move was interrupted before it deleted their rows.
 // Orders 4 to 6 have not been moved, and the last of them is scheduled.
 //

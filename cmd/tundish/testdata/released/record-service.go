@@ -1,4 +1,4 @@
-// Records a service's data folder with a periodic job and a registered inbox, for transaction_upgrade_test.go.
+// Records a service's data folder with a periodic job and a registered inbox, for internal/test/shoptest.
 // The job's next run is due when 2040 begins. Order 1 is in the inbox, and orders 2 and 3 have not been moved.
 //
 // Build and run it as record-relay.go says, but write RELEASE/service.tar.gz.

@@ -1,6 +1,6 @@
 //go:build unix
 
-package tundish_test
+package shoptest
 
 import (
 	"database/sql"
@@ -25,7 +25,7 @@ func releasedService(t *testing.T) (folder string) { return unpackReleased(t, "0
 
 func unpackReleased(t *testing.T, archive string) (folder string) {
 	top := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", "cmd/tundish/testdata/released/"+archive, "-C", top).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "tar", "-xzf", "../../../cmd/tundish/testdata/released/"+archive, "-C", top).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

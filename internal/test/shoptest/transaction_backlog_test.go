@@ -1,4 +1,4 @@
-package tundish_test
+package shoptest
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package tundish_test
+package shoptest
 
 import (
 	"bytes"
@@ -22,6 +22,12 @@ import (
 	"github.com/tundish-go/tundish/tundishtest"
 )
 
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
 func must[T any](value T, err error) T {
 	check(err)
 	return value
@@ -36,6 +42,12 @@ func equal[T any](t *testing.T, what string, got, want T) {
 
 func order(payload string) tundish.Message {
 	return tundish.Message{Queue: "orders", Payload: []byte(payload)}
+}
+
+func publishAll(box *tundish.Inbox, queue string, payloads ...string) {
+	for _, payload := range payloads {
+		must(box.Publish(context.Background(), tundish.Message{Queue: queue, Payload: []byte(payload)}))
+	}
 }
 
 // payloadsOf returns the payloads of a queue, separated by spaces.

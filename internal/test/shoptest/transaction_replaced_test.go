@@ -1,6 +1,6 @@
 //go:build unix
 
-package tundish_test
+package shoptest
 
 import (
 	"os"
