@@ -12,7 +12,7 @@ import (
 
 // runHookIfDelivered runs the OnDelivered hook if result says that the entry was delivered.
 //
-// MaybeCommitted says that an earlier transaction to store the outcome returned an error, but may
+// maybeCommitted says that an earlier transaction to store the outcome returned an error, but may
 // have been committed. If the entry no longer exists, that transaction may have recorded it as
 // delivered. The hook then runs, provided that there is a delivered record and this worker can
 // claim it.

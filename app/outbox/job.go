@@ -33,7 +33,7 @@ func (j *job) run(jobCtx context.Context) eventResult {
 	return j.verify(ctx)
 }
 
-// sendAndRecord sends the entry and stores the outcome. SendCtx is derived from ctx, and also ends
+// sendAndRecord sends the entry and stores the outcome. sendCtx is derived from ctx, and also ends
 // when the lease expires.
 func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 	if j.newAttempt && j.s.onStaged != nil {

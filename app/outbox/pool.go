@@ -53,7 +53,7 @@ func (w *worker) replaceQueue(lanes []outbox.Lane, more bool) {
 
 // dequeue takes as many lanes from the queue as there are free slots. A lane stays queued if its
 // workspace or route already uses as many slots as it may. A lane is queued once for each new
-// entry, so dequeue discards lanes that are busy or were already served in this tick. NeedsScan
+// entry, so dequeue discards lanes that are busy or were already served in this tick. needsScan
 // reports that the queue has run empty although the store has more due lanes.
 func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 	w.mu.Lock()

@@ -163,7 +163,7 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 // applyEvent applies an event to an entry, even if a worker holds the lane. If the state machine
 // refuses the event, nothing changes and there is no error.
 //
-// ByWorker is true if a job calls applyEvent, and false if a sweep does. It matters only if the
+// byWorker is true if a job calls applyEvent, and false if a sweep does. It matters only if the
 // event delivers the entry and this Service has no OnDelivered hook. A job then marks the hook as
 // done. A sweep leaves the hook pending, because a worker in another process may have a hook to run
 // (OUT-7).

@@ -171,7 +171,7 @@ func firstEntry(r storage.OutboxReader, lane outbox.Lane) (first Entry, ok bool,
 
 // runnableHooks returns the delivered records whose OnDelivered hook may run now, at most
 // maxHooksPerTick. It skips the records of workspaces that no route matches, because another worker
-// may have a hook to run for them. HasExpiredClaim reports that another worker's claim has expired,
+// may have a hook to run for them. hasExpiredClaim reports that another worker's claim has expired,
 // but has not been observed long enough to be taken over.
 // The hooks of lanes that are busy with other hooks are observed, but left out.
 func (s *Service) runnableHooks(

@@ -13,7 +13,7 @@ import (
 // starts jobs. Each job and the upkeep run in goroutines of their own, so that nothing delays the
 // next tick.
 //
-// Many methods take two contexts. Ctx is the caller's; once it ends, no new work starts. JobCtx
+// Many methods take two contexts. ctx is the caller's; once it ends, no new work starts. jobCtx
 // ends up to Options.Drain later, which cancels the jobs that are still running.
 type worker struct {
 	s          *Service
@@ -44,7 +44,7 @@ type worker struct {
 	counts      Round
 }
 
-// newWorker creates and registers a worker. JobCtx does not end with ctx, but only when the
+// newWorker creates and registers a worker. jobCtx does not end with ctx, but only when the
 // worker's running jobs must be cancelled.
 func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx context.Context) {
 	w = &worker{s: s, routes: s.routesWithFallback(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}

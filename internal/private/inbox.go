@@ -80,7 +80,7 @@ type Inbox[StateChange, Job any] interface {
 	Publish(ctx context.Context, receipts []StateChange, messages []inbox.Scheduled, discards func(inbox.Scheduled) bool) (discarded int, err error)
 }
 
-// Directory has what has a name in an inbox.
+// Directory lists an inbox's queues, subscriptions and bindings.
 type Directory struct {
 	Queues        []inbox.QueueCount   // those that have items
 	Subscriptions []inbox.Subscription // by name

@@ -1,14 +1,15 @@
-// Package storage defines the interfaces that a store implements. Start with [Store] in store.go;
-// each other file has one role of a store. The types come from domain/inbox and domain/outbox.
+// Package storage defines the interfaces that a store implements. Start with [Store] in store.go; each
+// other file has one role of a store. The types come from domain/inbox and domain/outbox.
 //
 // A store only keeps facts. It decides no rules, reads no clock, and invents no ids except the next
-// number of a sequence. The one exception is that a server can report its time: see [Clocked]. The
-// tests in ports/porttest check every store against the comments in this package.
+// number of a sequence. A server can report its time, though: see [Clocked]. Our PostgreSQL store also
+// repeats some rules in SQL, to save round trips (docs/decisions/0030-postgresql.md). The tests in
+// ports/porttest check every store against the comments in this package.
 //
-// Errors are *domain.Error values with a fitting code (Busy, Full, ReadOnly, Corrupt,
-// …). If a context has ended, they wrap its cause. Times are whole Unix seconds. Slices
-// have the order that the method's comment describes. If nothing is found, the result
-// is empty, and there is no error.
+// Errors are *domain.Error values with a fitting code (Busy, Full, ReadOnly, Corrupt, …). If a context
+// has ended, they wrap its cause. The inbox's times are whole Unix seconds, and the outbox's have
+// milliseconds. Slices have the order that the method's comment describes. If nothing is found, the
+// result is empty, and there is no error.
 package storage
 
 import (

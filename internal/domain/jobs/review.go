@@ -127,7 +127,7 @@ func (w Worker) withGone(job Job, wasNacked bool) Worker {
 }
 
 // withFailures counts the jobs that the agent has nacked or lost since the last review. Their order is unknown, so
-// an ack among them ends the row (JOB-3.4).
+// any ack among them resets the count of failures (JOB-3.4).
 func (w Worker) withFailures(ended map[outcome][]Job, now int64) Worker {
 	if len(ended[acked]) > 0 {
 		w.Failures, w.Uncounted = 0, nil
@@ -150,7 +150,7 @@ func (w Worker) withFailures(ended map[outcome][]Job, now int64) Worker {
 		w.Uncounted = slices.DeleteFunc(slices.Clone(w.Uncounted), func(id ID) bool { return id == job.ID })
 	}
 	w.Failures += len(counted)
-	if w.Failures >= MaxFailures && len(w.Held) == 0 && w.BarredAt == 0 { // an ack of a job that it holds would end the row
+	if w.Failures >= MaxFailures && len(w.Held) == 0 && w.BarredAt == 0 { // an ack of a job that it holds would reset the count
 		w.BarredAt = now
 	}
 	return w

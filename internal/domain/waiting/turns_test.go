@@ -148,7 +148,7 @@ func TestANoticeSaysWhenAndHowOftenTheUserHearsOfAWait(t *testing.T) {
 	}
 }
 
-// Rules: SEE-4.7, SEE-4.11, SEE-4.14
+// Rules: SEE-4.11, SEE-4.14, SEE-4.17
 func TestAnAgentIsAskedOnceToUpdateItsBranch(t *testing.T) {
 	asked := func(count int, at int64) change {
 		return func(f *Facts) { f.Told.Update = polls.Update{Head: "old", Item: 3, Count: count, At: at} }

@@ -23,7 +23,7 @@ type UpdateNews struct {
 }
 
 // UpdateAfter returns the mail that asks an agent to update its branch, if that is what the branch has begun
-// to wait for. s is the summary of the poll look, and last is that of the poll before (SEE-4.7).
+// to wait for. s is the summary of the poll look, and last is that of the poll before (SEE-4.17).
 func UpdateAfter(last, s polls.Summary, look forge.Look) UpdateNews {
 	news := UpdateNews{Record: s.Told.Update}
 	record := &news.Record

@@ -66,8 +66,7 @@ func (opencode) prepare(r *run) {
 	}
 }
 
-// only has nothing to do: at the time of each event nothing but it is left that
-// could deliver.
+// only has nothing to do. No other hook can deliver at these events, so none needs disabling.
 func (opencode) only(*run, event) {}
 
 func (opencode) command(r *run, e event) process {

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// patient is how long a host may be held up by one that is gone.
-const patient = 3 * time.Second
+// maxDelay is how long a lost machine may delay the other.
+const maxDelay = 3 * time.Second
 
 // Two hosts share an inbox and an outbox. One of them loses its network, or freezes, in the
 // middle of a pull, a send and a delivery. The other one goes on. Nothing is lost or leased
@@ -67,8 +67,8 @@ func (h *host) do(args ...string) string {
 	switch took := time.Since(begun); {
 	case !h.alone:
 		h.usual = max(h.usual, took)
-	case took > patient+h.usual:
-		h.t.Errorf("%s took %s, want %s at most, and before %s", args[0], took, patient, h.usual)
+	case took > maxDelay+h.usual:
+		h.t.Errorf("%s took %s, want %s at most, and before %s", args[0], took, maxDelay, h.usual)
 	}
 	return out
 }

@@ -43,7 +43,7 @@ func (m *massacre) verify(seen map[string]*delivery) {
 }
 
 // atLeastOnce: nothing is skipped, and only what a killed pull printed may have
-// been printed twice; how much of it was is returned.
+// been printed twice. It returns the number of repeated items.
 func (m *massacre) atLeastOnce(who string, d *delivery, there []stored) (repeats int) {
 	m.t.Helper()
 	if !slices.IsSorted(d.certain) {

@@ -15,8 +15,8 @@ import (
 var _ storage.StateWriter = Writer{}
 
 // stateCounter is the name prefix of the rows that store states in the table counter. States have
-// no table of their own, because earlier releases cannot restore a database with a table that they
-// don't know (decision 33). The row's name is stateCounter followed by three tab-separated fields:
+// no table of their own, because the restore of an earlier release leaves out a table that it
+// doesn't know (decision 33). The row's name is stateCounter followed by three tab-separated fields:
 // the state's name, its version, and its data in base64. The row's value is the expiry time.
 const stateCounter = "state:"
 

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// failer is a test, or a property that is drawn.
+// failer is a *testing.T or a *rapid.T.
 type failer interface {
 	Helper()
 	Fatalf(string, ...any)
@@ -31,13 +31,13 @@ func byEngine(t failer, text string) *program {
 	return p
 }
 
-// bothWays answers a plain filter from the text, where that is possible, and by the
+// bothWays answers a simple filter from the text, where that is possible, and by the
 // engine, and requires one answer.
 func bothWays(t failer, text string, item ports.Document) (quick bool) {
 	t.Helper()
 	p, err := compile(text)
 	if err != nil || p.simpleFilter == nil {
-		t.Fatalf("%s is not plain: %v", text, err)
+		t.Fatalf("%s is not simple: %v", text, err)
 	}
 	got, quick := p.simpleFilter.match(context.Background(), &item)
 	if want, err := byEngine(t, text).Match(context.Background(), item); quick && (err != nil || got != want) {
@@ -48,7 +48,7 @@ func bothWays(t failer, text string, item ports.Document) (quick bool) {
 
 // What is answered from the stored text.
 // Rules: PULL-14.7
-func TestPlainFiltersAreRecognized(t *testing.T) {
+func TestSimpleFiltersAreRecognized(t *testing.T) {
 	for text, want := range map[string]bool{
 		`.payload.action == "closed"`:                              true,
 		`"closed" != .payload.action`:                              true,
@@ -97,9 +97,9 @@ func TestPlainFiltersAreRecognized(t *testing.T) {
 	}
 }
 
-// A plain filter is answered as the engine would, or not at all.
+// A simple filter is answered as the engine would, or not at all.
 // Rules: PULL-14.7
-func TestPlainFilterLeavesDoubtfulCasesToTheEngine(t *testing.T) {
+func TestSimpleFilterLeavesDoubtfulCasesToTheEngine(t *testing.T) {
 	for payload, quick := range map[string]bool{
 		`{"a":{"b":"x"}}`: true, `{"a":{"b":"x","c":[1,{"a":{}}]},"c":0}`: true, `null`: true, `{}`: true, `{"a":null}`: true,
 		`{"a":{"b":null}}`: true, `{"a":{"b":"\u0078\n"}}`: true, `{"a":{"b":1.5e3}}`: true, `{"é":"日","c":false}`: true,
@@ -136,9 +136,9 @@ func TestFilterOnOtherFieldsReadsNoPayload(t *testing.T) {
 	}
 }
 
-// What is plain ends with its context as well.
+// What is simple ends with its context as well.
 // Rules: PULL-11.3
-func TestContextEndsPlainExpressions(t *testing.T) {
+func TestContextEndsSimpleExpressions(t *testing.T) {
 	cause := errors.New("out of time")
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(cause)
@@ -154,7 +154,7 @@ func TestContextEndsPlainExpressions(t *testing.T) {
 	}
 }
 
-// filterText draws plain filters that fit drawn payloads.
+// filterText draws simple filters that fit drawn payloads.
 func filterText(depth int) *rapid.Generator[string] {
 	path := rapid.Custom(func(t *rapid.T) string {
 		text := rapid.SampledFrom([]string{".payload", ".payload", ".payload", ".payload", ".key", ".id", ".queue", ".created_at"}).Draw(t, "field")
@@ -206,7 +206,7 @@ func payloadText(depth int) *rapid.Generator[string] {
 
 // Random filters on random payloads.
 // Rules: PULL-14.7
-func TestPlainFiltersEqualTheEngine(t *testing.T) {
+func TestSimpleFiltersEqualTheEngine(t *testing.T) {
 	quick := 0
 	rapid.Check(t, func(t *rapid.T) {
 		text := filterText(3).Draw(t, "filter")
@@ -222,10 +222,10 @@ func TestPlainFiltersEqualTheEngine(t *testing.T) {
 	}
 }
 
-// What is plain is not compiled for the engine before it is needed. Many may
+// What is simple is not compiled for the engine before it is needed. Many may
 // find at once that it is.
 // Rules: PULL-14.8
-func TestPlainTextsCompileWhenNeeded(t *testing.T) {
+func TestSimpleTextsCompileWhenNeeded(t *testing.T) {
 	p, err := compile(`.payload.a == 1`)
 	if err != nil {
 		t.Fatal(err)
@@ -342,7 +342,7 @@ func BenchmarkFilters(b *testing.B) {
 	}
 }
 
-// BenchmarkCompile compiles a plain filter and one that is not.
+// BenchmarkCompile compiles a simple filter and one that is not.
 func BenchmarkCompile(b *testing.B) {
 	for _, text := range []string{`.payload.action == "closed"`, `.payload.action | test("closed")`, `.payload.number % 20 != 0`} {
 		b.Run(text, func(b *testing.B) {
