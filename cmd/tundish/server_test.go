@@ -56,7 +56,7 @@ func clientEnv(t *testing.T, address string) []string {
 func sample() []string {
 	return []string{
 		"ack-outcomes", "due-order", "lease-retry-first", "publish-ids", "retention-age", "one-on-ack", "outbox-run", "seek", "init-remove-status",
-		"answers", "outbox-show", "parked", "surprises",
+		"answers", "outbox-show", "parked", "surprises", "work",
 	}
 }
 

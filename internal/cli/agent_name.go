@@ -14,10 +14,10 @@ import (
 
 // setDefaultSubscriber fills in a missing --as from TUNDISH_AS, or from the agent's session
 // (NAME-1, SES-5). It does nothing for a hook, whose subscriber is determined later by
-// session.Hook.
+// session.Hook, nor for a command whose --as has a default of its own.
 func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	flags := cmd.Flags()
-	if flag := flags.Lookup("as"); flag == nil || flag.Changed {
+	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flag.DefValue != "" {
 		return nil
 	}
 	isWakeHook := cmd.Name() == "wake" && flags.Changed("auto")

@@ -198,6 +198,9 @@ func (env *Env) printVersion() error {
 // it must also work if they are invalid.
 func isHookCall(args []string) bool {
 	for _, word := range args {
+		if word == "--" { // the rest are operands, such as the command line that work runs
+			break
+		}
 		if word == "--hook" || strings.HasPrefix(word, "--hook=") {
 			return true
 		}

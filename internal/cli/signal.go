@@ -7,6 +7,7 @@ import (
 	"os/signal"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // signalError says which signal ended a command.
@@ -25,15 +26,33 @@ func EndSignals() []os.Signal {
 // UntilSignal returns a context that is cancelled at the first of the EndSignals. A second signal
 // kills the process. The caller must call stop to release the resources.
 func UntilSignal(ctx context.Context) (until context.Context, stop func()) {
+	return untilOneOf(ctx, EndSignals(), 0)
+}
+
+// UntilSignalOrHangup is UntilSignal for a command that must also clean up when its terminal is closed, unless
+// it runs under nohup. Further signals kill the process only after patience, because a hangup often arrives twice.
+func UntilSignalOrHangup(ctx context.Context, patience time.Duration) (until context.Context, stop func()) {
+	wanted := EndSignals()
+	if !signal.Ignored(syscall.SIGHUP) {
+		wanted = append(wanted, syscall.SIGHUP)
+	}
+	return untilOneOf(ctx, wanted, patience)
+}
+
+func untilOneOf(ctx context.Context, wanted []os.Signal, patience time.Duration) (until context.Context, stop func()) {
 	until, cancel := context.WithCancelCause(ctx)
 	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, EndSignals()...)
+	signal.Notify(signals, wanted...)
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		select {
 		case <-until.Done():
 		case by := <-signals:
-			signal.Stop(signals)
+			if patience > 0 {
+				time.AfterFunc(patience, func() { signal.Stop(signals) })
+			} else {
+				signal.Stop(signals)
+			}
 			if by, ok := by.(syscall.Signal); ok {
 				cancel(signalError(by))
 			}

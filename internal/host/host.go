@@ -51,6 +51,8 @@ type Host struct {
 	Sessions Sessions
 
 	dialect dialect
+	// outageMessages has a regular expression for the beginning of each line that [ReportsOutage] knows.
+	outageMessages []string
 }
 
 // knownHost is an entry in the list of hosts.

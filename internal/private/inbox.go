@@ -2,6 +2,7 @@ package private
 
 import (
 	"context"
+	"log/slog"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
@@ -36,6 +37,10 @@ type Inbox[StateChange, Job any] interface {
 	// ReportIfFinished updates the [progress.Ledger] of a subscription that has no open job. isNew says that this
 	// call has added a report. It takes no lock unless a job has ended since the last update (JOB-6).
 	ReportIfFinished(ctx context.Context, subscription string) (isNew bool, err error)
+
+	// CreateSubscription creates a subscription and binds the subscriber, unless the name is in use. Like Consume,
+	// it logs a warning if the new subscription gets items that another has finished (WORK-1.1).
+	CreateSubscription(ctx context.Context, name, subscriber string, rules inbox.Rules, log *slog.Logger) error
 
 	// Expect makes the consumers of a queue look for a message that a caller's transaction is about to
 	// commit (LIB-4.3).

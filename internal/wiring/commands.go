@@ -52,6 +52,7 @@ func mailCommands() []cli.Group {
 			{Name: "unsubscribe", New: inboxcmd.Unsubscribe},
 		}},
 		{Title: "Leases and retries", Commands: []cli.Command{
+			{Name: "work", New: agentcmd.Work},
 			{Name: "nack", New: inboxcmd.Nack},
 			{Name: "extend", New: inboxcmd.Extend},
 			{Name: "unpark", New: inboxcmd.Unpark},

@@ -1,0 +1,72 @@
+package exits
+
+import (
+	"math/rand"
+	"testing"
+	"testing/quick"
+
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+// Rules: WORK-3.1, WORK-3.2, WORK-3.3
+func TestOutcomeOfAnExit(t *testing.T) {
+	row := table.Of(t, Exit{Code: 1}, Exit.Outcome)
+	row("an error", Failed, nil)
+	row("a signal from elsewhere", Failed, func(e *Exit) { e.Code = -1 })
+	row("success", Done, func(e *Exit) { e.Code = 0 })
+	row("a success that quotes a limit", Done, func(e *Exit) { e.Code, e.ReportsOutage = 0, true })
+	row("the code for a pause", Postponed, func(e *Exit) { e.Code = 75 })
+	row("a host's message", Postponed, func(e *Exit) { e.ReportsOutage = true })
+}
+
+// Rules: WORK-3.3, WORK-6.1
+func TestOnlyTheReasonCountsForAStoppedProgram(t *testing.T) {
+	for stop, want := range map[Stop]Outcome{ByShutdown: Interrupted, ByTimeout: Failed, ByLoss: Lost} {
+		for code := -1; code < 256; code++ {
+			for _, exit := range []Exit{{code, stop, false}, {code, stop, true}} {
+				if got := exit.Outcome(); got != want {
+					t.Fatalf("%+v: got %v, want %v", exit, got, want)
+				}
+			}
+		}
+	}
+}
+
+// Rules: WORK-4.1, WORK-4.2
+func TestStreakAfterAnAttempt(t *testing.T) {
+	for _, tt := range []struct {
+		outcome Outcome
+		attempt int
+		want    Streak
+	}{
+		{Done, 2, Streak{}},
+		{Failed, 1, Streak{Failures: 3}},
+		{Failed, 2, Streak{Failures: 2}},
+		{Postponed, 1, Streak{Failures: 2, Pauses: 2}},
+		{Interrupted, 1, Streak{Failures: 2, Pauses: 1}},
+		{Lost, 1, Streak{Failures: 2, Pauses: 1}},
+	} {
+		if got := (Streak{Failures: 2, Pauses: 1}).After(tt.outcome, tt.attempt); got != tt.want {
+			t.Errorf("%+v: got %+v", tt, got)
+		}
+	}
+}
+
+// Rules: WORK-4.2
+func TestBrokenProgramHarmsExactlyThreeJobsInAnyOrder(t *testing.T) {
+	property := func(picks []uint8) bool {
+		var streak Streak
+		attempts := map[uint8]int{}
+		for _, pick := range picks {
+			job := pick % 5
+			attempts[job]++
+			if streak = streak.After(Failed, attempts[job]); streak.GivesUp() {
+				return len(attempts) == 3
+			}
+		}
+		return len(attempts) < 3
+	}
+	if err := quick.Check(property, &quick.Config{Rand: rand.New(rand.NewSource(1))}); err != nil {
+		t.Error(err)
+	}
+}
