@@ -101,6 +101,7 @@ func TestTimeoutWhileARequestIsServedAwaitsThatCommit(t *testing.T) {
 	q.unlock()
 	q.expectStored(holder, served)
 	q.expect(commits, 1)
+	q.expect(askedTokens, false)
 }
 
 // The server's defaults neither sync nor warn, and each transaction of the procedure must override them.
@@ -126,6 +127,7 @@ func TestSharedCommitWithoutItsStandby(t *testing.T) {
 		return q.value("SELECT count(*)"+waiting) == "2"
 	})
 	q.expect("SELECT count(*) FROM item", 8)
+	q.expect("SELECT count(*)"+waiting+" AND query LIKE 'CALL%'", 1)
 	configure(t, q.server, "synchronous_standby_names", "")
 	q.expectStored(holder, served)
 

@@ -73,6 +73,9 @@ const (
 	commits     = "SELECT count(DISTINCT key) FROM item"
 )
 
+// askedTokens selects whether any caller has had to ask what became of its commit.
+const askedTokens = "SELECT bool_or(lost)::text FROM token"
+
 // queued is a publish that runs in the background. Its results are set once done is closed.
 type queued struct {
 	payload string
@@ -140,6 +143,7 @@ func TestWaitingPublishersShareOneCommit(t *testing.T) {
 		q.unlock()
 		q.expectStored(calls...)
 		q.expect(commits, 1)
+		q.expect(askedTokens, false)
 		q.expect("SELECT count(*) FROM request", 0)
 		if ids := []int64{calls[0].id, calls[1].id, calls[2].id}; !slices.Equal(ids, []int64{9, 10, 11}) {
 			t.Errorf("the ids are %v", ids)
@@ -158,6 +162,7 @@ func TestLargeRequestIsNotCopiedButServesOthers(t *testing.T) {
 	q.unlock()
 	q.expectStored(large, small)
 	q.expect(commits, 1)
+	q.expect(askedTokens, false)
 }
 
 // Messages with dedupe ids take the most subtransactions. The server is the test's own, so its ids are consecutive.
@@ -195,6 +200,7 @@ func TestBadRequestHarmsNoOtherInItsCommit(t *testing.T) {
 	q.expectRefused(badHolder)
 	q.expectRefused(bad)
 	q.expect(commits, 1)
+	q.expect(askedTokens, false)
 	q.expect("SELECT count(*) FROM request", 0)
 }
 
@@ -227,6 +233,7 @@ func TestOnlyRolesThatMayWriteAllTablesLeaveRequests(t *testing.T) {
 	q.unlock()
 	q.expectStored(ofMember, ofOwner)
 	q.expect(commits, 1)
+	q.expect(askedTokens, false)
 
 	guest := "olga_" + q.schema
 	q.expect("SELECT string_agg(privilege_type, ' ') FROM pg_class, aclexplode(relacl) WHERE oid = 'request'::regclass AND grantee = '"+guest+"'::regrole", "SELECT")
@@ -269,6 +276,7 @@ func TestServedTurnLeasesAnItemOfItsOwnCommit(t *testing.T) {
 			t.Errorf("loss %d: the handler got attempt %d of item %d", loss, d.Attempt, d.ID)
 		}
 		q.expect("SELECT count(*) FROM token JOIN item ON key = stored_by", 2)
+		q.expect(askedTokens, loss == pgtest.Answer)
 		close(resume)
 		stop()
 		if err := <-ended; err != nil {

@@ -79,6 +79,7 @@ const leaveRequest = `
 
 // awaitLock is the part of the procedure that waits, and then takes its request out of the table. After a timeout,
 // that withdraws it. But if another caller is serving it just then, the row is locked, and that commit decides.
+// ROW removes the type's name from an answer, which the procedure could not return otherwise.
 func awaitLock() string {
 	return `
     BEGIN
@@ -94,8 +95,8 @@ func awaitLock() string {
       END IF;
 
       IF _was_served THEN
-        published := _own.publish_answer;
-        turned := _own.turn_answer;
+        IF _publish._now IS NOT NULL THEN published := ROW((_own.publish_answer).*); END IF;
+        IF _turn._now IS NOT NULL THEN turned := ROW((_own.turn_answer).*); END IF;
         failure := NULL;
       ELSIF failure IS NULL THEN
         BEGIN` + carryOutOwn() + `
