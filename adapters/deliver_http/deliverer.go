@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -21,9 +22,10 @@ const Kind = "http"
 
 // These limits apply to each send.
 const (
-	maxBodyBytes = 64 << 10
-	bodyTimeout  = time.Second // after the status is known
-	dialTimeout  = 30 * time.Second
+	maxAnswerBytes = 1 << 30     // after a success; it only stops a receiver that writes in an endless loop
+	maxBodyBytes   = 64 << 10    // after any other status
+	bodyTimeout    = time.Second // likewise
+	dialTimeout    = 30 * time.Second
 )
 
 // Options are the options of New. The zero value means no authorization.
@@ -41,6 +43,7 @@ type Deliverer struct {
 	token       func() (string, error)
 	dialer      httpsend.Dialer
 	bodyTimeout time.Duration
+	answerLimit int64 // bytes
 }
 
 var _ delivery.Deliverer = (*Deliverer)(nil)
@@ -53,7 +56,7 @@ func New(address string, options Options) (*Deliverer, error) {
 		return nil, err
 	}
 	return &Deliverer{
-		address: u.String(), safeAddress: safeAddress, token: options.Token, bodyTimeout: bodyTimeout,
+		address: u.String(), safeAddress: safeAddress, token: options.Token, bodyTimeout: bodyTimeout, answerLimit: maxAnswerBytes,
 		dialer: httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTimeout},
 	}, nil
 }
@@ -64,8 +67,10 @@ func (*Deliverer) Kind() string { return Kind }
 // PeerID is empty, because the receiver identifies a send by the entry's id.
 func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
-// Deliver posts one entry. It checks the lease right before it sends the first byte. It returns at
-// most a second after the response's status has arrived, or as soon as ctx ends.
+// Deliver posts one entry. It checks the lease right before it sends the first byte. It returns when
+// the receiver has ended its answer, or as soon as ctx ends. The status alone decides the outcome, so
+// after a 2xx the result is nil even if the answer is cut short. After any other status, Deliver
+// waits only briefly for the answer's text.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -86,6 +91,12 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 		return d.classifyTransportError(err, token)
 	}
 	defer response.Body.Close()
+	if isSuccess := response.StatusCode/100 == 2; isSuccess {
+		if err := d.discardAnswer(response.Body); err != nil {
+			private.ReportCutAnswer(ctx, redactToken(err, token))
+		}
+		return nil
+	}
 	defer time.AfterFunc(d.bodyTimeout, cancel).Stop()
 	excerpt := d.readExcerpt(ctx, response.Body, token)
 	return classifyResponse(response, excerpt, d.safeAddress, time.Now())

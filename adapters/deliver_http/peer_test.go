@@ -131,6 +131,7 @@ func deliverer(t *testing.T, address string, options Options) *Deliverer {
 	if err != nil {
 		t.Fatal(err)
 	}
+	d.answerLimit = 4 << 20 // so that an endless answer takes little time
 	return d
 }
 

@@ -29,6 +29,16 @@ func classifyResponse(response *http.Response, excerpt, safeAddress string, now 
 	return httpsend.MarkByStatus(err, code, response.Header.Get("Retry-After"), now)
 }
 
+// discardAnswer reads the body of a success to its end, because a server that streams an agent's turn
+// aborts that turn if its client hangs up (OUT-15.22).
+func (d *Deliverer) discardAnswer(body io.Reader) error {
+	n, err := io.Copy(io.Discard, io.LimitReader(body, d.answerLimit+1))
+	if n > d.answerLimit {
+		return fmt.Errorf("the answer is longer than %d MiB", d.answerLimit>>20)
+	}
+	return err
+}
+
 // readExcerpt returns the beginning of the body for an error message. It also discards up to
 // maxBodyBytes more, so that the receiver can finish its response. Read errors are ignored, because
 // the status has already decided the outcome.

@@ -1,11 +1,13 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -80,7 +82,8 @@ func (j *job) send(ctx context.Context) error {
 	defer cancel()
 	send := delivery.Send{Entry: j.entry, Held: j.checkLease, Note: j.storePeerID}
 	err := j.s.runCallback(ctx, callback{"the deliverer", j.lane}, func() error {
-		return delivery.Classify(j.route.Deliverer.Deliver(ctx, send))
+		warn := func(err error) { j.warnOfCutAnswer(send.Entry.ID, cmp.Or(context.Cause(ctx), err)) }
+		return delivery.Classify(j.route.Deliverer.Deliver(private.WithCutAnswerHandler(ctx, warn), send))
 	}, j.recordLateSuccess)
 
 	cause := context.Cause(ctx)
@@ -92,6 +95,19 @@ func (j *job) send(ctx context.Context) error {
 		return outbox.Ambiguous(err)
 	}
 	return err
+}
+
+// warnOfCutAnswer logs why the answer to a delivered prompt was not read to its end (OUT-15.23).
+func (j *job) warnOfCutAnswer(entryID string, cause error) {
+	remedy := "look at the session"
+	switch {
+	case errors.Is(cause, errStopped):
+		remedy = fmt.Sprintf("a stopping worker waits no longer than the setting drain, which is %v", max(j.s.drain, 0))
+	case errors.Is(cause, context.DeadlineExceeded):
+		remedy = fmt.Sprintf("have it end its answer, or raise the setting delivery_timeout, which is %v", j.s.config.DeliveryTimeout)
+	}
+	j.s.log.Warn("a prompt has arrived, but the answer was cut off, so the receiver may have dropped its work; "+remedy,
+		"entry", entryID, "workspace", j.lane.Workspace, "session", j.lane.Session, "err", cause)
 }
 
 // recordLateSuccess handles the result of a deliverer that returns after runCallback has stopped

@@ -108,7 +108,8 @@ func (s *Service) DeliverOnce(ctx context.Context, workspaceID, sessionID string
 }
 
 // CancelSends cancels the running sends and verifications of Run, so that a stopping Run need not
-// wait for the rest of Options.Drain. The outcome of those sends is unknown.
+// wait for the rest of Options.Drain. The outcome of those sends is unknown, unless the receiver has
+// already confirmed the prompt.
 func (s *Service) CancelSends() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

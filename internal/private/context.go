@@ -14,6 +14,7 @@ type (
 	urgentKey    struct{}
 	statesKey    struct{}
 	warningsKey  struct{}
+	cutKey       struct{}
 	notesKey     struct{}
 	allowanceKey struct{}
 	cleanupKey   struct{}
@@ -72,6 +73,19 @@ func WithNotePrinter(ctx context.Context, note func(format string, args ...any))
 func NotePrinter(ctx context.Context) func(format string, args ...any) {
 	note, _ := ctx.Value(notesKey{}).(func(string, ...any))
 	return note
+}
+
+// WithCutAnswerHandler makes a deliverer call handle if it could not read to its end the answer of a receiver
+// that has taken the prompt. Its result cannot say so, because only nil means delivered (OUT-15.23).
+func WithCutAnswerHandler(ctx context.Context, handle func(error)) context.Context {
+	return context.WithValue(ctx, cutKey{}, handle)
+}
+
+// ReportCutAnswer calls the function that was given to [WithCutAnswerHandler], if there is one.
+func ReportCutAnswer(ctx context.Context, err error) {
+	if handle, ok := ctx.Value(cutKey{}).(func(error)); ok {
+		handle(err)
+	}
 }
 
 // AllowanceFunc returns which jobs of a subscription a pull may lease at a Unix second. It may be called under

@@ -43,9 +43,10 @@ including those that have failed. "delivered" counts the prompts that are known
 to have arrived, and "recovered" the interrupted sends of dead workers.
 
 On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
-to finish, and then cancels them, leaving their outcome unknown. A second signal
-cancels them immediately, unless it comes within 250 ms: programs such as
-timeout send each signal twice.`,
+to finish, and then cancels them. Their outcome is unknown, unless the receiver
+has already answered with a 2xx status. A second signal cancels them
+immediately, unless it comes within 250 ms: programs such as timeout send each
+signal twice.`,
 		Example: `  tundish outbox run
   tundish outbox run --deliver mail:
   tundish outbox run --deliver exec:/usr/local/bin/to-agent
