@@ -99,7 +99,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	}
 	defer time.AfterFunc(d.bodyTimeout, cancel).Stop()
 	excerpt := d.readExcerpt(ctx, response.Body, token)
-	return classifyResponse(response, excerpt, d.safeAddress, time.Now())
+	return classifyResponse(response, excerpt, d.safeAddress, token, time.Now())
 }
 
 // newRequest builds the POST. Its body cannot be rewound, so that the transport cannot repeat it.

@@ -196,3 +196,22 @@ func TestProxyVariablesAreIgnored(t *testing.T) {
 		t.Error("a proxy was asked")
 	}
 }
+
+// Rules: OUT-15.24
+func TestRedirectNamesItsTargetWithoutSecrets(t *testing.T) {
+	for location, want := range map[string]string{
+		"https://ann:secret@127.0.0.1/in/?key=secret#secret": "Redirect (to https://127.0.0.1/in/;",
+		"/login;jsessionid=secret":                           "Redirect (to /login;",
+		"/a b\u202e":                                         "Redirect (to /a%20b%E2%80%AE;",
+		"/by/secret%5Etoken":                                 "",
+		"/%secret":                                           "",
+		"?secret":                                            "",
+	} {
+		p := newPeer(t, sayAndCut("HTTP/1.1 307 Away\r\nLocation: "+location+"\r\n\r\nsee "+location))
+		d := deliverer(t, p.url(), Options{Token: func() (string, error) { return "secret^token", nil }})
+		text := d.Deliver(t.Context(), mine(sample())).Error()
+		if !strings.Contains(text, want) || strings.Contains(text, "(to") != (want != "") || strings.Contains(text, "secret") {
+			t.Errorf("%q: %s", location, text)
+		}
+	}
+}

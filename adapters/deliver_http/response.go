@@ -18,12 +18,13 @@ import (
 // maxQuote is how many bytes of a response body are quoted in an error.
 const maxQuote = 512
 
-// classifyResponse returns nil if the response means that the entry was delivered. Otherwise it
-// returns an error that quotes the excerpt of the body, classified by [httpsend.MarkByStatus].
-func classifyResponse(response *http.Response, excerpt, safeAddress string, now time.Time) error {
+// classifyResponse returns the error for a status other than 2xx. It quotes the excerpt of the body,
+// and is classified by [httpsend.MarkByStatus].
+func classifyResponse(response *http.Response, excerpt, safeAddress, token string, now time.Time) error {
 	code := response.StatusCode
-	err := fmt.Errorf("%s answered %d %s", safeAddress, code, http.StatusText(code))
-	if excerpt != "" {
+	err := fmt.Errorf("%s answered %s", safeAddress, httpsend.DescribeStatus(code, response.Header, token))
+	isRedirect := code/100 == 3 // its body usually repeats the target, with the query
+	if excerpt != "" && !isRedirect {
 		err = fmt.Errorf("%w: %s", err, excerpt)
 	}
 	return httpsend.MarkByStatus(err, code, response.Header.Get("Retry-After"), now)

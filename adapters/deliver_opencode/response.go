@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
@@ -23,7 +22,7 @@ func (r response) classify(now time.Time) error {
 // err describes the response as an error. It quotes the server's message, unless that contains a
 // secret.
 func (r response) err() error {
-	err := fmt.Errorf("opencode answered %d %s", r.status, http.StatusText(r.status))
+	err := fmt.Errorf("opencode answered %s", httpsend.DescribeStatus(r.status, r.header, r.secrets...))
 	var body struct {
 		Data struct {
 			Message string `json:"message"`
