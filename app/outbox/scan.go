@@ -46,7 +46,11 @@ func (w *worker) scan(ctx context.Context, forUpkeep bool) (found scanResult, er
 			}
 			found.resumable = w.resumableAfterFailover(holds, now)
 		}
-		found.lanes, err = w.queueDueLanes(r, w.s.observeLeases(leases), workspacesOf(holds), now)
+		parked := workspacesOf(holds)
+		found.lanes, err = w.queueDueLanes(r, w.s.observeLeases(leases), parked, now)
+		if err == nil && forUpkeep {
+			err = w.warnOfUnrouted(r, parked, now)
+		}
 		return err
 	})
 	return found, err
@@ -103,13 +107,23 @@ func (w *worker) collectDueLanes(
 		}
 	}
 
+	canDeliver := func(workspace string) bool {
+		if parked[workspace] {
+			return false
+		}
+		route, hasRoute := w.s.findRoute(w.routes, workspace)
+		if !hasRoute {
+			w.noteUnrouted(workspace)
+		}
+		return route.Deliverer != nil
+	}
 	var readErr error
-	err := w.forEachDueLane(r, parked, now, func(due storage.DueLane) bool {
+	err := w.s.forEachDueLane(r, canDeliver, now, func(due storage.DueLane) bool {
 		route, ok := w.routeIfEligible(due.Lane)
-		if !ok || route.Deliverer == nil {
+		if !ok {
 			return true
 		}
-		blocked, err := w.s.laneBlocked(r, due.Lane, route, parked, now)
+		blocked, err := w.s.laneBlocked(r, due.Lane, route, now)
 		if err != nil {
 			readErr = err
 			return false
@@ -122,26 +136,19 @@ func (w *worker) collectDueLanes(
 	return cmp.Or(readErr, err)
 }
 
-// forEachDueLane calls yield for each due lane, until it returns false. If the store supports it,
-// workspaces that are parked or have no deliverer are left out (OUT-3.8).
-func (w *worker) forEachDueLane(r storage.OutboxReader, parked map[string]bool, now time.Time, yield func(storage.DueLane) bool) error {
-	beyond := now.Add(w.s.config.LongestDelay()) // an entry that is scheduled after this was stored with a wrong clock, and counts as due
-	filter, ok := r.(storage.DueFilter)
-	if !ok {
-		return r.DueLanes(now, beyond, yield)
+// forEachDueLane calls yield for each due lane of the wanted workspaces, until it returns false. If the
+// store supports it, the lanes of other workspaces are not even read (OUT-3.8).
+func (s *Service) forEachDueLane(r storage.OutboxReader, wanted func(workspace string) bool, now time.Time, yield func(storage.DueLane) bool) error {
+	beyond := now.Add(s.config.LongestDelay()) // an entry that is scheduled after this was stored with a wrong clock, and counts as due
+	if filter, ok := r.(storage.DueFilter); ok {
+		return filter.DueLanesOf(wanted, now, beyond, yield)
 	}
-	return filter.DueLanesOf(func(workspace string) bool {
-		route, _ := w.s.findRoute(w.routes, workspace)
-		return route.Deliverer != nil && !parked[workspace]
-	}, now, beyond, yield)
+	return r.DueLanes(now, beyond, func(due storage.DueLane) bool { return !wanted(due.Lane.Workspace) || yield(due) })
 }
 
 // laneBlocked reports whether nothing can be done in a lane although it has a due entry: its
-// workspace is parked, or its order is strict and its first entry is not due.
-func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Route, parked map[string]bool, now time.Time) (bool, error) {
-	if parked[lane.Workspace] {
-		return true, nil
-	}
+// order is strict and its first entry is not due.
+func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Route, now time.Time) (bool, error) {
 	if route.Order != OrderStrict || s.offer.KeepsOrder {
 		return false, nil
 	}

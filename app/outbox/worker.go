@@ -29,6 +29,7 @@ type worker struct {
 
 	loggedFailovers map[string]bool // by workspace; only scans use it
 	nextFullWarning time.Duration   // on the monotonic clock; likewise
+	unrouted        unroutedWatch
 
 	mu          sync.Mutex           // guards the fields below, and those of each slot
 	busy        map[outbox.Lane]bool // lanes with a running job
@@ -51,6 +52,7 @@ func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx
 	jobCtx, w.cancelJobs = context.WithCancelCause(context.WithoutCancel(ctx))
 	w.upkeep, w.draining = newUpkeep(&w.wg, s.config.Workers), make(chan struct{})
 	w.load = lanes.NewLoad(s.config.Workers)
+	w.unrouted.warned = map[string]bool{}
 	w.lastSweep = s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,0 +1,55 @@
+package outbox
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Rules: OUT-3.11
+func TestWorkerWarnsOnceOfAWorkspaceThatNobodyServes(t *testing.T) {
+	bubble(t, func(r *rig) {
+		var log bytes.Buffer
+		only := func(workspace string) []Route {
+			return []Route{{Workspace: workspace, Deliverer: Deliverer(r.peer.deliver)}}
+		}
+		s := r.service(Options{Routes: only("mine"), Log: warningsTo(&log)})
+		for _, workspace := range []string{"mine", "theirs", "parked", "typo"} {
+			r.acceptIn(s, workspace, "a", "one")
+			r.acceptIn(s, workspace, "b", "two")
+		}
+		_, err := s.ParkWorkspace(r.Context(), "parked", "")
+		r.must(err)
+		wait(time.Hour)
+
+		stop := r.runBy(s, nil)
+		wait(2 * time.Second)
+		stopOther := r.runBy(r.service(Options{Routes: only("theirs")}), nil)
+		wait(time.Minute)
+		r.acceptIn(s, "typo", "c", "three")
+		r.acceptIn(s, "later", "a", "one")
+		wait(time.Minute)
+		stop()
+		stopOther()
+		if text := log.String(); strings.Count(text, "\n") != 2 || !strings.Contains(text, "workspace=typo") || !strings.Contains(text, "workspace=later") {
+			r.Errorf("it logged %s", text)
+		}
+	})
+}
+
+// Rules: OUT-3.11
+func TestSingleRoundWarnsOnlyOfPromptsThatHaveWaited(t *testing.T) {
+	bubble(t, func(r *rig) {
+		var log bytes.Buffer
+		s := r.service(Options{Routes: []Route{{Workspace: "mine", Deliverer: Deliverer(r.peer.deliver)}}, Log: warningsTo(&log)})
+		r.acceptIn(s, "old", "a", "one")
+		wait(minUnroutedWait)
+		r.acceptIn(s, "new", "a", "one")
+		_, err := s.RunOnce(r.Context(), nil)
+		r.must(err)
+		if text := log.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, "workspace=old") {
+			r.Errorf("it logged %s", text)
+		}
+	})
+}
