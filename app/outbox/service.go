@@ -60,6 +60,8 @@ const DefaultDrain = 30 * time.Second
 // Service is an outbox. Its methods are safe for concurrent use, but the setters must
 // be called before all others.
 type Service struct {
+	retryOffer
+
 	store  storage.Outbox
 	offer  private.Outbox // the zero value for a user's store or wrapper
 	config Config
@@ -129,6 +131,7 @@ func New(o Options) (*Service, error) {
 		leaseObservations: map[outbox.Lane]outbox.Observation{}, reachable: map[string]bool{}, failedLedgerQuery: map[string]string{},
 		localHooks: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*callback]struct{}{},
 	}
+	s.retryOffer = private.New[private.RetryFailed](s.retryFailed)
 	// A user's type that embeds one of our stores inherits UpdateLanes, but expects its own
 	// UpdateLane to see each prompt. So commits are shared only on an unwrapped store.
 	if private.Wraps(o.Store) {

@@ -1,6 +1,10 @@
 package private
 
-import "github.com/tundish-go/tundish/ports/storage"
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/ports/storage"
+)
 
 // PromptReader is what the outbox readers of our stores offer. Its methods take as long for a large
 // outbox as for a small one.
@@ -11,3 +15,8 @@ type PromptReader interface {
 	// Figure returns one value that Count has stored, or 0.
 	Figure(name string) (int64, error)
 }
+
+// RetryFailed is what the outbox's Service offers to our commands. It retries a workspace's prompts in error
+// that have certainly not arrived, and counts as unknown those that it leaves because they may have
+// (OUT-8.4). After an error, some prompts may have been retried, and it is safe to call it again.
+type RetryFailed func(ctx context.Context, workspace string) (retried, unknown int, err error)

@@ -118,7 +118,7 @@ func newFullLaneError(env *cli.Env, request outbox.Entry) error {
 	return fullLaneError{&domain.Error{
 		Text: fmt.Sprintf("session %q of workspace %q already has %s, the limit of outbox.cap",
 			domain.Shorten(request.SessionID), domain.Shorten(request.WorkspaceID), humanize.Count(int64(limits.Cap), "prompt")),
-		Remedy: "dismiss one, or raise outbox.cap",
+		Remedy: "dismiss one, or raise outbox.cap; if they have failed, run " + env.CommandLine("outbox", "retry", "--all", request.WorkspaceID),
 	}}
 }
 

@@ -1,0 +1,68 @@
+package outbox
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/evidence"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// retryPageSize is how many entries retryFailed holds in memory at once.
+const retryPageSize = 500
+
+type retryOffer = private.Offer[private.RetryFailed]
+
+// retryFailed implements [private.RetryFailed]. It retries each lane's entries in the order of their
+// acceptance, so that a running worker sends them in that order.
+func (s *Service) retryFailed(ctx context.Context, workspace string) (retried, unknown int, _ error) {
+	query := storage.EntryQuery{Workspace: workspace, Status: StatusError, Limit: retryPageSize, HeadsOnly: true}
+	for {
+		page, err := s.list(ctx, query)
+		if err != nil || len(page) == 0 {
+			return retried, unknown, err
+		}
+		idsByLane := map[outbox.Lane][]string{}
+		for _, e := range page {
+			idsByLane[e.Lane()] = append(idsByLane[e.Lane()], e.ID)
+			query.AfterSeq = e.Seq
+		}
+		for lane, ids := range idsByLane {
+			laneRetried, laneUnknown, err := s.retryFailedInLane(ctx, lane, ids)
+			if err != nil {
+				return retried, unknown, err
+			}
+			retried, unknown = retried+laneRetried, unknown+laneUnknown
+			s.notifyWorkers(lane)
+		}
+	}
+}
+
+// retryFailedInLane judges the entries under the lane's lock, because one may have been sent since it was listed.
+func (s *Service) retryFailedInLane(ctx context.Context, lane outbox.Lane, ids []string) (retried, unknown int, err error) {
+	policy := s.policyFor(s.routeOrDefault(lane.Workspace))
+	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
+		retried, unknown = 0, 0 // a store may repeat the transaction
+		for _, id := range ids {
+			entry, ok, busy, err := findEntry(w, id)
+			if err != nil {
+				return err
+			}
+			next, _, refusal := policy.Next(entry, outbox.Retried{}, s.now())
+			if isStillInError := ok && !busy && refusal == nil; !isStillInError {
+				continue
+			}
+			if evidence.IsUnresolved(entry) {
+				unknown++
+				continue
+			}
+			if err := w.Put(next); err != nil {
+				return err
+			}
+			retried++
+		}
+		return nil
+	})
+	return retried, unknown, err
+}
