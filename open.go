@@ -3,6 +3,8 @@ package tundish
 import (
 	"cmp"
 	"context"
+	"path/filepath"
+	"strings"
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
@@ -30,6 +32,7 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
+	o.Config = anchored(o.Config)
 	settings, err := o.load()
 	if err != nil {
 		return nil, err
@@ -57,6 +60,16 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 		return nil, err
 	}
 	return in, nil
+}
+
+// anchored makes a relative path absolute. The configuration is read again when it changes, and by then the
+// program may have entered another folder (LIB-5.2).
+func anchored(path string) string {
+	if path == "" || filepath.IsAbs(path) || strings.HasPrefix(path, "~/") {
+		return path
+	}
+	absolute, _ := filepath.Abs(path) // without a working folder, reading the file fails too
+	return cmp.Or(absolute, path)
 }
 
 // load reads the configuration. Without a home folder, as in a container, and without an explicit

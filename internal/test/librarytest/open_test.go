@@ -102,6 +102,21 @@ func TestOpenUsesTheConfigurationOrAGivenDatabase(t *testing.T) {
 	}
 }
 
+// Rules: LIB-5.2
+func TestRelativePathsOutlastAChangeOfFolder(t *testing.T) {
+	config := configure(t, "t.db")
+	t.Chdir(filepath.Dir(config))
+	box := must(tundish.Open(t.Context(), tundish.Options{Database: "t.db", Config: filepath.Base(config)}))
+	defer box.Close()
+	t.Chdir(t.TempDir())
+	check(os.WriteFile(config, []byte("format: 1\ndatabase: t.db\nqueues: {short: {max_items: 2}}\n"), 0o600))
+	for _, payload := range []string{"1", "2", "3"} {
+		must(box.Publish(t.Context(), message("short", payload)))
+	}
+	equal(t, "kept under the raised limit", payloads(t, box, app.List{Queue: "short"}), []string{"2", "3"})
+	equal(t, "files in the new folder", len(must(os.ReadDir("."))), 0)
+}
+
 func TestAfterAndAtRoundUpToSeconds(t *testing.T) {
 	equal(t, "After", []inbox.When{tundish.After(-time.Hour), tundish.After(time.Second), tundish.After(time.Second + 1)}, []inbox.When{{In: 1}, {In: 1}, {In: 2}})
 	equal(t, "At", []inbox.When{tundish.At(time.Time{}), tundish.At(time.Unix(7, 0)), tundish.At(time.Unix(7, 1))}, []inbox.When{{}, {At: 7}, {At: 8}})
