@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/relay"
 	"github.com/tundish-go/tundish/internal/sqlite"
 	"github.com/tundish-go/tundish/ports"
@@ -59,6 +60,7 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 		_ = store.Close()
 		return nil, err
 	}
+	private.WarnIfUnprepared(ctx, store, o.warn)
 	return in, nil
 }
 
@@ -71,6 +73,8 @@ func anchored(path string) string {
 	absolute, _ := filepath.Abs(path) // without a working folder, reading the file fails too
 	return cmp.Or(absolute, path)
 }
+
+func (o opener) warn(line string) { o.logger().Warn("tundish: " + line) }
 
 // load reads the configuration. Without a home folder, as in a container, and without an explicit
 // path, it returns the defaults.
@@ -101,6 +105,6 @@ func (o opener) openStore(ctx context.Context, database string, settings config.
 		return o.openServer(database, settings)
 	}
 	return sqlite.Open(ctx, database, sqlite.Options{
-		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: func(line string) { o.logger().Warn("tundish: " + line) },
+		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: o.warn,
 	})
 }

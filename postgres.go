@@ -33,7 +33,8 @@ func (o opener) openServer(database string, settings config.Config) (storage.Sto
 
 // PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL
 // database. The message is delivered if and only if tx commits, and an open tx blocks no other
-// publisher or consumer (LIB-4).
+// publisher or consumer (LIB-4). It is delivered after the messages that other transactions have committed
+// before this call, unless those are delayed.
 //
 // Like a scheduled message, the message gets its item id only at the next consume, pull or publish
 // on its queue. So only the field Scheduled of the result is set. A message with a dedupe id is

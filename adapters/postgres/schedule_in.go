@@ -6,31 +6,38 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // A message that is scheduled in a caller's transaction cannot take its number from the table
-// counter, because updating that row locks the inbox. Instead, the number combines the
-// transaction's id with a count of its messages, so open transactions never wait for each other.
-// Such numbers are far above the counter's, and small enough to be exact in JSON.
+// counter, because updating that row locks the inbox. Instead, the number comes from a sequence, so open
+// transactions never wait for each other. Without that optional sequence, it combines the transaction's id with
+// a count of its messages. A transaction gets its id at its first write, so that order can differ from the order
+// of the publishes (LIB-4.4). Both kinds of number are far above the counter's, and small enough to be exact in JSON.
 const (
 	firstCallerNumber  = 1 << 52
 	numbersPerCallerTx = 1 << 20
 
-	// insertInCallerTxSQL stores the message, unless $1 is set and is not the present second. The client has
+	// insertInCallerTxFormat stores the message, unless $1 is set and is not the present second. The client has
 	// computed the message's times from that second.
-	insertInCallerTxSQL = `
+	insertInCallerTxFormat = `
 WITH n AS (
   SELECT floor(extract(epoch FROM clock_timestamp()))::bigint AS now, txid_current() & 4294967295 AS transaction,
     set_config('tundish.messages', (COALESCE(NULLIF(current_setting('tundish.messages', true), ''), '0')::bigint + 1)::text, true)::bigint AS count),
 s AS (
   INSERT INTO %[1]s.scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
-  SELECT %[2]d + transaction * %[3]d + count, $2, $3, $4, $5, $6, '', $7, $8 FROM n WHERE $1::bigint IN (0, now) AND count < %[3]d
+  SELECT COALESCE(%[4]s, %[2]d + transaction * %[3]d + count), $2, $3, $4, $5, $6, '', $7, $8 FROM n WHERE $1::bigint IN (0, now) AND count < %[3]d
   ON CONFLICT DO NOTHING RETURNING number)
 SELECT now, count, COALESCE((SELECT number FROM s), 0) FROM n`
 )
+
+func insertInCallerTxSQL(quotedSchema string) string {
+	return fmt.Sprintf(insertInCallerTxFormat, quotedSchema, int64(firstCallerNumber), numbersPerCallerTx, unversioned.NextCallerNumber(db.Quote(quotedSchema)))
+}
 
 // ScheduleIn stores a scheduled message inside the caller's transaction, and returns the message's
 // number. The transaction must be in the store's database. The call does not make that transaction
@@ -48,7 +55,6 @@ func (s *Store) ScheduleIn(
 		}
 		s.tablesExist.Store(true)
 	}
-	query := fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted(), int64(firstCallerNumber), numbersPerCallerTx)
 	now := s.db.Clock().Now().Unix()
 	var count, number int64
 	// Repeat if the second was guessed wrong, or a message from a restored backup already has the number.
@@ -57,7 +63,7 @@ func (s *Store) ScheduleIn(
 		if err := checkCallerMessage(m, count); err != nil {
 			return 0, err
 		}
-		row := queryRow(ctx, query, guess, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
+		row := queryRow(ctx, s.insertInCallerTx, guess, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
 		if err := row.Scan(&now, &count, &number); err != nil {
 			return 0, s.scheduleError(err)
 		}

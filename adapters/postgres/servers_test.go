@@ -3,7 +3,6 @@ package postgres_test
 import (
 	"fmt"
 	"net/url"
-	"os/exec"
 	"testing"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/pgpair"
 )
 
 // eventually waits until a condition holds that nothing signals.
@@ -36,21 +36,7 @@ func configure(t *testing.T, server *pgtest.Server, name, value string) {
 
 // startPair starts a server and a streaming standby of it. If pooled, each has a pgbouncer.
 func startPair(t *testing.T, pooled bool) (primary, standby *pgtest.Server) {
-	settings := pgtest.Settings{Pooled: pooled, Config: []string{"wal_level=replica", "max_wal_senders=4", "max_connections=50"}}
-	primary, standby = pgtest.Start(t, settings), pgtest.Start(t, settings)
-	const replaceData = `owner=$(ls -nd "$1" | awk '{print $3}') && rm -r "$1" &&
-"$4/pg_basebackup" -D "$1" -h "$2" -U "$3" --write-recovery-conf --checkpoint=fast --no-sync && chown -R "$owner" "$1"`
-	programs := primary.Query(t, "SELECT setting FROM pg_config WHERE name = 'BINDIR'")
-	backup := exec.Command("sh", "-c", replaceData, "sh", standby.Query(t, "SHOW data_directory"), socketFolder(t, primary), pgtest.User, programs)
-	err := standby.Outage(func() {
-		if out, err := backup.CombinedOutput(); err != nil {
-			t.Fatalf("pg_basebackup: %v\n%s", err, out)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return primary, standby
+	return pgpair.Start(t, pgtest.Settings{Pooled: pooled, Config: []string{"max_connections=50"}})
 }
 
 func catchUp(t *testing.T, primary, standby *pgtest.Server) {

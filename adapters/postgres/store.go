@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/backdoor"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
@@ -27,6 +28,8 @@ type Store struct {
 	lastLookup atomic.Pointer[inbox.Lookup] // the bindings that the last View read, which the next one prefetches
 	limits     inbox.LimitsCache
 	receipts   receiptKeys
+
+	insertInCallerTx string // the statement of ScheduleIn
 
 	// tablesExist saves ScheduleIn a transaction of its own. Behind a pooler, that may get no connection
 	// while the callers' transactions hold them all.
@@ -49,10 +52,11 @@ func Open(address string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{Store: outbox.New(d), db: d, receipts: make(receiptKeys, maxIdleReceipts)}
+	s := &Store{Store: outbox.New(d), db: d, receipts: make(receiptKeys, maxIdleReceipts), insertInCallerTx: insertInCallerTxSQL(d.Quoted())}
 	s.privateOffer = private.New(private.Store{
 		Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn, ReadContents: s.readContents,
 		DropRequests: s.dropRequests,
+		Prepare:      backdoor.Of(d).Prepare, WarnIfUnprepared: backdoor.Of(d).WarnIfUnprepared,
 	})
 	return s, nil
 }
@@ -60,7 +64,7 @@ func Open(address string) (*Store, error) {
 // migrations returns one SQL script for each version of the schema. Never change a released script,
 // except for the parts from the packages unversioned and timeline.
 func migrations() []string {
-	return []string{inbox.Schema + outbox.Schema + unversioned.Create + unversioned.Renew() + unversioned.CreateByQueue + timeline.Record}
+	return []string{inbox.Schema + outbox.Schema + unversioned.Create + unversioned.Renew() + unversioned.CreateByQueue + unversioned.CreateReadyIndex + timeline.Record}
 }
 
 // Clock returns the server's clock (PG-5). Its time is known after the first transaction.

@@ -24,6 +24,13 @@ type Store struct {
 	// DropRequests deletes the copies of payloads that interrupted calls of Publish and TakeTurn have left on the server.
 	DropRequests func(context.Context) error
 
+	// Prepare installs the optional objects of a schema on a server, and grants the rights on them (PG-16). It
+	// calls building before each index, which may take long.
+	Prepare func(ctx context.Context, building func(index string)) (Preparation, error)
+	// WarnIfUnprepared calls warn if this role lacks something that only Prepare can give it. Once the server has
+	// answered, further calls do nothing.
+	WarnIfUnprepared func(ctx context.Context, warn func(line string))
+
 	// Outbox is the zero value in the store in memory.
 	Outbox Outbox
 
@@ -31,6 +38,21 @@ type Store struct {
 	// also calls poll, within 200 ms of a commit and at each whole second. It returns when ctx ends, or at once
 	// if the system reports no writes.
 	ReportWrites func(ctx context.Context, written, poll func())
+}
+
+// Preparation is what [Store.Prepare] has done.
+type Preparation struct {
+	Created   bool     // there was no inbox
+	Installed []string // such as "the index scheduled_key"
+	Granted   []string // the GRANT statements that it has run
+	Ungranted []string // those that it leaves to the user
+}
+
+// WarnIfUnprepared calls [Store.WarnIfUnprepared], if the store has that.
+func WarnIfUnprepared(ctx context.Context, store any, warn func(line string)) {
+	if check := StoreOf(store).WarnIfUnprepared; check != nil {
+		check(ctx, warn)
+	}
 }
 
 // StoreOf returns what a store offers. That is the zero value, unless store is or embeds one of ours.

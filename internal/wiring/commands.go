@@ -71,6 +71,7 @@ func adminCommands() []cli.Group {
 	return []cli.Group{
 		{Title: "Maintenance", Commands: []cli.Command{
 			{Name: "check", New: admincmd.Check},
+			{Name: "prepare", New: admincmd.Prepare},
 			{Name: "backup", New: admincmd.Backup},
 			{Name: "restore", New: admincmd.Restore},
 			{Name: "export", New: admincmd.Export},

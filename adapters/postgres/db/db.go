@@ -17,7 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/backdoor"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/private"
@@ -27,12 +27,13 @@ import (
 
 // DB is one schema of a database. It is safe for concurrent use.
 type DB struct {
-	oneShotOffer
+	privateOffer
 	location        *location
 	migrations      []string
 	clock           *ports.ServerClock
 	trips           atomic.Int64 // round trips so far
 	distant         atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
+	wasSurveyed     atomic.Bool  // warnIfUnprepared has had its answer
 	behindPooler    atomic.Bool  // a connection pooler was detected, so no statements are prepared
 	canOpenFast     atomic.Bool  // the optional SQL function opening_2 can be called
 	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
@@ -47,6 +48,8 @@ type DB struct {
 	closed    bool
 }
 
+type privateOffer = private.Offer[backdoor.DB]
+
 // Open returns a DB for the schema at the address text. It does not connect yet. Each migration is
 // an SQL script that produces the next version of the tables; the first one starts from an empty
 // schema.
@@ -58,7 +61,7 @@ func Open(text string, migrations []string) (*DB, error) {
 	db := &DB{location: loc, migrations: migrations, clock: ports.NewServerClock(), writers: newGate(maxWriters)}
 	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
-	db.oneShotOffer = private.New[oneshot.Func](db.execOneShot)
+	db.privateOffer = private.New(backdoor.DB{OneShot: db.execOneShot, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared})
 	return db, nil
 }
 

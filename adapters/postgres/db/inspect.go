@@ -9,25 +9,21 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // inspectServer reads the server's version and time, whether the current role may use the schema,
-// the number and age of the old snapshots that hold back vacuum, whether the activity of other
-// roles is hidden, and whether the schema's functions are due for renewal. It needs no privileges.
+// the number and age of the old snapshots that hold back vacuum, and whether the activity of other
+// roles is hidden. It needs no privileges. The unlogged tables are optional.
 const inspectServer = `
 SELECT current_setting('server_version'), (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
   coalesce((SELECT has_schema_privilege(n.oid, 'USAGE') AND coalesce((SELECT bool_and(
       has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid, 'UPDATE') AND has_table_privilege(c.oid, 'DELETE'))
-      FROM pg_class AS c WHERE c.relnamespace = n.oid AND c.relkind = 'r'), has_schema_privilege(n.oid, 'CREATE'))
+      FROM pg_class AS c WHERE c.relnamespace = n.oid AND c.relkind = 'r' AND c.relpersistence = 'p'), has_schema_privilege(n.oid, 'CREATE'))
     FROM pg_namespace AS n WHERE n.nspname = %[1]s), has_database_privilege(current_database(), 'CREATE'))::int,
   (SELECT count(*) FROM pg_stat_activity WHERE %[2]s), coalesce((SELECT max(extract(epoch FROM clock_timestamp() - xact_start))::bigint FROM pg_stat_activity WHERE %[2]s), 0),
-  (NOT pg_has_role('pg_read_all_stats', 'USAGE'))::int,
-  (SELECT CASE WHEN has_schema_privilege(oid, 'USAGE') THEN to_regproc(quote_ident(nspname) || '.finish') IS NOT NULL AND %[3]s END
-    FROM pg_namespace WHERE nspname = %[1]s)`
+  (NOT pg_has_role('pg_read_all_stats', 'USAGE'))::int`
 
 // oldSnapshots selects other sessions' transactions that have a snapshot and began more than five
 // seconds ago.
@@ -38,7 +34,19 @@ SELECT relname, pg_total_relation_size(relid), n_live_tup, n_dead_tup FROM pg_st
 WHERE schemaname = %s ORDER BY 2 DESC, 1`
 
 // Inspect implements [storage.Operated].
-func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
+func (db *DB) Inspect(ctx context.Context) (storage.Server, error) {
+	s, err := db.describeServer(ctx)
+	if err != nil || !s.Usable {
+		return s, err
+	}
+	missing, err := db.missingParts(ctx)
+	if warning := db.unpreparedWarning(missing); warning != nil {
+		s.Warnings = append(s.Warnings, warning)
+	}
+	return s, err
+}
+
+func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) {
 	schema := Quote(db.location.schema)
 	conn, _, err := db.start(ctx, "SELECT") // connect first, so that only the next round trip is timed
 	if conn != nil {
@@ -49,7 +57,7 @@ func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	}
 
 	begun := time.Now()
-	server := fmt.Sprintf(inspectServer, schema, oldSnapshots, unversioned.NeedsRenewal("quote_ident(nspname)"))
+	server := fmt.Sprintf(inspectServer, schema, oldSnapshots)
 	results, err := db.run(ctx, conn, responseTimeout, server+";"+fmt.Sprintf(inspectTables, schema))
 	if err != nil {
 		return s, db.describeError(ctx, "inspect", err)
@@ -64,12 +72,6 @@ func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	}
 	for _, row := range results[1] {
 		s.Tables = append(s.Tables, storage.Table{Name: row.Text(0), Bytes: row.Int(1), Rows: row.Int(2), Dead: row.Int(3)})
-	}
-	if row.isTrue(6) {
-		s.Warnings = append(s.Warnings, &domain.Error{
-			Text:   "the SQL functions are those of an earlier release, with which busy publishers and workers are several times slower",
-			Remedy: "the schema's owner must publish once: " + address.FirstPublish(db.location.label),
-		})
 	}
 	if _, err := db.run(ctx, conn, responseTimeout, timeline.Probe); isRefusedCall(err) {
 		s.Warnings = append(s.Warnings, &domain.Error{
@@ -97,6 +99,6 @@ func (db *DB) roleStatements() []string {
 		"GRANT USAGE ON SCHEMA " + schema + " TO " + member,
 		"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + schema + " TO " + member,
 		"ALTER DEFAULT PRIVILEGES FOR ROLE " + owner + " IN SCHEMA " + schema + " GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO " + member,
-		"GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA " + schema + " TO " + member, // the default, unless it was revoked
+		"GRANT EXECUTE ON ALL ROUTINES IN SCHEMA " + schema + " TO " + member, // the default, unless it was revoked
 	}
 }

@@ -204,7 +204,7 @@ func (db *DB) migrate(ctx context.Context) error {
 // notOwnerError returns the error for a role that may not create the tables. The member role, which
 // `tundish doctor` tells the user to create, never has that right. Only the owner role does.
 func (db *DB) notOwnerError(schemaExists bool) error {
-	remedy := "its owner must publish once: " + address.FirstPublish(db.location.label)
+	remedy := "its owner must create it: " + address.PrepareCommand(db.location.label)
 	if !schemaExists {
 		remedy = "there is no such schema; look at its name, or run the SQL that `tundish doctor` prints"
 	}

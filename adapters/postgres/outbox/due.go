@@ -105,8 +105,7 @@ func (r reader) dueSQL() string {
 // would have to wait long behind its lock.
 func (s Store) addIndexes(ctx context.Context) error {
 	const create = `DO $create$ BEGIN
-  SET LOCAL lock_timeout = 200;
-  CREATE INDEX IF NOT EXISTS ` + unversioned.ReadyIndex + ` ON outbox_entry (accepted_ms, seq) WHERE since_ms = accepted_ms;
+  SET LOCAL lock_timeout = 200;` + unversioned.CreateReadyIndex + `
 EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
 END $create$`
 	p := db.Purpose{

@@ -6,17 +6,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
-	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Import returns the command tundish import.
@@ -39,13 +36,9 @@ scheduled items are skipped and counted on standard error.`,
 				return err
 			}
 			defer source.Close()
-			err = env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
 				return importFrom(cmd.Context(), env, in, source, items)
 			})
-			if !items {
-				adviseOwnerToImport(err, env.Database, args)
-			}
-			return err
 		},
 	}
 	cmd.Flags().BoolVar(&items, "items", false, "only publish the items, under new ids")
@@ -88,15 +81,6 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		}
 	}
 	return err
-}
-
-// adviseOwnerToImport replaces the remedy of err if that is a first publish by the schema's owner, after which
-// the inbox would no longer be empty. args are the command's operands (SRV-4.2).
-func adviseOwnerToImport(err error, database string, args []string) {
-	if e, ok := errors.AsType[*domain.Error](err); ok && strings.HasSuffix(e.Remedy, address.FirstPublish(database)) {
-		command := address.AsOwner(database) + " " + shell.Join(append([]string{"import"}, args...)...)
-		e.Remedy = "its owner must run the import, and publish nothing before it: " + command
-	}
 }
 
 // openExport opens the file to import, or standard input. The result can seek, because an import

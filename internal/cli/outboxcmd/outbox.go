@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/routes"
 )
 
@@ -83,6 +84,9 @@ func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeB
 		service, all, err := newService(env, store, settings, o, build)
 		if err != nil {
 			return err
+		}
+		if o.log != nil {
+			private.WarnIfUnprepared(ctx, store, func(line string) { o.log.Warn(line) })
 		}
 		return do(service, all)
 	})

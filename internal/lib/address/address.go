@@ -133,12 +133,10 @@ func Shown(text string) string {
 	return withUser("USER", label)
 }
 
-// FirstPublish returns the command that the owner of a schema can run to create the inbox.
-func FirstPublish(text string) string { return AsOwner(text) + ` publish ci '"hello"'` }
-
-// AsOwner returns how a command of the schema's owner begins. The placeholder OWNER stands for that role.
-func AsOwner(text string) string {
-	return "tundish --db '" + strings.ReplaceAll(withUser("OWNER", Label(text)), "'", "%27") + "'"
+// PrepareCommand returns the command with which the owner of a schema creates the inbox, or prepares it for this
+// release. The placeholder OWNER stands for that role.
+func PrepareCommand(text string) string {
+	return "tundish --db '" + strings.ReplaceAll(withUser("OWNER", Label(text)), "'", "%27") + "' prepare"
 }
 
 func withUser(user, label string) string { return strings.Replace(label, "://", "://"+user+"@", 1) }

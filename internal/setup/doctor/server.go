@@ -42,7 +42,7 @@ func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 		return false
 	case !there && !s.Usable:
 		d.bad("database", "there is no database at "+address.Label(d.path)+" yet, and the role may not create it",
-			"look at the name of the schema; if it is right, its owner must publish once, after the SQL below: "+address.FirstPublish(d.path))
+			"look at the name of the schema; if it is right, its owner must create it, after the SQL below: "+address.PrepareCommand(d.path))
 		return false
 	case !s.Usable:
 		d.bad("permissions", "the role may not use the database", "let its owner run the SQL below, and connect as one of the two roles")

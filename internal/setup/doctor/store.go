@@ -27,7 +27,7 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
 		remedy := "for agents, run " + d.commandLine("init") + "; for a program, the first item makes it: " + d.commandLine("publish", "ci", `"hello"`)
 		if address.Is(path) { // if another role created the tables, the owner could not use them
-			remedy = "look at the name of the schema; if it is right, its owner must publish once: " + address.FirstPublish(path)
+			remedy = "look at the name of the schema; if it is right, its owner must create it: " + address.PrepareCommand(path)
 		}
 		d.bad("database", "there is no database at "+address.Label(path)+" yet", remedy)
 		return false

@@ -1,0 +1,174 @@
+package db
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// indexTimeout is how long the build of an index may take. It waits for all older transactions, such as a backup.
+const indexTimeout = 6 * time.Hour
+
+// missingPart is an optional part of the schema that this role cannot use.
+type missingPart struct {
+	unversioned.Part
+	matters       bool // false if it serves only a table that has no pages
+	comesByItself bool // this role's processes create it when they need it
+}
+
+func (db *DB) missingParts(ctx context.Context) (missing []missingPart, err error) {
+	schema := Quote(db.Quoted())
+	rows, err := db.runAlone(ctx, unversioned.Survey(schema), 0)
+	if len(rows) == 0 {
+		return nil, db.describeError(ctx, "inspect", err)
+	}
+	parts := unversioned.Parts(schema)
+	for _, row := range rows {
+		missing = append(missing, missingPart{Part: parts[row.Int(0)], matters: row.isTrue(1), comesByItself: row.isTrue(2)})
+	}
+	return missing, nil
+}
+
+// unpreparedWarning returns nil if none of the missing parts matters.
+func (db *DB) unpreparedWarning(missing []missingPart) *domain.Error {
+	var names []string
+	for _, part := range missing {
+		if part.matters {
+			names = append(names, part.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return &domain.Error{
+		Text: "the schema is not prepared for this release, which can make a busy service several times slower, " +
+			"and can reorder the messages of transactions (the role lacks " + strings.Join(names, ", ") + ")",
+		Remedy: db.prepareRemedy(),
+	}
+}
+
+func (db *DB) prepareRemedy() string {
+	return "the schema's owner must run: " + address.PrepareCommand(db.location.label)
+}
+
+// warnIfUnprepared implements [private.Store.WarnIfUnprepared].
+func (db *DB) warnIfUnprepared(ctx context.Context, warn func(line string)) {
+	if db.wasSurveyed.Swap(true) {
+		return
+	}
+	missing, err := db.missingParts(ctx)
+	db.wasSurveyed.Store(err == nil)
+	missing = slices.DeleteFunc(missing, func(part missingPart) bool { return part.comesByItself })
+	if warning := db.unpreparedWarning(missing); warning != nil {
+		warn(warning.Error())
+	}
+}
+
+// install implements [private.Store.Prepare]. The indexes come last, because they may take long.
+func (db *DB) install(ctx context.Context, building func(index string)) (done private.Preparation, err error) {
+	if done.Created, err = db.createOrRequireOwner(ctx); err != nil {
+		return done, err
+	}
+	missing, err := db.missingParts(ctx)
+	if err != nil {
+		return done, err
+	}
+
+	var script strings.Builder
+	for _, part := range missing {
+		script.WriteString(part.Script())
+		done.Installed = append(done.Installed, part.Name)
+	}
+	if done.Granted, done.Ungranted, err = db.createAndGrant(ctx, script.String()); err != nil {
+		return done, err
+	}
+
+	for _, part := range missing {
+		if part.IsIndex() {
+			building(part.Name)
+			if err := db.buildIndex(ctx, part.Part); err != nil {
+				return done, err
+			}
+		}
+	}
+	return done, nil
+}
+
+// createOrRequireOwner creates a missing inbox. An existing one must belong to the role, and have a version
+// that this release knows.
+func (db *DB) createOrRequireOwner(ctx context.Context) (created bool, err error) {
+	exists, err := db.Exists(ctx)
+	if err != nil {
+		return false, err
+	}
+	if !exists {
+		return true, db.migrate(ctx)
+	}
+	return false, db.View(ctx, Purpose{Op: "prepare"}, func(t *Tx) error {
+		var isOwner bool
+		if _, err := t.Row([]any{&isOwner}, "SELECT "+unversioned.IsOwner(Quote(db.Quoted()))); err != nil || isOwner {
+			return err
+		}
+		return &domain.Error{
+			Code: domain.Denied, Text: "cannot prepare the inbox at " + db.location.label + ": the role does not own its tables", Remedy: db.prepareRemedy(),
+		}
+	})
+}
+
+// createAndGrant runs script as the tables' owner, and then gives other roles the rights that they lack. A role
+// whose rights come from groups gets none, because it would keep them after it has left those.
+func (db *DB) createAndGrant(ctx context.Context, script string) (granted, ungranted []string, err error) {
+	const statement, isDirect = 0, 1 // the columns of unversioned.MissingGrants
+	missing, err := db.changeAsOwner(ctx, script)
+	for _, row := range missing {
+		if row.isTrue(isDirect) {
+			granted = append(granted, row.Text(statement))
+		}
+	}
+	if len(granted) > 0 {
+		missing, err = db.changeAsOwner(ctx, strings.Join(granted, ";"))
+	}
+	for _, row := range missing {
+		ungranted = append(ungranted, row.Text(statement))
+	}
+	// The server only warns of a GRANT that the role may not give.
+	return slices.DeleteFunc(granted, func(grant string) bool { return slices.Contains(ungranted, grant) }), ungranted, err
+}
+
+// changeAsOwner runs script under the inbox's lock, and returns the grants that are missing afterward.
+func (db *DB) changeAsOwner(ctx context.Context, script string) (missingGrants []Row, err error) {
+	wholeSchema := ownTables + strings.Join(db.migrations, "")
+	settings := "SET LOCAL search_path TO " + db.Quoted() + ", pg_temp; SET LOCAL jit = off"
+	_, err = db.runAlone(ctx, fmt.Sprintf("%s; %s; %s %s; COMMIT", db.beginLockedSQL(ctx), settings, unversioned.ActAsOwner(wholeSchema), script), 0)
+	if err == nil {
+		const query = 3 // the index of the statement
+		missingGrants, err = db.runAlone(ctx, "BEGIN READ ONLY; "+settings+"; "+unversioned.MissingGrants(wholeSchema)+"; COMMIT", query)
+	}
+	return missingGrants, db.describeError(ctx, "prepare", err)
+}
+
+func (db *DB) buildIndex(ctx context.Context, index unversioned.Part) error {
+	conn, _, err := db.start(ctx, "SELECT") // this sends an owed ROLLBACK, so that the next statements are alone
+	if conn != nil {
+		defer db.rollbackAndRelease(conn)
+	}
+	for _, statement := range index.Build(db.Quoted()) {
+		if err == nil {
+			_, err = db.run(ctx, conn, indexTimeout, statement)
+		}
+	}
+	if hasCode(err, "42P07", "42P01", "23505", "40P01") { // a name is taken or gone, or two builds wait for each other
+		return &domain.Error{
+			Code: domain.Busy, Text: fmt.Sprintf("cannot prepare the inbox at %s: another process is building %s", db.location.label, index.Name),
+			Remedy: "try again when it has finished",
+		}
+	}
+	return db.describeError(ctx, "prepare", err)
+}

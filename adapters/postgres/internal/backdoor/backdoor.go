@@ -1,0 +1,21 @@
+// Package backdoor declares what package db offers to package postgres without an exported name.
+package backdoor
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// DB is the offer of a db.DB.
+type DB struct {
+	OneShot oneshot.Func
+
+	// These implement the fields of [private.Store] with the same names.
+	Prepare          func(ctx context.Context, building func(index string)) (private.Preparation, error)
+	WarnIfUnprepared func(ctx context.Context, warn func(line string))
+}
+
+// Of returns the offer of a db.DB.
+func Of(db any) DB { return private.Of[DB](db) }

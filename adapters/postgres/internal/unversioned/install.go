@@ -1,0 +1,84 @@
+package unversioned
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// CreateReadyIndex creates [ReadyIndex].
+const CreateReadyIndex = `
+CREATE INDEX IF NOT EXISTS ` + ReadyIndex + ` ON outbox_entry (accepted_ms, seq) WHERE since_ms = accepted_ms;`
+
+// Part is something optional that a schema can lack: an index, the sequence, or a group of functions with all that
+// they need.
+type Part struct {
+	Name string // for people, as in "the index scheduled_key"
+
+	usable            string // an expression for whether it exists, and the role may use it
+	script            string // creates it, unless it is an index
+	table             string // if set, the part is of no use while this table is empty
+	index, definition string
+}
+
+// Parts lists the parts. schema is an SQL string with the schema's quoted name.
+func Parts(schema string) []Part {
+	parts := []Part{
+		{Name: "the workers' SQL functions", script: functions + tunePrefetch, table: "lease", usable: canCall(schema, "put_acks")},
+		{Name: "the SQL functions", script: Renew(), usable: CanOpen(schema) + " AND " + CanSendOneShots(schema)},
+		{Name: "the sequence " + sequence, script: createSequence, usable: canUseSequence(schema)},
+	}
+	createIndex := regexp.MustCompile(`CREATE INDEX IF NOT EXISTS (\w+) +ON (\w+) ([^;]+);`)
+	for _, match := range createIndex.FindAllStringSubmatch(indexes+createKeyIndex+CreateByQueue+CreateReadyIndex, -1) {
+		index, table, definition := match[1], match[2], match[3]
+		parts = append(parts, Part{
+			Name: "the index " + index, index: index, table: table, definition: definition,
+			usable: "(SELECT indisvalid FROM pg_index WHERE indexrelid = " + relationIn(schema, index) + ")",
+		})
+	}
+	return parts
+}
+
+// Survey returns a query with a row for each of [Parts] that the role cannot use, or with none if there is no
+// inbox. Its columns are the part's position in that list, whether the lack costs anything yet, and whether the
+// role's processes create the part when they need it.
+func Survey(schema string) string {
+	var rows []string
+	for i, part := range Parts(schema) {
+		tableBytes := "NULL::bigint"
+		if part.table != "" {
+			tableBytes = "pg_relation_size(" + relationIn(schema, part.table) + ")"
+		}
+		rows = append(rows, fmt.Sprintf("(%d, %s, %s)", i, part.usable, tableBytes))
+	}
+	return `
+SELECT place, table_bytes IS DISTINCT FROM 0, ` + IsOwner(schema) + ` AND coalesce(table_bytes, 0) <= ` + largestIndexedTable + `
+FROM (VALUES ` + strings.Join(rows, ", ") + `) AS part (place, usable, table_bytes)
+WHERE usable IS NOT TRUE AND ` + relationIn(schema, "tundish") + ` IS NOT NULL ORDER BY place`
+}
+
+// IsOwner returns an expression for whether the role has the rights of the tables' owner.
+func IsOwner(schema string) string { return "pg_has_role(" + ownerOf(schema) + ", 'USAGE')" }
+
+func ownerOf(schema string) string {
+	return "(SELECT relowner FROM pg_class WHERE oid = " + relationIn(schema, "tundish") + ")"
+}
+
+// IsIndex reports whether [Part.Build] creates the part, rather than [Part.Script].
+func (p Part) IsIndex() bool { return p.index != "" }
+
+// Script returns the SQL that creates the part. It needs the inbox's lock, and the schema first in the search path.
+func (p Part) Script() string { return p.script }
+
+// Build returns the statements that create an index while others write. Each must be sent alone. Searches rely
+// on an index as soon as its name exists, so it has another one until it is complete. An interrupted build may
+// have left an invalid index under either name.
+func (p Part) Build(quotedSchema string) []string {
+	unfinished := p.index + "_unfinished"
+	return []string{
+		fmt.Sprintf("DROP INDEX CONCURRENTLY IF EXISTS %s.%s", quotedSchema, p.index),
+		fmt.Sprintf("DROP INDEX CONCURRENTLY IF EXISTS %s.%s", quotedSchema, unfinished),
+		fmt.Sprintf("CREATE INDEX CONCURRENTLY %s ON %s.%s %s", unfinished, quotedSchema, p.table, p.definition),
+		fmt.Sprintf("ALTER INDEX %s.%s RENAME TO %s", quotedSchema, unfinished, p.index),
+	}
+}

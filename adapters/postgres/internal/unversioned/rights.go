@@ -1,0 +1,66 @@
+package unversioned
+
+import (
+	"regexp"
+	"strings"
+)
+
+// ownObjects returns a WITH clause for the tables, routines and sequences that script creates, as far as the
+// current schema has them. Users may keep objects of their own in the schema, whose rights must not change.
+func ownObjects(script string) string {
+	var names []string
+	create := regexp.MustCompile(`CREATE (?:OR REPLACE |UNLOGGED )?(?:FUNCTION|PROCEDURE|TABLE|SEQUENCE) (?:IF NOT EXISTS )?(\w+)`)
+	for _, match := range create.FindAllStringSubmatch(script, -1) {
+		names = append(names, match[1])
+	}
+	return `
+WITH own AS MATERIALIZED (
+  SELECT *, format('%I.%I', current_schema(), name) AS label FROM (
+    SELECT oid, relname, relnamespace, relowner, relacl, CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, relkind = 'r' AND relpersistence = 'p'
+    FROM pg_class WHERE relkind IN ('r', 'S')
+    UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false FROM pg_proc
+  ) AS object (id, name, namespace, owner, acl, kind, has_data)
+  WHERE namespace = ` + currentSchema + `::regnamespace AND name = ANY('{` + strings.Join(names, ",") + `}'))`
+}
+
+// ActAsOwner returns SQL after which a transaction has the role of the tables' owner. That role also gets what
+// an administrator's process has created, since it could not replace that otherwise. script creates a new schema.
+func ActAsOwner(script string) string {
+	return `
+DO $owner$ DECLARE
+  _owner name := pg_get_userbyid(` + ownerOf(currentSchema) + `);
+  _object text;
+BEGIN
+  FOR _object IN ` + ownObjects(script) + `
+    SELECT kind || ' ' || label FROM own WHERE pg_get_userbyid(owner) <> _owner AND pg_has_role(owner, 'USAGE')
+  LOOP
+    EXECUTE format('ALTER %s OWNER TO %I', _object, _owner);
+  END LOOP;
+  PERFORM set_config('role', _owner, true);
+END $owner$;`
+}
+
+// MissingGrants returns a query for the GRANT statements that roles lack in the current schema (PG-16.3). A role
+// that may write all tables with data needs all other objects too, and one that may read them needs what pg_dump
+// reads. The second column tells whether the role has its rights on those tables itself, and not from a group.
+// script creates a new schema.
+func MissingGrants(script string) string {
+	return ownObjects(script) + `,
+role (id, name) AS (SELECT oid, quote_ident(rolname) FROM pg_roles WHERE rolname !~ '^pg_' UNION ALL SELECT 0, 'PUBLIC'),
+writing (rights) AS (SELECT '{SELECT,INSERT,UPDATE,DELETE}'::text[]),
+rule (held, kind, needed) AS (VALUES
+  ((TABLE writing), 'TABLE', (TABLE writing)), ((TABLE writing), 'ROUTINE', '{EXECUTE}'), ((TABLE writing), 'SEQUENCE', '{USAGE}'),
+  ('{SELECT}', 'TABLE', '{SELECT}'), ('{SELECT}', 'SEQUENCE', '{SELECT}')),
+entitled AS (
+  SELECT role.id, role.name, rule.kind, needed,
+    bool_and(EXISTS (SELECT FROM aclexplode(acl) WHERE grantee = role.id AND privilege_type = privilege)) AS is_direct
+  FROM role, rule, unnest(held) AS privilege, own WHERE has_data
+  GROUP BY 1, 2, 3, 4 HAVING bool_and(has_table_privilege(role.id, own.id, privilege)))
+SELECT format('GRANT %s ON %s %s TO %s', string_agg(DISTINCT privilege, ', '), kind, string_agg(DISTINCT label, ', '), entitled.name), is_direct
+FROM entitled JOIN own USING (kind), unnest(needed) AS privilege
+WHERE NOT CASE kind
+  WHEN 'TABLE' THEN has_table_privilege(entitled.id, own.id, privilege)
+  WHEN 'SEQUENCE' THEN has_sequence_privilege(entitled.id, own.id, privilege)
+  ELSE has_function_privilege(entitled.id, own.id, privilege) END
+GROUP BY entitled.name, kind, is_direct ORDER BY entitled.name, kind`
+}
