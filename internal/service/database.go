@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/tundish-go/tundish/internal/lib/monitor"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -33,6 +34,35 @@ type database struct {
 
 	sharedInUse atomic.Bool   // a wait is using shared
 	shared      storage.Watch // the only monitor that uses the operating system's notifications; nil before the first wait
+}
+
+// serverDatabase is a database on a server, with the store's ports that [Store] would hide. Those of a file
+// stay hidden, because its store is replaced when the file is.
+type serverDatabase struct {
+	*database
+	storage.Operated
+	private.Offer[private.Store]
+}
+
+// withAllPorts returns the database as the inbox and the outbox must see it.
+func (d *database) withAllPorts() Store {
+	server, ok := d.Store.(storage.Operated)
+	if !ok {
+		return d
+	}
+	offer := private.StoreOf(d.Store)
+	offer.Self = nil // unlike a user's wrapper, this one need not see each change
+	return serverDatabase{d, server, private.New(offer)}
+}
+
+// Update lets a long-lived process warn of an unprepared schema (PG-16.4). That waits for the first write, so
+// that the process can start while the server is down.
+func (d serverDatabase) Update(ctx context.Context, fn func(storage.Writer) error) error {
+	err := d.Store.Update(ctx, fn)
+	if err == nil && d.options.Mode == Server {
+		private.WarnIfUnprepared(ctx, d.Store, func(line string) { d.options.Note("%s", line) })
+	}
+	return err
 }
 
 // openCurrent opens the store, or reopens it if the file at the path has been replaced. opened

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -32,7 +33,7 @@ func waitThrough(t *testing.T, mode Mode, results []error) (notes []string, err 
 		Exists: func(context.Context) (bool, error) { return true, nil },
 		Note:   func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) },
 		Inbox: func(store storage.Store) (*app.Inbox, error) {
-			return app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+			return app.New(app.Options{Store: store, Clock: ports.SystemClock(), Expressions: jq.New(), Payloads: payload.New()})
 		},
 	})
 	if err != nil {
