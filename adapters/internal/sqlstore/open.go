@@ -57,8 +57,8 @@ type privateOffer = private.Offer[private.Store]
 
 var _ storage.Store = (*Store)(nil)
 
-// maxIdle is the number of idle connections that a store keeps open. Each takes memory and two or
-// three file descriptors.
+// maxIdle is the number of idle connections that a store keeps open. Each takes memory and up to
+// four file descriptors, one of which the C driver needs on Linux to sync the log.
 const maxIdle = 4
 
 // Open returns a store for the database file at path. It does not open the file yet, so most
