@@ -29,6 +29,8 @@ type consumeInput struct {
 	Workers      int     `json:"workers,omitempty" jsonschema:"how many jobs may be open at once"`
 	Backoff      []int64 `json:"backoff,omitempty" jsonschema:"seconds to wait after each failed attempt; the last one repeats"`
 	Drain        string  `json:"drain,omitempty" jsonschema:"how long jobs may go on at shutdown, such as 20s or 0"`
+	Timeout      string  `json:"timeout,omitempty" jsonschema:"abort a job after this time, such as 5m"`
+	DeleteAfter  string  `json:"delete_after,omitempty" jsonschema:"delete an item so long after its ack, such as 24h"`
 }
 
 // consumer validates the input, and converts it into the settings of a consumer.
@@ -53,6 +55,12 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 		}
 	}
 	if c.Lease, err = optionalDuration("lease", i.Lease); err != nil {
+		return c, err
+	}
+	if c.Timeout, err = optionalDuration("timeout", i.Timeout); err != nil {
+		return c, err
+	}
+	if c.DeleteAfter, err = optionalDuration("delete_after", i.DeleteAfter); err != nil {
 		return c, err
 	}
 	if i.Drain == "0" {

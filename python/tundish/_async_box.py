@@ -78,7 +78,7 @@ class AsyncBox:
         self, subscription: str, handler: Callable[[Delivery], Awaitable[object]], *, subscriber: str | None = None,
         queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
         max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
-        drain: Duration | None = None,
+        drain: Duration | None = None, timeout: Duration | None = None, delete_after: Duration | None = None,
     ) -> None:  # fmt: skip
         """Do as Box.consume, with a task for each item, until close or until this task is cancelled.
 
@@ -87,6 +87,7 @@ class AsyncBox:
         consumer = Consumer(
             self._core, subscriber, workers, backoff,
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
+            timeout=timeout, delete_after=delete_after,
         )  # fmt: skip
         tasks = Tasks(handler)
         tasks.context.run(_handling.set, (*_handling.get(), self._core))

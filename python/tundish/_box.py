@@ -93,7 +93,7 @@ class Box:
         self, subscription: str, handler: Callable[[Delivery], object], *, subscriber: str | None = None,
         queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
         max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
-        drain: Duration | None = None,
+        drain: Duration | None = None, timeout: Duration | None = None, delete_after: Duration | None = None,
     ) -> None:  # fmt: skip
         """Call handler for each item, in as many threads as workers, until close or Ctrl-C.
 
@@ -105,12 +105,17 @@ class Box:
         The lease (a minute) is renewed while handler runs. subscriber is by default the name that
         open was given, or "worker". Each filter needs a subscription of its own.
 
+        After timeout, which is rounded up to whole seconds, a handler's Delivery.cancelled is set. A
+        thread cannot be interrupted, so it keeps its item until it returns or raises. delete_after
+        deletes each item so long after its ack, unless another subscription still needs it.
+
         At the end, consume waits for the running handlers and stores their results. After drain
         (20 seconds) it sets their Delivery.cancelled. A second Ctrl-C abandons them.
         """
         consumer = Consumer(
             self._core, subscriber, workers, backoff,
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
+            timeout=timeout, delete_after=delete_after,
         )  # fmt: skip
         with Threads(handler, workers) as threads:
             _run(self._core, lambda _: consumer.run(threads))

@@ -22,7 +22,7 @@ class Delivery:
     """One attempt at an item. After a crash, a handler may get the same item again.
 
     payload is as in Mail. Times are in UTC, and attempt counts from 1. cancelled is set when the
-    handler should give up by raising: its lease is lost, or the time to drain is over.
+    handler should give up by raising: its lease is lost, or its timeout or the time to drain is over.
     """
 
     id: int

@@ -16,7 +16,7 @@ LONGEST = timedelta(days=36500)  # that the program takes
 def parameters(**params: Any) -> dict[str, Any]:
     """Leave out what was not given, and write times as the command line does."""
     given = {name: value for name, value in params.items() if value is not None or name == "payload"}
-    for name in given.keys() & {"at", "delay", "drain", "every", "expires", "lease"}:
+    for name in given.keys() & {"at", "delay", "delete_after", "drain", "every", "expires", "lease", "timeout"}:
         given[name] = _time_text(given[name])
     if given.get("delay") == "0":
         del given["delay"]

@@ -36,7 +36,8 @@ publish_many takes "queue" and up to 10000 "items", each with the other paramete
 publish. It stores all or none. subscribe takes "name" and the rules.
 
 consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
-workers, backoff and drain; see tundish docs how-to-workers. It sends the notification
+workers, backoff, drain, timeout and delete_after. They are explained in
+tundish docs how-to-workers. It sends the notification
 "handle" for each item, and renews the lease until you call finish with its "job". With
 "error", the item is retried; otherwise it is acked. The notification "abort" asks
 you to finish a job early. To stop, send notifications/cancelled with the call's id as

@@ -1,0 +1,72 @@
+"""The settings of a consumer that limit, delete and hold back its jobs."""
+
+from __future__ import annotations
+
+import asyncio
+import pathlib
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from conftest import Command, wait_until
+
+import tundish
+
+
+@contextmanager
+def working(path: pathlib.Path, handle: Callable[[tundish.Delivery], object], **settings: Any) -> Iterator[None]:
+    """Consume the queue jobs in a thread."""
+    with tundish.open(path) as box:
+        thread = threading.Thread(target=lambda: box.consume("work", handle, queue="jobs", **settings), daemon=True)
+        thread.start()
+        yield
+    thread.join()
+
+
+# Rules: PY-7.8
+def test_timeout_tells_a_thread_to_give_up(path: pathlib.Path) -> None:
+    def handle(delivery: tundish.Delivery) -> None:
+        box.close()  # the drain is far longer than the timeout
+        delivery.cancelled.wait(60)
+        raise TimeoutError
+
+    with tundish.open(path) as box:
+        box.publish("jobs", 1)
+        box.consume("work", handle, queue="jobs", max_attempts=1, timeout=0.1)
+        assert [letter.error for letter in box.dead_letters("work")] == ["timed out after 1s: TimeoutError"]
+
+
+# Rules: PY-7.8
+def test_timeout_cancels_a_task(path: pathlib.Path) -> None:
+    async def main() -> None:
+        async with tundish.open_async(path) as box:
+            job = await box.publish("jobs", 1)
+            worker = asyncio.create_task(
+                box.consume("work", lambda _: asyncio.sleep(600), queue="jobs", max_attempts=1, timeout="1s")
+            )
+            while (await box.job(job.id)).states.get("work") != "dead":
+                await asyncio.sleep(0.05)
+            assert "timed out after 1s" in str((await box.dead_letters("work"))[0].error)
+        await worker
+
+    asyncio.run(asyncio.wait_for(main(), 60))
+
+
+# Rules: PY-7.8
+def test_finished_jobs_are_deleted(path: pathlib.Path, command: Command) -> None:
+    long_ago = ("--now", "1000")
+    command("subscribe", "work", "--as", "worker", "--queue", "jobs", "--share", "one", "--consume", "on-ack")
+    for step in [("publish", "jobs", "1"), ("pull", "work", "--as", "worker"), ("ack", "1", "--as", "worker")]:
+        command(*long_ago, *step)
+    assert command("list", "jobs")
+    with working(path, print, delete_after=timedelta(days=1)):
+        wait_until(lambda: not command("list", "jobs"))
+
+
+@pytest.mark.parametrize("settings", [{"timeout": 0}, {"timeout": "soon"}, {"delete_after": -1}])
+def test_bad_setting_is_named(path: pathlib.Path, settings: dict[str, Any]) -> None:
+    with tundish.open(path) as box, pytest.raises(tundish.Invalid, match=next(iter(settings))):
+        box.consume("work", print, **settings)
