@@ -1,13 +1,66 @@
 package app
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"strings"
 
 	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 )
+
+// SetPaused pauses or resumes a subscription that leases its items (SUB-9). Once it is paused, no consumer, pull
+// or hook gets an item from it, in any process. Running jobs finish, and new items count as unread. The pause
+// lasts through restarts, but releases before 0.8.0 ignore it.
+//
+// If consumers use the name for several queues, the subscriptions of all those queues are included. It is no error
+// to pause or resume twice. A missing subscription gives code NotFound, and one without jobs gives code Invalid.
+func (in *Inbox) SetPaused(ctx context.Context, subscription string, paused bool) error {
+	if err := inbox.CheckSubscription(subscription); err != nil {
+		return err
+	}
+	change := txn.RemovePause
+	if paused {
+		change = txn.PutPause
+	}
+	err := in.store.Update(ctx, func(tx txn.Writer) error {
+		names, err := pausableSubscriptions(tx, subscription)
+		for i := 0; i < len(names) && err == nil; i++ {
+			err = change(tx, names[i])
+		}
+		return err
+	})
+	if err == nil && !paused {
+		in.notifier.announceAll()
+	}
+	return err
+}
+
+// pausableSubscriptions returns the subscriptions of the consumers with a name, or the reason why there is none.
+func pausableSubscriptions(r txn.Reader, name string) (names []string, _ error) {
+	subs, err := r.Subscriptions()
+	for _, sub := range subs {
+		if worker.CanPause(sub.Rules) && worker.MadeFor(name, sub.Name, sub.Rules.Queue) {
+			names = append(names, sub.Name)
+		}
+	}
+	if err != nil || len(names) > 0 {
+		return names, err
+	}
+
+	sub, err := requireSubscription(r, name)
+	if err := cmp.Or(err, checkUsable(sub)); err != nil {
+		return nil, err
+	}
+	reason, remedy := "does not lease its items", "use one with --share one and --consume on-ack"
+	if owner := inbox.MailboxOwner(sub.Rules.Queue); owner != "" {
+		reason, remedy = "reads a mailbox", "to stop wake-ups for an hour, run tundish pause 1h "+owner
+	}
+	return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the subscription %q cannot be paused, because it %s", name, reason), Remedy: remedy}
+}
 
 // dropOutdatedPause removes the pause of a subscription that stops leasing its items. It also does so for one that
 // begins to, because an earlier release leaves the pause behind when it deletes a subscription. old is the zero
