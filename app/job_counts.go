@@ -82,7 +82,10 @@ func (c *jobCounter) countAll(ctx context.Context) error {
 	}
 	c.counts.Done += done
 	c.counts.MoreDone = isBound
-	c.counts.Dead, err = parking.Count(c.reader, c.sub, c.now)
+	if c.counts.Dead, err = parking.Count(c.reader, c.sub, c.now); err != nil {
+		return err
+	}
+	c.counts.IsPaused, err = txn.IsPaused(c.reader, c.sub)
 	return err
 }
 

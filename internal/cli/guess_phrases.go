@@ -30,14 +30,14 @@ func subjects() []subject {
 			{createVerbs, "a queue needs no setup, and begins with its first item: tundish publish QUEUE JSON"},
 			{deleteVerbs, "tundish purge QUEUE deletes the items of a queue, and the queue with them"},
 			{renameVerbs, "a queue cannot be renamed; publish under the new name, and move each subscription with tundish subscribe NAME --as WHO --queue QUEUE"},
-			{pauseVerbs, "a queue cannot be paused, but its items wait while nobody pulls; tundish pause keeps mail from waking agents"},
+			{pauseVerbs, "a queue cannot be paused, but tundish pause --subscription NAME holds back its jobs, until you add --lift"},
 		}},
 		{"sub subs subscription subscriptions consumer consumers group groups", []meaning{
 			{listVerbs + " " + showVerbs, "tundish subscriptions lists the subscriptions, and tundish subscriptions NAME explains one"},
 			{createVerbs + " edit update", "tundish subscribe NAME --as WHO --queue QUEUE creates a subscription, or replaces its rules"},
 			{deleteVerbs, "tundish delete NAME deletes a subscription, and tundish unsubscribe NAME --as WHO removes one subscriber"},
 			{renameVerbs, "subscribe under the new name, run tundish seek NEW --as WHO --to subscription:OLD, and then tundish delete OLD"},
-			{pauseVerbs, "a subscription cannot be paused, but keeps its place while nobody pulls; tundish pause keeps mail from waking agents"},
+			{pauseVerbs, "tundish pause --subscription NAME holds back the jobs of a subscription, until you add --lift"},
 		}},
 		{"item items job jobs message messages msg", []meaning{
 			{listVerbs, "tundish list QUEUE shows the items of a queue, and tundish list --parked those that have failed"},

@@ -34,6 +34,7 @@ func (s *methodServer) methodTable() map[string]method {
 		"job":          typedMethod(s.job),
 		"cancel":       typedMethod(s.cancelJobs),
 		"unpark":       typedMethod(s.unpark),
+		"set_paused":   typedMethod(s.setPaused),
 
 		"list_scheduled": typedMethod(s.scheduledRows),
 		"unschedule":     typedMethod(s.unschedule),

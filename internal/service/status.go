@@ -37,7 +37,7 @@ type Finding struct {
 	Remedy string
 	About  string // one of the constants below, or empty
 	Weight Weight
-	// Subscription is set for AboutDeadLetters and AboutBacklog, and Lag for AboutBacklog.
+	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Lag for AboutBacklog.
 	Subscription app.SubscriptionStatus
 	Lag          app.Lag
 	// Queue or Agent is set if the finding concerns one.
@@ -79,6 +79,7 @@ const (
 	AboutFailover    = "failover"
 	AboutDeadLetters = "parked"
 	AboutBacklog     = "subscribers"
+	AboutPause       = "paused"
 	AboutSession     = "sessions"
 	AboutStop        = "stops"
 	AboutWaking      = "wake"
@@ -156,7 +157,9 @@ func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...F
 		status.addRuleError(sub)
 	}
 	for _, sub := range all.Subscriptions {
-		if !isBranchSubscription(sub) { // most of its unread items are for other branches
+		if sub.Paused {
+			status.addPause(sub)
+		} else if !isBranchSubscription(sub) { // most of its unread items are for other branches
 			status.addBacklogs(sub)
 		}
 	}

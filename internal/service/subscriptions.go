@@ -23,6 +23,7 @@ type SubscriptionInfo struct {
 	Age          int64       `json:"age"`
 	Leased       int64       `json:"leased"`
 	Parked       int64       `json:"parked"`
+	Paused       bool        `json:"paused,omitempty"`
 	Notes        []string    `json:"notes,omitempty"` // why items may not arrive
 }
 
@@ -38,7 +39,7 @@ func DescribeSubscriptions(all app.Overview, queue string) (infos []Subscription
 		}
 		info := SubscriptionInfo{
 			Subscription: sub.Subscription, Queue: sub.Queue, Subscribers: append([]app.Lag{}, sub.Subscribers...),
-			Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Notes: subscriptionNotes(sub, withItems),
+			Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Paused: sub.Paused, Notes: subscriptionNotes(sub, withItems),
 		}
 		if sub.Broken == "" {
 			info.Rules = sub.Rules
@@ -53,6 +54,9 @@ func subscriptionNotes(sub app.SubscriptionStatus, queuesWithItems []string) []s
 		return []string{"its rules cannot be used: " + sub.Broken}
 	}
 	notes := []string{emptyQueueNote(sub.Queue, queuesWithItems), idleRulesNote(sub.Rules, shellFlags)}
+	if sub.Paused {
+		notes = append(notes, "it is paused")
+	}
 	if len(sub.Subscribers) == 0 {
 		notes = append(notes, "it has no subscribers")
 	}

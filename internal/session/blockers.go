@@ -178,7 +178,7 @@ func unreadBy(all app.Overview) map[string][]inbox.Subscription {
 	unread := map[string][]inbox.Subscription{}
 	for _, sub := range all.Subscriptions {
 		for _, lag := range sub.Subscribers {
-			if lag.Unread > 0 && lag.NextAt != inbox.Suspended {
+			if lag.Unread > 0 && lag.NextAt != inbox.Suspended && !sub.Paused {
 				unread[lag.Subscriber] = append(unread[lag.Subscriber], inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules})
 			}
 		}

@@ -70,3 +70,22 @@ def test_finished_jobs_are_deleted(path: pathlib.Path, command: Command) -> None
 def test_bad_setting_is_named(path: pathlib.Path, settings: dict[str, Any]) -> None:
     with tundish.open(path) as box, pytest.raises(tundish.Invalid, match=next(iter(settings))):
         box.consume("work", print, **settings)
+
+
+# Rules: PY-7.9
+@pytest.mark.usefixtures("command")
+def test_paused_subscription_gives_out_nothing(path: pathlib.Path) -> None:
+    async def resume() -> None:
+        async with tundish.open_async(path) as box:
+            await box.set_paused("s", False)
+
+    with tundish.open(path, name="w") as box:
+        box.publish("q", 7)
+        box.set_paused("s", True)
+        assert list(box.pull("s")) == []
+        asyncio.run(resume())
+        assert [mail.payload for mail in box.pull("s")] == [7]
+        with pytest.raises(tundish.NotFound, match="missing"):
+            box.set_paused("missing", True)
+        with pytest.raises(tundish.Invalid, match="does not lease"):
+            box.set_paused("news", True)

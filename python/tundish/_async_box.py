@@ -99,6 +99,10 @@ class AsyncBox:
             self._consuming.discard(ended)
             ended.set_result(None)
 
+    async def set_paused(self, subscription: str, paused: bool) -> None:
+        """Do as Box.set_paused."""
+        await _await(self._core.call("set_paused", True, subscription=subscription, paused=paused))
+
     async def job(self, id: int) -> Job:
         """Do as Box.job."""
         return await _await(find_job(self._core, id=id))

@@ -120,6 +120,14 @@ class Box:
         with Threads(handler, workers) as threads:
             _run(self._core, lambda _: consumer.run(threads))
 
+    def set_paused(self, subscription: str, paused: bool) -> None:
+        """Pause or resume a subscription that leases its items, for all workers in all processes.
+
+        Running jobs finish, and the others wait. The pause lasts through restarts. If consume has used
+        the name for several queues, all of them are included.
+        """
+        _run(self._core, lambda core: core.call("set_paused", True, subscription=subscription, paused=paused))
+
     def job(self, id: int) -> Job:
         """Say what has become of an item. If it never existed, or retention has removed it, raise NotFound."""
         return _run(self._core, lambda core: find_job(core, id=id))

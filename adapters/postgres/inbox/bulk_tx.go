@@ -42,7 +42,7 @@ func (b bulkTx) Readers(queue string) (readers []inbox.QueueReader, err error) {
 	var sub subscriptionRow
 	var bound boundRow
 	bindings := map[string][]inbox.Binding{}
-	err = b.r.tx.Ask(db.Question{
+	err = b.r.askWithPauses(b.r.facts.isSnapshot, db.Question{
 		SQL: allBindings + " WHERE s.queue = $1 ORDER BY b.subscriber", Args: []any{queue}, Dest: bound.dest(),
 		Next: func() {
 			binding := bound.parse().Binding

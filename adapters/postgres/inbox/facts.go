@@ -28,6 +28,7 @@ type facts struct {
 
 	pauses        map[string]inbox.State // see [Reader.knownPauses]
 	hasUnreadJobs bool                   // one of the bindings that were read last has some
+	isSnapshot    bool                   // the transaction only reads
 
 	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
 	hasFunctions bool // the functions of package unversioned are known to exist

@@ -47,6 +47,7 @@ func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error
 	p.Ahead = func() []db.Question { return prefetch.repeatLookup(previous) }
 	err = d.View(ctx, p, func(t *db.Tx) error {
 		r := prefetch.reader(t)
+		r.facts.isSnapshot = true
 		err := fn(r)
 		lookup = r.facts.lastLookup
 		return err

@@ -18,9 +18,10 @@ import (
 // Pause returns the command tundish pause.
 func Pause(env *cli.Env) *cobra.Command {
 	var lift bool
+	var subscription string
 	cmd := &cobra.Command{
-		Use:   "pause [DURATION | --lift] [NAME]",
-		Short: "Stop wake-ups for some time",
+		Use:   "pause [DURATION | --lift] [NAME | --subscription NAME]",
+		Short: "Stop wake-ups for some time, or hold back jobs",
 		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d. The pause
 starts at once. It applies to all your sessions on this machine, or only to those
 whose name or role is NAME, including sessions that you start later.
@@ -29,8 +30,12 @@ Mail still comes with prompts and tool calls, but does not keep a turn going.
 When the pause ends or is lifted, waiting mail wakes its session. A new pause can
 extend an earlier one, but never shortens it.
 
+With --subscription, pause a subscription of jobs instead, on all machines. No
+worker, pull or hook gets a job from it until you run the same command with --lift.
+Running jobs finish, and new ones wait. Releases before 0.8.0 ignore this pause.
+
 Without arguments, list the pauses.`,
-		Example: "  tundish pause 1h\n  tundish pause 30m app.claude\n  tundish pause --lift",
+		Example: "  tundish pause 1h\n  tundish pause 30m app.claude\n  tundish pause --lift\n  tundish pause --subscription shipping",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if lift {
 				return cli.Operands("[NAME]")(cmd, args)
@@ -46,6 +51,8 @@ Without arguments, list the pauses.`,
 			switch {
 			case len(args) > 0 && args[len(args)-1] == "":
 				return cli.Usage("leave it out, or give a value", "an argument is empty")
+			case cmd.Flags().Changed("subscription"):
+				return pauseSubscription(cmd.Context(), env, subscription, !lift, args)
 			case lift:
 				return liftPause(cmd.Context(), env, operands[0])
 			case len(args) == 2 && !startsWithDigit(args[0]) && startsWithDigit(args[1]): // NAME DURATION
@@ -53,15 +60,17 @@ Without arguments, list the pauses.`,
 			case len(args) > 0:
 				return beginPause(cmd.Context(), env, operands[0], operands[1])
 			}
+			mayHoldJobs := notePausedSubscriptions(cmd.Context(), env)
 			pauses := env.Sessions().Pauses(time.Now())
-			if len(pauses) == 0 {
+			if len(pauses) == 0 && !mayHoldJobs {
 				env.Note("nothing is paused; to stop wake-ups for an hour, run %s", env.CommandLine("pause", "1h"))
 			}
 			printPauses(env, pauses)
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&lift, "lift", false, "end the pause of NAME, or every pause")
+	cmd.Flags().BoolVar(&lift, "lift", false, "end the pause of NAME, or those of all sessions")
+	cmd.Flags().StringVar(&subscription, "subscription", "", "give out no jobs of the subscription `NAME` until --lift")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object for each pause")
 	return cmd
 }
@@ -101,8 +110,9 @@ func liftPause(ctx context.Context, env *cli.Env, name string) error {
 	for _, pause := range lifted {
 		env.Note("the pause of %s is lifted", cmp.Or(pause.Agent, "all sessions"))
 	}
+	mayHoldJobs := notePausedSubscriptions(ctx, env)
 	switch {
-	case len(lifted) > 0:
+	case len(lifted) > 0, name == "" && mayHoldJobs:
 	case name == "":
 		env.Note("nothing is paused")
 	default:

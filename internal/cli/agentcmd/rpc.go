@@ -19,8 +19,8 @@ writes JSON-RPC 2.0 requests to its standard input, one per line. Each response 
 on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
-consume, finish, job, cancel, dead_letters, unpark, list_scheduled, unschedule, agents
-and version.
+consume, finish, job, cancel, dead_letters, unpark, set_paused, list_scheduled,
+unschedule, agents and version.
 
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
@@ -46,6 +46,7 @@ finish also takes "park": true, or a duration as "retry_after". dead_letters tak
 "subscription" and "limit"; unpark takes "subscription", and "ids" or "all". job takes
 "id", or "queue" and "key", and returns the item with its "states". cancel takes "queue"
 and "key", deletes the jobs that have yet to run, and returns "cancelled" and "too_late".
+set_paused takes "subscription" and "paused", and acts like tundish pause --subscription.
 
 WHO is the subscriber or sender of calls without "as". Without --as, that is
 TUNDISH_AS, the session of the agent that runs the program, or else your login name.

@@ -86,6 +86,7 @@ type subscriptionOverview struct {
 	Leases       []leaseHolder `json:"leases"`                 // at most 1,000; Leased is the total
 	ParkedItems  []parkedItem  `json:"parked_items,omitempty"` // the first 100; Parked is the total
 	Broken       string        `json:"broken,omitempty"`
+	Paused       bool          `json:"paused,omitempty"`
 }
 
 type leaseHolder struct {
@@ -117,7 +118,7 @@ type queueOverview struct {
 func overviewOf(sub app.SubscriptionStatus, now int64) subscriptionOverview {
 	all := subscriptionOverview{
 		Kind: "subscription", Subscription: sub.Subscription, Queue: sub.Queue, Share: string(sub.Share),
-		Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Broken: sub.Broken,
+		Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Broken: sub.Broken, Paused: sub.Paused,
 		Subscribers: append([]app.Lag{}, sub.Subscribers...), Leases: []leaseHolder{},
 	}
 	for _, l := range sub.Leases {

@@ -12,6 +12,9 @@ import (
 // knows the time zone.
 func (f Facts) explain(d Delivery) string {
 	text := f.explainState(d)
+	if f.IsPaused && (d.State == Waiting || d.State == Retrying) {
+		text += " The subscription is paused."
+	}
 	if f.Filter.IsUntried {
 		text += " There was no time to try the filter on it."
 	}

@@ -39,6 +39,7 @@ type Facts struct {
 	Lease        *inbox.Lease // nil if there is none
 	LastError    string       // of the last attempt that gave a reason
 	Filter       FilterOutcome
+	IsPaused     bool // the subscription is
 	Now          int64
 }
 

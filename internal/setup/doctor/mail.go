@@ -135,6 +135,9 @@ func (d *diagnosis) addStatusFinding(n service.Finding) {
 
 // backlogRemedy returns the remedy for a subscriber that leaves its items unread.
 func (d *diagnosis) backlogRemedy(sub app.SubscriptionStatus, subscriber string) string {
+	if sub.Paused {
+		return "run " + d.commandLine(service.ResumeCommand(sub.Subscription)...)
+	}
 	if inbox.MailboxOwner(sub.Queue) == subscriber { // unsubscribing would lose messages
 		return "let it pull; to look at them, run " + d.commandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
 	}
