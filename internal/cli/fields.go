@@ -76,3 +76,8 @@ const maxExcerptBytes = 1000
 func Excerpt(text string) string {
 	return domain.Escape(strings.NewReplacer("\n", " ", "\t", " ").Replace(domain.Truncate(text, maxExcerptBytes)))
 }
+
+// PayloadExcerpt is Excerpt for a payload. A string appears as its text (ASK-3.3).
+func PayloadExcerpt(payload []byte) string {
+	return Excerpt(humanize.PayloadText(payload, maxExcerptBytes))
+}

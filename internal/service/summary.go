@@ -38,7 +38,7 @@ func subjectFields() []string {
 }
 
 // Summary describes a payload in one line. It uses the payload's title or text, or else the webhook
-// event, or else the beginning of the JSON.
+// event, or else the beginning of the payload.
 func Summary(payload []byte) string {
 	line := ""
 	if len(payload) < 64<<10 {
@@ -48,7 +48,7 @@ func Summary(payload []byte) string {
 		}
 	}
 	if line == "" {
-		line = string(payload[:min(len(payload), 2*MaxSummary)])
+		line = humanize.Payload(payload)
 	}
 	return humanize.OneLine(line, MaxSummary)
 }

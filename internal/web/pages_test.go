@@ -49,7 +49,7 @@ func TestPagesMatchTheirGoldenFiles(t *testing.T) {
 // Rules: WEB-1.1
 func TestRowSummarizesItsItem(t *testing.T) {
 	for payload, want := range map[string]string{
-		`{"title":"lint\nfails","action":"x"}`: "lint fails", `[1,2]`: "[1,2]", `{"name":7,"n":1}`: `{"name":7,"n":1}`, `"plain"`: `"plain"`,
+		`{"title":"lint\nfails","action":"x"}`: "lint fails", `[1,2]`: "[1,2]", `{"name":7,"n":1}`: `{"name":7,"n":1}`, `"plain"`: "plain",
 		`{"action":"opened","issue":{"id":1,"title":"Spelling error"},"repository":{"name":"app"}}`:             "issue opened: Spelling error",
 		`{"action":"completed","workflow_run":{"name":"CI","display_title":"Fix it","conclusion":"timed_out"}}`: "workflow run completed timed out: Fix it",
 		`{"ref":"refs/heads/main","head_commit":{"message":"Use a lock"}}`:                                      "head commit: Use a lock",

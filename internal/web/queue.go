@@ -221,9 +221,12 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 	return all
 }
 
-// formatPayload returns a payload as indented JSON where possible. cut reports that it is longer
-// than maxPayload, and that text is only its beginning.
+// formatPayload returns a string as its text, and other payloads as indented JSON where possible. cut reports that it is
+// longer than maxPayload, and that text is only its beginning.
 func formatPayload(payload []byte) (text string, cut bool) {
+	if text, _ := humanize.StringOf(payload, maxPayload); strings.TrimSpace(text) != "" {
+		return text, len(payload) > maxPayload
+	}
 	if len(payload) > maxPayload {
 		return strings.ToValidUTF8(string(payload[:maxPayload]), ""), true
 	}

@@ -158,7 +158,7 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 		if d.Error != "" {
 			notes = append(notes, "error: "+cli.Excerpt(d.Error))
 		}
-		payload := cli.Excerpt(string(job.Payload[:min(len(job.Payload), maxPendingBytes/maxPendingItems)]))
+		payload := cli.PayloadExcerpt(job.Payload)
 		t.rows = append(t.rows, []string{number(job.ID), published, d.Subscription, stateWord(d.State), d.Owner, key, payload})
 		t.notes = append(t.notes, notes)
 		if !slices.Contains(t.subscriptions, d.Subscription) {

@@ -54,7 +54,7 @@ func printTrials(env *cli.Env, done service.Rehearsal) {
 		}
 		output, notes := cli.Excerpt(trial.Text), []string(nil)
 		if trial.Text == "" {
-			output = "nothing for " + cli.Excerpt(string(trial.Payload))
+			output = "nothing for " + cli.PayloadExcerpt(trial.Payload)
 		}
 		if trial.Error != "" {
 			notes = []string{"error: " + domain.Escape(trial.Error)}
