@@ -43,7 +43,7 @@ func subjects() []subject {
 			{listVerbs, "tundish list QUEUE shows the items of a queue, and tundish list --parked those that have failed"},
 			{showVerbs, "tundish show ID explains an item, and tundish list QUEUE shows all those of a queue"},
 			{createVerbs, "tundish publish QUEUE JSON stores an item"},
-			{deleteVerbs, "tundish ack ID --as WHO keeps a job from running, tundish unschedule NUMBER cancels a scheduled item, and tundish purge QUEUE deletes items"},
+			{deleteVerbs, "tundish cancel ID removes an unfinished job, tundish unschedule NUMBER cancels a scheduled item, and tundish purge QUEUE deletes items"},
 			{retryVerbs, "tundish unpark ID --subscription NAME retries a dead letter"},
 		}},
 		{"prompt prompts", []meaning{
@@ -54,7 +54,7 @@ func subjects() []subject {
 		}},
 		{"dlq dead parked failed failures deadletters dead-letters", []meaning{
 			{retryVerbs, "tundish unpark --all --subscription NAME retries the dead letters"},
-			{deleteVerbs, "tundish ack ID --as WHO gives up on a dead letter"},
+			{deleteVerbs, "tundish cancel ID removes a dead letter"},
 			{listVerbs + " " + showVerbs, "tundish list --parked shows the items that have failed on every attempt"},
 		}},
 	}

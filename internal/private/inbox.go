@@ -37,6 +37,9 @@ type Inbox[StateChange, Job any] interface {
 	// ReportIfFinished updates the [progress.Ledger] of a subscription that has no open job. isNew says that this
 	// call has added a report. It takes no lock unless a job has ended since the last update (JOB-6).
 	ReportIfFinished(ctx context.Context, subscription string) (isNew bool, err error)
+	// CancelJobs removes unfinished jobs in one transaction, unless approve returns an error. It calls approve on a
+	// snapshot, and again under the write lock (JOB-7).
+	CancelJobs(ctx context.Context, items []int64, approve func([]progress.Target) error) ([]progress.Target, error)
 
 	// CreateSubscription creates a subscription and binds the subscriber, unless the name is in use. Like Consume,
 	// it logs a warning if the new subscription gets items that another has finished (WORK-1.1).

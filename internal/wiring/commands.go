@@ -56,6 +56,7 @@ func mailCommands() []cli.Group {
 			{Name: "nack", New: inboxcmd.Nack},
 			{Name: "extend", New: inboxcmd.Extend},
 			{Name: "unpark", New: inboxcmd.Unpark},
+			{Name: "cancel", New: inboxcmd.Cancel},
 		}},
 		{Title: "Integrate", Commands: []cli.Command{
 			{Name: "wake", New: inboxcmd.Wake},

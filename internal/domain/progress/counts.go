@@ -1,5 +1,5 @@
 // Package progress holds the pure rules about a queue of jobs as a whole: how far it has got ([Counts]), when the
-// user is told of its end ([Ledger]), and which jobs can be cancelled (JOB-5, JOB-6).
+// user is told of its end ([Ledger]), and which jobs can be cancelled (JOB-5 to JOB-7).
 package progress
 
 import (

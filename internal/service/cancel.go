@@ -1,0 +1,51 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/domain/progress"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// Consent says how far the user has agreed to a cancel.
+type Consent uint8
+
+// The values of Consent.
+const (
+	NoConsent     Consent = iota // the user must be asked in any case
+	UnlessInDoubt                // the user has named the jobs, but may have overlooked something
+	FullConsent
+)
+
+// UnconfirmedError says that nothing was cancelled, because the user must be asked first (JOB-7.3).
+type UnconfirmedError struct {
+	Jobs   []progress.Target
+	Doubts []string // not escaped
+}
+
+func (e *UnconfirmedError) Error() string { return strings.Join(e.Doubts, "; ") }
+
+// CancelJobs removes unfinished jobs, either all of them or none, and returns them by id (JOB-7).
+func CancelJobs(ctx context.Context, in *app.Inbox, items []int64, consent Consent) ([]progress.Target, error) {
+	return private.InboxOf(in).CancelJobs(ctx, items, func(jobs []progress.Target) error {
+		var doubts []string
+		for _, job := range jobs {
+			doubts = append(doubts, job.Doubts()...)
+		}
+		if consent == NoConsent || consent == UnlessInDoubt && len(doubts) > 0 {
+			return &UnconfirmedError{Jobs: jobs, Doubts: doubts}
+		}
+		return nil
+	})
+}
+
+// CancelNotes returns what the user should know about cancelling a job.
+func CancelNotes(job progress.Target) (notes []string) {
+	for _, holder := range job.Holders() {
+		notes = append(notes, fmt.Sprintf("%s has begun job %d, and may take a while to stop; its changes are not undone", holder, job.Number))
+	}
+	return notes
+}
