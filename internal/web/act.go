@@ -63,7 +63,7 @@ func (q confirmation) Error() string { return q.Text }
 func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	action := r.PathValue("action")
 	perform, known := map[string]func(context.Context, form) error{
-		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "undo": s.undo, "nack": s.nack, "unpark": s.unpark,
+		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "undo": s.undo, "nack": s.nack, "unpark": s.unpark, "cancel": s.cancel,
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume, "aside": s.setAside(true), "relist": s.setAside(false),
 	}[action]
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)

@@ -237,6 +237,7 @@ type queueRow struct {
 	service.Queue
 	Marks   []readerMark // the reader that is furthest behind comes first
 	Backlog int64        // that reader's unread items, or all items if there is no reader
+	Bars    []jobBar     // for the subscriptions that lease
 }
 
 // readerMark is the position of a subscriber in a queue.

@@ -19,7 +19,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 		"closed": "Sent, but that session is closed. The next one of its name gets your message.",
 		"nack":   "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
 		"dismiss": "The prompt was deleted.", "park": "The workspace is parked.", "resume": "The workspace is not parked any more.",
-		"aside": "Set aside until it changes.", "relist": "It is listed again.",
+		"aside": "Set aside until it changes.", "relist": "It is listed again.", "cancel": "The job was cancelled.",
 	}[action]
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {

@@ -64,7 +64,10 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	name := cmp.Or(inbox.FitName(data.Name, inbox.MaxNameBytes), "NAME")
 	data.Subscribe, data.Purge = s.Command("subscribe", name, "--as", "WHO", "--queue", data.Name), s.Command("purge", data.Name)
 	if at := slices.IndexFunc(state.Rows, func(q queueRow) bool { return q.QueueStatus.Queue == data.Name }); at >= 0 {
-		data.Row, data.Known = state.Rows[at], true
+		data.Known = true
+		if data.Row, err = s.withJobBars(r.Context(), state.Overview, state.Rows[at]); err != nil {
+			return err
+		}
 	}
 	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
 	data.Items, data.Seen = found.Items, found.Seen

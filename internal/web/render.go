@@ -156,6 +156,12 @@ func (b button) As(action, label string) button {
 	return b
 }
 
+// Then returns a copy of the button that leads to another page.
+func (b button) Then(back string) button {
+	b.Back = back
+	return b
+}
+
 func toInt64(n any) int64 {
 	if n, ok := n.(int); ok {
 		return int64(n)
@@ -208,6 +214,7 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()
 		},
+		"canCancel": canCancel,
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}
 			for i := 0; i+1 < len(pairs); i += 2 {

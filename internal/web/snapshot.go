@@ -183,6 +183,9 @@ func (s *server) buildSnapshot(ctx context.Context, status service.Status) (_ *s
 	if state.Sessions, err = s.readSessions(ctx, &state.Status); err != nil {
 		return nil, err
 	}
+	if err := s.addJobBars(ctx, state.Overview, state.Rows[:min(len(state.Rows), maxRows)]); err != nil {
+		return nil, err
+	}
 	state.Dead, err = s.deadLetters(ctx, state)
 	return state, err
 }

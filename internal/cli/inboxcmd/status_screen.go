@@ -39,6 +39,7 @@ type screen struct {
 	size      cli.Size
 	now       time.Time
 	all       bool
+	jobs      cli.Section
 	lastWords map[string]rules.LastWords // by agent
 	isLooking bool                       // a look at the branches of closed sessions has just been started
 }
@@ -51,6 +52,9 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 		return "", err
 	}
 	view := screen{Status: status, env: env, size: env.ScreenSize(), now: env.Clock.Now().Local(), all: all}
+	if view.jobs, err = readJobsSection(ctx, env, s, status.Overview, all); err != nil {
+		return "", err
+	}
 	view.isLooking = env.StartLook(ctx)
 	if !env.IsInAgent() { // an agent's commands can have a terminal too
 		view.lastWords = s.LastWords(status.Agents)
@@ -69,12 +73,12 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 	return cmp.Or(strings.Join(parts, "\n"), NoMailText(env)), err
 }
 
-// fitted returns what needs the user, the work, and the workers and queues that the user has made. If
+// fitted returns what needs the user, the work, and the jobs, workers and queues that the user has made. If
 // that is too much for the screen, older last words give way first, then the plain stops, and then long messages.
 // The entries are shortened further, the last first, only to keep an agent or its words, and lose their commands only
 // to keep an open agent (SEE-1.12).
 func (s screen) fitted() string {
-	sections := []cli.Section{{}, s.workSection(true), s.findingsSection("WAITING MAIL", s.WaitingMail, gists)}
+	sections := []cli.Section{{}, s.workSection(true), s.findingsSection("WAITING MAIL", s.WaitingMail, gists), s.jobs}
 	if !s.all {
 		person := personName(s.env)
 		workers := slices.DeleteFunc(slices.Clone(s.Agents), func(a service.Agent) bool {

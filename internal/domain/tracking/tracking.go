@@ -47,6 +47,7 @@ type Facts struct {
 type Delivery struct {
 	Subscription string   `json:"subscription"`
 	State        State    `json:"state"`
+	IsJob        bool     `json:"-"`               // the subscription leases its items
 	Owner        string   `json:"owner,omitempty"` // who has acked it, or had its last lease
 	At           int64    `json:"at,omitempty"`    // when it was acked, leased, given back or parked
 	Until        int64    `json:"until,omitempty"` // when its lease or the delay of its retry ends
@@ -133,6 +134,7 @@ func (f Facts) Delivery() Delivery {
 			d.Until = l.Until
 		}
 	}
+	d.IsJob = GrantsLeases(f.Subscription.Rules)
 	switch d.State {
 	case Done:
 		d.Owner, d.At, d.Note = f.Ack.Owner, f.Ack.At, f.Ack.Note
