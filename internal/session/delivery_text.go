@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -30,6 +31,7 @@ type deliveryText struct {
 
 	items   []inbox.Item  // of each try of the pull
 	batches []inbox.Batch // of the last
+	begun   []jobs.ID     // the jobs that had a lease before the pull
 }
 
 // leadBytes returns the most bytes that render puts before the items.
@@ -66,8 +68,9 @@ func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxB
 	if !errors.Is(err, errHasJobs) {
 		return pulled, err
 	}
+	l.items, l.hasData = nil, false // the next try may leave the jobs out
 	err = l.records.EditWorker(ctx, l.session, func(worker jobs.Worker) (_ jobs.Worker, err error) {
-		pulled, err = l.pullWithin(private.WithAllowance(ctx, worker.AllowanceFor), in, p, maxBytes, out, form)
+		pulled, err = l.pullWithin(private.WithAllowance(ctx, l.allowanceOf(worker)), in, p, maxBytes, out, form)
 		if pulled.Delivered > 0 {
 			for _, batch := range l.batches {
 				worker = worker.Take(batch.Leases)
@@ -76,6 +79,18 @@ func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxB
 		return worker, err
 	})
 	return pulled, err
+}
+
+// allowanceOf returns the allowance of the pull that leases jobs. Only that pull reads the pauses, so that they cost
+// an idle hook nothing (JOB-1.5).
+func (l *deliveryText) allowanceOf(worker jobs.Worker) private.AllowanceFunc {
+	isPaused := !l.records.Pauses().EndFor(l.session, time.Now()).IsZero()
+	return func(sub inbox.Subscription, now int64) jobs.Allowance {
+		allowance := worker.AllowanceFor(sub, now)
+		allowance.IsFull = allowance.IsFull || isPaused
+		allowance.NoteRetry = func(ended inbox.Lease) { l.begun = append(l.begun, jobs.IDOf(ended)) }
+		return allowance
+	}
 }
 
 func hasJobs(batch inbox.Batch) bool { return len(batch.Leases) > 0 }
@@ -185,10 +200,7 @@ func (l *deliveryText) origin(tracker turns.Tracker) (highest stops.Origin) {
 // render returns the output for a plan, or "" if there is none. The first line tells the agent what
 // kind of text follows (HOOK-6).
 func (l *deliveryText) render(plan inbox.Plan) string {
-	text := rules.HookOutput(plan, l.program)
-	if l.isBrief {
-		text = rules.BriefHookOutput(plan, l.program)
-	}
+	text := rules.HookOutput(plan, l.program, l.isBrief, l.begun)
 	if text == "" {
 		return ""
 	}

@@ -95,7 +95,7 @@ func (w Worker) Review(claims []Claim, state State, now int64) (_ Worker, change
 
 	renewed := renewals(renewable, now)
 	for _, lease := range renewed {
-		w.Held[slices.IndexFunc(w.Held, func(job Job) bool { return job.ID == idOf(lease) })].Until = lease.Until
+		w.Held[slices.IndexFunc(w.Held, func(job Job) bool { return job.ID == IDOf(lease) })].Until = lease.Until
 	}
 	if len(w.Held) == 0 {
 		w.Awaited, w.AwaitsUntil = 0, 0

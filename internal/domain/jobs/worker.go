@@ -43,7 +43,8 @@ type ID struct {
 	Item         int64  `json:"item"`
 }
 
-func idOf(lease inbox.Lease) ID { return ID{Subscription: lease.Subscription, Item: lease.Item} }
+// IDOf returns the job that a lease is on.
+func IDOf(lease inbox.Lease) ID { return ID{Subscription: lease.Subscription, Item: lease.Item} }
 
 // Job is an item that is leased to a session.
 type Job struct {
@@ -91,6 +92,9 @@ type Allowance struct {
 	IsFull   bool    // it gets none
 	Limit    int64   // the most that it gets; 0 leaves that to the rules
 	Declined []int64 // the items that it does not get
+
+	// NoteRetry, if set, gets the ended lease of each job that the pull may hand out again (JOB-4.2).
+	NoteRetry func(inbox.Lease)
 }
 
 // AllowanceFor returns what the worker may get from a subscription of jobs (JOB-1.1, JOB-3.5).
@@ -135,7 +139,7 @@ func (w Worker) countHeld(subscription string) (count int64) {
 // Take returns the worker with the leases that a hook or a wake-up has given it.
 func (w Worker) Take(leases []inbox.Lease) Worker {
 	for _, lease := range leases {
-		id := idOf(lease)
+		id := IDOf(lease)
 		w.Held = slices.DeleteFunc(slices.Clone(w.Held), func(job Job) bool { return job.ID == id })
 		w.Gone = slices.DeleteFunc(slices.Clone(w.Gone), func(gone GoneJob) bool { return gone.ID == id })
 		w.Held = append(w.Held, Job{
@@ -179,10 +183,10 @@ func (w Worker) AwaitReminder(dueAt, now int64) (_ Worker, isWork bool) {
 	return w, false
 }
 
-// AfterUser returns the worker after its user has written to the agent. It gets jobs again, and goes on
-// with those that it holds (JOB-3.4).
+// AfterUser returns the worker after its user has written to the agent. It gets jobs again, even those that it has
+// declined, since it may have lacked permission. It goes on with those that it holds (JOB-3.4, JOB-3.5).
 func (w Worker) AfterUser() Worker {
-	w.Failures, w.Uncounted, w.BarredAt, w.Awaited = 0, nil, 0, 0
+	w.Failures, w.Uncounted, w.Declined, w.BarredAt, w.Awaited = 0, nil, nil, 0, 0
 	return w.AfterSequel()
 }
 

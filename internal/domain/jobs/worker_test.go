@@ -78,7 +78,7 @@ func TestRemindersCountForAnHourInAll(t *testing.T) {
 func TestAnAgentIsToldOnceWhatHasBecomeOfItsJobs(t *testing.T) {
 	const flags = " --as ann --subscription work"
 	finish := func(id string) string {
-		return "When it is done: t ack " + id + flags + "\nIf you cannot or may not do it: t nack " + id + flags + " --reason '…'\n"
+		return "When it is done, say what came of it: t ack " + id + flags + " --note '…'\nIf you cannot or may not do it: t nack " + id + flags + " --reason '…'\n"
 	}
 	one := holding(granted(1, 1))
 	var many Worker
@@ -98,7 +98,7 @@ func TestAnAgentIsToldOnceWhatHasBecomeOfItsJobs(t *testing.T) {
 		"a nack":                   {Worker{}.withGone(one.Held[0], true), InTurn, "After a nack, you no longer hold job 1 of work. Leave that work to others.\n"},
 		"the third":                {Worker{BarredAt: 1}.withGone(one.Held[0], true), InTurn, "After a nack, you no longer hold job 1 of work. Leave that work to others.\nToo many"},
 		"which continues no turn":  {Worker{}.withGone(one.Held[0], true), AtTurnEnd, ""},
-		"a loss does":              {Worker{}.withGone(one.Held[0], false), AtTurnEnd, "You no longer hold job 1 of work, which may have gone"},
+		"a loss does":              {Worker{}.withGone(one.Held[0], false), AtTurnEnd, "You no longer hold job 1 of work, which may have been cancelled or given"},
 		"of many jobs":             {many, InTurn, "You no longer hold jobs 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 and 2 more of work, which"},
 		"a lost job has come back": {Worker{}.withGone(one.Held[0], false).Take([]inbox.Lease{granted(1, 2)}), InTurn, ""},
 	} {
@@ -113,5 +113,15 @@ func TestAnAgentIsToldOnceWhatHasBecomeOfItsJobs(t *testing.T) {
 	meanwhile := many.Take([]inbox.Lease{granted(20, 1)}).withStage(InHand, NeedsNudge).withGone(Job{ID: ID{"work", 21}}, false)
 	if after := meanwhile.AfterNote(many); !after.Has(NeedsNudge) || len(after.Gone) != 1 {
 		t.Errorf("what has happened since the note counts as told: %+v", after)
+	}
+}
+
+// Rules: JOB-4.2
+func TestAdviceNamesTheJobsThatMayHaveBegun(t *testing.T) {
+	batch := inbox.Batch{Subscription: inbox.Subscription{Name: "work"}, Leases: []inbox.Lease{
+		{Subscription: "work", Item: 1, Attempts: 2}, {Subscription: "work", Item: 2, Attempts: 1}, {Subscription: "work", Item: 3, Attempts: 1},
+	}}
+	if got := Advice(batch, "t", false, []ID{{"work", 2}, {"other", 3}}); !strings.Contains(got, "Work on jobs 1, 2 of work may have begun") {
+		t.Error(got)
 	}
 }

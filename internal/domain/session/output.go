@@ -11,12 +11,8 @@ import (
 // HookOutput returns the text that a hook prints for a plan. It is the output of a pull without the
 // status lines that are of no use to an agent (HOOK-5.2), and with a line before each batch that needs
 // acks (HOOK-8). program is how that line's command begins. If it is empty, there is no such line.
-func HookOutput(plan inbox.Plan, program string) string { return hookOutput(plan, program, false) }
-
-// BriefHookOutput is like HookOutput, with shorter advice on jobs.
-func BriefHookOutput(plan inbox.Plan, program string) string { return hookOutput(plan, program, true) }
-
-func hookOutput(plan inbox.Plan, program string, isBrief bool) string {
+// isBrief and begun are for [jobs.Advice].
+func HookOutput(plan inbox.Plan, program string, isBrief bool, begun []jobs.ID) string {
 	var out strings.Builder
 	for _, batch := range plan.Batches {
 		if !batch.Printed {
@@ -26,7 +22,7 @@ func hookOutput(plan inbox.Plan, program string, isBrief bool) string {
 			out.WriteString(batch.Status.String() + "\n")
 		}
 		if program != "" {
-			out.WriteString(ackAdvice(batch, program, isBrief))
+			out.WriteString(ackAdvice(batch, program, isBrief, begun))
 		}
 		for _, text := range batch.Texts {
 			out.WriteString(text + "\n")
@@ -47,13 +43,13 @@ func needsStatusLine(batch inbox.Batch) bool {
 
 // ackAdvice returns the text that tells an agent how to ack the items of a batch, or "" if they need
 // no ack. It stands before the items, where it cannot be taken for a part of one.
-func ackAdvice(batch inbox.Batch, program string, isBrief bool) string {
+func ackAdvice(batch inbox.Batch, program string, isBrief bool, begun []jobs.ID) string {
 	rules := batch.Subscription.Rules
 	if rules.Consume != inbox.OnAck || len(batch.Items) == 0 {
 		return ""
 	}
 	if jobs.AreLeased(batch.Subscription) {
-		return jobs.Advice(batch, program, isBrief)
+		return jobs.Advice(batch, program, isBrief, begun)
 	}
 	item, id := "an item below", "ID"
 	if len(batch.Items) == 1 {

@@ -51,7 +51,7 @@ func (f Facts) explainState(d Delivery) string {
 func explainRetry(d Delivery, attempt string) string {
 	switch {
 	case d.Attempts == 0:
-		return "It was unparked, and waits for the next pull."
+		return "It waits for the next pull, with all of its attempts left."
 	case d.Owner != "":
 		return "The lease of " + d.Owner + " ended without an ack, in attempt " + attempt + "."
 	}
