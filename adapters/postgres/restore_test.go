@@ -17,8 +17,10 @@ import (
 func TestARunningWorkerOutlastsTheLossOfItsFunctions(t *testing.T) {
 	const functions = "ROUTINE S.opening_2, S.share_commit, S.publish_items_3, S.take_turn_3, S.next_heads, S.leases_on, S.put_leases, S.put_acks"
 	for name, loss := range map[string]string{
-		"dropped": "DROP " + functions,
-		"revoked": "REVOKE EXECUTE ON " + functions + " FROM PUBLIC",
+		"dropped":  "DROP " + functions,
+		"of 0.7.0": "DROP ROUTINE S.share_commit, S.facts_2, S.bindings_2",
+		"no table": "DROP TABLE S.request",
+		"revoked":  "REVOKE EXECUTE ON " + functions + " FROM PUBLIC",
 	} {
 		t.Run(name, func(t *testing.T) {
 			owner := direct(t).(place)

@@ -157,6 +157,9 @@ func (db *DB) openingSQL(ctx context.Context, p Purpose, fast bool) string {
 	if p.Writes {
 		begin, idle, wait = "BEGIN ISOLATION LEVEL READ COMMITTED", writerIdleTimeout, lockTimeoutFor(ctx)
 	}
+	if fast && p.Facts == unversioned.ReadFacts {
+		p.Facts = unversioned.ReadNewestFacts
+	}
 	arguments := fmt.Sprintf("%s, %d, %d, %s, %s",
 		Quote(db.Quoted()+", pg_temp"), idle.Milliseconds(), wait.Milliseconds(), db.lockName(p.Shared), db.lockName(p.Lock))
 	return begin + "; SELECT *" + db.checkSQL(p) + " FROM " + db.openingCall(arguments, fast) + "; " + p.Facts

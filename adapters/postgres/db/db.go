@@ -35,7 +35,7 @@ type DB struct {
 	distant         atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
 	wasSurveyed     atomic.Bool  // warnIfUnprepared has had its answer
 	behindPooler    atomic.Bool  // a connection pooler was detected, so no statements are prepared
-	canOpenFast     atomic.Bool  // the optional SQL function opening_2 can be called
+	canOpenFast     atomic.Bool  // the optional SQL functions for openings and readers can be called
 	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
 	lastOpening     atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
 	timeline        timelineCheck
@@ -61,7 +61,9 @@ func Open(text string, migrations []string) (*DB, error) {
 	db := &DB{location: loc, migrations: migrations, clock: ports.NewServerClock(), writers: newGate(maxWriters)}
 	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
-	db.privateOffer = private.New(backdoor.DB{OneShot: db.execOneShot, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared})
+	db.privateOffer = private.New(backdoor.DB{
+		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
+	})
 	return db, nil
 }
 

@@ -30,8 +30,9 @@ type facts struct {
 	hasUnreadJobs bool                   // one of the bindings that were read last has some
 	isSnapshot    bool                   // the transaction only reads
 
-	wantsIndexes bool // the transaction has done something that the indexes of package unversioned serve
-	hasFunctions bool // the functions of package unversioned are known to exist
+	wantsIndexes     bool // the transaction has done something that the indexes of package unversioned serve
+	hasFunctions     bool // the functions of package unversioned are known to exist
+	hasReadFunctions bool // so are those with unversioned.ReadSuffix, and the transaction only reads
 
 	lastLookup     *Lookup             // the most recent request for bindings
 	prefetched     *prefetchedBindings // the bindings that were read last

@@ -8,6 +8,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/backdoor"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/internal/private"
@@ -35,7 +36,7 @@ var (
 
 // Reading returns the [db.Purpose] for a transaction that only reads the inbox.
 func Reading() db.Purpose {
-	return db.Purpose{Op: "read", Facts: "SELECT * FROM facts(false)", Plain: unversioned.Facts}
+	return db.Purpose{Op: "read", Facts: unversioned.ReadFacts, Plain: unversioned.Facts}
 }
 
 // View runs fn on a snapshot. The returned Lookup says which bindings fn asked for last, and is nil
@@ -44,7 +45,10 @@ func Reading() db.Purpose {
 func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error) (lookup *Lookup, err error) {
 	p := Reading()
 	var prefetch openingPrefetch
-	p.Ahead = func() []db.Question { return prefetch.repeatLookup(previous) }
+	p.Ahead = func() []db.Question {
+		prefetch.hasReadFunctions = backdoor.Of(d).HasReadFunctions()
+		return prefetch.repeatLookup(previous)
+	}
 	err = d.View(ctx, p, func(t *db.Tx) error {
 		r := prefetch.reader(t)
 		r.facts.isSnapshot = true

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -56,7 +57,8 @@ type prefetchedBindings struct {
 	items  map[string]rowRange[inbox.Item] // by queue
 	pauses map[string]inbox.State          // see [Reader.knownPauses]
 
-	earlier *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
+	earlier          *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
+	hasReadFunctions bool                // see [unversioned.ReadSuffix]
 }
 
 // leaseOwnerQueries returns the queries that fill b with the binding of the subscriber that holds a
@@ -96,8 +98,12 @@ func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Ques
 	b.acks = map[string]rowRange[inbox.Ack]{}
 	b.items = map[string]rowRange[inbox.Item]{}
 
+	suffix := ""
+	if b.hasReadFunctions && !b.lookup.all {
+		suffix = unversioned.ReadSuffix
+	}
 	call := func(query string, dest []any, next func()) db.Question {
-		return db.Question{SQL: "SELECT " + query + "(" + args + ")", Dest: dest, Next: next}
+		return db.Question{SQL: "SELECT " + query + suffix + "(" + args + ")", Dest: dest, Next: next}
 	}
 	var bound boundRow
 	var lease inbox.Lease
@@ -149,7 +155,7 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 	if known.lookup == lookup {
 		return slices.Clone(known.found), nil
 	}
-	b := &prefetchedBindings{lookup: lookup}
+	b := &prefetchedBindings{lookup: lookup, hasReadFunctions: r.facts.hasReadFunctions}
 	withItems := r.facts.loadedItem == 0 // a transaction that has loaded an item is not a pull
 	queries := b.queries(withItems)
 	if r.tx.Plain() {

@@ -13,6 +13,8 @@ type openingPrefetch struct {
 	bindings *prefetchedBindings
 	names    *subscriptionNames
 	limits   map[string]inbox.State
+
+	hasReadFunctions bool // see unversioned.ReadSuffix
 }
 
 // writerQueries resets p, and returns the extra queries for the first round trip of a write
@@ -38,7 +40,7 @@ func (p *openingPrefetch) repeatLookup(previous *Lookup) (queries []db.Question)
 	if previous == nil {
 		return nil
 	}
-	p.bindings = &prefetchedBindings{lookup: *previous}
+	p.bindings = &prefetchedBindings{lookup: *previous, hasReadFunctions: p.hasReadFunctions}
 	p.bindings.lookup.firstSubscriber = ""
 	if previous.firstSubscriber != "" {
 		p.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.firstSubscriber}}
@@ -54,6 +56,7 @@ func (p *openingPrefetch) reader(t *db.Tx) Reader {
 	// left over from a failed attempt to begin.
 	if t.Facts() != nil && !t.Plain() {
 		r.facts.prefetched, r.names, r.facts.limits = p.bindings, p.names, p.limits
+		r.facts.hasReadFunctions = p.hasReadFunctions
 	}
 	return r
 }

@@ -11,6 +11,8 @@ import (
 // DB is the offer of a db.DB.
 type DB struct {
 	OneShot oneshot.Func
+	// HasReadFunctions reports whether the SQL functions with unversioned.ReadSuffix are known to be usable.
+	HasReadFunctions func() bool
 
 	// These implement the fields of [private.Store] with the same names.
 	Prepare          func(ctx context.Context, building func(index string)) (private.Preparation, error)
