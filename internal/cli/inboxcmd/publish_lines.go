@@ -76,10 +76,7 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 			}
 		}
 		if ended {
-			reportRefused(env, &batch)
-			if batch.duplicates > 0 {
-				env.Note("%d of %d lines were published before", batch.duplicates, batch.total())
-			}
+			reportEnd(env, &batch)
 			return batch.finalError()
 		}
 	}
@@ -155,6 +152,17 @@ func reportRefused(env *cli.Env, b *lineBatch) {
 		env.Note("line %d: %v", line.number, line.err)
 	}
 	b.preamble = nil
+}
+
+// reportEnd prints the notes that are due at the end of the input.
+func reportEnd(env *cli.Env, b *lineBatch) {
+	reportRefused(env, b)
+	switch {
+	case b.duplicates > 0:
+		env.Note("%d of %d lines were published before", b.duplicates, b.total())
+	case b.total() == 0 && b.format.isRaw:
+		env.Note("standard input held no text, so nothing was stored")
+	}
 }
 
 // commitLines stores the batch and then prints the ids.
