@@ -95,3 +95,8 @@ func (d Directory) queuesWithItems() (names []string) {
 func areAlike(a, b string) bool {
 	return domain.Similar(a, []string{b}) != "" || domain.Similar(b, []string{a}) != ""
 }
+
+// mistakenSubscriptionNote is the note for a subscription's name that was given in the place of a queue (SURE-5).
+func mistakenSubscriptionNote(sub inbox.Subscription) string {
+	return fmt.Sprintf("%s is the name of a subscription, whose queue is %s; did you mean that queue?", sub.Name, sub.Rules.Queue)
+}

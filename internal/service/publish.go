@@ -81,8 +81,8 @@ func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts [
 // maxCheckedQueues bounds the size of Service.checkedQueues.
 const maxCheckedQueues = 10_000
 
-// QueueNameNotes returns a note if the name of a queue is probably mistyped. Only the first call
-// for each queue checks that (MSG-6).
+// QueueNameNotes returns a note if the name of a queue is probably mistyped, or is that of a subscription.
+// Only the first call for each queue checks that (MSG-6).
 func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
 	s.mu.Lock()
 	checked := s.checkedQueues[queue]
@@ -95,6 +95,11 @@ func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
 		return nil
 	}
 	subscribed, _ := s.Inbox.SubscribedInstead(ctx, queue) // after an error there is simply no note
+	if len(subscribed) > 0 {
+		if sub, exists, _ := s.Inbox.Subscription(ctx, queue); exists && sub.Broken == "" { // likewise
+			return []string{mistakenSubscriptionNote(sub)}
+		}
+	}
 	return mistypedQueueNote(queue, subscribed)
 }
 

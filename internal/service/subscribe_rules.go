@@ -26,6 +26,9 @@ func (s *Service) ruleNotes(ctx context.Context, request app.Subscribe, isRehear
 	if !isSameQueue || isRehearsal {
 		notes = append(notes, emptyQueueNote(rules.Queue, all.queuesWithItems()))
 	}
+	if named, isSubscription := all.Subscription(rules.Queue); isSubscription && named.Broken == "" && !slices.Contains(all.QueueNames(), rules.Queue) {
+		notes = append(notes, mistakenSubscriptionNote(named))
+	}
 
 	if reset := ruleflags.Reset(old.Rules, rules); exists && old.Broken == "" && len(reset) > 0 {
 		verb := "are back at"

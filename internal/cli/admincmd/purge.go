@@ -100,9 +100,7 @@ func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Inbox, request ap
 	if err != nil {
 		return err
 	}
-	if plan.Items == 0 && plan.Scheduled == 0 {
-		env.NoteIfQueueMissing(ctx, in, request.Queue)
-	}
+	noteIfNoQueue(ctx, env, in, request.Queue, plan)
 	unread := append([]app.Unread{}, plan.Unread...)
 	lines := fmt.Sprintf("would purge %s: %s, %s%s\n", domain.Escape(request.Queue),
 		humanize.Count(plan.Items, "item"), humanize.Count(plan.Bytes, "byte"), scheduledSuffix(plan.Scheduled))
@@ -116,16 +114,20 @@ func printPurgePlan(ctx context.Context, env *cli.Env, in *app.Inbox, request ap
 // purge asks for confirmation, deletes the items, and prints the counts. It also prints them after
 // an error, if something was deleted.
 func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, yes bool) error {
-	question := ""
-	if !yes && env.CanAsk() {
+	if !yes {
 		plan, err := in.PlanPurge(ctx, request)
 		if err != nil {
 			return err
 		}
-		question = purgeQuestion(request.Queue, plan)
-	}
-	if err := confirmLoss(env, yes, "%s", question); err != nil {
-		return err
+		if isMissing := noteIfNoQueue(ctx, env, in, request.Queue, plan); isMissing && env.CanAsk() {
+			if !env.Tabular() {
+				printPurged(env, request.Queue, app.Purged{})
+			}
+			return nil // there is nothing to ask about (SURE-5)
+		}
+		if err := confirmLoss(env, yes, "%s", purgeQuestion(request.Queue, plan)); err != nil {
+			return err
+		}
 	}
 	request.Progress = func(items int64) { env.Progress("%d purged", items) }
 	var done app.Purged
@@ -145,12 +147,21 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 			return nil
 		}
 	}
-	env.PrintResult(purgedJSON{Queue: request.Queue, Items: done.Items, Scheduled: done.Scheduled},
-		"purged %s: %s%s\n", domain.Escape(request.Queue), humanize.Count(done.Items, "item"), scheduledSuffix(done.Scheduled))
+	printPurged(env, request.Queue, done)
 	if purgedAny && address.Is(env.Database) {
 		env.Note("the server's log, its replicas and its backups may still hold what was purged")
 	}
 	return err
+}
+
+func printPurged(env *cli.Env, queue string, done app.Purged) {
+	env.PrintResult(purgedJSON{Queue: queue, Items: done.Items, Scheduled: done.Scheduled},
+		"purged %s: %s%s\n", domain.Escape(queue), humanize.Count(done.Items, "item"), scheduledSuffix(done.Scheduled))
+}
+
+// noteIfNoQueue prints a note if a plan is empty because its queue does not exist, and reports whether it did.
+func noteIfNoQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, plan app.PurgePlan) bool {
+	return plan.Items == 0 && plan.Scheduled == 0 && env.NoteIfQueueMissing(ctx, in, queue)
 }
 
 // purgeQuestion returns the confirmation prompt, which says who has not read the items.
