@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -84,4 +85,20 @@ func TestWhatTheFilterDoesNotReachIsUnread(t *testing.T) {
 	h.fill("q", 5)
 	h.at(1010)
 	h.wantUnread("w", 4, 10)
+}
+
+// Rules: VIEW-9.8
+func TestOnlyACountThatTheFilterHasNotFinishedIsABound(t *testing.T) {
+	h := newHouseWith(t, stalling{Expressions: jq.New()})
+	h.subscribe("filtered", "ann", rules("filter=false share=one"))
+	h.subscribe("plain", "ann", rules(""))
+	for _, want := range []string{"", "filtered/ filtered/ann "} { // the second item stalls
+		h.publish("q", "1")
+		got := ""
+		report := func(subscription, subscriber string) { got += subscription + "/" + subscriber + " " }
+		_, err := h.FilteredOverview(private.WithBoundReporter(h.Context(), report))
+		if h.must(err); got != want {
+			t.Errorf("got the bounds %q, want %q", got, want)
+		}
+	}
 }

@@ -169,6 +169,7 @@ type agentRow struct {
 	LastDelivery int64  `json:"last_delivery,omitempty" jsonschema:"Unix seconds at which it last received an item"`
 	CanWake      bool   `json:"can_wake" jsonschema:"a message wakes its session if that is idle"`
 	service.Presence
+	service.Bound
 }
 
 func (s *server) addAgents(to *sdk.Server) {
@@ -192,6 +193,7 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 			out.Agents = append(out.Agents, agentRow{
 				Name:         a.Name,
 				Unread:       a.Unread,
+				Bound:        a.Bound,
 				Oldest:       a.Age,
 				Leased:       a.Leased,
 				LastDelivery: a.LastDelivery,

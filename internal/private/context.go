@@ -18,6 +18,7 @@ type (
 	notesKey     struct{}
 	allowanceKey struct{}
 	cleanupKey   struct{}
+	boundsKey    struct{}
 	quietKey     struct{}
 )
 
@@ -116,6 +117,19 @@ func WithQuietItems(ctx context.Context, isQuiet func(inbox.Item) bool) context.
 func IsQuiet(ctx context.Context, item inbox.Item) bool {
 	isQuiet, ok := ctx.Value(quietKey{}).(func(inbox.Item) bool)
 	return ok && isQuiet(item)
+}
+
+// WithBoundReporter makes a filtered overview with the returned context call report for each count of unread items
+// that may be too high (VIEW-9.8). The subscriber is empty for the count that a subscription's readers share.
+// The overview's types cannot carry this: an unexported field would make cmp.Diff panic in their users' tests.
+func WithBoundReporter(ctx context.Context, report func(subscription, subscriber string)) context.Context {
+	return context.WithValue(ctx, boundsKey{}, report)
+}
+
+// BoundReporter returns the function that was given to [WithBoundReporter], or nil.
+func BoundReporter(ctx context.Context) func(subscription, subscriber string) {
+	report, _ := ctx.Value(boundsKey{}).(func(string, string))
+	return report
 }
 
 // WithTestCleanup says that the inbox that is opened with the returned context ends with a test. If it has an

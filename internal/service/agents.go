@@ -17,6 +17,7 @@ import (
 // Agent is a subscriber together with its sessions on this machine.
 type Agent struct {
 	app.Agent
+	Bound
 	Wake session.Agent // its sessions, and whether mail can wake them
 }
 
@@ -40,11 +41,12 @@ func (a Agent) IsUnknown() bool {
 
 // Agents lists the agents by name (SES-8).
 func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
-	all, err := s.Inbox.FilteredOverview(ctx)
+	all, bounds, err := ReadOverview(ctx, s.Inbox)
 	if err != nil {
 		return nil, err
 	}
 	agents, err := s.withSessions(all.Agents)
+	bounds.markAgents(agents)
 	s.addReminders(ctx, agents, all.Queues)
 	return agents, err
 }
@@ -104,12 +106,12 @@ func joinAgents(subscribers []app.Agent, present map[string]session.Agent) (agen
 	rest := maps.Clone(present)
 	for _, a := range subscribers {
 		a.Unread += present[a.Name].FailedItems
-		agents = append(agents, Agent{a, present[a.Name]})
+		agents = append(agents, Agent{Agent: a, Wake: present[a.Name]})
 		delete(rest, a.Name)
 	}
 	for name, a := range rest {
 		if len(a.Sessions) > 0 {
-			agents = append(agents, Agent{app.Agent{Name: name, Unread: a.FailedItems}, a})
+			agents = append(agents, Agent{Agent: app.Agent{Name: name, Unread: a.FailedItems}, Wake: a})
 		}
 	}
 	slices.SortFunc(agents, func(a, b Agent) int { return cmp.Compare(a.Name, b.Name) })

@@ -17,6 +17,7 @@ import (
 // Status is the state of an inbox as status, doctor and the web page show it.
 type Status struct {
 	Overview    app.Overview
+	Bounds      Bounds    // of Overview
 	NeedsUser   []Finding // problems and open messages, the most urgent first
 	WaitingMail []Finding // the findings with the weight Transient
 	SetAside    []Finding // those that the user has taken out of NeedsUser
@@ -40,6 +41,7 @@ type Finding struct {
 	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Lag for AboutBacklog.
 	Subscription app.SubscriptionStatus
 	Lag          app.Lag
+	Bound        Bound // of Lag
 	// Queue or Agent is set if the finding concerns one.
 	Queue, Agent string
 	// Key is set if the finding belongs on the [Agenda], and so causes a notification. It stays the
@@ -123,7 +125,7 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 // StatusWithoutMessages is Status for a caller that lists the person's messages itself.
 func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Status, error) {
 	s.releaseMail(ctx, person)
-	all, err := s.Inbox.FilteredOverview(ctx)
+	all, bounds, err := ReadOverview(ctx, s.Inbox)
 	if err != nil {
 		return Status{}, err
 	}
@@ -136,7 +138,7 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
 	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
-	status := StatusOf(all, present, findings...)
+	status := StatusOf(all, bounds, present, findings...)
 	status.Branches, status.SetAside = report.branches, report.setAside
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)
@@ -148,8 +150,9 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 // StatusOf derives the status from an overview of the inbox and the agents that have sessions. It
 // merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
 // are not escaped.
-func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...Finding) Status {
-	status := Status{Overview: all, Agents: joinAgents(all.Agents, sessions)}
+func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent, findings ...Finding) Status {
+	status := Status{Overview: all, Bounds: bounds, Agents: joinAgents(all.Agents, sessions)}
+	bounds.markAgents(status.Agents)
 	for _, sub := range all.Subscriptions {
 		status.addDeadLetters(sub)
 	}
@@ -238,9 +241,14 @@ func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 			whoHasNot += " has not"
 		}
 		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
+			format := "%s read %s; the oldest waits for %s"
+			bound := status.Bounds.Of(sub.Subscription, lag.Subscriber)
+			if bound.UnreadIsBound {
+				format = "%s read up to %s, of which the filter may reject some; the oldest waits for up to %s"
+			}
 			status.add(Finding{
-				About: AboutBacklog, Agent: lag.Subscriber, Subscription: sub, Lag: lag,
-				Text:    fmt.Sprintf("%s read %s; the oldest waits for %s", whoHasNot, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
+				About: AboutBacklog, Agent: lag.Subscriber, Subscription: sub, Lag: lag, Bound: bound,
+				Text:    fmt.Sprintf(format, whoHasNot, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
 				Command: []string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
 			})
 		}

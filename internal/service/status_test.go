@@ -32,7 +32,7 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 		Stopped: 1,
 	}
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
-	g := StatusOf(all, map[string]session.Agent{"fixer": {CanWake: true, WakeUpsToday: 70}}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.RateLimit}, Record: session.Record{Name: "fixer"}}, time.Time{}))
+	g := StatusOf(all, nil, map[string]session.Agent{"fixer": {CanWake: true, WakeUpsToday: 70}}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.RateLimit}, Record: session.Record{Name: "fixer"}}, time.Time{}))
 	var needs []string
 	for _, n := range g.NeedsUser {
 		needs = append(needs, n.Text+" > "+strings.Join(n.Command, " "))

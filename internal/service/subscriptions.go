@@ -25,10 +25,11 @@ type SubscriptionInfo struct {
 	Parked       int64       `json:"parked"`
 	Paused       bool        `json:"paused,omitempty"`
 	Notes        []string    `json:"notes,omitempty"` // why items may not arrive
+	Bound
 }
 
 // DescribeSubscriptions returns the subscriptions of an overview that read a queue, or all if queue is empty.
-func DescribeSubscriptions(all app.Overview, queue string) (infos []SubscriptionInfo) {
+func DescribeSubscriptions(all app.Overview, bounds Bounds, queue string) (infos []SubscriptionInfo) {
 	var withItems []string
 	for _, q := range all.Queues {
 		withItems = append(withItems, q.Queue)
@@ -40,6 +41,7 @@ func DescribeSubscriptions(all app.Overview, queue string) (infos []Subscription
 		info := SubscriptionInfo{
 			Subscription: sub.Subscription, Queue: sub.Queue, Subscribers: append([]app.Lag{}, sub.Subscribers...),
 			Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Paused: sub.Paused, Notes: subscriptionNotes(sub, withItems),
+			Bound: bounds.OfSubscription(sub.Subscription),
 		}
 		if sub.Broken == "" {
 			info.Rules = sub.Rules

@@ -37,6 +37,7 @@ type agentData struct {
 type agentQueue struct {
 	Subscription, Queue string
 	app.Lag
+	service.Bound
 }
 
 func (s *server) fillAgent(r *http.Request, p *page) error {
@@ -86,7 +87,7 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 	for _, sub := range state.Subscriptions {
 		for _, lag := range sub.Subscribers {
 			if lag.Subscriber == name {
-				d.Subscriptions = append(d.Subscriptions, agentQueue{sub.Subscription, sub.Queue, lag})
+				d.Subscriptions = append(d.Subscriptions, agentQueue{sub.Subscription, sub.Queue, lag, state.Bounds.Of(sub.Subscription, name)})
 			}
 		}
 		for _, lease := range sub.Leases {

@@ -245,6 +245,7 @@ type readerMark struct {
 	Reader, Subscription string
 	Unread, Parked       int64
 	Place                int // the position in thousandths of the queue's length
+	service.Bound
 }
 
 // queueRows returns the queues, ordered by the backlog of their slowest reader.
@@ -252,7 +253,9 @@ func queueRows(state *snapshot) []queueRow {
 	marks := map[string][]readerMark{}
 	for _, sub := range state.Subscriptions {
 		for _, lag := range sub.Subscribers {
-			marks[sub.Queue] = append(marks[sub.Queue], readerMark{Reader: lag.Subscriber, Subscription: sub.Subscription, Unread: lag.Unread, Parked: sub.Parked})
+			marks[sub.Queue] = append(marks[sub.Queue], readerMark{
+				Reader: lag.Subscriber, Subscription: sub.Subscription, Unread: lag.Unread, Bound: state.Bounds.Of(sub.Subscription, lag.Subscriber), Parked: sub.Parked,
+			})
 		}
 	}
 	rows := make([]queueRow, 0, len(state.Status.Queues))

@@ -17,6 +17,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // maxSeries is the most subscribers, or queues of workers, that get time series of their own. With
@@ -71,12 +72,13 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	var all gauges
 	if m.inbox != nil {
-		state, err := m.inbox.FilteredOverview(r.Context())
+		state, bounds, err := service.ReadOverview(r.Context(), m.inbox)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
 		all.writeInbox(state)
+		all.writeSingle("unread_is_bound", "1 if unread counts and ages may be too high, because a filter was not tried on all items.", int64(min(len(bounds), 1)))
 	}
 	prompts, err := m.outbox.Status(r.Context())
 	if err != nil {

@@ -75,7 +75,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, data.Name), map[int64][]tracking.Delivery{}
+	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]tracking.Delivery{}
 	jobs, err := service.JobRows(r.Context(), s.Inbox, data.Items, "")
 	for _, job := range jobs {
 		if len(job.Deliveries) > 0 {

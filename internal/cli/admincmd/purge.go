@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/localtime"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 type purgeFlags struct {
@@ -37,7 +38,8 @@ such as 2026-01-31T09:30:00Z, @UNIX_SECONDS, or an age such as 2d.
 
 --dry-run needs no --yes. It prints how many items would be deleted and, for
 each subscriber, how many of them are undelivered (unread=) or leased (leased=).
-With --share one, a line named - covers all subscribers.
+These counts ignore filters. With --share one, a line named - covers all
+subscribers.
 
 Deleted items do not count as dropped, and their ids are not reused. The
 database is then compacted to erase the data, which takes about as long as
@@ -125,7 +127,11 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 			}
 			return nil // there is nothing to ask about (SURE-5)
 		}
-		if err := confirmLoss(env, yes, "%s", purgeQuestion(request.Queue, plan)); err != nil {
+		all, err := service.ReadDirectory(ctx, in)
+		if err != nil {
+			return err
+		}
+		if err := confirmLoss(env, yes, "%s", purgeQuestion(request.Queue, plan, all)); err != nil {
 			return err
 		}
 	}
@@ -165,12 +171,14 @@ func noteIfNoQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue strin
 }
 
 // purgeQuestion returns the confirmation prompt, which says who has not read the items.
-func purgeQuestion(queue string, plan app.PurgePlan) string {
+func purgeQuestion(queue string, plan app.PurgePlan, all service.Directory) string {
 	var readers []string
 	for _, u := range plan.Unread {
 		var what []string
 		if u.Items > 0 {
-			what = append(what, fmt.Sprintf("%d unread", u.Items))
+			sub, _ := all.Subscription(u.Subscription)
+			bound := service.Bound{UnreadIsBound: sub.Rules.Filter != ""} // a plan runs no filter
+			what = append(what, bound.Figure(u.Items)+" unread")
 		}
 		if u.Leased > 0 {
 			what = append(what, fmt.Sprintf("%d leased", u.Leased))

@@ -84,10 +84,12 @@ type agentJSON struct {
 	CanWake      bool       `json:"can_wake"`
 	Wakes        int        `json:"wakes"` // today
 	service.Presence
+	service.Bound
 }
 
 func printAgent(env *cli.Env, a service.Agent) {
 	line := agentJSON{Name: a.Name, Unread: a.Unread, Oldest: a.Age, Leased: a.Leased, CanWake: a.Wake.CanWake, Wakes: a.Wake.WakeUpsToday, Presence: service.PresenceOf(a.Wake)}
+	line.Bound = a.Bound
 	last := "never"
 	if a.LastDelivery != 0 {
 		at := time.Unix(a.LastDelivery, 0).UTC()
@@ -110,6 +112,6 @@ func printAgent(env *cli.Env, a service.Agent) {
 			fmt.Fprintf(&sessions, "\tstopped_by=%s", info.StoppedBy)
 		}
 	}
-	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s\n",
-		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.CanWake, a.Wake.WakeUpsToday, &sessions)
+	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s%s\n",
+		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.CanWake, a.Wake.WakeUpsToday, &sessions, line.Field())
 }

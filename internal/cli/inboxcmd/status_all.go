@@ -23,9 +23,9 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	now := env.Clock.Now().Unix()
 	for _, sub := range status.Overview.Subscriptions {
 		if env.JSON {
-			env.PrintJSON(overviewOf(sub, now))
+			env.PrintJSON(overviewOf(sub, status.Bounds, now))
 		} else {
-			printSubscription(env, sub, now)
+			printSubscription(env, sub, status.Bounds, now)
 		}
 		if sub.Broken != "" {
 			env.Note("the rules of %s cannot be used: %s", sub.Subscription, sub.Broken)
@@ -43,11 +43,13 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	return nil
 }
 
-func printSubscription(env *cli.Env, sub app.SubscriptionStatus, now int64) {
-	env.Print("subscription\t%s\tqueue=%s\tshare=%s\tsubscribers=%d\tunread=%d\tage=%d\tleased=%d\tparked=%d\n",
-		sub.Subscription, domain.Escape(sub.Queue), string(sub.Share), len(sub.Subscribers), sub.Unread, sub.Age, sub.Leased, sub.Parked)
+func printSubscription(env *cli.Env, sub app.SubscriptionStatus, bounds service.Bounds, now int64) {
+	env.Print("subscription\t%s\tqueue=%s\tshare=%s\tsubscribers=%d\tunread=%d\tage=%d\tleased=%d\tparked=%d%s\n",
+		sub.Subscription, domain.Escape(sub.Queue), string(sub.Share), len(sub.Subscribers), sub.Unread, sub.Age, sub.Leased, sub.Parked,
+		bounds.OfSubscription(sub.Subscription).Field())
 	for _, lag := range sub.Subscribers {
-		env.Print("subscriber\t%s\t%s\tunread=%d\tage=%d\tnext_at=%d\n", sub.Subscription, lag.Subscriber, lag.Unread, lag.Age, lag.NextAt)
+		env.Print("subscriber\t%s\t%s\tunread=%d\tage=%d\tnext_at=%d%s\n", sub.Subscription, lag.Subscriber, lag.Unread, lag.Age, lag.NextAt,
+			bounds.Of(sub.Subscription, lag.Subscriber).Field())
 	}
 	for _, l := range sub.Leases {
 		owner := l.Owner
@@ -87,6 +89,7 @@ type subscriptionOverview struct {
 	ParkedItems  []parkedItem  `json:"parked_items,omitempty"` // the first 100; Parked is the total
 	Broken       string        `json:"broken,omitempty"`
 	Paused       bool          `json:"paused,omitempty"`
+	service.Bound
 }
 
 type leaseHolder struct {
@@ -115,11 +118,11 @@ type queueOverview struct {
 	app.QueueStatus
 }
 
-func overviewOf(sub app.SubscriptionStatus, now int64) subscriptionOverview {
+func overviewOf(sub app.SubscriptionStatus, bounds service.Bounds, now int64) subscriptionOverview {
 	all := subscriptionOverview{
 		Kind: "subscription", Subscription: sub.Subscription, Queue: sub.Queue, Share: string(sub.Share),
 		Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Broken: sub.Broken, Paused: sub.Paused,
-		Subscribers: append([]app.Lag{}, sub.Subscribers...), Leases: []leaseHolder{},
+		Subscribers: append([]app.Lag{}, sub.Subscribers...), Leases: []leaseHolder{}, Bound: bounds.OfSubscription(sub.Subscription),
 	}
 	for _, l := range sub.Leases {
 		all.Leases = append(all.Leases, leaseHolder{l.Item, l.Owner, l.Until, now - l.Granted, l.Attempts})

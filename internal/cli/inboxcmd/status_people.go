@@ -107,7 +107,7 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 		if a.LastDelivery != 0 {
 			last = humanize.Short(now.Unix()-a.LastDelivery) + " ago"
 		}
-		t.Rows = append(t.Rows, []string{a.Name, number(a.Unread), oldest, number(a.Leased), last, listeningText(a, you), strconv.Itoa(a.Wake.WakeUpsToday)})
+		t.Rows = append(t.Rows, []string{a.Name, a.Figure(a.Unread), oldest, number(a.Leased), last, listeningText(a, you), strconv.Itoa(a.Wake.WakeUpsToday)})
 	}
 	return t
 }
@@ -147,7 +147,7 @@ func queueTable(queues []service.Queue, now int64) cli.Table {
 	return t
 }
 
-func subscriptionTable(bindings []app.BindingStatus, all app.Overview, now int64) cli.Table {
+func subscriptionTable(bindings []app.BindingStatus, all app.Overview, bounds service.Bounds, now int64) cli.Table {
 	unread := map[[2]string]int64{} // counted after filtering, unlike a binding's Unread
 	for _, sub := range all.Subscriptions {
 		for _, lag := range sub.Subscribers {
@@ -159,9 +159,9 @@ func subscriptionTable(bindings []app.BindingStatus, all app.Overview, now int64
 		Prose: []int{9},
 	}
 	for _, b := range bindings {
-		b.Unread = unread[[2]string{b.Subscription, b.Subscriber}]
+		figure := bounds.Of(b.Subscription, b.Subscriber).Figure(unread[[2]string{b.Subscription, b.Subscriber}])
 		t.Rows = append(t.Rows, []string{
-			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), number(b.Unread), humanize.Distance(max(b.NextAt, now), now),
+			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), figure, humanize.Distance(max(b.NextAt, now), now),
 			number(b.Counts.Parked), number(b.Counts.Dropped), number(b.Counts.Errors), statusError(b),
 		})
 	}

@@ -67,7 +67,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 	view.size.Rows = 0
 	parts := []string{
 		view.fitted(), AgentsText(env, status.Agents), env.TableText(queueTable(status.Queues, view.now.Unix())),
-		env.TableText(subscriptionTable(bindings, status.Overview, view.now.Unix())), env.TableText(leaseTable(status.Overview.Subscriptions, view.now)),
+		env.TableText(subscriptionTable(bindings, status.Overview, status.Bounds, view.now.Unix())), env.TableText(leaseTable(status.Overview.Subscriptions, view.now)),
 	}
 	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
 	return cmp.Or(strings.Join(parts, "\n"), NoMailText(env)), err

@@ -25,7 +25,8 @@ func Subscriptions(env *cli.Env) *cobra.Command {
 		Short: "List subscriptions with their rules, readers and backlogs",
 		Long: `List the subscriptions with their rules, subscribers and backlogs. Unread items
 are those of the subscriber that is furthest behind, without the items that the
-filter rejects. Rules that have their defaults are left out.
+filter rejects. If the filters take too long to try every item, the count says
+"at most". Rules that have their defaults are left out.
 
 With NAME, describe one subscription, try its rules on the newest items, and
 print the commands that would create it again.`,
@@ -37,11 +38,11 @@ print the commands that would create it again.`,
 				if err := env.NoteAbsent(ctx); err != nil {
 					return err
 				}
-				overview, err := s.Inbox.FilteredOverview(ctx)
+				overview, bounds, err := service.ReadOverview(ctx, s.Inbox)
 				if err != nil {
 					return err
 				}
-				all := service.DescribeSubscriptions(overview, "")
+				all := service.DescribeSubscriptions(overview, bounds, "")
 				if len(args) == 0 {
 					listSubscriptions(env, all)
 					return nil
@@ -50,7 +51,7 @@ print the commands that would create it again.`,
 				if at < 0 {
 					return newNoSubscriptionError(ctx, env, s.Inbox, args[0])
 				}
-				describeSubscription(ctx, env, s, all[at])
+				describeSubscription(ctx, env, s, all[at], bounds)
 				return nil
 			})
 		},
@@ -79,8 +80,8 @@ func listSubscriptions(env *cli.Env, all []service.SubscriptionInfo) {
 		}
 		queue, rules := domain.Escape(info.Queue), domain.Escape(info.FlagText())
 		if !env.Tabular() {
-			env.PrintResult(info, "%s\tqueue=%s\tunread=%d\tleased=%d\tparked=%d\tsubscribers=%s\trules=%s\n",
-				info.Subscription, queue, info.Unread, info.Leased, info.Parked, strings.Join(subscribers, ","), rules)
+			env.PrintResult(info, "%s\tqueue=%s\tunread=%d\tleased=%d\tparked=%d\tsubscribers=%s\trules=%s%s\n",
+				info.Subscription, queue, info.Unread, info.Leased, info.Parked, strings.Join(subscribers, ","), rules, info.Field())
 			continue
 		}
 		if rules != "" {
@@ -89,7 +90,7 @@ func listSubscriptions(env *cli.Env, all []service.SubscriptionInfo) {
 		for _, note := range info.Notes {
 			notes = append(notes, "note: "+domain.Escape(note))
 		}
-		t.Rows = append(t.Rows, []string{info.Subscription, queue, number(info.Unread), number(info.Leased), number(info.Parked), strings.Join(subscribers, ", ")})
+		t.Rows = append(t.Rows, []string{info.Subscription, queue, info.Figure(info.Unread), number(info.Leased), number(info.Parked), strings.Join(subscribers, ", ")})
 		t.Notes = append(t.Notes, notes)
 	}
 	env.PrintTable(t)
@@ -104,7 +105,7 @@ type subscriptionJSON struct {
 	Commands []string `json:"commands"`
 }
 
-func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service, info service.SubscriptionInfo) {
+func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service, info service.SubscriptionInfo, bounds service.Bounds) {
 	if env.JSON {
 		described := subscriptionJSON{info, []string{}}
 		for _, words := range info.Commands() {
@@ -117,7 +118,7 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 	var fields cli.Fields
 	fields.AddVerbatim("Subscription", info.Subscription)
 	addRules(&fields, info)
-	fields.Add("Subscribers", subscriberLines(env, info))
+	fields.Add("Subscribers", subscriberLines(env, info, bounds))
 	if tracking.GrantsLeases(info.Rules) || info.Parked > 0 {
 		fields.Add("Jobs", fmt.Sprintf("%d leased, %d parked", info.Leased, info.Parked))
 	}
@@ -167,11 +168,14 @@ func deliveryMode(rules inbox.Rules) string {
 	return "" // the rules cannot be used
 }
 
-func subscriberLines(env *cli.Env, info service.SubscriptionInfo) string {
+func subscriberLines(env *cli.Env, info service.SubscriptionInfo, bounds service.Bounds) string {
 	var b strings.Builder
 	for _, lag := range info.Subscribers {
-		fmt.Fprintf(&b, "%s has %d unread", lag.Subscriber, lag.Unread)
-		if lag.Unread > 0 {
+		bound := bounds.Of(info.Subscription, lag.Subscriber)
+		fmt.Fprintf(&b, "%s has %s unread", lag.Subscriber, bound.Figure(lag.Unread))
+		if bound.UnreadIsBound {
+			b.WriteString(" (the filter was not tried on all of them)")
+		} else if lag.Unread > 0 {
 			b.WriteString(", the oldest for " + humanize.Span(lag.Age))
 		}
 		if lag.NextAt > env.Clock.Now().Unix() && lag.NextAt != inbox.Suspended {

@@ -25,7 +25,7 @@ import (
 // checkMail checks all subscriptions and their subscribers.
 func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	since := len(d.findings)
-	all, err := in.FilteredOverview(ctx)
+	all, bounds, err := service.ReadOverview(ctx, in)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	if err != nil {
 		return err
 	}
-	status := service.StatusOf(all, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, overdue)...)
+	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, overdue)...)
 	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
 		if need.About == service.AboutWaking && need.Weight == service.Wrong {
@@ -122,7 +122,11 @@ func (d *diagnosis) addStatusFinding(n service.Finding) {
 	case service.AboutDeadLetters:
 		d.addParked(n.Subscription)
 	case service.AboutBacklog:
-		d.bad(n.About, fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
+		format := "%s has left %s of %s unread, the oldest for %s"
+		if n.Bound.UnreadIsBound {
+			format = "%s has left at most %s of %s unread, the oldest for at most %s"
+		}
+		d.bad(n.About, fmt.Sprintf(format,
 			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Subscription.Subscription, humanize.Span(n.Lag.Age)), d.backlogRemedy(n.Subscription, n.Agent))
 	default:
 		state := settings.Note
