@@ -100,7 +100,7 @@ func looksLikeJSON(payload string) bool {
 	isEnclosed := func(first, last string) bool {
 		return strings.HasPrefix(payload, first) && strings.HasSuffix(payload, last)
 	}
-	return strings.HasPrefix(strings.TrimLeft(payload, "[ \t\r\n"), "{") || isEnclosed("[", "]") || isEnclosed(`"`, `"`)
+	return strings.HasPrefix(strings.TrimLeft(payload, "[ \t\r\n"), "{") || isEnclosed("[", "]") || isEnclosed(`"`, `"`) || isEnclosed("'", "'")
 }
 
 // hintIfText returns rawHint if a payload is plain text, and otherwise "".
