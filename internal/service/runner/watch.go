@@ -3,10 +3,13 @@ package runner
 import (
 	"context"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/awake"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // After each job, the time between the watcher's probes doubles from the first of these to the second. That is
@@ -72,6 +75,10 @@ func (w *watcher) probe(ctx context.Context, isQuiet bool) {
 
 	switch hasOpenJobs, err := w.service.HasOpenJobs(ctx, w.Subscription); {
 	case err != nil:
+	case hasOpenJobs && w.isSubscriptionPaused(ctx):
+		w.hold.Release() // only a person ends this wait
+		resume := w.CommandLine(service.ResumeCommand(w.Subscription)...)
+		w.noteWait(ctx, wait{seen.started, "the subscription is paused; to resume it, run " + resume})
 	case hasOpenJobs:
 		w.keepAwake(ctx)
 		if isQuiet && !seen.isPausing {
@@ -89,6 +96,11 @@ func (w *watcher) probe(ctx context.Context, isQuiet bool) {
 	default:
 		w.endUnlessBusy(seen)
 	}
+}
+
+func (w *watcher) isSubscriptionPaused(ctx context.Context) bool {
+	paused, err := private.InboxOf(w.service.Inbox).PausedSubscriptions(ctx)
+	return err == nil && slices.Contains(paused, w.Subscription)
 }
 
 // stopIfCancelled stops the program if its job no longer exists. Consume would notice that only when it next
