@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
 // ResumeCommand returns the arguments of the command that ends the pause of a subscription.
@@ -19,3 +20,6 @@ func (status *Status) addPause(sub app.SubscriptionStatus) {
 		Command: ResumeCommand(sub.Subscription),
 	})
 }
+
+// CanPause reports whether the subscription is of a kind that can be paused.
+func (info SubscriptionInfo) CanPause() bool { return worker.CanPause(info.Rules) }

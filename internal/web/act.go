@@ -65,6 +65,7 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	perform, known := map[string]func(context.Context, form) error{
 		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "undo": s.undo, "nack": s.nack, "unpark": s.unpark, "cancel": s.cancel,
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume, "aside": s.setAside(true), "relist": s.setAside(false),
+		"pause": s.setPaused(true), "unpause": s.setPaused(false),
 	}[action]
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
 	err := r.ParseForm()

@@ -110,3 +110,8 @@ func (s *server) cancel(ctx context.Context, f form) error {
 	}
 	return confirmation{domain.Escape(question.String()), "Cancel the job", "sure"}
 }
+
+// setPaused returns the action that pauses or resumes a subscription (SUB-9.7).
+func (s *server) setPaused(paused bool) func(context.Context, form) error {
+	return func(ctx context.Context, f form) error { return s.Inbox.SetPaused(ctx, f.Get("subscription"), paused) }
+}

@@ -20,6 +20,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 		"nack":   "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
 		"dismiss": "The prompt was deleted.", "park": "The workspace is parked.", "resume": "The workspace is not parked any more.",
 		"aside": "Set aside until it changes.", "relist": "It is listed again.", "cancel": "The job was cancelled.",
+		"pause": "Paused. Running jobs finish, and the others wait.", "unpause": "Resumed. Workers get its jobs again.",
 	}[action]
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {
