@@ -48,6 +48,7 @@ func (w *worker) scan(ctx context.Context, forUpkeep bool) (found scanResult, er
 		}
 		parked := workspacesOf(holds)
 		found.lanes, err = w.queueDueLanes(r, w.s.observeLeases(leases), parked, now)
+		w.noteServed(leases, now)
 		if err == nil && forUpkeep {
 			err = w.warnOfUnrouted(r, parked, now)
 		}

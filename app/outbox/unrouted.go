@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/tundish-go/tundish/ports/storage"
@@ -14,12 +15,26 @@ type unroutedWatch struct {
 	warned  map[string]bool // by workspace
 	hasSeen bool            // since the last check, a scan has passed over a workspace that is not in warned
 	seenAt  time.Duration   // when that first happened, on the monotonic clock
+	served  map[string]bool // the workspaces in which a worker has been active since then
 }
 
 // noteUnrouted records that a scan has passed over a due prompt for lack of a route.
 func (w *worker) noteUnrouted(workspace string) {
 	if !w.unrouted.hasSeen && !w.unrouted.warned[workspace] {
 		w.unrouted.hasSeen, w.unrouted.seenAt = true, w.s.clock.Elapsed()
+		w.unrouted.served = map[string]bool{}
+	}
+}
+
+// noteServed records the workspaces that have a live lease. Their prompts wait for a slot, and not for a route.
+func (w *worker) noteServed(leases []storage.LaneLease, now time.Time) {
+	if !w.unrouted.hasSeen {
+		return
+	}
+	for _, lease := range leases {
+		if !lease.Expired(now) {
+			w.unrouted.served[lease.Lane.Workspace] = true
+		}
 	}
 }
 
@@ -35,15 +50,25 @@ func (w *worker) warnOfUnrouted(r storage.OutboxReader, parked map[string]bool, 
 
 	needsWarning := func(workspace string) bool {
 		_, hasRoute := w.s.findRoute(w.routes, workspace)
-		return !hasRoute && !parked[workspace] && !w.unrouted.warned[workspace]
+		return !hasRoute && !parked[workspace] && !w.unrouted.warned[workspace] && !w.unrouted.served[workspace]
 	}
-	return w.s.forEachDueLane(r, needsWarning, now, func(due storage.DueLane) bool {
+	var readErr error
+	err := w.s.forEachDueLane(r, needsWarning, now, func(due storage.DueLane) bool {
 		if now.Sub(due.Since) < patience {
 			return false // the remaining lanes have waited even less
+		}
+		var first Entry
+		if first, _, readErr = firstEntry(r, due.Lane); readErr != nil {
+			return false
+		}
+		if awaitsRetry := first.NextAttemptAt.After(now.Add(-patience)); awaitsRetry { // under strict order, the whole lane does
+			w.unrouted.served[due.Lane.Workspace] = true
+			return true
 		}
 		w.unrouted.warned[due.Lane.Workspace] = true
 		w.s.log.Warn("prompts wait in a workspace that no route of this worker matches; add a route, unless another worker has one",
 			"workspace", due.Lane.Workspace)
 		return true
 	})
+	return cmp.Or(readErr, err)
 }

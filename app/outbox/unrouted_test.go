@@ -2,9 +2,12 @@ package outbox
 
 import (
 	"bytes"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/domain/outbox"
 )
 
 // Rules: OUT-3.11
@@ -52,4 +55,35 @@ func TestSingleRoundWarnsOnlyOfPromptsThatHaveWaited(t *testing.T) {
 			r.Errorf("it logged %s", text)
 		}
 	})
+}
+
+// Rules: OUT-3.11
+func TestWorkerWarnsOfAnotherWorkersBacklogOnlyOnceThatHasStopped(t *testing.T) {
+	for name, delay := range map[string]func(*peer){
+		"its slots are full":            func(p *peer) { p.hang(20 * time.Second) },
+		"a retry holds up strict lanes": func(p *peer) { p.refuse(outbox.Transient(errCut)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(r *rig) {
+				var log bytes.Buffer
+				deliver := Deliverer(r.peer.deliver)
+				s := r.service(Options{Routes: []Route{{Workspace: "mine", Deliverer: deliver}}, Log: warningsTo(&log)})
+				other := r.service(Options{Routes: []Route{{Workspace: "theirs", Deliverer: deliver, Order: OrderStrict}}, Config: Config{Workers: 1}})
+				delay(r.peer)
+				for n := range 40 {
+					r.acceptIn(s, "theirs", strconv.Itoa(n%10), "text")
+				}
+
+				stop, stopOther := r.runBy(s, nil), r.runBy(other, nil)
+				wait(time.Minute)
+				whileServed := log.String()
+				stopOther()
+				wait(5 * time.Minute)
+				stop()
+				if whileServed != "" || strings.Count(log.String(), "workspace=theirs") != 1 {
+					r.Errorf("it logged %q beside the other worker, and %q in all", whileServed, log.String())
+				}
+			})
+		})
+	}
 }
