@@ -12,10 +12,14 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/lib/workdir"
 )
 
-// command is a program and its arguments.
-type command []string
+// command is a program, and where it runs.
+type command struct {
+	words  []string       // the program and its arguments
+	folder workdir.Folder // the working folder when the command was parsed (OUT-15.25)
+}
 
 // parseCommand splits and checks a command, without using a shell. Quoting works only on Windows,
 // where the usual folders have spaces in their names.
@@ -23,30 +27,30 @@ func parseCommand(text string) (command, error) {
 	words := win.SplitCommand(text, win.Is)
 	switch {
 	case len(words) == 0 || words[0] == "":
-		return nil, &domain.Error{
+		return command{}, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("%q names no program", text), Remedy: "write a program after exec:",
 		}
 	case strings.ContainsRune(text, 0):
-		return nil, &domain.Error{
+		return command{}, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("the command %q contains a NUL character", domain.Shorten(text)),
 			Remedy: "leave it out",
 		}
 	case win.Is && len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
-		return nil, &domain.Error{
+		return command{}, &domain.Error{
 			Code: domain.Invalid, Text: "exec: splits the command at each space that is not between double quotes",
 			Remedy: `quote the whole path, as in exec:"C:\Program Files\send.exe" --now`,
 		}
 	case len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
-		return nil, &domain.Error{
+		return command{}, &domain.Error{
 			Code: domain.Invalid, Text: "exec: splits the command at each space, also between quotation marks",
 			Remedy: "write the command into a script, and give its path",
 		}
 	}
-	return words, nil
+	return command{words, workdir.Current()}, nil
 }
 
 // name returns the name of the program for errors, without its arguments.
-func (c command) name() string { return domain.Shorten(domain.Escape(filepath.Base(c[0]))) }
+func (c command) name() string { return domain.Shorten(domain.Escape(filepath.Base(c.words[0]))) }
 
 // These environment variables are passed to the programs. The package comment explains them.
 const (

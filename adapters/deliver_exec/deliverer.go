@@ -33,11 +33,11 @@ var _ delivery.RunningReporter = (*Deliverer)(nil)
 // New returns a deliverer for a program and its arguments, which are split at spaces. The program
 // is looked up in PATH at each send. An error has code Invalid.
 func New(command string) (*Deliverer, error) {
-	words, err := parseCommand(command)
+	program, err := parseCommand(command)
 	if err != nil {
 		return nil, err
 	}
-	return &Deliverer{command: words, timeouts: defaultTimeouts()}, nil
+	return &Deliverer{command: program, timeouts: defaultTimeouts()}, nil
 }
 
 // Kind is "exec".

@@ -29,4 +29,6 @@
 // A verifier's program gets the same input, and prints delivered, absent or inconclusive.
 // A ledger's program gets the first four variables, and prints the state of that attempt,
 // or nothing. Both must exit with 0.
+//
+// Each program runs in the folder that was the working folder at the call of its constructor.
 package deliverexec

@@ -12,25 +12,25 @@ import (
 // attempt. The command is split at spaces. Its program prints the state, with or without the prefix
 // LEDGER_STATE_, or nothing if it has no record of the attempt. An error has code Invalid.
 func NewLedger(command string) (delivery.LedgerProbe, error) {
-	words, err := parseCommand(command)
+	program, err := parseCommand(command)
 	if err != nil {
 		return nil, err
 	}
 	return func(ctx context.Context, workspaceID, sessionID, entryID string, attempt uint32) (string, error) {
-		return runLedger(ctx, words, attemptEnv(workspaceID, sessionID, entryID, uint64(attempt)), defaultTimeouts())
+		return runLedger(ctx, program, attemptEnv(workspaceID, sessionID, entryID, uint64(attempt)), defaultTimeouts())
 	}, nil
 }
 
 // runLedger runs a ledger's program. It returns the printed state with its prefix, or "" for no
 // record.
-func runLedger(ctx context.Context, words command, env []string, limits timeouts) (string, error) {
+func runLedger(ctx context.Context, program command, env []string, limits timeouts) (string, error) {
 	const prefix = "LEDGER_STATE_"
-	answer, _, err := runForOutput(ctx, words, env, nil, limits)
+	answer, _, err := runForOutput(ctx, program, env, nil, limits)
 	switch {
 	case err != nil || answer == "":
 		return "", err
 	case len(strings.Fields(answer)) > 1:
-		return "", fmt.Errorf("%s printed %q, which is more than one word", words.name(), answer)
+		return "", fmt.Errorf("%s printed %q, which is more than one word", program.name(), answer)
 	}
 	return prefix + strings.TrimPrefix(answer, prefix), nil
 }

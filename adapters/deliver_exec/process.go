@@ -34,13 +34,14 @@ type exitStatus struct {
 
 // startProcess starts a program. Its standard output goes to stdout, or is discarded if that is nil. After a
 // success, the same goroutine must call wait or Abandon.
-func startProcess(ctx context.Context, words command, env []string, stdout io.Writer, limits timeouts) (process, error) {
+func startProcess(ctx context.Context, program command, env []string, stdout io.Writer, limits timeouts) (process, error) {
 	stderr := capture.NewTail()
 	started, err := child.Start(ctx, child.Options{
-		Command: words, Env: env, Stdout: stdout, Stderr: stderr, KillAfter: limits.killAfter, DrainOutput: limits.drainOutput,
+		Command: program.words, Dir: program.folder.Dir(), Env: env, Stdout: stdout, Stderr: stderr,
+		KillAfter: limits.killAfter, DrainOutput: limits.drainOutput,
 	})
 	if err != nil {
-		return process{}, fmt.Errorf("%s cannot be started: %w", words.name(), err)
+		return process{}, fmt.Errorf("%s cannot be started: %w", program.name(), err)
 	}
 	return process{started, stderr}, nil
 }
@@ -52,13 +53,13 @@ func (p process) wait() exitStatus {
 }
 
 // err describes the exit as an error, with the end of the program's standard error.
-func (e exitStatus) err(words command) error {
+func (e exitStatus) err(program command) error {
 	state := "ended with " + e.State
 	if e.WasStopped {
 		state = "was stopped when its time was up"
 	}
 	if e.stderr == "" {
-		return fmt.Errorf("%s %s", words.name(), state)
+		return fmt.Errorf("%s %s", program.name(), state)
 	}
-	return fmt.Errorf("%s %s: %s", words.name(), state, e.stderr)
+	return fmt.Errorf("%s %s: %s", program.name(), state, e.stderr)
 }

@@ -25,11 +25,11 @@ var _ delivery.Verifier = (*Verifier)(nil)
 // NewVerifier returns a verifier for a program and its arguments, which are split at spaces. Kind
 // is the kind of deliverer whose sends it can verify, or empty for any. An error has code Invalid.
 func NewVerifier(kind, command string) (*Verifier, error) {
-	words, err := parseCommand(command)
+	program, err := parseCommand(command)
 	if err != nil {
 		return nil, err
 	}
-	return &Verifier{kind: kind, command: words, timeouts: defaultTimeouts()}, nil
+	return &Verifier{kind: kind, command: program, timeouts: defaultTimeouts()}, nil
 }
 
 // Kind is the kind that was given to NewVerifier.
@@ -62,9 +62,9 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 
 // runForOutput runs a program with the given input, and returns its output without surrounding
 // white space. It returns an error if the program fails or prints more than maxOutput bytes.
-func runForOutput(ctx context.Context, words command, env []string, input []byte, limits timeouts) (string, exitStatus, error) {
+func runForOutput(ctx context.Context, program command, env []string, input []byte, limits timeouts) (string, exitStatus, error) {
 	printed := headBuffer{limit: maxOutput}
-	p, err := startProcess(ctx, words, env, &printed, limits)
+	p, err := startProcess(ctx, program, env, &printed, limits)
 	if err != nil {
 		return "", exitStatus{}, err
 	}
@@ -72,9 +72,9 @@ func runForOutput(ctx context.Context, words command, env []string, input []byte
 	exit := p.wait()
 	switch {
 	case exit.WasStopped || exit.Code != 0:
-		return "", exit, exit.err(words)
+		return "", exit, exit.err(program)
 	case len(printed.kept) > maxOutput:
-		return "", exit, fmt.Errorf("%s printed more than %d bytes", words.name(), maxOutput)
+		return "", exit, fmt.Errorf("%s printed more than %d bytes", program.name(), maxOutput)
 	}
 	return strings.TrimSpace(string(printed.kept)), exit, nil
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/lib/workdir"
 	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
@@ -37,11 +38,12 @@ const (
 type receivers struct {
 	lookupEnv func(name string) (value string, found bool)
 	local     routes.Local
+	folder    workdir.Folder // for a relative path of the token's file
 }
 
 // New returns the receivers of this process.
 func New(local routes.Local) routes.Receivers {
-	return receivers{lookupEnv: os.LookupEnv, local: local}
+	return receivers{lookupEnv: os.LookupEnv, local: local, folder: workdir.Current()}
 }
 
 // Check implements [routes.Receivers].
@@ -152,7 +154,7 @@ func (r receivers) token() (string, error) {
 	case path == "":
 		return "", tokenError("name the token's file in it, or unset it", varTokenFile+" is set and empty", nil)
 	}
-	token, err := stdio.ReadSecret(path, maxTokenBytes)
+	token, err := stdio.ReadSecret(r.folder.Resolve(path), maxTokenBytes)
 	if err != nil {
 		return "", tokenError("", "the file of "+varTokenFile+" cannot be read", err)
 	}

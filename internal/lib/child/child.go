@@ -19,6 +19,7 @@ const groupPollInterval = 50 * time.Millisecond
 // Options describe a program and how it ends.
 type Options struct {
 	Command []string // the program and its arguments
+	Dir     string   // its working folder; empty means that of this process
 	Env     []string
 	// If Stdout is nil, standard output is discarded, and Stderr may be incomplete after a success.
 	Stdout, Stderr io.Writer
@@ -59,7 +60,7 @@ type Exit struct {
 func Start(ctx context.Context, options Options) (*Process, error) {
 	cmd := exec.CommandContext(ctx, options.Command[0], options.Command[1:]...)
 	p := &Process{options: options, cmd: cmd}
-	cmd.Env, cmd.WaitDelay, cmd.SysProcAttr = options.Env, options.KillAfter, processAttributes()
+	cmd.Dir, cmd.Env, cmd.WaitDelay, cmd.SysProcAttr = options.Dir, options.Env, options.KillAfter, processAttributes()
 	if options.Guard != nil {
 		cmd.SysProcAttr = detachedAttributes()
 	}
