@@ -65,3 +65,18 @@ box.publish('q', 9)
 """
     run(PATCH + OPEN + code, path)
     assert payloads(command) == list(range(10))
+
+
+# Rules: PY-2.4
+def test_ordinary_signal_handler_closes_the_box(path: pathlib.Path) -> None:
+    code = """
+box.publish('q', 0)
+child = box._core.child
+signal.signal(signal.SIGALRM, lambda *_: box.close())
+def handle(job):
+    signal.setitimer(signal.ITIMER_REAL, 0.1)  # by then, gevent's loop is idle
+    child.exited.result()
+box.consume('s', handle, queue='q')
+print(box.job(1).states['s'])
+"""
+    assert run(PATCH + OPEN + code, path) == "done\n"

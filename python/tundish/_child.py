@@ -18,6 +18,7 @@ from concurrent.futures import Future
 from typing import Any
 
 from ._errors import Gone, Invalid, from_answer
+from ._here import can_wait
 from ._pipe import Pipe, close_now
 
 try:
@@ -110,7 +111,7 @@ class Child:
         """End the child when it has answered, and wait for that."""
         self.closed = True
         self.requests.put(None)
-        if wait and not self.inherited:
+        if wait and not self.inherited and can_wait():
             self.reading.join()
 
     def forget(self) -> None:

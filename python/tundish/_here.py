@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import threading
 
 
@@ -27,6 +28,12 @@ class Here:
             self._callers.add(_thread_id())
         else:
             self._callers.discard(_thread_id())
+
+
+def can_wait() -> bool:
+    """Report whether the caller may block. gevent forbids that in its event loop, where signal handlers usually run."""
+    hub = sys.modules.get("gevent.hub")
+    return hub is None or not isinstance(hub.getcurrent(), hub.Hub)
 
 
 def _thread_id() -> tuple[int, int]:
