@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
@@ -200,7 +201,7 @@ func printSubscribe(env *cli.Env, name, who string, flags *pflag.FlagSet) {
 	}
 	env.Print("%s", strings.TrimSuffix(env.CommandLine("subscribe", name, "--as", who), last))
 	expressions := ""
-	for _, flag := range append([]string{"queue"}, ruleFlags()...) {
+	for _, flag := range append([]string{"queue"}, ruleflags.Names()...) {
 		value := shell.Quote(flags.Lookup(flag).Value.String())
 		if flag == "filter" || flag == "template" {
 			expressions += " \\\n  --" + flag + " " + value

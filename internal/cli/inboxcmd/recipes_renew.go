@@ -9,12 +9,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/recipes"
 )
 
 // checkRenew refuses the flags that --renew would ignore.
 func checkRenew(flags *pflag.FlagSet) error {
-	for _, name := range append(ruleFlags(), "queue", "recipe", "here", "print") {
+	for _, name := range append(ruleflags.Names(), "queue", "recipe", "here", "print") {
 		if flags.Changed(name) {
 			return cli.Usage("leave one of them out", "--renew keeps the other rules, so it takes no --%s", name)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -140,15 +141,10 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	f.recipe.define(flags)
 }
 
-// ruleFlags returns the names of the flags that set rules, and so need --queue.
-func ruleFlags() []string {
-	return []string{"filter", "select", "limit", "consume", "share", "every", "template", "lease", "max-attempts", "start"}
-}
-
 // buildRules returns the rules that the flags describe (CMD-2), or nil without --queue.
 func (f *subscribeFlags) buildRules(flags *pflag.FlagSet) (*inbox.Rules, error) {
 	if !flags.Changed("queue") {
-		for _, name := range ruleFlags() {
+		for _, name := range ruleflags.Names() {
 			if flags.Changed(name) {
 				return nil, cli.Usage("add --queue QUEUE and all rules that you want to keep", "--%s changes rules, and --queue is missing", name)
 			}

@@ -19,6 +19,14 @@ func Of(rules inbox.Rules) []Flag {
 	return slices.DeleteFunc(all(rules), func(f Flag) bool { return slices.Contains(defaults, f) })
 }
 
+// Names returns the names of all flags that set rules, without the queue.
+func Names() (names []string) {
+	for _, f := range all(inbox.Rules{}) {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
 func all(r inbox.Rules) []Flag {
 	dashed := strings.NewReplacer("_", "-").Replace
 	return []Flag{

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/rulestest"
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
@@ -32,4 +33,12 @@ func TestOnlyRulesThatReturnToTheirDefaultsAreReset(t *testing.T) {
 	row("the same", "", nil)
 	row("changed and added", "", func(r *inbox.Rules) { r.Filter, r.Limit = ".b", 1 })
 	row("left out", "--select latest-per-key --every 90s --filter .a", func(r *inbox.Rules) { *r = inbox.DefaultRules("q") })
+}
+
+func TestEachSettingIsReadAsItWasStored(t *testing.T) {
+	rulestest.Each(t, func(t *testing.T, want inbox.Rules) {
+		if got, err := inbox.ParseRules(want.JSON()); err != nil || got != want {
+			t.Errorf("%s gives %+v, %v", want.JSON(), got, err)
+		}
+	})
 }
