@@ -81,3 +81,12 @@ func Words(flags []Flag) (words []string) {
 	}
 	return words
 }
+
+// UpgradeAdvice returns the remedy for stored rules that have a setting of a newer release, and otherwise "". broken
+// is the subscription's field of that name (PULL-10.13).
+func UpgradeAdvice(broken string) string {
+	if strings.Contains(broken, ": unknown field ") {
+		return "install a newer tundish; setting the rules again would erase that setting"
+	}
+	return ""
+}

@@ -42,3 +42,13 @@ func TestEachSettingIsReadAsItWasStored(t *testing.T) {
 		}
 	})
 }
+
+// Rules: PULL-10.13
+func TestOnlyAnUnknownSettingCallsForAnUpgrade(t *testing.T) {
+	for stored, want := range map[string]bool{`{"queue":"q","colour":"red"}`: true, `{"queue":7}`: false, `{"que`: false} {
+		parsed, err := inbox.ParseRules(stored)
+		if _, broken := inbox.RulesFor("q", parsed, err); (UpgradeAdvice(broken) != "") != want {
+			t.Errorf("%s: the advice is %q", broken, UpgradeAdvice(broken))
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/builds"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
@@ -193,7 +194,7 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.B
 		"; to change them, add --queue " + shell.Quote(b.Queue) + " and all rules that you want to keep"
 	switch {
 	case b.Broken != "":
-		d.bad("expressions", "the rules of "+b.Subscription+" cannot be used: "+b.Broken, change)
+		d.bad("expressions", "the rules of "+b.Subscription+" cannot be used: "+b.Broken, cmp.Or(ruleflags.UpgradeAdvice(b.Broken), change))
 		return
 	case b.LastError != "":
 		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
