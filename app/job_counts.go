@@ -76,6 +76,9 @@ func (c *jobCounter) countAll(ctx context.Context) error {
 	if err := c.countOpen(ctx); err != nil {
 		return err
 	}
+	if err := c.addLines(); err != nil {
+		return err
+	}
 	done, _, isBound, err := c.claimsBetween(0, c.sub.Scan)
 	if err != nil {
 		return err
@@ -96,12 +99,15 @@ func (c *jobCounter) findOpen(ctx context.Context) error {
 	err := c.countOpen(ctx)
 	c.limit = progress.MaxCounted
 	if isUncertain := c.counts.HasOpen() && c.counts.Open() == 0; err == nil && isUncertain {
-		return c.countOpen(ctx)
+		err = c.countOpen(ctx)
 	}
-	return err
+	if err != nil || c.counts.HasOpen() {
+		return err
+	}
+	return c.addLines()
 }
 
-// countOpen starts the counts afresh, with the three places in which an open job can be.
+// countOpen starts the counts afresh, with the three places in which an open job can be, apart from lines.
 func (c *jobCounter) countOpen(ctx context.Context) error {
 	c.counts = progress.Counts{}
 	if err := c.addLeased(); err != nil {
@@ -113,14 +119,20 @@ func (c *jobCounter) countOpen(ctx context.Context) error {
 	return c.addDue(ctx)
 }
 
-func (c *jobCounter) add(facts tracking.Facts) {
+func (c *jobCounter) add(facts tracking.Facts, isBehindDeadLetter bool) {
 	facts.Subscription, facts.Now = c.sub, c.now
-	c.counts = c.counts.With(facts.State())
+	if state := facts.State(); state == tracking.Waiting && isBehindDeadLetter {
+		c.counts.HeldUp++
+	} else {
+		c.counts = c.counts.With(state)
+	}
 }
 
-// addLeased counts the items with a lease that is not stored as parked.
+// addLeased counts the items with a lease that is not stored as parked, and does not wait for its key.
 func (c *jobCounter) addLeased() error {
-	leases, err := c.reader.Leases(c.sub.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: c.limit + 1})
+	query := c.reader.ActiveLeases()
+	query.Limit = c.limit + 1
+	leases, err := c.reader.Leases(c.sub.Name, query)
 	if err != nil || len(leases) == 0 {
 		return err
 	}
@@ -133,7 +145,7 @@ func (c *jobCounter) addLeased() error {
 	}
 	expiries, err := c.reader.Expiries(ids)
 	for _, lease := range leases {
-		c.add(tracking.Facts{Item: inbox.Item{ID: lease.Item, ExpiresAt: expiries[lease.Item]}, Lease: &lease})
+		c.add(tracking.Facts{Item: inbox.Item{ID: lease.Item, ExpiresAt: expiries[lease.Item]}, Lease: &lease}, false)
 	}
 	return err
 }
@@ -166,9 +178,13 @@ func (c *jobCounter) addUnread(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	isHeldUp, err := c.heldUpAmongUnread(len(unread))
+	if err != nil {
+		return err
+	}
 	for _, item := range unread {
 		if _, isClaimed := slices.BinarySearch(claimed, item.id); !isClaimed {
-			c.add(tracking.Facts{Item: inbox.Item{ID: item.id, ExpiresAt: item.expiresAt}, Filter: item.filter})
+			c.add(tracking.Facts{Item: inbox.Item{ID: item.id, ExpiresAt: item.expiresAt}, Filter: item.filter}, isHeldUp[item.id])
 		}
 	}
 	leases, err := c.leasesOn(claimed)

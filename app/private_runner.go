@@ -14,7 +14,7 @@ var errSubscriptionExists = errors.New("the subscription exists")
 
 // CreateSubscription implements [private.Inbox].
 func (p privateAPI) CreateSubscription(ctx context.Context, name, subscriber string, rules inbox.Rules, log *slog.Logger) error {
-	_, err := p.in.subscribe(ctx, Subscribe{Name: name, Subscriber: subscriber, Rules: &rules}, func(r txn.Reader) (string, error) {
+	_, err := p.in.subscribe(ctx, Subscribe{Name: name, Subscriber: subscriber, Rules: &rules}, &orderSwitch{}, func(r txn.Reader) (string, error) {
 		_, exists, err := r.Subscription(name)
 		if exists {
 			err = cmp.Or(err, errSubscriptionExists)

@@ -67,7 +67,7 @@ func (w writer) PutAck(ack inbox.Ack) error {
 		return misuse("item %d is acked by %q in %q already", ack.Item, first.Owner, ack.Subscription)
 	}
 	w.acks.Put(c, ack)
-	w.leases.Remove(func(key claimKey) bool { return key == c })
+	w.removeLeases(func(key claimKey) bool { return key == c })
 	w.shown.Remove(func(key shownKey) bool { return key.subscription == c.subscription && key.item == c.item })
 	return nil
 }

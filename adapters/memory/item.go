@@ -157,7 +157,7 @@ func (w writer) Remove(queue string, ids []int64) error {
 		w.items.Put(queue, kept)
 	}
 	w.acks.Remove(func(c claimKey) bool { return gone[c.item] })
-	w.leases.Remove(func(c claimKey) bool { return gone[c.item] })
+	w.removeLeases(func(c claimKey) bool { return gone[c.item] })
 	w.shown.Remove(func(key shownKey) bool { return gone[key.item] })
 	return nil
 }

@@ -45,7 +45,11 @@ func (w writer) PutLease(lease inbox.Lease) error {
 	if err := w.checkClaimable(c); err != nil {
 		return err
 	}
+	_, replaces := w.leases.Get(c)
 	w.leases.Put(c, lease)
+	if !replaces && w.subscriptions.Rows[c.subscription].Rules.OrderByKey {
+		return w.JoinLines(c.subscription, []int64{c.item})
+	}
 	return nil
 }
 
@@ -59,7 +63,7 @@ func (w writer) Park(subscription string, query storage.LeaseQuery) (int64, erro
 }
 
 func (w writer) RemoveLeases(subscription string, query storage.LeaseQuery) error {
-	w.leases.Remove(func(c claimKey) bool {
+	w.removeLeases(func(c claimKey) bool {
 		return c.subscription == subscription && query.Selects(w.leases.Rows[c])
 	})
 	return nil

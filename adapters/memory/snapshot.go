@@ -17,6 +17,7 @@ type snapshot struct {
 	bindings      table.Table[bindingKey, inbox.Binding]
 	acks          table.Table[claimKey, inbox.Ack]
 	leases        table.Table[claimKey, inbox.Lease]
+	lineKeys      table.Table[claimKey, string] // the key of each lease that is in a line
 	shown         table.Table[shownKey, struct{}]
 	dedupes       table.Table[dedupeKey, inbox.Dedupe]
 	lastScheduled int64 // the highest number given to a scheduled item so far
@@ -49,6 +50,7 @@ func (s *snapshot) mutableCopy() *snapshot {
 	n.bindings.Share()
 	n.acks.Share()
 	n.leases.Share()
+	n.lineKeys.Share()
 	n.shown.Share()
 	n.dedupes.Share()
 	n.scheduled.Share()

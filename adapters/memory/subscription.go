@@ -55,7 +55,7 @@ func (w writer) PutProgress(sub inbox.Subscription) error {
 
 func (w writer) ResetClaims(subscription string) error {
 	w.acks.Remove(func(c claimKey) bool { return c.subscription == subscription })
-	w.leases.Remove(func(c claimKey) bool { return c.subscription == subscription })
+	w.removeLeases(func(c claimKey) bool { return c.subscription == subscription })
 	w.shown.Remove(func(key shownKey) bool { return key.subscription == subscription })
 	return nil
 }
@@ -63,7 +63,7 @@ func (w writer) ResetClaims(subscription string) error {
 func (w writer) RemoveSubscription(name string) (size storage.SubscriptionSize, err error) {
 	size.Bindings = w.bindings.Remove(func(binding bindingKey) bool { return binding.subscription == name }) //nolint:staticcheck // older programs read it
 	size.Acks = w.acks.Remove(func(c claimKey) bool { return c.subscription == name })
-	size.Leases = w.leases.Remove(func(c claimKey) bool { return c.subscription == name })
+	size.Leases = w.removeLeases(func(c claimKey) bool { return c.subscription == name })
 	size.Shown = w.shown.Remove(func(key shownKey) bool { return key.subscription == name })
 	w.subscriptions.Remove(func(n string) bool { return n == name })
 	return size, nil

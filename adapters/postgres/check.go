@@ -6,7 +6,10 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -18,6 +21,11 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 		if err != nil {
 			return err
 		}
+		missing, err := missingLineObjects(t)
+		if err != nil {
+			return err
+		}
+		findings = append(findings, missing...)
 		subs, err := r.Subscriptions()
 		for _, sub := range subs {
 			if sub.Broken != "" {
@@ -37,4 +45,25 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 		return err
 	})
 	return findings, err
+}
+
+// missingLineObjects describes what a schema lacks of the objects for order by key, if it has been raised for that (KEY-4.4).
+func missingLineObjects(t *db.Tx) ([]string, error) {
+	if !private.Of[timeline.Opening](t).HasLines {
+		return nil, nil
+	}
+	return db.Collect(t, func(finding *string) []any { return []any{finding} }, `
+SELECT format('the index %s is missing', name) FROM unnest('{line_pkey, line_key, lease_parked}'::text[]) AS name WHERE to_regclass(name) IS NULL
+UNION ALL
+SELECT format('the trigger %s is missing or disabled', name) FROM unnest('{join_line, leave_line}'::text[]) AS name
+WHERE NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'lease'::regclass AND tgname = name AND tgenabled IN ('O', 'A'))`)
+}
+
+// checkLineObjects returns an error if a restore has left out an object for order by key.
+func checkLineObjects(t *db.Tx) error {
+	missing, err := missingLineObjects(t)
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	return &domain.Error{Code: domain.Corrupt, Text: "the inbox is incomplete: " + missing[0], Remedy: "restore a whole backup"}
 }

@@ -18,6 +18,9 @@ import (
 
 func (p *program) message() app.Message {
 	m := app.Message{Queue: "q", Payload: fmt.Append(nil, p.random.IntN(100))}
+	if p.isOrdered && p.random.IntN(8) > 0 {
+		m.Key = new(fmt.Sprint(p.random.IntN(5)))
+	}
 	switch p.random.IntN(30) {
 	case 0, 1, 2:
 		m.Key = new(fmt.Sprint(`k'\`, p.random.IntN(3)))
@@ -166,7 +169,7 @@ func (p *program) publishWithState() []error {
 }
 
 // consume runs workers until they have nothing to do. It returns the deliveries, in their order if that is
-// determined: there is one worker, and the usual way has all of the items in its lookahead at once.
+// determined: there is one worker, no job waits for its key, and the usual way has all of the items in its lookahead at once.
 func (p *program) consume(workers int) (deliveries []string) {
 	ctx, cancel := context.WithCancel(p.t.Context())
 	defer cancel()
@@ -190,7 +193,7 @@ func (p *program) consume(workers int) (deliveries []string) {
 		Backoff: func(int) time.Duration { return time.Second }, Log: slog.New(slog.DiscardHandler),
 	}
 	rules := leasing("q", 2)
-	rules.Filter, rules.Lease = p.filter, 60
+	rules.Filter, rules.Lease, rules.OrderByKey = p.filter, 60, p.isOrdered
 	if _, err := p.Subscribe(ctx, app.Subscribe{Name: "s", Subscriber: "worker", Rules: &rules}); err != nil {
 		p.t.Fatal(err)
 	}
@@ -205,7 +208,7 @@ func (p *program) consume(workers int) (deliveries []string) {
 	if err := <-ended; err != nil {
 		p.t.Fatal(err)
 	}
-	if workers > 1 || len(deliveries) > 32 {
+	if workers > 1 || p.isOrdered || len(deliveries) > 32 {
 		slices.Sort(deliveries)
 	}
 	return deliveries

@@ -45,6 +45,7 @@ type program struct {
 	clock     *movedClock
 	random    *rand.Rand
 	filter    string
+	isOrdered bool // by key
 	warnings  bytes.Buffer
 	elsewhere *app.Inbox // a publisher with other limits; may be nil
 
@@ -136,6 +137,9 @@ func (p *program) dump() (rows []string) {
 			rows = append(rows, table+": "+row)
 		}
 	}
+	if p.query("SELECT to_regclass('line')") != "" {
+		rows = append(rows, "line: "+p.query("SELECT string_agg(line::text, ' ' ORDER BY item) FROM line"))
+	}
 	return append(rows, p.warnings.String())
 }
 
@@ -146,9 +150,11 @@ func without(rows, others []string) []string {
 // Rules: PG-6.6, PG-6.10, PG-9.1
 func TestOptimisticTransactionsStoreWhatUsualOnesDo(t *testing.T) {
 	short.Skip(t)
+	const firstOrderedSeed = 14
 	for seed, limits := range []inbox.Retention{
 		{MaxItems: 8}, {MaxItems: 8}, {MaxItems: 8}, {MaxItems: 8}, {MaxItems: 30}, {}, {MaxItems: 10_000}, {MaxItems: 10_000}, {MaxItems: 10_020},
 		{MaxAge: 4}, {MaxItems: 20, MaxAge: 4}, {MaxItems: 20, MaxAge: 60}, {MaxItems: 10_020, MaxAge: 1_000_000}, {MaxItems: 10_020, MaxAge: 70},
+		firstOrderedSeed: {}, {}, {MaxItems: 8}, {MaxItems: 8}, {MaxAge: 60},
 	} {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			at := direct
@@ -158,6 +164,7 @@ func TestOptimisticTransactionsStoreWhatUsualOnesDo(t *testing.T) {
 			optimistic := newProgram(t, at(t).(place), uint64(seed), limits, false)
 			usual := newProgram(t, direct(t).(place), uint64(seed), limits, true)
 			usual.follows = optimistic
+			optimistic.isOrdered, usual.isOrdered = seed >= firstOrderedSeed, seed >= firstOrderedSeed
 			burst := 12
 			if limit := limits.MaxItems; limit >= 10_000 {
 				burst = 80

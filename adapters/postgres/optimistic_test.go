@@ -111,7 +111,7 @@ func TestOptimisticPublishSkipsNoRule(t *testing.T) {
 func TestOptimisticPublishRefusesANewerSchema(t *testing.T) {
 	p := direct(t).(place)
 	b := newBusy(t, p.address, app.Options{})
-	p.server.Query(t, "UPDATE "+p.schema+".tundish SET version = version + 1")
+	p.server.Query(t, "UPDATE "+p.schema+".tundish SET version = 99")
 	if _, err := b.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1")}); domain.CodeOf(err) != domain.Newer {
 		t.Errorf("got %v", err)
 	}

@@ -65,6 +65,12 @@ type Rules struct {
 	Lease       int64   `json:"lease"`
 	MaxAttempts int64   `json:"max_attempts"`
 	Start       Start   `json:"start"`
+	// OrderByKey makes an item wait until all earlier items with its key are done or removed. A dead letter holds
+	// up its key. The rule needs Share One and Consume OnAck (KEY-1).
+	//
+	// Its first use raises the database's schema, which releases before 0.8.0 refuse. So deploy first, and turn it
+	// on afterward.
+	OrderByKey bool `json:"order_by_key,omitempty"`
 }
 
 // Defaults of the rules (CMD-2).
@@ -108,6 +114,8 @@ func (r Rules) checkValues() error {
 		return invalid("use 1 second to 36500 days", "lease %d is out of range", r.Lease)
 	case r.MaxAttempts < 1:
 		return invalid("use 1 or more", "max_attempts %d is below 1", r.MaxAttempts)
+	case r.OrderByKey && !r.grantsLeases():
+		return invalid("use share one and consume on-ack", "order by key needs a subscription that leases its items")
 	case r.Select == Latest && r.Limit == 0:
 		return invalid("give --limit N", "select latest needs a limit")
 	case r.Select != SinceLastRead && r.Share == One:
@@ -213,6 +221,8 @@ func setField(r *Rules, name string, value json.Token) error {
 		return setNumber(&r.MaxAttempts, name, value)
 	case "start":
 		return setText(&r.Start, name, value)
+	case "order_by_key":
+		return setSwitch(&r.OrderByKey, name, value)
 	}
 	return fmt.Errorf("unknown field %q", name)
 }
@@ -224,6 +234,17 @@ func setText[T ~string](field *T, name string, value json.Token) error {
 		*field = T(value)
 	default:
 		return fmt.Errorf("%s is no text", name)
+	}
+	return nil
+}
+
+func setSwitch(field *bool, name string, value json.Token) error {
+	switch value := value.(type) {
+	case nil:
+	case bool:
+		*field = value
+	default:
+		return fmt.Errorf("%s is neither true nor false", name)
 	}
 	return nil
 }

@@ -26,6 +26,7 @@ type subscribeInput struct {
 	Lease       string `json:"lease,omitempty" jsonschema:"with share one and consume on-ack, how long an item is leased to its subscriber, such as 10m (default)"`
 	MaxAttempts int64  `json:"max_attempts,omitempty" jsonschema:"leases on an item before it is parked; 3 if left out"`
 	Start       string `json:"start,omitempty" jsonschema:"all (default), or new for later items only"`
+	OrderByKey  bool   `json:"order_by_key,omitempty" jsonschema:"lease an item only after all earlier ones with its key are done; locks releases before 0.8.0 out of the database"`
 }
 
 type subscribeOutput struct {
@@ -81,7 +82,7 @@ func (i subscribeInput) rules() (*inbox.Rules, error) {
 		return nil, nil
 	}
 	rules := inbox.DefaultRules(i.Queue)
-	rules.Filter, rules.Template, rules.Limit = i.Filter, i.Template, i.Limit
+	rules.Filter, rules.Template, rules.Limit, rules.OrderByKey = i.Filter, i.Template, i.Limit, i.OrderByKey
 	rules.MaxAttempts = cmp.Or(i.MaxAttempts, rules.MaxAttempts)
 	rules.Select = cmp.Or(inbox.Select(storedForm(i.Select)), rules.Select)
 	rules.Consume = cmp.Or(inbox.Consume(storedForm(i.Consume)), rules.Consume)

@@ -9,6 +9,7 @@ import (
 // for each record. The Remove methods need a write transaction.
 type Tx interface {
 	Schedule
+	Lines
 
 	// StatesNamed returns the states with these names, in any order. Missing ones are left out.
 	StatesNamed(names []string) ([]inbox.State, error)

@@ -212,9 +212,13 @@ func (status *Status) add(finding Finding) { status.NeedsUser = append(status.Ne
 // addDeadLetters reports a subscription's items on which every attempt has failed.
 func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
+		text := fmt.Sprintf("%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
+		if sub.Rules.OrderByKey {
+			text += "; a failed job holds up the later ones with its key"
+		}
 		status.add(Finding{
 			About: AboutDeadLetters, Queue: sub.Queue, Subscription: sub,
-			Text:    fmt.Sprintf("%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription),
+			Text:    text,
 			Command: []string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
@@ -23,7 +24,8 @@ type Subscribed struct {
 // (CMD-3, CMD-5, MCP-3).
 func (s *Service) Subscribe(ctx context.Context, request app.Subscribe) (Subscribed, error) {
 	aboutRules := s.ruleNotes(ctx, request, false)
-	done, err := s.Inbox.Subscribe(ctx, request)
+	note := func(format string, args ...any) { aboutRules = append(aboutRules, fmt.Sprintf(format, args...)) }
+	done, err := s.Inbox.Subscribe(private.WithNotePrinter(ctx, note), request)
 	if err != nil {
 		return Subscribed{}, err
 	}

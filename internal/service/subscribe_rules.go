@@ -61,7 +61,10 @@ func (s *Service) spellRules(flags []ruleflags.Flag) string {
 	}
 	arguments := make([]string, len(flags))
 	for i, f := range flags {
-		arguments[i] = strings.ReplaceAll(f.Name, "-", "_") + " " + domain.JSON(f.Value)
+		if !f.IsSwitch() {
+			f.Value = domain.JSON(f.Value)
+		}
+		arguments[i] = strings.ReplaceAll(f.Name, "-", "_") + " " + f.Value
 	}
 	return strings.Join(arguments, ", ")
 }

@@ -66,9 +66,10 @@ func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Ala
 // deadLetter is an item on which every attempt failed.
 type deadLetter struct {
 	inbox.Lease
-	Queue string
-	About string
-	Error string // the reason of its last nack
+	Queue    string
+	About    string
+	Error    string // the reason of its last nack
+	HoldsKey bool   // later jobs with its key wait for it
 }
 
 // loadSnapshot returns a recent snapshot of the inbox, and fills the page's header from it. If the
@@ -217,7 +218,10 @@ func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadL
 			if err != nil {
 				return nil, err
 			}
-			dead = append(dead, deadLetter{Lease: lease, Queue: sub.Queue, About: service.Summary(item.Payload), Error: lastError(item, lease)})
+			dead = append(dead, deadLetter{
+				Lease: lease, Queue: sub.Queue, About: service.Summary(item.Payload), Error: lastError(item, lease),
+				HoldsKey: sub.Rules.OrderByKey && item.Key != nil,
+			})
 		}
 	}
 	return dead, nil

@@ -182,8 +182,8 @@ func (t *tx) quickCheck(table string) ([]string, error) {
 	return findings, nil
 }
 
-// expectedNames returns the names of the tables or indexes that the migrations up to the database's
-// version create. kind is "TABLE" or "INDEX".
+// expectedNames returns the names of the objects that the migrations up to the database's
+// version create. kind is "TABLE", "INDEX" or "TRIGGER".
 func (t *tx) expectedNames(kind string) (names []string) {
 	for _, m := range migrations() {
 		if m.version > t.schema {
@@ -196,14 +196,14 @@ func (t *tx) expectedNames(kind string) (names []string) {
 	return names
 }
 
-// findMissingObjects reports the tables and indexes that the database lacks.
+// findMissingObjects reports the tables, indexes and triggers that the database lacks.
 func (t *tx) findMissingObjects() ([]string, error) {
 	var names []string
 	if err := t.Select(&names, "SELECT name FROM sqlite_schema"); err != nil {
 		return nil, err
 	}
 	var findings []string
-	for _, kind := range []string{"TABLE", "INDEX"} {
+	for _, kind := range []string{"TABLE", "INDEX", "TRIGGER"} {
 		for _, name := range t.expectedNames(kind) {
 			if !slices.Contains(names, name) {
 				findings = append(findings, fmt.Sprintf("the %s %s is missing", strings.ToLower(kind), name))

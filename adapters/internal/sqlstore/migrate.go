@@ -15,7 +15,8 @@ const (
 	inboxSchema   = 2          // the first version of tundish
 	outboxSchema  = 3          // adds the outbox
 	schemaV4      = 4          // adds notes, expiry and scheduled messages
-	schemaVersion = schemaV4
+	schemaV5      = 5          // adds order by key
+	schemaVersion = schemaV5
 )
 
 // migration changes the schema from the previous version to version.
@@ -27,7 +28,7 @@ type migration struct {
 // migrations returns all migrations, oldest first. Never change a released migration; add a new one
 // instead.
 func migrations() []migration {
-	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}}
+	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}, {schemaV5, inbox.SchemaV5}}
 }
 
 // enableWAL switches the database to WAL mode. The database must belong to tundish or be empty.

@@ -249,7 +249,7 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 	row := opening[0]
 	t.begun = row.Int(timeColumn)
 	t.db.setClock(t.begun)
-	t.runOffer = private.New(timeline.RunID(row.Text(runColumn)))
+	t.runOffer = private.New(timeline.Opening{Run: timeline.RunID(row.Text(runColumn)), HasLines: row.Int(versionColumn) >= linesVersion})
 	err := t.db.verifyVersion(row.Int(versionColumn))
 	if err == nil && p.Writes {
 		t.hasSynchronousStandby = row.isTrue(synchronousColumn)
@@ -266,14 +266,22 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 	return t, row.Int(waitedLongColumn) > 0, nil
 }
 
-// verifyVersion returns an error unless the schema has the version that this program uses.
+// linesVersion is the version of an inbox after the first use of order by key. No migration leads to it.
+const linesVersion = 2
+
+// verifyVersion returns an error unless this program can use a schema of the given version.
 func (db *DB) verifyVersion(version int64) error {
-	supported := int64(len(db.migrations))
+	required := int64(len(db.migrations))
+	supported := required
+	if isInbox := db.timeline.enabled; isInbox {
+		supported = max(required, linesVersion)
+	}
 	switch {
-	case version == supported:
-		return nil
-	case version < supported:
+	case version < required:
 		return errOutdated
+	case version <= supported:
+		db.version.Store(version)
+		return nil
 	}
 	return &domain.Error{
 		Code: domain.Newer, Remedy: "install a newer tundish",

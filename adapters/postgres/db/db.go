@@ -31,6 +31,7 @@ type DB struct {
 	location        *location
 	migrations      []string
 	clock           *ports.ServerClock
+	version         atomic.Int64 // of the schema, as it was last seen
 	trips           atomic.Int64 // round trips so far
 	distant         atomic.Bool  // the newest connection has a slow round trip; see distantRoundTrip
 	wasSurveyed     atomic.Bool  // warnIfUnprepared has had its answer

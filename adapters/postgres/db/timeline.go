@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/private"
 )
 
-// runOffer gives package inbox access to a transaction's [timeline.RunID] without an exported name.
-type runOffer = private.Offer[timeline.RunID]
+// runOffer gives package inbox access to a transaction's [timeline.Opening] without an exported name.
+type runOffer = private.Offer[timeline.Opening]
 
 // timelineCheck is what a DB knows about its schema's identity. No transaction writes before the
 // identity has been checked in the server's present run (PG-14).

@@ -113,6 +113,7 @@ const Commits = "SELECT commits FROM SCHEMA.counter"
 // NewReader returns a reader for a transaction.
 func NewReader(t *db.Tx) Reader {
 	r := Reader{tx: t, facts: newFacts(t.Facts())}
+	r.facts.hasLines = private.Of[timeline.Opening](t).HasLines
 	r.bulkOffer = private.New[private.Tx](bulkTx{r})
 	return r
 }
@@ -139,4 +140,4 @@ func (r Reader) Version() (any, error) {
 
 // Content returns a value that changes whenever a failover or a restore may have replaced the items.
 // While it stays equal, an id refers to the same item.
-func (r Reader) Content() (any, error) { return private.Of[timeline.RunID](r.tx), nil }
+func (r Reader) Content() (any, error) { return private.Of[timeline.Opening](r.tx).Run, nil }

@@ -73,6 +73,11 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	if sub.Broken != "" {
 		return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name)}
 	}
+	if sub.Rules.OrderByKey {
+		if err := (bulkTx{w.Reader}).CreateLines(); err != nil {
+			return err
+		}
+	}
 	w.names.add(sub.Name)
 	if tracking.GrantsLeases(sub.Rules) {
 		w.facts.wantsIndexes = true

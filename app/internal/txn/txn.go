@@ -24,6 +24,12 @@ type Reader interface {
 	RequireStates() error
 	// RequireFinder returns code Unsupported if the store cannot search several queues.
 	RequireFinder() (storage.Finder, error)
+	// Lines returns nil unless the store can order jobs by key, and its schema has been raised for that.
+	Lines() private.Lines
+	// RequireLines returns code Unsupported if Lines returns nil.
+	RequireLines() error
+	// ActiveLeases returns a query for the leases that are not parked, and do not wait for their keys.
+	ActiveLeases() storage.LeaseQuery
 	// IsRemote reports whether each query costs a round trip.
 	IsRemote() bool
 
@@ -55,6 +61,8 @@ type Writer interface {
 
 	// RequireAckRemover returns code Unsupported if the store cannot take an ack back.
 	RequireAckRemover() (storage.AckRemover, error)
+	// CreateLines raises the schema if Lines needs that. It returns code Unsupported if the store cannot order jobs.
+	CreateLines() (raised bool, err error)
 
 	// [private.Tx] describes these.
 	RemoveStates(names []string) error

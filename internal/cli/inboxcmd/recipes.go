@@ -202,11 +202,11 @@ func printSubscribe(env *cli.Env, name, who string, flags *pflag.FlagSet) {
 	env.Print("%s", strings.TrimSuffix(env.CommandLine("subscribe", name, "--as", who), last))
 	expressions := ""
 	for _, flag := range append([]string{"queue"}, ruleflags.Names()...) {
-		value := shell.Quote(flags.Lookup(flag).Value.String())
+		value := flags.Lookup(flag).Value.String()
 		if flag == "filter" || flag == "template" {
-			expressions += " \\\n  --" + flag + " " + value
+			expressions += " \\\n  --" + flag + " " + shell.Quote(value)
 		} else if flags.Changed(flag) {
-			env.Print(" --%s %s", flag, value)
+			env.Print(" %s", shell.Join(ruleflags.Words([]ruleflags.Flag{{Name: flag, Value: value}})...))
 		}
 	}
 	env.Print("%s%s\n", expressions, last)

@@ -23,7 +23,7 @@ type subscribeFlags struct {
 	filter, selection, limit, consume    string
 	share, every, template, lease, start string
 	attempts                             string
-	dryRun                               bool
+	orderByKey, dryRun                   bool
 	recipe                               recipeFlags
 }
 
@@ -137,6 +137,8 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.lease, "lease", "600s", "with --share one --consume on-ack: a pull leases its items for this `DURATION`")
 	flags.StringVar(&f.attempts, "max-attempts", "3", "park an item after `N` leases without an ack")
 	flags.StringVar(&f.start, "start", "all", "`WHERE` to begin: all to include existing items, new to skip them")
+	flags.BoolVar(&f.orderByKey, "order-by-key", false,
+		"lease an item only after all earlier ones with its key are done; this locks releases before 0.8.0 out of the database, so deploy first and turn it on afterward")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "store nothing, and try the rules on the newest items")
 	f.recipe.define(flags)
 }
@@ -152,7 +154,7 @@ func (f *subscribeFlags) buildRules(flags *pflag.FlagSet) (*inbox.Rules, error) 
 		return nil, nil
 	}
 	rules := inbox.DefaultRules(f.queue)
-	rules.Filter, rules.Template = f.filter, f.template
+	rules.Filter, rules.Template, rules.OrderByKey = f.filter, f.template, f.orderByKey
 	if err := f.parseChoices(&rules); err != nil {
 		return nil, err
 	}

@@ -143,6 +143,9 @@ func addRules(fields *cli.Fields, info service.SubscriptionInfo) {
 	fields.AddVerbatim("Queue", info.Queue)
 	fields.Add("Delivery", deliveryMode(info.Rules))
 	for _, flag := range info.Flags() {
+		if flag.IsSwitch() {
+			flag.Value = "yes"
+		}
 		if flag.Name != "share" && flag.Name != "consume" {
 			fields.AddVerbatim(ruleLabel(flag), flag.Value)
 		}

@@ -13,6 +13,11 @@ import (
 // Flag is a rule as subscribe takes it. Name has no dashes in front.
 type Flag struct{ Name, Value string }
 
+const orderByKey = "order-by-key"
+
+// IsSwitch reports whether the flag takes no value on a command line. Its Value is "true" or "false".
+func (f Flag) IsSwitch() bool { return f.Name == orderByKey }
+
 // Of returns the flags for the rules that differ from the defaults, without the queue.
 func Of(rules inbox.Rules) []Flag {
 	defaults := all(inbox.DefaultRules(rules.Queue))
@@ -33,7 +38,7 @@ func all(r inbox.Rules) []Flag {
 		{"share", string(r.Share)}, {"consume", dashed(string(r.Consume))}, {"lease", duration(r.Lease)},
 		{"max-attempts", strconv.FormatInt(r.MaxAttempts, 10)}, {"select", dashed(string(r.Select))},
 		{"limit", strconv.FormatInt(r.Limit, 10)}, {"every", duration(r.Every)}, {"start", string(r.Start)},
-		{"filter", r.Filter}, {"template", r.Template},
+		{orderByKey, strconv.FormatBool(r.OrderByKey)}, {"filter", r.Filter}, {"template", r.Template},
 	}
 }
 
@@ -77,7 +82,12 @@ func WithoutEffect(rules inbox.Rules) (idle, missing []Flag) {
 // Words returns flags as the words of a command line.
 func Words(flags []Flag) (words []string) {
 	for _, f := range flags {
-		words = append(words, "--"+f.Name, f.Value)
+		switch {
+		case !f.IsSwitch():
+			words = append(words, "--"+f.Name, f.Value)
+		case f.Value == "true":
+			words = append(words, "--"+f.Name)
+		}
 	}
 	return words
 }

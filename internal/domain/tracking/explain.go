@@ -15,6 +15,9 @@ func (f Facts) explain(d Delivery) string {
 	if f.IsPaused && (d.State == Waiting || d.State == Retrying) {
 		text += " The subscription is paused."
 	}
+	if d.State == Dead && f.KeyHolder != 0 {
+		text += " It holds up the later jobs with its key until it is unparked or acked."
+	}
 	if f.Filter.IsUntried {
 		text += " There was no time to try the filter on it."
 	}
@@ -94,6 +97,9 @@ func (f Facts) explainPassed(d Delivery) string {
 }
 
 func (f Facts) explainWaiting(d Delivery) string {
+	if d.Behind != 0 {
+		return fmt.Sprintf("It waits behind job %d, which has the same key.", d.Behind)
+	}
 	if len(d.WaitsFor) == 0 {
 		return "The subscription has no subscriber who could pull it."
 	}

@@ -3,7 +3,10 @@
 // made of it.
 package tracking
 
-import "github.com/tundish-go/tundish/domain/inbox"
+import (
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/lines"
+)
 
 // State is the word for what has become of an item.
 type State string
@@ -38,6 +41,7 @@ type Facts struct {
 	Ack          *inbox.Ack   // nil if there is none
 	Lease        *inbox.Lease // nil if there is none
 	LastError    string       // of the last attempt that gave a reason
+	KeyHolder    int64        // under order by key, the job that holds the item's key, which may be the item itself; otherwise 0
 	Filter       FilterOutcome
 	IsPaused     bool // the subscription is
 	Now          int64
@@ -57,6 +61,7 @@ type Delivery struct {
 	Filter       string   `json:"filter,omitempty"`    // if it rejects the item or fails on it
 	PassedBy     []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
 	WaitsFor     []string `json:"waits_for,omitempty"` // the other subscribers
+	Behind       int64    `json:"behind,omitempty"`    // the job with its key for which it waits
 	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
 }
 
@@ -87,6 +92,8 @@ func (f Facts) State() State {
 		return Passed
 	case f.Item.Expired(f.Now):
 		return Expired
+	case hasLease && !lines.HasBegun(*f.Lease):
+		return Waiting
 	case hasLease:
 		return Retrying
 	case isPassed:
@@ -115,8 +122,9 @@ func (f Facts) isPassed() bool {
 
 // subscribers divides the subscribers into those whose positions are past the item, and the others.
 func (f Facts) subscribers() (passed, others []string) {
+	awaitsFirstLease := f.Lease != nil && !lines.HasBegun(*f.Lease)
 	for _, b := range f.Bindings {
-		if bound := (inbox.BoundSubscription{Subscription: f.Subscription, Binding: b}); f.Item.ID <= bound.Position() {
+		if bound := (inbox.BoundSubscription{Subscription: f.Subscription, Binding: b}); f.Item.ID <= bound.Position() && !awaitsFirstLease {
 			passed = append(passed, b.Subscriber)
 		} else {
 			others = append(others, b.Subscriber)
@@ -128,7 +136,7 @@ func (f Facts) subscribers() (passed, others []string) {
 // Delivery returns the state with its details.
 func (f Facts) Delivery() Delivery {
 	d := Delivery{Subscription: f.Subscription.Name, State: f.State(), Error: f.LastError}
-	if l := f.Lease; l != nil {
+	if l := f.Lease; l != nil && lines.HasBegun(*l) {
 		d.Owner, d.At, d.Attempts = l.Owner, l.Granted, l.Attempts
 		if l.Live(f.Now) {
 			d.Until = l.Until
@@ -148,6 +156,9 @@ func (f Facts) Delivery() Delivery {
 		d.Filter = f.Subscription.Rules.Filter
 	case Waiting, Passed:
 		d.PassedBy, d.WaitsFor = f.subscribers()
+	}
+	if d.State == Waiting && f.KeyHolder != f.Item.ID {
+		d.Behind = f.KeyHolder
 	}
 	d.Explanation = f.explain(d)
 	return d

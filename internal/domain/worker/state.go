@@ -1,6 +1,9 @@
 package worker
 
-import "github.com/tundish-go/tundish/domain/inbox"
+import (
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/lines"
+)
 
 // JobFacts is what a share-one subscription has stored about an item.
 type JobFacts struct {
@@ -23,6 +26,8 @@ func (f JobFacts) StateAt(now int64) string {
 		return "running"
 	case f.Item.Expired(now):
 		return "skipped"
+	case hasLease && !lines.HasBegun(*f.Lease):
+		return "waiting"
 	case hasLease:
 		return "retrying"
 	case wasScanned:

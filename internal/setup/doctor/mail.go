@@ -177,6 +177,9 @@ func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 	if left := sub.Parked - int64(len(ids)); left > 0 {
 		what += fmt.Sprintf(" and %d more", left)
 	}
+	if sub.Rules.OrderByKey {
+		what += "; a failed job holds up the later ones with its key"
+	}
 	named := func(command string, more ...string) string {
 		return d.commandLine(slices.Concat([]string{command}, ids, []string{"--subscription", sub.Subscription}, more)...)
 	}

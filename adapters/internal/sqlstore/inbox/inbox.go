@@ -21,6 +21,9 @@ type Tx interface {
 	HasV4() bool
 	// CreateV4 creates the tables of [SchemaV4] if they are missing.
 	CreateV4() error
+	// HasV5 and CreateV5 do the same for [SchemaV5].
+	HasV5() bool
+	CreateV5() error
 	// Rules parses the stored rules of a subscription to queue. If they cannot be used, broken says
 	// why.
 	Rules(text, queue string) (rules inbox.Rules, broken string)

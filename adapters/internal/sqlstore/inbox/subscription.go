@@ -77,6 +77,11 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 			Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name),
 		}
 	}
+	if sub.Rules.OrderByKey {
+		if err := w.CreateLines(); err != nil {
+			return err
+		}
+	}
 	if err := w.addQueue(sub.Rules.Queue); err != nil {
 		return err
 	}

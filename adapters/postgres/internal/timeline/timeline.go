@@ -130,3 +130,9 @@ BEGIN
 END`, IsRecorded(schema, hidden), SkipNumbers, DoubtPrompts, parkPrompts, insertIdentity, identity(schema, hidden))
 	return "DO " + literal(block)
 }
+
+// Opening is what a transaction has learned about its schema in the first round trip.
+type Opening struct {
+	Run      RunID
+	HasLines bool // order by key has raised the schema's version
+}

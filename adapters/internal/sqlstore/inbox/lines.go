@@ -1,0 +1,95 @@
+package inbox
+
+import (
+	"github.com/tundish-go/tundish/internal/domain/lines"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+var _ private.Lines = Reader{}
+
+// In the statements of this file, the first parameter is the name of the subscription.
+const (
+	ofSubscription = "subscription_id = (SELECT id FROM subscription WHERE name = ?1)"
+	waitingLeases  = "lease AS l INDEXED BY lease_until WHERE " + ofSubscription + " AND parked = 0 AND until_ms = " + noEnd
+	keyedLeases    = "lease AS l CROSS JOIN item AS i ON i.id = l.item_id WHERE " + ofSubscription + " AND key IS NOT NULL"
+)
+
+// HasLines implements [private.Lines].
+func (r Reader) HasLines() bool { return r.tx.HasV5() }
+
+// CreateLines implements [private.Lines].
+func (r Reader) CreateLines() error { return r.tx.CreateV5() }
+
+// JobsFrom implements [private.Lines].
+func (r Reader) JobsFrom(subscription, queue string, first int64, limit int) ([]lines.Job, error) {
+	return r.queryJobs("queue_id = (SELECT id FROM queue WHERE name = ?2) AND id >= +?3 ORDER BY id LIMIT ?4 + 0", subscription, queue, first, limit)
+}
+
+// JobsOf implements [private.Lines].
+func (r Reader) JobsOf(subscription string, items []int64) ([]lines.Job, error) {
+	return r.queryJobs("id IN (SELECT value FROM json_each(?2)) ORDER BY id", subscription, jsonArray(items))
+}
+
+func (r Reader) queryJobs(where string, args ...any) (jobs []lines.Job, err error) {
+	var job lines.Job
+	err = r.tx.Scan(`
+SELECT id, key, COALESCE((SELECT item_id FROM line WHERE `+ofSubscription+` AND key = i.key ORDER BY waits, item_id LIMIT 1), 0)
+FROM item AS i WHERE `+where, args, []any{&job.Item, &job.Key, &job.Holder}, func() (bool, error) {
+		jobs = append(jobs, job)
+		return true, nil
+	})
+	return jobs, err
+}
+
+// CountWaiting implements [private.Lines].
+func (r Reader) CountWaiting(subscription string) (count, lowest int64, err error) {
+	return r.countWaiting(subscription, "")
+}
+
+// CountStuck implements [private.Lines].
+func (r Reader) CountStuck(subscription string) (count, lowest int64, err error) {
+	return r.countWaiting(subscription, ` AND NOT EXISTS (
+  SELECT 1 FROM line AS own CROSS JOIN line AS holder USING (subscription_id, key)
+  CROSS JOIN lease AS held ON held.subscription_id = holder.subscription_id AND held.item_id = holder.item_id
+  WHERE own.item_id = l.item_id AND own.subscription_id = l.subscription_id AND holder.waits = 0 AND held.until_ms <> `+noEnd+")")
+}
+
+func (r Reader) countWaiting(subscription, condition string) (count, lowest int64, err error) {
+	var row struct{ Count, Lowest int64 }
+	_, err = r.tx.Get(&row, "SELECT COUNT(*) AS count, COALESCE(MIN(item_id), 0) AS lowest FROM "+waitingLeases+condition, subscription)
+	return row.Count, row.Lowest, err
+}
+
+// CountBehind implements [private.Lines].
+func (r Reader) CountBehind(subscription string, items []int64) (count int64, err error) {
+	_, err = r.tx.Get(&count, "SELECT COUNT(*) FROM line WHERE "+ofSubscription+`
+  AND key IN (SELECT key FROM item WHERE id IN (SELECT value FROM json_each(?2))) AND waits = 1`, subscription, jsonArray(items))
+	return count, err
+}
+
+// OutsideLines implements [private.Lines].
+func (r Reader) OutsideLines(subscription string, after int64, limit int) (items []int64, err error) {
+	err = r.tx.Select(&items, "SELECT item_id FROM "+keyedLeases+` AND item_id > +?2
+  AND NOT EXISTS (SELECT 1 FROM line WHERE item_id = l.item_id AND subscription_id = l.subscription_id)
+ORDER BY item_id LIMIT ?3 + 0`, subscription, after, limit)
+	return items, err
+}
+
+// JoinLines implements [private.Lines].
+func (r Reader) JoinLines(subscription string, items []int64) error {
+	_, err := r.tx.Exec("INSERT INTO line SELECT item_id, subscription_id, until_ms = "+noEnd+", key FROM "+keyedLeases+
+		" AND item_id IN (SELECT value FROM json_each(?2))", subscription, jsonArray(items))
+	return err
+}
+
+// LeaveLines implements [private.Lines].
+func (r Reader) LeaveLines(subscription string, limit int) (items []int64, err error) {
+	if err := r.tx.Select(&items, "SELECT item_id FROM "+waitingLeases+" ORDER BY item_id DESC LIMIT ?2 + 0", subscription, limit); err != nil {
+		return nil, err
+	}
+	if len(items) < limit {
+		return items, Writer{r}.deleteRowsOf(subscription, "line")
+	}
+	_, err = r.tx.Exec("DELETE FROM line WHERE +"+ofSubscription+" AND item_id IN (SELECT value FROM json_each(?2))", subscription, jsonArray(items))
+	return items, err
+}

@@ -1,0 +1,48 @@
+package selection
+
+import (
+	"github.com/tundish-go/tundish/internal/domain/lines"
+)
+
+// fewKeys is how many keys a window reads at first. Each further read is eight times as large, up to a step.
+const fewKeys = 16
+
+// keyOrder is what a window has found out under the rule OrderByKey.
+type keyOrder struct {
+	gate     lines.Gate
+	ahead    []lines.Job // the next items of the queue, since a scan under the lock yields no keys
+	readSize int         // the limit of the last read of ahead
+	waiting  []int64     // the items that the window leaves out because they must wait, ascending
+}
+
+// mustWait reports whether a new item must wait for its key, and notes it if so (KEY-1.1). Retries need no such
+// check, since they hold their keys. A consumer's lookahead leaves the decision to its turns.
+func (w *windowBuilder) mustWait(id int64) (bool, error) {
+	isLookahead := w.fair != nil && w.evaluate
+	if !w.rules().OrderByKey || isLookahead {
+		return false, nil
+	}
+	job, err := w.jobOf(id)
+	if err != nil || !w.order.gate.MustWait(job) {
+		return false, err
+	}
+	w.order.waiting = append(w.order.waiting, id)
+	w.complete = len(w.order.waiting) >= lines.Step
+	return true, nil
+}
+
+// jobOf returns what is stored about the key of an item that the scan has just yielded.
+func (w *windowBuilder) jobOf(id int64) (job lines.Job, err error) {
+	order := &w.order
+	for len(order.ahead) > 0 && order.ahead[0].Item < id {
+		order.ahead = order.ahead[1:]
+	}
+	if len(order.ahead) == 0 {
+		order.readSize = min(max(fewKeys, 8*order.readSize), lines.Step)
+		order.ahead, err = w.reader.Lines().JobsFrom(w.name(), w.rules().Queue, id, order.readSize)
+	}
+	if len(order.ahead) > 0 {
+		job = order.ahead[0]
+	}
+	return job, err
+}

@@ -1,0 +1,64 @@
+package app
+
+import (
+	"fmt"
+
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// isOrdered reports whether a subscription has lines that r can read.
+func isOrdered(r txn.Reader, sub inbox.Subscription) bool {
+	return sub.Rules.OrderByKey && r.Lines() != nil
+}
+
+// withWaiting adds the jobs that wait for their keys to a lag, so that a key that is held up raises the usual alert (KEY-2.1).
+func (s *snapshotStats) withWaiting(sub inbox.Subscription, total lag) (lag, error) {
+	if !isOrdered(s.reader, sub) {
+		return total, nil
+	}
+	count, lowest, err := s.reader.Lines().CountWaiting(sub.Name)
+	if err != nil || count == 0 {
+		return total, err
+	}
+	age, err := s.firstUnclaimedAge(sub, lowest-1, nil)
+	total.unread, total.age = total.unread+count, max(total.age, age)
+	return total, err
+}
+
+// keyHolders returns, by item, the job that holds the item's key in a subscription.
+func keyHolders(r txn.Reader, sub inbox.Subscription, items []inbox.Item) (map[int64]int64, error) {
+	if !isOrdered(r, sub) {
+		return nil, nil
+	}
+	ids := make([]int64, len(items))
+	for i, item := range items {
+		ids[i] = item.ID
+	}
+	jobs, err := r.Lines().JobsOf(sub.Name, ids)
+	holders := make(map[int64]int64, len(jobs))
+	for _, job := range jobs {
+		holders[job.Item] = job.Holder
+	}
+	return holders, err
+}
+
+// checkLines reports a subscription's jobs that wait for their keys although they should not (KEY-4.4).
+func checkLines(r txn.Reader, sub inbox.Subscription) (findings []string, _ error) {
+	if r.Lines() == nil || sub.Rules.Share != inbox.One {
+		return nil, nil
+	}
+	count := r.Lines().CountStuck
+	fault, remedy := "no job holds those keys", "stop its workers, and subscribe without --order-by-key and then with it"
+	if !sub.Rules.OrderByKey {
+		count = r.Lines().CountWaiting
+		fault, remedy = "it is not ordered by key", "repeat the subscribe that was interrupted"
+	}
+	jobs, lowest, err := count(sub.Name)
+	if err != nil || jobs == 0 {
+		return nil, err
+	}
+	return []string{fmt.Sprintf(
+		"jobs of the subscription %q wait for their keys although %s: %d, the first with id %d; %s", sub.Name, fault, jobs, lowest, remedy,
+	)}, nil
+}

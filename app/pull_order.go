@@ -1,0 +1,72 @@
+package app
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/lines"
+)
+
+// storeWaiting records the jobs that a batch's position has passed because they must wait for their keys. It must
+// precede any deletion of a lease, or a holder could leave before they have joined its line.
+func (p *pullRun) storeWaiting(tx txn.Writer, b inbox.Batch) error {
+	var leases []inbox.Lease
+	for _, id := range p.waiting[b.Subscription.Name] {
+		if id <= b.Subscription.Scan {
+			leases = append(leases, lines.Waiting(b.Subscription.Name, id))
+		}
+	}
+	return tx.PutLeases(leases)
+}
+
+// isObstructed reports whether an ordered subscription delivers nothing in a batch, but may have a job to deliver once
+// the batch is stored: waiting jobs have filled its window, or a job that holds a key has expired.
+func (p *pullRun) isObstructed(b inbox.Batch) bool {
+	hidesJobs := len(p.waiting[b.Subscription.Name]) >= lines.Step || len(b.ExpiredRetries) > 0
+	return b.Subscription.Rules.OrderByKey && len(b.Items) == 0 && hidesJobs
+}
+
+// planUnobstructed is planSnapshot for a pull or a watcher. While the plan delivers nothing because it is obstructed,
+// it stores the progress and plans again, until the time for the scan is over (KEY-1.5).
+func (p *pullRun) planUnobstructed(ctx context.Context) (inbox.Plan, error) {
+	for isFirst := true; ; isFirst = false {
+		plan, err := p.planSnapshot(ctx)
+		obstructed := slices.IndexFunc(plan.Batches, p.isObstructed)
+		if err != nil || obstructed < 0 || plan.Delivered() > 0 {
+			return plan, err
+		}
+		if !isFirst && p.timer.IsOver() {
+			p.more = true
+			return plan, nil
+		}
+		binding := plan.Batches[obstructed].Binding
+		if stored, err := p.storeProgress(ctx, binding); err != nil || !stored {
+			p.more = false // another look would get no further
+			return plan, deadlineOr(ctx, err)
+		}
+		delete(p.evaluators, binding.Subscription) // its results would grow with the backlog
+	}
+}
+
+// storeProgress commits a binding's pull, unless that would deliver an item. Its counts stay for a later pull to
+// report. It makes a plan of its own, because a watcher's plan may leave items out.
+func (p *pullRun) storeProgress(ctx context.Context, b inbox.Binding) (stored bool, _ error) {
+	run, err := p.in.newPullRun(Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, ItemsOnly: true})
+	if err != nil {
+		return false, err
+	}
+	run.timer = p.timer
+	plan, err := run.planSnapshot(ctx)
+	if err != nil || plan.Empty() || plan.Delivered() > 0 {
+		return false, err
+	}
+	err = p.in.store.Update(ctx, func(tx txn.Writer) error {
+		if plan, err = run.planLocked(ctx, tx, plan); err != nil || plan.Delivered() > 0 {
+			return err
+		}
+		return run.apply(tx, plan)
+	})
+	return err == nil, err
+}

@@ -1,0 +1,47 @@
+package private
+
+import (
+	"github.com/tundish-go/tundish/internal/domain/lines"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Lines is a transaction of a store that can order jobs by key. Package lines explains the terms.
+//
+// Such a store keeps the lines by itself. A new lease on an item with a key joins its line, if the subscription has
+// the rule OrderByKey. Whatever deletes a lease takes it out again, and applies [lines.Next] at once. So a lease
+// must be replaced in place, and a lease in a line must not be changed from waiting to not waiting or back.
+//
+// Apart from the first two, the methods need HasLines. Those that change something need a write transaction.
+type Lines interface {
+	// HasLines reports whether the schema has been raised for lines. It makes no query.
+	HasLines() bool
+	// CreateLines raises the schema, unless HasLines. PutSubscription does so too, for the rule OrderByKey.
+	CreateLines() error
+
+	// JobsFrom returns up to limit items of a queue, ascending from the id first.
+	JobsFrom(subscription, queue string, first int64, limit int) ([]lines.Job, error)
+	// JobsOf returns those of the items that exist, ascending.
+	JobsOf(subscription string, items []int64) ([]lines.Job, error)
+	// CountWaiting counts the jobs that wait, and returns the lowest of them or 0.
+	CountWaiting(subscription string) (count, lowest int64, err error)
+	// CountStuck is CountWaiting for the jobs that wait behind no holder. Only damage causes those.
+	CountStuck(subscription string) (count, lowest int64, err error)
+	// CountBehind counts the jobs that wait in the lines of any of the items.
+	CountBehind(subscription string, items []int64) (int64, error)
+
+	// OutsideLines returns the lowest limit items above after that have a key and a lease, but are in no line.
+	OutsideLines(subscription string, after int64, limit int) ([]int64, error)
+	// JoinLines puts items that OutsideLines has returned into their lines, whatever the subscription's rules are.
+	JoinLines(subscription string, items []int64) error
+	// LeaveLines takes the highest limit waiting jobs out of their lines, and returns them in any order. The caller
+	// must replace their leases. If fewer than limit wait, the holders leave their lines too.
+	LeaveLines(subscription string, limit int) ([]int64, error)
+}
+
+// LinesOf returns what a transaction offers, or nil. A user's wrapper around the transaction hides it.
+func LinesOf(r storage.Reader) Lines {
+	if port, ok := r.(Lines); ok {
+		return port
+	}
+	return TxOf(r)
+}

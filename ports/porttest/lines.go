@@ -1,0 +1,167 @@
+package porttest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/lines"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+func lineTopics() []topic {
+	return []topic{{"each deletion of a lease frees what the rule says", testLinesFollowTheRule}, {"leases join and leave lines in steps", testLineSteps}}
+}
+
+// newLineSite skips the test if the store cannot order jobs by key, as only tundish's own can.
+func newLineSite(t *testing.T, f Factory) *site {
+	t.Helper()
+	s, canOrder := newSite(t, f), false
+	s.view(func(r storage.Reader) { canOrder = private.LinesOf(r) != nil })
+	if !canOrder {
+		t.Skip("the store cannot order jobs by key")
+	}
+	return s
+}
+
+func putLeasing(w storage.Writer, name string, isOrdered bool) {
+	rules := inbox.DefaultRules("q")
+	rules.Share, rules.Consume, rules.OrderByKey = inbox.One, inbox.OnAck, isOrdered
+	rules.Filter = `{"order_by_key":true}` // this text must not count as the rule
+	done(w.PutSubscription(inbox.Subscription{Name: name, Rules: rules}))
+}
+
+func pair(count, lowest int64, err error) [2]int64 {
+	done(err)
+	return [2]int64{count, lowest}
+}
+
+// lineModel has the lines that package lines prescribes for the subscription "s". The key of each is its index.
+type lineModel [3][]inbox.Lease
+
+// add stores a job. Some jobs hold their line beside others, as those do that have begun before the rule.
+func (m *lineModel) add(w storage.Writer, key int, random *rand.Rand) {
+	id := insert(w, keyed(letter("q", "1", noon), fmt.Sprint(key))).ID
+	l := lines.Waiting("s", id)
+	if len(m[key]) == 0 || random.IntN(6) == 0 {
+		l = inbox.Lease{Subscription: "s", Item: id, Owner: "w", Granted: noon + int64(key), Until: noon + 60, Attempts: 1, Parked: id%4 == 0}
+	}
+	m[key] = append(m[key], l)
+	done(w.PutLease(l))
+	done(w.PutLease(lines.First(m[key]))) // as a renewal does
+	done(w.PutLease(lease("neighbor", id, "w")))
+}
+
+// remove deletes some leases of a line, in one of the ways that the ports offer.
+func (m *lineModel) remove(w storage.Writer, key int, random *rand.Rand) {
+	var items []int64
+	var acks []inbox.Ack
+	for range min(1+random.IntN(3), len(m[key])) {
+		at := random.IntN(2) * random.IntN(len(m[key]))
+		left := m[key][at]
+		m[key] = slices.Delete(m[key], at, at+1)
+		if freed, ok := lines.Next(left, m[key]); ok {
+			m[key][0] = freed
+		}
+		items, acks = append(items, left.Item), append(acks, ack("s", left.Item, "w"))
+	}
+	bulk, hasBulk := w.(storage.BulkWriter)
+	switch way := random.IntN(4); {
+	case way == 0:
+		done(w.Remove("q", items))
+	case way == 1 && hasBulk:
+		done(bulk.PutAcks(acks))
+	case way == 2:
+		for _, item := range items {
+			done(w.RemoveLeases("s", storage.LeaseQuery{Item: item}))
+		}
+	default:
+		for _, a := range acks {
+			done(w.PutAck(a))
+		}
+	}
+}
+
+func (m *lineModel) check(t *testing.T, r storage.Reader, key int) {
+	t.Helper()
+	all := slices.Concat(m[:]...)
+	slices.SortFunc(all, func(a, b inbox.Lease) int { return int(a.Item - b.Item) })
+	same(t, "leases", one(r.Leases("s", storage.LeaseQuery{})), all)
+	if line := m[key]; len(line) > 0 {
+		port, last := private.LinesOf(r), line[len(line)-1].Item
+		holders := slices.DeleteFunc(slices.Clone(line), lines.IsWaiting)
+		same(t, "job", one(port.JobsFrom("s", "q", last, 1)), []lines.Job{{Item: last, Key: new(fmt.Sprint(key)), Holder: holders[0].Item}})
+		same(t, "jobs behind", one(port.CountBehind("s", []int64{line[0].Item, last})), int64(len(line)-len(holders)))
+	}
+}
+
+// Rules: KEY-1.2, KEY-4.5
+func testLinesFollowTheRule(t *testing.T, f Factory) {
+	s, random := newLineSite(t, f), rand.New(rand.NewPCG(1, 0))
+	s.try(func(w storage.Writer) { putLeasing(w, "s", true) })
+	var model lineModel
+	s.update(func(w storage.Writer) {
+		putLeasing(w, "s", true)
+		putLeasing(w, "neighbor", true)
+	})
+	for round := 0; round < 8 && !t.Failed(); round++ {
+		s.update(func(w storage.Writer) {
+			for range 20 {
+				key := random.IntN(len(model))
+				if len(model[key]) == 0 || random.IntN(3) > 0 {
+					model.add(w, key, random)
+				} else {
+					model.remove(w, key, random)
+				}
+				model.check(t, w, key)
+			}
+			same(t, "stuck jobs", pair(private.LinesOf(w).CountStuck("s")), [2]int64{})
+		})
+	}
+	s.update(func(w storage.Writer) {
+		one(w.RemoveSubscription("s"))
+		putLeasing(w, "s", true)
+		done(w.ResetClaims("neighbor"))
+		port := private.LinesOf(w)
+		for _, job := range slices.Concat(one(port.JobsFrom("s", "q", 1, 20)), one(port.JobsFrom("neighbor", "q", 1, 20))) {
+			same(t, "holder after all leases are gone", job.Holder, 0)
+		}
+	})
+	same(t, "findings", one(s.store.Check(t.Context())), nil)
+}
+
+// Rules: KEY-3.3, KEY-4.4
+func testLineSteps(t *testing.T, f Factory) {
+	newLineSite(t, f).update(func(w storage.Writer) {
+		port := private.LinesOf(w)
+		done(port.CreateLines())
+		putLeasing(w, "s", false)
+		done(w.PutLease(lease("s", insert(w, letter("q", "1", noon)).ID, "w")))
+		for range 4 {
+			done(w.PutLease(lines.Waiting("s", insert(w, keyed(letter("q", "1", noon), "k")).ID)))
+		}
+		done(w.PutLease(lease("s", 2, "w")))
+		same(t, "outside", one(port.OutsideLines("s", 0, 2)), []int64{2, 3})
+		same(t, "outside after 3", one(port.OutsideLines("s", 3, 9)), []int64{4, 5})
+
+		done(port.JoinLines("s", []int64{3, 4}))
+		same(t, "still outside", one(port.OutsideLines("s", 0, 9)), []int64{2, 5})
+		same(t, "stuck without a holder", pair(port.CountStuck("s")), [2]int64{3, 3})
+		done(port.JoinLines("s", []int64{2}))
+		same(t, "stuck outside the line", pair(port.CountStuck("s")), [2]int64{1, 5})
+		done(port.JoinLines("s", []int64{5}))
+		same(t, "waiting", pair(port.CountWaiting("s")), [2]int64{3, 3})
+		same(t, "jobs", one(port.JobsOf("s", []int64{5, 1, 99})), []lines.Job{{Item: 1}, {Item: 5, Key: new("k"), Holder: 2}})
+
+		for _, step := range []struct{ left, outside []int64 }{{[]int64{4, 5}, []int64{4, 5}}, {[]int64{3}, []int64{2, 3, 4, 5}}} {
+			same(t, "left", slices.Sorted(slices.Values(one(port.LeaveLines("s", 2)))), step.left)
+			for _, item := range step.left {
+				done(w.PutLease(lines.Freed("s", item, 0)))
+			}
+			same(t, "outside again", one(port.OutsideLines("s", 0, 9)), step.outside)
+		}
+	})
+}
