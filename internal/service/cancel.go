@@ -47,5 +47,8 @@ func CancelNotes(job progress.Target) (notes []string) {
 	for _, holder := range job.Holders() {
 		notes = append(notes, fmt.Sprintf("%s has begun job %d, and may take a while to stop; its changes are not undone", holder, job.Number))
 	}
+	if job.IsRunningInOrder() {
+		notes = append(notes, fmt.Sprintf("the next job with the same key may start before job %d has stopped", job.Number))
+	}
 	return notes
 }

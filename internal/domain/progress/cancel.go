@@ -70,6 +70,13 @@ func (t Target) Holders() (names []string) {
 	return names
 }
 
+// IsRunningInOrder reports whether the job is running and holds its key, which its removal frees at once (KEY-2.4).
+func (t Target) IsRunningInOrder() bool {
+	return t.Item.Key != nil && slices.ContainsFunc(t.Subscriptions, func(f tracking.Facts) bool {
+		return f.Subscription.Rules.OrderByKey && f.State() == tracking.Running
+	})
+}
+
 // Doubts returns the reasons to ask the user before the job is removed (JOB-7.3).
 func (t Target) Doubts() (doubts []string) {
 	if t.ScheduledQueue != "" {
