@@ -44,7 +44,7 @@ func topics() []guide {
 		{"how-to-others", "Deliver mail to Copilot, Cursor and other hosts"},
 		{"how-to-mcp", "Give agents mail tools through MCP"},
 		{"how-to-publish", "Start here to write a program: queues and subscriptions"},
-		{"acknowledge", "Share work: acks, retries, dead letters and replay"},
+		{"acknowledge", "Work through a queue of jobs; retries and dead letters"},
 		{"how-to-python", "Publish and consume from Python; forward Slack events"},
 		{"how-to-workers", "Run workers in production: settings, deploys and alerts"},
 		{"outbox", "Push prompts to agents' sessions reliably"},

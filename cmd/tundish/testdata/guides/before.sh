@@ -10,9 +10,12 @@ prepare() {
 #!/bin/sh
 case $1 in
 api) echo '{"action":"completed","workflow_run":{"id":31,"run_attempt":1},"repository":{"full_name":"me/app"}}' ;;
+issue) echo 'Fix issue 7. Read it with gh issue view.' ;;
 esac
 EOF
-	chmod +x bin/gh
+	printf '#!/bin/sh\ncat\n' >bin/claude
+	printf '%s\n' 'Add tests for the cart.' 'Update the changelog.' >tasks.txt
+	chmod +x bin/gh bin/claude
 	printf 'listen:\n  json: {secret_file: %s/.config/tundish/json.secret, queue: deploys}\n' "$HOME" >>c.yml
 	git init -q app
 	git -C app checkout -q -b fix/login
