@@ -87,8 +87,8 @@ func tryDemo(t *testing.T, binary string) {
 	tour, rest, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
 	story, morning, _ := strings.Cut(rest, "\n\n")
 	fitsOnAScreen(t, tour)
-	if strings.Count(tour, "[jobs#1] Renew") != 2 || !strings.Contains(tour, "acked 1") || !strings.HasSuffix(tour, " Now restart the server.") {
-		t.Errorf("the demo lacks the retry, the ack or the prompt:\n%s", tour)
+	if strings.Count(tour, "I fixed two links.") != 2 || !strings.Contains(tour, "night: 2 done") || !strings.HasSuffix(tour, " Now restart the server.") {
+		t.Errorf("the demo lacks a job's note, the counts or the prompt:\n%s", tour)
 	}
 	fitsOnAScreen(t, story)
 	fitsOnAScreen(t, morning)
@@ -108,7 +108,7 @@ func tryMakeDemo(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "make", "-C", "..", "demo", "BIN="+t.TempDir())
 	cmd.Env = append(os.Environ(), "MAKEFLAGS=")
 	out, err := cmd.CombinedOutput()
-	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*acked 1.*Compiling tundish-net .*Now restart the server.*finished and passed`)
+	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*night: 2 done.*Compiling tundish-net .*Now restart the server.*finished and passed`)
 	if err != nil || !inOrder.Match(out) {
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -1,5 +1,5 @@
 #!/bin/sh
-# run.sh BINARY [COMMAND...]: a job outlives a crashed agent, and a prompt goes through the outbox. Then a build
+# run.sh BINARY [COMMAND...]: a runner does a list of jobs, and a prompt goes through the outbox. Then a build
 # fails, two agents get it green, and tundish log tells the story. The commands and their output are
 # real. A test server plays GitHub, and functions play the agents, in a temporary folder.
 # COMMAND compiles tundish-net. It runs after the first scene, which does not need that program.
@@ -70,22 +70,33 @@ enter_tour() {
 	export TUNDISH_AS=program
 }
 
-show_lease() (
+# show_backlog puts a script in the place of Claude Code.
+show_backlog() (
 	enter_tour
-	scene program 'A program publishes a job, for two agents that share a subscription:'
-	types "tundish publish jobs '{\"task\":\"Renew the certificate.\"}'"
-	types 'tundish subscribe work --as builder --queue jobs --share one --consume on-ack --lease 2s --template .payload.task'
-	types 'tundish subscribe work --as deployer'
-	scene builder 'The builder pulls the job, which leases it, and then crashes:'
-	runs 'tundish pull work --as builder'
-	sleep 3
-	scene deployer 'The lease ends, so the job comes again. The deployer does it, and acks it:'
-	runs 'tundish pull work --as deployer'
-	runs 'tundish ack 1 --as deployer'
+	printf '%s\n' 'Add tests for the cart.' 'Fix the links in the README.' >tasks.txt
+	mkdir stand-in
+	cat >stand-in/claude <<-'EOF'
+		#!/bin/sh
+		sleep 1
+		case $(cat) in
+		*cart*) echo 'I added four tests.' ;;
+		*) echo 'I fixed two links.' ;;
+		esac
+	EOF
+	chmod +x stand-in/claude
+	PATH=$folder/stand-in:$PATH
+	scene you 'Each line of a file becomes a job for a fresh agent, which a script plays here:'
+	types 'tundish publish jobs --lines --raw <tasks.txt'
+	work="tundish work night --queue jobs -- claude -p 'Do this job:' --permission-mode acceptEdits"
+	shows "\$ $work"
+	eval "$work" 2>&1 | while read -r line; do shows "$line"; done
+	scene you 'Each job keeps its result:'
+	runs "tundish list jobs --jq '.acks[].note'"
 )
 
 show_outbox() (
 	enter_tour
+	tundish subscribe deploys --as deployer --queue deploys >>setup # the outbox delivers only to a known name
 	scene program 'The outbox keeps a prompt until its worker has delivered it, once:'
 	types "tundish outbox accept web deployer 'Now restart the server.'"
 	runs 'tundish outbox run --once --log-level warn --deliver mail:'
@@ -153,7 +164,7 @@ morning() {
 	return "$code"
 }
 
-show_lease
+show_backlog
 if [ $# -gt 0 ]; then
 	printf '\n%s\n\n' 'Compiling tundish-net for the other scenes. That too happens only once.'
 	"$@"
