@@ -26,6 +26,7 @@ type options struct {
 	piles      string
 	throughput int
 	outbox     int
+	work       int
 	server     string
 	load       bool
 	fleet      int
@@ -51,6 +52,7 @@ func main() {
 	flag.StringVar(&o.piles, "piles", "", "compare queues with so many dead letters, postponed jobs or ended leases, as in 15000,150000; also with -server")
 	flag.IntVar(&o.throughput, "throughput", 0, "store and read so many items, beside the bare driver")
 	flag.IntVar(&o.outbox, "outbox", 0, "accept so many prompts, beside the bare driver, and time ticks and deliveries")
+	flag.IntVar(&o.work, "work", 0, "run so many jobs with tundish work, beside xargs, and measure its memory while a job prints a gigabyte")
 	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
@@ -125,6 +127,8 @@ func measurePrograms(ctx context.Context, dir string, programs []program, o opti
 			return err
 		}
 		return scale(ctx, &yard{dir: dir, programs: programs, runs: o.runs, only: o.only}, small, large)
+	case o.work > 0:
+		return work(dir, programs, o.work)
 	case o.throughput > 0:
 		return throughput(ctx, dir, programs, o.throughput)
 	case o.server != "":
