@@ -5,7 +5,7 @@ import "testing"
 // Rules: WORK-3.2
 func TestOnlyPassingErrorsOfTheAPIAreOutages(t *testing.T) {
 	for line, want := range map[string]bool{
-		// Claude Code 2.1.358 and Codex 0.177.4 print these when a test server fails.
+		// The real Claude Code and Codex print lines that begin like these when a test server fails.
 		"You've hit your 5-hour limit · resets 7:58am (UTC)":              true,
 		"API Error: 529 Trouble. This is a server-side issue":             true,
 		"API Error: Request rejected (429) · Trouble":                     true,

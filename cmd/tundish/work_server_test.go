@@ -1,0 +1,34 @@
+//go:build unix
+
+package main_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+// A refused turn calls the function too, but the turns after it do not.
+// Rules: WORK-3.1, PG-6.10
+func TestRunnerStoresItsNotesInOptimisticTurns(t *testing.T) {
+	short.Skip(t)
+	const jobs = 40
+	server := pgtest.Start(t, pgtest.Settings{Config: []string{"track_functions=pl"}})
+	f := front{T: t, b: builds[0], dir: t.TempDir(), flags: []string{"--db=postgres:///?schema=night"}}
+	f.b.env = clientEnv(t, server.Address(""))
+	run(t, f.b, f.dir, strings.Repeat("it's a \\ job\n", jobs), f.flags[0], "publish", "jobs", "--lines", "--raw")
+	f.run("work", "night", "--queue", "jobs", "--", "cat")
+	if notes := f.run("list", "jobs", "--jq", ".acks[].note"); notes != strings.Repeat("it's a \\ job\n", jobs) {
+		t.Errorf("the notes are\n%s", notes)
+	}
+
+	const mostAreOptimistic = "SELECT (COALESCE(sum(calls), 0) > $1::int / 2)::text FROM pg_stat_user_functions WHERE funcname LIKE 'take_turn%'"
+	for end := time.Now().Add(30 * time.Second); server.Query(t, mostAreOptimistic, jobs) != "true"; time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(end) { // the server publishes its statistics with a delay
+			t.Fatal("most turns were usual ones")
+		}
+	}
+}
