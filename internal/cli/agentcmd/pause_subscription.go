@@ -28,7 +28,7 @@ func pauseSubscription(ctx context.Context, env *cli.Env, name string, paused bo
 		return nil
 	}
 	env.PrintResult(subscriptionPause{name, true}, "paused %s\n", name)
-	env.Note("running jobs finish, and the others wait for %s", env.CommandLine(service.ResumeCommand(name)...))
+	env.Note("running jobs finish, and the others wait until you run %s", env.CommandLine(service.ResumeCommand(name)...))
 	return nil
 }
 

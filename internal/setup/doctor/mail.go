@@ -55,7 +55,10 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 			d.stuck = append(d.stuck, need.Agent)
 		}
 	}
-	d.goodIfNoneSince(since, "subscribers", "no subscriber is far behind")
+	hidesBacklog := func(sub app.SubscriptionStatus) bool { return sub.Paused && sub.Unread > 0 }
+	if !slices.ContainsFunc(all.Subscriptions, hidesBacklog) {
+		d.goodIfNoneSince(since, "subscribers", "no subscriber is far behind")
+	}
 	for _, b := range d.bindings {
 		if b.Counts.Dropped > 0 {
 			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", humanize.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
