@@ -31,6 +31,7 @@ type consumeInput struct {
 	Drain        string  `json:"drain,omitempty" jsonschema:"how long jobs may go on at shutdown, such as 20s or 0"`
 	Timeout      string  `json:"timeout,omitempty" jsonschema:"abort a job after this time, such as 5m"`
 	DeleteAfter  string  `json:"delete_after,omitempty" jsonschema:"delete an item so long after its ack, such as 24h"`
+	OrderByKey   bool    `json:"order_by_key,omitempty" jsonschema:"run the jobs of one key in order; locks releases before 0.8.0 out of the database"`
 }
 
 // consumer validates the input, and converts it into the settings of a consumer.
@@ -41,10 +42,14 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 		Filter:       i.Filter,
 		MaxAttempts:  i.MaxAttempts,
 		Workers:      i.Workers,
+		OrderByKey:   i.OrderByKey,
 	}
 	hasRules := i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0
 	if hasRules && i.Queue == "" {
 		return c, invalid("name the queue, or leave them out to keep the stored rules", "filter, lease and max_attempts need queue")
+	}
+	if i.OrderByKey && i.Queue == "" {
+		return c, invalid("name the queue, or leave it out to keep the stored rules", "order_by_key needs queue")
 	}
 	if pauses := i.Backoff; len(pauses) > 0 {
 		if slices.Min(pauses) < 0 || slices.Max(pauses) > inbox.MaxDuration {

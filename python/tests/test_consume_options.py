@@ -66,7 +66,7 @@ def test_finished_jobs_are_deleted(path: pathlib.Path, command: Command) -> None
         wait_until(lambda: not command("list", "jobs"))
 
 
-@pytest.mark.parametrize("settings", [{"timeout": 0}, {"timeout": "soon"}, {"delete_after": -1}])
+@pytest.mark.parametrize("settings", [{"timeout": 0}, {"timeout": "soon"}, {"delete_after": -1}, {"order_by_key": True}])
 def test_bad_setting_is_named(path: pathlib.Path, settings: dict[str, Any]) -> None:
     with tundish.open(path) as box, pytest.raises(tundish.Invalid, match=next(iter(settings))):
         box.consume("work", print, **settings)
@@ -89,3 +89,34 @@ def test_paused_subscription_gives_out_nothing(path: pathlib.Path) -> None:
             box.set_paused("missing", True)
         with pytest.raises(tundish.Invalid, match="does not lease"):
             box.set_paused("news", True)
+
+
+# Rules: PY-7.10
+def test_jobs_of_a_key_run_in_order(path: pathlib.Path) -> None:
+    begun: list[int] = []
+
+    def handle(delivery: tundish.Delivery) -> None:
+        begun.append(delivery.payload)
+        if delivery.attempt == 1:
+            raise ConnectionError
+
+    with tundish.open(path) as box:
+        box.publish_many("jobs", range(3), key="account")
+    with working(path, handle, order_by_key=True, workers=4, backoff=[0]):
+        wait_until(lambda: len(begun) == 6)
+    assert begun == [0, 0, 1, 1, 2, 2]
+
+
+# Rules: PY-7.10
+def test_subscribe_turns_order_on_and_off(path: pathlib.Path) -> None:
+    async def main() -> None:
+        async with tundish.open_async(path, name="w") as box:
+            await box.subscribe("work", queue="jobs", share="one", consume="on-ack", order_by_key=True)
+            await box.publish_many("jobs", ["a1", "a2", "b1"], key=lambda job: job[0])
+            assert [mail.payload async for mail in box.pull("work")] == ["a1", "b1"]
+
+    asyncio.run(main())
+    with tundish.open(path, name="w") as box:
+        for order_by_key, want in [(True, []), (False, ["a2"])]:
+            box.subscribe("work", queue="jobs", share="one", consume="on-ack", order_by_key=order_by_key)
+            assert [mail.payload for mail in box.pull("work")] == want

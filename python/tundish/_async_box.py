@@ -66,12 +66,13 @@ class AsyncBox:
         select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
         share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
         lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
-        start: Literal["all", "new"] | None = None,
+        start: Literal["all", "new"] | None = None, order_by_key: bool = False,
     ) -> None:  # fmt: skip
         """Do as Box.subscribe."""
         await _await(self._core.subscribe(
             subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
             share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
+            order_by_key=order_by_key or None,
         ))  # fmt: skip
 
     async def consume(
@@ -79,6 +80,7 @@ class AsyncBox:
         queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
         max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
         drain: Duration | None = None, timeout: Duration | None = None, delete_after: Duration | None = None,
+        order_by_key: bool = False,
     ) -> None:  # fmt: skip
         """Do as Box.consume, with a task for each item, until close or until this task is cancelled.
 
@@ -87,7 +89,7 @@ class AsyncBox:
         consumer = Consumer(
             self._core, subscriber, workers, backoff,
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
-            timeout=timeout, delete_after=delete_after,
+            timeout=timeout, delete_after=delete_after, order_by_key=order_by_key or None,
         )  # fmt: skip
         tasks = Tasks(handler)
         tasks.context.run(_handling.set, (*_handling.get(), self._core))

@@ -78,7 +78,7 @@ class Box:
         select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
         share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
         lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
-        start: Literal["all", "new"] | None = None,
+        start: Literal["all", "new"] | None = None, order_by_key: bool = False,
     ) -> None:  # fmt: skip
         """Join a subscription. With queue, create it or replace all its rules first.
 
@@ -87,6 +87,7 @@ class Box:
         _run(self._core, lambda core: core.subscribe(
             subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
             share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
+            order_by_key=order_by_key or None,
         ))  # fmt: skip
 
     def consume(
@@ -94,6 +95,7 @@ class Box:
         queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
         max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
         drain: Duration | None = None, timeout: Duration | None = None, delete_after: Duration | None = None,
+        order_by_key: bool = False,
     ) -> None:  # fmt: skip
         """Call handler for each item, in as many threads as workers, until close or Ctrl-C.
 
@@ -105,6 +107,10 @@ class Box:
         The lease (a minute) is renewed while handler runs. subscriber is by default the name that
         open was given, or "worker". Each filter needs a subscription of its own.
 
+        With order_by_key, which needs queue, a job waits until all earlier ones with its key are done.
+        Only subscribe turns that off again. Its first use locks releases before 0.8.0 out of the
+        database, so deploy first, and turn it on afterward.
+
         After timeout, which is rounded up to whole seconds, a handler's Delivery.cancelled is set. A
         thread cannot be interrupted, so it keeps its item until it returns or raises. delete_after
         deletes each item so long after its ack, unless another subscription still needs it.
@@ -115,7 +121,7 @@ class Box:
         consumer = Consumer(
             self._core, subscriber, workers, backoff,
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
-            timeout=timeout, delete_after=delete_after,
+            timeout=timeout, delete_after=delete_after, order_by_key=order_by_key or None,
         )  # fmt: skip
         with Threads(handler, workers) as threads:
             _run(self._core, lambda _: consumer.run(threads))

@@ -36,10 +36,10 @@ publish_many takes "queue" and up to 10000 "items", each with the other paramete
 publish. It stores all or none. subscribe takes "name" and the rules.
 
 consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
-workers, backoff, drain, timeout and delete_after; see tundish docs how-to-workers. It
-sends the notification "handle" for each item, and renews the lease until you call
-finish with its "job". With "error", the item is retried; otherwise it is acked. The
-notification "abort" asks you to finish a job early. To stop, send
+order_by_key, workers, backoff, drain, timeout and delete_after; see tundish docs
+how-to-workers. It sends the notification "handle" for each item, and renews the lease
+until you call finish with its "job". With "error", the item is retried; otherwise it is
+acked. The notification "abort" asks you to finish a job early. To stop, send
 notifications/cancelled with the call's id as "requestId". After that, or after a
 signal, consume waits for the open jobs.
 finish also takes "park": true, or a duration as "retry_after". dead_letters takes
