@@ -66,7 +66,9 @@ def test_finished_jobs_are_deleted(path: pathlib.Path, command: Command) -> None
         wait_until(lambda: not command("list", "jobs"))
 
 
-@pytest.mark.parametrize("settings", [{"timeout": 0}, {"timeout": "soon"}, {"delete_after": -1}, {"order_by_key": True}])
+@pytest.mark.parametrize(
+    "settings", [{"timeout": 0}, {"timeout": "soon"}, {"delete_after": -1}, {"order_by_key": True}]
+)
 def test_bad_setting_is_named(path: pathlib.Path, settings: dict[str, Any]) -> None:
     with tundish.open(path) as box, pytest.raises(tundish.Invalid, match=next(iter(settings))):
         box.consume("work", print, **settings)
