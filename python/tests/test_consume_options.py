@@ -26,7 +26,7 @@ def working(path: pathlib.Path, handle: Callable[[tundish.Delivery], object], **
     thread.join()
 
 
-# Rules: PY-7.8
+# Rules: PY-7.9
 def test_timeout_tells_a_thread_to_give_up(path: pathlib.Path) -> None:
     def handle(delivery: tundish.Delivery) -> None:
         box.close()  # the drain is far longer than the timeout
@@ -39,7 +39,7 @@ def test_timeout_tells_a_thread_to_give_up(path: pathlib.Path) -> None:
         assert [letter.error for letter in box.dead_letters("work")] == ["timed out after 1s: TimeoutError"]
 
 
-# Rules: PY-7.8
+# Rules: PY-7.9
 def test_timeout_cancels_a_task(path: pathlib.Path) -> None:
     async def main() -> None:
         async with tundish.open_async(path) as box:
@@ -55,7 +55,7 @@ def test_timeout_cancels_a_task(path: pathlib.Path) -> None:
     asyncio.run(asyncio.wait_for(main(), 60))
 
 
-# Rules: PY-7.8
+# Rules: PY-7.9
 def test_finished_jobs_are_deleted(path: pathlib.Path, command: Command) -> None:
     long_ago = ("--now", "1000")
     command("subscribe", "work", "--as", "worker", "--queue", "jobs", "--share", "one", "--consume", "on-ack")
@@ -74,7 +74,7 @@ def test_bad_setting_is_named(path: pathlib.Path, settings: dict[str, Any]) -> N
         box.consume("work", print, **settings)
 
 
-# Rules: PY-7.9
+# Rules: PY-7.10
 @pytest.mark.usefixtures("command")
 def test_paused_subscription_gives_out_nothing(path: pathlib.Path) -> None:
     async def resume() -> None:
@@ -93,7 +93,7 @@ def test_paused_subscription_gives_out_nothing(path: pathlib.Path) -> None:
             box.set_paused("news", True)
 
 
-# Rules: PY-7.10
+# Rules: PY-7.11
 def test_jobs_of_a_key_run_in_order(path: pathlib.Path) -> None:
     begun: list[int] = []
 
@@ -109,7 +109,7 @@ def test_jobs_of_a_key_run_in_order(path: pathlib.Path) -> None:
     assert begun == [0, 0, 1, 1, 2, 2]
 
 
-# Rules: PY-7.10
+# Rules: PY-7.11
 def test_subscribe_turns_order_on_and_off(path: pathlib.Path) -> None:
     async def main() -> None:
         async with tundish.open_async(path, name="w") as box:
