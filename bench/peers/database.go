@@ -12,14 +12,30 @@ import (
 const cachedStatements = 64
 
 // openDatabase opens the application's database.
-func openDatabase(ctx context.Context, path string) (*sql.DB, error) {
-	db, err := openWithCache("file:" + path + "?_txlock=immediate")
+func openDatabase(ctx context.Context, s setup) (*sql.DB, error) {
+	address := "file:" + s.path + "?_txlock=immediate"
+	if s.queue == backliteWithOurSync {
+		if err := registerOurFiles(ctx, s.path+".inbox"); err != nil {
+			return nil, err
+		}
+		address += "&vfs=tundish"
+	}
+	db, err := openWithCache(address)
 	if err != nil {
 		return nil, err
 	}
 	db.SetMaxOpenConns(1) // as goqite and River advise; so the settings hold for every statement
 	_, err = db.ExecContext(ctx, "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON")
-	return db, err
+	if err != nil || !s.isNew {
+		return db, err
+	}
+	if _, err := db.ExecContext(ctx, "CREATE TABLE filler (bytes BLOB)"); err != nil {
+		return nil, err
+	}
+	return db, growLog(func(filler []byte) error {
+		_, err := db.ExecContext(ctx, "INSERT INTO filler VALUES (?)", filler)
+		return err
+	})
 }
 
 // placeOrder commits a row of the application together with a job.

@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -59,6 +60,7 @@ func run(ctx context.Context, o options) error {
 	case o.queue != "":
 		return printFigure(ctx, chosen[0], o)
 	}
+	fmt.Fprintf(os.Stdout, "On %s:\n\n", describeFileSystem(ctx, cmp.Or(o.dir, os.TempDir())))
 	fmt.Fprintf(os.Stdout, "| | %s | tundish ÷ best peer |\n|---|%s\n", strings.Join(queueNames(), " | "), strings.Repeat("---:|", len(queueNames())+1))
 	for _, r := range chosen {
 		if err := printRow(ctx, r, o); err != nil {

@@ -75,12 +75,21 @@ type queue struct {
 	work        func(ctx context.Context, handle func(job)) error // until ctx ends
 }
 
+// backliteWithOurSync shows how much of a lead is due to our VFS, which syncs the log with fdatasync.
+const backliteWithOurSync = "backlite with fdatasync"
+
 // queueNames lists ours first.
-func queueNames() []string { return []string{"tundish", "goqite", "backlite", "River"} }
+func queueNames() []string {
+	names := []string{"tundish", "goqite", "backlite", "River"}
+	if peersCallFsync {
+		names = append(names, backliteWithOurSync)
+	}
+	return names
+}
 
 // open opens a queue. The peers keep their tables in the application's database, and tundish has a file beside it.
 func open(ctx context.Context, s setup) (q queue, err error) {
-	db, err := openDatabase(ctx, s.path)
+	db, err := openDatabase(ctx, s)
 	if err != nil {
 		return queue{}, err
 	}
@@ -89,7 +98,7 @@ func open(ctx context.Context, s setup) (q queue, err error) {
 		q, err = openTundish(ctx, db, s)
 	case "goqite":
 		q, err = openGoqite(ctx, db, s)
-	case "backlite":
+	case "backlite", backliteWithOurSync:
 		q, err = openBacklite(db, s)
 	case "River":
 		q, err = openRiver(ctx, db, s)
@@ -109,6 +118,12 @@ func openTundish(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 		options.AppDB = db
 	}
 	box, err := tundish.Open(ctx, options)
+	if err == nil && s.isNew {
+		err = growLog(func(filler []byte) error {
+			_, err := box.Publish(ctx, tundish.Message{Queue: "filler", Payload: filler})
+			return err
+		})
+	}
 	if err != nil {
 		return queue{}, err
 	}
