@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -17,8 +19,26 @@ type fleetRow struct {
 	words    string // see bench/replica
 	replicas int
 	trip     time.Duration
+	slow     slowCommits
 	pooled   bool
 	river    bool
+}
+
+// slowFleetRows have the commits of a hosted server, which is 1 ms away.
+func slowFleetRows() []fleetRow {
+	slowDisk := slowCommits{disk: 5 * time.Millisecond}
+	rows := []fleetRow{
+		{name: "slow disk (5 ms), lone publishers", words: "publish alone", replicas: 16, slow: slowDisk},
+		{name: "slow disk (2 ms), all publish and work", words: "publish", replicas: 16, slow: slowCommits{disk: 2 * time.Millisecond}},
+		{name: "slow disk (5 ms), all publish and work", words: "publish", replicas: 16, slow: slowDisk},
+		{name: "slow standby (5 ms), all publish and work", words: "publish", replicas: 16, slow: slowCommits{standby: 5 * time.Millisecond}},
+		{name: "slow disk (5 ms), a mixed service", words: "publish mixed", replicas: 8, slow: slowDisk},
+		{name: "slow disk (5 ms), a mixed service at 100 jobs a second", words: "publish mixed steady", replicas: 8, slow: slowDisk},
+	}
+	for i := range rows {
+		rows[i].trip, rows[i].river = time.Millisecond, true
+	}
+	return rows
 }
 
 func fleetRows() (rows []fleetRow) {
@@ -29,6 +49,7 @@ func fleetRows() (rows []fleetRow) {
 	}
 	for _, trip := range []time.Duration{time.Millisecond, far} {
 		for _, row := range []fleetRow{
+			{name: "lone publishers", words: "publish alone", replicas: 16, river: true},
 			{name: "all publish and work", words: "publish", replicas: 16, river: true},
 			{name: "one full queue", words: "drain", replicas: 16, river: true},
 			{name: "published in transactions", words: "publish tx", replicas: 16, river: true},
@@ -47,7 +68,7 @@ func fleetRows() (rows []fleetRow) {
 	)
 }
 
-// fleetPrograms are the paths of the replicas. earlier is empty without -beside.
+// fleetPrograms are the paths of the replicas. earlier is empty without -beside, and river with -river=false.
 type fleetPrograms struct{ ours, earlier, river string }
 
 // fleet makes the table of replicas that share a distant server, beside River.
@@ -60,16 +81,16 @@ func fleet(ctx context.Context, dir string, o options) error {
 	if err != nil {
 		return err
 	}
-	const head = "| jobs a second | tundish | River | tundish ÷ River | round trips a job | under the lock | ms to start | ms to publish | with River | %s |\n" +
-		"|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n"
-	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn\n\n"+head, machine(), o.fleet, cmp.Or(o.beside, "-beside")); err != nil {
+	columns := fleetColumns(cmp.Or(o.beside, "-beside"))
+	const head = "%s, medians of %d rounds in turn\n\n| jobs a second | %s |\n|---|%s\n"
+	if _, err := fmt.Fprintf(os.Stdout, head, machine(), o.fleet, strings.Join(columns, " | "), strings.Repeat("---:|", len(columns))); err != nil {
 		return err
 	}
-	for _, row := range fleetRows() {
+	for _, row := range slices.Concat(slowFleetRows(), fleetRows()) {
 		if !only.MatchString(row.name) {
 			continue
 		}
-		if err := row.measure(ctx, dir, programs, o); err != nil {
+		if err := row.slow.during(ctx, dir, o.server, func() error { return row.measure(ctx, dir, programs, o) }); err != nil {
 			return fmt.Errorf("%s: %w", row.name, err)
 		}
 	}
@@ -77,8 +98,10 @@ func fleet(ctx context.Context, dir string, o options) error {
 }
 
 func buildReplicas(ctx context.Context, dir string, o options) (programs fleetPrograms, err error) {
-	if programs.river, err = riverProgram(ctx, dir, o); err != nil {
-		return programs, err
+	if o.river {
+		if programs.river, err = riverProgram(ctx, dir, o); err != nil {
+			return programs, err
+		}
 	}
 	programs.ours, programs.earlier, err = buildBeside(ctx, dir, "replica", o)
 	return programs, err
@@ -114,40 +137,81 @@ func unpackCommit(ctx context.Context, commit, folder, benchmark string) error {
 	return nil
 }
 
+// fleetRounds has the results of one program in a row. It is empty if the row leaves that program out.
+type fleetRounds []fleetFigures
+
+// cell formats the median of a figure.
+func (rounds fleetRounds) cell(format string, figure func(round int) float64) string {
+	if len(rounds) == 0 {
+		return ""
+	}
+	var figures []float64
+	for round := range rounds {
+		figures = append(figures, figure(round))
+	}
+	return fmt.Sprintf(format, median(figures))
+}
+
+// These are the programs of a row, in the order of their columns.
+const (
+	ourReplica = iota
+	pollingRiver
+	shippedRiver
+	earlierReplica
+	replicaKinds
+)
+
 // measure prints the row, and the rates of its rounds on standard error.
 func (r fleetRow) measure(ctx context.Context, dir string, programs fleetPrograms, o options) error {
-	const ours, river, earlier = 0, 1, 2
-	var rates, publishTimes [3][]float64
-	var ratios, trips, lockedTrips, delays []float64
+	paths := [replicaKinds]string{ourReplica: programs.ours, earlierReplica: programs.earlier}
+	if r.river {
+		paths[pollingRiver], paths[shippedRiver] = programs.river, programs.river
+	}
+	var results [replicaKinds]fleetRounds
+	var rates [replicaKinds][]float64
 	for range o.fleet {
-		for i, program := range []string{ours: programs.ours, river: programs.river, earlier: programs.earlier} {
-			if program == "" || i == river && !r.river {
+		for kind, program := range paths {
+			if program == "" {
 				continue
 			}
-			run := &fleetRun{fleetRow: r, program: program, isRiver: i == river}
+			run := &fleetRun{fleetRow: r, program: program, isRiver: program == programs.river, options: o}
+			if kind == shippedRiver {
+				run.words += " shipped"
+			}
 			got, err := run.run(ctx, dir, o.server)
 			if err != nil {
 				return fmt.Errorf("%s: %w", filepath.Base(program), err)
 			}
-			rates[i], publishTimes[i] = append(rates[i], got.rate), append(publishTimes[i], got.publishTime)
-			if i == ours {
-				trips, lockedTrips, delays = append(trips, got.tripsPerJob), append(lockedTrips, got.lockedTrips), append(delays, got.delay)
-			}
+			results[kind], rates[kind] = append(results[kind], got), append(rates[kind], got.rate)
 		}
 	}
-	for round, rate := range rates[river] {
-		ratios = append(ratios, rates[ours][round]/rate)
-	}
-	besideRiver, publishWithRiver, besideEarlier := "|", "", ""
-	if r.river {
-		besideRiver = fmt.Sprintf("%s | %.2f", rounded(rates[river]), median(ratios))
-		publishWithRiver = fmt.Sprintf("%.1f", median(publishTimes[river]))
-	}
-	if programs.earlier != "" {
-		besideEarlier = rounded(rates[earlier])
-	}
 	fmt.Fprintf(os.Stderr, "bench: %s: %.0f, at a load of %s\n", r.name, rates, load())
-	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %.1f | %.2f | %.0f | %.1f | %s | %s |\n", r.name, rounded(rates[ours]), besideRiver,
-		median(trips), median(lockedTrips), median(delays), median(publishTimes[ours]), publishWithRiver, besideEarlier)
+	_, err := fmt.Fprintf(os.Stdout, "| %s | %s |\n", r.name, strings.Join(fleetCells(results), " | "))
 	return err
+}
+
+func fleetColumns(earlier string) []string {
+	return []string{
+		"tundish", "River without notifications", "ratio", "River as shipped", "ratio", earlier, "ratio",
+		"ms to publish", "River without notifications", "River as shipped", earlier, "round trips a job", "under the lock", "ms to start",
+	}
+}
+
+// fleetCells returns a cell for each of fleetColumns. A ratio is our rate divided by another in the same round.
+func fleetCells(results [replicaKinds]fleetRounds) (cells []string) {
+	ours := results[ourReplica]
+	for kind, rounds := range results {
+		cells = append(cells, rounds.cell("%.0f", func(i int) float64 { return rounds[i].rate }))
+		if kind != ourReplica {
+			cells = append(cells, rounds.cell("%.2f", func(i int) float64 { return ours[i].rate / rounds[i].rate }))
+		}
+	}
+	for _, rounds := range results {
+		cells = append(cells, rounds.cell("%.1f", func(i int) float64 { return rounds[i].publishTime }))
+	}
+	return append(cells,
+		ours.cell("%.1f", func(i int) float64 { return ours[i].tripsPerJob }),
+		ours.cell("%.2f", func(i int) float64 { return ours[i].lockedTrips }),
+		ours.cell("%.0f", func(i int) float64 { return ours[i].delay }),
+	)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,7 @@ type fleetRun struct {
 	fleetRow
 	program string
 	isRiver bool
+	options options
 	events  *os.File
 }
 
@@ -38,16 +40,21 @@ func (r *fleetRun) warmUp() time.Duration {
 	if r.isMixed() { // each has several subscriptions
 		forEach *= 3
 	}
-	return time.Second + time.Duration(r.replicas)*forEach
+	warmUp := cmp.Or(r.options.warmUp, time.Second+time.Duration(r.replicas)*forEach)
+	if r.isRiver { // its replicas share no lock, so they start together
+		return warmUp / 2
+	}
+	return warmUp
 }
 
 func (r *fleetRun) isMixed() bool { return strings.Contains(r.words, "mixed") }
 
 func (r *fleetRun) length() time.Duration {
+	counted := fleetCounted
 	if r.isMixed() { // its delayed jobs come in waves
-		return r.warmUp() + 5*fleetCounted
+		counted *= 5
 	}
-	return r.warmUp() + fleetCounted
+	return r.warmUp() + cmp.Or(r.options.counted, counted)
 }
 
 // fleetFigures are the results of a run.
@@ -226,6 +233,9 @@ func (r *fleetRun) readEvents() (fleetLog, error) {
 			}
 			log.handled[words[1]], _ = strconv.ParseInt(words[2], 10, 64)
 		}
+	}
+	if strings.Contains(r.words, "alone") { // without workers, a job ends with its publish
+		log.handled = log.published
 	}
 	return log, err
 }

@@ -30,6 +30,9 @@ type options struct {
 	server     string
 	load       bool
 	fleet      int
+	warmUp     time.Duration
+	counted    time.Duration
+	river      bool
 	chat       bool
 	beside     string
 	soak       time.Duration
@@ -57,6 +60,9 @@ func main() {
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.IntVar(&o.fleet, "fleet", 0, "with -server: so many rounds of up to 16 replicas at a distance, beside River")
+	flag.DurationVar(&o.warmUp, "warm-up", 0, "with -fleet: leave out this much of each round, and half as much for River, instead of a time that suits the row")
+	flag.DurationVar(&o.counted, "counted", 0, "with -fleet: count for so long in each round, instead of a time that suits the row")
+	flag.BoolVar(&o.river, "river", true, "with -fleet: also measure River")
 	flag.BoolVar(&o.chat, "chat", false, "with -fleet: measure the replicas of a chat service, which share an outbox")
 	flag.StringVar(&o.beside, "beside", "", "with -fleet: also measure the library of this commit")
 	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, then let River do the same, and print the rate of each tenth")

@@ -3,10 +3,11 @@
 //
 // Its arguments are an address, what it does, the number of its first job, and for how many
 // milliseconds it publishes, or with "fill" how many jobs. It prints "ready", begins at the first byte
-// of its input, and stops at the input's end. Its other lines are events, with times in Unix
-// microseconds:
+// of its input, stops publishing at the second, and stops at the input's end. Its other lines are events, with
+// times in Unix microseconds:
 //
 //	published JOB TIME ID 0 BEGUN
+//	refused JOB TIME 0
 //	handled JOB TIME ID ATTEMPT BEGUN
 //	failed JOB TIME ID ATTEMPT BEGUN
 //	cancelled JOB TIME ID ATTEMPT BEGUN
@@ -23,6 +24,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -31,6 +33,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 const (
@@ -39,11 +42,13 @@ const (
 )
 
 // replica is a process with workers. Its words say what else it does: fill, publish, tx, seldom, steady, mixed,
-// filter, fail and faults.
+// filter, fail and faults. With the word alone, it has no workers.
 type replica struct {
 	*tundish.Inbox
 	words string
 	conn  *pgx.Conn // for tx
+
+	stopsPublishing *atomic.Bool
 }
 
 func (r replica) does(word string) bool { return strings.Contains(r.words, word) }
@@ -60,7 +65,7 @@ func run(ctx context.Context, args []string) (err error) {
 	if _, err := fmt.Sscan(strings.Join(args[min(2, len(args)):], " "), &first, &amount); err != nil {
 		return errors.New("give an address, what to do, the first job, and the milliseconds or jobs")
 	}
-	r := replica{words: args[1]}
+	r := replica{words: args[1], stopsPublishing: new(atomic.Bool)}
 	o := tundish.Options{Database: args[0], NoConfig: true, Retention: r.retention(), Log: slog.New(slog.DiscardHandler)}
 	if r.Inbox, err = tundish.Open(ctx, o); err != nil {
 		return err
@@ -81,12 +86,16 @@ func run(ctx context.Context, args []string) (err error) {
 	_, _ = os.Stdin.Read(make([]byte, 1))
 	running, stop := context.WithCancel(ctx)
 	go func() {
+		_, _ = os.Stdin.Read(make([]byte, 1))
+		r.stopsPublishing.Store(true)
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		stop()
 	}()
 	tasks := []func(context.Context) error{func(context.Context) error { return r.publish(ctx, first, time.Duration(amount)*time.Millisecond) }}
 	for _, queue := range r.queues() {
-		tasks = append(tasks, func(ctx context.Context) error { return r.Consume(ctx, r.consumer(queue), r.handle) })
+		if !r.does("alone") {
+			tasks = append(tasks, func(ctx context.Context) error { return r.consume(ctx, queue) })
+		}
 	}
 	if r.does("mixed") {
 		tasks = append(tasks, r.chores()...)
@@ -164,7 +173,7 @@ func (r replica) publish(ctx context.Context, first int, length time.Duration) e
 		publishers = mixedPublishers
 	}
 	err := together(publishers, func(i int) error {
-		for job := first + i; r.does("publish") && time.Now().Before(end); job += publishers {
+		for job := first + i; r.does("publish") && time.Now().Before(end) && !r.stopsPublishing.Load(); job += publishers {
 			begun := time.Now()
 			err := r.publishJob(ctx, job)
 			lockedOut := domain.CodeOf(err) == domain.Busy // nothing was stored, which only lowers the rate
@@ -194,6 +203,9 @@ func (r replica) publishJob(ctx context.Context, job int) error {
 	begun := time.Now().UnixMicro()
 	done, err := r.publishOne(ctx, m)
 	if err != nil {
+		if mayBeStored := errors.Is(err, storage.ErrUnknown) || r.conn != nil; !mayBeStored {
+			report("refused", job, time.Now().UnixMicro(), 0)
+		}
 		return err
 	}
 	report("published", job, time.Now().UnixMicro(), done.ID, 0, begun)
@@ -211,6 +223,16 @@ func (r replica) publishOne(ctx context.Context, m tundish.Message) (done tundis
 		_, err := r.PublishTx(ctx, tx, m)
 		return err
 	})
+}
+
+// consume starts again if others have kept it from subscribing. On an overloaded machine, restarting the
+// whole process would only lengthen the wait for the lock.
+func (r replica) consume(ctx context.Context, queue string) error {
+	for {
+		if err := r.Consume(ctx, r.consumer(queue), r.handle); domain.CodeOf(err) != domain.Busy {
+			return err
+		}
+	}
 }
 
 func (r replica) consumer(queue string) tundish.Consumer {

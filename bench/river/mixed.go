@@ -8,10 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
-	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 )
 
 // These are the traits of the mixed service in bench/replica.
@@ -20,9 +18,8 @@ const (
 	delayedEvery, largeEvery, repeatedEvery, deadEvery = 10, 50, 50, 100
 )
 
-// mixedClient has the settings of workingClient for each queue, and three periodic jobs.
-func mixedClient(pool *pgxpool.Pool, workers *river.Workers) (*river.Client[pgx.Tx], error) {
-	config := workingConfig(workers, 16)
+// mixQueues replaces the default queue by several with its settings, and adds three periodic jobs.
+func mixQueues(config *river.Config) {
 	for i := range mixedQueues {
 		config.Queues[fmt.Sprint("jobs", i)] = config.Queues[river.QueueDefault]
 	}
@@ -33,7 +30,6 @@ func mixedClient(pool *pgxpool.Pool, workers *river.Workers) (*river.Client[pgx.
 		}
 		config.PeriodicJobs = append(config.PeriodicJobs, river.NewPeriodicJob(river.PeriodicInterval(time.Second), report, nil))
 	}
-	return river.NewClient(riverpgxv5.New(pool), config)
 }
 
 func workMixed(_ context.Context, job *river.Job[event]) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
+	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 )
 
 func printEvent(name string, job int) { fmt.Println(name, job, time.Now().UnixMicro()) }
@@ -28,7 +29,7 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 		return err
 	}
 	defer pool.Close()
-	client, err := replicaClient(pool, strings.Contains(words, "mixed"))
+	client, err := replicaClient(pool, words)
 	if err != nil {
 		return err
 	}
@@ -44,7 +45,10 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 	if strings.Contains(words, "mixed") {
 		go scrape(ctx, pool)
 	}
-	if err = client.Start(ctx); err == nil && strings.Contains(words, "publish") {
+	if !strings.Contains(words, "alone") {
+		err = client.Start(ctx)
+	}
+	if err == nil && strings.Contains(words, "publish") {
 		err = publishJobs(ctx, pool, client, words, first, time.Now().Add(time.Duration(amount)*time.Millisecond))
 	}
 	fmt.Println("done")
@@ -52,17 +56,25 @@ func replica(ctx context.Context, address, words string, first, amount int) erro
 	return errors.Join(err, client.Stop(ctx))
 }
 
-func replicaClient(pool *pgxpool.Pool, isMixed bool) (*river.Client[pgx.Tx], error) {
+// replicaClient sends no notifications after its first, unless words ask for River as it is shipped.
+func replicaClient(pool *pgxpool.Pool, words string) (*river.Client[pgx.Tx], error) {
+	const maxWorkers = 16
 	workers := river.NewWorkers()
-	if isMixed {
-		river.AddWorker(workers, river.WorkFunc(workMixed))
-		return mixedClient(pool, workers)
+	config := workingConfig(workers, maxWorkers)
+	config.FetchCooldown, config.FetchPollInterval = time.Hour, time.Hour // each queue has its own for fetching
+	if strings.Contains(words, "shipped") {
+		config = &river.Config{Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: maxWorkers}}}
 	}
-	river.AddWorker(workers, river.WorkFunc(func(_ context.Context, job *river.Job[event]) error {
+	work := func(_ context.Context, job *river.Job[event]) error {
 		printEvent("handled", job.Args.Number)
 		return nil
-	}))
-	return workingClient(pool, workers, 16)
+	}
+	if strings.Contains(words, "mixed") {
+		work = workMixed
+		mixQueues(config)
+	}
+	river.AddWorker(workers, river.WorkFunc(work))
+	return river.NewClient(riverpgxv5.New(pool), config)
 }
 
 // publishJobs inserts jobs until end, from one goroutine, or from several in a mixed service.
