@@ -129,7 +129,7 @@ func (f *fleet) unhandled() (jobs int) {
 
 // checkAttempts fails if a job has two ids, an attempt ran twice, or one began while another had its lease.
 func checkAttempts(t *testing.T, events []fleetEvent) (retries int) {
-	events = slices.DeleteFunc(events, func(e fleetEvent) bool { return e.name == "published" })
+	events = slices.DeleteFunc(events, func(e fleetEvent) bool { return e.attempt == 0 })
 	slices.SortFunc(events, func(a, b fleetEvent) int { return cmp.Or(cmp.Compare(a.job, b.job), cmp.Compare(a.attempt, b.attempt)) })
 	for i := 1; i < len(events); i++ {
 		before, e := events[i-1], events[i]
