@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/domain/lines"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/test/short"
@@ -73,6 +74,12 @@ func waitingJobIsUnread(s *site) {
 	want(3, 1)
 	s.ack(1)
 	want(3, 0)
+
+	asSession := private.WithAllowance(s.t.Context(), func(inbox.Subscription, int64) jobs.Allowance {
+		return jobs.Allowance{NoteRetry: func(l inbox.Lease) { s.t.Errorf("an agent is told that job %d has begun before", l.Item) }}
+	})
+	s.must(s.Pull(asSession, app.Pull{Subscription: "s", Subscriber: "script"}, new(strings.Builder)))
+	s.wantPull()
 }
 
 func heldUpJobsAreNotOpen(s *site) {
