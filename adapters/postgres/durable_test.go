@@ -18,7 +18,7 @@ import (
 func TestNothingCountsAsStoredBeforeTheStandbyHasIt(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
-	server := pgtest.Start(t, pgtest.Settings{Config: []string{"wal_level=replica", "max_wal_senders=4"}})
+	server := pgtest.Start(t, pgtest.Settings{Config: []string{"wal_level=replica", "max_wal_senders=4", "client_min_messages=error"}})
 	c := newClient(t, server.Address("s"))
 	publish := func(dedupe string) func() error {
 		return func() error {
@@ -49,6 +49,7 @@ func TestNothingCountsAsStoredBeforeTheStandbyHasIt(t *testing.T) {
 		"a duplicate prompt":  {call: accept},
 		"no ack is left":      {call: ackThrough},
 		"a lost connection":   {publish(""), "pg_terminate_backend"},
+		"a cancelled prompt":  {accept, "pg_cancel_backend"},
 		"a cancelled wait":    {publish(""), "pg_cancel_backend"},
 	} {
 		requireStandby(t, server)
@@ -77,7 +78,7 @@ func TestNothingCountsAsStoredBeforeTheStandbyHasIt(t *testing.T) {
 func TestPublishWaitsForTheStandbyHoweverOftenItIsCancelled(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
-	server := pgtest.Start(t, pgtest.Settings{Config: []string{"wal_level=replica", "max_wal_senders=4"}})
+	server := pgtest.Start(t, pgtest.Settings{Config: []string{"wal_level=replica", "max_wal_senders=4", "client_min_messages=error"}})
 	c := newClient(t, server.Address("s"))
 	c.publish(t)
 	keepSecondConnection := func(storage.Reader) error { return onlyError(c.store.Commits(t.Context())) }

@@ -58,6 +58,9 @@ func (t *Tx) commit() error {
 	if oldest := cleanupBound(token, t.begun); oldest != nil {
 		t.queued.Queue(unversioned.DeleteTokens("$1"), *oldest)
 	}
+	if t.hasSynchronousStandby {
+		t.queued.Queue("SET LOCAL client_min_messages = warning") // see errNotReplicated
+	}
 	t.queued.Queue("COMMIT")
 
 	var commandTag string
