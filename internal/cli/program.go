@@ -109,7 +109,6 @@ type FileOptions struct {
 
 // Run runs one command and returns the exit code of the process (CMD-4).
 func (p Program) Run() (code int) {
-	reportClosedPipes()
 	cobra.EnableCommandSorting = false // Commands has the order of the help
 	home.CorrectWorkingFolder()
 	env := NewEnv(p)

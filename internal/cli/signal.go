@@ -73,8 +73,3 @@ func ExitBySignal(err error) error {
 	}
 	return err
 }
-
-// reportClosedPipes makes a write to a closed pipe fail instead of ending the process, so that a pull rolls back
-// (PULL-12). It catches SIGPIPE rather than ignoring it, because every program that this process starts would
-// inherit an ignored signal (CMD-5.10).
-func reportClosedPipes() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }

@@ -4,19 +4,29 @@
 package wiring
 
 import (
+	"log"
 	"os"
 
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/ports"
 )
 
 // version is the newest one in CHANGELOG.md. The Makefile and the Python build read this line.
 const version = "0.8.0"
 
-// Program returns the parts of the program that tundish and tundish-net have in common.
+// Program returns the parts of the program that tundish and tundish-net have in common. It also points the
+// default logger at the program's standard error.
 func Program() cli.Program {
+	// A closed pipe must make a write fail, so that a pull rolls back (PULL-12) and a worker keeps its jobs.
+	stdout, stderr, output := os.Stdout, stdio.WithoutSIGPIPE(os.Stderr), outputState()
+	if output != stdio.Closed { // otherwise descriptor 1 itself must be closed before tundish-net starts
+		stdout = stdio.WithoutSIGPIPE(stdout)
+	}
+	log.SetOutput(stderr)
+
 	return cli.Program{
 		Version:     version,
 		Driver:      driver(),
@@ -27,8 +37,8 @@ func Program() cli.Program {
 		Args:        os.Args[1:],
 		Getenv:      os.Getenv,
 		Stdin:       os.Stdin,
-		Stdout:      os.Stdout,
-		Stderr:      os.Stderr,
-		Output:      outputState(),
+		Stdout:      stdout,
+		Stderr:      stderr,
+		Output:      output,
 	}
 }
