@@ -13,6 +13,7 @@ import (
 type lineFormat struct {
 	isRaw        bool
 	isInDocument bool // the last line that was not indented has begun a JSON document of several lines
+	hasFragments bool // inner lines of such a document were refused
 }
 
 // checkStart returns an error if a line at the start of the input shows that all of it has another format.
@@ -37,10 +38,19 @@ func (f *lineFormat) payloadOf(line []byte) ([]byte, error) {
 	}
 	isIndented := line[0] == ' ' || line[0] == '\t'
 	if f.isInDocument && isIndented {
+		f.hasFragments = true
 		return nil, newIndentedError()
 	}
 	f.isInDocument = !isIndented && opensDocument(line)
 	return line, nil
+}
+
+// hint returns the remedy for an input whose lines were mostly not JSON.
+func (f *lineFormat) hint() string {
+	if f.hasFragments { // --raw would store each of them
+		return compactHint
+	}
+	return rawHint
 }
 
 // opensDocument reports whether a line begins an object or an array, and ends where a formatter would break it.
@@ -49,11 +59,10 @@ func opensDocument(line []byte) bool {
 	return len(line) > 0 && bytes.ContainsAny(line[:1], "{[") && bytes.ContainsAny(line[len(line)-1:], "{[,")
 }
 
+const compactHint = "pipe the input through jq -c ., or through jq -c '.[]' to publish each element of an array"
+
 func newIndentedError() error {
-	return &domain.Error{
-		Code: domain.Payload, Text: "a JSON document is spread over several lines",
-		Remedy: "pipe the input through jq -c ., or through jq -c '.[]' to publish each element of an array",
-	}
+	return &domain.Error{Code: domain.Payload, Text: "a JSON document is spread over several lines", Remedy: compactHint}
 }
 
 // isProse reports whether a line is text for a person, and not JSON or a fragment of JSON.

@@ -219,9 +219,9 @@ func (b *lineBatch) finalError() error {
 	case accepted == 0 && b.format.isRaw:
 		remedy = "nothing was stored"
 	case accepted == 0:
-		remedy = "with --lines, each line is a JSON document; " + rawHint
+		remedy = "with --lines, each line is a JSON document; " + b.format.hint()
 	case b.refused > accepted && !b.format.isRaw: // a line of a text file may happen to be JSON, such as 404
-		remedy += "; " + rawHint
+		remedy += "; " + b.format.hint()
 	}
 	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("%d of %d lines were refused", b.refused, b.total()), Remedy: remedy}
 }
