@@ -79,7 +79,10 @@ func outboxMeanings() []meaning {
 func flagMeanings(cmd *cobra.Command) []meaning {
 	const pullsNoLimit = "a pull's limit is a rule: tundish subscribe takes --limit, and here --max-bytes limits the output"
 	meanings := map[string][]meaning{
-		"publish":       {{"queue", "the queue comes first: tundish publish QUEUE JSON"}, {"file f", "give a file as standard input: tundish publish QUEUE <FILE"}},
+		"publish": {
+			{"queue", "the queue comes first: tundish publish QUEUE JSON"}, {"file f", "give a file as standard input: tundish publish QUEUE <FILE"},
+			{"R raw-input text", "--raw takes plain text; add --lines to publish each line as an item"},
+		},
 		"pull":          {{"limit n count", pullsNoLimit}, {"dry-run", "did you mean --peek?"}, {"queue subscription", "name the subscription first: tundish pull NAME --as WHO"}},
 		"subscriptions": {{"queue all", "without a NAME it lists all subscriptions, each with its queue"}},
 		"list": {

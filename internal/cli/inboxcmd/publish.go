@@ -152,6 +152,7 @@ func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message a
 	isArgument := len(payload) == 1 && payload[0] != "-"
 	switch {
 	case isArgument && isRaw:
+		noteIfFileName(env, payload[0])
 		message.Payload, err = textPayload([]byte(payload[0]))
 	case isArgument:
 		message.Payload = []byte(payload[0])

@@ -116,8 +116,12 @@ func looksLikeFile(word string) bool {
 	if strings.ContainsAny(word, "{}[]\"'\n") {
 		return false
 	}
-	info, err := os.Stat(word)
-	return err == nil && info.Mode().IsRegular() || strings.HasSuffix(word, ".json")
+	return isRegularFile(word) || strings.HasSuffix(word, ".json")
+}
+
+func isRegularFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // withHint sets the remedy of an error about a payload, unless it has one already.

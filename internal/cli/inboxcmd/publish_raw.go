@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // readTextPayload returns all of standard input as a JSON string, without its final line break.
@@ -22,6 +23,14 @@ func readTextPayload(env *cli.Env) ([]byte, error) {
 		return nil, tooLongError("the text", 0)
 	}
 	return textPayload([]byte(text))
+}
+
+// noteIfFileName tells a person that a text is the name of a file, which jq would have read. Scripts get no note,
+// because they often publish a job for each file.
+func noteIfFileName(env *cli.Env, text string) {
+	if cli.IsTerminal(env.Stdout) && isRegularFile(text) {
+		env.Note("the item is only the file's name; to publish its text, write <%s", shell.Quote(text))
+	}
 }
 
 // textPayload returns a text as a JSON string. Its errors have the code Payload (PUB-6).
