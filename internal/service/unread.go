@@ -46,11 +46,14 @@ type Bound struct {
 }
 
 // Figure returns a count as a person reads it, such as "12" or "at most 12".
-func (b Bound) Figure(unread int64) string {
+func (b Bound) Figure(unread int64) string { return b.Qualify(strconv.FormatInt(unread, 10)) }
+
+// Qualify puts "at most" before an amount that may be too high: the count, or the age of the oldest item.
+func (b Bound) Qualify(amount string) string {
 	if b.UnreadIsBound {
-		return "at most " + strconv.FormatInt(unread, 10)
+		return "at most " + amount
 	}
-	return strconv.FormatInt(unread, 10)
+	return amount
 }
 
 // Field returns what a line of tab-separated fields ends with. It is empty if the count is exact.

@@ -102,7 +102,7 @@ func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 	for _, a := range agents {
 		oldest, last := "", "never"
 		if a.Unread > 0 {
-			oldest = humanize.Short(a.Age)
+			oldest = a.Qualify(humanize.Short(a.Age))
 		}
 		if a.LastDelivery != 0 {
 			last = humanize.Short(now.Unix()-a.LastDelivery) + " ago"
