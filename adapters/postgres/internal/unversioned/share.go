@@ -21,7 +21,7 @@ const (
 	CodeUndecided = "TU003"
 )
 
-// shareProcedure creates [Share]. It gets all arguments before the lock, and answers after the commit.
+// shareProcedure creates [Share]. It gets all arguments before the lock, and usually answers after the commit.
 //
 // It stores nothing unless the run and the version are as assumed, and the work begins within _patience
 // milliseconds and by the time _latest. Either call may be NULL. Unless _oldest_token is NULL, it first deletes
@@ -50,11 +50,16 @@ BEGIN
 ` + applySettings + `
   IF pg_try_advisory_xact_lock(` + LockClass + `, hashtext(_lock)) THEN` + carryOutOwn() + `
   ELSE` + leaveRequest + awaitLock() + awaitStandby + `
-  END IF;
-  COMMIT;
+  END IF;` + commitUnlessTimed + `
   micros := ` + Micros + `;
 END $$;`
 }
+
+// commitUnlessTimed frees the lock before the answer is sent. But statement_timeout would cancel that commit's wait
+// for the standby, and readers would then see what a failover can take away (PG-6.17). A running statement cannot
+// stop its timer. So with a timeout, the server commits after the call, in the same round trip and without the timer.
+const commitUnlessTimed = `
+  IF current_setting('statement_timeout') = '0' THEN COMMIT; END IF;`
 
 // applySettings begins each transaction of the procedure. Only a warning tells the client that a wait for the
 // standby was cancelled, so the server must send warnings.
