@@ -2,10 +2,13 @@ package db
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
@@ -147,6 +150,12 @@ func (db *DB) changeAsOwner(ctx context.Context, script string) (missingGrants [
 	wholeSchema := ownTables + strings.Join(db.migrations, "")
 	settings := "SET LOCAL search_path TO " + db.Quoted() + ", pg_temp; SET LOCAL jit = off"
 	_, err = db.runAlone(ctx, fmt.Sprintf("%s; %s; %s %s; COMMIT", db.beginLockedSQL(ctx), settings, unversioned.ActAsOwner(wholeSchema), script), 0)
+	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok && refusal.Code == "42501" { // insufficient_privilege
+		return nil, &domain.Error{
+			Code: domain.Denied, Text: "cannot prepare the inbox at " + db.location.label + ": " + db.redact(refusal.Message),
+			Remedy: "the tables' owner needs the right CREATE on the schema; if another role owns a function, run this as that role or an administrator",
+		}
+	}
 	if err == nil {
 		const query = 3 // the index of the statement
 		missingGrants, err = db.runAlone(ctx, "BEGIN READ ONLY; "+settings+"; "+unversioned.MissingGrants(wholeSchema)+"; COMMIT", query)

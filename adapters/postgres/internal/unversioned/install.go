@@ -52,9 +52,17 @@ func Survey(schema string) string {
 		rows = append(rows, fmt.Sprintf("(%d, %s, %s)", i, part.usable, tableBytes))
 	}
 	return `
-SELECT place, table_bytes IS DISTINCT FROM 0, ` + IsOwner(schema) + ` AND coalesce(table_bytes, 0) <= ` + largestIndexedTable + `
+SELECT place, table_bytes IS DISTINCT FROM 0, ` + canInstall(schema) + ` AND coalesce(table_bytes, 0) <= ` + largestIndexedTable + `
 FROM (VALUES ` + strings.Join(rows, ", ") + `) AS part (place, usable, table_bytes)
 WHERE usable IS NOT TRUE AND ` + relationIn(schema, "tundish") + ` IS NOT NULL ORDER BY place`
+}
+
+// canInstall returns an expression for whether the role can run [Renew]. Even the tables' owner may lack the right
+// to create objects, and cannot replace a function that an administrator's process has created.
+func canInstall(schema string) string {
+	namespace := "to_regnamespace(" + schema + ")::oid"
+	return IsOwner(schema) + " AND has_schema_privilege(" + namespace + ", 'CREATE') AND NOT EXISTS (SELECT FROM pg_proc WHERE pronamespace = " +
+		namespace + " AND proname = ANY(" + createdNames(Renew()) + ") AND NOT pg_has_role(proowner, 'USAGE'))"
 }
 
 // IsOwner returns an expression for whether the role has the rights of the tables' owner.

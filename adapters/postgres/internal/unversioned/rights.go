@@ -8,11 +8,6 @@ import (
 // ownObjects returns a WITH clause for the tables, routines and sequences that script creates, as far as the
 // current schema has them. Users may keep objects of their own in the schema, whose rights must not change.
 func ownObjects(script string) string {
-	var names []string
-	create := regexp.MustCompile(`CREATE (?:OR REPLACE |UNLOGGED )?(?:FUNCTION|PROCEDURE|TABLE|SEQUENCE) (?:IF NOT EXISTS )?(\w+)`)
-	for _, match := range create.FindAllStringSubmatch(script, -1) {
-		names = append(names, match[1])
-	}
 	return `
 WITH own AS MATERIALIZED (
   SELECT *, format('%I.%I', current_schema(), name) AS label FROM (
@@ -20,7 +15,17 @@ WITH own AS MATERIALIZED (
     FROM pg_class WHERE relkind IN ('r', 'S')
     UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false FROM pg_proc
   ) AS object (id, name, namespace, owner, acl, kind, has_data)
-  WHERE namespace = ` + currentSchema + `::regnamespace AND name = ANY('{` + strings.Join(names, ",") + `}'))`
+  WHERE namespace = ` + currentSchema + `::regnamespace AND name = ANY(` + createdNames(script) + `))`
+}
+
+// createdNames returns an SQL array with the names of those objects.
+func createdNames(script string) string {
+	var names []string
+	create := regexp.MustCompile(`CREATE (?:OR REPLACE |UNLOGGED )?(?:FUNCTION|PROCEDURE|TABLE|SEQUENCE) (?:IF NOT EXISTS )?(\w+)`)
+	for _, match := range create.FindAllStringSubmatch(script, -1) {
+		names = append(names, match[1])
+	}
+	return "'{" + strings.Join(names, ",") + "}'"
 }
 
 // ActAsOwner returns SQL after which a transaction has the role of the tables' owner. That role also gets what

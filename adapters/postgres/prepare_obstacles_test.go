@@ -1,0 +1,46 @@
+package postgres_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+// asOwner creates the inbox under a role that is no superuser.
+func (p place) asOwner(t *testing.T) place {
+	p.runScript(t, "CREATE ROLE owner_@ LOGIN; CREATE SCHEMA @ AUTHORIZATION owner_@")
+	p.address += "&user=owner_" + p.schema
+	newClient(t, p.address).publish(t)
+	return p
+}
+
+func (p place) expectPrepareToAdvise(t *testing.T, advice string) {
+	t.Helper()
+	_, err := private.StoreOf(newClient(t, p.address).store).Prepare(t.Context(), func(string) {})
+	if !strings.Contains(fmt.Sprint(err), advice) {
+		t.Errorf("got %v, want the advice %q", err, advice)
+	}
+}
+
+// Rules: PG-16.4
+func TestOwnerThatCannotInstallTheFunctionsIsWarned(t *testing.T) {
+	short.Skip(t)
+	for advice, obstacle := range map[string]string{
+		"CREATE":        "REVOKE CREATE ON SCHEMA @ FROM owner_@",
+		"administrator": "ALTER FUNCTION @.opening_2 OWNER TO CURRENT_USER",
+	} {
+		owner := direct(t).(place).asOwner(t)
+		owner.runScript(t, "DROP PROCEDURE @.share_commit; CREATE FUNCTION @.users_own() RETURNS int RETURN 1")
+		if lines := owner.warnings(t); len(lines) > 0 {
+			t.Errorf("an owner that can install them logs %q", lines)
+		}
+		owner.runScript(t, obstacle)
+		if lines := owner.warnings(t); len(lines) != 1 {
+			t.Errorf("after %s, the owner logs %q", obstacle, lines)
+		}
+		owner.expectPrepareToAdvise(t, advice)
+	}
+}
