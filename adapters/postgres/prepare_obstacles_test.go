@@ -44,3 +44,15 @@ func TestOwnerThatCannotInstallTheFunctionsIsWarned(t *testing.T) {
 		owner.expectPrepareToAdvise(t, advice)
 	}
 }
+
+// Rules: PG-16.1
+func TestPrepareLeavesNothingToTheRoleThatFirstWrote(t *testing.T) {
+	short.Skip(t)
+	p := direct(t).(place)
+	p.asOwner(t).runScript(t, `
+DROP TABLE @.request; DROP TYPE @.publish_call, @.publish_result, @.turn_call, @.turn_result CASCADE;
+CREATE ROLE deploy_@ LOGIN IN ROLE owner_@`)
+	newClient(t, p.address+"&user=deploy_"+p.schema).publish(t)
+	p.prepare(t)
+	p.runScript(t, "DROP ROLE deploy_@") // fails if it owns anything
+}

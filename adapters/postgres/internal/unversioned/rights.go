@@ -5,14 +5,15 @@ import (
 	"strings"
 )
 
-// ownObjects returns a WITH clause for the tables, routines and sequences that script creates, as far as the
+// ownObjects returns a WITH clause for the tables, types, routines and sequences that script creates, as far as the
 // current schema has them. Users may keep objects of their own in the schema, whose rights must not change.
 func ownObjects(script string) string {
 	return `
 WITH own AS MATERIALIZED (
   SELECT *, format('%I.%I', current_schema(), name) AS label FROM (
-    SELECT oid, relname, relnamespace, relowner, relacl, CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, relkind = 'r' AND relpersistence = 'p'
-    FROM pg_class WHERE relkind IN ('r', 'S')
+    SELECT oid, relname, relnamespace, relowner, relacl, CASE relkind WHEN 'S' THEN 'SEQUENCE' WHEN 'c' THEN 'TYPE' ELSE 'TABLE' END,
+      relkind = 'r' AND relpersistence = 'p'
+    FROM pg_class WHERE relkind IN ('r', 'S', 'c')
     UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false FROM pg_proc
   ) AS object (id, name, namespace, owner, acl, kind, has_data)
   WHERE namespace = ` + currentSchema + `::regnamespace AND name = ANY(` + createdNames(script) + `))`
@@ -21,7 +22,7 @@ WITH own AS MATERIALIZED (
 // createdNames returns an SQL array with the names of those objects.
 func createdNames(script string) string {
 	var names []string
-	create := regexp.MustCompile(`CREATE (?:OR REPLACE |UNLOGGED )?(?:FUNCTION|PROCEDURE|TABLE|SEQUENCE) (?:IF NOT EXISTS )?(\w+)`)
+	create := regexp.MustCompile(`CREATE (?:OR REPLACE |UNLOGGED )?(?:FUNCTION|PROCEDURE|TABLE|SEQUENCE|TYPE) (?:IF NOT EXISTS )?(\w+)`)
 	for _, match := range create.FindAllStringSubmatch(script, -1) {
 		names = append(names, match[1])
 	}
