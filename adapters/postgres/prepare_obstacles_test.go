@@ -56,3 +56,17 @@ CREATE ROLE deploy_@ LOGIN IN ROLE owner_@`)
 	p.prepare(t)
 	p.runScript(t, "DROP ROLE deploy_@") // fails if it owns anything
 }
+
+// Rules: PG-16.2
+func TestPrepareNamesTheTimeoutThatEndsABuild(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	p := direct(t).(place)
+	p.prepare(t)
+	p.runScript(t, "DROP INDEX @.item_expires_by_queue")
+	if _, err := connectTo(t, p).Exec(t.Context(), "BEGIN; LOCK item IN ROW EXCLUSIVE MODE"); err != nil {
+		t.Fatal(err)
+	}
+	p.address += "&options=-clock_timeout%3D200"
+	p.expectPrepareToAdvise(t, "lock_timeout=0")
+}

@@ -173,6 +173,13 @@ func (db *DB) buildIndex(ctx context.Context, index unversioned.Part) error {
 			_, err = db.run(ctx, conn, indexTimeout, statement)
 		}
 	}
+	// The build must run outside a transaction, and a setting of the session would leak through a pooler.
+	if hasCode(err, codeLockTimeout, "57014") { // the second is query_canceled
+		return &domain.Error{
+			Code: domain.Busy, Text: fmt.Sprintf("cannot prepare the inbox at %s: the server has cancelled the build of %s", db.location.label, index.Name),
+			Remedy: "if a timeout was the cause, try again without a pooler, and with PGOPTIONS='-c statement_timeout=0 -c lock_timeout=0'",
+		}
+	}
 	if hasCode(err, "42P07", "42P01", "23505", "40P01") { // a name is taken or gone, or two builds wait for each other
 		return &domain.Error{
 			Code: domain.Busy, Text: fmt.Sprintf("cannot prepare the inbox at %s: another process is building %s", db.location.label, index.Name),
