@@ -31,7 +31,8 @@ type Options struct {
 	// what a program leaves behind of its own accord keeps running.
 	//
 	// With a Guard, the program has no terminal, and its group never outlasts it. Each member gets SIGTERM
-	// and KillAfter to end, so that an agent can stop the commands that it runs in other groups.
+	// and KillAfter to end, so that an agent can stop the commands that it runs in other sessions. On Linux, the
+	// other groups of the program's session are treated like its own.
 	Guard *Guard
 }
 
@@ -142,7 +143,8 @@ func (p *Process) endGroup() {
 		}
 		terminatedAt = time.Now()
 	}
-	for groupHasMembers(strconv.Itoa(p.PID())) && time.Since(terminatedAt) < p.options.KillAfter {
+	hasSurvivors := func() bool { return groupHasMembers(strconv.Itoa(p.PID())) || len(otherGroups(p.PID())) > 0 }
+	for hasSurvivors() && time.Since(terminatedAt) < p.options.KillAfter {
 		time.Sleep(groupPollInterval)
 	}
 	kill(p.cmd.Process)

@@ -37,3 +37,6 @@ func groupHasMembers(group string) bool {
 	err = syscall.Kill(-pid, 0)
 	return err == nil || errors.Is(err, syscall.EPERM)
 }
+
+// otherGroups returns nil, because the standard library cannot list the processes of a session here.
+func otherGroups(int) []int { return nil }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -89,24 +90,44 @@ func IsGroupAlive(id string) bool {
 // groupHasMembers reports whether a process in the group is running. It returns true if /proc
 // cannot be read.
 func groupHasMembers(group string) bool {
+	pids, err := processIDs()
+	return err != nil || slices.ContainsFunc(pids, func(pid int) bool {
+		s, err := readStat(strconv.Itoa(pid))
+		return err == nil && s.group == group && !s.zombie
+	})
+}
+
+// otherGroups returns the running process groups in the session of a leader, apart from its own. A script has
+// such a group for each command that it runs under timeout.
+func otherGroups(leader int) (groups []int) {
+	pids, _ := processIDs() // without /proc, only the leader's group is known
+	for _, pid := range pids {
+		// This runs after each job, and getsid costs far less than reading a file.
+		if session, _, _ := syscall.RawSyscall(syscall.SYS_GETSID, uintptr(pid), 0, 0); int(session) != leader {
+			continue
+		}
+		s, _ := readStat(strconv.Itoa(pid)) // a process that has just ended has no group
+		group, _ := strconv.Atoi(s.group)
+		if isOther := group > 1 && group != leader; isOther && !s.zombie && !slices.Contains(groups, group) {
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}
+
+func processIDs() (pids []int, _ error) {
 	folder, err := os.Open("/proc")
 	if err != nil {
-		return true
+		return nil, err
 	}
 	defer folder.Close()
 	names, err := folder.Readdirnames(-1)
-	if err != nil {
-		return true
-	}
 	for _, name := range names {
-		if name[0] < '0' || name[0] > '9' {
-			continue
-		}
-		if s, err := readStat(name); err == nil && s.group == group && !s.zombie {
-			return true
+		if pid, err := strconv.Atoi(name); err == nil {
+			pids = append(pids, pid)
 		}
 	}
-	return false
+	return pids, err
 }
 
 // pidExists reports whether any process has this id. It is the fallback if the start time is

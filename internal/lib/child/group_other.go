@@ -44,3 +44,6 @@ func IsGroupAlive(id string) bool {
 
 // groupHasMembers returns false, because there are no process groups here.
 func groupHasMembers(string) bool { return false }
+
+// otherGroups returns nil for the same reason.
+func otherGroups(int) []int { return nil }

@@ -6,6 +6,9 @@ import (
 	"context"
 	"io"
 	"strconv"
+	"strings"
+	"sync"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -60,6 +63,50 @@ func TestGuardedProgramLeavesNothingBehind(t *testing.T) {
 	defer guard.Close()
 	if exit := p.Wait(); exit.Code != 0 || exit.WasStopped || groupHasMembers(strconv.Itoa(p.PID())) {
 		t.Errorf("the program failed, or its child still runs: %+v", exit)
+	}
+}
+
+// Rules: WORK-6.2, WORK-6.3
+func TestCommandInAGroupOfItsOwnEndsWithTheProgram(t *testing.T) {
+	for _, ending := range []string{"stopped", "orphaned", "finished"} {
+		t.Run(ending, func(t *testing.T) {
+			t.Parallel()
+			ctx, stop := context.WithCancel(t.Context())
+			defer stop()
+			output, stdout := io.Pipe()
+			const command = `sh -c 'echo $0 $$; exec sleep 100'`
+			p, guard := startGuarded(ctx, t, "timeout 100 "+command+" agent & setsid "+command+" daemon & read line", stdout, time.Millisecond)
+			pids := map[string]int{}
+			for lines := bufio.NewScanner(output); len(pids) < 2 && lines.Scan(); {
+				name, pid, _ := strings.Cut(lines.Text(), " ")
+				pids[name], _ = strconv.Atoi(pid)
+			}
+			agent, daemon := Identity(pids["agent"]), Identity(pids["daemon"])
+
+			closeGuard, wait := sync.OnceFunc(guard.Close), sync.OnceValue(p.Wait)
+			defer closeGuard()
+			defer wait()
+			switch ending {
+			case "stopped":
+				stop()
+				wait()
+			case "orphaned":
+				closeGuard()
+			case "finished":
+				p.WriteInput(nil)
+				wait()
+			}
+			for end := time.Now().Add(20 * time.Second); IsGroupAlive(agent) && time.Now().Before(end); {
+				time.Sleep(10 * time.Millisecond)
+			}
+			if IsGroupAlive(agent) {
+				t.Error("the command under timeout still runs")
+			}
+			if !IsGroupAlive(daemon) {
+				t.Fatal("a daemon in a session of its own was stopped")
+			}
+			syscall.Kill(pids["daemon"], syscall.SIGKILL)
+		})
 	}
 }
 

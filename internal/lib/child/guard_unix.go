@@ -16,13 +16,20 @@ import (
 )
 
 // guardScript reads the ids of process groups, where 0 stands for none. When its input ends, it terminates the
-// last group, and kills it after $1 seconds.
-const guardScript = `group=0
-while read -r line; do group=$line; done
-[ "$group" -gt 1 ] && kill -s TERM -- "-$group" || exit 0
+// last group, and kills it after $1 seconds. Like signalGroups, it includes the other groups of that session.
+const guardScript = `leader=0
+while read -r line; do leader=$line; done
+[ "$leader" -gt 1 ] || exit 0
+others=$(cat /proc/[0-9]*/stat | sed -n "s/^.*) . [0-9]* \([0-9]*\) $leader .*/\1/p" | sort -u | grep -vx "$leader")
+signal() {
+  found=false
+  for group in $leader $others; do kill -s "$1" -- "-$group" && found=true; done
+  $found
+}
+signal TERM
 left=$1
-while kill -s CONT -- "-$group"; do
-  [ "$left" -gt 0 ] || { kill -s KILL -- "-$group"; exit; }
+while signal CONT; do
+  [ "$left" -gt 0 ] || { signal KILL; exit; }
   sleep 1
   left=$((left - 1))
 done`
@@ -65,7 +72,7 @@ func (g *Guard) relaySuspensions() {
 
 func (g *Guard) signalGroup(s syscall.Signal) {
 	if group := int(g.group.Load()); group != 0 {
-		_ = syscall.Kill(-group, s) // it may just have ended
+		_ = signalGroups(group, s) // it may just have ended
 	}
 }
 
