@@ -96,6 +96,21 @@ func TestInterruptedRunnerGivesItsJobBack(t *testing.T) {
 	}
 }
 
+// Rules: WORK-6.5
+func TestShutdownThatReachesTheProgramFirstFinishesNoJob(t *testing.T) {
+	short.Skip(t)
+	q := newJobQueue(t)
+	// The program runs long enough for the longest wait, so that this test has a second to send its signal.
+	runner := q.launch(q.runner("sleep 20; echo exiting >events", "--follow"))
+	q.await("events", "exiting")
+	time.Sleep(50 * time.Millisecond) // the runner sees the exit first, and shows no sign of that
+	runner.Process.Signal(syscall.SIGTERM)
+	q.wantExit(runner, 143)
+	if log := q.read("log"); !strings.Contains(log, "0 done, 0 running, 1 waiting") {
+		t.Errorf("the job was not given back:\n%s", log)
+	}
+}
+
 // Rules: WORK-6.1
 func TestRunnerUnderNohupOutlivesItsTerminal(t *testing.T) {
 	q := newJobQueue(t)

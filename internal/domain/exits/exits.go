@@ -2,7 +2,11 @@
 // runner pauses or gives up (WORK-3, WORK-4).
 package exits
 
-import "github.com/tundish-go/tundish/internal/domain/jobs"
+import (
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+)
 
 // CodeUnavailable is the exit code with which a program says that it cannot work at present. It is EX_TEMPFAIL
 // of sysexits.h.
@@ -55,6 +59,13 @@ func (e Exit) Outcome() Outcome {
 		return Postponed
 	}
 	return Failed
+}
+
+// ShutdownWait returns how long a runner waits for a signal of its own before it believes the exit code of a
+// program that has run for the given time. A shutdown signals both, and the program may react first. The wait is
+// short beside the job, so quick jobs have none (WORK-6.5).
+func ShutdownWait(ran time.Duration) time.Duration {
+	return min(ran/20, time.Second).Truncate(10 * time.Millisecond)
 }
 
 // Streak counts a runner's recent setbacks. The zero value has had none.

@@ -4,6 +4,7 @@ import (
 	"math/rand"
 	"testing"
 	"testing/quick"
+	"time"
 
 	"github.com/tundish-go/tundish/internal/test/table"
 )
@@ -68,5 +69,14 @@ func TestBrokenProgramHarmsExactlyThreeJobsInAnyOrder(t *testing.T) {
 	}
 	if err := quick.Check(property, &quick.Config{Rand: rand.New(rand.NewSource(1))}); err != nil {
 		t.Error(err)
+	}
+}
+
+// Rules: WORK-6.5
+func TestShutdownWaitIsShortBesideTheJob(t *testing.T) {
+	for ran, want := range map[time.Duration]time.Duration{199 * time.Millisecond: 0, time.Second: 50 * time.Millisecond, time.Hour: time.Second} {
+		if got := ShutdownWait(ran); got != want {
+			t.Errorf("after %v: got %v, want %v", ran, got, want)
+		}
 	}
 }

@@ -38,6 +38,10 @@ func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()
 		r.end(err)
 		return trouble.ErrGivenBack
 	}
+	ran := time.Since(began)
+	if result.Stop == exits.NotStopped && endsWithin(ctx, exits.ShutdownWait(ran)) {
+		result.Stop = exits.ByShutdown
+	}
 
 	outcome := result.Outcome()
 	if r.streak = r.streak.After(outcome, d.Attempt); r.streak.Pauses == 0 {
@@ -45,7 +49,7 @@ func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()
 	}
 	switch outcome {
 	case exits.Done:
-		r.Note("job %d is done after %s", d.ID, humanize.Span(int64(time.Since(began).Seconds())))
+		r.Note("job %d is done after %s", d.ID, humanize.Span(int64(ran.Seconds())))
 		return trouble.DoneError{Note: result.note}
 	case exits.Failed:
 		return r.fail(ctx, d, result)
@@ -59,6 +63,15 @@ func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()
 		r.Note("job %d was interrupted, and goes back to the queue", d.ID)
 	}
 	return trouble.ErrGivenBack
+}
+
+// endsWithin waits until ctx ends or the time has passed, and reports whether ctx has ended.
+func endsWithin(ctx context.Context, wait time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(wait):
+	}
+	return ctx.Err() != nil
 }
 
 // beginJob shows a job to the watcher. It returns false if the run has ended since the job was leased.

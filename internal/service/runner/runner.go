@@ -120,9 +120,8 @@ func (r *runner) consume(ctx context.Context) error {
 			}
 			r.Note("%v", err)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(r.leaseLength()):
+		if endsWithin(ctx, r.leaseLength()) {
+			break
 		}
 	}
 	return nil
