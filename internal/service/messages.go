@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -82,6 +83,9 @@ func (status *Status) prependMessages(letters []app.Letter, total int, now time.
 
 // messageFinding returns the finding for an open message.
 func messageFinding(l app.Letter, now time.Time) Finding {
+	if l.From == "" {
+		_ = json.Unmarshal([]byte(l.Text), &l.Text) // a string appears as its text, and other payloads stay JSON
+	}
 	id, text := strconv.FormatInt(l.ID, 10), humanize.OneLine(l.Text, maxGistBytes)
 	finding := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // the time is needed, because a new database reuses ids
 	switch {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -32,16 +33,22 @@ func (s *Service) Unsend(ctx context.Context, id int64, from string) (to string,
 		return "", errRead
 	}
 
-	// Items are withdrawn together with a change of a state. This one deletes a state that never exists.
-	done, err := s.Inbox.CommitState(ctx, app.StateChange{Name: "unsend", Queue: item.Queue, Withdraw: []int64{id}})
-	if err != nil {
-		return "", err
+	wasUnread, err := s.Withdraw(ctx, item.Queue, id)
+	if !wasUnread {
+		return "", cmp.Or[error](err, errRead)
 	}
-	if len(done.Withdrawn) == 0 {
-		return "", errRead
+	return to, err
+}
+
+// Withdraw removes an item from a mailbox if it is still unread, and then the mailbox if nobody uses it.
+func (s *Service) Withdraw(ctx context.Context, mailbox string, id int64) (wasUnread bool, err error) {
+	// Items are withdrawn together with a change of a state. This one deletes a state that never exists.
+	done, err := s.Inbox.CommitState(ctx, app.StateChange{Name: "unsend", Queue: mailbox, Withdraw: []int64{id}})
+	if err != nil || len(done.Withdrawn) == 0 {
+		return false, err
 	}
 	s.Sessions.RemoveQuestion(id)
-	return to, s.removeUnusedMailbox(ctx, item.Queue)
+	return true, s.removeUnusedMailbox(ctx, mailbox)
 }
 
 // removeUnusedMailbox removes an empty mailbox that only a message has created.

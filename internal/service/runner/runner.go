@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// DefaultSubscriber is the name under which runners hold their jobs and write to the user.
+	// DefaultSubscriber is the name under which runners hold their jobs.
 	DefaultSubscriber = "worker"
 	// killAfter is how long a stopped program has to end before it is killed.
 	killAfter = 10 * time.Second

@@ -2,19 +2,21 @@ package runner
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // tellUser sends the user a message, which status shows and the notifier announces. It returns the message's
-// id, or 0 if it could not be sent.
+// id, or 0 if it could not be sent. The message has no sender, because nobody would read a reply.
 func (r *runner) tellUser(ctx context.Context, text string) int64 {
 	if r.Person == "" {
 		return 0
 	}
-	sent, err := r.service.Inbox.Send(ctx, app.Send{From: DefaultSubscriber, To: r.Person, Text: text})
+	sent, err := r.publishToUser(ctx, text)
 	if err != nil {
 		r.Note("%s could not be notified: %v", r.Person, err)
 		return 0
@@ -23,11 +25,27 @@ func (r *runner) tellUser(ctx context.Context, text string) int64 {
 	return sent.ID
 }
 
+func (r *runner) publishToUser(ctx context.Context, text string) (app.Published, error) {
+	mailbox, err := inbox.Mailbox(r.Person)
+	if err != nil {
+		return app.Published{}, err
+	}
+	payload, err := json.Marshal(text)
+	if err != nil {
+		return app.Published{}, err
+	}
+	if err := r.service.Inbox.OpenMailbox(ctx, r.Person); err != nil { // otherwise the user could not ack the message
+		return app.Published{}, err
+	}
+	return r.service.Inbox.Publish(ctx, app.Message{Queue: mailbox, Payload: payload})
+}
+
 // withdrawPauseMessage takes back the message about a pause that is over, so that it does not wait for the user
 // in the morning.
 func (r *runner) withdrawPauseMessage(ctx context.Context) {
 	if r.pauseMessage != 0 {
-		_, _ = r.service.Unsend(ctx, r.pauseMessage, "") // it fails if the user has read the message
+		mailbox, _ := inbox.Mailbox(r.Person) // it holds the message, so its name is valid
+		_, _ = r.service.Withdraw(ctx, mailbox, r.pauseMessage)
 		r.pauseMessage = 0
 	}
 }
