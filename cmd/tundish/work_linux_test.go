@@ -156,6 +156,9 @@ esac`))
 	if mail := q.run("list", "mail:boss"); !strings.Contains(mail, "weekly limit") || strings.Contains(mail, "status 75") || time.Since(began) < 12*time.Second {
 		t.Errorf("after two pauses and %v, the user has %s", time.Since(began), mail)
 	}
+	if mail := q.run("list", "mail:boss"); !strings.Contains(mail, "will retry job 1") {
+		t.Errorf("the message does not name the job: %s", mail)
+	}
 	os.WriteFile(filepath.Join(q.dir, "go"), nil, 0o600)
 	q.wantExit(runner, 0)
 	if mail := q.run("list", "mail:boss"); strings.Contains(mail, "weekly limit") {

@@ -124,6 +124,6 @@ func (r *runner) announcePause(ctx context.Context, d app.Delivery, result progr
 	r.Note("job %d cannot run now; pausing for %s", d.ID, humanize.Span(r.rules.Lease))
 	if r.streak.Pauses == 1 {
 		cause := humanize.OneLine(cmp.Or(result.outage, result.describe()), causeBytes)
-		r.pauseMessage = r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s is pausing, and will go on by itself: %s", r.rules.Queue, cause))
+		r.pauseMessage = r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s is pausing, and will retry job %d: %s", r.rules.Queue, d.ID, cause))
 	}
 }
