@@ -38,7 +38,7 @@ type Finding struct {
 	Remedy string
 	About  string // one of the constants below, or empty
 	Weight Weight
-	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Lag for AboutBacklog.
+	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Lag for a backlog that is Wrong.
 	Subscription app.SubscriptionStatus
 	Lag          app.Lag
 	Bound        Bound // of Lag
@@ -160,9 +160,13 @@ func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent
 		status.addRuleError(sub)
 	}
 	for _, sub := range all.Subscriptions {
-		if sub.Paused {
+		switch {
+		case sub.Paused:
 			status.addPause(sub)
-		} else if !isBranchSubscription(sub) { // most of its unread items are for other branches
+		case isBranchSubscription(sub): // most of its unread items are for other branches
+		case isWorkingOffBacklog(sub):
+			status.addBacklogInProgress(sub)
+		default:
 			status.addBacklogs(sub)
 		}
 	}

@@ -58,3 +58,32 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 		t.Error(readers)
 	}
 }
+
+// Rules: SEE-1.13
+func TestABacklogNeedsNobodyWhileItsJobsAreRunning(t *testing.T) {
+	q := newNightQueue(t, "")
+	want := func(needsUser, waits string) {
+		t.Helper()
+		all, bounds, err := ReadOverview(t.Context(), q.Inbox)
+		q.must(nil, err)
+		textOf := func(findings []Finding) string {
+			var texts []string
+			for _, finding := range findings {
+				texts = append(texts, finding.Text)
+			}
+			return strings.Join(texts, "\n")
+		}
+		if status := StatusOf(all, bounds, nil); textOf(status.NeedsUser) != needsUser || textOf(status.WaitingMail) != waits {
+			t.Errorf("%q needs the user, and %q waits", textOf(status.NeedsUser), textOf(status.WaitingMail))
+		}
+	}
+	q.publish(3, "1", app.Message{})
+	q.seconds = 3 * 3600
+	q.pull()
+	want("", "night has 1 job running; the oldest of the others has waited for 3 hours")
+	q.seconds += 60 // its worker has died
+	want("nobody has read 3 items of night; the oldest waits for 3 hours", "")
+	q.seconds = 3 * 86400
+	q.pull()
+	want("nobody has read 2 items of night; the oldest waits for 3 days", "")
+}

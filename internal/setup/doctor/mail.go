@@ -121,11 +121,11 @@ func (d *diagnosis) addDeserted(subscriptions []string) {
 
 // addStatusFinding adds a finding that tundish status also shows.
 func (d *diagnosis) addStatusFinding(n service.Finding) {
-	switch n.About {
-	case "": // checkExpressions reports the same in more detail
-	case service.AboutDeadLetters:
+	switch {
+	case n.About == "": // checkExpressions reports the same in more detail
+	case n.About == service.AboutDeadLetters:
 		d.addParked(n.Subscription)
-	case service.AboutBacklog:
+	case n.About == service.AboutBacklog && n.Weight == service.Wrong:
 		format := "%s has left %s of %s unread, the oldest for %s"
 		if n.Bound.UnreadIsBound {
 			format = "%s has left at most %s of %s unread, the oldest for at most %s"
