@@ -70,7 +70,7 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 		state := s.Sessions.Availability(ctx, s.Inbox, one.Session, now)
 		one.MayGoOn, one.IsReminding = one.MayGoOn || state.MayGoOn, state.AwaitsReminder
 		if judged := stops.Of(one.Facts); judged.IsUsersTurn {
-			stop.Finding = stopFinding(one, judged, state.HasReminder, now)
+			stop.Finding = stopFinding(one, judged, s.Sessions.Turns.WaitsSince(one), state.HasReminder, now)
 			stop.IsDelayed = judged.IsDue && !judged.IsOverdue && stops.IsTyping(s.Sessions.LastInput(one.Session), now)
 			stop.IsSetAside = slices.Contains(s.Sessions.SetAside(), stop.Work.EntryID)
 			stop.HasReason, stop.IsNewReason = stop.HasReason || judged.IsMailed, stop.IsNewReason || judged.IsMailed
@@ -107,12 +107,12 @@ func withBranches(one *turns.Observed, branches []builds.BranchStatus) (stop Pla
 	return stop
 }
 
-func stopFinding(one turns.Observed, stop stops.Stop, hasReminder bool, now time.Time) Finding {
+func stopFinding(one turns.Observed, stop stops.Stop, waitsSince int64, hasReminder bool, now time.Time) Finding {
 	s := one.Session
 	repository := cmp.Or(s.Upstream.Repo, filepath.Base(s.Folder))
 	return Finding{
 		About: AboutStop, Weight: Attention, Agent: s.Name, Command: []string{"log", s.Name},
-		Text: fmt.Sprintf("%s in %s has waited for you since %s", s.Name, repository, humanize.Clock(time.UnixMicro(one.EndedAt).Unix(), now)),
+		Text: fmt.Sprintf("%s in %s has waited for you since %s", s.Name, repository, humanize.Clock(waitsSince, now)),
 
 		Key: fmt.Sprint("stop ", s.Key, " ", one.GivenAt, " ", one.Occasion(hasReminder)), Topic: "stop", Once: true,
 		IsTooNewToNotify: !stop.IsDue, ToldSince: time.UnixMicro(stop.ToldSince).Unix(),

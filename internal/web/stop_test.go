@@ -7,13 +7,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/domain/stops"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// Rules: SEE-8.1, SEE-8.7
+// Rules: SEE-8.1, SEE-8.7, SEE-8.12
 func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 	const entry = "app.claude in app has waited for you"
 	r := newRig(t)
@@ -38,6 +40,25 @@ func TestThePageShowsAPlainStopUntilItsUserAnswers(t *testing.T) {
 	if page := r.get("/"); !strings.Contains(page, entry) || strings.Count(page, "legacy_id") != 2 || strings.Count(page, "Nothing new.") != 1 {
 		t.Errorf("the page lacks the stop with its question, or the agent's words:\n%s", page)
 	}
+
+	// A timer's turn leaves the time as it is, but a job does not.
+	r.clock.at.Store(noon + 7200)
+	records.SetTask(record, records.Task(record).After(stops.Others, true, endedAt).AfterEnd(stops.End{At: endedAt + 2*time.Hour.Microseconds()}))
+	wantSince := func(at int64) {
+		t.Helper()
+		status, err := r.page.Status(t.Context(), "")
+		r.must(err)
+		if want := time.Unix(at, 0).Format("15:04"); len(status.Stops) != 1 || !strings.HasSuffix(status.Stops[0].Text, want) {
+			t.Errorf("want one stop since %s, got %+v", want, status.Stops)
+		}
+	}
+	wantSince(noon)
+	r.must(records.EditWorker(t.Context(), record, func(worker jobs.Worker) (jobs.Worker, error) {
+		worker = worker.Take([]inbox.Lease{{Item: 1, Owner: record.Name}})
+		worker, _ = worker.Review([]jobs.Claim{{Ack: &inbox.Ack{Owner: record.Name}}}, jobs.AtWork, noon+3600)
+		return worker, nil
+	}))
+	wantSince(noon + 3600)
 
 	r.post("send", "to", "app.claude", "text", "Keep it.")
 	if page := r.get("/"); strings.Contains(page, entry) {

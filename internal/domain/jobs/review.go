@@ -109,7 +109,7 @@ func (w Worker) Review(claims []Claim, state State, now int64) (_ Worker, change
 // afterEnd returns the worker after it has ceased to hold a job.
 func (w Worker) afterEnd(job Job, result outcome, claim Claim, now int64) Worker {
 	if result == acked || result == nacked {
-		w.HasFinished, w.Awaited = true, 0
+		w.HasFinished, w.FinishedAt, w.Awaited = true, now, 0
 	}
 	if result != acked {
 		w = w.withGone(job, result == nacked)

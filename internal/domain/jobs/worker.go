@@ -30,11 +30,12 @@ type Worker struct {
 	// whole batches would use up all their attempts before it was barred.
 	Uncounted []ID `json:"uncounted,omitempty"`
 
-	HasFinished bool  `json:"finished,omitempty"`  // it has acked or nacked a job, and got none since
-	Failures    int   `json:"failures,omitempty"`  // how many jobs in a row it has nacked or lost
-	BarredAt    int64 `json:"barred_at,omitempty"` // since when it gets no jobs because of those; 0 if it gets some
-	AwaitsUntil int64 `json:"awaits,omitempty"`    // when the last reminder that it has waited for is due
-	Awaited     int64 `json:"awaited_s,omitempty"` // how long it has waited for reminders with these jobs
+	HasFinished bool  `json:"finished,omitempty"`    // it has acked or nacked a job, and got none since
+	FinishedAt  int64 `json:"finished_at,omitempty"` // when it was last seen to have acked or nacked one
+	Failures    int   `json:"failures,omitempty"`    // how many jobs in a row it has nacked or lost
+	BarredAt    int64 `json:"barred_at,omitempty"`   // since when it gets no jobs because of those; 0 if it gets some
+	AwaitsUntil int64 `json:"awaits,omitempty"`      // when the last reminder that it has waited for is due
+	Awaited     int64 `json:"awaited_s,omitempty"`   // how long it has waited for reminders with these jobs
 }
 
 // ID identifies a job.

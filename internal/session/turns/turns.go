@@ -229,3 +229,9 @@ func (t Tracker) Observe(now time.Time) (all []Observed) {
 	}
 	return all
 }
+
+// WaitsSince returns the Unix second since which a stopped agent has waited for its user. It did not wait while
+// it was doing jobs (SEE-8.12).
+func (t Tracker) WaitsSince(one Observed) int64 {
+	return max(time.UnixMicro(one.EndedAt).Unix(), t.sessions.Records.Worker(one.Session).FinishedAt)
+}
