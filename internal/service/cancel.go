@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
@@ -36,7 +37,7 @@ func CancelJobs(ctx context.Context, in *app.Inbox, items []int64, consent Conse
 			doubts = append(doubts, job.Doubts()...)
 		}
 		if consent == NoConsent || consent == UnlessInDoubt && len(doubts) > 0 {
-			return &UnconfirmedError{Jobs: jobs, Doubts: doubts}
+			return &UnconfirmedError{Jobs: jobs, Doubts: slices.Compact(doubts)}
 		}
 		return nil
 	})

@@ -70,3 +70,15 @@ func TestButtonCancelsAJobAfterAQuestion(t *testing.T) {
 		t.Error(page)
 	}
 }
+
+// Rules: JOB-7.4, JOB-7.5
+func TestButtonCancelsAJobBeforeItsQueueHasASubscription(t *testing.T) {
+	r := newRig(t)
+	r.publish("todo", "", `"wrong"`)
+	if !strings.Contains(r.get("/item?id=1"), "/do/cancel") {
+		t.Error("there is no button")
+	}
+	if status, _ := r.post("cancel", "item", "1", "sure", "yes"); status != http.StatusSeeOther {
+		t.Errorf("the status is %d", status)
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/source"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
@@ -214,7 +215,7 @@ func templateFuncs(now func() time.Time) template.FuncMap {
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()
 		},
-		"canCancel": canCancel,
+		"canCancel": canCancel, "mayBecomeJobs": progress.MayBecomeJobs,
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}
 			for i := 0; i+1 < len(pairs); i += 2 {

@@ -25,8 +25,9 @@ each. Either all are cancelled or none is. Their --dedupe ids stay in use.
 If a job is running, its agent is told to stop at its next hook. A worker loses
 its lease, and a runner then stops its program.
 
-It asks first if an ID is also the number of a scheduled message, or if a second
-subscription still needs the item. "tundish unschedule" cancels a scheduled
+It asks first if an ID is also the number of a scheduled message, if a second
+subscription still needs the item, or if its queue has no subscription yet, as
+before the first "tundish work". "tundish unschedule" cancels a scheduled
 message.`,
 		Example: "  tundish cancel 17 18",
 		Args:    requireIDs,

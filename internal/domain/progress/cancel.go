@@ -24,12 +24,23 @@ func IsUnfinished(state tracking.State) bool {
 	return counts.HasOpen() || counts.Dead > 0
 }
 
-// Check returns an error unless the target is a job that a subscription that leases has yet to ack (JOB-7.2).
+// MayBecomeJobs reports whether the items of a queue with so many subscriptions may be waiting for their first worker,
+// which creates its subscription only when it starts (JOB-7.5).
+func MayBecomeJobs(queue string, subscriptions int) bool {
+	return subscriptions == 0 && inbox.MailboxOwner(queue) == "" && queue != inbox.WatchQueue
+}
+
+func (t Target) mayBecomeJob() bool {
+	return t.Item.ID != 0 && MayBecomeJobs(t.Item.Queue, len(t.Subscriptions))
+}
+
+// Check returns an error unless the target is a job that a subscription that leases has yet to ack, or may become
+// one (JOB-7.2).
 func (t Target) Check() error {
 	leasing := slices.DeleteFunc(slices.Clone(t.Subscriptions), func(f tracking.Facts) bool { return !tracking.GrantsLeases(f.Subscription.Rules) })
 	refusal := &domain.Error{Code: domain.NotFound, Remedy: fmt.Sprintf("tundish show %d says what has become of it", t.Number)}
 	switch {
-	case slices.ContainsFunc(leasing, func(f tracking.Facts) bool { return IsUnfinished(f.State()) }):
+	case t.mayBecomeJob(), slices.ContainsFunc(leasing, func(f tracking.Facts) bool { return IsUnfinished(f.State()) }):
 		return nil
 	case t.Item.ID == 0:
 		refusal.Text, refusal.Remedy = fmt.Sprintf("there is no item %d", t.Number), "tundish list QUEUE shows the ids of the jobs"
@@ -81,6 +92,9 @@ func (t Target) IsRunningInOrder() bool {
 func (t Target) Doubts() (doubts []string) {
 	if t.ScheduledQueue != "" {
 		doubts = append(doubts, fmt.Sprintf("%d is also the number of a scheduled message in %q, which tundish unschedule %[1]d cancels", t.Number, t.ScheduledQueue))
+	}
+	if t.mayBecomeJob() {
+		doubts = append(doubts, fmt.Sprintf("the queue %q has no subscription yet, so tundish cannot tell whether its items are jobs", t.Item.Queue))
 	}
 	if names := t.NeededBy(); len(names) > 1 {
 		doubts = append(doubts, fmt.Sprintf("several subscriptions still need item %d, and all would lose it: %s", t.Number, strings.Join(names, ", ")))

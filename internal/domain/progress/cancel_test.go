@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
-// Rules: JOB-7.2, JOB-7.3
+// Rules: JOB-7.2, JOB-7.3, JOB-7.5
 func TestWhatCanBeCancelled(t *testing.T) {
 	item := inbox.Item{ID: 7, Queue: "todo"}
 	job := func(f tracking.Facts) tracking.Facts {
@@ -38,6 +38,8 @@ func TestWhatCanBeCancelled(t *testing.T) {
 		"done":                 {in(unread, done), "job 7 is already done"},
 		"rejected":             {in(rejected), "no worker will get item 7"},
 		"nobody leases":        {in(unread), "no subscription leases"},
+		"no subscription yet":  {in(), `<nil> [the queue "todo" has no subscription yet`},
+		"news of a branch":     {Target{Number: 7, Item: inbox.Item{ID: 7, Queue: inbox.WatchQueue}}, "is not a job"},
 		"a message":            {Target{Number: 7, Item: inbox.Item{ID: 7, Queue: "mail:ann"}}, "tundish unsend 7"},
 		"missing":              {Target{Number: 7}, "there is no item 7"},
 		"only scheduled":       {scheduled(Target{Number: 7}), "run tundish unschedule 7"},
