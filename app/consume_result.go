@@ -53,6 +53,7 @@ type handlerResult struct {
 	note        string // for the ack
 	delay       int64  // seconds until the next attempt
 	neverBegan  bool   // the handler was not called
+	hasCrashed  bool   // the handler ran in another program, which has died
 }
 
 // resultOf interprets the error that a handler returned. cause is the cause of the handler's
@@ -66,7 +67,7 @@ func resultOf(err, cause error) handlerResult {
 	if done, ok := errors.AsType[trouble.DoneError](err); ok {
 		return handlerResult{note: done.Note}
 	}
-	r := handlerResult{disposition: failed, reason: fmt.Sprint(err)}
+	r := handlerResult{disposition: failed, reason: fmt.Sprint(err), hasCrashed: errors.Is(err, trouble.ErrHandlerGone)}
 	var retry retryError
 	shuttingDown := cause != nil && !errors.Is(cause, ErrLeaseLost)
 	switch {
@@ -74,7 +75,7 @@ func resultOf(err, cause error) handlerResult {
 		r.disposition = failedForGood
 	case errors.As(err, &retry):
 		r.disposition, r.delay = deferred, retry.seconds
-	case errors.Is(err, trouble.ErrGivenBack), shuttingDown && !errors.Is(err, trouble.ErrHandlerGone):
+	case errors.Is(err, trouble.ErrGivenBack), shuttingDown && !r.hasCrashed:
 		r.disposition = deferred
 	}
 	return r
@@ -94,7 +95,11 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 		l.Granted, l.Until = now, now+delay
 		l.Attempts--
 	case handled, failed:
-		return inbox.DecideNack(f, delay, now)
+		staysSuspect := r.hasCrashed && worker.IsSuspect(l) && l.Attempts < f.Bound.Subscription.Rules.MaxAttempts
+		if !staysSuspect {
+			return inbox.DecideNack(f, delay, now)
+		}
+		l.Until = now // it keeps its owner, as if it had run out (LIB-17)
 	}
 	return l, nil
 }

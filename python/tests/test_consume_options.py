@@ -11,7 +11,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from conftest import Command, wait_until
+from conftest import Command, python, wait_until
 
 import tundish
 
@@ -122,3 +122,29 @@ def test_subscribe_turns_order_on_and_off(path: pathlib.Path) -> None:
         for order_by_key, want in [(True, []), (False, ["a2"])]:
             box.subscribe("work", queue="jobs", share="one", consume="on-ack", order_by_key=order_by_key)
             assert [mail.payload for mail in box.pull("work")] == want
+
+
+# Rules: LIB-17.1, PY-7.3
+def test_job_that_kills_python_spares_its_neighbours(path: pathlib.Path) -> None:
+    worker = """
+together = threading.Barrier(3)
+def handle(job):
+    if job.attempt < 3:
+        together.wait()
+    if job.payload == 'crash':
+        os.kill(os.getpid(), signal.SIGKILL)
+    time.sleep(60 if job.attempt < 3 else 0.2)
+box.consume('work', handle, queue='jobs', workers=3, max_attempts=3, backoff=[0])
+"""
+
+    def states() -> list[str]:
+        return [box.job(item).states["work"] for item in (1, 2, 3)]
+
+    with tundish.open(path) as box:
+        box.publish_many("jobs", ["slow", "slow", "crash"])
+        for _ in range(3):
+            python(worker, path)
+            wait_until(lambda: "running" not in states())
+        with working(path, print):
+            wait_until(lambda: set(states()) <= {"done", "dead"})
+        assert states() == ["done", "done", "dead"]
