@@ -66,7 +66,7 @@ type Inbox[StateChange, Job any] interface {
 	// Deliveries says what has become of some items of one queue in the wanted subscriptions, by item.
 	// The filters get the time of VIEW-9.6.
 	Deliveries(ctx context.Context, items []inbox.Item, wanted func(inbox.Subscription) bool) (map[int64][]tracking.Delivery, error)
-	// CountLeases counts the items that are running, retrying or dead in a subscription.
+	// CountLeases counts the items that are running, retrying or dead in a subscription, or wait for their keys.
 	CountLeases(ctx context.Context, subscription string) (int64, error)
 	// Rehearse runs the expressions of some rules on up to limit of the newest items, for the same time.
 	Rehearse(ctx context.Context, rules inbox.Rules, limit int) (Rehearsal, error)

@@ -41,20 +41,28 @@ func PlaceOf(ctx context.Context, in *app.Inbox, other string, seek app.Seek) (i
 	return inbox.Place{Item: all.Bindings[at].Position + 1}, nil
 }
 
-// SeekNotes names the jobs that a seek does not bring back (SURE-1). other is the subscription whose place
+// SeekNotes names the jobs that a seek does not bring back or skip (SURE-1). other is the subscription whose place
 // it has taken, or empty. After an error there are simply no notes.
 func SeekNotes(ctx context.Context, in *app.Inbox, seek app.Seek, done app.Sought, other string) []string {
 	if other != "" {
-		if open, _ := private.InboxOf(in).CountLeases(ctx, other); open > 0 {
-			return []string{fmt.Sprintf("%s still has %s running, retrying or dead, which %s does not take over", other, humanize.Count(open, "job"), seek.Subscription)}
+		open, _ := private.InboxOf(in).CountLeases(ctx, other)
+		if open == 0 {
+			return nil
 		}
+		states := "running, retrying or dead"
+		if sub, _, _ := in.Subscription(ctx, other); sub.Rules.OrderByKey {
+			states = "waiting, " + states
+		}
+		return []string{fmt.Sprintf("%s still has %s %s, which %s does not take over", other, humanize.Count(open, "job"), states, seek.Subscription)}
+	}
+	if !done.Shared {
 		return nil
 	}
-	if !done.Shared || done.Position >= done.From {
-		return nil
+	switch sub, _, _ := in.Subscription(ctx, seek.Subscription); {
+	case done.Position < done.From && tracking.GrantsLeases(sub.Rules):
+		return []string{"acked items stay done, and dead letters stay parked; to run finished jobs again, publish them again or read them in a new subscription"}
+	case sub.Rules.OrderByKey:
+		return []string{"any jobs that already wait for their keys will still run; to skip those, ack or cancel them"}
 	}
-	if sub, _, _ := in.Subscription(ctx, seek.Subscription); !tracking.GrantsLeases(sub.Rules) {
-		return nil
-	}
-	return []string{"acked items stay done, and dead letters stay parked; to run finished jobs again, publish them again or read them in a new subscription"}
+	return nil
 }
