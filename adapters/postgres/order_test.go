@@ -209,3 +209,10 @@ func TestOrderedJobsReadFewRowsOfALongBacklog(t *testing.T) {
 		}
 	}
 }
+
+// Rules: KEY-4.1
+func TestKillWhileTheSchemaIsRaisedLosesNothing(t *testing.T) {
+	short.Skip(t)
+	openStore := func(t *testing.T, address string) storage.Store { return newClient(t, address).store }
+	ordertest.KillDuringRaise(t, func() string { return direct(t).(place).address }, openStore)
+}

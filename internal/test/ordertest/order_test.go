@@ -13,8 +13,10 @@ import (
 
 func inMemory(*testing.T) storage.Store { return memory.New().Open() }
 
-func onSQLite(t *testing.T) storage.Store {
-	store, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "t.db"), sqlite.Options{})
+func onSQLite(t *testing.T) storage.Store { return openFile(t, filepath.Join(t.TempDir(), "t.db")) }
+
+func openFile(t *testing.T, path string) storage.Store {
+	store, err := sqlite.Open(t.Context(), path, sqlite.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,4 +64,10 @@ func TestBackupsCrossTheRaisedSchemaBothWays(t *testing.T) {
 		s.wantPull(1, 2, 3)
 		s.wantIntact()
 	}
+}
+
+// Rules: KEY-4.1
+func TestKillWhileTheSchemaIsRaisedLosesNothing(t *testing.T) {
+	short.Skip(t)
+	KillDuringRaise(t, func() string { return filepath.Join(t.TempDir(), "t.db") }, openFile)
 }
