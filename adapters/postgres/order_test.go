@@ -216,3 +216,14 @@ func TestKillWhileTheSchemaIsRaisedLosesNothing(t *testing.T) {
 	openStore := func(t *testing.T, address string) storage.Store { return newClient(t, address).store }
 	ordertest.KillDuringRaise(t, func() string { return direct(t).(place).address }, openStore)
 }
+
+// Rules: PG-16.3
+func TestPrepareGrantsTheTableOfLines(t *testing.T) {
+	p := direct(t).(place)
+	newClient(t, p.address).mustSetOrder(t, true)
+	member := newClient(t, p.asMember(t).address)
+	p.runScript(t, "REVOKE ALL ON @.line FROM member_@")
+	p.prepare(t)
+	member.publishKeyed(t, 2, 1)
+	member.wantPulled(t, 1)
+}

@@ -7,16 +7,18 @@ import (
 
 // ownObjects returns a WITH clause for the tables, types, routines and sequences that script creates, as far as the
 // current schema has them. Users may keep objects of their own in the schema, whose rights must not change.
+// It includes the table line if order by key has created that, as an object without data of its own.
 func ownObjects(script string) string {
 	return `
 WITH own AS MATERIALIZED (
   SELECT *, format('%I.%I', current_schema(), name) AS label FROM (
     SELECT oid, relname, relnamespace, relowner, relacl, CASE relkind WHEN 'S' THEN 'SEQUENCE' WHEN 'c' THEN 'TYPE' ELSE 'TABLE' END,
-      relkind = 'r' AND relpersistence = 'p'
+      relkind = 'r' AND relpersistence = 'p' AND relname <> 'line'
     FROM pg_class WHERE relkind IN ('r', 'S', 'c')
     UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false FROM pg_proc
   ) AS object (id, name, namespace, owner, acl, kind, has_data)
-  WHERE namespace = ` + currentSchema + `::regnamespace AND name = ANY(` + createdNames(script) + `))`
+  WHERE namespace = ` + currentSchema + `::regnamespace AND (name = ANY(` + createdNames(script) + `)
+    OR name = 'line' AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = namespace AND proname = 'join_line')))`
 }
 
 // createdNames returns an SQL array with the names of those objects.
