@@ -52,7 +52,7 @@ func commandMeanings() []meaning {
 		{"pub push lpush rpush xadd put enqueue add post produce emit", "tundish publish QUEUE JSON stores an item"},
 		{"create new", "tundish publish QUEUE JSON creates a queue with its first item, and tundish subscribe a subscription"},
 		{"consume receive read fetch pop dequeue next take", "tundish pull NAME --as WHO prints a subscription's next items"},
-		{"run runner exec batch xargs", "tundish work NAME --queue QUEUE -- PROGRAM runs a program for each job"},
+		{"runner exec batch xargs", "tundish work NAME --queue QUEUE -- PROGRAM runs a program for each job"},
 		{"done complete finish acknowledge", "tundish ack ID --as WHO marks an item as done"},
 		{"fail reject release", "tundish nack ID --as WHO gives an item back"},
 		{"abort kill revoke", "tundish cancel ID removes a job that is waiting, running or dead"},
