@@ -95,6 +95,8 @@ func startPublish(ctx context.Context, c client, text, dedupe string) *queued {
 }
 
 // join starts a publish, and returns when that waits for the lock or has ended.
+//
+//nolint:contextcheck // ctx is the deadline of the publish, and the test's queries must outlast it
 func (q lockQueue) join(ctx context.Context, c client, text, dedupe string) *queued {
 	since := q.value("SELECT clock_timestamp()")
 	call := startPublish(ctx, c, text, dedupe)

@@ -150,11 +150,11 @@ func (r *run) storeName() string {
 }
 
 func (r *run) printHead(first, second string) {
-	fmt.Fprintf(os.Stdout, "\n| %s | %s | %s | ratio |\n|---|---:|---:|---:|\n", r.storeName(), first, second)
+	_, _ = fmt.Fprintf(os.Stdout, "\n| %s | %s | %s | ratio |\n|---|---:|---:|---:|\n", r.storeName(), first, second)
 }
 
 func (r *run) printRow(name string, values [2]float64, isWithinBound bool) {
-	fmt.Fprintf(os.Stdout, "| %s | %.1f | %.1f | %.2f |\n", name, values[0], values[1], values[1]/values[0])
+	_, _ = fmt.Fprintf(os.Stdout, "| %s | %.1f | %.1f | %.2f |\n", name, values[0], values[1], values[1]/values[0])
 	if !isWithinBound {
 		r.missed = append(r.missed, fmt.Errorf("on %s, the row %q misses its bound", r.storeName(), name))
 	}
