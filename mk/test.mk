@@ -68,8 +68,8 @@ check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
-# This test overloads the machine with sixteen replicas and over a hundred server processes, so it runs alone.
-# A test beside it can wait so long for the processor that its server takes it for frozen (PG-4).
+# These tests overload the machine with sixteen replicas and over a hundred server processes, so they run alone.
+# A test beside them can wait so long for the processor that its server takes it for frozen (PG-4).
 FLEET := ^TestFleetOfTwoReleases
 
 check-fleet-test:

@@ -42,7 +42,7 @@ const (
 )
 
 // replica is a process with workers. Its words say what else it does: fill, publish, tx, seldom, steady, mixed,
-// filter, fail and faults. With the word alone, it has no workers.
+// light, filter, fail and faults. With the word alone, it has no workers.
 type replica struct {
 	*tundish.Inbox
 	words string
@@ -181,6 +181,8 @@ func (r replica) publish(ctx context.Context, first int, length time.Duration) e
 				return err
 			}
 			switch {
+			case r.does("light"):
+				time.Sleep(rand.N(time.Duration(publishers) * time.Second)) // two jobs a second
 			case r.does("faults") || r.does("seldom"):
 				time.Sleep(time.Duration(publishers) * 100 * time.Millisecond) // ten jobs a second
 			case r.does("steady"):

@@ -25,9 +25,19 @@ const (
 	delayedEvery, largeEvery, repeatedEvery, deadEvery = 10, 50, 50, 100
 )
 
+// extent returns the number of a mixed service's queues, and the period of its chores. Each consumer and each
+// chore adds transactions however few jobs there are, so a light service has less of both.
+func (r replica) extent() (queues int, period time.Duration) {
+	if r.does("light") {
+		return 2, 10 * time.Second
+	}
+	return mixedQueues, time.Second
+}
+
 func (r replica) queues() []string {
+	count, _ := r.extent()
 	queues := []string{queue}
-	for len(queues) < mixedQueues && r.does("mixed") {
+	for len(queues) < count && r.does("mixed") {
 		queues = append(queues, fmt.Sprint(queue, len(queues)))
 	}
 	return queues
@@ -46,7 +56,8 @@ func (r replica) retention() *tundish.Retention {
 
 // mix gives a plain message the traits of a mixed job.
 func (r replica) mix(job int, m tundish.Message) tundish.Message {
-	m.Queue = r.queues()[rand.N(mixedQueues)]
+	queues := r.queues()
+	m.Queue = queues[rand.N(len(queues))]
 	if !r.does("tx") { // PublishTx takes none
 		m.Dedupe = fmt.Sprint(job)
 	}
@@ -67,16 +78,17 @@ type periodicPublisher interface {
 // chores returns what a mixed service does beside its jobs.
 func (r replica) chores() (chores []func(context.Context) error) {
 	periodic, hasPeriodicJobs := any(r.Inbox).(periodicPublisher)
-	for _, name := range r.queues()[:3] {
+	queues, period := r.extent()
+	for _, name := range r.queues()[:min(3, queues)] {
 		if !hasPeriodicJobs {
 			break
 		}
 		chores = append(chores, func(ctx context.Context) error {
-			return periodic.PublishEvery(ctx, name, "report", func(t time.Time) time.Time { return t.Add(time.Second) })
+			return periodic.PublishEvery(ctx, name, "report", func(t time.Time) time.Time { return t.Add(period) })
 		})
 	}
 	return append(chores, func(ctx context.Context) error {
-		for ; ctx.Err() == nil; time.Sleep(time.Second) {
+		for ; ctx.Err() == nil; time.Sleep(period) {
 			_, _ = r.Overview(ctx) // a failed scrape stops no service
 		}
 		return nil
