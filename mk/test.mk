@@ -72,8 +72,10 @@ check-tests:
 # A test beside them can wait so long for the processor that its server takes it for frozen (PG-4).
 FLEET := ^TestFleetOfTwoReleases
 
+# Each has its own TIMEOUT.
 check-fleet-test:
-	@$(RUN_TESTS) -run '$(FLEET)' ./internal/test/librarytest
+	@$(RUN_TESTS) -run '$(FLEET)' -skip SlowCommits ./internal/test/librarytest
+	@$(RUN_TESTS) -run '$(FLEET).*SlowCommits' ./internal/test/librarytest
 
 # The other tests of make test-all come in three parts, the longest first.
 check-other-tests: check-process-tests check-package-tests check-script-tests
