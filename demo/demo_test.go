@@ -82,7 +82,8 @@ func tryDemo(t *testing.T, binary string) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	screen := regexp.MustCompile(`\r|\x1b\[\dm`).ReplaceAllString(string(out), "")
+	const erasedLine = `[^\n]*\r\x1b\[K` // as when publish has shown its progress
+	screen := regexp.MustCompile(erasedLine+`|\r|\x1b\[\dm`).ReplaceAllString(string(out), "")
 	screen = regexp.MustCompile(`"/\S*/app"`).ReplaceAllString(screen, `"/home/ann/app"`)
 	tour, rest, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
 	story, morning, _ := strings.Cut(rest, "\n\n")
