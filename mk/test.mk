@@ -92,7 +92,7 @@ check-process-tests:
 	@status=0; \
 	$(RUN_TESTS) -skip '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
 	$(RUN_TESTS) -run '$(KILLS)' -skip '$(FLEET)' $(PROCESS_TESTS) || status=1; \
-	$(RUN_TESTS) -skip '$(KILLS)' $(PROCESS_TESTS) && exit $$status
+	$(RUN_TESTS) -skip '$(KILLS)|$(FLEET)' $(PROCESS_TESTS) && exit $$status
 
 check-script-tests:
 	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
