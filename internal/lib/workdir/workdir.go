@@ -35,8 +35,11 @@ func (f Folder) Dir() string {
 	return f.path
 }
 
-// Resolve puts Dir before a relative path.
+// Resolve puts Dir before a relative path, unless that is still the working folder.
 func (f Folder) Resolve(path string) string {
+	if current, err := os.Stat("."); err == nil && os.SameFile(current, f.info) {
+		return path
+	}
 	isRelative := path != "" && !os.IsPathSeparator(path[0]) && filepath.VolumeName(path) == ""
 	if dir := f.Dir(); isRelative && dir != "" {
 		return filepath.Join(dir, path)
