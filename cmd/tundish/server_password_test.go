@@ -39,7 +39,7 @@ func TestProcessesOutliveAChangeOfPassword(t *testing.T) {
 	}
 
 	server.Query(t, "ALTER ROLE olga PASSWORD 'new'")
-	server.Query(t, "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = 'olga'")
+	server.Query(t, "SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = 'olga'") // waits until they have ended
 	lines.publish("while the password is wrong")
 	for _, s := range []*stay{lines, follow, wait} {
 		s.await(s.stderr, "tundish goes on when the server is back")
