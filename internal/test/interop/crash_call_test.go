@@ -96,6 +96,9 @@ func (t *tracer) onFile(c *call, a [6]uint64) (err error) {
 		c.name = "" // a call that will fail
 		return nil
 	}
+	if output, _ := os.Readlink(fmt.Sprintf("/proc/%d/fd/1", t.pid)); c.path == output {
+		c.fd = 1 // the program writes to a duplicate
+	}
 	inside := strings.HasPrefix(c.path, t.root+"/") || c.path == t.root
 	switch c.name {
 	case "lock":
