@@ -76,7 +76,7 @@ func TestEarlierSchemaIsFastAlsoWhileItsOwnerCannotAddAnIndex(t *testing.T) {
 	p.server.Query(t, "DELETE FROM "+p.schema+".scheduled") // the clock of these tests would seem to have been set back
 	check := func(who, address, wantIndexes string) {
 		trips := newBusy(t, address, app.Options{}).fewest(func() app.Message { return app.Message{} })
-		indexes := p.server.Query(t, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname LIKE '%_by_queue'", p.schema)
+		indexes := p.server.Query(t, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname IN ('scheduled_by_queue', 'item_expires_by_queue')", p.schema)
 		if trips != 1 || indexes != wantIndexes {
 			t.Errorf("%s: a publish takes %d round trips, and there are %s indexes; want 1 and %s", who, trips, indexes, wantIndexes)
 		}
