@@ -97,6 +97,9 @@ check-process-tests:
 check-script-tests:
 	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
 
+# On a slow machine, the tests of the PostgreSQL store would reach TIMEOUT in one piece.
+FIRST_HALF := ^Test[A-O]
+
 # With less garbage collection, linking and running these tests takes up to a fifth less.
 # The other two parts keep Go's default, which is what users' programs have.
 check-package-tests: export GOGC = 400
@@ -107,7 +110,9 @@ check-package-tests:
 	$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
 	$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
 	echo "with the race detector:"; \
-	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status
+	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) || status=1; \
+	$(RUN_TESTS) -race -run '$(FIRST_HALF)' -skip '$(NO_RACE)' ./adapters/postgres || status=1; \
+	$(RUN_TESTS) -race -skip '$(FIRST_HALF)|$(NO_RACE)' ./adapters/postgres && exit $$status
 
 VENV   := $(BIN)/python
 PYTHON ?= python3
