@@ -3,6 +3,7 @@ package outbox
 import (
 	"bytes"
 	"context"
+	"io"
 	"log/slog"
 	"strings"
 	"testing"
@@ -40,6 +41,6 @@ func TestCutAnswerIsDeliveredWithAWarningThatNamesTheLimit(t *testing.T) {
 	}
 }
 
-func warningsTo(log *bytes.Buffer) *slog.Logger {
+func warningsTo(log io.Writer) *slog.Logger {
 	return slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -65,7 +66,7 @@ func TestWorkerWarnsOfAnotherWorkersBacklogOnlyOnceThatHasStopped(t *testing.T) 
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(r *rig) {
-				var log bytes.Buffer
+				var log lockedLog
 				deliver := Deliverer(r.peer.deliver)
 				s := r.service(Options{Routes: []Route{{Workspace: "mine", Deliverer: deliver}}, Log: warningsTo(&log)})
 				other := r.service(Options{Routes: []Route{{Workspace: "theirs", Deliverer: deliver, Order: OrderStrict}}, Config: Config{Workers: 1}})
@@ -76,7 +77,9 @@ func TestWorkerWarnsOfAnotherWorkersBacklogOnlyOnceThatHasStopped(t *testing.T) 
 
 				stop, stopOther := r.runBy(s, nil), r.runBy(other, nil)
 				wait(time.Minute)
+				log.Lock()
 				whileServed := log.String()
+				log.Unlock()
 				stopOther()
 				wait(5 * time.Minute)
 				stop()
@@ -86,4 +89,16 @@ func TestWorkerWarnsOfAnotherWorkersBacklogOnlyOnceThatHasStopped(t *testing.T) 
 			})
 		})
 	}
+}
+
+// lockedLog is a log that a test can lock and read while its worker runs.
+type lockedLog struct {
+	sync.Mutex
+	bytes.Buffer
+}
+
+func (l *lockedLog) Write(line []byte) (int, error) {
+	l.Lock()
+	defer l.Unlock()
+	return l.Buffer.Write(line)
 }
