@@ -34,15 +34,17 @@ type slowStore struct {
 var errAway = &domain.Error{Code: domain.IO, Text: "away"}
 
 func (s *slowStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
-	select {
-	case <-time.After(s.pause):
-	case <-ctx.Done():
+	if s.pause > 0 { // Go 1.26's race detector crashes if two threads fire a bubble's timers at once
+		select {
+		case <-time.After(s.pause):
+		case <-ctx.Done():
+		}
 	}
 	if s.away.Load() {
 		return errAway
 	}
 	err := s.Store.Update(ctx, func(tx storage.Writer) error {
-		defer func() { <-time.After(s.pause) }() // the commit, in fake time
+		defer time.Sleep(s.pause) // the commit, in fake time
 		if states, ok := tx.(storage.StateWriter); ok {
 			return fn(struct {
 				faultyWriter
