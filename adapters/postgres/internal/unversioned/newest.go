@@ -32,7 +32,7 @@ func bindingsOf(subscription string) string {
 	return newestRows("binding", "subscription = ANY(ARRAY["+subscription+"])", "subscription DESC, subscriber DESC", "subscriber")
 }
 
-// newestRows searches the index anew for each row, and so skips the older versions of the previous one. key is
+// newestRows searches the index again for each row, and so skips the older versions of the previous one. key is
 // the last column of order, and is unique among the rows that meet the condition.
 func newestRows(table, condition, order, key string) string {
 	search := "SELECT ctid AS row_id, * FROM " + table + " WHERE " + condition

@@ -50,7 +50,7 @@ END $owner$;`
 
 // MissingGrants returns a query for the GRANT statements that roles lack in the current schema (PG-16.3). A role
 // that may write all tables with data needs all other objects too, and one that may read them needs what pg_dump
-// reads. The second column tells whether the role has its rights on those tables itself, and not from a group.
+// reads. The second column is true if the role has its rights on those tables itself, and not from a group.
 // script creates a new schema.
 func MissingGrants(script string) string {
 	return ownObjects(script) + `,
