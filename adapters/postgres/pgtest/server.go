@@ -36,7 +36,7 @@ type Server struct {
 }
 
 // start creates a database cluster in a temporary folder and starts the server.
-func start(settings Settings) (s *Server, err error) {
+func start(settings Settings) (_ *Server, err error) {
 	bin, err := find()
 	if err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func start(settings Settings) (s *Server, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s = &Server{dir: dir}
+	s := &Server{dir: dir}
 	defer func() {
 		if err != nil {
 			s.Stop()
