@@ -286,3 +286,23 @@ func TestServedTurnLeasesAnItemOfItsOwnCommit(t *testing.T) {
 		}
 	}
 }
+
+// Rules: PG-6.16
+func TestRequestThatArrivesWhileOthersAreServedJoinsTheirCommit(t *testing.T) {
+	const gate = "(1, hashtext(current_schema()))"
+	p := direct(t).(place)
+	q, ctx := newLockQueue(t, p), t.Context()
+	a, b, c := q.replica(p.address), q.replica(p.address), q.replica(p.address)
+	q.onInsert(`IF NEW.payload = '"slow"' THEN PERFORM pg_advisory_xact_lock` + gate + "; END IF; " + keyByCommit)
+	q.exec("SELECT pg_advisory_lock" + gate)
+	q.lock()
+	first, slow := q.join(ctx, a, "first", ""), q.join(ctx, b, "slow", "")
+	q.unlock()
+	eventually(t, "the second request is being served", func() bool {
+		return q.value("SELECT count(*) FROM pg_locks WHERE classid = 1 AND objid = hashtext(current_schema())::oid AND NOT granted") == "1"
+	})
+	late := q.join(ctx, c, "late", "")
+	q.exec("SELECT pg_advisory_unlock" + gate)
+	q.expectStored(first, slow, late)
+	q.expect(commits, 1)
+}

@@ -16,6 +16,9 @@ const (
 	// snapshots become slower. The caller takes three, and each other request up to two.
 	maxServed = "30"
 
+	// overtakingMicros allows for callers that have arrived before the holder, but have asked for the lock after it.
+	overtakingMicros = "10000"
+
 	// CodeUndecided is the SQLSTATE of a statement that fails after the request was left in the table. Another
 	// caller may have carried that out, or may still do so.
 	CodeUndecided = "TU003"
@@ -105,7 +108,7 @@ func awaitLock() string {
         failure := NULL;
       ELSIF failure IS NULL THEN
         BEGIN` + carryOutOwn() + `
-          PERFORM serve_requests(_arrived, _arrived + _patience * 1000, _run, _version);
+          PERFORM serve_requests(_arrived - ` + overtakingMicros + `, _arrived + _patience * 1000, _run, _version);
         EXCEPTION WHEN OTHERS THEN failure := SQLSTATE;
         END;
       END IF;
@@ -147,6 +150,7 @@ func carryOut() string {
 // serveFunction carries out the requests that have arrived since _since, but begins none after the caller's own
 // time _until. The caller holds the lock, and has verified _run and _version. Starting at _since skips the deleted
 // rows that an old snapshot keeps. The cursor locks one row at a time, so later ones can still be withdrawn.
+// It is opened again until it finds none, so that those who arrive meanwhile do not wait for a second sync.
 //
 // Each request is a subtransaction, so that it fails alone, and its token's xmin finds only its own rows. One
 // that fails stays in the table, and its caller tries it when it gets the lock.
@@ -154,19 +158,24 @@ func serveFunction() string {
 	return `
 CREATE OR REPLACE FUNCTION serve_requests(_since bigint, _until bigint, _run text, _version bigint) RETURNS void` + byIndex + `
 DECLARE
+  _tried tid[] := '{}';
   waiting CURSOR FOR SELECT ctid, token, publish, turn FROM request
-    WHERE arrived >= _since AND NOT served AND run = _run AND version = _version AND ` + Micros + ` <= LEAST(latest, _until)
-    ORDER BY arrived LIMIT ` + maxServed + ` FOR UPDATE SKIP LOCKED;
+    WHERE arrived >= _since AND NOT served AND ctid <> ALL(_tried) AND run = _run AND version = _version AND ` + Micros + ` <= LEAST(latest, _until)
+    ORDER BY arrived LIMIT ` + maxServed + ` - cardinality(_tried) FOR UPDATE SKIP LOCKED;
 BEGIN
-  FOR r IN waiting LOOP
-  DECLARE
-    _token bigint := r.token; _publish publish_call := r.publish; _turn turn_call := r.turn; published publish_result; turned turn_result;
-  BEGIN
-    BEGIN` + carryOut() + `
-    EXCEPTION WHEN OTHERS THEN CONTINUE;
+  LOOP
+    FOR r IN waiting LOOP
+    DECLARE
+      _token bigint := r.token; _publish publish_call := r.publish; _turn turn_call := r.turn; published publish_result; turned turn_result;
+    BEGIN
+      _tried := _tried || r.ctid;
+      BEGIN` + carryOut() + `
+      EXCEPTION WHEN OTHERS THEN CONTINUE;
+      END;
+      UPDATE request SET served = true, publish = NULL, turn = NULL, publish_answer = published, turn_answer = turned WHERE ctid = r.ctid;
     END;
-    UPDATE request SET served = true, publish = NULL, turn = NULL, publish_answer = published, turn_answer = turned WHERE ctid = r.ctid;
-  END;
+    END LOOP;
+    EXIT WHEN NOT FOUND;
   END LOOP;
 END $$;`
 }
