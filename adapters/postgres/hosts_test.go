@@ -82,7 +82,7 @@ func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
 	connections := func() string {
 		return p.server.Query(t, "SELECT count(*) FROM pg_stat_activity WHERE application_name = $1", p.schema)
 	}
-	readTogether := func() (trips int64) {
+	readTogether := func(readers int) (trips int64) {
 		before := c.store.Trips()
 		var begun, ended sync.WaitGroup
 		begun.Add(readers)
@@ -97,10 +97,14 @@ func TestConnectionsStayWhileTheyAreNeeded(t *testing.T) {
 		ended.Wait()
 		return c.store.Trips() - before
 	}
-	readTogether()
-	if trips := readTogether(); trips != readers {
+	readTogether(readers)
+	if trips := readTogether(readers); trips != readers {
 		t.Errorf("%d readers have opened %d new connections", readers, trips-readers)
 	}
+	eventually(t, "five readers keep two spare connections", func() bool {
+		readTogether(5)
+		return connections() == "7"
+	})
 	eventually(t, "four connections are left", func() bool { return connections() == "4" })
 }
 

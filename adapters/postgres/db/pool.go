@@ -17,6 +17,9 @@ const (
 	// surplusLifetime without use. That is less than others wait for a connection (PG-9.4).
 	lastingIdle     = 4
 	surplusLifetime = 3 * time.Second
+	// A busy store keeps spareIdle unused connections for its peaks. A new one makes its plans under the write
+	// lock, which causes a peak in all other processes.
+	spareIdle = 2
 	// readOnlyLifetime is the age up to which a connection to a read-only server is used again. A new
 	// connection may find a new primary, and a process that only waits would never notice one (PG-15).
 	readOnlyLifetime = 5 * time.Second
@@ -104,15 +107,15 @@ func (db *DB) putBack(conn *connection) {
 // scheduleTrim starts the timer for trim if there are surplus connections. The caller holds db.mu.
 func (db *DB) scheduleTrim() {
 	if db.trimTimer == nil && len(db.idle) > lastingIdle {
-		db.trimTimer = time.AfterFunc(surplusLifetime-time.Since(db.idle[0].idleSince), db.trim)
+		db.trimTimer = time.AfterFunc(surplusLifetime-time.Since(db.idle[spareIdle].idleSince), db.trim)
 	}
 }
 
-// trim closes the surplus connections that have been idle for surplusLifetime.
+// trim closes the surplus connections that have been idle for surplusLifetime, apart from the spare ones.
 func (db *DB) trim() {
 	db.mu.Lock()
 	var unused []*connection
-	for len(db.idle) > lastingIdle && time.Since(db.idle[0].idleSince) >= surplusLifetime {
+	for len(db.idle) > lastingIdle && time.Since(db.idle[spareIdle].idleSince) >= surplusLifetime {
 		unused = append(unused, db.idle[0])
 		db.idle = slices.Delete(db.idle, 0, 1)
 	}
