@@ -37,7 +37,8 @@ SELECT name, COALESCE(acked, 0), COALESCE(leased, 0) FROM (
 
 // Backlogs implements [storage.SurveyReader]. If the seq numbers of a queue have no gaps, it
 // subtracts them instead of counting rows. Gaps appear when items other than the oldest are
-// removed. The query avoids joins with item, for which the server might read that whole table.
+// removed. The query avoids joins with item, for which the server might read that whole table. With a plain
+// equality for the queue, it might read the primary key, and pass over the items of all other queues.
 func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, error) {
 	backlogs := make([]storage.Backlog, len(positions))
 	queues, after := make([]string, len(positions)), make([]int64, len(positions))
@@ -50,8 +51,8 @@ func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, 
 SELECT p.at, CASE WHEN q.kept = q.last - q.first + 1 THEN q.last - n.seq + 1
   ELSE (SELECT count(*) FROM item WHERE queue = p.queue AND id > p.after) END, n.id, n.created
 FROM unnest($1::text[], $2::bigint[]) WITH ORDINALITY AS p (queue, after, at)
-JOIN (SELECT name, kept, newest, (SELECT seq FROM item WHERE queue = name ORDER BY id LIMIT 1) AS first,
+JOIN (SELECT name, kept, newest, (SELECT seq FROM item WHERE queue = ANY(ARRAY[name]) ORDER BY queue, id LIMIT 1) AS first,
   (SELECT seq FROM item WHERE id = newest) AS last FROM queue OFFSET 0) AS q ON q.name = p.queue AND q.newest > p.after
-CROSS JOIN LATERAL (SELECT id, seq, created FROM item WHERE queue = p.queue AND id > p.after ORDER BY id LIMIT 1) AS n`, queues, after)
+CROSS JOIN LATERAL (SELECT id, seq, created FROM item WHERE queue = ANY(ARRAY[p.queue]) AND id > p.after ORDER BY queue, id LIMIT 1) AS n`, queues, after)
 	return backlogs, err
 }
