@@ -104,3 +104,35 @@ func TestReplicasPublishEachRunOnceOnEitherStore(t *testing.T) {
 		}
 	})
 }
+
+// Rules: LIB-12.8
+func TestReplicaThatHasLostARunGivesTheOtherAHeadStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "inbox.db")
+		run := func(life time.Duration, next func(time.Time) time.Time) {
+			box := must(tundish.Open(t.Context(), tundish.Options{Database: path, NoConfig: true}))
+			defer box.Close()
+			alive, end := context.WithTimeout(t.Context(), life)
+			defer end()
+			check(box.PublishEvery(alive, "reports", "hourly", next))
+		}
+		var replicas sync.WaitGroup
+		defer replicas.Wait()
+		replicas.Go(func() {
+			time.Sleep(time.Hour + time.Millisecond)
+			run(time.Minute, onTheHour)
+		})
+
+		start, delays := time.Now(), map[int]time.Duration{} // by the hour
+		run(3*time.Hour+time.Minute, func(after time.Time) time.Time {
+			hour, delay := int(time.Since(start).Hours()), time.Since(start)%time.Hour
+			if delays[hour] = delay; hour == 1 {
+				time.Sleep(time.Second) // the other replica comes first, and then ends
+			}
+			return onTheHour(after)
+		})
+		if delays[2] < 250*time.Millisecond || delays[2] > 500*time.Millisecond || delays[3] != 0 || len(delays) != 4 {
+			t.Errorf("the delays are %v", delays)
+		}
+	})
+}
