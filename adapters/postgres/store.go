@@ -55,8 +55,8 @@ func Open(address string) (*Store, error) {
 	s := &Store{Store: outbox.New(d), db: d, receipts: make(receiptKeys, maxIdleReceipts), insertInCallerTx: insertInCallerTxSQL(d.Quoted())}
 	s.privateOffer = private.New(private.Store{
 		Self: s, Outbox: private.Of[private.Outbox](s.Store), Publish: s.publishOptimistically, TakeTurn: s.takeTurn, ReadContents: s.readContents,
-		DropRequests: s.dropRequests,
-		Prepare:      backdoor.Of(d).Prepare, WarnIfUnprepared: backdoor.Of(d).WarnIfUnprepared,
+		DropRequests: s.dropRequests, Poll: backdoor.Of(d).Poll,
+		Prepare: backdoor.Of(d).Prepare, WarnIfUnprepared: backdoor.Of(d).WarnIfUnprepared,
 	})
 	return s, nil
 }

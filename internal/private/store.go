@@ -18,6 +18,10 @@ type Store struct {
 	// error that does not wrap storage.ErrUnknown, nothing was stored.
 	Publish  func(context.Context, OptimisticPublish) (PublishOutcome, error)
 	TakeTurn func(context.Context, OptimisticTurn) (TurnOutcome, error)
+	// Poll reads the prospect of a consumer's next turn at the time now, in one round trip and without a lock. It
+	// leaves out work for which other turns are queuing already. If known is false, a snapshot must tell, for
+	// example because the rules are no longer those of bound.
+	Poll func(ctx context.Context, bound inbox.BoundSubscription, now int64) (prospect Prospect, known bool, err error)
 	// ReadContents reads the keys and payloads that a [TurnOutcome] lacks. It returns them for the first few of
 	// the ids, and at least for one. An item that has been removed has no payload.
 	ReadContents func(ctx context.Context, ids []int64) ([]inbox.Item, error)

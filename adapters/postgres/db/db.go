@@ -63,7 +63,8 @@ func Open(text string, migrations []string) (*DB, error) {
 	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
 	db.privateOffer = private.New(backdoor.DB{
-		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
+		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load,
+		Poll: db.poll, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
 	})
 	return db, nil
 }

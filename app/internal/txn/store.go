@@ -26,7 +26,7 @@ func NewStore(base storage.Store) *Store {
 	s.Watched, _ = base.(storage.Watched)
 	_, s.IsOnServer = base.(storage.Operated)
 	if s.IsWrapped {
-		s.Publish, s.TakeTurn = nil, nil
+		s.Publish, s.TakeTurn, s.Poll = nil, nil, nil
 	}
 	return s
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -15,6 +16,7 @@ type DB struct {
 	HasReadFunctions func() bool
 
 	// These implement the fields of [private.Store] with the same names.
+	Poll             func(context.Context, inbox.BoundSubscription, int64) (private.Prospect, bool, error)
 	Prepare          func(ctx context.Context, building func(index string)) (private.Preparation, error)
 	WarnIfUnprepared func(ctx context.Context, warn func(line string))
 }

@@ -12,15 +12,18 @@ import "fmt"
 
 const counterRow = "(SELECT ctid FROM counter ORDER BY one DESC LIMIT 1)"
 
-func queueRow(name string) string        { return newestRow("queue", "name", name) }
-func subscriptionRow(name string) string { return newestRow("subscription", "name", name) }
+func queueRow(name string) string { return newestRow("queue", "name", name) }
 
 func newestRow(table, column, value string) string {
 	return fmt.Sprintf("(SELECT ctid FROM %s WHERE %s = ANY(ARRAY[%s]) ORDER BY %[2]s DESC LIMIT 1)", table, column, value)
 }
 
-func bindingRow(subscription, subscriber string) string {
-	return fmt.Sprintf("(SELECT ctid FROM binding WHERE subscription = ANY(ARRAY[%s]) AND subscriber = %s ORDER BY subscription DESC LIMIT 1)", subscription, subscriber)
+// newestBinding ends a query for the binding of _who to _sub.
+const newestBinding = "FROM binding WHERE subscription = ANY(ARRAY[_sub]) AND subscriber = _who ORDER BY subscription DESC LIMIT 1"
+
+// boundRows is a FROM list with the subscription _sub as s, and that binding as b. Both have the given columns.
+func boundRows(columns string) string {
+	return "(SELECT " + columns + " FROM subscription WHERE name = ANY(ARRAY[_sub]) ORDER BY name DESC LIMIT 1) AS s, (SELECT " + columns + " " + newestBinding + ") AS b"
 }
 
 // subscriptionsOf and bindingsOf are subqueries with the table's columns, and the ctid as row_id.

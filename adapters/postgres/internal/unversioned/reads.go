@@ -2,7 +2,7 @@ package unversioned
 
 import "strings"
 
-// A consumer reads a snapshot before most of its turns. The functions of this file return what the schema's
+// A consumer with a filter reads a snapshot before its turns. The functions of this file return what the schema's
 // functions without ReadSuffix return, but do not slow down beside an old snapshot (PG-6.19). They are only for
 // readers, and for the lookup of a single binding.
 const (
@@ -45,13 +45,12 @@ BEGIN RETURN QUERY ` + query + `; END $$;`
 	const boundColumns = `TABLE (name text, queue text, rules text, scan bigint, dropped bigint, errors bigint, parked bigint, last_error text,
   subscription text, subscriber text, "position" bigint, next_at bigint, last_pull bigint,
   b_dropped bigint, b_errors bigint, b_parked bigint, b_last_error text, judged_after bigint, judged_through bigint, newest bigint)`
-	binding := bindingRow("_sub", "_who")
-	bound := "(SELECT * FROM subscription WHERE ctid = " + subscriptionRow("_sub") + ") AS s, (SELECT * FROM binding WHERE ctid = " + binding + ") AS b"
+	bound := boundRows("*")
 
 	return create("bindings", boundColumns, `
   SELECT s.*, b.*, COALESCE((SELECT newest FROM queue WHERE ctid = `+queueRow("s.queue")+`), 0) FROM `+bound) +
 		create("prefetch_leases", "SETOF lease", `
-  SELECT * FROM lease WHERE subscription = ANY(ARRAY[_sub]) AND `+binding+` IS NOT NULL ORDER BY subscription, item LIMIT 33`) +
+  SELECT * FROM lease WHERE subscription = ANY(ARRAY[_sub]) AND (SELECT ctid `+newestBinding+`) IS NOT NULL ORDER BY subscription, item LIMIT 33`) +
 		create("prefetch_acks", "SETOF ack", `
   SELECT a.* FROM `+bound+`, LATERAL (SELECT * FROM ack
     WHERE subscription = ANY(ARRAY[_sub]) AND item > GREATEST(s.scan, b.position) ORDER BY subscription, item LIMIT 33) AS a`) +
