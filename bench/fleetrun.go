@@ -37,8 +37,8 @@ type fleetRun struct {
 // of each hold the lock across round trips, and each new connection makes its plans under the lock.
 func (r *fleetRun) warmUp() time.Duration {
 	forEach := time.Second / 4
-	if r.isMixed() { // each has several subscriptions
-		forEach *= 3
+	if r.isMixed() { // each has several subscriptions and connections
+		forEach *= 6
 	}
 	warmUp := cmp.Or(r.options.warmUp, time.Second+time.Duration(r.replicas)*forEach)
 	if r.isRiver { // its replicas share no lock, so they start together
