@@ -15,7 +15,7 @@ import (
 func TestOverviewReadsFewOpenLeasesOnceAndCountsMany(t *testing.T) {
 	short.Skip(t)
 	trips := map[int64]int64{}
-	for _, each := range []int64{10, 90} {
+	for _, each := range []int64{10, 90, 400} {
 		p := pausingProgram(t, direct(t).(place), false)
 		_, err := p.conn.Exec(t.Context(), fmt.Sprintf(`DELETE FROM lease; UPDATE subscription SET scan = %d;
 INSERT INTO lease SELECT 's', n, 'worker', 5, CASE n %% 4 WHEN 0 THEN 9e9 ELSE 6 END, CASE n %% 4 WHEN 2 THEN 5 ELSE 1 END, n %% 4 = 3
@@ -36,7 +36,7 @@ FROM generate_series(1, %[1]d) AS n`, 4*each))
 			t.Errorf("%d of each (-want +got):\n%s", each, diff)
 		}
 	}
-	if trips[10]+6 > trips[90] {
+	if trips[90] != trips[10] || trips[400] != trips[10]+5 { // the list of leases is never read twice
 		t.Errorf("the round trips by the number of leases are %v", trips)
 	}
 }
