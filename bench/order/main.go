@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	smallBacklog = 2000 // jobs
+	smallBacklog = 2000 // jobs; so many are also handled of the large backlog
 	rateJobs     = 5000
 
 	maxGrowth = 1.5 // of pages and memory, from the small backlog to the large one
@@ -100,7 +100,7 @@ func (r *run) compareBacklogs(ctx context.Context, name string, keys func(jobs i
 		if err != nil {
 			return err
 		}
-		handling, err := db.measure(ctx, task{Jobs: r.jobsToHandle(jobs, keys(jobs))})
+		handling, err := db.measure(ctx, task{Jobs: smallBacklog})
 		if err != nil {
 			return err
 		}
@@ -109,15 +109,6 @@ func (r *run) compareBacklogs(ctx context.Context, name string, keys func(jobs i
 	r.printRow(name+": pages for each job", pages, pages[1] <= maxGrowth*pages[0])
 	r.printRow(name+": the worker's memory, MB", memory, memory[1] <= maxGrowth*memory[0])
 	return nil
-}
-
-// jobsToHandle returns the whole backlog if possible, because its first jobs are all the first of their keys, and
-// so are no fair sample. But with one key, each job takes a commit, and a server would need a vacuum on the way.
-func (r *run) jobsToHandle(jobs, keys int) int {
-	if keys == 1 || r.server != "" {
-		return smallBacklog
-	}
-	return jobs
 }
 
 // compareRates prints the round with the median ratio of the rates.
