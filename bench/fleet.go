@@ -179,6 +179,10 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 				run.words += " shipped"
 			}
 			got, err := run.run(ctx, dir, o.server)
+			if err != nil && run.isRiver { // on an overloaded machine, it sometimes leaves jobs waiting for over a minute
+				fmt.Fprintf(os.Stderr, "bench: %s: repeating a round of River: %v\n", r.name, err)
+				got, err = run.run(ctx, dir, o.server)
+			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", filepath.Base(program), err)
 			}
