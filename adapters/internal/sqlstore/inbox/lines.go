@@ -11,6 +11,7 @@ var _ private.Lines = Reader{}
 const (
 	ofSubscription = "subscription_id = (SELECT id FROM subscription WHERE name = ?1)"
 	waitingLeases  = "lease AS l INDEXED BY lease_until WHERE " + ofSubscription + " AND parked = 0 AND until_ms = " + noEnd
+	linesByKey     = "line_key AS k CROSS JOIN line USING (subscription_id, number) WHERE " + ofSubscription
 	keyedLeases    = "lease AS l CROSS JOIN item AS i ON i.id = l.item_id WHERE " + ofSubscription + " AND key IS NOT NULL"
 )
 
@@ -33,7 +34,7 @@ func (r Reader) JobsOf(subscription string, items []int64) ([]lines.Job, error) 
 func (r Reader) queryJobs(where string, args ...any) (jobs []lines.Job, err error) {
 	var job lines.Job
 	err = r.tx.Scan(`
-SELECT id, key, COALESCE((SELECT item_id FROM line WHERE `+ofSubscription+` AND key = i.key ORDER BY waits, item_id LIMIT 1), 0)
+SELECT id, key, COALESCE((SELECT item_id FROM `+linesByKey+` AND k.key = i.key ORDER BY waits, item_id LIMIT 1), 0)
 FROM item AS i WHERE `+where, args, []any{&job.Item, &job.Key, &job.Holder}, func() (bool, error) {
 		jobs = append(jobs, job)
 		return true, nil
@@ -49,7 +50,7 @@ func (r Reader) CountWaiting(subscription string) (count, lowest int64, err erro
 // CountStuck implements [private.Lines].
 func (r Reader) CountStuck(subscription string) (count, lowest int64, err error) {
 	return r.countWaiting(subscription, ` AND NOT EXISTS (
-  SELECT 1 FROM line AS own CROSS JOIN line AS holder USING (subscription_id, key)
+  SELECT 1 FROM line AS own CROSS JOIN line AS holder USING (subscription_id, number)
   CROSS JOIN lease AS held ON held.subscription_id = holder.subscription_id AND held.item_id = holder.item_id
   WHERE own.item_id = l.item_id AND own.subscription_id = l.subscription_id AND holder.waits = 0 AND held.until_ms <> `+noEnd+")")
 }
@@ -62,8 +63,8 @@ func (r Reader) countWaiting(subscription, condition string) (count, lowest int6
 
 // CountBehind implements [private.Lines].
 func (r Reader) CountBehind(subscription string, items []int64) (count int64, err error) {
-	_, err = r.tx.Get(&count, "SELECT COUNT(*) FROM line WHERE "+ofSubscription+`
-  AND key IN (SELECT key FROM item WHERE id IN (SELECT value FROM json_each(?2))) AND waits = 1`, subscription, jsonArray(items))
+	_, err = r.tx.Get(&count, "SELECT COUNT(*) FROM "+linesByKey+`
+  AND k.key IN (SELECT key FROM item WHERE id IN (SELECT value FROM json_each(?2))) AND waits = 1`, subscription, jsonArray(items))
 	return count, err
 }
 
@@ -77,8 +78,13 @@ ORDER BY item_id LIMIT ?3 + 0`, subscription, after, limit)
 
 // JoinLines implements [private.Lines].
 func (r Reader) JoinLines(subscription string, items []int64) error {
-	_, err := r.tx.Exec("INSERT INTO line SELECT item_id, subscription_id, until_ms = "+noEnd+", key FROM "+keyedLeases+
-		" AND item_id IN (SELECT value FROM json_each(?2))", subscription, jsonArray(items))
+	const joining = " FROM " + keyedLeases + " AND item_id IN (SELECT value FROM json_each(?2))"
+	const number = "(SELECT number FROM line_key WHERE subscription_id = l.subscription_id AND key = i.key)"
+	ids := jsonArray(items)
+	if _, err := r.tx.Exec("INSERT INTO line_key SELECT subscription_id, key, item_id"+joining+" ON CONFLICT DO NOTHING", subscription, ids); err != nil {
+		return err
+	}
+	_, err := r.tx.Exec("INSERT INTO line SELECT item_id, subscription_id, "+number+", until_ms = "+noEnd+", key"+joining, subscription, ids)
 	return err
 }
 
