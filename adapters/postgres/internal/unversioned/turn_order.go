@@ -6,8 +6,7 @@ import "github.com/tundish-go/tundish/internal/domain/lines"
 // they can name the table line although most schemas lack it.
 
 const orderVariables = `
-  _item record; _last bigint; _seen text[]; _waiting bigint[]; _first_expired bigint; _has_acked boolean := false;
-  _in_place boolean := _ordered OR to_regclass('line') IS NOT NULL;`
+  _item record; _last bigint; _seen text[]; _waiting bigint[]; _first_expired bigint; _has_acked boolean := false; _in_place boolean;`
 
 // ackFirst stores an ordered turn's acks before it chooses, so that it can lease the jobs that they free.
 const ackFirst = `
