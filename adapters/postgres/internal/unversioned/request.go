@@ -30,7 +30,6 @@ END $table$;` + requestGrants()
 
 // requestTrigger refuses the request of a role that could not carry it out itself, because it will run with the
 // rights of another (PG-6.18). Grants are not enough: default privileges may give any role the right to insert.
-// The check is slow, so it spares a role that controls the triggers of the table, as its owner does.
 func requestTrigger() string {
 	return `
     CREATE OR REPLACE FUNCTION check_requester() RETURNS trigger LANGUAGE plpgsql
@@ -39,8 +38,7 @@ func requestTrigger() string {
       IF ` + mayWrite("current_user", "quote_ident(TG_TABLE_SCHEMA)", inboxTables) + ` THEN RETURN NULL; END IF;
       RAISE insufficient_privilege USING MESSAGE = 'only a role that may write all tables of the inbox may leave a request';
     END $$;
-    CREATE TRIGGER check_requester AFTER INSERT OR UPDATE ON request FOR EACH ROW
-      WHEN (NOT NEW.served AND NOT has_table_privilege(NEW.tableoid, 'TRIGGER WITH GRANT OPTION')) EXECUTE FUNCTION check_requester();`
+    CREATE TRIGGER check_requester AFTER INSERT OR UPDATE ON request FOR EACH ROW WHEN (NOT NEW.served) EXECUTE FUNCTION check_requester();`
 }
 
 // requestGrants lets the inbox's members use the table. Whoever may read items may read it too, or their pg_dump would fail.
