@@ -30,15 +30,15 @@ END $table$;` + requestGrants()
 
 // requestTrigger refuses the request of a role that could not carry it out itself, because it will run with the
 // rights of another (PG-6.18). Grants are not enough: default privileges may give any role the right to insert.
-// Checking each right is slow, so the table's owner is spared that. It could drop the trigger anyway.
+// Checking each right is slow, so the inbox's owner is spared that. It can grant itself any of them.
 func requestTrigger() string {
+	const schema = "quote_ident(TG_TABLE_SCHEMA)"
 	return `
     CREATE OR REPLACE FUNCTION check_requester() RETURNS trigger LANGUAGE plpgsql
     SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
     BEGIN
-      PERFORM FROM pg_class WHERE oid = TG_RELID AND pg_has_role(relowner, 'USAGE');
-      IF FOUND THEN RETURN NULL; END IF;
-      IF ` + mayWrite("current_user", "quote_ident(TG_TABLE_SCHEMA)", inboxTables) + ` THEN RETURN NULL; END IF;
+      IF ` + IsOwner(schema) + ` THEN RETURN NULL; END IF;
+      IF ` + mayWrite("current_user", schema, inboxTables) + ` THEN RETURN NULL; END IF;
       RAISE insufficient_privilege USING MESSAGE = 'only a role that may write all tables of the inbox may leave a request';
     END $$;
     CREATE TRIGGER check_requester AFTER INSERT OR UPDATE ON request FOR EACH ROW WHEN (NOT NEW.served) EXECUTE FUNCTION check_requester();`
