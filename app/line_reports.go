@@ -49,7 +49,7 @@ func checkLines(r txn.Reader, sub inbox.Subscription) (findings []string, _ erro
 		return nil, nil
 	}
 	count := r.Lines().CountStuck
-	fault, remedy := "no job holds those keys", "stop its workers, and subscribe without --order-by-key and then with it"
+	fault, remedy := "no job holds those keys", "stop its workers, and repeat its subscribe command without --order-by-key and then with it"
 	if !sub.Rules.OrderByKey {
 		count = r.Lines().CountWaiting
 		fault, remedy = "it is not ordered by key", "repeat the subscribe that was interrupted"

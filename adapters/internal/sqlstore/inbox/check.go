@@ -4,33 +4,23 @@ import "fmt"
 
 // Checks returns the consistency checks for the inbox's tables. Each returns one line per finding.
 func Checks() []func(Tx) ([]string, error) {
-	return []func(Tx) ([]string, error){findOrphans, FindMiscounts, findInvalidJSON, findBrokenRules}
+	return []func(Tx) ([]string, error){findOrphans, findDamagedLines, FindMiscounts, findInvalidJSON, findBrokenRules}
 }
 
-// findOrphans reports rows whose counterpart in another table is missing. Foreign keys would prevent
-// most of them, but they would slow down every ack and every removal of an item.
+// findOrphans reports notes whose ack is missing, and expiry times whose item is missing. Foreign
+// keys would prevent both, but they would slow down every ack and every removal of an item.
 func findOrphans(t Tx) (findings []string, err error) {
-	for _, check := range []struct {
-		hasTables      bool
-		query, finding string
-	}{
-		{t.HasV4(), `SELECT COUNT(*) AS rows, COALESCE(MIN(n.item_id), 0) AS first FROM note AS n
+	if !t.HasV4() {
+		return nil, nil
+	}
+	for _, check := range []struct{ query, finding string }{
+		{`SELECT COUNT(*) AS rows, COALESCE(MIN(n.item_id), 0) AS first FROM note AS n
 WHERE NOT EXISTS (SELECT 1 FROM ack AS a WHERE a.subscription_id = n.subscription_id AND a.item_id = n.item_id)`,
 			"notes without their ack: %d, the first of item %d"},
-		{t.HasV4(), `SELECT COUNT(*) AS rows, COALESCE(MIN(e.item_id), 0) AS first FROM expiry AS e
+		{`SELECT COUNT(*) AS rows, COALESCE(MIN(e.item_id), 0) AS first FROM expiry AS e
 WHERE NOT EXISTS (SELECT 1 FROM item AS i WHERE i.id = e.item_id AND i.queue_id = e.queue_id)`,
 			"times of expiry without their item: %d, the first of item %d"},
-		{t.HasV5(), `SELECT COUNT(*) AS rows, COALESCE(MIN(l.item_id), 0) AS first FROM line AS l
-WHERE NOT EXISTS (SELECT 1 FROM line_key AS k WHERE k.subscription_id = l.subscription_id AND k.key = l.key AND k.number = l.number)`,
-			"ordered jobs whose key is not recorded, so that later jobs can overtake them: %d, the first with id %d; " +
-				"stop their workers, and subscribe without --order-by-key and then with it"},
-		{t.HasV5(), `SELECT COUNT(*) AS rows, COALESCE(MIN(k.number), 0) AS first FROM line_key AS k
-WHERE NOT EXISTS (SELECT 1 FROM line AS l WHERE l.subscription_id = k.subscription_id AND l.number = k.number)`,
-			"recorded keys without an ordered job: %d, the first of item %d"},
 	} {
-		if !check.hasTables {
-			continue
-		}
 		var orphans struct{ Rows, First int64 }
 		if _, err := t.Get(&orphans, check.query); err != nil {
 			return nil, err
@@ -40,6 +30,24 @@ WHERE NOT EXISTS (SELECT 1 FROM line AS l WHERE l.subscription_id = k.subscripti
 		}
 	}
 	return findings, nil
+}
+
+// findDamagedLines reports the subscriptions for which the tables line and line_key disagree (KEY-4.4).
+func findDamagedLines(t Tx) (findings []string, err error) {
+	if !t.HasV5() {
+		return nil, nil
+	}
+	var subscriptions []string
+	err = t.Select(&subscriptions, `
+WITH used AS (SELECT subscription_id, key, number FROM line), recorded AS (SELECT subscription_id, key, number FROM line_key)
+SELECT name FROM subscription
+WHERE id IN (SELECT subscription_id FROM (SELECT * FROM used EXCEPT SELECT * FROM recorded))
+   OR id IN (SELECT subscription_id FROM (SELECT * FROM recorded EXCEPT SELECT * FROM used)) ORDER BY name`)
+	for _, name := range subscriptions {
+		findings = append(findings, fmt.Sprintf("the keys recorded for the subscription %q differ from those of its jobs, which may run out of order; "+
+			"stop its workers, and repeat its subscribe command without --order-by-key and then with it", name))
+	}
+	return findings, err
 }
 
 // FindMiscounts reports the queues whose stored counts differ from their items.

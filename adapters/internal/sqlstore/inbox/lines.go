@@ -94,7 +94,7 @@ func (r Reader) LeaveLines(subscription string, limit int) (items []int64, err e
 		return nil, err
 	}
 	if len(items) < limit {
-		return items, Writer{r}.deleteRowsOf(subscription, "line")
+		return items, Writer{r}.deleteRowsOf(subscription, "line", "line_key")
 	}
 	_, err = r.tx.Exec("DELETE FROM line WHERE +"+ofSubscription+" AND item_id IN (SELECT value FROM json_each(?2))", subscription, jsonArray(items))
 	return items, err
