@@ -45,11 +45,12 @@ test: check-format check-build skip-log ## check the format, and run go test -sh
 	@echo "Left to make test-all: the long tests, the other build, the race detector, and vet"
 	@echo "make test: passed"
 
-# After the fleet's test, two parts run at a time, so that one has work for the processor while the other waits.
+# The first and last parts run alone. The others run two at a time, so that one has work for the processor while the other waits.
 test-all: check-format check-vet check-builds skip-log ## run every test on both builds, with the race detector, and vet for all systems
 	@status=0; \
 	$(MAKE) --no-print-directory check-fleet-test || status=1; \
-	$(MAKE) --no-print-directory -j2 check-other-tests check-python check-modules check-vet-wasm check-systems && exit $$status
+	$(MAKE) --no-print-directory -j2 check-other-tests check-python check-modules check-vet-wasm check-systems || status=1; \
+	$(MAKE) --no-print-directory check-postgres-race && exit $$status
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
 

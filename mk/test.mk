@@ -1,7 +1,7 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
 .PHONY: skip-log check-build check-builds check-tests check-other-tests check-python python test-root test-windows
-.PHONY: check-fleet-test check-process-tests check-package-tests check-script-tests test-386
+.PHONY: check-fleet-test check-postgres-race check-process-tests check-package-tests check-script-tests test-386
 
 # TIMEOUT is how long the tests of one package may take.
 TIMEOUT ?= 10m
@@ -62,8 +62,8 @@ NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build
 # make test does not compile SQLite a second time.
 OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 
-# These three and check-python run through test or test-all, which build what they need.
-check-tests check-fleet-test check-other-tests: export TMPDIR ?= $(MEMORY)
+# These and check-python run through test or test-all, which build what they need.
+check-tests check-fleet-test check-postgres-race check-other-tests: export TMPDIR ?= $(MEMORY)
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
@@ -97,9 +97,6 @@ check-process-tests:
 check-script-tests:
 	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
 
-# On a slow machine, the tests of the PostgreSQL store would reach TIMEOUT in one piece.
-FIRST_HALF := ^Test[A-O]
-
 # With less garbage collection, linking and running these tests takes up to a fifth less.
 # The other two parts keep Go's default, which is what users' programs have.
 check-package-tests: export GOGC = 400
@@ -110,7 +107,17 @@ check-package-tests:
 	$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
 	$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
 	echo "with the race detector:"; \
-	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) || status=1; \
+	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) && exit $$status
+
+# On a slow machine, the tests of the PostgreSQL store would reach TIMEOUT in one piece.
+FIRST_HALF := ^Test[A-O]
+
+# These tests nearly always have a transaction open, which the server ends if they stall for a second (PG-4).
+# So they run alone, and not beside compilers that fill the processor and the disk.
+check-postgres-race: export GOGC = 400
+check-postgres-race:
+	@[ -n "$(HAVE_CC)" ] || exit 0; \
+	status=0; \
 	$(RUN_TESTS) -race -run '$(FIRST_HALF)' -skip '$(NO_RACE)' ./adapters/postgres || status=1; \
 	$(RUN_TESTS) -race -skip '$(FIRST_HALF)|$(NO_RACE)' ./adapters/postgres && exit $$status
 
