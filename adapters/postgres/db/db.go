@@ -39,6 +39,7 @@ type DB struct {
 	canOpenFast     atomic.Bool  // the optional SQL functions for openings and readers can be called
 	canSendOneShots atomic.Bool  // so can the functions of one-shot transactions
 	lastOpening     atomic.Int64 // when the server last told its time, in Unix nanoseconds of this machine
+	recentCalls     atomic.Int32 // the sharing.History of one-shot transactions
 	timeline        timelineCheck
 	writers         *gate // has a slot for each open write transaction
 	connections     *gate // has a slot for each connection in use

@@ -35,7 +35,7 @@ func shareStatement(schema string, leading int, s oneshot.Transaction) string {
 		addPlaceholders(len(call.Args))
 		sql = append(sql, ')')
 	}
-	return string(append(sql, ", NULL, NULL, NULL, NULL)"...))
+	return string(append(sql, ", NULL, NULL, NULL, NULL, NULL, NULL)"...))
 }
 
 // shareRow receives the results of [unversioned.Share].
@@ -43,11 +43,13 @@ type shareRow struct {
 	dests   [2][]any // for the fields of the first two columns; nil for a function that was not called
 	failure *string
 	micros  int64
+
+	totalMicros, commitMicros int64
 }
 
 // ScanRow implements [pgx.RowScanner].
 func (r *shareRow) ScanRow(rows pgx.Rows) error {
-	if err := rows.Scan(nil, nil, &r.failure, &r.micros); err != nil || r.failure != nil {
+	if err := rows.Scan(nil, nil, &r.failure, &r.micros, &r.totalMicros, &r.commitMicros); err != nil || r.failure != nil {
 		return err
 	}
 	for column, dests := range r.dests {

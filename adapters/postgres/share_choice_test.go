@@ -1,0 +1,50 @@
+package postgres_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+// leavesRequest publishes a few times, and reports whether the client then leaves a request when it has to wait.
+func (q lockQueue) leavesRequest(c client) bool {
+	for range 40 {
+		c.publish(q.t)
+	}
+	q.lock()
+	call := q.join(q.t.Context(), c, q.value("SELECT gen_random_uuid()"), "")
+	hasLeft := q.value("SELECT count(*) FROM request") == "1"
+	q.unlock()
+	q.expectStored(call)
+	return hasLeft
+}
+
+// Rules: PG-6.22
+func TestSharingFollowsTheSpeedOfCommits(t *testing.T) {
+	short.Skip(t)
+	for _, p := range []place{direct(t).(place), pooled(t).(place)} {
+		q := newLockQueue(t, p)
+		c := q.replica(p.address)
+		commitsAlone := func() bool { return !q.leavesRequest(c) }
+		eventually(t, "a client with quick commits stops sharing", commitsAlone)
+
+		q.lock()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		late := startPublish(ctx, c, "late", "")
+		<-late.done
+		cancel()
+		q.unlock()
+		c.publish(t)
+		q.expectRefused(late)
+
+		q.exec(`CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(0.003); RETURN NULL; END $$;
+CREATE CONSTRAINT TRIGGER slow_commit AFTER INSERT ON token INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION dawdle()`)
+		if commitsAlone() {
+			t.Error("a client with slow commits does not share them")
+		}
+		q.exec("DROP TRIGGER slow_commit ON token")
+		eventually(t, "it stops sharing again", commitsAlone)
+	}
+}
