@@ -62,6 +62,13 @@ func (d desk) open(ctx context.Context) error {
 	return err
 }
 
+// replaceProgram installs a new copy of the same program. On a virtual machine, one copy can start a few percent
+// more slowly than another for as long as it exists, and more runs of that copy would not average this out.
+func (d desk) replaceProgram(ctx context.Context) error {
+	_, err := d.shell(ctx, `cd; cp -p tundish copy; mv copy tundish`)
+	return err
+}
+
 // defineSources writes sources.yml, and runs each of its entries once.
 func (d desk) defineSources(ctx context.Context) error {
 	for i := range d.sources {

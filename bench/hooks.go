@@ -16,6 +16,7 @@ const (
 	hookBound    = 1.05 // the highest ratio to the earlier release
 	sourcesBound = 1.10 // the highest ratio to the same program without sources
 	warmUps      = 20   // untimed runs, in which a session also catches up with its pushes
+	runsPerCopy  = 10   // see desk.replaceProgram
 
 	ciRecipe = "--recipe github-ci"
 	// ownHome makes a hook look for sources.yml in its desk, and not in the home folder of the real user.
@@ -100,8 +101,8 @@ func (c hookCase) measure(ctx context.Context, desks [2]desk, runs int) (before,
 			return 0, 0, 0, err
 		}
 	}
-	if _, _, _, err = compareRuns(pair, warmUps); err == nil {
-		before, now, ratio, err = compareRuns(pair, runs)
+	if _, _, _, err = compareRuns(ctx, desks, pair, warmUps); err == nil {
+		before, now, ratio, err = compareRuns(ctx, desks, pair, runs)
 	}
 	end := event{Name: "SessionEnd"}
 	return before, now, ratio, errors.Join(err, desks[1].checkPushes(ctx), desks[0].fire("app", end), desks[1].fire("app", end))
@@ -118,11 +119,16 @@ func (c hookCase) prepare(ctx context.Context, d desk) (command, error) {
 	return d.hook("app", c.event)
 }
 
-// compareRuns runs two commands in random order. It returns the medians of their milliseconds and ratios.
-func compareRuns(pair [2]command, runs int) (first, second, ratio float64, err error) {
+// compareRuns runs the commands of two desks in random order. It returns the medians of their milliseconds and ratios.
+func compareRuns(ctx context.Context, desks [2]desk, pair [2]command, runs int) (first, second, ratio float64, err error) {
 	var took [2][]float64
 	var ratios []float64
 	for n := range runs {
+		if n%runsPerCopy == 0 {
+			if err := errors.Join(desks[0].replaceProgram(ctx), desks[1].replaceProgram(ctx)); err != nil {
+				return 0, 0, 0, err
+			}
+		}
 		for _, i := range rand.Perm(len(pair)) {
 			done, err := run(pair[i])
 			if err != nil {
