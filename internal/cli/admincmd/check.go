@@ -98,5 +98,9 @@ func Remedy(env *cli.Env, finding string) string {
 	if strings.HasPrefix(finding, "the subscription ") || strings.HasPrefix(finding, "subscription ") {
 		return "give the subscription other rules with tundish subscribe, or remove it with tundish delete"
 	}
+	isAboutOrder := strings.HasPrefix(finding, "jobs of the subscription ") || strings.HasPrefix(finding, "the keys recorded for the subscription ")
+	if isAboutOrder { // such a finding ends with its own repair, which loses nothing
+		return "subscribe again as described, and then run " + env.CommandLine("check")
+	}
 	return "restore a backup: " + env.CommandLine("restore", "FILE")
 }
