@@ -239,9 +239,11 @@ func TestOnlyRolesThatMayWriteAllTablesLeaveRequests(t *testing.T) {
 
 	guest := "olga_" + q.schema
 	q.expect("SELECT string_agg(privilege_type, ' ') FROM pg_class, aclexplode(relacl) WHERE oid = 'request'::regclass AND grantee = '"+guest+"'::regrole", "SELECT")
-	q.exec("ALTER TABLE request OWNER TO " + guest + "; SET ROLE " + guest) // as if it had created the table while it was a member
-	if _, err := q.conn.Exec(t.Context(), "INSERT INTO request VALUES (1, 1, 1, 1, '')"); !strings.Contains(fmt.Sprint(err), "may leave a request") {
-		t.Errorf("the guest's request: %v", err)
+	for _, grant := range []string{"GRANT INSERT ON request TO ", "ALTER TABLE request OWNER TO "} { // a former member may own it
+		q.exec("RESET ROLE; " + grant + guest + "; SET ROLE " + guest)
+		if _, err := q.conn.Exec(t.Context(), "INSERT INTO request VALUES (1, 1, 1, 1, '')"); !strings.Contains(fmt.Sprint(err), "may leave a request") {
+			t.Errorf("the request after %s: %v", grant+guest, err)
+		}
 	}
 }
 
