@@ -100,7 +100,7 @@ func Remedy(env *cli.Env, finding string) string {
 	}
 	isAboutOrder := strings.HasPrefix(finding, "jobs of the subscription ") || strings.HasPrefix(finding, "the keys recorded for the subscription ")
 	if isAboutOrder { // such a finding ends with its own repair, which loses nothing
-		return "subscribe again as described, and then run " + env.CommandLine("check")
+		return "after that repair, run " + env.CommandLine("check")
 	}
 	return "restore a backup: " + env.CommandLine("restore", "FILE")
 }

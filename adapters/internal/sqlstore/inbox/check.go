@@ -4,7 +4,7 @@ import "fmt"
 
 // Checks returns the consistency checks for the inbox's tables. Each returns one line per finding.
 func Checks() []func(Tx) ([]string, error) {
-	return []func(Tx) ([]string, error){findOrphans, findDamagedLines, FindMiscounts, findInvalidJSON, findBrokenRules}
+	return []func(Tx) ([]string, error){findOrphans, FindMiscounts, findInvalidJSON, findBrokenRules, findDamagedLines}
 }
 
 // findOrphans reports notes whose ack is missing, and expiry times whose item is missing. Foreign
