@@ -12,6 +12,7 @@ import (
 )
 
 func main() {
+	growStack(0)
 	program := wiring.Program()
 	program.BecomeNet = netprogram.Become
 	os.Exit(program.Run())
