@@ -4,7 +4,7 @@ package admincmd
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -89,32 +89,6 @@ func printFindings(env *cli.Env, findings, warnings []string) error {
 		text = "1 problem found"
 	}
 	return &domain.Error{
-		Code: domain.Corrupt, Text: text, Remedy: Remedy(env, findingToAdviseOn(findings)),
+		Code: domain.Corrupt, Text: text, Remedy: slices.Max(repairsFor(findings)).advice(env),
 	}
-}
-
-// Remedy returns what the user can do about a finding of Inbox.Check.
-func Remedy(env *cli.Env, finding string) string {
-	if strings.HasPrefix(finding, "the subscription ") || strings.HasPrefix(finding, "subscription ") {
-		return "give the subscription other rules with tundish subscribe, or remove it with tundish delete"
-	}
-	if namesItsRepair(finding) {
-		return "after that repair, run " + env.CommandLine("check")
-	}
-	return "restore a backup: " + env.CommandLine("restore", "FILE")
-}
-
-// namesItsRepair reports whether a finding is about order by key. Those end with a repair that needs no backup.
-func namesItsRepair(finding string) bool {
-	return strings.HasPrefix(finding, "jobs of the subscription ") || strings.HasPrefix(finding, "the keys recorded for the subscription ")
-}
-
-// findingToAdviseOn prefers a finding that does not say itself what to do.
-func findingToAdviseOn(findings []string) string {
-	for _, finding := range findings {
-		if !namesItsRepair(finding) {
-			return finding
-		}
-	}
-	return findings[0]
 }
