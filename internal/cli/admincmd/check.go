@@ -4,7 +4,6 @@ package admincmd
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -89,6 +88,6 @@ func printFindings(env *cli.Env, findings, warnings []string) error {
 		text = "1 problem found"
 	}
 	return &domain.Error{
-		Code: domain.Corrupt, Text: text, Remedy: slices.Max(repairsFor(findings)).advice(env),
+		Code: domain.Corrupt, Text: text, Remedy: firstRemedy(env, findings),
 	}
 }

@@ -1,56 +1,58 @@
 package admincmd
 
 import (
+	"cmp"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 )
 
-// repair is what a finding of Inbox.Check calls for. The values go from the mildest to the most drastic.
-type repair int
+// repairKind orders the repairs as the user should make them, since each can make the later ones needless.
+type repairKind int
 
 const (
-	namedInFinding repair = iota // findings about order by key say themselves what to do
-	replaceRules
+	upgradeProgram repairKind = iota
 	restoreBackup
+	replaceRules
+	checkAgain // for a finding that names its own repair, or only counts further ones
 )
 
-// Remedies returns what the user can do about each finding of Inbox.Check.
-func Remedies(env *cli.Env, findings []string) []string {
-	remedies := make([]string, len(findings))
-	for i, needed := range repairsFor(findings) {
-		remedies[i] = needed.advice(env)
-	}
-	return remedies
+// repair is what a finding of Inbox.Check calls for.
+type repair struct {
+	kind   repairKind
+	remedy string
 }
 
-// repairsFor recognizes findings by their first words, because the stores report them as plain text.
-func repairsFor(findings []string) []repair {
+// Remedy returns what the user can do about a finding of Inbox.Check.
+func Remedy(env *cli.Env, finding string) string { return repairFor(env, finding).remedy }
+
+// firstRemedy returns the remedy with which the user should begin. There must be at least one finding.
+func firstRemedy(env *cli.Env, findings []string) string {
 	repairs := make([]repair, len(findings))
 	for i, finding := range findings {
-		begins := func(words string) bool { return strings.HasPrefix(finding, words) }
-		countsMoreOfPrevious := i > 0 && begins("there are at least ")
-		switch {
-		case countsMoreOfPrevious:
-			repairs[i] = repairs[i-1]
-		case begins("jobs of the subscription "), begins("the keys recorded for the subscription "):
-			repairs[i] = namedInFinding
-		case begins("the subscription "), begins("subscription "):
-			repairs[i] = replaceRules
-		default:
-			repairs[i] = restoreBackup
-		}
+		repairs[i] = repairFor(env, finding)
 	}
-	return repairs
+	return slices.MinFunc(repairs, func(a, b repair) int { return cmp.Compare(a.kind, b.kind) }).remedy
 }
 
-func (r repair) advice(env *cli.Env) string {
-	switch r {
-	case namedInFinding:
-		return "after that repair, run " + env.CommandLine("check")
-	case replaceRules:
-		return "give the subscription other rules with tundish subscribe, or remove it with tundish delete"
+// repairFor recognizes a finding by its first words, because the stores report it as plain text.
+func repairFor(env *cli.Env, finding string) repair {
+	begins := func(words string) bool { return strings.HasPrefix(finding, words) }
+	withBadRules := regexp.MustCompile(`^(?:the )?subscription ("[^"]*")`).FindStringSubmatch(finding)
+	upgradeAdvice := ruleflags.UpgradeAdvice(finding)
+	switch {
+	case begins("there are at least "):
+		return repair{checkAgain, "repair those that are listed, and then run " + env.CommandLine("check")}
+	case begins("jobs of the subscription "), begins("the keys recorded for the subscription "):
+		return repair{checkAgain, "after that repair, run " + env.CommandLine("check")}
+	case withBadRules == nil:
+		return repair{restoreBackup, "restore a backup: " + env.CommandLine("restore", "FILE")}
+	case upgradeAdvice != "":
+		return repair{upgradeProgram, upgradeAdvice}
 	default:
-		return "restore a backup: " + env.CommandLine("restore", "FILE")
+		return repair{replaceRules, "give the subscription " + withBadRules[1] + " other rules with tundish subscribe, or remove it with tundish delete"}
 	}
 }

@@ -77,11 +77,11 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 
 func doctorDeps(env *cli.Env) doctor.Deps {
 	deps := doctor.Deps{
-		Deps:              setupDeps(env),
-		Now:               func() time.Time { return env.Clock.Now() }, // opening a server replaces the clock
-		Place:             func() (settings.Place, error) { return env.Place(false) },
-		Sandboxed:         env.ExplainSandbox,
-		RemediesForDamage: func(findings []string) []string { return admincmd.Remedies(env, findings) },
+		Deps:            setupDeps(env),
+		Now:             func() time.Time { return env.Clock.Now() }, // opening a server replaces the clock
+		Place:           func() (settings.Place, error) { return env.Place(false) },
+		Sandboxed:       env.ExplainSandbox,
+		RemedyForDamage: func(line string) string { return admincmd.Remedy(env, line) },
 	}
 	if env.Net != nil {
 		deps.AskAccount = func(ctx context.Context, server forges.Server) (string, error) {

@@ -34,8 +34,8 @@ type Deps struct {
 	// Sandboxed explains a database error. If a sandbox has caused the error, it returns a new
 	// error that says so. Otherwise it returns its argument.
 	Sandboxed func(error) error
-	// RemediesForDamage returns a remedy for each problem that [app.Inbox.Check] has reported.
-	RemediesForDamage func(findings []string) []string
+	// RemedyForDamage returns the remedy for one problem that [app.Inbox.Check] has reported.
+	RemedyForDamage func(line string) string
 	// AskAccount is as in [builds.AskAccount]. It is nil if tundish-net is missing.
 	AskAccount func(context.Context, forges.Server) (string, error)
 }

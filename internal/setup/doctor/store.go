@@ -40,8 +40,8 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 		d.addStoreError(err)
 		return false
 	}
-	for i, remedy := range d.deps.RemediesForDamage(found) {
-		d.bad("database", found[i], remedy)
+	for _, line := range found {
+		d.bad("database", line, d.deps.RemedyForDamage(line))
 	}
 	if len(found) == 0 {
 		d.good("database", address.Label(path)+" is sound")
