@@ -11,14 +11,16 @@ const (
 	// longCall is the time from which so many writers wait that sharing pays on any disk.
 	longCall = 20 * time.Millisecond
 
-	// A History stays between zero and twice this, which limits how long it takes to follow a change.
+	// A History stays between zero and allQuick, which limits how long it takes to follow a change.
 	turningPoint = 16
+	allQuick     = 2 * turningPoint
 )
 
-// Call is what the server has measured of one write.
+// Call is what was measured of one write.
 type Call struct {
-	Total  time.Duration // including the wait for the lock
-	Commit time.Duration // zero if the call has synced nothing itself, or could not measure that
+	RoundTrip time.Duration // on the client, so it includes the other two
+	Total     time.Duration // on the server, including the wait for the lock
+	Commit    time.Duration // zero if the call has synced nothing itself, or has not timed that
 }
 
 // History counts how many more of a writer's recent calls were quick than slow. Unlike an average, it is not swayed
@@ -27,14 +29,19 @@ type History int32
 
 // After returns the history after one more call.
 func (h History) After(call Call) History {
+	mayHideSlowCommit := !h.TimesCommits() && call.RoundTrip >= slowCommit
 	switch {
-	case call.Total >= longCall || call.Commit >= slowCommit:
+	case call.Total >= longCall || call.Commit >= slowCommit || mayHideSlowCommit:
 		return max(h-1, 0)
 	case call.Commit > 0:
-		return min(h+1, 2*turningPoint)
+		return min(h+1, allQuick)
 	}
 	return h
 }
 
 // Shares reports whether the writer's next call takes part in shared commits.
 func (h History) Shares() bool { return h <= turningPoint }
+
+// TimesCommits reports whether the server should time the writer's next commit. That costs about a twentieth of a
+// quick call, and is needless while whole round trips take less time than a slow commit.
+func (h History) TimesCommits() bool { return h < allQuick }

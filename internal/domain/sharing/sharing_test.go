@@ -51,3 +51,26 @@ func TestRecentCallsDecideAfterAnyHistory(t *testing.T) {
 		}
 	}
 }
+
+// Rules: PG-6.22
+func TestTimesCommits(t *testing.T) {
+	quick := after(0, 32, ms, ms)
+	doubtful := quick.After(sharing.Call{RoundTrip: 2 * ms, Total: ms})
+	for _, c := range []struct {
+		name    string
+		history sharing.History
+		want    bool
+	}{
+		{"a new writer", 0, true},
+		{"a writer that has just stopped sharing", after(0, 17, ms, ms), true},
+		{"many quick commits", quick, false},
+		{"then a quick round trip", quick.After(sharing.Call{RoundTrip: ms, Total: ms}), false},
+		{"then a slow round trip", doubtful, true},
+		{"and a call that commits nothing", doubtful.After(sharing.Call{RoundTrip: ms, Total: ms}), true},
+		{"and a quick commit far away", doubtful.After(sharing.Call{RoundTrip: 50 * ms, Total: ms, Commit: ms}), false},
+	} {
+		if got := c.history.TimesCommits(); got != c.want {
+			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
