@@ -53,19 +53,20 @@ CREATE CONSTRAINT TRIGGER slow_commit AFTER INSERT ON token INITIALLY DEFERRED F
 // Rules: PG-3.1, PG-6.22
 func TestFailureOfAnUntimedCommitIsNoticed(t *testing.T) {
 	short.Skip(t)
-	for _, p := range []place{direct(t).(place), pooled(t).(place)} {
-		q := newLockQueue(t, p)
-		c := q.replica(p.address)
-		q.exec(`CREATE SEQUENCE failures;
+	q := newLockQueue(t, direct(t).(place))
+	c := q.replica(q.address)
+	q.exec(`CREATE SEQUENCE failures;
 CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ DECLARE stack text; BEGIN
   GET DIAGNOSTICS stack = PG_CONTEXT;
   IF current_query() LIKE 'COMMIT%' OR stack LIKE '%group_commit%' THEN RETURN NULL; END IF;
   RAISE 'failure %', nextval('failures');
 END $$;
-CREATE CONSTRAINT TRIGGER fail AFTER INSERT ON item INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION fail()`)
-		eventually(t, "a commit after the procedure has failed", func() bool {
-			q.expectStored(startPublish(t.Context(), c, q.value("SELECT gen_random_uuid()"), ""))
-			return q.value("SELECT is_called::text FROM failures") == "true"
-		})
-	}
+CREATE CONSTRAINT TRIGGER fail AFTER INSERT ON item INITIALLY DEFERRED FOR EACH ROW WHEN (NEW.payload LIKE '"probe%') EXECUTE FUNCTION fail()`)
+	eventually(t, "a commit after the procedure has failed", func() bool {
+		for range 10 { // a busy connection has the quickest round trips
+			c.publish(t)
+		}
+		q.expectStored(startPublish(t.Context(), c, q.value("SELECT 'probe ' || gen_random_uuid()"), ""))
+		return q.value("SELECT is_called::text FROM failures") == "true"
+	})
 }

@@ -29,14 +29,17 @@ type History int32
 
 // After returns the history after one more call.
 func (h History) After(call Call) History {
-	mayHideSlowCommit := !h.TimesCommits() && call.RoundTrip >= slowCommit
+	highest := History(allQuick)
+	if mayHideSlowCommit := call.RoundTrip >= slowCommit; mayHideSlowCommit {
+		highest--
+	}
 	switch {
-	case call.Total >= longCall || call.Commit >= slowCommit || mayHideSlowCommit:
+	case call.Total >= longCall || call.Commit >= slowCommit:
 		return max(h-1, 0)
 	case call.Commit > 0:
-		return min(h+1, allQuick)
+		return min(h+1, highest)
 	}
-	return h
+	return min(h, highest)
 }
 
 // Shares reports whether the writer's next call takes part in shared commits.

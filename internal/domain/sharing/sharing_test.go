@@ -67,7 +67,8 @@ func TestTimesCommits(t *testing.T) {
 		{"then a quick round trip", quick.After(sharing.Call{RoundTrip: ms, Total: ms}), false},
 		{"then a slow round trip", doubtful, true},
 		{"and a call that commits nothing", doubtful.After(sharing.Call{RoundTrip: ms, Total: ms}), true},
-		{"and a quick commit far away", doubtful.After(sharing.Call{RoundTrip: 50 * ms, Total: ms, Commit: ms}), false},
+		{"and a quick commit far away", doubtful.After(sharing.Call{RoundTrip: 50 * ms, Total: ms, Commit: ms}), true},
+		{"and a quick commit nearby", doubtful.After(sharing.Call{RoundTrip: ms, Total: ms, Commit: ms}), false},
 	} {
 		if got := c.history.TimesCommits(); got != c.want {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
