@@ -169,6 +169,7 @@ func TestOptimisticTurnSkipsNoRule(t *testing.T) {
 		"a last lease has ended":     {"INSERT INTO lease VALUES ('s', 2, 'other', 1, 2, 10, false)", "parked FROM lease WHERE item = 2"},
 		"a clock was wrong":          {"INSERT INTO lease VALUES ('s', 2, 'other', 5000, 6000, 1, false)", second},
 		"a count is unreported":      {"UPDATE binding SET dropped = 1", "dropped = 0 FROM binding"},
+		"the job was shown":          {"INSERT INTO shown VALUES ('s', 'other', 1), ('t', 'other', 1)", "array_agg(subscription) = '{t}' FROM shown"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := direct(t).(place)
