@@ -50,6 +50,7 @@ CREATE CONSTRAINT TRIGGER slow_commit AFTER INSERT ON token INITIALLY DEFERRED F
 }
 
 // A commit that is not timed follows the procedure's answer, which therefore proves nothing by itself.
+// The test uses no pooler, through which a busy machine may never make a round trip in under 2 ms.
 // Rules: PG-3.1, PG-6.22
 func TestFailureOfAnUntimedCommitIsNoticed(t *testing.T) {
 	short.Skip(t)
