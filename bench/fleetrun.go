@@ -40,6 +40,9 @@ func (r *fleetRun) warmUp() time.Duration {
 	if r.isMixed() { // each has several subscriptions and connections
 		forEach *= 6
 	}
+	if strings.Contains(r.words, "tx") { // these publishes need no lock, so a backlog grows while the workers start
+		forEach *= 2
+	}
 	warmUp := cmp.Or(r.options.warmUp, time.Second+time.Duration(r.replicas)*forEach)
 	if r.isRiver { // its replicas share no lock, so they start together
 		return warmUp / 2
@@ -59,7 +62,7 @@ func (r *fleetRun) length() time.Duration {
 
 // fleetFigures are the results of a run.
 type fleetFigures struct {
-	rate        float64 // handled jobs a second
+	rate        float64 // jobs a second
 	tripsPerJob float64
 	lockedTrips float64 // for each job that was published after the warm-up: round trips inside a write transaction
 	publishTime float64 // the median milliseconds of those publishes
@@ -181,16 +184,28 @@ func (r *fleetRun) await(ctx context.Context, holds func(fleetLog) bool) error {
 	return ctx.Err()
 }
 
-// rate leaves out the warm-up. For a full queue, it also leaves out the end.
+// rate returns the jobs a second after the warm-up. For a full queue, it leaves out the start and the end.
+//
+// Workers that catch up on the warm-up's backlog handle more jobs than are published meanwhile. They cannot keep
+// that up, so the lower of the two rates counts. Otherwise, a program would gain by starting slowly.
 func (r *fleetRun) rate(log fleetLog, began time.Time) float64 {
-	times := slices.Sorted(maps.Values(log.handled))
-	from, to := began.Add(r.warmUp()).UnixMicro(), began.Add(r.length()).UnixMicro()
 	if !r.publishes() {
-		from, to = times[len(times)/5], times[len(times)*19/20]
+		times := slices.Sorted(maps.Values(log.handled))
+		return rateBetween(log.handled, times[len(times)/5], times[len(times)*19/20])
 	}
-	first, _ := slices.BinarySearch(times, from)
-	last, _ := slices.BinarySearch(times, to)
-	return float64(last-first) / float64(to-from) * 1e6
+	from, to := began.Add(r.warmUp()).UnixMicro(), began.Add(r.length()).UnixMicro()
+	return min(rateBetween(log.published, from, to), rateBetween(log.handled, from, to))
+}
+
+// rateBetween returns the events a second between two times. All times are in Unix microseconds.
+func rateBetween(events map[string]int64, from, to int64) float64 {
+	var count float64
+	for _, at := range events {
+		if from <= at && at < to {
+			count++
+		}
+	}
+	return count * 1e6 / float64(to-from)
 }
 
 // fleetLog sums up the events of a run.
