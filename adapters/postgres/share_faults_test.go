@@ -26,7 +26,11 @@ func ownServer(t *testing.T, config ...string) place {
 
 // Rules: PG-3.1, PG-6.17
 func TestEachCallerOfASharedCommitFindsItsOwnIDAfterALostAnswer(t *testing.T) {
-	q := newLockQueue(t, direct(t).(place))
+	testLostAnswers(t, direct(t).(place))
+}
+
+func testLostAnswers(t *testing.T, p place) {
+	q := newLockQueue(t, p)
 	proxy := q.server.Proxy(t)
 	address := proxy.Address(q.schema)
 	replicas := []client{q.replica(address), q.replica(address), q.replica(address)}
@@ -109,7 +113,11 @@ func TestTimeoutWhileARequestIsServedAwaitsThatCommit(t *testing.T) {
 func TestSharedCommitWithoutItsStandby(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
-	q := newLockQueue(t, ownServer(t, "synchronous_commit=off", "client_min_messages=error", "default_transaction_isolation=serializable"))
+	testMissingStandby(t, ownServer(t, "synchronous_commit=off", "client_min_messages=error", "default_transaction_isolation=serializable"))
+}
+
+func testMissingStandby(t *testing.T, p place) {
+	q := newLockQueue(t, p)
 	a, b, c := q.replica(q.address), q.replica(q.address), q.replica(q.address)
 	const waiting = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
 	requireStandby(t, q.server)
@@ -172,7 +180,11 @@ func (w pausedWriter) Write(data []byte) (int, error) {
 // Neither the caller that commits nor one that it serves gets to read its answer.
 // Rules: PG-4.1, PG-6.17
 func TestFrozenCallersOfASharedCommitHoldUpNobody(t *testing.T) {
-	q := newLockQueue(t, direct(t).(place))
+	testFrozenCallers(t, direct(t).(place))
+}
+
+func testFrozenCallers(t *testing.T, p place) {
+	q := newLockQueue(t, p)
 	var frozen sync.Mutex
 	socket := filepath.Join(socketFolder(t, q.server), ".s.PGSQL.5432")
 	freezing := func() client {

@@ -25,3 +25,17 @@ func TestStatementTimeoutDoesNotEndTheWaitForTheStandby(t *testing.T) {
 	configure(t, q.server, "synchronous_standby_names", "")
 	q.expectStored(holder, served)
 }
+
+// With a statement timeout, the server always commits after the procedure has answered. It does the same for
+// a client with quick round trips, but a test on a busy machine cannot count on those.
+// Rules: PG-3.1, PG-3.4, PG-4.1, PG-6.17
+func TestCommitAfterTheProcedureWithstandsFaults(t *testing.T) {
+	short.Skip(t)
+	for fault, test := range map[string]func(*testing.T, place){
+		"lost answers":    testLostAnswers,
+		"frozen callers":  testFrozenCallers,
+		"missing standby": testMissingStandby,
+	} {
+		t.Run(fault, func(t *testing.T) { test(t, ownServer(t, "statement_timeout=1min")) })
+	}
+}
