@@ -66,7 +66,7 @@ type fleetFigures struct {
 	tripsPerJob float64
 	lockedTrips float64 // for each job that was published after the warm-up: round trips inside a write transaction
 	publishTime float64 // the median milliseconds of those publishes
-	delay       float64 // the median milliseconds from the end of a publish to its handler
+	delay       float64 // the median milliseconds from the end of such a publish to its handler
 }
 
 // run fails if a job is lost or handled twice.
@@ -111,14 +111,15 @@ func (r *fleetRun) run(ctx context.Context, dir, server string) (got fleetFigure
 	}
 	var delays, publishTimes []float64
 	for job, published := range log.published {
-		delays = append(delays, float64(log.handled[job]-published)/1000)
 		if begun := log.begun[job]; begun > began.Add(r.warmUp()).UnixMicro() {
 			publishTimes = append(publishTimes, float64(published-begun)/1000)
+			delays = append(delays, float64(log.handled[job]-published)/1000)
 		}
 	}
-	got = fleetFigures{rate: r.rate(log, began), tripsPerJob: float64(proxy.trips.Load()) / float64(len(log.handled)), delay: median(delays)}
+	got = fleetFigures{rate: r.rate(log, began), tripsPerJob: float64(proxy.trips.Load()) / float64(len(log.handled))}
 	if len(publishTimes) > 0 {
 		got.lockedTrips, got.publishTime = float64(proxy.locked.Load())/float64(len(publishTimes)), median(publishTimes)
+		got.delay = median(delays)
 	}
 	return got, nil
 }
