@@ -108,12 +108,16 @@ func TestTimeoutWhileARequestIsServedAwaitsThatCommit(t *testing.T) {
 	q.expect(askedTokens, false)
 }
 
-// The server's defaults neither sync nor warn, and each transaction of the procedure must override them.
+// serverWithAdverseDefaults neither syncs nor warns, so each transaction of the procedure must override that.
+func serverWithAdverseDefaults(t *testing.T, config ...string) place {
+	return ownServer(t, append(config, "synchronous_commit=off", "client_min_messages=error", "default_transaction_isolation=serializable")...)
+}
+
 // Rules: PG-3.4, PG-6.17
 func TestSharedCommitWithoutItsStandby(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
-	testMissingStandby(t, ownServer(t, "synchronous_commit=off", "client_min_messages=error", "default_transaction_isolation=serializable"))
+	testMissingStandby(t, serverWithAdverseDefaults(t))
 }
 
 func testMissingStandby(t *testing.T, p place) {

@@ -36,6 +36,6 @@ func TestCommitAfterTheProcedureWithstandsFaults(t *testing.T) {
 		"frozen callers":  testFrozenCallers,
 		"missing standby": testMissingStandby,
 	} {
-		t.Run(fault, func(t *testing.T) { test(t, ownServer(t, "statement_timeout=1min")) })
+		t.Run(fault, func(t *testing.T) { test(t, serverWithAdverseDefaults(t, "statement_timeout=1min")) })
 	}
 }
