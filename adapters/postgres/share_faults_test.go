@@ -108,7 +108,7 @@ func TestTimeoutWhileARequestIsServedAwaitsThatCommit(t *testing.T) {
 	q.expect(askedTokens, false)
 }
 
-// serverWithAdverseDefaults neither syncs nor warns, so each transaction of the procedure must override that.
+// serverWithAdverseDefaults neither syncs nor warns, and is serializable. Each transaction of the procedure must override that.
 func serverWithAdverseDefaults(t *testing.T, config ...string) place {
 	return ownServer(t, append(config, "synchronous_commit=off", "client_min_messages=error", "default_transaction_isolation=serializable")...)
 }
