@@ -6,6 +6,8 @@ import (
 	"bufio"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -35,11 +37,24 @@ func TestWatchStartsTheNotifierOnlyOutsideAnAgent(t *testing.T) {
 
 		sessions := session.Open(s.dir, filepath.Join(s.dir, "t.db"), false)
 		files := sessions.Records.NotifierFiles()
-		if !holdsWithinAMinute(func() bool { return !files.Log.Read().IsStarted && !sessions.Notifier().Runs() }) {
+		// Each round may start a notifier, and the files do not show one that starts while another ends.
+		haveEnded := func() bool {
+			return !files.Log.Read().IsStarted && !sessions.Notifier().Runs() && !anyProcessMentions(s.dir)
+		}
+		if !holdsWithinAMinute(haveEnded) {
 			t.Fatal("the notifier does not end")
 		}
 		if _, err := os.Stat(files.Lock); (err == nil) != want {
 			t.Errorf("with %s, a notifier has run: %t", marker, err == nil)
 		}
 	}
+}
+
+// anyProcessMentions reports whether a process has the text in its arguments. It finds none on a system without /proc.
+func anyProcessMentions(text string) bool {
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	return slices.ContainsFunc(files, func(file string) bool {
+		arguments, _ := os.ReadFile(file) // the process may have ended
+		return strings.Contains(string(arguments), text)
+	})
 }
