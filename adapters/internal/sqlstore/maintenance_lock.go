@@ -23,7 +23,7 @@ func (s *Store) beginMaintenance() (end func()) {
 	return func() {
 		s.inMaintenance.Store(false)
 		if file != nil {
-			_ = file.Close()
+			platform.UnlockWork(file)
 		}
 	}
 }
@@ -35,7 +35,7 @@ func (s *Store) beginLongRead() (end func()) {
 	file := platform.LockWork(s.path+"-wal", platform.LongRead)
 	return func() {
 		if file != nil {
-			_ = file.Close()
+			platform.UnlockWork(file)
 		}
 	}
 }

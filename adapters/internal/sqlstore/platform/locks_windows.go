@@ -14,7 +14,7 @@ const processIDs = 1 << 32
 
 func firstByte(work Work) uint64 { return uint64(Maintenance + (work-Maintenance)*processIDs) }
 
-// LockWork announces work by locking a byte of the log file, until the returned file is closed. It
+// LockWork announces work by locking a byte of the log file, until a call of [UnlockWork]. It
 // returns nil on failure.
 func LockWork(log string, work Work) *os.File {
 	file, err := os.Open(log)
@@ -30,6 +30,9 @@ func LockWork(log string, work Work) *os.File {
 	_ = file.Close()
 	return nil
 }
+
+// UnlockWork ends the announcement for which [LockWork] has returned file, and closes the file.
+func UnlockWork(file *os.File) { _ = file.Close() }
 
 // WorkLocked reports whether any process, including this one, has announced the work with LockWork.
 func WorkLocked(log string, work Work) bool {

@@ -10,5 +10,8 @@ import "os"
 // LockWork returns nil, because work is not announced on this system.
 func LockWork(string, Work) *os.File { return nil }
 
+// UnlockWork does nothing, because work is not announced on this system.
+func UnlockWork(*os.File) {}
+
 // WorkLocked returns false, because work is not announced on this system.
 func WorkLocked(string, Work) bool { return false }

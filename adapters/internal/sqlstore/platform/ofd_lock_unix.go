@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// LockWork announces work by locking a byte of the log file, until the returned file is closed. It
+// LockWork announces work by locking a byte of the log file, until a call of [UnlockWork]. It
 // returns nil on failure. It uses an open file description lock, because a POSIX lock would be
 // released when any other descriptor of the file is closed.
 func LockWork(log string, work Work) *os.File {
@@ -23,6 +23,14 @@ func LockWork(log string, work Work) *os.File {
 		return nil
 	}
 	return file
+}
+
+// UnlockWork ends the announcement for which [LockWork] has returned file, and closes the file.
+// Closing alone would keep the lock while a child process that is starting has a copy of the descriptor.
+func UnlockWork(file *os.File) {
+	command, _ := ofdCommands()
+	_ = syscall.FcntlFlock(file.Fd(), command, &syscall.Flock_t{Type: syscall.F_UNLCK})
+	_ = file.Close()
 }
 
 // WorkLocked reports whether any process, including this one, has announced the work with LockWork.
