@@ -168,6 +168,8 @@ func limited(s *site, shell, limit, line string, user int) *exec.Cmd {
 	cmd := exec.CommandContext(s.t.Context(), "/bin/sh", "-c",
 		fmt.Sprintf(`{ ulimit %s || ulimit %s; } 2>/dev/null; exec "$@"`, limit, processes), "sh", shell, "-c", line)
 	cmd.Env, cmd.Dir = s.env, "/"
+	// This closes the descriptors 3 to 9, which would count against the limit. A program such as time -o leaves one open.
+	cmd.ExtraFiles = make([]*os.File, 7)
 	if os.Getuid() == 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(user), Gid: uint32(user)}}
 	}
