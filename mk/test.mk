@@ -17,11 +17,14 @@ skip-log:
 	@CGO_ENABLED=0 GOGC=400 $(GO) build -o $(SKIPS) ./internal/test/skips
 	@: >$(SKIPPED)
 
-# The tests expect programs that are not stamped with a commit. go list compiles the packages of both
-# at once, so that no core waits for SQLite. With less garbage collection, that takes a tenth less.
+# These tests import no patched module, so go test finds them in the cache after check-build.
+COMPILED_EARLY := ./domain/... ./internal/domain/... ./internal/setup/...
+
+# The tests expect programs that are not stamped with a commit. SQLite keeps one core busy for a minute, so go list
+# compiles the programs' other packages and some tests meanwhile. With less garbage collection, that takes a tenth less.
 check-build: $(PATCHED)
 	@echo "building the programs (the first run compiles SQLite, which takes a minute or two)"
-	@CGO_ENABLED=$(CGO) GOGC=400 $(GO) list -modfile $(PATCHED) -export ./cmd/... >/dev/null
+	@CGO_ENABLED=$(CGO) GOGC=400 $(GO) list -modfile $(PATCHED) -export -test ./cmd/tundish-net $(COMPILED_EARLY) >/dev/null
 	@GOGC=400 $(MAKE) --no-print-directory COMMIT= build
 
 check-builds: check-build
