@@ -39,8 +39,8 @@ quick: ## test only the pure packages, app, service and the plans of init, in un
 	$(TEST) -short ./domain/... ./internal/domain/... ./app/... ./internal/service/... ./internal/setup
 
 # The Go tests take longest. The other parts run beside them, one after the other.
-test: check-format check-build skip-log ## check the format, and run go test -short and pytest on this machine's build
-	@$(MAKE) --no-print-directory -j2 check-tests check-python
+test: check-format check-build skip-log ## check the format, and run the short tests of Go and Python on this machine's build
+	@$(MAKE) --no-print-directory -j2 check-tests check-python SHORT=-short
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "Left to make test-all: the long tests, the other build, the race detector, and vet"
 	@echo "make test: passed"
@@ -49,7 +49,7 @@ test: check-format check-build skip-log ## check the format, and run go test -sh
 test-all: check-format check-vet check-builds skip-log ## run every test on both builds, with the race detector, and vet for all systems
 	@status=0; \
 	$(MAKE) --no-print-directory check-fleet-test || status=1; \
-	$(MAKE) --no-print-directory -j2 check-other-tests check-python check-modules check-vet-wasm check-systems || status=1; \
+	$(MAKE) --no-print-directory -j2 check-other-tests check-python check-modules check-vet-wasm check-systems SHORT= || status=1; \
 	$(MAKE) --no-print-directory check-postgres-race && exit $$status
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"

@@ -128,8 +128,12 @@ VENV   := $(BIN)/python
 PYTHON ?= python3
 PIP    := $(VENV)/bin/python -m pip install --quiet --disable-pip-version-check
 
-$(VENV)/installed: tools/requirements.txt
+$(VENV)/installed-short: tools/requirements-short.txt
 	$(PYTHON) -m venv --clear $(VENV)
+	$(PIP) -r $<
+	@touch $@
+
+$(VENV)/installed: tools/requirements.txt $(VENV)/installed-short
 	$(PIP) -r $<
 	@touch $@
 
@@ -138,13 +142,14 @@ PYTEST = TUNDISH_CLIENT_ONLY=1 $(PIP) --no-index --no-build-isolation --force-re
 	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(SKIPS) record $(SKIPPED) \
 	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
 
+# With SHORT=-short, this leaves out the long tests, and does not install their packages or the linters.
 check-python:
 	@if ! $(PYTHON) -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then \
 		$(LEFT_OUT) "no Python 3.10 or newer with venv: pytest did not run"; \
-	elif ! $(MAKE) --no-print-directory $(VENV)/installed; then \
-		$(LEFT_OUT) "pip could not install tools/requirements.txt: pytest did not run"; \
+	elif ! $(MAKE) --no-print-directory $(VENV)/installed$(SHORT); then \
+		$(LEFT_OUT) "pip could not install tools/requirements$(SHORT).txt: pytest did not run"; \
 	else \
-		$(PYTEST); \
+		$(PYTEST) $(if $(SHORT),-m 'not long'); \
 	fi
 
 python: build skip-log ## test only the Python package, in a fresh environment of PYTHON (python3)

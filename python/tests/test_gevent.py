@@ -7,7 +7,10 @@ import pathlib
 import subprocess
 import sys
 
+import pytest
 from conftest import Command, payloads
+
+pytestmark = pytest.mark.long  # gevent takes several seconds to install
 
 PATCH = "import gevent.monkey; gevent.monkey.patch_all(ssl=False)\n"
 OPEN = "import os, signal, sys, tundish; box = tundish.open(sys.argv[1], name='w')\n"

@@ -83,6 +83,7 @@ def test_workers_of_the_guide(home: pathlib.Path) -> None:
 
 
 # Rules: PY-7.8
+@pytest.mark.long
 def test_fastapi_worker_finishes_its_job_after_sigterm(home: pathlib.Path) -> None:
     (program,) = (block for block in blocks("docs/guides/how-to-python.md", "py") if "FastAPI" in block)
     (home / "service.py").write_text(program)
