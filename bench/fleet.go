@@ -140,6 +140,11 @@ func unpackCommit(ctx context.Context, commit, folder, benchmark string) error {
 // fleetRounds has the results of one program in a row. It is empty if the row leaves that program out.
 type fleetRounds []fleetFigures
 
+// withPublishes leaves out the rounds that timed no publish, such as those that only drain a queue.
+func (rounds fleetRounds) withPublishes() fleetRounds {
+	return slices.DeleteFunc(slices.Clone(rounds), func(round fleetFigures) bool { return round.publishTime == 0 })
+}
+
 // cell formats the median of a figure.
 func (rounds fleetRounds) cell(format string, figure func(round int) float64) string {
 	if len(rounds) == 0 {
@@ -211,11 +216,13 @@ func fleetCells(results [replicaKinds]fleetRounds) (cells []string) {
 		}
 	}
 	for _, rounds := range results {
-		cells = append(cells, rounds.cell("%.1f", func(i int) float64 { return rounds[i].publishTime }))
+		timed := rounds.withPublishes()
+		cells = append(cells, timed.cell("%.1f", func(i int) float64 { return timed[i].publishTime }))
 	}
+	timed := ours.withPublishes()
 	return append(cells,
 		ours.cell("%.1f", func(i int) float64 { return ours[i].tripsPerJob }),
-		ours.cell("%.2f", func(i int) float64 { return ours[i].lockedTrips }),
-		ours.cell("%.0f", func(i int) float64 { return ours[i].delay }),
+		timed.cell("%.2f", func(i int) float64 { return timed[i].lockedTrips }),
+		timed.cell("%.0f", func(i int) float64 { return timed[i].delay }),
 	)
 }
