@@ -11,10 +11,11 @@ import (
 	"github.com/tundish-go/tundish/internal/private"
 )
 
-// Directory has the names of an inbox. It costs the same however many items there are.
+// Directory lists an inbox's queues, subscriptions and bindings.
+// Reading it costs the same however many items there are.
 type Directory struct{ private.Directory }
 
-// ReadDirectory returns the names of an inbox.
+// ReadDirectory returns an inbox's queues, subscriptions and bindings.
 func ReadDirectory(ctx context.Context, in *app.Inbox) (Directory, error) {
 	all, err := private.InboxOf(in).Directory(ctx)
 	return Directory{all}, err

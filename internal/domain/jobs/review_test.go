@@ -198,13 +198,13 @@ func TestThreeFailedFirstAttemptsInARowBarAnAgent(t *testing.T) {
 		"an ack in the same tool call": {[]step{nacksAndAnAck}, false},
 		"an ack of the same batch":     {[]step{nacksBeforeAnAck}, false},
 		"later attempts":               {[]step{nack, nack, retry, retry, retry}, false},
-		"those end no row":             {[]step{nack, nack, retry, nack}, true},
+		"those do not reset the count": {[]step{nack, nack, retry, nack}, true},
 		"usage limits":                 {[]step{limit, limit, limit}, false},
 		"purged jobs":                  {[]step{purge, purge, purge}, false},
 		"three jobs lost together":     {[]step{nack, lossOfThree}, false},
 		"which count once":             {[]step{nack, nack, lossOfThree}, true},
 		"the user writes":              {[]step{nack, nack, nack, Worker.AfterUser}, false},
-		"and the row begins again":     {[]step{nack, nack, nack, Worker.AfterUser, nack, nack}, false},
+		"which resets the count":       {[]step{nack, nack, nack, Worker.AfterUser, nack, nack}, false},
 		"other mail lifts nothing":     {[]step{nack, nack, nack, Worker.AfterSequel}, true},
 	} {
 		var worker Worker
