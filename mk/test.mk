@@ -142,7 +142,7 @@ PYTEST = TUNDISH_CLIENT_ONLY=1 $(PIP) --no-index --no-build-isolation --force-re
 	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(SKIPS) record $(SKIPPED) \
 	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
 
-# With SHORT=-short, this leaves out the long tests, and does not install their packages or the linters.
+# With SHORT=-short, this leaves out the long tests, and does not install their packages.
 check-python:
 	@if ! $(PYTHON) -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then \
 		$(LEFT_OUT) "no Python 3.10 or newer with venv: pytest did not run"; \
@@ -152,9 +152,12 @@ check-python:
 		$(PYTEST) $(if $(SHORT),-m 'not long'); \
 	fi
 
+# The short tests run first, to show that they need none of the long tests' packages.
 python: build skip-log ## test only the Python package, in a fresh environment of PYTHON (python3)
-	@$(MAKE) --no-print-directory --always-make $(VENV)/installed
-	$(PYTEST)
+	@$(MAKE) --no-print-directory --always-make $(VENV)/installed-short
+	$(PYTEST) -m 'not long'
+	@$(MAKE) --no-print-directory $(VENV)/installed
+	$(PYTEST) -m long
 
 test-root: SKIPPED := $(SKIPPED)-root
 test-root: skip-log ## as root: run the tests that the last make test or test-all skipped for lack of root
