@@ -18,7 +18,8 @@ skip-log:
 	@: >$(SKIPPED)
 
 # These tests import no patched module, so go test finds them in the cache after check-build.
-COMPILED_EARLY := ./domain/... ./internal/domain/... ./internal/setup/...
+COMPILED_EARLY := ./domain/... ./internal/domain/... ./internal/setup/... ./internal/lib/... \
+	./internal/test/archtest ./internal/test/interop
 
 # The tests expect programs that are not stamped with a commit. SQLite keeps one core busy for a minute, so go list
 # compiles the programs' other packages and some tests meanwhile. With less garbage collection, that takes a tenth less.
