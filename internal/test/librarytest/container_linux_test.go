@@ -15,7 +15,8 @@ import (
 func TestDockerDesktopFolderNeedsContainerOnly(t *testing.T) {
 	const inside = "TUNDISH_TEST_IN_CONTAINER"
 	if os.Getenv(inside) == "" {
-		play := []string{"-f", "-qq", "-o", os.DevNull, "-e", "trace=statfs", "-e", "inject=statfs:poke_exit=@arg2=636a656a00000000"}
+		// With -D, the exit code is the test's own. strace itself sometimes fails when the traced threads end.
+		play := []string{"-D", "-f", "-qq", "-o", os.DevNull, "-e", "trace=statfs", "-e", "inject=statfs:poke_exit=@arg2=636a656a00000000"}
 		if exec.Command("strace", append(play, "true")...).Run() != nil {
 			t.Skip("strace cannot run here: no file system can be played")
 		}
