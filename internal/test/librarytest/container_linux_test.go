@@ -15,12 +15,12 @@ import (
 func TestDockerDesktopFolderNeedsContainerOnly(t *testing.T) {
 	const inside = "TUNDISH_TEST_IN_CONTAINER"
 	if os.Getenv(inside) == "" {
-		// With -D, the exit code is the test's own. strace itself sometimes fails when the traced threads end.
-		play := []string{"-D", "-f", "-qq", "-o", os.DevNull, "-e", "trace=statfs", "-e", "inject=statfs:poke_exit=@arg2=636a656a00000000"}
+		play := []string{"-f", "-qq", "-o", os.DevNull, "-e", "trace=statfs", "-e", "inject=statfs:poke_exit=@arg2=636a656a00000000"}
 		if exec.Command("strace", append(play, "true")...).Run() != nil {
 			t.Skip("strace cannot run here: no file system can be played")
 		}
-		again := exec.Command("strace", append(play, must(os.Executable()), "-test.run=^"+t.Name()+"$")...)
+		// With -D, the exit code is the test's own. strace itself sometimes fails when the traced threads end.
+		again := exec.Command("strace", append(play, "-D", must(os.Executable()), "-test.run=^"+t.Name()+"$")...)
 		again.Env = append(os.Environ(), inside+"=1")
 		if out, err := again.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
