@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

@@ -17,9 +17,9 @@ import (
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
-	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 

@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"time"
 
-	events "github.com/tundish-go/tundish/internal/domain/history"
-	"github.com/tundish-go/tundish/internal/session"
+	events "github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 )
 
 // eventGap is the time between two events of a history, so that twelve hours have 360 of them.

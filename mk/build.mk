@@ -30,10 +30,10 @@ BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)
 # tundish version prints the commit, which is the same in every clone. With changed files, or
 # without git, it prints the program's checksum.
 COMMIT = $(shell [ -e .git ] && git diff --quiet HEAD 2>/dev/null && git rev-parse HEAD | cut -c 1-12)
-STAMP  = -X github.com/tundish-go/tundish/internal/cli/admincmd.commit=$(COMMIT) $(STAMP_TIME)
+STAMP  = -X github.com/tundish-go/tundish/cmd/internal/cli/admincmd.commit=$(COMMIT) $(STAMP_TIME)
 
 # By the time of its commit, a program knows whether it is newer than the poller that runs.
-STAMP_TIME = -X github.com/tundish-go/tundish/internal/session/singleton.committed=$(shell [ -e .git ] && git log -1 --no-show-signature --format=%ct 2>/dev/null)
+STAMP_TIME = -X github.com/tundish-go/tundish/cmd/internal/session/singleton.committed=$(shell [ -e .git ] && git log -1 --no-show-signature --format=%ct 2>/dev/null)
 
 # Uses copies of gojq and goldmark with the patches in patches/ (decision 14).
 PATCHED := $(BIN)/patched/go.mod

@@ -12,7 +12,7 @@ check-modules:
 
 # With -trimpath, Go's cache sends vet to the C code of the folder that compiled it first, which may be
 # gone. A flag without effect gives each folder its own copy of the two packages with C code.
-HERE := $(foreach package,adapters/sqlite_cgo internal/wiring,-gcflags=./$(package)=-I=$$(pwd | cksum | tr -d ' '))
+HERE := $(foreach package,adapters/sqlite_cgo cmd/internal/wiring,-gcflags=./$(package)=-I=$$(pwd | cksum | tr -d ' '))
 
 # Most packages are compiled here first.
 check-vet: export GOGC = 400

@@ -15,7 +15,7 @@ $(PEERS)/opencode2/node_modules:
 
 # With CI=true, the test fails without Chromium, where it would skip itself and pass.
 axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
-	CI=true AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestPagesFitAPhoneAndAreAccessible ./internal/web
+	CI=true AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestPagesFitAPhoneAndAreAccessible ./cmd/internal/web
 
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1
@@ -43,9 +43,9 @@ github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
 github: $(OPENAPI) $(filter $(CLIENTS)/%,$(GH)) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and compare them with gh
 	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; set GH to the path of GitHub's gh, or leave it unset"; exit 1; }
 	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
-	TUNDISH_GH="$(GH)" $(TEST) -count=1 -short -skip TestGhPrChecks ./internal/test/githubtest ./internal/test/forgetest ./internal/builds/...
-	$(TEST) -count=1 -run '$(SIMULATIONS)' ./internal/builds/poller
-	TUNDISH_GH="$(GH)" $(TEST) -count=1 -v -run TestGhPrChecks ./internal/builds/poller
+	TUNDISH_GH="$(GH)" $(TEST) -count=1 -short -skip TestGhPrChecks ./internal/test/githubtest ./cmd/internal/test/forgetest ./cmd/internal/builds/...
+	$(TEST) -count=1 -run '$(SIMULATIONS)' ./cmd/internal/builds/poller
+	TUNDISH_GH="$(GH)" $(TEST) -count=1 -v -run TestGhPrChecks ./cmd/internal/builds/poller
 	TUNDISH_GITHUB_OPENAPI="$(abspath $(OPENAPI))/generated/api.github.com.json" $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
 
 $(OPENAPI):
@@ -54,7 +54,7 @@ $(OPENAPI):
 # No registry has GitLab's description. It is doc/api/openapi/openapi_v2.yaml in GitLab's source.
 gitlab: $(GLAB) ## check the test server for GitLab and the poller against glab, and against the OpenAPI description in the file GITLAB_OPENAPI, if that is set
 	@[ -f "$(GITLAB_OPENAPI)" ] || [ -z "$(GITLAB_OPENAPI)" ] || { echo "GITLAB_OPENAPI names $(GITLAB_OPENAPI), which is no file"; exit 1; }
-	PATH="$(dir $(GLAB)):$$PATH" TUNDISH_GLAB=1 TUNDISH_GITLAB_OPENAPI="$(abspath $(GITLAB_OPENAPI))" $(TEST) -count=1 ./internal/builds/gitlab
+	PATH="$(dir $(GLAB)):$$PATH" TUNDISH_GLAB=1 TUNDISH_GITLAB_OPENAPI="$(abspath $(GITLAB_OPENAPI))" $(TEST) -count=1 ./cmd/internal/builds/gitlab
 	@[ -n "$(GITLAB_OPENAPI)" ] || echo "Not compared with GitLab's OpenAPI description, because GITLAB_OPENAPI is not set"
 
 # Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a test such
@@ -78,7 +78,7 @@ HOST_gaff            := gaffr==0.1.4
 
 hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
-		$(TEST) -count=1 -timeout 2h -parallel 6 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
+		$(TEST) -count=1 -timeout 2h -parallel 6 -v -run '$(HOST_TESTS)' ./cmd/internal/test/hosttest
 
 $(HOSTS)/%/node_modules:
 	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)
@@ -97,9 +97,9 @@ FORGES ?= $(BIN)/forges
 
 forges: export TUNDISH_FORGES = $(abspath $(FORGES))
 forges: build $(FORGES)/bin/runner $(HOSTS)/claude-code/node_modules $(HOSTS)/codex/node_modules ## play the forges' scenes and a night of real hosts on a real Gitea, which micromamba and go install into bin/forges
-	TUNDISH_FORGES_RECORD=$(RECORD) $(TEST) -count=1 -timeout 30m -parallel 4 -v -run '$(ONLY)' ./internal/test/forgetest
+	TUNDISH_FORGES_RECORD=$(RECORD) $(TEST) -count=1 -timeout 30m -parallel 4 -v -run '$(ONLY)' ./cmd/internal/test/forgetest
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
-		$(TEST) -count=1 -timeout 30m -v -run TestANightOnGitea ./internal/test/hosttest
+		$(TEST) -count=1 -timeout 30m -v -run TestANightOnGitea ./cmd/internal/test/hosttest
 
 $(FORGES)/bin/gitea:
 	micromamba create -y -p "$(abspath $(FORGES))" -c conda-forge gitea=1.25.5 tea=0.12.0
@@ -109,9 +109,9 @@ $(FORGES)/bin/runner: | $(FORGES)/bin/gitea
 
 # Claude Code, Git Bash and PowerShell for Windows, under WINE.
 hosts-wine: $(HOSTS)/claude-windows/node_modules $(HOSTS)/windows-tools ## run Claude Code for Windows under WINE (wine), version 10
-	GOOS=windows CGO_ENABLED=0 $(GO) build -o $(BIN)/windows/ ./cmd/... ./internal/test/hosttest/testdata/git
+	GOOS=windows CGO_ENABLED=0 $(GO) build -o $(BIN)/windows/ ./cmd/... ./cmd/internal/test/hosttest/testdata/git
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_WINE=$(WINE) TUNDISH_PROGRAM="$(abspath $(BIN))/windows" \
-		$(TEST) -count=1 -timeout 1h -v -run TestWine ./internal/test/hosttest
+		$(TEST) -count=1 -timeout 1h -v -run TestWine ./cmd/internal/test/hosttest
 
 $(HOSTS)/claude-windows/node_modules:
 	npm install --prefix $(@D) --no-fund --no-audit --ignore-scripts --force $(subst code@,code-win32-x64@,$(HOST_claude-code))

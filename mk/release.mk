@@ -3,7 +3,7 @@
 .PHONY: dist-tools dist dist-test man completions api
 
 # The version has one place. VERSION=... only makes sure that it is the expected one.
-SOURCE_VERSION = $(shell sed -n 's/^const version = "\(.*\)"/\1/p' internal/wiring/program.go)
+SOURCE_VERSION = $(shell sed -n 's/^const version = "\(.*\)"/\1/p' cmd/internal/wiring/program.go)
 VERSION       ?= $(SOURCE_VERSION)
 PLATFORMS     ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
 
@@ -15,7 +15,7 @@ dist-tools: ## fetch once what make dist needs
 
 dist: build ## write the packages of a release to bin/dist, offline
 	@[ "$(VERSION)" = "$(SOURCE_VERSION)" ] || \
-		{ echo "internal/wiring/program.go has version $(SOURCE_VERSION), not $(VERSION); change it there"; exit 1; }
+		{ echo "cmd/internal/wiring/program.go has version $(SOURCE_VERSION), not $(VERSION); change it there"; exit 1; }
 	@VERSION=$(VERSION) PLATFORMS='$(PLATFORMS)' MAKE='$(MAKE)' sh dist/build.sh
 
 dist-test: ## install each package of bin/dist from its file, and use it

@@ -18,7 +18,7 @@ skip-log:
 	@: >$(SKIPPED)
 
 # These tests import no patched module, so go test finds them in the cache after check-build.
-COMPILED_EARLY := ./domain/... ./internal/domain/... ./internal/setup/... ./internal/lib/... \
+COMPILED_EARLY := ./domain/... ./internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
 	./internal/test/archtest ./internal/test/interop
 
 # The tests expect programs that are not stamped with a commit. SQLite keeps one core busy for a minute, so go list
@@ -48,8 +48,8 @@ export TMPDIR := /private/tmp
 endif
 
 # The packages with tests. Those that take longest start first.
-SLOWEST   := ./cmd/tundish ./internal/test/interop ./internal/session ./internal/builds/poller ./adapters/postgres \
-	./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
+SLOWEST   := ./cmd/tundish ./internal/test/interop ./cmd/internal/session ./cmd/internal/builds/poller ./adapters/postgres \
+	./cmd/internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
 WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
 	CGO_ENABLED=$(CGO) $(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
 
@@ -168,7 +168,7 @@ test-root: skip-log ## as root: run the tests that the last make test or test-al
 
 # These packages have no tests that need the tools of Unix.
 PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
-	./internal/session/process ./internal/session/singleton
+	./cmd/internal/session/process ./cmd/internal/session/singleton
 WINE ?= wine
 
 # Wine's services inherit the output of the program that starts them, and go test would wait for them to end.
@@ -179,8 +179,8 @@ test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
 	$(if $(WINE),$(START_WINE))
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
-	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/setup/settings ./internal/lib/stdio \
-		./internal/lib/home ./internal/cli/admincmd
+	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./cmd/internal/setup/settings ./internal/lib/stdio \
+		./internal/lib/home ./cmd/internal/cli/admincmd
 
 test-386: export TMPDIR ?= $(MEMORY)
 test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64; SHORT=-short leaves out the long tests

@@ -18,7 +18,7 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 from packaging.tags import platform_tags
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-VERSION_FILE = ROOT / "internal/wiring/program.go"
+VERSION_FILE = ROOT / "cmd/internal/wiring/program.go"
 OTHER_WAYS = "Or install a wheel from a release. Or set TUNDISH_CLIENT_ONLY=1 to use a tundish that is on PATH."
 
 

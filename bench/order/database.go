@@ -13,10 +13,10 @@ import (
 
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/address"
-	"github.com/tundish-go/tundish/internal/service"
 )
 
 const queue, subscription = "jobs", "work"

@@ -1,6 +1,6 @@
 // Command tundish-net is tundish plus the parts that need the network: the outbox's worker, the MCP
 // server, the webhook receiver, the poller, the web page and PostgreSQL. tundish replaces itself
-// with this program for the commands that internal/wiring marks as Net, and whenever the database
+// with this program for the commands that cmd/internal/wiring marks as Net, and whenever the database
 // is on a server (decision 0019).
 package main
 
@@ -9,19 +9,19 @@ import (
 	"os"
 
 	"github.com/tundish-go/tundish/adapters/postgres"
-	"github.com/tundish-go/tundish/internal/builds/gitea"
-	"github.com/tundish-go/tundish/internal/builds/github"
-	"github.com/tundish-go/tundish/internal/builds/gitlab"
-	"github.com/tundish-go/tundish/internal/builds/poller"
-	"github.com/tundish-go/tundish/internal/builds/rest"
-	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/builds/gitea"
+	"github.com/tundish-go/tundish/cmd/internal/builds/github"
+	"github.com/tundish-go/tundish/cmd/internal/builds/gitlab"
+	"github.com/tundish-go/tundish/cmd/internal/builds/poller"
+	"github.com/tundish-go/tundish/cmd/internal/builds/rest"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/mcpserver"
+	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/cmd/internal/web"
+	"github.com/tundish-go/tundish/cmd/internal/webhooks"
+	"github.com/tundish-go/tundish/cmd/internal/wiring"
 	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/mcpserver"
-	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/receivers"
-	"github.com/tundish-go/tundish/internal/web"
-	"github.com/tundish-go/tundish/internal/webhooks"
-	"github.com/tundish-go/tundish/internal/wiring"
 )
 
 func main() {

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 

@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/gitlabtest"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 	"github.com/tundish-go/tundish/internal/test/short"
 )

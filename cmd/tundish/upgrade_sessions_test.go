@@ -14,9 +14,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/session/git"
-	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/cmd/internal/session/process"
+	"github.com/tundish-go/tundish/cmd/internal/session/records"
 )
 
 // Where testdata/released/record-sessions.sh has worked.

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/session/process"
+	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
-	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // waiter is a process that waits for the mail of a session.

@@ -14,11 +14,11 @@ func TestImportLawCatches(t *testing.T) {
 		want string // a part of the only violation; "" for none
 	}{
 		"a package in no layer":    {pkg{path: "internal/website"}, "no layer"},
-		"builds on service":        {pkg{path: "internal/builds", imports: []string{module + "/internal/service"}}, "internal/service"},
-		"builds on net/http":       {pkg{path: "internal/builds", imports: []string{"net/http"}}, "barred"},
-		"builds on an adapter":     {pkg{path: "internal/builds", imports: []string{module + "/internal/builds/github"}}, "github"},
-		"poller on an adapter":     {pkg{path: "internal/builds/poller", imports: []string{module + "/internal/builds/github"}}, "github"},
-		"the root":                 {pkg{path: "", imports: []string{module + "/internal/cli"}}, "barred"},
+		"builds on service":        {pkg{path: "cmd/internal/builds", imports: []string{module + "/cmd/internal/service"}}, "cmd/internal/service"},
+		"builds on net/http":       {pkg{path: "cmd/internal/builds", imports: []string{"net/http"}}, "barred"},
+		"builds on an adapter":     {pkg{path: "cmd/internal/builds", imports: []string{module + "/cmd/internal/builds/github"}}, "github"},
+		"poller on an adapter":     {pkg{path: "cmd/internal/builds/poller", imports: []string{module + "/cmd/internal/builds/github"}}, "github"},
+		"the root":                 {pkg{path: "", imports: []string{module + "/cmd/internal/cli"}}, "barred"},
 		"standard library":         {pkg{path: "adapters/memory", imports: []string{"os", "database/sql"}}, ""},
 		"domain on a module":       {pkg{path: "domain", imports: []string{yaml}}, "domain imports " + yaml},
 		"inbox on storage":         {pkg{path: "domain/inbox", imports: []string{module + "/ports/storage"}}, "ports/storage"},
@@ -43,21 +43,21 @@ func TestImportLawCatches(t *testing.T) {
 		"wasm on its driver":       {pkg{path: "adapters/sqlite_wasm", imports: []string{ncruces + "/driver"}}, ""},
 		"app on an adapter":        {pkg{path: "app", imports: []string{module + "/adapters/memory"}}, "adapters/memory"},
 		"app on sql":               {pkg{path: "app", imports: []string{"database/sql"}}, "barred"},
-		"cli on an adapter":        {pkg{path: "internal/cli", imports: []string{module + "/adapters/jq"}}, "adapters/jq"},
-		"cli on YAML":              {pkg{path: "internal/cli", imports: []string{yaml}}, yaml},
-		"agents on the inbox":      {pkg{path: "internal/cli/agentcmd", imports: []string{module + "/internal/cli/inboxcmd"}}, ""},
-		"session on host":          {pkg{path: "internal/session", imports: []string{module + "/internal/host"}}, ""},
-		"session on service":       {pkg{path: "internal/session", imports: []string{module + "/internal/service"}}, "barred"},
-		"host on session":          {pkg{path: "internal/host", imports: []string{module + "/internal/session"}}, "barred"},
-		"host on settings":         {pkg{path: "internal/host", imports: []string{module + "/internal/setup/settings"}}, "barred"},
-		"session on settings":      {pkg{path: "internal/session", imports: []string{module + "/internal/setup/settings"}}, "barred"},
-		"session on setup":         {pkg{path: "internal/session", imports: []string{module + "/internal/setup"}}, "barred"},
-		"setup on cli":             {pkg{path: "internal/setup", imports: []string{module + "/internal/cli"}}, "barred"},
-		"doctor on cobra":          {pkg{path: "internal/setup/doctor", imports: []string{cobra}}, "barred"},
-		"settings on setup":        {pkg{path: "internal/setup/settings", imports: []string{module + "/internal/setup"}}, "barred"},
-		"service on session":       {pkg{path: "internal/service", imports: []string{module + "/internal/session"}}, ""},
-		"service on a front end":   {pkg{path: "internal/service", imports: []string{module + "/internal/cli"}}, "barred"},
-		"front end on another":     {pkg{path: "internal/web", imports: []string{module + "/internal/webhooks"}}, "barred"},
+		"cli on an adapter":        {pkg{path: "cmd/internal/cli", imports: []string{module + "/adapters/jq"}}, "adapters/jq"},
+		"cli on YAML":              {pkg{path: "cmd/internal/cli", imports: []string{yaml}}, yaml},
+		"agents on the inbox":      {pkg{path: "cmd/internal/cli/agentcmd", imports: []string{module + "/cmd/internal/cli/inboxcmd"}}, ""},
+		"session on host":          {pkg{path: "cmd/internal/session", imports: []string{module + "/cmd/internal/host"}}, ""},
+		"session on service":       {pkg{path: "cmd/internal/session", imports: []string{module + "/cmd/internal/service"}}, "barred"},
+		"host on session":          {pkg{path: "cmd/internal/host", imports: []string{module + "/cmd/internal/session"}}, "barred"},
+		"host on settings":         {pkg{path: "cmd/internal/host", imports: []string{module + "/cmd/internal/setup/settings"}}, "barred"},
+		"session on settings":      {pkg{path: "cmd/internal/session", imports: []string{module + "/cmd/internal/setup/settings"}}, "barred"},
+		"session on setup":         {pkg{path: "cmd/internal/session", imports: []string{module + "/cmd/internal/setup"}}, "barred"},
+		"setup on cli":             {pkg{path: "cmd/internal/setup", imports: []string{module + "/cmd/internal/cli"}}, "barred"},
+		"doctor on cobra":          {pkg{path: "cmd/internal/setup/doctor", imports: []string{cobra}}, "barred"},
+		"settings on setup":        {pkg{path: "cmd/internal/setup/settings", imports: []string{module + "/cmd/internal/setup"}}, "barred"},
+		"service on session":       {pkg{path: "cmd/internal/service", imports: []string{module + "/cmd/internal/session"}}, ""},
+		"service on a front end":   {pkg{path: "cmd/internal/service", imports: []string{module + "/cmd/internal/cli"}}, "barred"},
+		"front end on another":     {pkg{path: "cmd/internal/web", imports: []string{module + "/cmd/internal/webhooks"}}, "barred"},
 		"lib on app":               {pkg{path: "internal/lib/home", imports: []string{module + "/app"}}, "barred"},
 		"main on test code":        {pkg{path: "cmd/tundish", imports: []string{module + "/internal/test/metamorphic"}}, "barred"},
 		"config on app":            {pkg{path: "internal/config", imports: []string{module + "/app"}}, "imports"},
@@ -83,7 +83,7 @@ func TestDriverLawCatches(t *testing.T) {
 func TestClockLawCatches(t *testing.T) {
 	in := func(path, text string) []string { return clocked([]source{{path, "package p\n" + text}}) }
 	caught(t, in("domain/inbox/a.go", `import "time"; var x = time.Now()`), "time.Now")
-	caught(t, in("internal/domain/ci/a.go", `import "time"; var x = time.Now()`), "time.Now")
+	caught(t, in("cmd/internal/domain/ci/a.go", `import "time"; var x = time.Now()`), "time.Now")
 	caught(t, in("domain/inbox/a.go", `import clock "time"; var x = clock.Since`), "time.Since")
 	caught(t, in("domain/inbox/a.go", `import "time"; var x = time.Unix(1, 0)`))
 	caught(t, in("domain/inbox/a_test.go", `import "time"; var x = time.Now()`))
@@ -95,8 +95,8 @@ func TestFileLawsCatch(t *testing.T) {
 	tall := strings.Repeat("\n", maxLines+1)
 	caught(t, long([]source{{"app/a.go", tall}}), "app/a.go")
 	caught(t, long([]source{{"app/a_test.go", tall}, {"app/b.go", tall[1:]}}))
-	caught(t, prying([]source{{"internal/web/a.go", "s.Sessions.Records.Closed()"}}), "internal/web/a.go")
-	caught(t, prying([]source{{"internal/session/polling/a.go", "p.sessions.Records.Closed()"}}))
+	caught(t, prying([]source{{"cmd/internal/web/a.go", "s.Sessions.Records.Closed()"}}), "cmd/internal/web/a.go")
+	caught(t, prying([]source{{"cmd/internal/session/polling/a.go", "p.sessions.Records.Closed()"}}))
 	caught(t, lost([]source{{"cmd/store_wasm.go", ""}}), "store_wasm.go")
 	caught(t, lost([]source{{"cmd/store_js_test.go", ""}}), "store_js_test.go")
 	caught(t, lost([]source{{"adapters/sqlite_wasm/open.go", ""}, {"cmd/store_nocgo.go", ""}}))

@@ -50,7 +50,9 @@ func repeated(rules []rule) []string {
 }
 
 // skippedInCI lists the suites that need real hosts. CI skips them, so a rule needs a test elsewhere.
-func skippedInCI() []string { return []string{"internal/test/hosttest", "internal/test/opencodetest"} }
+func skippedInCI() []string {
+	return []string{"cmd/internal/test/hosttest", "internal/test/opencodetest"}
+}
 
 // untested lists the rules that no test names. A Go test names its rules in the
 // last lines of its comment, one in Python right above it, a script in the comment
@@ -227,7 +229,7 @@ func TestRuleLawsCatch(t *testing.T) {
 	caught(t, repeated(book("AB-1.1", "AB-1.3", "AB-1.1")), "AB-1.1")
 
 	caught(t, untested(good, files[1:]), "no test names AB-0.1", "no test names AB-1.1")
-	needsHost := source{"internal/test/hosttest/a_test.go", files[0].text}
+	needsHost := source{"cmd/internal/test/hosttest/a_test.go", files[0].text}
 	caught(t, untested(good, append(files[1:], needsHost)), "no test names AB-0.1", "no test names AB-1.1")
 	caught(t, untested(good, files[:4]), "no test names AB-1.2", "no test names AB-1.3")
 	for _, text := range []string{

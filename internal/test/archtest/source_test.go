@@ -111,7 +111,7 @@ func clocked(files []source) []string {
 func prying(files []source) []string {
 	var found []string
 	for _, s := range files {
-		mayReach := s.test() || below(s.path, append(scaffolding(), "internal/session"))
+		mayReach := s.test() || below(s.path, append(scaffolding(), "cmd/internal/session"))
 		if !mayReach && regexp.MustCompile(`\.Records\b`).MatchString(s.text) {
 			found = append(found, s.path+" uses Registry.Records; give the registry a method that says what is wanted")
 		}

@@ -14,7 +14,7 @@ import (
 func TestMailAtTheEndOfATurnKeepsPlanMode(t *testing.T) {
 	const mail = "A build has failed."
 	server := newOpencode(t, startModel(t))
-	source, err := os.ReadFile("../../setup/settings/opencode_plugin.js")
+	source, err := os.ReadFile("../../../cmd/internal/setup/settings/opencode_plugin.js")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,10 +53,10 @@ func TestUndeclaredSkipFailsInCI(t *testing.T) {
 	t.Setenv("CI", "true")
 	declared := file(t, "# a comment\n\nweb   no moon\n")
 	for line, allowed := range map[string]bool{
-		"internal/web\tTestA\tno moon tonight": true,
-		"internal/web\tTestA\tno sun":          false,
-		"internal/cobweb\tTestA\tno moon":      false,
-		"app\tTestA\tonly root can":            os.Geteuid() != 0,
+		"cmd/internal/web\tTestA\tno moon tonight": true,
+		"cmd/internal/web\tTestA\tno sun":          false,
+		"internal/cobweb\tTestA\tno moon":          false,
+		"app\tTestA\tonly root can":                os.Geteuid() != 0,
 	} {
 		if _, err := skips(t, "list", file(t, line+"\n"), declared); (err == nil) != allowed {
 			t.Errorf("%q: %v", line, err)

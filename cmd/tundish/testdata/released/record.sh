@@ -1,5 +1,5 @@
 #!/bin/sh
-# Records what a release leaves behind, for upgrade_test.go and internal/setup/settings/released_test.go.
+# Records what a release leaves behind, for upgrade_test.go and cmd/internal/setup/settings/released_test.go.
 #
 # Build the release from its commit, write RELEASE/config.yml, and run in this folder:
 #
@@ -95,4 +95,4 @@ fi
 for host in claude-code codex copilot cursor gaff gemini opencode; do
 	echo "-- $host --"
 	env -i HOME="$work" PATH="$PATH" tundish --db "$work/mail.db" init $host --as ann --no-subscribe --print 2>/dev/null
-done | sed "s|$work|/opt|g" >"$here/../../../../internal/setup/settings/testdata/released/$1.txtar"
+done | sed "s|$work|/opt|g" >"$here/../../../../cmd/internal/setup/settings/testdata/released/$1.txtar"

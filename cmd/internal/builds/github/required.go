@@ -1,0 +1,149 @@
+package github
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/cmd/internal/builds/rest"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// rule is one rule of a GitHub ruleset, reduced to the checks that it requires. It replaces
+// go-github's type for a list of rules, which cannot be decoded page by page.
+type rule struct {
+	Parameters struct {
+		Checks []struct{ Context string } `json:"required_status_checks"`
+	}
+}
+
+func requiredChecksOf(r *rule) (names []string, valid bool) {
+	for _, check := range r.Parameters.Checks {
+		names = append(names, check.Context)
+	}
+	return names, true
+}
+
+// repoChecks is what the head has in one repository.
+type repoChecks struct {
+	first, end int             // the range of its checks in look.Checks
+	runNames   map[string]bool // of all check runs, even those of replaced runs
+}
+
+// findUnreported finds the checks that an open pull request requires for its merge, but that have
+// not reported a status. GitHub lists nothing for a workflow that a path filter has excluded, so
+// such a commit would otherwise look green (WATCH-13.2).
+func (poll *branchPoll) findUnreported(ctx context.Context) {
+	stillRuns := slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool {
+		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
+	})
+	hasFailed := slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool { return c.Result == forge.Red })
+	if poll.look.Head == "" || stillRuns && !hasFailed { // the mail about a failure may say whether it is required
+		return
+	}
+	details := &poll.look.Details
+	details.KnowsRequired = len(poll.targets) > 0
+	for _, t := range poll.targets {
+		required := poll.requiredChecks(ctx, t)
+		details.KnowsRequired = details.KnowsRequired && !poll.wasRefused(t.protectionKey()) && !details.Lacks(verdict.OfChecks)
+		inTarget := poll.checksIn[t.repo] // a check of a fork does not count for its parent
+		checks := poll.look.Checks[inTarget.first:inTarget.end]
+		for _, name := range required {
+			hasReported := inTarget.runNames[name]
+			for i, c := range checks {
+				if isCalled(c, name) {
+					hasReported, checks[i].Details.Required = true, true
+				}
+			}
+			if !hasReported && !stillRuns && !details.Lacks(verdict.OfChecks) {
+				details.Unreported = append(details.Unreported, name)
+			}
+		}
+	}
+	slices.Sort(details.Unreported)
+	details.Unreported = slices.Compact(details.Unreported)
+}
+
+// allRequired returns the sorted names of the checks that the branch's open pull requests require.
+func (poll *branchPoll) allRequired(ctx context.Context) (names []string) {
+	for _, t := range poll.targets {
+		names = append(names, poll.requiredChecks(ctx, t)...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// requiredChecks returns the names of the checks that a branch's protection or its rulesets
+// require. It fetches them once per round. A private repository on the free plan can have neither,
+// and refuses the request for rulesets. So a refusal is a gap only while some rule blocks a pull request.
+func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []string {
+	required, isKnown := poll.adapter.required[t]
+	if isKnown {
+		return required
+	}
+	isBlocked := slices.ContainsFunc(poll.look.Pulls, func(p forge.Pull) bool { return p.Details.Open != nil && p.Details.Open.Obstacle == verdict.Rules })
+	read := func(key string, ask func() error) (isRead bool) {
+		if isBlocked {
+			return !poll.look.Details.Miss(verdict.OfChecks, ask())
+		}
+		return !poll.look.Details.Miss(verdict.OfChecks, poll.unlessRefused(key, func() error { return poll.mentionRefusal(ask()) }))
+	}
+	hasProtection := read(t.protectionKey(), func() error {
+		facts, err := poll.fetchTarget(ctx, t)
+		required = facts.Required
+		return err
+	})
+	hasRules := read("rules of "+t.repo+" "+t.branch, func() error {
+		lists, err := rest.List(ctx, poll.SharedCache(), repoPath(t.repo, "/rules/branches/%s", rest.EscapePath(t.branch)), rest.PlainList, requiredChecksOf)
+		required = append(required, slices.Concat(lists...)...)
+		if mayPredateRulesets := poll.Server.Name != forges.PublicGitHub; isBlocked && mayPredateRulesets && rest.HasStatus(err, http.StatusNotFound) {
+			return nil
+		}
+		return err
+	})
+	if hasProtection && hasRules {
+		poll.adapter.required[t] = required
+	}
+	return required
+}
+
+// mentionRefusal returns err, and mentions it if it is a refusal other than that of the free plan.
+func (poll *branchPoll) mentionRefusal(err error) error {
+	if rest.HasStatus(err, http.StatusForbidden, http.StatusNotFound) && !strings.Contains(forges.TextForPerson(err), "Upgrade to GitHub") {
+		poll.Mention(err)
+	}
+	return err
+}
+
+// unlessRefused calls ask, unless GitHub has refused the request named key with a 403 or 404 within
+// the last hour. It remembers such a refusal, because repeating the request would count against the
+// rate limit, and does not return it as an error.
+func (poll *branchPoll) unlessRefused(key string, ask func() error) error {
+	if poll.wasRefused(key) {
+		return nil
+	}
+	err := ask()
+	if err != nil && rest.IgnoreUnavailable(err) == nil {
+		poll.SharedCache().Current[key] = rest.Page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
+	}
+	return rest.IgnoreUnavailable(err)
+}
+
+func (poll *branchPoll) wasRefused(key string) bool {
+	return poll.IsRecent(poll.SharedCache().Current[key].FetchedAt, rareCheckInterval)
+}
+
+func (t targetBranch) protectionKey() string { return "protection of " + t.repo + " " + t.branch }
+
+// isCalled reports whether a check has the name that a protection rule requires. Such a rule names a job
+// without its workflow's name.
+func isCalled(c forge.Check, name string) bool {
+	if c.Key != "" {
+		return jobName(c.Key) == name
+	}
+	return c.Name == name && !strings.HasPrefix(c.Group, workflowGroup)
+}

@@ -1,0 +1,117 @@
+package poller
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/builds"
+	"github.com/tundish-go/tundish/cmd/internal/domain/ci"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// branchState is what is stored about a branch between polls. All pollers of an inbox share it.
+type branchState struct {
+	builds.BranchSummary
+	State   forge.State     `json:"state"`
+	Memory  json.RawMessage `json:"memory,omitempty"` // the forge's cached responses
+	History ci.History      `json:"history,omitzero"`
+}
+
+var errHeadMoved = errors.New("the branch has a new head")
+
+// pollBranch polls a branch and stores the result. If a push or another poller makes the result
+// outdated before it is stored, pollBranch polls again, up to three times in all. It returns only
+// errors of the database or of ctx. An error from the forge is recorded in p.backoffs instead.
+func (p *poller) pollBranch(ctx context.Context, source builds.Forge, u session.Upstream) error {
+	for range 3 {
+		if err := p.poll(ctx, source, u); !errors.Is(err, app.ErrStateChanged) && !errors.Is(err, errHeadMoved) {
+			return err
+		}
+	}
+	return nil
+}
+
+// poll makes one attempt to poll a branch, and to publish and store what has changed. It returns
+// errHeadMoved or app.ErrStateChanged if the result was out of date before it could be stored.
+func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstream) error {
+	old, err := load[branchState](ctx, p, builds.BranchPrefix+builds.BranchKey(u))
+	if err != nil {
+		return err
+	}
+	storedAlert, err := p.loadAlert(ctx, u)
+	if err != nil {
+		return err
+	}
+
+	look, memory, err := source.Look(ctx, u.Repo, u.Branch, old.value.State, old.value.Memory)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err != nil {
+		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
+	}
+
+	history := old.value.History.AfterPoll(look)
+	if err := p.completeDetails(ctx, u, &look, history); err != nil {
+		return err
+	}
+	p.completeBase(ctx, source, u, &look, old.value.State.Head)
+	change := forge.Next(old.value.State, look, p.Trust)
+	summary := p.summarize(ctx, source, u, old.value.BranchSummary, look, &change)
+	if len(change.Mail) > 0 && source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
+		return errHeadMoved
+	}
+	if len(change.Mail) > 0 && look.Head != old.value.State.Head { // a push during this round may give the mail to another session
+		p.sessions.FindPushes(ctx, p.inbox)
+	}
+	if ctx.Err() != nil { // the cancellation may have cut short the reading of logs
+		return ctx.Err()
+	}
+	if change.Mail, err = p.withoutRepeatedPass(ctx, u, change.Mail); err != nil {
+		return err
+	}
+
+	var state forge.State
+	history = history.AfterMail(look, change.Mail)
+	summary.Woke = history.WokeAt != 0
+	err = old.commit(ctx, report{branch: u, mail: change.Mail, withdraw: change.Withdraw}, func(ids []int64) branchState {
+		state = change.State(ids)
+		return branchState{summary.WithItems(change.Mail, ids), state, memory, history}
+	})
+	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // the state is too large, which must not stop other branches
+		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
+	} else if err != nil {
+		return err
+	}
+
+	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
+	p.summaries[builds.BranchKey(u)] = summary
+	overtaken, err := p.pollOvertaken(ctx, source, u, look, old.value)
+	if err = errors.Join(err, p.saveReported(ctx, u, look, change.Mail), p.recordUnquotedApps(ctx, change.Mail)); err != nil {
+		return err
+	}
+	p.roundFacts[builds.BranchKey(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted(), Overtaken: overtaken}
+	if p.Polled != nil {
+		p.Polled(builds.Outcome{Branch: u, Summary: summary, LeftOut: look.Details.LeftOut, IsMuted: state.Muted()})
+	}
+	return p.recordStoredPoll(ctx, u, look, storedAlert, state.Muted())
+}
+
+// completeDetails adds to a poll what the forge cannot know. history includes that poll.
+func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *forge.Look, history ci.History) error {
+	details := &look.Details
+	details.Forge, details.Trust, details.DropsUnprompted = p.Servers[u.Server].Kind, p.Trust, true
+	details.PreviousGroups, details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
+	details.SessionCommit, details.Compared = p.usage[builds.BranchKey(u)].commit, p.compared
+	if details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time); !details.IsBesideEarlierRelease {
+		return nil
+	}
+	reported, err := p.loadReported(ctx, u)
+	details.Reported = reported.value
+	return err
+}

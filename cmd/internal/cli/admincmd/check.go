@@ -1,0 +1,93 @@
+// Package admincmd holds the commands that maintain the database, print the guides, and generate
+// files for packagers. Each command has a file of its own; backup.go is a short example.
+package admincmd
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/routes"
+)
+
+// Check returns the command tundish check.
+func Check(env *cli.Env) *cobra.Command {
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "check",
+		Short: "Check the configuration, the rules and the database",
+		Long: `Check the configuration, the stored rules and their expressions, and the
+database. Prints ok, or lists the problems on standard error and exits 1.
+
+Warnings also go to standard error, but do not affect the exit code. They cover
+a duration without a unit, a missing database, and loose permissions, except on
+shared folders such as /tmp.`,
+		Example: "  tundish check\n  tundish check --json",
+		Args:    cli.Operands(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			settings, path, err := env.Configuration()
+			if err == nil {
+				err = routes.CheckConfig(settings.Outbox)
+			}
+			if err != nil {
+				return err
+			}
+			warnings := []string{}
+			warn := func(line string) {
+				warnings = append(warnings, line)
+				env.Warn(line)
+			}
+			for _, line := range settings.Warnings {
+				warn(line)
+			}
+			for _, err := range settings.Listen.Check() {
+				warn(err.Error())
+			}
+			return env.WithStore(cmd.Context(), path, warn, func(store cli.Store) error {
+				in, err := env.Inbox(store, settings)
+				if err != nil {
+					return err
+				}
+				findings, err := in.Check(cmd.Context())
+				if err != nil {
+					return err
+				}
+				if env.Absent(cmd.Context()) { // the path may be mistyped
+					warn(fmt.Sprintf("there is no database at %s yet; the first publish or subscribe creates it", cli.Label(path)))
+				}
+				return printFindings(env, findings, warnings)
+			})
+		},
+	})
+	env.AddJSON(cmd)
+	return cmd
+}
+
+type checkJSON struct {
+	OK       bool     `json:"ok"`
+	Findings []string `json:"findings"`
+	Warnings []string `json:"warnings"`
+}
+
+func printFindings(env *cli.Env, findings, warnings []string) error {
+	switch {
+	case env.JSON:
+		env.PrintJSON(checkJSON{OK: len(findings) == 0, Findings: append([]string{}, findings...), Warnings: warnings})
+	case len(findings) == 0:
+		env.Print("ok\n")
+	}
+	if len(findings) == 0 {
+		return nil
+	}
+	for _, finding := range findings {
+		env.Note("%s", finding)
+	}
+	text := "problems found" // no count, because the last finding may stand for many
+	if len(findings) == 1 {
+		text = "1 problem found"
+	}
+	return &domain.Error{
+		Code: domain.Corrupt, Text: text, Remedy: firstRemedy(env, findings),
+	}
+}

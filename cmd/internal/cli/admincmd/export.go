@@ -1,0 +1,130 @@
+package admincmd
+
+import (
+	"bufio"
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+type exportFlags struct {
+	queue string
+	force bool
+}
+
+// Export returns the command tundish export.
+func Export(env *cli.Env) *cobra.Command {
+	var flags exportFlags
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "export [FILE]",
+		Short: "Write the inbox as JSON lines",
+		Long: `Write a consistent snapshot of the inbox as JSON lines. Without FILE, or with -,
+write to standard output.
+
+An export contains a header, subscriptions and their subscribers, items with
+their acks and leases, dedupe ids, scheduled items, and an end line that marks
+it complete. Payloads are copied exactly. To include the outbox, use
+"tundish backup".
+
+The file is readable only by its owner. Replacing an existing file requires
+--force.`,
+		Example: "  tundish export inbox.ndjson\n  tundish export --queue ci | gzip >ci.ndjson.gz",
+		Args:    cli.Operands("[FILE]"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path := "-"
+			if len(args) == 1 {
+				path = args[0]
+			}
+			if cmd.Flags().Changed("queue") && flags.queue == "" {
+				return cli.Usage("leave it out to export all", "--queue is empty")
+			}
+			if path == "-" {
+				return exportToStdout(cmd.Context(), env, cmd.OutOrStdout(), flags)
+			}
+			path, err := fileOperand(path)
+			if err != nil {
+				return err
+			}
+			return exportToFile(cmd.Context(), env, flags, path)
+		},
+	})
+	cmd.Flags().StringVar(&flags.queue, "queue", "", "only this `QUEUE`, with the subscriptions to it")
+	cmd.Flags().BoolVar(&flags.force, "force", false, "replace the file if it exists")
+	env.AddJSON(cmd)
+	return cmd
+}
+
+func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags exportFlags) error {
+	switch {
+	case env.JSON:
+		return cli.Usage("leave it out, or name a file", "--json and --jq are not for an export to standard output, which is JSON itself")
+	case flags.force:
+		return cli.Usage("leave it out, or name a file", "--force is for a file")
+	}
+	return env.ReadInbox(ctx, func(in *app.Inbox) error {
+		var done app.Exported
+		err := writeViaTempFile(env, out, func(w io.Writer) (err error) {
+			done, err = in.Export(ctx, app.Export{Queue: flags.queue}, w)
+			return err
+		})
+		if failed := env.Flush(); failed != nil {
+			return failed
+		}
+		noteSkipped(env, done)
+		if err == nil {
+			noteUnknownQueue(ctx, env, in, flags.queue, done)
+		}
+		return err
+	})
+}
+
+func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
+	env.MayWrite = true // unlike an export to standard output, this writes a file
+	return env.ReadInbox(ctx, func(in *app.Inbox) error {
+		var done app.Exported
+		err := cancelOnSignal(ctx, env, func(ctx context.Context) error {
+			return writeFile(env, path, flags.force, func(w io.Writer) (err error) {
+				buffer := bufio.NewWriterSize(w, 64<<10)
+				if done, err = in.Export(ctx, app.Export{Queue: flags.queue}, buffer); err != nil {
+					return err
+				}
+				return buffer.Flush()
+			})
+		})
+		if err != nil {
+			return err
+		}
+		noteSkipped(env, done)
+		noteUnknownQueue(ctx, env, in, flags.queue, done)
+		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, int64(len(done.Skipped))},
+			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduledSuffix(done.Scheduled), path)
+		return nil
+	})
+}
+
+type exportedJSON struct {
+	File          string `json:"file"`
+	Subscriptions int64  `json:"subscriptions"`
+	Items         int64  `json:"items"`
+	Scheduled     int64  `json:"scheduled"`
+	Skipped       int64  `json:"skipped"`
+}
+
+func noteSkipped(env *cli.Env, done app.Exported) {
+	for _, line := range done.Skipped {
+		env.Note("left out: %s", line)
+	}
+}
+
+// noteUnknownQueue prints a note if an export is empty because its queue does not exist.
+func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
+	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
+	if queue != "" && isEmpty {
+		env.NoteIfQueueMissing(ctx, in, queue)
+	}
+}

@@ -1,0 +1,85 @@
+package admincmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Restore returns the command tundish restore.
+func Restore(env *cli.Env) *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use:   "restore FILE",
+		Short: "Replace the database with a backup",
+		Long: `Replace the whole database, inbox and outbox, with a backup, after checking the
+backup. The database can be in use, or damaged. Its previous contents are saved
+beside it, and the command prints that file's name. It asks for confirmation
+only on a terminal.
+
+Positions, acks and leases revert to the backup, so items delivered since then
+are redelivered. Items published since then are only in the saved file. Ids are
+not reused: if the last ones are unknown, as on a new disk, they skip ahead.
+
+Outbox workspaces with waiting prompts are parked, because those prompts may
+have been sent since the backup. Review them with "tundish outbox list", then
+run "tundish outbox unpark WORKSPACE". A route with a verifier first checks
+whether they arrived.`,
+		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
+		Args:    cli.Operands("[FILE]"), // backupOperand requires FILE, after it has ruled out a server
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, err := backupOperand(env, cmd, args)
+			if err != nil {
+				return err
+			}
+			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+				if err := env.Confirm(yes, "put %s in the place of everything in %s?", path, env.Database); err != nil {
+					return err
+				}
+				var done storage.Restored
+				err := cancelOnSignal(cmd.Context(), env, func(ctx context.Context) (err error) {
+					done, err = in.Restore(ctx, path)
+					return err
+				})
+				if err != nil {
+					return err
+				}
+				env.PrintResult(restoredJSON{path, done.Items, done.Kept, done.Held}, "restored %s from %s\n", humanize.Count(done.Items, "item"), path)
+				resyncSessions(cmd.Context(), env, in)
+				if done.Damaged {
+					env.Note("the damaged database is kept in %q; items that were published after the backup are only there", done.Kept)
+				} else if done.Kept != "" {
+					env.Note("the old content is kept in %q", done.Kept)
+				}
+				if done.Held > 0 {
+					env.Note("%s of the outbox parked, because prompts may have been sent after the backup; see tundish outbox list",
+						humanize.Count(done.Held, "workspace"))
+				}
+				return nil
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	env.AddJSON(cmd)
+	return cmd
+}
+
+// resyncSessions updates the records of sessions after a restore or an import has replaced the
+// inbox's content. If that fails, it prints a note, and the command still succeeds.
+func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
+	if err := env.Sessions().AfterRestore(ctx, in); err != nil {
+		env.Note("sessions may not get their old names back: %v", err)
+	}
+}
+
+type restoredJSON struct {
+	File   string `json:"file"`
+	Items  int64  `json:"items"`
+	Kept   string `json:"kept"` // the file with the old content; empty if there was none
+	Parked int64  `json:"parked_workspaces"`
+}

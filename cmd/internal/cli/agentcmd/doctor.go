@@ -1,0 +1,149 @@
+package agentcmd
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/cmd/internal/builds"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/cli/admincmd"
+	"github.com/tundish-go/tundish/cmd/internal/setup"
+	"github.com/tundish-go/tundish/cmd/internal/setup/doctor"
+	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// Doctor returns the command tundish doctor.
+func Doctor(env *cli.Env) *cobra.Command {
+	var options doctor.Options
+	var all bool
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "doctor [HOST]",
+		Short: "Find out why mail does not arrive",
+		Long: `Find out why mail does not arrive, and what to do about it.
+
+doctor checks the configuration, database, disk and clock; stalled subscribers;
+parked and dropped items; failing or slow expressions; logins at servers; red
+branches; user and project hooks; and permissions or sandboxes that would block
+an agent's reply. Each line starts with ok, note, wrong or unknown. On a
+terminal, problems come first, and one line sums up the checks that passed. With
+HOST, a missing hook for that host is an error.
+
+With PostgreSQL, it also checks the server and prints the SQL that grants others
+access.
+
+If another tool has restored the database, run "tundish doctor --restored" once.
+This prevents id reuse and parks prompts that may already have been sent.
+
+It tries the login at each server in watch.hosts. If notifications are on, it
+sends a test.
+
+Exits 1 if something is wrong. Items and positions do not change.`,
+		Example: "  tundish doctor\n  tundish doctor codex --all\n  tundish doctor --json",
+		Args:    cli.Operands("[HOST]"),
+		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			return settings.Names(), cobra.ShellCompDirectiveNoFileComp
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				options.Host = args[0]
+				// Reject an empty name here, because Run would take it for all hosts.
+				if _, err := setup.FindHost(options.Host); err != nil {
+					return err
+				}
+			}
+			if configuration, _, _ := env.Configuration(); len(configuration.Watch.Hosts) > 0 { // their logins are tried
+				if hasRun, err := env.PreferNet(); hasRun {
+					return err
+				}
+			}
+			result, err := doctor.Run(cmd.Context(), doctorDeps(env), options)
+			if err != nil {
+				return err
+			}
+			return printDiagnosis(env, result, all)
+		},
+	})
+	cmd.Flags().BoolVar(&all, "all", false, "list the checks that passed on a terminal too")
+	cmd.Flags().BoolVar(&options.Restored, "restored", false, "prepare a database that another tool has restored")
+	env.AddJSON(cmd)
+	return cmd
+}
+
+func doctorDeps(env *cli.Env) doctor.Deps {
+	deps := doctor.Deps{
+		Deps:            setupDeps(env),
+		Now:             func() time.Time { return env.Clock.Now() }, // opening a server replaces the clock
+		Place:           func() (settings.Place, error) { return env.Place(false) },
+		Sandboxed:       env.ExplainSandbox,
+		RemedyForDamage: func(line string) string { return admincmd.Remedy(env, line) },
+	}
+	if env.Net != nil {
+		deps.AskAccount = func(ctx context.Context, server forges.Server) (string, error) {
+			return env.Net.AskAccount(ctx, server, builds.Process{Version: env.Version, Getenv: env.Getenv, Now: time.Now, Note: env.Note})
+		}
+	}
+	return deps
+}
+
+// printDiagnosis prints the findings. On a terminal it leaves out those that are ok, unless all is true. It
+// returns an error if something is wrong.
+func printDiagnosis(env *cli.Env, result doctor.Result, all bool) error {
+	if env.JSON {
+		env.PrintJSON(result)
+	} else {
+		if env.Tabular() {
+			printWithSummary(env, result, all)
+		} else {
+			for _, f := range result.Findings {
+				printFinding(env, f.About, f.Finding)
+			}
+		}
+		if len(result.Roles) > 0 {
+			env.Print("\n-- SQL for a role that owns the database, and for one that can use it:\n%s;\n", strings.Join(result.Roles, ";\n"))
+		}
+	}
+	if result.Healthy {
+		return nil
+	}
+	return cli.Silent(&domain.Error{Code: domain.IO, Text: "something is wrong"})
+}
+
+// printWithSummary prints the findings for a terminal, and then a line that counts them.
+func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
+	count, gap := map[settings.State]int64{}, ""
+	for _, f := range result.ProblemsFirst() {
+		count[f.State]++
+		if all || f.State != settings.Good {
+			printFinding(env, f.About, f.Finding)
+			gap = "\n"
+		}
+	}
+	summary := humanize.Count(count[settings.Good], "check") + " passed"
+	if !all && count[settings.Good] > 0 {
+		summary += " (--all lists them)"
+	}
+	if wrong := count[settings.Bad]; wrong > 0 {
+		summary += ". " + humanize.Count(wrong, "problem") + ", listed first"
+	} else if notes := count[settings.Note] + count[settings.Unknown]; notes > 0 {
+		summary += ". " + humanize.Count(notes, "note") + ", listed first"
+	}
+	if result.IsDatabaseHealthy() {
+		gap += "The database is healthy.\n"
+	}
+	env.Print("%s%s.\n", gap, summary)
+}
+
+// printFinding prints one line: the state, what was checked, and the remedy.
+func printFinding(env *cli.Env, about string, f settings.Finding) {
+	remedy := ""
+	if f.Remedy != "" {
+		remedy = "; " + f.Remedy
+	}
+	env.Print("%-7s %s: %s\n", f.State, about, domain.Escape(f.What+remedy))
+}

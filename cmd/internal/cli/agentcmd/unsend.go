@@ -1,0 +1,53 @@
+package agentcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/cli/inboxcmd"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+)
+
+// Unsend returns the command tundish unsend.
+func Unsend(env *cli.Env) *cobra.Command {
+	var as string
+	cmd := &cobra.Command{
+		Use:   "unsend ID [--as ME]",
+		Short: "Take back an unread message",
+		Long: `Delete message ID if its recipient has not got it yet, and exit 3 otherwise. A
+mistyped name disappears from the lists with its last message.
+
+ME defaults to TUNDISH_AS, then the calling session. With a name, only messages
+from that name are taken back.`,
+		Example: "  tundish unsend 17",
+		Args:    cli.Operands("ID"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var tags inboxcmd.Tags
+			id, err := tags.ID(args[0])
+			if err != nil {
+				return err
+			}
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if err := env.RequireDatabase(cmd.Context()); err != nil {
+					return err
+				}
+				if err := tags.Check(cmd.Context(), s.Inbox); err != nil {
+					return err
+				}
+				to, err := s.Unsend(cmd.Context(), id, as)
+				if to != "" {
+					env.PrintResult(unsentJSON{id, to}, "took back message %d to %s\n", id, to)
+				}
+				return err
+			})
+		},
+	}
+	cmd.Flags().StringVar(&as, "as", "", "the sender `ME`")
+	env.AddJSON(cmd)
+	return cmd
+}
+
+type unsentJSON struct {
+	ID int64  `json:"id"`
+	To string `json:"to"`
+}

@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// errDeclined says that a person answered no.
+var errDeclined = errors.New("nothing was changed")
+
+// Confirm asks the person at the terminal, and returns an error unless they answer yes. It returns
+// nil without asking if yes is set or there is no terminal. Before a change that cannot be undone,
+// the caller must therefore also check CanAsk.
+func (env *Env) Confirm(yes bool, format string, args ...any) error {
+	if yes || !env.CanAsk() {
+		return nil
+	}
+	if answer, _ := env.Ask(fmt.Sprintf(format, args...) + " [y/N] "); answer == "y" || answer == "yes" {
+		return nil
+	}
+	return errDeclined
+}
+
+// Ask prints a prompt, and returns the next line of standard input in lower case, without the space
+// around it. ok is false if the input has ended, as after Ctrl-D.
+func (env *Env) Ask(prompt string) (answer string, ok bool) {
+	_, _ = fmt.Fprint(env.Stderr, domain.Escape(prompt))
+	line, err := bufio.NewReader(env.Stdin).ReadString('\n')
+	if err != nil {
+		_, _ = fmt.Fprintln(env.Stderr) // no Enter has ended the prompt's line
+	}
+	answer = strings.ToLower(strings.TrimSpace(line))
+	return answer, err == nil || answer != ""
+}
+
+// Declined returns the error with which a command ends when the person has cancelled it.
+func Declined() error { return errDeclined }
+
+// CanAsk reports whether a person is at the terminal.
+func (env *Env) CanAsk() bool { return IsTerminal(env.Stdin) && IsTerminal(env.Stderr) }
+
+// IsInAgent reports whether the command runs in the shell of an agent. That shell may be a sandbox, and
+// may have a terminal at which nobody sits.
+func (env *Env) IsInAgent() bool { return len(host.Enclosing(env.Getenv)) > 0 }

@@ -1,0 +1,89 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/tundish-go/tundish/cmd/internal/shell"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/address"
+)
+
+// CommandLine returns a tundish command that the user can paste into a shell. It includes the --db
+// and --config of this run.
+func (env *Env) CommandLine(words ...string) string {
+	return shell.Call(env.GlobalFlags(), words...)
+}
+
+// GlobalFlags returns the --db and --config of this run, with absolute paths so that they also work
+// in another folder.
+func (env *Env) GlobalFlags() []string {
+	var words []string
+	for _, flag := range []struct{ name, path string }{{"--db", env.global.database}, {"--config", env.global.config}} {
+		if address.Is(flag.path) {
+			words = append(words, flag.name, flag.path)
+		} else if path, err := UnderHome(flag.path); path != "" && err == nil {
+			words = append(words, flag.name, Label(path))
+		}
+	}
+	return words
+}
+
+// WithFlags returns a copy of the Env that takes --db and --config from flags, a list of names and
+// values such as GlobalFlags returns. The copy has opened no database yet.
+func (env *Env) WithFlags(flags []string) *Env {
+	other := *env
+	other.global.database, other.global.config = "", ""
+	other.configuration.read, other.Database, other.server = false, "", nil
+	for i := 0; i+1 < len(flags); i += 2 {
+		switch flags[i] {
+		case "--db":
+			other.global.database = flags[i+1]
+		case "--config":
+			other.global.config = flags[i+1]
+		}
+	}
+	return &other
+}
+
+// checkDatabase checks the value of --db.
+func checkDatabase(database string) error {
+	switch {
+	case address.Is(database):
+		return address.Check(database)
+	case address.CheckPath(database) != nil:
+		return address.CheckPath(database)
+	case database == "~":
+		return Usage("name a file, such as ~/tundish.db", "--db ~ is a folder")
+	case strings.HasPrefix(database, ":memory:"):
+		return Usage("name a file", "--db %s is an in-memory database, which would be lost when the command ends", database)
+	}
+	if err := config.Unexpanded(database); err != nil {
+		return &domain.Error{Code: domain.Invalid, Text: "--db " + database, Err: err}
+	}
+	return nil
+}
+
+// checkGlobals validates the flags that every command has, and applies --now.
+func (env *Env) checkGlobals(flags *pflag.FlagSet) error {
+	switch {
+	case flags.Changed("db") && env.global.database == "":
+		return Usage("name a file", "--db is empty")
+	case flags.Changed("config") && env.global.config == "":
+		return Usage("name a file", "--config is empty")
+	}
+	if err := checkDatabase(env.global.database); err != nil {
+		return err
+	}
+	if env.global.now == "" && !flags.Changed("now") {
+		return nil
+	}
+	now, err := Number("now", env.global.now, 0)
+	if err != nil {
+		return err
+	}
+	env.Clock = fixedClock{Clock: env.Clock, seconds: now}
+	return nil
+}

@@ -1,0 +1,131 @@
+package inboxcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// ackFlags holds the flags of tundish ack.
+type ackFlags struct {
+	claimFlags
+	through, note string
+	branch        string
+	undo          bool
+}
+
+// Ack returns the command tundish ack.
+func Ack(env *cli.Env) *cobra.Command {
+	var flags ackFlags
+	cmd := &cobra.Command{
+		Use:   "ack ID... --as WHO [--subscription NAME]",
+		Short: "Mark messages or items as done, or set a branch aside",
+		Long: `Mark messages or other items as done by WHO. On a terminal, WHO defaults to you.
+
+With --branch instead of ids, take a branch or its pull request out of "Needs
+you", until it has a new commit or needs you for another reason. It keeps its
+row in status, and its agent still gets mail. Agents cannot do this.
+
+If another subscriber has acked or leased an item, the command names them and
+exits 3: leave the item to them. Either all the items are acked or none is.
+
+--through ID acks every unacked item up to ID that was shown to WHO. With
+--share one, it acks those currently leased to WHO.
+
+Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
+		Example: `  tundish ack 17
+  tundish ack --branch fix/login
+  tundish ack 17 18 21 --as reviewer --subscription builds
+  tundish ack 17 --as reviewer --note 'fixed in 4f1c2ab'
+  tundish ack --through 21 --as reviewer`,
+		Args: ackOperands,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("branch") {
+				return setAside(cmd.Context(), env, flags.branch, !flags.undo)
+			}
+			flags.subscriber = env.SubscriberOrPerson(cmd, flags.subscriber)
+			request, err := flags.buildRequest(cmd, args)
+			if err != nil {
+				return err
+			}
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+				return ack(cmd.Context(), env, in, request)
+			})
+		},
+	}
+	flags.define(env, cmd, "ack")
+	cmd.Flags().StringVar(&flags.through, "through", "", "ack all items up to this `ID` that WHO was shown or holds")
+	cmd.Flags().StringVar(&flags.note, "note", "", "store this `TEXT` with the ack, up to 4 KiB; show prints it")
+	cmd.Flags().StringVar(&flags.branch, "branch", "", "set aside the branch `NAME`, or REPOSITORY:NAME")
+	cmd.Flags().BoolVar(&flags.undo, "undo", false, "with --branch: list it again")
+	return cmd
+}
+
+// ackOperands requires either ids, --through or --branch.
+func ackOperands(cmd *cobra.Command, args []string) error {
+	if cmd.Flags().Changed("branch") {
+		return branchOperands(cmd, args)
+	}
+	if cmd.Flags().Changed("undo") {
+		return cli.Usage("add --branch NAME", "--undo was given without --branch")
+	}
+	through := cmd.Flags().Lookup("through")
+	if !through.Changed {
+		return requireIDs(cmd, args)
+	}
+	if len(args) > 0 && !cmd.Flags().Changed("version") {
+		return cli.Usage("leave one of them out", "--through %s and %q were both given", domain.Shorten(through.Value.String()), domain.Shorten(args[0]))
+	}
+	return cli.Operands()(cmd, args)
+}
+
+func (f *ackFlags) buildRequest(cmd *cobra.Command, args []string) (request app.AckMany, err error) {
+	request = app.AckMany{Subscriber: f.subscriber, Subscription: f.subscription, Note: f.note}
+	if request.Items, err = f.parseIDs(cmd, args); err != nil {
+		return request, err
+	}
+	if cmd.Flags().Changed("through") {
+		if request.Through, err = f.tags.ID(f.through); err != nil {
+			return request, err
+		}
+	}
+	if cmd.Flags().Changed("note") {
+		err = inbox.CheckNote(f.note)
+	}
+	return request, err
+}
+
+func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
+	done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Acked, error) { return in.AckMany(ctx, request) })
+	for _, one := range done {
+		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: request.Subscriber}, "acked %d\n", one.Item)
+		noteAcked(env, one)
+	}
+	if err != nil {
+		err = withAdviceToSetAside(ctx, env, in, request, err)
+		return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Acked: new(false)})
+	}
+	if len(done) == 0 {
+		env.Note("nothing was acked: %s has no items to ack up to %d", request.Subscriber, request.Through)
+	}
+	return nil
+}
+
+// noteAcked prints a note for each fact about an ack that may surprise the subscriber.
+func noteAcked(env *cli.Env, done app.Acked) {
+	if done.WasParked {
+		env.Note("item %d had been parked in %s as a dead letter", done.Item, done.Subscription)
+	}
+	if done.NeverPulled && inbox.MailboxOwner(done.Subscription) == "" { // people read messages without a pull
+		env.Note("item %d had not been pulled in %s yet", done.Item, done.Subscription)
+	}
+	if done.NoteLost {
+		env.Note("item %d was acked before in %s; the new note is not stored", done.Item, done.Subscription)
+	}
+}

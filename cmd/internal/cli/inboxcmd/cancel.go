@@ -1,0 +1,87 @@
+package inboxcmd
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// Cancel returns the command tundish cancel.
+func Cancel(env *cli.Env) *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use:   "cancel ID...",
+		Short: "Remove jobs that are not done",
+		Long: `Delete jobs that are waiting, running or dead, and print the queue and text of
+each. Either all are cancelled or none is. Their --dedupe ids stay in use.
+
+If a job is running, its agent is told to stop at its next hook. A worker loses
+its lease, and a runner then stops its program.
+
+It asks first if an ID is also the number of a scheduled message, if a second
+subscription still needs the item, or if its queue has no subscription yet, as
+before the first "tundish work". "tundish unschedule" cancels a scheduled
+message.`,
+		Example: "  tundish cancel 17 18",
+		Args:    requireIDs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var tags Tags
+			items, err := tags.IDs(args)
+			if err != nil {
+				return err
+			}
+			consent := service.UnlessInDoubt
+			if yes {
+				consent = service.FullConsent
+			}
+			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Inbox) error {
+				return cancelJobs(cmd.Context(), env, in, items, consent)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per job")
+	return cmd
+}
+
+func cancelJobs(ctx context.Context, env *cli.Env, in *app.Inbox, items []int64, consent service.Consent) error {
+	jobs, err := service.CancelJobs(ctx, in, items, consent)
+	if unconfirmed, mustAsk := errors.AsType[*service.UnconfirmedError](err); mustAsk {
+		if err := confirmCancel(env, unconfirmed); err != nil {
+			return err
+		}
+		jobs, err = service.CancelJobs(ctx, in, items, service.FullConsent)
+	}
+	for _, job := range jobs {
+		result := cancelJSON{Item: job.Number, Queue: job.Item.Queue, Text: humanize.PayloadText(job.Item.Payload, app.MaxPayloadBytes)}
+		env.PrintResult(result, "cancelled %d of %s: %s\n", job.Number, domain.Escape(job.Item.Queue), humanize.Payload(job.Item.Payload))
+		env.Notes(service.CancelNotes(job))
+	}
+	return err
+}
+
+// confirmCancel returns an error unless the person at the terminal wants to cancel the jobs in spite of the doubts.
+func confirmCancel(env *cli.Env, unconfirmed *service.UnconfirmedError) error {
+	if !env.CanAsk() {
+		return cli.Usage("to cancel anyway, add --yes", "nothing was cancelled: %v", unconfirmed)
+	}
+	for _, job := range unconfirmed.Jobs {
+		env.Note("job %d of %s: %s", job.Number, job.Item.Queue, humanize.Payload(job.Item.Payload))
+	}
+	env.Notes(unconfirmed.Doubts)
+	return env.Confirm(false, "Cancel %s?", humanize.Count(int64(len(unconfirmed.Jobs)), "job"))
+}
+
+// cancelJSON is the JSON output for one cancelled job.
+type cancelJSON struct {
+	Item  int64  `json:"item"`
+	Queue string `json:"queue"`
+	Text  string `json:"text"` // the whole payload: the text of a string, and otherwise its JSON
+}

@@ -1,0 +1,51 @@
+package inboxcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+)
+
+// Extend returns the command tundish extend.
+func Extend(env *cli.Env) *cobra.Command {
+	var flags claimFlags
+	var lease string
+	cmd := &cobra.Command{
+		Use:   "extend ID... --as WHO --lease DURATION",
+		Short: "Extend the leases of items",
+		Long: `Set WHO's leases to expire DURATION from now, which may also shorten them.
+Either all the leases change or none does. This does not count as an attempt.
+
+Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
+		Example: `  tundish extend 17 --as reviewer --lease 1h
+  tundish extend 17 18 --as reviewer --lease 30s`,
+		Args: requireIDs,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			request := app.Extend{Subscriber: flags.subscriber, Subscription: flags.subscription}
+			if request.Items, err = flags.parseIDs(cmd, args); err != nil {
+				return err
+			}
+			if !cmd.Flags().Changed("lease") {
+				return cli.Missing(cmd, "--lease DURATION")
+			}
+			if request.Lease, err = parseDurationFlag("lease", lease); err != nil {
+				return err
+			}
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Extended, error) { return in.Extend(cmd.Context(), request) })
+				if err != nil {
+					return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Extended: new(false)})
+				}
+				for _, one := range done {
+					env.PrintResult(one.Row(), "extended %d until %d\n", one.Item, one.Until)
+				}
+				return nil
+			})
+		},
+	}
+	flags.define(env, cmd, "extend")
+	cmd.Flags().StringVar(&lease, "lease", "", "hold them for this `DURATION` from now, such as 30m")
+	return cmd
+}

@@ -1,0 +1,93 @@
+package inboxcmd
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Follow returns the command tundish follow.
+func Follow(env *cli.Env) *cobra.Command {
+	var flags pullFlags
+	cmd := &cobra.Command{
+		Use:   "follow [NAME | --due] --as WHO",
+		Short: "Print new items as they arrive",
+		Long: `Print new items for a subscriber as they arrive, until interrupted.
+
+A batch counts as delivered once it is fully written. An interrupt lets the
+current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
+		Example: `  tundish follow builds --as reviewer
+  tundish follow --due --as reviewer --json | your-program`,
+		Args: cli.Operands("[NAME]"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			request, err := flags.buildRequest(env, cmd, args)
+			if err != nil {
+				return err
+			}
+			if err := checkOutputOpen(env); err != nil {
+				return err
+			}
+			setReplyProgram(env, &request)
+			if env.JSON {
+				request.Form = func(plan inbox.Plan) ([]byte, error) { return planAsJSON(env, plan) }
+			}
+			ctx, stop := cli.UntilSignal(cmd.Context())
+			defer stop()
+			return env.WithService(ctx, service.Command, func(s *service.Service) error { return follow(ctx, env, s, request) })
+		},
+	}
+	cmd.Flags().BoolVar(&flags.due, "due", false, "follow all subscriptions of the subscriber, each when it is due")
+	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO`")
+	cmd.Flags().StringVar(&flags.maxBytes, "max-bytes", defaultMaxBytes, "print at most `N` bytes per batch; 400 or more")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line: status lines and items")
+	return cmd
+}
+
+// follow pulls whenever there are new items, until a signal arrives (WAIT-3).
+func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
+	notedSkips := skipNotes{}
+	out := &slowOutput{file: env.Stdout}
+	healthy := false // a pull has succeeded since the start, or since the last error
+	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
+		if reopened {
+			out.unmarked = nil // that text came from the replaced database
+		}
+		for ctx.Err() == nil || out.unmarked != nil {
+			if ready, err := out.waitUntilReady(); err != nil {
+				return app.Rest, &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
+			} else if !ready {
+				return app.Soon, nil
+			}
+			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
+			notedSkips.note(env, pulled.Skipped)
+			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
+			if errors.Is(err, errSlowReader) || writeTimedOut {
+				out.resume()
+				continue
+			}
+			wasHealthy := healthy
+			healthy = err == nil
+			if err != nil || pulled.Delivered == 0 {
+				return app.Rest, err
+			}
+			// Return after the first successful pull, because Wait outlasts an outage of the server
+			// only if this function has succeeded before (SRV-3).
+			if !wasHealthy && ctx.Err() == nil {
+				return app.Soon, nil
+			}
+		}
+		return app.Rest, nil
+	})
+	if ctx.Err() != nil {
+		_, _ = out.waitUntilReady() // complete the last line, if the reader is still there
+	}
+	return cli.ExitBySignal(err)
+}

@@ -1,0 +1,171 @@
+package inboxcmd
+
+import (
+	"context"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/domain/localtime"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+type listFlags struct {
+	subscription, limit string
+	key, since, text    string
+	unacked, scheduled  bool
+	parked              bool
+}
+
+// List returns the command tundish list.
+func List(env *cli.Env) *cobra.Command {
+	var flags listFlags
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "list [QUEUE]",
+		Short: "List the queues, or the items of a queue",
+		Long: `List the queues and their item counts. With QUEUE, list its newest items, oldest
+first. Nothing is marked as read. A terminal gets a table that says which jobs
+are waiting, running, done or dead, and a pipe gets JSON lines. With --json or
+--jq, each line also has that as "deliveries". --jq sees only the items within
+--limit.
+
+--parked lists dead letters: items whose last attempt failed. It looks at all
+subscriptions unless you name one, or a queue; --limit then counts for each.
+unpark makes them deliverable again.
+
+--scheduled lists items to be published later, soonest first. A terminal gets
+a table with local times. In the JSON lines, "scheduled" is the number to pass
+to unschedule, and "at" is the time in Unix seconds.`,
+		Example: `  tundish list
+  tundish list ci --limit 5
+  tundish list ci --unacked --subscription builds
+  tundish list --parked
+  tundish list ci --key ci:web --since 2h --text '"ok":false'
+  tundish list --scheduled`,
+		Args: cli.Operands("[QUEUE]"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			request, err := flags.buildRequest(env, cmd, args)
+			if err == nil {
+				err = flags.applyFilters(env, cmd, &request)
+			}
+			if err != nil {
+				return err
+			}
+			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
+				if flags.scheduled {
+					defer noteIfMoreScheduled(cmd.Context(), env, in, request)
+					return listScheduled(cmd.Context(), env, in, request)
+				}
+				if len(args) == 0 && !flags.selectsItems() {
+					noteIdleFlags(env, cmd)
+					return listQueues(cmd.Context(), env, in)
+				}
+				return listItems(cmd.Context(), env, in, request)
+			})
+		},
+	})
+	cmd.Flags().BoolVar(&flags.unacked, "unacked", false, "only items that no subscription has acked")
+	cmd.Flags().BoolVar(&flags.parked, "parked", false, "only dead letters, which have failed on every attempt")
+	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "look only at the subscription `NAME`; QUEUE is then optional")
+	cmd.Flags().StringVar(&flags.key, "key", "", "only items with this `KEY`")
+	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a time")
+	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
+	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later")
+	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, also on a terminal")
+	return cmd
+}
+
+func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string) (request app.List, err error) {
+	request = app.List{Unacked: f.unacked, Parked: f.parked, Subscription: f.subscription}
+	if f.parked && f.unacked {
+		return request, cli.Usage("leave one of them out", "--parked and --unacked were both given")
+	}
+	if cmd.Flags().Changed("subscription") {
+		showsStates := (env.JSON || env.Tabular()) && !f.scheduled
+		if !f.unacked && !f.parked && !showsStates {
+			return request, cli.Usage("add --unacked or --parked, or --json for the states of items", "--subscription %s selects nothing by itself", f.subscription)
+		}
+		if err := inbox.CheckSubscription(f.subscription); err != nil {
+			return request, err
+		}
+	}
+	if len(args) == 1 {
+		if request.Queue = args[0]; request.Queue == "" {
+			return request, cli.Usage("leave it out to list the queues", "the queue name is empty")
+		}
+	}
+	request.Limit, err = cli.Number("limit", f.limit, -1)
+	return request, err
+}
+
+func listQueues(ctx context.Context, env *cli.Env, in *app.Inbox) error {
+	queues, err := in.Queues(ctx)
+	if err != nil {
+		return err
+	}
+	if env.Tabular() {
+		t := cli.Table{Head: []string{"QUEUE", "ITEMS"}}
+		for _, q := range queues {
+			t.Rows = append(t.Rows, []string{domain.Escape(q.Queue), strconv.FormatInt(q.Count, 10)})
+		}
+		env.PrintTable(t)
+		return nil
+	}
+	for _, q := range queues {
+		env.PrintResult(q, "%s\t%d\n", domain.Escape(q.Queue), q.Count)
+	}
+	return nil
+}
+
+// selectsItems reports whether the flags name the items to list even without a queue. With --unacked,
+// earlier releases have listed the queues, and so that stays.
+func (f listFlags) selectsItems() bool { return f.parked || f.subscription != "" && !f.unacked }
+
+// noteIdleFlags names the flags that the list of queues ignores (SURE-1).
+func noteIdleFlags(env *cli.Env, cmd *cobra.Command) {
+	for _, name := range []string{"unacked", "limit"} {
+		if cmd.Flags().Changed(name) {
+			env.Note("--%s has no effect without a QUEUE, so these are all queues", name)
+		}
+	}
+}
+
+// applyFilters checks the flags that select items, and copies them into request.
+func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.List) error {
+	var filters []string
+	for _, name := range []string{"key", "since", "text"} {
+		if cmd.Flags().Changed(name) {
+			filters = append(filters, "--"+name)
+		}
+	}
+	if f.unacked {
+		filters = append(filters, "--unacked")
+	}
+	if f.parked {
+		filters = append(filters, "--parked")
+	}
+	switch {
+	case f.scheduled && len(filters) > 0:
+		return cli.Usage("leave one of them out", "%s is not for --scheduled", filters[0])
+	case request.Queue == "" && !f.selectsItems() && len(filters) > 0 && filters[0] != "--unacked":
+		return cli.Usage("name a queue", "%s selects items of one queue", filters[0])
+	}
+	if cmd.Flags().Changed("key") {
+		request.Key = &f.key
+	}
+	request.Text = f.text
+	if !cmd.Flags().Changed("since") {
+		return nil
+	}
+	now, err := env.Now(cmd.Context())
+	if err != nil {
+		return err
+	}
+	request.Since, err = localtime.Past(f.since, now, time.Local)
+	return withFlagName("since", err)
+}

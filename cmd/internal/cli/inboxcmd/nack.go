@@ -1,0 +1,58 @@
+package inboxcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+)
+
+// Nack returns the command tundish nack.
+func Nack(env *cli.Env) *cobra.Command {
+	var flags claimFlags
+	var delay, reason string
+	cmd := &cobra.Command{
+		Use:   "nack ID... --as WHO [--subscription NAME]",
+		Short: "Release leased items for redelivery",
+		Long: `Release items leased to WHO, so that any subscriber can pull them. --delay
+postpones redelivery, though anyone may ack them in the meantime. Either all the
+items are released or none is.
+
+A nack counts as an attempt, and after the last attempt the item is parked. list
+and show print the latest --reason until the item is acked or unparked.
+
+Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
+		Example: `  tundish nack 17 --as reviewer
+  tundish nack 17 18 --as reviewer --delay 10m --reason 'the registry is down'`,
+		Args: requireIDs,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			request := app.Nack{Subscriber: flags.subscriber, Subscription: flags.subscription, Reason: reason}
+			if request.Items, err = flags.parseIDs(cmd, args); err != nil {
+				return err
+			}
+			if cmd.Flags().Changed("delay") {
+				if request.Delay, err = parseDurationFlag("delay", delay); err != nil {
+					return err
+				}
+			}
+			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
+				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Nacked, error) { return in.Nack(cmd.Context(), request) })
+				if err != nil {
+					return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Nacked: new(false)})
+				}
+				for _, one := range done {
+					if one.Parked {
+						env.Note("item %d is parked in %s: attempt %d was its last", one.Item, one.Subscription, one.Attempts)
+					}
+					env.PrintResult(one.Row(), "nacked %d\n", one.Item)
+				}
+				return nil
+			})
+		},
+	}
+	flags.define(env, cmd, "nack")
+	cmd.Flags().StringVar(&delay, "delay", "", "deliver them again only after this `DURATION`, such as 90s or 10m")
+	cmd.Flags().StringVar(&reason, "reason", "", "keep the first KiB of this `TEXT` as their last error")
+	return cmd
+}

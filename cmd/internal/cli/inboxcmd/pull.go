@@ -1,0 +1,199 @@
+package inboxcmd
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
+)
+
+// pullFlags holds the flags of pull. follow and wait use some of them too.
+type pullFlags struct {
+	as, maxBytes, timeout string
+	due, peek             bool
+	hook                  hookFlags
+}
+
+// Pull returns the command tundish pull.
+func Pull(env *cli.Env) *cobra.Command {
+	var flags pullFlags
+	cmd := &cobra.Command{
+		Use:   "pull [NAME | --due] --as WHO",
+		Short: "Print new items for a subscriber and mark them delivered",
+		Long: `Print new items for a subscriber and mark them delivered.
+
+Give a subscription's NAME, or --due for all that are due. On a terminal, a bare
+"tundish pull" prints your own mail, as TUNDISH_AS or your login name. In an
+agent's shell, it prints that session's mail.
+
+Items count as delivered once all output is written, even if a reader such as
+head discards some. A pull that fails or times out marks nothing. The shorter of
+--timeout and GAFF_TIMEOUT_MS applies. If a status line has more=1, pull again.
+
+With --json, each status line and each item is an object, and --max-bytes limits
+the text inside them.
+
+--hook formats the output for HOST and the event, which comes from standard
+input or --event. It prints nothing without new items or inside a subagent, and
+exits only 0 or 1. With --auto, a session without TUNDISH_AS gets its own name,
+such as app.claude.`,
+		Example: `  tundish pull
+  tundish pull builds --as reviewer
+  tundish pull --due --as reviewer --max-bytes 4096 --timeout 400ms
+  tundish pull --due --as reviewer --peek
+  tundish pull builds --as reviewer --jq 'select(.item) | .text'
+  tundish pull --due --as reviewer --hook claude-code
+  tundish pull --due --as reviewer --hook copilot --event sessionStart`,
+		Args: cli.Operands("[NAME]"),
+		RunE: func(cmd *cobra.Command, args []string) error { return flags.run(env, cmd, args) },
+	}
+	flags.define(env, cmd.Flags())
+	if env.Completing() {
+		flags.hook.complete(cmd)
+	}
+	return cmd
+}
+
+func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
+	if cmd.Flags().Changed("hook") {
+		if hook := (session.Hook{Getenv: env.Getenv, As: f.as, Auto: f.hook.auto}); hook.Nameless() {
+			return nil
+		}
+	} else {
+		f.as = env.SubscriberOrPerson(cmd, f.as)
+		if !f.due && len(args) == 0 { // a bare pull by an agent or a person means all of their mail
+			f.due = env.Caller().Host != "" || cli.IsTerminal(env.Stdout)
+		}
+	}
+	request, err := f.buildRequest(env, cmd, args)
+	if err != nil {
+		return err
+	}
+	limit, err := pullTimeLimit(env, f.timeout, cmd.Flags().Changed("timeout"))
+	if err != nil {
+		return err
+	}
+	h, hooked, err := f.hook.findHost(cmd.Flags())
+	switch {
+	case err != nil:
+		return err
+	case hooked && (f.peek || env.JSON):
+		return cli.Usage("leave them out", "--peek, --json and --jq do not work with --hook")
+	case hooked:
+		return pullInHook(env, cmd, h, request, limit, f.hook)
+	}
+	setReplyProgram(env, &request)
+	if env.JSON {
+		request.Form = func(plan inbox.Plan) ([]byte, error) { return planAsJSON(env, plan) }
+	}
+	do := pull
+	if f.peek {
+		do, env.MayWrite = peek, false
+	}
+	return explainNotFound(cmd, env, request, do(env, cmd, request, limit))
+}
+
+func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
+	flags.BoolVar(&f.due, "due", false, "pull all subscriptions of the subscriber that are due")
+	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`")
+	flags.StringVar(&f.maxBytes, "max-bytes", defaultMaxBytes, "print at most `N` bytes; 400 or more")
+	flags.StringVar(&f.timeout, "timeout", "", "give up after this `DURATION`, such as 400ms or 2s")
+	flags.BoolVar(&f.peek, "peek", false, "print what the next pull would print, and mark nothing")
+	flags.BoolVar(&env.JSON, "json", false, "print one JSON object per line: status lines and items")
+	f.hook.define(flags)
+}
+
+func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string) (app.Pull, error) {
+	request := app.Pull{Due: f.due, Subscriber: f.as}
+	var caller session.Caller
+	if !cmd.Flags().Changed("hook") {
+		if caller = env.Caller(); caller.Name == f.as {
+			request.Also, request.Wants = caller.Also, caller.Wants
+		}
+	}
+	switch {
+	case f.due && len(args) > 0:
+		return request, cli.Usage("give one of them", "the subscription %q and --due were both given", args[0])
+	case !f.due && len(args) == 0:
+		return request, cli.Missing(cmd, "the NAME of a subscription, or --due,")
+	case f.as == "" && !cmd.Flags().Changed("as") && !cmd.Flags().Changed("hook"):
+		return request, cmp.Or(caller.RequireName(), cli.Missing(cmd, "--as WHO"))
+	case !f.due:
+		request.Subscription = args[0]
+		if err := inbox.CheckSubscription(args[0]); err != nil {
+			return request, err
+		}
+	}
+	limit, err := cli.Number("max-bytes", f.maxBytes, inbox.MinMaxBytes)
+	request.MaxBytes = int(min(limit, 1<<30))
+	return request, err
+}
+
+// setReplyProgram makes the reply commands in delivered messages name this pull's database.
+// Otherwise a reply would go to the default database (MSG-3). Items other than messages are
+// unaffected.
+func setReplyProgram(env *cli.Env, request *app.Pull) {
+	request.Program, request.MessagesOnly = env.MailCommand(host.Host{}, request.MaxBytes), true
+}
+
+// defaultMaxBytes is inbox.DefaultMaxBytes as the text of a flag.
+const defaultMaxBytes = "1024"
+
+// checkOutputOpen returns an error if standard output was, or may have been, closed when the
+// process started. A pull would then mark items as delivered although nobody has received them.
+func checkOutputOpen(env *cli.Env) error {
+	if env.Output == stdio.Open {
+		return nil
+	}
+	text := "standard output is closed"
+	if env.Output == stdio.Suspect {
+		text += ", or is /dev/null opened for reading too"
+	}
+	return &domain.Error{Code: domain.Output, Text: text, Remedy: "nothing was delivered; run the pull with an output"}
+}
+
+func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
+	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+		return in.Pull(ctx, request, env.Out)
+	})
+}
+
+func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
+	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+		return in.Peek(ctx, request, cmd.OutOrStdout())
+	})
+}
+
+// withTimeLimit opens the inbox, and calls do with a context that ends at the time limit. It prints
+// a note for each subscription that the pull has skipped.
+func withTimeLimit(env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(context.Context, *app.Inbox) (app.Pulled, error)) error {
+	if err := checkOutputOpen(env); err != nil {
+		return err
+	}
+	if err := limit.checkExpired(env.Begun); err != nil {
+		return err
+	}
+	ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
+	defer cancel()
+	env.KeepLog = limit.isSet
+	return env.WithInbox(ctx, func(in *app.Inbox) error {
+		pulled, err := do(ctx, in)
+		for _, skip := range pulled.Skipped {
+			noteSkip(env, skip)
+		}
+		return err
+	})
+}
+
+func noteSkip(env *cli.Env, skip app.Skip) {
+	env.Note("the subscription %s was skipped: %s", skip.Subscription, skip.Reason)
+}

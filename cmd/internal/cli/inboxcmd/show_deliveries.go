@@ -1,0 +1,81 @@
+package inboxcmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
+)
+
+// printItem prints an item for a person, with its payload as indented JSON.
+func printItem(env *cli.Env, item inbox.Item) {
+	env.Print("%s\n", env.Bold(domain.Escape(fmt.Sprintf("item %d of %s", item.ID, item.Queue))))
+	var fields cli.Fields
+	fields.Add("Published", env.LocalTime(item.CreatedAt))
+	if item.ExpiresAt != 0 {
+		fields.Add("Expires", env.LocalTime(item.ExpiresAt))
+	}
+	if item.Key != nil {
+		fields.AddVerbatim("Key", *item.Key)
+	}
+	env.PrintFields("", fields)
+	env.Print("\n")
+	env.PrintIndented(env.EscapeJSON(item.Payload))
+}
+
+// maxRejections is how many subscriptions that reject an item get a paragraph each. Each watched branch
+// has a subscription that rejects the news of all others.
+const maxRejections = 5
+
+// printDeliveries says what has become of an item in each subscription (ASK-2).
+func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbox.Item, deliveries []tracking.Delivery) error {
+	if len(deliveries) == 0 {
+		all, err := service.ReadDirectory(ctx, in)
+		env.Print("\n")
+		env.PrintParagraph("", all.UnreadQueueNote(item.Queue))
+		return err
+	}
+	var rejecting []string
+	for _, d := range deliveries {
+		if d.State == tracking.Rejected {
+			if rejecting = append(rejecting, d.Subscription); len(rejecting) > maxRejections {
+				continue
+			}
+		}
+		env.Print("\n%s\n", env.Bold(d.Subscription+": "+stateWord(d.State)))
+		env.PrintParagraph("  ", d.Explanation)
+		env.PrintFields("  ", deliveryFields(env, d))
+		if d.State == tracking.Dead {
+			env.PrintCommand("  To retry: ", "unpark", number(item.ID), "--subscription", d.Subscription)
+		}
+	}
+	if len(rejecting) > maxRejections {
+		env.Print("\n")
+		env.PrintParagraph("", "These reject it too: "+strings.Join(rejecting[maxRejections:], ", "))
+	}
+	return nil
+}
+
+// maxShownFilterBytes keeps the long filters of recipes from filling the screen.
+const maxShownFilterBytes = 200
+
+func deliveryFields(env *cli.Env, d tracking.Delivery) (fields cli.Fields) {
+	if d.At != 0 {
+		fields.Add("Since", env.LocalTime(d.At))
+	}
+	if d.Until != 0 {
+		fields.Add("Until", env.LocalTime(d.Until))
+	}
+	if len(d.Filter) <= maxShownFilterBytes {
+		fields.AddVerbatim("Filter", d.Filter)
+	}
+	fields.Add("Note", d.Note)
+	fields.Add("Error", d.Error)
+	return fields
+}

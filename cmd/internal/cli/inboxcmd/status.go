@@ -1,0 +1,128 @@
+package inboxcmd
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// Status returns the command tundish status.
+func Status(env *cli.Env) *cobra.Command {
+	var all, watch bool
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "status",
+		Short: "Show what needs you, the agents and their pull requests",
+		Long: `On a terminal, show one screen: what needs you, each with the next command, and
+then a row for each agent and pull request. Workers and queues follow if you
+have made any, with the jobs that are done, running, waiting and dead. It also
+says why unread mail has not woken a session. You are TUNDISH_AS, or else your
+login name. --all leaves nothing out, and adds sessions, subscriptions and
+leases.
+
+When piped, or with --json, print one line per subscriber and subscription: its
+position, unread items (before filtering), next due time, unreported counts,
+parked items and last filter error.
+
+In that format, --all starts with what needs attention, each with a suggested
+command. It adds lines for subscriptions (with the lag of the slowest subscriber
+in items and seconds), leases (up to 1,000 per subscription), parked items (up
+to 100 per subscription) and queues (with their scheduled items). With --json,
+lines of the kind "branch" say what each watched branch waits for.`,
+		Example: "  tundish status\n  tundish status --watch\n  tundish status --all\n  tundish status --json",
+		Args:    cli.Operands(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if watch && !env.Tabular() {
+				return cli.Usage("leave it out, or run tundish follow", "--watch needs a terminal, and does not go with --json")
+			}
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if watch {
+					return watchStatus(cmd.Context(), env, s, all)
+				}
+				if err := env.NoteAbsent(cmd.Context()); err != nil {
+					return err
+				}
+				if env.Tabular() {
+					text, err := statusText(cmd.Context(), env, s, all)
+					env.Print("%s", text)
+					return err
+				}
+				if all {
+					return printOverview(cmd.Context(), env, s)
+				}
+				return printBindings(cmd.Context(), env, s)
+			})
+		},
+	})
+	cmd.Flags().BoolVar(&watch, "watch", false, "on a terminal: refresh whenever something changes; q quits")
+	cmd.Flags().BoolVar(&all, "all", false, "also print subscriptions, leases, parked items and queues")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
+	return cmd
+}
+
+// printBindings prints the status in the format for scripts: one line for each subscriber of each
+// subscription. Problems that need attention go to standard error.
+func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error {
+	bindings, err := s.Bindings(ctx)
+	for _, b := range bindings {
+		printBinding(env, b)
+	}
+	noteBroken(env, bindings)
+	if err != nil {
+		return err
+	}
+	aboutBuilds, err := service.BuildFindings(ctx, s.Builds)
+	for _, finding := range aboutBuilds {
+		if finding.Remedy == "" {
+			env.Note("%s", finding.Text)
+		}
+	}
+	noteRemedies(env, aboutBuilds)
+	if err != nil {
+		return err
+	}
+	blockers, err := s.WakeFindings(ctx)
+	noteRemedies(env, blockers)
+	return err
+}
+
+// noteRemedies prints a note for each finding whose Remedy is set. It skips findings that only
+// suggest a command (WAKE-9).
+func noteRemedies(env *cli.Env, findings []service.Finding) {
+	for _, finding := range findings {
+		if finding.Remedy != "" {
+			env.Note("%s; %s", finding.Text, finding.Remedy)
+		}
+	}
+}
+
+func printBinding(env *cli.Env, b service.Binding) {
+	env.PrintResult(b,
+		"%s\t%s\tqueue=%s\tcursor=%d\tunread=%d\tnext_at=%d\tdropped=%d\terrors=%d\tparked=%d\tlast_error=%s\n",
+		b.Subscription, b.Subscriber, domain.Escape(b.Queue), b.Cursor, b.Unread, b.NextAt,
+		b.Counts.Dropped, b.Counts.Errors, b.Counts.Parked, statusError(b.BindingStatus))
+}
+
+// statusError returns a subscription's error as a quoted JSON string.
+func statusError(b app.BindingStatus) string {
+	if b.Broken != "" {
+		return cli.Quoted(b.Broken)
+	}
+	return cli.Quoted(b.LastError)
+}
+
+// noteBroken prints a note for each subscription whose rules cannot be used (PULL-10).
+func noteBroken(env *cli.Env, bindings []service.Binding) {
+	lastNoted := ""
+	for _, b := range bindings {
+		if b.Broken != "" && b.Subscription != lastNoted {
+			lastNoted = b.Subscription
+			env.Note("the rules of %s cannot be used: %s", b.Subscription, strings.TrimSpace(b.Broken))
+		}
+	}
+}

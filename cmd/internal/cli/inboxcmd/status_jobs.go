@@ -1,0 +1,42 @@
+package inboxcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// maxJobRows is how many subscriptions status counts the jobs of, unless --all is given.
+const maxJobRows = 20
+
+// readJobsSection returns a row of counts for each subscription that leases (JOB-5.4).
+func readJobsSection(ctx context.Context, env *cli.Env, s *service.Service, overview app.Overview, all bool) (cli.Section, error) {
+	subs, foot := service.JobSubscriptions(overview), ""
+	if !all && len(subs) > maxJobRows {
+		subs, foot = subs[:maxJobRows], fmt.Sprintf("  %d subscriptions have jobs; --all counts those of each\n", len(subs))
+	}
+	rows, err := s.ProgressOf(ctx, subs)
+	section := env.TableSection(progressTable(rows))
+	section.Foot = foot
+	return section, err
+}
+
+func progressTable(all []service.Progress) cli.Table {
+	t := cli.Table{Head: []string{"JOBS OF", "QUEUE", "DONE", "RUNNING", "WAITING", "DEAD"}, Prose: []int{1}}
+	if slices.ContainsFunc(all, func(p service.Progress) bool { return p.Remark() != "" }) {
+		t.Head = append(t.Head, "NOTE")
+	}
+	for _, p := range all {
+		row := []string{p.Subscription, domain.Escape(p.Queue)}
+		for _, part := range p.Parts() {
+			row = append(row, part.Figure())
+		}
+		t.Rows = append(t.Rows, append(row, p.Remark())[:len(t.Head)])
+	}
+	return t
+}

@@ -1,0 +1,244 @@
+package inboxcmd
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/ports"
+)
+
+type subscribeFlags struct {
+	as, queue                            string
+	filter, selection, limit, consume    string
+	share, every, template, lease, start string
+	attempts                             string
+	orderByKey, dryRun                   bool
+	recipe                               recipeFlags
+}
+
+// Subscribe returns the command tundish subscribe.
+func Subscribe(env *cli.Env) *cobra.Command {
+	var flags subscribeFlags
+	cmd := &cobra.Command{
+		Use:   "subscribe NAME --as WHO [--queue QUEUE [RULES] | --recipe RECIPE]",
+		Short: "Subscribe to a queue, or change the rules",
+		Long: `Add a subscriber to the subscription NAME, and print its rules.
+
+--queue creates the subscription or replaces all its rules; omitted rules revert
+to their defaults. Without --queue, the rules are unchanged. Filters and
+templates are jq over {id, queue, key, payload, created_at}.
+
+To spread work with --share one, add --limit 1. Otherwise the first subscriber
+to pull takes as many items as fit in its output. With --consume on-ack, an
+agent's hooks then bring it one job at a time, and renew its lease while it works.
+
+--dry-run stores nothing, and prints what the filter and the template make of
+the newest 20 items. It needs neither NAME nor --as.
+
+--recipe uses predefined rules and makes NAME optional. "tundish recipes" lists
+them.`,
+		Example: `  tundish subscribe builds --as reviewer --queue ci --filter '.payload.ok == false'
+  tundish subscribe work --as w1 --queue jobs --share one --consume on-ack --limit 1
+  tundish subscribe digest --as lead --queue ci --select latest --limit 5 --every 1h
+  tundish subscribe state --as fixer --queue ci --select latest-per-key
+  tundish subscribe builds --as fixer
+  tundish subscribe --queue ci --filter '.payload.ok == false' --dry-run
+  tundish subscribe --as fixer --recipe github-ci --here`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if flags.dryRun || cmd.Flags().Changed("recipe") || flags.recipe.here || flags.recipe.printOnly { // useRecipe reports a missing --recipe
+				return cli.Operands("[NAME]")(cmd, args)
+			}
+			return cli.Operands("NAME")(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error { return flags.run(cmd, env, args) },
+	}
+	flags.define(cmd.Flags())
+	env.AddJSON(cmd)
+	for flag, values := range map[string][]cobra.Completion{
+		"select": {"since-last-read", "latest", "latest-per-key"}, "consume": {"on-read", "on-ack"}, "share": {"all", "one"}, "start": {"all", "new"},
+	} {
+		if err := cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+			panic(err) // it is defined above
+		}
+	}
+	return cmd
+}
+
+func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) error {
+	wanted, err := f.useRecipe(cmd, args)
+	if err != nil {
+		return err
+	}
+	rules, err := f.buildRules(cmd.Flags())
+	if err != nil {
+		return err
+	}
+	if f.dryRun && !f.recipe.printOnly {
+		return f.rehearse(cmd.Context(), env, wanted.name, rules)
+	}
+	if !cmd.Flags().Changed("as") {
+		return cli.Missing(cmd, "--as WHO")
+	}
+	if f.recipe.printOnly {
+		printSubscribe(env, wanted.name, f.as, cmd.Flags())
+		return nil
+	}
+	return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+		name, err := wanted.freeName(cmd.Context(), s.Inbox)
+		if err == nil && f.recipe.renew {
+			rules, err = renewedRules(cmd.Context(), s.Inbox, name)
+		}
+		if err != nil {
+			return err
+		}
+		request := app.Subscribe{Name: name, Subscriber: f.as, Rules: rules}
+		done, err := s.Subscribe(cmd.Context(), request)
+		if err != nil {
+			return f.withExpressionFlag(err)
+		}
+		done.Notes = append(done.Notes, wanted.notes...)
+		if env.JSON {
+			env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
+		} else {
+			PrintSubscribed(env, name, f.as, done.Subscribed)
+			usesRecipe := cmd.Flags().Changed("recipe") || f.recipe.renew
+			printRules(env, done.Rules, usesRecipe)
+		}
+		env.Notes(done.Notes)
+		isUnlimited := rules != nil && rules.Limit == 0 && jobs.AreLeased(inbox.Subscription{Rules: *rules})
+		if isUnlimited && !env.JSON && cli.IsTerminal(env.Stdout) {
+			env.Note("to share the work, subscribe again with --limit 1; without it, the first subscriber takes as many items as fit in its output")
+		}
+		return nil
+	})
+}
+
+func (f *subscribeFlags) define(flags *pflag.FlagSet) {
+	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a stable name, such as the agent's role")
+	flags.StringVar(&f.queue, "queue", "", "create the subscription on this `QUEUE`, or replace its rules")
+	flags.StringVar(&f.filter, "filter", "", "a jq `EXPRESSION`; an item matches if any output is neither false nor null")
+	flags.StringVar(&f.selection, "select", "since-last-read", "`HOW` to choose items: since-last-read for all unread ones, latest for only the newest --limit ones, latest-per-key for only the newest of each key")
+	flags.StringVar(&f.limit, "limit", "", "at most `N` items per pull, and at most N leased jobs for each agent's session")
+	flags.StringVar(&f.consume, "consume", "on-read", "`HOW` an item counts as done: on-read when it is printed, on-ack when it is acked")
+	flags.StringVar(&f.share, "share", "all", "`HOW` to share items: all gives each item to every subscriber, one to just one of them")
+	flags.StringVar(&f.every, "every", "", "with pull --due: deliver at most once in this `DURATION`, such as 90s, 10m or 1h")
+	flags.StringVar(&f.template, "template", "", "a jq `EXPRESSION` that returns the text to print")
+	flags.StringVar(&f.lease, "lease", "600s", "with --share one --consume on-ack: a pull leases its items for this `DURATION`")
+	flags.StringVar(&f.attempts, "max-attempts", "3", "park an item after `N` leases without an ack")
+	flags.StringVar(&f.start, "start", "all", "`WHERE` to begin: all to include existing items, new to skip them")
+	flags.BoolVar(&f.orderByKey, "order-by-key", false,
+		"lease an item only after all earlier ones with its key are done; this locks releases before 0.8.0 out of the database, so deploy first and turn it on afterward")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "store nothing, and try the rules on the newest items")
+	f.recipe.define(flags)
+}
+
+// buildRules returns the rules that the flags describe (CMD-2), or nil without --queue.
+func (f *subscribeFlags) buildRules(flags *pflag.FlagSet) (*inbox.Rules, error) {
+	if !flags.Changed("queue") {
+		for _, name := range ruleflags.Names() {
+			if flags.Changed(name) {
+				return nil, cli.Usage("add --queue QUEUE and all rules that you want to keep", "--%s changes rules, and --queue is missing", name)
+			}
+		}
+		return nil, nil
+	}
+	rules := inbox.DefaultRules(f.queue)
+	rules.Filter, rules.Template, rules.OrderByKey = f.filter, f.template, f.orderByKey
+	if err := f.parseChoices(&rules); err != nil {
+		return nil, err
+	}
+	for _, each := range []struct{ name, text string }{{"filter", f.filter}, {"template", f.template}} {
+		if flags.Changed(each.name) && strings.TrimSpace(each.text) == "" {
+			return nil, &domain.Error{Code: domain.Expression, Text: fmt.Sprintf("--%s %q is empty", each.name, each.text), Remedy: "give a jq expression, or leave it out"}
+		}
+	}
+	if err := f.parseNumbers(flags, &rules); err != nil {
+		return nil, err
+	}
+	return &rules, rules.Check()
+}
+
+func (f *subscribeFlags) parseNumbers(flags *pflag.FlagSet, rules *inbox.Rules) (err error) {
+	if flags.Changed("limit") {
+		if rules.Limit, err = cli.Number("limit", f.limit, 1); err != nil {
+			return err
+		}
+	}
+	if rules.MaxAttempts, err = cli.Number("max-attempts", f.attempts, 1); err != nil {
+		return err
+	}
+	if flags.Changed("every") {
+		if rules.Every, err = parseDurationFlag("every", f.every); err != nil {
+			return err
+		}
+	}
+	rules.Lease, err = parseDurationFlag("lease", f.lease)
+	return err
+}
+
+func (f *subscribeFlags) parseChoices(rules *inbox.Rules) (err error) {
+	if rules.Select, err = parseChoice("select", f.selection, inbox.SinceLastRead, inbox.Latest, inbox.LatestPerKey); err != nil {
+		return err
+	}
+	if rules.Consume, err = parseChoice("consume", f.consume, inbox.OnRead, inbox.OnAck); err != nil {
+		return err
+	}
+	if rules.Share, err = parseChoice("share", f.share, inbox.All, inbox.One); err != nil {
+		return err
+	}
+	rules.Start, err = parseChoice("start", f.start, inbox.StartAll, inbox.StartNew)
+	return err
+}
+
+// parseChoice returns the element of values that matches text, the value of the named flag. On the
+// command line, a value is spelled with hyphens in place of its underscores.
+func parseChoice[T ~string](flag, text string, values ...T) (T, error) {
+	names := make([]string, len(values))
+	for i, value := range values {
+		if names[i] = strings.ReplaceAll(string(value), "_", "-"); names[i] == text {
+			return value, nil
+		}
+	}
+	last := len(names) - 1
+	return "", cli.Usage("use "+strings.Join(names[:last], ", ")+" or "+names[last], "--%s %q is unknown", flag, domain.Shorten(text))
+}
+
+// parseDurationFlag parses a flag's duration, and returns it in seconds (OBJ-6).
+func parseDurationFlag(flag, text string) (int64, error) {
+	seconds, err := inbox.ParseDuration(text)
+	return seconds, withFlagName(flag, err)
+}
+
+// withFlagName prefixes an error with the flag whose value caused it. It returns nil for nil.
+func withFlagName(flag string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &domain.Error{Code: domain.Invalid, Text: "--" + flag, Err: err}
+}
+
+// withExpressionFlag prefixes a compile error with --filter or --template. It returns other errors
+// unchanged (CMD-3).
+func (f *subscribeFlags) withExpressionFlag(err error) error {
+	var broken *ports.CompileError
+	if !errors.As(err, &broken) {
+		return err
+	}
+	flag := "--template"
+	isStartOfFilter := broken.Text != f.template && strings.HasPrefix(f.filter, broken.Text) // the error has only the start of a long expression
+	if broken.Text == f.filter || isStartOfFilter {
+		flag = "--filter"
+	}
+	return &domain.Error{Code: domain.CodeOf(err), Text: flag, Err: err}
+}

@@ -1,0 +1,66 @@
+package inboxcmd
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// rehearse prints what rules make of the newest items (ASK-5). Without rules, it uses those of the
+// subscription with the name.
+func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string, rules *inbox.Rules) error {
+	if rules == nil && name == "" {
+		return cli.Usage("add --queue QUEUE, or name a subscription", "--dry-run has no rules to try")
+	}
+	return env.WithService(ctx, service.Command, func(s *service.Service) error {
+		var err error
+		if f.recipe.renew {
+			rules, err = renewedRules(ctx, s.Inbox, name)
+		}
+		if err != nil {
+			return err
+		}
+		if rules == nil {
+			sub, exists, err := s.Inbox.Subscription(ctx, name)
+			if err != nil || !exists {
+				return cmp.Or(err, newNoSubscriptionError(ctx, env, s.Inbox, name))
+			}
+			rules = &sub.Rules
+		}
+		done, err := s.Rehearse(ctx, name, *rules)
+		if err != nil {
+			return f.withExpressionFlag(err)
+		}
+		printTrials(env, done)
+		if err := env.Flush(); err != nil { // so that the notes follow the items
+			return err
+		}
+		env.Notes(append(done.Notes, done.Summary()+"; nothing was stored"))
+		return nil
+	})
+}
+
+func printTrials(env *cli.Env, done service.Rehearsal) {
+	t := cli.Table{Head: []string{"ITEM", "RESULT", "OUTPUT"}, Prose: []int{2}}
+	for _, trial := range done.Trials {
+		if !env.Tabular() {
+			env.PrintResult(trial, "%d\t%s\t%s\n", trial.Item, trial.Result, domain.Escape(cmp.Or(trial.Error, trial.Text)))
+			continue
+		}
+		output, notes := cli.Excerpt(trial.Text), []string(nil)
+		if trial.Text == "" {
+			output = "nothing for " + cli.PayloadExcerpt(trial.Payload)
+		}
+		if trial.Error != "" {
+			notes = []string{"error: " + domain.Escape(trial.Error)}
+		}
+		t.Rows = append(t.Rows, []string{number(trial.Item), strings.ReplaceAll(trial.Result, "_", " "), output})
+		t.Notes = append(t.Notes, notes)
+	}
+	env.PrintTable(t)
+}

@@ -1,0 +1,67 @@
+package inboxcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Unpark returns the command tundish unpark.
+func Unpark(env *cli.Env) *cobra.Command {
+	var request app.Unpark
+	var tags Tags
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "unpark ID... --subscription NAME",
+		Short: "Make parked items deliverable again",
+		Long: `Make parked items (dead letters) deliverable again and reset their attempts.
+Either all the items are unparked or none is. --all works in batches, and
+prints what it has unparked even if it then fails.
+
+"tundish list QUEUE --parked --subscription NAME" shows parked items.`,
+		Example: "  tundish unpark 17 18 --subscription builds\n  tundish unpark --all --subscription builds",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if all {
+				return cli.Operands()(cmd, args)
+			}
+			return requireIDs(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if request.Items, err = tags.IDs(args); err != nil {
+				return err
+			}
+			if !cmd.Flags().Changed("subscription") {
+				return cli.Missing(cmd, "--subscription NAME")
+			}
+			if err := inbox.CheckSubscription(request.Subscription); err != nil {
+				return err
+			}
+			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Inbox) error {
+				var done []int64
+				if all {
+					done, err = service.UnparkAll(cmd.Context(), in, request.Subscription)
+				} else {
+					done, err = in.Unpark(cmd.Context(), request)
+				}
+				for _, item := range done {
+					env.PrintResult(unparkJSON{item, request.Subscription, true}, "unparked %d\n", item)
+				}
+				return err
+			})
+		},
+	}
+	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` in which they are parked")
+	cmd.Flags().BoolVar(&all, "all", false, "unpark every parked item, instead of those given by ID")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
+	return cmd
+}
+
+// unparkJSON is the JSON output for one unparked item.
+type unparkJSON struct {
+	Item         int64  `json:"item"`
+	Subscription string `json:"subscription"`
+	Unparked     bool   `json:"unparked"`
+}

@@ -1,0 +1,115 @@
+package outboxcmd
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+func retry(env *cli.Env) *cobra.Command {
+	var resend, all bool
+	cmd := &cobra.Command{
+		Use:   "retry [WORKSPACE SESSION] ID",
+		Short: "Retry a prompt in error",
+		Long: `Retry a prompt in error and reset its attempts. If the outcome of its last send
+is unknown, the route's verifier is asked first. Without a verifier you need
+--resend, and the prompt may arrive twice.
+
+With --all, name only a workspace. That retries all its prompts in error that
+were rejected or have failed, and leaves alone those that may have arrived.`,
+		Example: `  tundish outbox retry ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
+  tundish outbox retry web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
+  tundish outbox retry --all web`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case !all:
+				return promptOperands(cmd, args)
+			case resend:
+				return cli.Usage("resend each prompt by its id, after a look at its session", "--resend was given with --all")
+			case len(args) != 1:
+				return cli.Usage("write tundish outbox retry --all WORKSPACE", "--all takes one workspace, but %d operands were given", len(args))
+			}
+			return domain.CheckLabel("workspace", args[0])
+		},
+		ValidArgsFunction: completeEntries(env, 3),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if all {
+				return retryAll(cmd.Context(), env, args[0])
+			}
+			return withReceivers(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, _ []outbox.Route) error {
+				return retryOne(cmd.Context(), env, service, args, resend)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&resend, "resend", false, "send it even if the session may have it already")
+	cmd.Flags().BoolVar(&all, "all", false, "retry all rejected and failed prompts of a workspace")
+	env.AddJSON(cmd)
+	return cmd
+}
+
+// retryOne retries the prompt that the operands name.
+func retryOne(ctx context.Context, env *cli.Env, service *outbox.Service, args []string, resend bool) error {
+	workspace, session, id, err := locatePrompt(ctx, service, args)
+	if err != nil {
+		return err
+	}
+	done, err := service.RetryWith(ctx, workspace, session, id, outbox.RetryOptions{Resend: resend, Ask: true})
+	switch {
+	case errors.Is(err, outbox.ErrFateUnknown):
+		return &domain.Error{
+			Code: domain.Claimed, Text: "nobody knows what became of the last send of " + id + ", and its route has no verifier",
+			Remedy: "look at the session; then dismiss the prompt, or send it again with --resend",
+		}
+	case err != nil:
+		return err
+	case done == outbox.RetryNotFound:
+		return notFoundError(workspace, session, id)
+	case done == outbox.RetryNotError:
+		return &domain.Error{
+			Code: domain.NotFound, Text: "prompt " + id + " is not in error",
+			Remedy: "tundish outbox list shows its state",
+		}
+	case done == outbox.RetryBusy:
+		return busyError(ctx, env, service, workspace, session, id)
+	}
+	env.PrintResult(retriedJSON{id, true}, "retried %s\n", id)
+	return nil
+}
+
+// retryAll retries the prompts of a workspace that have certainly not arrived, and says how many it has left.
+func retryAll(ctx context.Context, env *cli.Env, workspace string) error {
+	return withOutbox(ctx, env, func(service *outbox.Service) error {
+		retried, unknown, err := private.Of[private.RetryFailed](service)(ctx, workspace)
+		if err != nil {
+			return err
+		}
+		env.PrintResult(retriedAllJSON{countedJSON{workspace, retried}, unknown}, "retried %s\n", humanize.Count(int64(retried), "prompt"))
+		_ = env.Flush() // so that a note follows the count; the command's last flush reports an error
+		switch {
+		case unknown > 0:
+			env.Note("left alone %s that may have arrived; %s shows which, with unknown=1",
+				humanize.Count(int64(unknown), "prompt"), env.CommandLine("outbox", "list", workspace))
+		case retried == 0:
+			env.Note("workspace %q has no prompt in error; %s shows all prompts", workspace, env.CommandLine("outbox", "list"))
+		}
+		return nil
+	})
+}
+
+type retriedAllJSON struct {
+	countedJSON
+
+	Unknown int `json:"unknown"` // prompts that stay in error because they may have arrived
+}
+
+type retriedJSON struct {
+	ID      string `json:"id"`
+	Retried bool   `json:"retried"`
+}

@@ -1,0 +1,170 @@
+package outboxcmd
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/config"
+)
+
+func show(env *cli.Env) *cobra.Command {
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "show ID",
+		Short: "Say what has become of a prompt",
+		Long: `Say what has become of the prompt whose ID "outbox accept" has printed: whether
+it was delivered, or else what it waits for. If the receiver was mail:, also
+print its message and the replies to that.
+
+The outbox forgets a dismissed prompt at once, and a delivered one after
+outbox.dedupe_ttl, by default a day. The command then exits 2, as for any
+unknown id.`,
+		Example:           "  tundish outbox show ob_0198c5a0-7c1e-7b52-9d0e-3f6a1c2b4d5e",
+		Args:              cli.Operands("ID"),
+		ValidArgsFunction: completeIDs(env),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			settings, path, err := env.Configuration()
+			if err != nil {
+				return err
+			}
+			return env.WithStore(cmd.Context(), path, env.Warn, func(store cli.Store) error {
+				shown, err := readPromptStory(cmd.Context(), env, store, settings, args[0])
+				if err != nil {
+					return err
+				}
+				if env.JSON {
+					return env.PrintRaw(shown.json())
+				}
+				shown.print(env)
+				return nil
+			})
+		},
+	})
+	env.AddJSON(cmd)
+	return cmd
+}
+
+// promptStory is what outbox show prints (ASK-7).
+type promptStory struct {
+	service.Prompt
+	explanation string
+	mail        []service.PromptMail // the message, and then the replies
+}
+
+func readPromptStory(ctx context.Context, env *cli.Env, store cli.Store, settings config.Config, id string) (story promptStory, err error) {
+	var found bool
+	if story.Prompt, found, err = service.FindPrompt(ctx, store, id); err != nil {
+		return story, err
+	}
+	if !found {
+		return story, newUnknownPromptError(id)
+	}
+	prompts, routes, err := newService(env, store, settings, workerOptions{}, routesWithoutReceivers)
+	if err != nil {
+		return story, err
+	}
+	lane, err := prompts.List(ctx, story.Entry.WorkspaceID, story.Entry.SessionID) // which says what blocks each
+	if err != nil {
+		return story, err
+	}
+	if at := slices.IndexFunc(lane, func(e outbox.Entry) bool { return e.ID == id }); at >= 0 {
+		story.Entry = lane[at]
+	}
+	hasRoute := slices.ContainsFunc(routes, func(r outbox.Route) bool { return r.Matches(story.Entry.WorkspaceID) })
+	story.explanation = story.Explain(hasRoute, env.Clock.Now())
+
+	in, err := env.Inbox(store, settings)
+	if err == nil {
+		story.mail, err = service.MailOfPrompt(ctx, in, story.Entry)
+	}
+	return story, err
+}
+
+func newUnknownPromptError(id string) error {
+	remedy := "it may have been dismissed, or delivered and then forgotten; tundish outbox list shows the undelivered prompts"
+	if !strings.HasPrefix(id, "ob_") {
+		remedy = "an id begins with ob_: outbox accept prints it, and tundish outbox list shows those of undelivered prompts"
+	}
+	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("the outbox knows no prompt with the id %q", domain.Shorten(id)), Remedy: remedy}
+}
+
+// json returns the object of outbox list, with further fields.
+func (s promptStory) json() []byte {
+	further := struct {
+		DeliveredAt string               `json:"deliveredAt,omitempty"`
+		Explanation string               `json:"explanation"`
+		Message     *service.PromptMail  `json:"message,omitempty"`
+		Replies     []service.PromptMail `json:"replies,omitempty"`
+	}{Explanation: s.explanation}
+	if !s.DeliveredAt.IsZero() {
+		further.DeliveredAt = s.DeliveredAt.UTC().Format("2006-01-02T15:04:05.000Z") // as the entry's times
+	}
+	if len(s.mail) > 0 {
+		further.Message, further.Replies = &s.mail[0], s.mail[1:]
+	}
+	entry := bytes.TrimSuffix([]byte(domain.JSON(s.Entry)), []byte("}"))
+	return []byte(domain.Escape(string(entry) + "," + domain.JSON(further)[1:]))
+}
+
+func (s promptStory) print(env *cli.Env) {
+	e := s.Entry
+	var fields cli.Fields
+	addTime := func(label string, at time.Time) {
+		if !at.IsZero() {
+			fields.Add(label, env.LocalTime(at.Unix()))
+		}
+	}
+	fields.AddVerbatim("Prompt", e.ID)
+	fields.AddVerbatim("Workspace", e.WorkspaceID)
+	fields.AddVerbatim("Session", e.SessionID)
+	fields.Add("Status", e.Status+". "+s.explanation)
+	addTime("Accepted", e.AcceptedAt)
+	addTime("Delivered", s.DeliveredAt)
+	fields.Add("Receiver", e.Deliverer)
+	if s.DeliveredAt.IsZero() {
+		if e.Attempts > 0 {
+			fields.Add("Failed sends", strconv.Itoa(e.Attempts))
+		}
+		if e.Waits() && e.NextAttemptAt.After(env.Clock.Now()) {
+			addTime("Next attempt", e.NextAttemptAt)
+		}
+		if e.Unknown {
+			fields.Add("Last send", "may have arrived")
+		}
+		fields.Add("Reason", e.Reason)
+		fields.Add("Last error", e.LastError)
+	}
+	fields.Add("Text", e.Text)
+	for i, mail := range s.mail {
+		label, about := "Reply", fmt.Sprintf("mail %d from %s, %s", mail.ID, mail.From, env.LocalTime(mail.At))
+		if i == 0 {
+			label, about = "Message", fmt.Sprintf("mail %d to %s, %s", mail.ID, mail.To, readingClause(mail.Unread))
+		}
+		fields.Add(label, about+":\n"+mail.Text)
+	}
+	if len(s.mail) == 1 {
+		fields.Add("Reply", "none is stored")
+	}
+	env.PrintFields("", fields)
+}
+
+// readingClause says what is known of a message's reader. A position does not tell a pull from a seek.
+func readingClause(unread *bool) string {
+	switch {
+	case unread == nil:
+		return "with no record of whether it was read"
+	case *unread:
+		return "who has not read it yet"
+	}
+	return "who has read or skipped it"
+}

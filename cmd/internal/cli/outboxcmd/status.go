@@ -1,0 +1,201 @@
+package outboxcmd
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+func status(env *cli.Env) *cobra.Command {
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "status",
+		Short: "Print a summary of the outbox",
+		Long: `Print a summary of the outbox: prompts by status, the oldest prompt, sweep
+totals, when a worker last polled, parked workspaces, and sessions with an
+active worker.`,
+		Example:           "  tundish outbox status\n  tundish outbox status --json",
+		Args:              cli.Operands(),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
+				if err := env.NoteAbsent(cmd.Context()); err != nil {
+					return err
+				}
+				status, err := service.Status(cmd.Context())
+				switch {
+				case err != nil:
+					return err
+				case env.JSON:
+					line := domain.JSON(newStatusJSON(status))
+					return env.PrintRaw([]byte(domain.Escape(line)))
+				}
+				formatTime, formatDuration := timeText, func(d time.Duration) string { return d.Truncate(time.Second).String() }
+				if env.Tabular() {
+					formatTime, formatDuration = terminalFormats(env.Clock.Now())
+				}
+				lines := statusLines(status, formatTime, formatDuration)
+				if env.Tabular() {
+					for i, line := range lines {
+						lines[i] = []string{line[0], strings.Join(line[1:], "  ")}
+					}
+					env.PrintTable(cli.Table{Rows: lines}) // a long line wraps
+					return nil
+				}
+				for _, line := range lines {
+					env.Print("%s\n", strings.Join(line, "\t"))
+				}
+				return nil
+			})
+		},
+	})
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print it as JSON")
+	return cmd
+}
+
+// statusJSON is the output of outbox status --json. Unlike outbox.Status, it formats times as
+// outbox list --json does, gives durations in whole seconds, and includes counts that are zero.
+type statusJSON struct {
+	Entries    map[string]int64 `json:"entries"`
+	OldestID   string           `json:"oldestID,omitempty"`
+	OldestAt   string           `json:"oldestAt,omitempty"`
+	Sweeps     map[string]int64 `json:"sweeps"`
+	Leases     []laneLeaseJSON  `json:"leases"`
+	Holds      []holdJSON       `json:"holds"`
+	LastLoopAt string           `json:"lastLoopAt,omitempty"`
+}
+
+type laneLeaseJSON struct {
+	WorkspaceID string `json:"workspaceID"`
+	SessionID   string `json:"sessionID"`
+	EntryID     string `json:"entryID"`
+	Owner       string `json:"owner"`
+	For         int64  `json:"for"` // seconds
+	Stale       bool   `json:"stale"`
+}
+
+type holdJSON struct {
+	WorkspaceID string `json:"workspaceID"`
+	Reason      string `json:"reason,omitempty"`
+	For         int64  `json:"for"` // seconds
+}
+
+func newStatusJSON(status outbox.Status) statusJSON {
+	out := statusJSON{
+		Entries: withZeros(status.Entries, entryStates()), Sweeps: withZeros(status.Sweeps, sweepOutcomes()),
+		OldestID: status.OldestID, OldestAt: timeTextOrEmpty(status.OldestAt), LastLoopAt: timeTextOrEmpty(status.LastLoopAt),
+		Leases: []laneLeaseJSON{}, Holds: []holdJSON{},
+	}
+	for _, l := range status.Leases {
+		out.Leases = append(out.Leases, laneLeaseJSON{l.WorkspaceID, l.SessionID, l.EntryID, l.Owner, int64(l.For / time.Second), l.Stale})
+	}
+	for _, h := range status.Holds {
+		out.Holds = append(out.Holds, holdJSON{h.WorkspaceID, h.Reason, int64(h.For / time.Second)})
+	}
+	return out
+}
+
+// entryStates returns the states of prompts for which status always prints a count, even of zero,
+// in the order of printing.
+func entryStates() []string {
+	return []string{outbox.StatusPending, outbox.StatusDelivering, outbox.StatusVerifying, outbox.StatusError, outbox.StatusParked}
+}
+
+// sweepOutcomes returns the outcomes of sweeps for which status always prints a count, even of
+// zero, in the order of printing.
+func sweepOutcomes() []string {
+	return []string{"completed", "rearmed", "unchanged", "indeterminate"}
+}
+
+// withZeros returns a copy of counts that has an entry for each of the names.
+func withZeros(counts map[string]int64, names []string) map[string]int64 {
+	all := maps.Clone(counts)
+	for _, name := range names {
+		all[name] = counts[name]
+	}
+	return all
+}
+
+func timeTextOrEmpty(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return timeText(t)
+}
+
+// statusLines returns the fields of each line of the status: the counts and times, then one line
+// for each parked workspace and each lease.
+func statusLines(status outbox.Status, formatTime func(time.Time) string, formatDuration func(time.Duration) string) [][]string {
+	oldest := []string{"oldest", "-"}
+	if status.OldestID != "" {
+		oldest = []string{"oldest", domain.Escape(status.OldestID), "accepted=" + formatTime(status.OldestAt)}
+	}
+	lines := [][]string{
+		countsLine("entries", status.Entries, entryStates()),
+		oldest,
+		countsLine("sweeps", status.Sweeps, sweepOutcomes()),
+		{"loop", formatTime(status.LastLoopAt)},
+	}
+	for _, h := range status.Holds {
+		lines = append(lines, []string{"hold", domain.Escape(h.WorkspaceID), "for=" + formatDuration(h.For), "reason=" + cli.Quoted(h.Reason)})
+	}
+	for _, l := range status.Leases {
+		state := "held"
+		if l.Stale {
+			state = "stale"
+		}
+		lines = append(lines, []string{
+			"lease", domain.Escape(l.WorkspaceID), domain.Escape(l.SessionID), domain.Escape(l.EntryID),
+			state, "for=" + formatDuration(l.For), "owner=" + domain.Escape(l.Owner),
+		})
+	}
+	return lines
+}
+
+// terminalFormats returns the functions that format a time and a duration for a person at a
+// terminal (SEE-2).
+func terminalFormats(now time.Time) (formatTime func(time.Time) string, formatDuration func(time.Duration) string) {
+	formatTime = func(t time.Time) string {
+		if t.IsZero() {
+			return "-"
+		}
+		return humanize.Distance(t.Unix(), now.Unix())
+	}
+	return formatTime, func(d time.Duration) string { return humanize.Span(int64(d / time.Second)) }
+}
+
+// countsLine returns the fields of a line of counts: the title, the counts of names in their order,
+// and then any other counts sorted by name.
+func countsLine(title string, counts map[string]int64, names []string) []string {
+	line := []string{title}
+	for _, name := range names {
+		line = append(line, fmt.Sprintf("%s=%d", name, counts[name]))
+	}
+	var otherNames []string
+	for name := range counts {
+		if !slices.Contains(names, name) {
+			otherNames = append(otherNames, name)
+		}
+	}
+	slices.Sort(otherNames)
+	for _, name := range otherNames {
+		line = append(line, fmt.Sprintf("%s=%d", domain.Escape(name), counts[name]))
+	}
+	return line
+}
+
+// timeText returns a time in UTC with milliseconds, or "-" for none.
+func timeText(t time.Time) string {
+	if t.IsZero() {
+		return "-"
+	}
+	return t.UTC().Format("2006-01-02T15:04:05.000Z")
+}

@@ -1,0 +1,67 @@
+package outboxcmd
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+func sweep(env *cli.Env) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "sweep WORKSPACE",
+		Short: "Recheck whether failed prompts arrived",
+		Long: `Recheck a workspace's failed prompts now: query the ledger, and verify those
+whose last send may have arrived. The worker does this every minute; use the
+command when a receiver has just come back.
+
+Standard error reports how many ledger queries failed, or that there is no
+ledger or verifier to ask.`,
+		Example:           "  tundish outbox sweep web",
+		Args:              cli.Operands("WORKSPACE"),
+		ValidArgsFunction: completeEntries(env, 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := domain.CheckLabel("workspace", args[0]); err != nil {
+				return err
+			}
+			return withReceivers(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, all []outbox.Route) error {
+				done, err := service.SweepWorkspace(cmd.Context(), args[0])
+				if err != nil {
+					return err
+				}
+				env.PrintResult(sweptJSON{args[0], done.Rearmed, done.Completed, done.Indeterminate}, "rearmed %d completed %d\n", done.Rearmed, done.Completed)
+				if n := done.Indeterminate; n > 0 {
+					env.Note("the ledger could not be asked about %s, so nothing changed there", humanize.Count(int64(n), "prompt"))
+				}
+				noteIfNothingToQuery(env, all, args[0])
+				return nil
+			})
+		},
+	}
+	env.AddJSON(cmd)
+	return cmd
+}
+
+type sweptJSON struct {
+	Workspace     string `json:"workspace"`
+	Rearmed       int    `json:"rearmed"`
+	Completed     int    `json:"completed"`
+	Indeterminate int    `json:"indeterminate"`
+}
+
+// noteIfNothingToQuery prints a note if a sweep can find out nothing about a workspace, because it
+// has no route, or its route has no ledger or verifier.
+func noteIfNothingToQuery(env *cli.Env, all []outbox.Route, workspace string) {
+	const remedy = "use tundish outbox retry or dismiss for its prompts in error"
+	at := slices.IndexFunc(all, func(r outbox.Route) bool { return r.Matches(workspace) })
+	switch {
+	case at < 0:
+		env.Note("workspace %q has no route in the configuration, so nobody can be asked; %s", workspace, remedy)
+	case all[at].Ledger == nil && all[at].Verifier == nil && !all[at].Idempotent:
+		env.Note("the route of workspace %q has no ledger and no verifier, so nobody can be asked; %s", workspace, remedy)
+	}
+}

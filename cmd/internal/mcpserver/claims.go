@@ -1,0 +1,112 @@
+package mcpserver
+
+import (
+	"context"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+type ackInput struct {
+	IDs          []int64 `json:"ids" jsonschema:"the items' ids: the numbers after # in their tags"`
+	Subscription string  `json:"subscription,omitempty" jsonschema:"the subscription, if you have several to the items' queue"`
+	As           string  `json:"as,omitempty" jsonschema:"the subscriber who takes them"`
+	Note         string  `json:"note,omitempty" jsonschema:"what you will do, or why nothing: others see it when they show the item; at most 4 KiB"`
+}
+
+type ackOutput struct {
+	Acked []app.Acked `json:"acked"`
+	owner string
+}
+
+func (s *server) addAck(to *sdk.Server) {
+	addTool(to, tool{
+		name:       "ack",
+		title:      "Take responsibility for items",
+		idempotent: true,
+		description: `Take responsibility for items of one subscription, all of them or none. Call it before you act on them. The first ack wins.
+An error that says "already acked by WHO at SECONDS" or "leased by WHO until SECONDS" means that another agent has the item: leave it to them, and do not act on it.`,
+	}, s.ack)
+}
+
+func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err error) {
+	who, err := s.checkClaim(ctx, input.As, input.IDs)
+	if err != nil {
+		return out, err
+	}
+	err = s.withService(ctx, func(svc *service.Service) error {
+		request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
+		out.Acked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Acked, error) { return svc.Inbox.AckMany(ctx, request) })
+		out.owner = request.Subscriber
+		return err
+	})
+	return out, err
+}
+
+type nackInput struct {
+	IDs          []int64 `json:"ids" jsonschema:"the items' ids: the numbers after # in their tags"`
+	Delay        string  `json:"delay,omitempty" jsonschema:"deliver them again only after this duration, such as 90s or 10m"`
+	Subscription string  `json:"subscription,omitempty" jsonschema:"the subscription, if you have several to the items' queue"`
+	As           string  `json:"as,omitempty" jsonschema:"the subscriber who gives them back"`
+	Reason       string  `json:"reason,omitempty" jsonschema:"what went wrong: others see it when they show the item"`
+}
+
+type nackOutput struct {
+	Nacked []app.Nacked `json:"nacked"`
+}
+
+func (s *server) addNack(to *sdk.Server) {
+	addTool(to, tool{
+		name: "nack", title: "Give items back",
+		description: `Give back items that a pull leased to you and that you will not handle, all of them or none. The next pull of any subscriber gets them, or the first one after the delay. This counts as an attempt. After the last attempt, an item is parked.
+Only a subscription with share one and consume on-ack leases items.`,
+	}, s.nack)
+}
+
+func (s *server) nack(ctx context.Context, input nackInput) (nackOutput, error) {
+	return s.nackAttempt(ctx, input, 0)
+}
+
+// nackAttempt releases the caller's leases on items, so that they can be delivered again. If
+// attempt is not 0, it releases only leases with that attempt number.
+func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (out nackOutput, err error) {
+	who, err := s.checkClaim(ctx, input.As, input.IDs)
+	if err != nil {
+		return out, err
+	}
+	request := app.Nack{
+		Items:        input.IDs,
+		Subscriber:   who.Name,
+		Subscription: input.Subscription,
+		Reason:       input.Reason,
+		Attempt:      attempt,
+	}
+	if input.Delay != "" {
+		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
+			return out, argumentError("delay", err)
+		}
+	}
+	err = s.withService(ctx, func(svc *service.Service) error {
+		out.Nacked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
+		return err
+	})
+	return out, err
+}
+
+// checkClaim validates the item ids of an ack, nack or extend, and returns the call's subscriber.
+func (s *server) checkClaim(ctx context.Context, as string, ids []int64) (session.Caller, error) {
+	const remedy = "give the number after # in the item's tag"
+	if len(ids) == 0 {
+		return session.Caller{}, invalid(remedy, "ids [] is empty")
+	}
+	for _, id := range ids {
+		if id < 1 {
+			return session.Caller{}, invalid(remedy, "%d is not an item's id", id)
+		}
+	}
+	return s.identifyReader(ctx, as)
+}

@@ -1,0 +1,189 @@
+package mcpserver
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"sync"
+
+	"github.com/google/jsonschema-go/jsonschema"
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// method handles one JSON-RPC method (RPC-1).
+type method func(ctx context.Context, params json.RawMessage) (result any, err error)
+
+// methodServer serves plain JSON-RPC methods to one program, such as the Python client. It shares
+// most handlers with the MCP server that it embeds.
+type methodServer struct {
+	*server
+	conn    *conn
+	methods map[string]method
+
+	pending       pendingPublishes // used only by the reading goroutine
+	publishSchema func() *jsonschema.Schema
+
+	waitingCalls sync.WaitGroup // the goroutines of calls that may wait
+	consumers    sync.RWMutex   // each running consume holds a read lock; shutdown takes the write lock
+
+	mu       sync.Mutex                        // guards the fields below
+	cancels  map[jsonrpc.ID]context.CancelFunc // cancels each call that may wait
+	jobs     map[int64]chan<- error            // receives the result of each job that the caller has not finished
+	lastJob  int64
+	writeErr error // the last error from writing the output
+}
+
+// ServeMethods serves plain JSON-RPC until the input ends or ctx is cancelled. It returns after all
+// calls have ended (RPC-1).
+func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
+	s := &methodServer{
+		server: &server{deps: deps, serviceLock: make(chan struct{}, 1), allowsAnySubscriber: true},
+		conn:   newConn(deps), cancels: map[jsonrpc.ID]context.CancelFunc{}, jobs: map[int64]chan<- error{},
+	}
+	s.publishSchema = sync.OnceValue(schemaOf[publishInput])
+	s.conn.flushPending = func() { s.flushPending(ctx) }
+	s.conn.isPlainRPC = true
+	s.conn.errorResponse = func(id jsonrpc.ID, err error) *jsonrpc.Response {
+		return &jsonrpc.Response{ID: id, Error: methodError(err)}
+	}
+	s.methods = s.methodTable()
+	stop := context.AfterFunc(ctx, func() {
+		s.consumers.Lock() // wait for the consumers, which need the connection while they drain
+		defer s.consumers.Unlock()
+		_ = s.conn.Close()
+	})
+	defer stop()
+	defer s.pulls.Wait()
+	defer s.waitingCalls.Wait()
+	for {
+		message, err := s.conn.Read(ctx)
+		if errors.Is(err, io.EOF) {
+			return s.exitError(ctx)
+		}
+		if err != nil {
+			_ = s.conn.Close()
+			return err
+		}
+		if request, ok := message.(*jsonrpc.Request); ok {
+			s.dispatch(ctx, request)
+		}
+	}
+}
+
+// exitError returns the result of ServeMethods once the input has ended.
+func (s *methodServer) exitError(ctx context.Context) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.writeErr == nil || ctx.Err() != nil {
+		return nil
+	}
+	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.writeErr}
+}
+
+// dispatch handles one request, and returns when the next request may be read. Most calls are
+// answered by then, but a publish may be left pending, to share a commit with later publishes. A
+// call that may block for long runs in another goroutine, and dispatch returns as soon as that call
+// begins to wait or is answered (RPC-4).
+func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
+	if !request.IsCall() {
+		s.cancel(request)
+		return
+	}
+	if s.deferPublish(ctx, request) {
+		return
+	}
+	s.flushPending(ctx)
+	if !mayWait(request) {
+		s.runMethod(ctx, request)
+		return
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	s.mu.Lock()
+	s.cancels[request.ID] = cancel
+	s.mu.Unlock()
+	s.waitingCalls.Go(func() {
+		defer func() {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			delete(s.cancels, request.ID)
+			cancel()
+		}()
+		s.runMethod(ctx, request)
+	})
+	<-callOfRequest(request).yielded
+}
+
+func callOfRequest(request *jsonrpc.Request) *call {
+	extra, _ := request.Extra.(*sdk.RequestExtra)
+	return callOf(extra)
+}
+
+// mayWait reports whether a request can block for long: any consume, and a pull or send with the
+// parameter wait.
+func mayWait(request *jsonrpc.Request) bool {
+	if request.Method != "pull" && request.Method != "send" {
+		return request.Method == "consume"
+	}
+	var params struct {
+		Wait json.RawMessage `json:"wait"`
+	}
+	return json.Unmarshal(request.Params, &params) == nil && params.Wait != nil
+}
+
+// cancel cancels the waiting call that a notification names. It ignores other notifications.
+func (s *methodServer) cancel(request *jsonrpc.Request) {
+	id, ok := cancelledID(request)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if cancel := s.cancels[id]; ok && cancel != nil {
+		cancel()
+	}
+}
+
+func (s *methodServer) runMethod(ctx context.Context, request *jsonrpc.Request) {
+	do := s.methods[request.Method]
+	if do == nil {
+		s.respond(ctx, request, nil, &jsonrpc.Error{Code: jsonrpc.CodeMethodNotFound, Message: "there is no method " + domain.Shorten(request.Method)})
+		return
+	}
+	result, err := do(callOfRequest(request).addToContext(ctx), request.Params)
+	s.respond(ctx, request, result, err)
+}
+
+func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, result any, err error) {
+	response := &jsonrpc.Response{ID: request.ID}
+	if err != nil {
+		response.Error = methodError(err)
+	} else {
+		response.Result = json.RawMessage(domain.JSON(result))
+	}
+	s.write(ctx, response)
+}
+
+// write writes a message. If that fails, it closes the connection, which ends the server.
+func (s *methodServer) write(ctx context.Context, message jsonrpc.Message) {
+	if err := s.conn.Write(ctx, message); err != nil {
+		s.mu.Lock()
+		s.writeErr = err
+		s.mu.Unlock()
+		_ = s.conn.Close()
+	}
+}
+
+// typedMethod adapts a function with typed parameters to a method, which validates and decodes
+// them.
+func typedMethod[In, Out any](do func(context.Context, In) (Out, error)) method {
+	schema := sync.OnceValue(schemaOf[In])
+	return func(ctx context.Context, params json.RawMessage) (any, error) {
+		var input In
+		if err := decodeArguments(params, schema(), &input); err != nil {
+			return nil, err
+		}
+		return do(ctx, input)
+	}
+}

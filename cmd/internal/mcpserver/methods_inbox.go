@@ -1,0 +1,213 @@
+package mcpserver
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// methodTable returns the methods by name (RPC-1).
+func (s *methodServer) methodTable() map[string]method {
+	return map[string]method{
+		"version": typedMethod(func(context.Context, struct{}) (versionRow, error) { return versionRow{s.deps.Version}, nil }),
+		"publish": typedMethod(s.publish),
+		"send":    typedMethod(s.send),
+		"reply":   typedMethod(s.reply),
+		"agents":  typedMethod(s.agents),
+		"pull":    typedMethod(s.pullRows),
+		"ack":     typedMethod(s.ackRows),
+		"nack":    typedMethod(s.nackRows),
+		"extend":  typedMethod(s.extendRows),
+
+		"subscribe":    typedMethod(s.subscribe),
+		"publish_many": typedMethod(s.publishMany),
+		"consume":      typedMethod(s.consume),
+		"finish":       typedMethod(s.finish),
+		"dead_letters": typedMethod(s.deadLetters),
+		"job":          typedMethod(s.job),
+		"cancel":       typedMethod(s.cancelJobs),
+		"unpark":       typedMethod(s.unpark),
+		"set_paused":   typedMethod(s.setPaused),
+
+		"list_scheduled": typedMethod(s.scheduledRows),
+		"unschedule":     typedMethod(s.unschedule),
+	}
+}
+
+type versionRow struct {
+	Version string `json:"version"`
+}
+
+// The row types in this file match what the corresponding commands print with --json.
+
+type ackRow struct {
+	Item         int64  `json:"item"`
+	Subscription string `json:"subscription"`
+	Acked        bool   `json:"acked"`
+	Owner        string `json:"owner"`
+}
+
+func (s *methodServer) ackRows(ctx context.Context, input ackInput) ([]ackRow, error) {
+	done, err := s.ack(ctx, input)
+	rows := []ackRow{}
+	for _, one := range done.Acked {
+		rows = append(rows, ackRow{one.Item, one.Subscription, true, done.owner})
+	}
+	return rows, err
+}
+
+type nackRowsInput struct {
+	nackInput
+	Attempt int64 `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
+}
+
+func (s *methodServer) nackRows(ctx context.Context, input nackRowsInput) ([]app.NackRow, error) {
+	done, err := s.nackAttempt(ctx, input.nackInput, input.Attempt)
+	rows := []app.NackRow{}
+	for _, one := range done.Nacked {
+		rows = append(rows, one.Row())
+	}
+	return rows, err
+}
+
+type extendInput struct {
+	IDs          []int64 `json:"ids" jsonschema:"the items' ids"`
+	Lease        string  `json:"lease" jsonschema:"how long to hold them from now on, such as 30m"`
+	Subscription string  `json:"subscription,omitempty" jsonschema:"whose items they are"`
+	As           string  `json:"as,omitempty" jsonschema:"the subscriber who holds them"`
+	Attempt      int64   `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
+}
+
+func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows []app.ExtendRow, err error) {
+	who, err := s.checkClaim(ctx, input.As, input.IDs)
+	if err != nil {
+		return nil, err
+	}
+	request := app.Extend{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Attempt: input.Attempt}
+	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
+		return nil, argumentError("lease", err)
+	}
+	err = s.withService(ctx, func(svc *service.Service) error {
+		done, err := session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
+		for _, one := range done {
+			rows = append(rows, one.Row())
+		}
+		return err
+	})
+	return rows, err
+}
+
+type pullRowsInput struct {
+	Subscription string `json:"subscription" jsonschema:"the subscription to pull"`
+	As           string `json:"as,omitempty" jsonschema:"the subscriber whose mail it is"`
+	Limit        int64  `json:"limit,omitempty" jsonschema:"at most so many items, 1 to 100; 1 if left out"`
+	Wait         int64  `json:"wait,omitempty" jsonschema:"wait for an item for so many seconds, at most 600"`
+	MaxBytes     int64  `json:"max_bytes,omitempty" jsonschema:"the most bytes of text, 400 or more; it does not cut payloads"`
+}
+
+// These are the limits of the JSON-RPC method "pull".
+const (
+	maxRows          = 100
+	defaultRowsBytes = 64 << 10 // of text, unless the call gives max_bytes
+)
+
+// prepareRowsPull validates the parameters of the JSON-RPC method "pull", and converts them into an
+// [app.Pull].
+func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
+	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
+	switch {
+	case input.Subscription == "":
+		return request, invalid("name one", "subscription is empty")
+	case input.Limit < 0 || input.Limit > maxRows:
+		return request, invalid("give 1 to 100, or leave it out", "limit %d is out of range", input.Limit)
+	case input.Wait < 0 || input.Wait > maxWaitSeconds:
+		return request, invalid("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
+	case input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes:
+		return request, invalid("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
+	case input.MaxBytes != 0:
+		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
+	}
+	who, err := s.identifyReader(ctx, input.As)
+	request.Subscriber, request.Also, request.Wants = who.Name, who.Also, who.Wants
+	return request, err
+}
+
+// pullRows implements the JSON-RPC method "pull". As with the MCP tool of that name, the items
+// count as delivered once the response has been written (RPC-2).
+func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
+	request, err := s.prepareRowsPull(ctx, input)
+	if err != nil {
+		return nil, err
+	}
+	var items []inbox.Item
+	request.Whole = func(item inbox.Item) { items = append(items, item) }
+	_, err = s.runDelivery(ctx, func(d *delivery) error {
+		request.Form = func(plan inbox.Plan) (_ []byte, err error) {
+			// The response is encoded now, before the write deadline starts, because a large
+			// payload takes long to encode. The returned text is only a placeholder.
+			rows := json.RawMessage(domain.JSON(rowsOf(plan, items)))
+			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: rows})
+			return []byte("in the frame"), err
+		}
+		pull := func(svc *service.Service) error {
+			items = nil
+			_, err := svc.Pull(ctx, request, d)
+			return err
+		}
+		if input.Wait == 0 {
+			return s.withService(ctx, pull)
+		}
+		return waitFor(ctx, input.Wait, func(waiting context.Context) error {
+			return s.deps.Service.Wait(waiting, func(context.Context, bool) (app.Step, error) {
+				err := s.withService(ctx, pull)
+				if d.hasOutput.Load() {
+					return app.Done, err
+				}
+				return app.Rest, err
+			})
+		})
+	})
+	return json.RawMessage("[]"), err // if there are items, d.frame is written instead
+}
+
+type itemRow struct {
+	Item         int64    `json:"item"`
+	Queue        string   `json:"queue"`
+	Subscription string   `json:"subscription"`
+	Text         string   `json:"text"`
+	Key          *string  `json:"key"`
+	Payload      document `json:"payload"`
+	Attempt      int64    `json:"attempt,omitempty"` // of a leased item
+}
+
+// rowsOf returns the result of the method pull: a status row for the subscription, and then a row
+// for each item.
+func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
+	rows := []any{}
+	for _, b := range plan.Batches {
+		if !b.Printed {
+			continue
+		}
+		status := app.RowOf(b)
+		rows = append(rows, status)
+		attempts := map[int64]int64{}
+		for _, lease := range b.Leases {
+			attempts[lease.Item] = lease.Attempts
+		}
+		for i, text := range b.Texts {
+			item := items[i]
+			rows = append(rows, itemRow{
+				Item: item.ID, Queue: status.Queue, Subscription: status.Subscription,
+				Text: text, Key: item.Key, Payload: item.Payload, Attempt: attempts[item.ID],
+			})
+		}
+	}
+	return rows
+}

@@ -1,0 +1,79 @@
+package mcpserver
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+type jobInput struct {
+	ID    int64  `json:"id,omitempty" jsonschema:"the item's id"`
+	Queue string `json:"queue,omitempty" jsonschema:"the queue in which to look for key"`
+	Key   string `json:"key,omitempty" jsonschema:"finds the newest message with this key, instead of id"`
+}
+
+type jobStatesRow struct {
+	ID       int64                   `json:"id"`
+	Queue    string                  `json:"queue"`
+	Key      *string                 `json:"key"`
+	Payload  document                `json:"payload"`
+	Failures []inbox.Failure         `json:"failures,omitempty"`
+	States   map[string]app.JobState `json:"states"`
+}
+
+func (s *methodServer) job(ctx context.Context, input jobInput) (jobStatesRow, error) {
+	byKey := input.Queue != "" || input.Key != ""
+	switch {
+	case byKey && input.ID != 0:
+		return jobStatesRow{}, invalid("give one of them", "an id and a key exclude each other")
+	case !byKey && input.ID < 1:
+		return jobStatesRow{}, invalid("a scheduled message has none yet, so find it by its queue and key", "%d is not an item's id", input.ID)
+	}
+	var job app.Job
+	err := s.withService(ctx, func(svc *service.Service) (err error) {
+		if byKey {
+			job, err = svc.Inbox.JobByKey(ctx, input.Queue, input.Key)
+		} else {
+			job, err = svc.Inbox.Job(ctx, input.ID)
+		}
+		return err
+	})
+	return newJobStatesRow(job), err
+}
+
+// newJobStatesRow lists a job's states and failures under the names that its consumers use (PY-7.5).
+func newJobStatesRow(job app.Job) jobStatesRow {
+	row := jobStatesRow{ID: job.ID, Queue: job.Queue, Key: job.Key, Payload: job.Payload, States: map[string]app.JobState{}}
+	for subscription := range job.States {
+		name := worker.ConsumerName(subscription, job.Queue)
+		row.States[name] = job.State(name)
+	}
+	for _, failure := range job.Failures {
+		failure.Subscription = worker.ConsumerName(failure.Subscription, job.Queue)
+		row.Failures = append(row.Failures, failure)
+	}
+	return row
+}
+
+type cancelInput struct {
+	Queue string `json:"queue" jsonschema:"the queue of the jobs"`
+	Key   string `json:"key" jsonschema:"the key with which they were published"`
+}
+
+type cancelRow struct {
+	Cancelled int  `json:"cancelled"`
+	TooLate   bool `json:"too_late"`
+}
+
+func (s *methodServer) cancelJobs(ctx context.Context, input cancelInput) (cancelRow, error) {
+	var done worker.Cancellation
+	err := s.withService(ctx, func(svc *service.Service) (err error) {
+		done, err = private.InboxOf(svc.Inbox).Cancel(ctx, input.Queue, input.Key)
+		return err
+	})
+	return cancelRow{Cancelled: done.Stopped, TooLate: done.IsTooLate()}, err
+}

@@ -1,0 +1,72 @@
+package mcpserver
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+)
+
+type deadLettersInput struct {
+	Subscription string `json:"subscription" jsonschema:"the subscription in which they are parked"`
+	Limit        int64  `json:"limit,omitempty" jsonschema:"at most so many of the newest; 100 if left out, and all if negative"`
+}
+
+type deadLetterRow struct {
+	Item    int64    `json:"item"`
+	Queue   string   `json:"queue"`
+	Key     *string  `json:"key"`
+	Payload document `json:"payload"`
+	Error   string   `json:"error,omitempty"`
+}
+
+func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) ([]deadLetterRow, error) {
+	rows := []deadLetterRow{}
+	err := s.withService(ctx, func(svc *service.Service) error {
+		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
+		for _, letter := range letters {
+			rows = append(rows, deadLetterRow{
+				Item:    letter.ID,
+				Queue:   letter.Queue,
+				Key:     letter.Key,
+				Payload: letter.Payload,
+				Error:   letter.Error,
+			})
+		}
+		return err
+	})
+	return rows, err
+}
+
+type unparkInput struct {
+	Subscription string  `json:"subscription" jsonschema:"the subscription in which they are parked"`
+	IDs          []int64 `json:"ids,omitempty" jsonschema:"the items' ids"`
+	All          bool    `json:"all,omitempty" jsonschema:"every parked item, instead of ids"`
+}
+
+type unparkRow struct {
+	Item         int64  `json:"item"`
+	Subscription string `json:"subscription"`
+	Unparked     bool   `json:"unparked"`
+}
+
+func (s *methodServer) unpark(ctx context.Context, input unparkInput) ([]unparkRow, error) {
+	if input.All && len(input.IDs) > 0 {
+		return nil, invalid("give one of them", "ids and all exclude each other")
+	}
+	var done []int64
+	err := s.withService(ctx, func(svc *service.Service) (err error) {
+		if input.All {
+			done, err = service.UnparkAll(ctx, svc.Inbox, input.Subscription)
+		} else {
+			done, err = svc.Inbox.Unpark(ctx, app.Unpark{Subscription: input.Subscription, Items: input.IDs})
+		}
+		return err
+	})
+	rows := []unparkRow{}
+	for _, item := range done {
+		rows = append(rows, unparkRow{item, input.Subscription, true})
+	}
+	return rows, err
+}

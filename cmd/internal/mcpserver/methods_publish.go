@@ -1,0 +1,65 @@
+package mcpserver
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/google/jsonschema-go/jsonschema"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// maxBatch is the most items in one call. It limits how long the call holds the write lock.
+const maxBatch = 10_000
+
+type publishManyInput struct {
+	Queue string   `json:"queue" jsonschema:"the queue; a new one is created"`
+	Items document `json:"items" jsonschema:"an array of objects, each with the other parameters of publish"`
+}
+
+// publishMany publishes several items in one transaction (RPC-7).
+func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) ([]publishOutput, error) {
+	var items []json.RawMessage
+	if json.Unmarshal(input.Items, &items) != nil {
+		return nil, invalid(`give an array such as [{"payload":1}]`, "items %s is not an array", domain.Shorten(string(input.Items)))
+	}
+	if len(items) > maxBatch {
+		return nil, invalid("publish them in several calls", "a call takes at most %d items", maxBatch)
+	}
+	schema := schemaOf[publishInput]()
+	schema.Required = []string{"payload"}
+	drafts := make([]app.Draft, len(items))
+	for i, item := range items {
+		var err error
+		if drafts[i], err = s.prepareDraft(ctx, input.Queue, item, schema); err != nil {
+			return nil, argumentError(fmt.Sprintf("items[%d]", i), err)
+		}
+	}
+	rows := make([]publishOutput, len(items))
+	err := s.withService(ctx, func(svc *service.Service) error {
+		done, err := svc.PublishBatch(ctx, input.Queue, drafts)
+		for i, one := range done {
+			rows[i] = publishOutput{ID: one.ID, Scheduled: one.Scheduled, Duplicate: one.Duplicate}
+		}
+		return err
+	})
+	return rows, err
+}
+
+func (s *methodServer) prepareDraft(ctx context.Context, queue string, item json.RawMessage, schema *jsonschema.Schema) (app.Draft, error) {
+	if kindOf(item) != "object" {
+		return app.Draft{}, invalid(`give one such as {"payload":1}`, "%s is not an object", domain.Shorten(string(item)))
+	}
+	input := publishInput{Queue: queue}
+	if err := decodeArguments(item, schema, &input); err != nil {
+		return app.Draft{}, err
+	}
+	message, err := s.messageOf(ctx, input)
+	if err != nil {
+		return app.Draft{}, err
+	}
+	return s.deps.Service.Inbox.Prepare(ctx, message)
+}

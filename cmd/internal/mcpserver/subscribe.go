@@ -1,0 +1,111 @@
+package mcpserver
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+type subscribeInput struct {
+	Name        string `json:"name" jsonschema:"the subscription, such as builds"`
+	As          string `json:"as,omitempty" jsonschema:"the subscriber: a lasting name, such as an agent's role"`
+	Queue       string `json:"queue,omitempty" jsonschema:"create the subscription on this queue, or replace all its rules; leave it out to join an existing one"`
+	Filter      string `json:"filter,omitempty" jsonschema:"a jq expression over {id, queue, key, payload, created_at}; an item matches if any output is neither false nor null"`
+	Template    string `json:"template,omitempty" jsonschema:"a jq expression whose output is the text of an item"`
+	Select      string `json:"select,omitempty" jsonschema:"since-last-read (default); latest for the newest limit items only; latest-per-key for the newest item of each key only"`
+	Limit       int64  `json:"limit,omitempty" jsonschema:"at most so many items a pull"`
+	Consume     string `json:"consume,omitempty" jsonschema:"on-read (default), or on-ack: an item is done when somebody acked it"`
+	Share       string `json:"share,omitempty" jsonschema:"all (default): each subscriber gets each item; one: only one of them gets it"`
+	Every       string `json:"every,omitempty" jsonschema:"without a subscription, pull delivers at most once in this duration, such as 10m"`
+	Lease       string `json:"lease,omitempty" jsonschema:"with share one and consume on-ack, how long an item is leased to its subscriber, such as 10m (default)"`
+	MaxAttempts int64  `json:"max_attempts,omitempty" jsonschema:"leases on an item before it is parked; 3 if left out"`
+	Start       string `json:"start,omitempty" jsonschema:"all (default), or new for later items only"`
+	OrderByKey  bool   `json:"order_by_key,omitempty" jsonschema:"lease an item only after all earlier ones with its key are done; locks releases before 0.8.0 out of the database"`
+}
+
+type subscribeOutput struct {
+	Created    bool        `json:"created" jsonschema:"the subscription is new"`
+	Replaced   bool        `json:"replaced" jsonschema:"its rules were replaced"`
+	MovedFrom  string      `json:"moved_from,omitempty" jsonschema:"the queue it read before; its positions, acks and leases were reset"`
+	Bound      bool        `json:"bound" jsonschema:"the subscriber is new to it"`
+	Rules      inbox.Rules `json:"rules" jsonschema:"the rules as stored; every and lease are seconds"`
+	SharedWith []string    `json:"shared_with,omitempty" jsonschema:"other subscribers whose rules changed by this too"`
+	Lost       []int64     `json:"lost,omitempty" jsonschema:"leased items that nobody gets again"`
+	Notes      []string    `json:"notes,omitempty" jsonschema:"what you should know, such as a filter that is probably not what you mean: then fix the rules"`
+}
+
+func (s *server) addSubscribe(to *sdk.Server) {
+	addTool(to, tool{
+		name:        "subscribe",
+		title:       "Subscribe to a queue",
+		destructive: true,
+		idempotent:  true,
+		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and its rules stay as they are.
+With queue, the subscription is created, or all of its rules are replaced, for its other subscribers too: a rule that you leave out gets its default. status lists the subscriptions.`,
+	}, s.subscribe)
+}
+
+func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subscribeOutput, err error) {
+	who, err := s.identifyReader(ctx, input.As)
+	if err != nil {
+		return out, err
+	}
+	rules, err := input.rules()
+	if err != nil {
+		return out, err
+	}
+	err = s.withService(ctx, func(svc *service.Service) error {
+		request := app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: rules}
+		done, err := svc.Subscribe(ctx, request)
+		out = subscribeOutput{
+			Created: done.Created, Replaced: done.Replaced, MovedFrom: done.MovedFrom, Bound: done.Bound,
+			Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: done.Notes,
+		}
+		return err
+	})
+	return out, err
+}
+
+// rules returns the subscription's rules, or nil if the input only joins an existing subscription.
+func (i subscribeInput) rules() (*inbox.Rules, error) {
+	if i.Queue == "" {
+		withoutRules := subscribeInput{Name: i.Name, As: i.As}
+		if i != withoutRules {
+			return nil, invalid("add queue, and all rules that you want to keep", "a rule was given, and queue is missing")
+		}
+		return nil, nil
+	}
+	rules := inbox.DefaultRules(i.Queue)
+	rules.Filter, rules.Template, rules.Limit, rules.OrderByKey = i.Filter, i.Template, i.Limit, i.OrderByKey
+	rules.MaxAttempts = cmp.Or(i.MaxAttempts, rules.MaxAttempts)
+	rules.Select = cmp.Or(inbox.Select(storedForm(i.Select)), rules.Select)
+	rules.Consume = cmp.Or(inbox.Consume(storedForm(i.Consume)), rules.Consume)
+	rules.Share = cmp.Or(inbox.Share(i.Share), rules.Share)
+	rules.Start = cmp.Or(inbox.Start(i.Start), rules.Start)
+	if rules.Select == inbox.Latest && rules.Limit == 0 {
+		return nil, invalid("give limit too, 1 or more", "select latest needs a limit")
+	}
+	for _, d := range []struct {
+		name, text string
+		to         *int64
+	}{{"every", i.Every, &rules.Every}, {"lease", i.Lease, &rules.Lease}} {
+		if d.text == "" {
+			continue
+		}
+		seconds, err := inbox.ParseDuration(d.text)
+		if err != nil {
+			return nil, argumentError(d.name, err)
+		}
+		*d.to = seconds
+	}
+	return &rules, rules.Check()
+}
+
+// storedForm converts a choice such as "on-ack" into the form that is stored, "on_ack".
+func storedForm(choice string) string { return strings.ReplaceAll(choice, "-", "_") }

@@ -1,0 +1,156 @@
+// Package runner runs a program for each job of a subscription, as tundish work does. [app.Inbox.Consume] leases
+// the jobs and stores their results, and package exits judges how a program has ended.
+//
+// Begin at [Run]. job.go runs one program, and watch.go notices the end of the queue.
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/child"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
+)
+
+const (
+	// DefaultSubscriber is the name under which runners hold their jobs.
+	DefaultSubscriber = "worker"
+	// killAfter is how long a stopped program has to end before it is killed.
+	killAfter = 10 * time.Second
+	// ShutdownTime is how long a runner may need to stop its program and to give the job back.
+	ShutdownTime = killAfter + 5*time.Second
+)
+
+// errFinished is the cause of a run's normal end.
+var errFinished = errors.New("no job is open")
+
+// Options are the arguments of Run.
+type Options struct {
+	Subscription, Subscriber string
+	Queue                    string        // if it is set, a missing subscription is created
+	Command                  []string      // the program and its arguments
+	Timeout                  time.Duration // for one job
+	Follows                  bool          // the runner waits for new jobs instead of ending
+	KeepAwake                time.Duration // the length of one hold on the machine's sleep; 0 for none
+
+	Stdout, Stderr io.Writer // get the program's output
+	// Note prints a line for the user. It must be safe for concurrent use, like the functions below.
+	Note func(format string, args ...any)
+	// CommandLine spells a command of tundish as the user must type it.
+	CommandLine func(words ...string) string
+	// StartNotifier makes sure that Person is notified of what the runner has just stored.
+	StartNotifier func(context.Context)
+	Person        string
+}
+
+// runner is the state of one call of Run.
+type runner struct {
+	Options
+	service  *service.Service
+	guard    *child.Guard
+	end      context.CancelCauseFunc // ends the run
+	jobEnded chan struct{}           // wakes the watcher
+
+	// These belong to the handler while Consume runs.
+	rules        inbox.Rules // as they were last read
+	streak       exits.Streak
+	pauseMessage int64 // the id of the message about the present pause; 0 for none
+
+	mu       sync.Mutex // guards activity
+	activity activity
+}
+
+// activity is what the watcher knows about the handler.
+type activity struct {
+	started   int                     // how many jobs it has begun
+	item      int64                   // the running job; 0 for none
+	stop      context.CancelCauseFunc // stops that job's program
+	isPausing bool                    // the last job was postponed
+}
+
+// Run works through a subscription until no job is open, and prints the counts (WORK-5). It returns an error if
+// dead letters remain or it has given up. If ctx ends first, the error is its cause. s must be in the mode Server.
+func Run(ctx context.Context, s *service.Service, options Options) (err error) {
+	r := &runner{Options: options, service: s, jobEnded: make(chan struct{}, 1)}
+	if err := r.subscribe(ctx); err != nil {
+		return err
+	}
+	if r.guard, err = child.NewGuard(ctx, killAfter); err != nil {
+		return err
+	}
+	defer r.guard.Close()
+
+	running, end := context.WithCancelCause(ctx)
+	r.end = end
+	var watching sync.WaitGroup
+	watching.Go(func() { r.watch(running) })
+	end(r.consume(running))
+	watching.Wait()
+
+	cause := context.Cause(running)
+	wasInterrupted := errors.Is(cause, context.Cause(ctx))
+	return r.finish(context.WithoutCancel(ctx), cause, wasInterrupted)
+}
+
+// consume calls Consume until ctx ends. Between two calls the runner pauses, and holds no job.
+func (r *runner) consume(ctx context.Context) error {
+	consumer := app.Consumer{
+		Subscription: r.Subscription, Subscriber: r.Subscriber, Drain: ShutdownTime, Log: r.logger(),
+		Backoff: func(int) time.Duration { return r.leaseLength() },
+	}
+	for ctx.Err() == nil {
+		taking, stopTaking := context.WithCancel(ctx)
+		err := r.service.Inbox.Consume(taking, consumer, func(lease context.Context, d app.Delivery) error {
+			return r.handle(ctx, lease, d, stopTaking)
+		})
+		stopTaking()
+		if err != nil {
+			mayRecover := trouble.Temporary(err) && r.streak.Pauses > 0 // one outage can hit the program and the database
+			if !mayRecover && ctx.Err() == nil {
+				return err
+			}
+			r.Note("%v", err)
+		}
+		if endsWithin(ctx, r.leaseLength()) {
+			break
+		}
+	}
+	return nil
+}
+
+func (r *runner) leaseLength() time.Duration { return time.Duration(r.rules.Lease) * time.Second }
+
+func (r *runner) logger() *slog.Logger { return slog.New(noteHandler{r.Note}) }
+
+// finish tells the user how the run has ended, and returns the result of Run.
+func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) error {
+	isFinished := errors.Is(cause, errFinished)
+	r.withdrawPauseMessage(ctx)
+	if r.activity.started > 0 {
+		r.reportIfFinished(ctx)
+		if !isFinished && !wasInterrupted {
+			r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s has stopped: %v", r.rules.Queue, cause))
+		}
+	}
+
+	counts, err := r.service.JobCounts(ctx, r.Subscription)
+	if err == nil {
+		r.Note("%s: %s", r.Subscription, counts)
+	}
+	switch {
+	case !isFinished:
+		return cause
+	case err == nil && counts.Dead > 0:
+		return fmt.Errorf("dead letters remain; see %s --parked", r.CommandLine("list", r.rules.Queue))
+	}
+	return err
+}

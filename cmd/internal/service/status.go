@@ -1,0 +1,297 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/builds"
+	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
+	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// Status is the state of an inbox as status, doctor and the web page show it.
+type Status struct {
+	Overview    app.Overview
+	Bounds      Bounds    // of Overview
+	NeedsUser   []Finding // problems and open messages, the most urgent first
+	WaitingMail []Finding // the findings with the weight Transient
+	SetAside    []Finding // those that the user has taken out of NeedsUser
+	Stops       []Finding // the plain stops, which a person sees after NeedsUser
+	StopsAside  []Finding // those that the user has set aside
+	Agents      []Agent
+	Branches    []builds.BranchStatus
+	Queues      []Queue // by name, without mailboxes, which belong to their agents
+}
+
+// Finding is one thing that status, doctor and the web page report, together with its remedy.
+type Finding struct {
+	Text         string
+	Command      []string // the arguments of a tundish command that helps
+	OtherCommand []string // an alternative to Command, or nil
+	// Remedy is advice as prose. If it is set, Command does not fix the problem, but only shows
+	// details.
+	Remedy string
+	About  string // one of the constants below, or empty
+	Weight Weight
+	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Lag for a backlog that is Wrong.
+	Subscription app.SubscriptionStatus
+	Lag          app.Lag
+	Bound        Bound // of Lag
+	// Queue or Agent is set if the finding concerns one.
+	Queue, Agent string
+	// Key is set if the finding belongs on the [Agenda], and so causes a notification. It stays the
+	// same for as long as the problem lasts.
+	Key      string
+	Topic    string       // a few fixed words for the history; set only with Key
+	Once     bool         // notify only once, even if the finding disappears and returns
+	Flickers bool         // the finding can disappear and return although nothing new has happened
+	Message  app.Letter   // zero unless the finding is an open message
+	Wait     waiting.Wait // zero unless the finding is about a branch
+	Work     Work
+
+	IsTooNewToNotify bool  // it counts on the agenda at once, but may end before the user is needed
+	IsDelayed        bool  // its notification waits, because the user is typing in the agent's terminal
+	ToldSince        int64 // as in notify.Entry
+}
+
+// NotificationText returns the text with which the user is notified of the finding.
+func (f Finding) NotificationText() string {
+	switch l := f.Message; {
+	case l.Blocks:
+		return l.From + " waits for your answer: " + Gist(l.Text)
+	case l.ID != 0:
+		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
+	}
+	return humanize.OneLine(f.EntryText(), 3*maxGistBytes)
+}
+
+// EntryText returns Text as a person reads it (SEE-4.15).
+func (f Finding) EntryText() string { return cmp.Or(f.Wait.Entry, f.Text) }
+
+// The values of Finding.About. doctor prints them as the subjects of its lines.
+const (
+	AboutQueue       = "queues"
+	AboutOutbox      = "outbox"
+	AboutOverdue     = "overdue"
+	AboutFailover    = "failover"
+	AboutDeadLetters = "parked"
+	AboutBacklog     = "subscribers"
+	AboutPause       = "paused"
+	AboutSession     = "sessions"
+	AboutStop        = "stops"
+	AboutWaking      = "wake"
+	AboutPoller      = "watch"
+	AboutNotifier    = "notify"
+	AboutBuild       = "builds"
+	AboutSource      = "sources"
+)
+
+// Weight says how serious a finding is.
+type Weight uint8
+
+// The values of Weight.
+const (
+	Wrong     Weight = iota // the problem will not go away by itself
+	Attention               // it may be intended, but somebody should know
+	Transient               // nobody has to act
+)
+
+// Queue is a queue and the subscribers that read it.
+type Queue struct {
+	app.QueueStatus
+	Readers []string
+}
+
+// backlogAge is the age of unread mail, in seconds, from which it is reported.
+const backlogAge = 3600
+
+// Status reads the whole inbox, and collects all findings. If person is not empty, the open
+// messages to that name come first (SEE-1).
+func (s *Service) Status(ctx context.Context, person string) (Status, error) {
+	status, err := s.StatusWithoutMessages(ctx, cmp.Or(person, s.Sessions.Person()))
+	if err != nil || person == "" {
+		return status, err
+	}
+	letters, total, err := s.WaitingMessages(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
+	status.prependMessages(letters, total, s.options.Now().Local())
+	return status, err
+}
+
+// StatusWithoutMessages is Status for a caller that lists the person's messages itself.
+func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Status, error) {
+	s.releaseMail(ctx, person)
+	all, bounds, err := ReadOverview(ctx, s.Inbox)
+	if err != nil {
+		return Status{}, err
+	}
+	now := s.options.Now().Local()
+	overdue, err := OverdueFindings(ctx, s.db, all, now)
+	if err != nil {
+		return Status{}, err
+	}
+	present, err := s.Sessions.Agents(now)
+	report, buildErr := readBuildReport(ctx, s.Builds)
+	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
+	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
+	status := StatusOf(all, bounds, present, findings...)
+	status.Branches, status.SetAside = report.branches, report.setAside
+	stopped, stopErr := s.plainStops(ctx, report.branches, person)
+	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)
+	s.addReminders(ctx, status.Agents, all.Queues)
+	err = cmp.Or(err, buildErr, stopErr, s.offerUnsend(ctx, &status))
+	return status, err
+}
+
+// StatusOf derives the status from an overview of the inbox and the agents that have sessions. It
+// merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
+// are not escaped.
+func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent, findings ...Finding) Status {
+	status := Status{Overview: all, Bounds: bounds, Agents: joinAgents(all.Agents, sessions)}
+	bounds.markAgents(status.Agents)
+	for _, sub := range all.Subscriptions {
+		status.addDeadLetters(sub)
+	}
+	for _, sub := range all.Subscriptions {
+		status.addRuleError(sub)
+	}
+	for _, sub := range all.Subscriptions {
+		switch {
+		case sub.Paused:
+			status.addPause(sub)
+		case isBranchSubscription(sub): // most of its unread items are for other branches
+		case isWorkingOffBacklog(sub):
+			status.addBacklogInProgress(sub)
+		default:
+			status.addBacklogs(sub)
+		}
+	}
+
+	alarms, findings := SplitNotifiable(findings)
+	status.NeedsUser = append(alarms, status.NeedsUser...)
+	for _, finding := range findings {
+		if finding.Weight == Transient {
+			status.WaitingMail = append(status.WaitingMail, finding)
+		} else {
+			status.NeedsUser = append(status.NeedsUser, finding)
+		}
+	}
+
+	readers, hasBranchSubs := map[string][]string{}, map[string]bool{}
+	for _, sub := range all.Subscriptions {
+		hasBranchSubs[sub.Queue] = hasBranchSubs[sub.Queue] || isBranchSubscription(sub)
+		for _, lag := range sub.Subscribers {
+			readers[sub.Queue] = append(readers[sub.Queue], lag.Subscriber)
+		}
+	}
+	for _, q := range all.Queues {
+		status.addQueue(q, readers[q.Queue], hasBranchSubs[q.Queue])
+	}
+	if all.Stopped > 0 {
+		status.add(Finding{
+			About: AboutOutbox, Command: []string{"outbox", "list"},
+			Text: humanize.Count(all.Stopped, "prompt") + " of the outbox in error; the list says what happened",
+		})
+	}
+	if all.InDoubt > 0 {
+		status.add(Finding{
+			About: AboutFailover, Command: []string{"outbox", "unpark", "--in-doubt"},
+			Text: "prompts of " + humanize.Count(all.InDoubt, "workspace") + " may have been sent before a failover or a restore; " +
+				"find them in the outbox's list, dismiss those that have arrived, and then release the rest",
+		})
+	}
+	return status
+}
+
+func isBranchSubscription(sub app.SubscriptionStatus) bool {
+	return inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}.IsRoute()
+}
+
+func (status *Status) add(finding Finding) { status.NeedsUser = append(status.NeedsUser, finding) }
+
+// addDeadLetters reports a subscription's items on which every attempt has failed.
+func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
+	if sub.Parked > 0 {
+		text := fmt.Sprintf("%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
+		if sub.Rules.OrderByKey {
+			text += "; a failed job holds up the later ones with its key"
+		}
+		status.add(Finding{
+			About: AboutDeadLetters, Queue: sub.Queue, Subscription: sub,
+			Text:    text,
+			Command: []string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
+		})
+	}
+}
+
+// addRuleError reports a subscription whose filter or template fails.
+func (status *Status) addRuleError(sub app.SubscriptionStatus) {
+	fault := sub.Broken
+	for _, lag := range sub.Subscribers {
+		fault = cmp.Or(fault, lag.LastError)
+	}
+	if fault != "" {
+		status.add(Finding{Queue: sub.Queue, Text: fmt.Sprintf("the rules of %s fail: %s", sub.Subscription, fault), Command: []string{"doctor"}})
+	}
+}
+
+// addBacklogs reports the subscribers whose oldest unread item has reached backlogAge.
+func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
+	for _, lag := range sub.Subscribers {
+		whoHasNot := lag.Subscriber
+		if sub.Share == inbox.One {
+			whoHasNot = "nobody has" // the same for all of them
+		} else {
+			whoHasNot += " has not"
+		}
+		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
+			format := "%s read %s; the oldest waits for %s"
+			bound := status.Bounds.Of(sub.Subscription, lag.Subscriber)
+			if bound.UnreadIsBound {
+				format = "%s read up to %s, of which the filter may reject some; the oldest waits for up to %s"
+			}
+			status.add(Finding{
+				About: AboutBacklog, Agent: lag.Subscriber, Subscription: sub, Lag: lag, Bound: bound,
+				Text:    fmt.Sprintf(format, whoHasNot, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
+				Command: []string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
+			})
+		}
+		if sub.Share == inbox.One {
+			return
+		}
+	}
+}
+
+// itemsOf returns words for n items of a subscription, such as "2 messages" or "3 items of builds".
+func itemsOf(sub app.SubscriptionStatus, n int64) string {
+	if inbox.MailboxOwner(sub.Queue) != "" {
+		return humanize.Count(n, "message")
+	}
+	return humanize.Count(n, "item") + " of " + sub.Subscription
+}
+
+// addQueue adds a queue that is not a mailbox, and reports it if it has items but no readers. The
+// poller's queue and one with branch subscriptions are not reported, because their items wait for the
+// next session on their branch.
+func (status *Status) addQueue(q app.QueueStatus, readers []string, hasBranchSubs bool) {
+	if inbox.MailboxOwner(q.Queue) != "" {
+		return
+	}
+	slices.Sort(readers)
+	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
+	if len(row.Readers) == 0 && q.Items > 0 && !hasBranchSubs && q.Queue != inbox.WatchQueue {
+		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
+		status.add(Finding{
+			About: AboutQueue, Queue: q.Queue,
+			Weight:       Attention, // somebody may subscribe later
+			Text:         fmt.Sprintf("nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item")),
+			Command:      []string{"subscribe", name, "--as", "WHO", "--queue", q.Queue},
+			OtherCommand: []string{"purge", q.Queue}, // its name may be mistyped
+		})
+	}
+	status.Queues = append(status.Queues, row)
+}

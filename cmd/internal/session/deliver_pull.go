@@ -1,0 +1,100 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/session/records"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// These errors make a pull roll back, and leave the mail unread.
+var (
+	errCanWait  = errors.New("this mail can wait for the next delivery")
+	errReserved = errors.New("another session is being woken for this mail")
+)
+
+// pull prints the greeting followed by the session's new mail. At the end of a turn, it prints only
+// mail that would also wake the session.
+func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
+	var (
+		mail  = deliveryText{session: s, records: r.Records}
+		bound = map[string]bool{} // the subscriptions that the session is bound to
+		text  string              // the printed mail
+		items []int64             // the ids in text
+	)
+	p := d.Pull
+	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), d.Event.Continues
+	p.Wants = func(sub inbox.Subscription) bool {
+		bound[sub.Name] = true
+		return readsSubscription(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
+	}
+	p.Whole = mail.noteItem
+
+	pulled, err := mail.pull(ctx, in, p, p.MaxBytes-len(greeting+d.jobNote.text()), d.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
+		if err := r.checkPlan(d, s, plan, mail.anyWakes()); err != nil {
+			return nil, err
+		}
+		text = rendered
+		if text == "" {
+			return nil, nil
+		}
+		items = itemsOf(plan)
+		return d.Event.Wrap(greeting + d.jobNote.before(plan) + text), nil
+	})
+	hasNoSubscription := p.Due && domain.CodeOf(err) == domain.NotFound
+	if hasNoSubscription || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
+		err = nil // there is no mail for this session
+	}
+	if err != nil {
+		return pulled, err
+	}
+	if text == "" {
+		if p.Due && s.LacksBindings(bound) {
+			err = r.Rebind(ctx, in, s)
+		}
+		return pulled, cmp.Or(err, d.writeText(greeting, ""))
+	}
+	if pulled.Delivered == 0 {
+		return pulled, nil
+	}
+
+	text, count := mail.withoutJobs()
+	if d.mayNeedReplay(s) && !d.Input.Typed && text != "" {
+		_ = r.Records.SaveForReplay(ctx, s, text) // an error would make the host drop the delivered mail
+	}
+	d.origin = mail.origin(r.Turns)
+	r.saveTurnMail(d.Host, s, text, count)
+	r.recordDelivery(d, s, items)
+	return pulled, nil
+}
+
+// checkPlan returns errCanWait or errReserved if the hook must not deliver the mail of a plan.
+func (r *Registry) checkPlan(d *Delivery, s *Record, plan inbox.Plan, anyWakes bool) error {
+	switch {
+	case rules.CanWait(d.event(), plan, anyWakes):
+		return errCanWait
+	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
+		return errCanWait
+	case r.isReservedByOther(s, plan):
+		return errReserved
+	}
+	return nil
+}
+
+// isReservedByOther reports whether another session is being woken for the first item of a plan.
+// Taking that item would leave the other session's wake-up empty (SES-10).
+func (r *Registry) isReservedByOther(s *Record, plan inbox.Plan) bool {
+	first := slices.IndexFunc(plan.Batches, func(b inbox.Batch) bool { return len(b.Items) > 0 })
+	if first < 0 || s.Process == 0 {
+		return false
+	}
+	batch := plan.Batches[first]
+	return r.Records.IsReservedByOther(s, records.MailKey(batch.Binding.Subscriber, batch.Items[0]))
+}

@@ -1,0 +1,168 @@
+package session
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+)
+
+// closedWithMail leaves a closed session that has read one message, and deletes its folder.
+func (d desk) closedWithMail(name string) {
+	d.Helper()
+	folder := filepath.Join(d.Home, name)
+	d.must(os.Mkdir(folder, 0o700))
+	w := d.claude(folder, name+".claude ")
+	d.send(name+".claude", "read letter")
+	d.has(w.fire("Stop"), "read letter")
+	w.kill()
+	d.Sweep(d.Context(), d.inbox)
+	d.must(os.Remove(folder))
+}
+
+// pass lets days go by for the inbox and the records. Then a session starts, which tidies up.
+func (d desk) pass(days int) {
+	d.Helper()
+	span := time.Duration(days) * day
+	d.clock.sleep(span)
+	d.must(os.MkdirAll(filepath.Join(d.Home, "blog"), 0o700))
+	for _, pattern := range []string{"closed/*", "gone/*", "tidied"} {
+		files, _ := filepath.Glob(filepath.Join(d.Records.Folder(), pattern))
+		for _, file := range files {
+			info, err := os.Stat(file)
+			d.must(err)
+			d.must(os.Chtimes(file, time.Time{}, info.ModTime().Add(-span-time.Minute)))
+		}
+	}
+	d.claude(filepath.Join(d.Home, "blog"), "blog.claude ").kill()
+}
+
+func (d desk) expectMessages(name string, want int) {
+	d.Helper()
+	count := 0
+	d.must(d.inbox.List(d.Context(), app.List{Queue: "mail:" + name, Limit: -1}, func(app.ItemView) error {
+		count++
+		return nil
+	}))
+	if count != want {
+		d.Fatalf("%s has %d messages, want %d", name, count, want)
+	}
+}
+
+// expectRemovalIn checks the only reason that status gives for waiting mail.
+func (d desk) expectRemovalIn(days int) {
+	d.Helper()
+	overview, err := d.inbox.Overview(d.Context())
+	d.must(err)
+	holds := d.BlockedSessions(d.Context(), overview, time.Now())
+	if len(holds) != 1 || holds[0].Reason != rules.FolderGone || time.Until(holds[0].Until).Round(day) != time.Duration(days)*day {
+		d.Fatalf("want a removal in %d days, got %+v", days, holds)
+	}
+}
+
+// Rules: SES-8.7
+func TestASessionIsRemoved30DaysAfterItsFolder(t *testing.T) {
+	d := newDesk(t)
+	d.closedWithMail("read")
+	d.closedWithMail("unread")
+	d.send("unread.claude", "letter")
+	d.expectRemovalIn(30)
+
+	d.pass(400) // nobody knows since when the folders have been gone
+	d.pass(24)
+	d.expectRemovalIn(6)
+	d.pass(5)
+	d.expectMessages("read.claude", 1)
+	d.expectMessages("unread.claude", 2)
+
+	d.pass(1)
+	d.expectMessages("read.claude", 0)
+	d.expectMessages("unread.claude", 0)
+	agents, err := d.inbox.Agents(t.Context())
+	if d.must(err); slices.ContainsFunc(agents, func(a app.Agent) bool { return a.Name == "unread.claude" }) {
+		t.Errorf("the agents are %+v", agents)
+	}
+	if files, _ := filepath.Glob(filepath.Join(d.Records.Folder(), "gone/*")); len(files) > 0 || d.Records.ClosedAs("unread.claude") != nil {
+		t.Errorf("records are left: %q", files)
+	}
+	d.claude(d.clone("other/unread", "me/app", "main"), "unread.claude ")
+}
+
+// Rules: SES-8.7
+func TestALateMessagePostponesTheRemoval(t *testing.T) {
+	d := newDesk(t)
+	d.closedWithMail("app")
+	d.pass(1)
+	d.pass(28)
+	d.send("app.claude", "late letter")
+
+	d.pass(3)
+	d.expectMessages("app.claude", 2)
+	d.expectRemovalIn(4)
+	d.pass(5)
+	d.expectMessages("app.claude", 0)
+}
+
+// Rules: SES-8.7
+func TestTheDaysBeginAgainIfAFolderWasBack(t *testing.T) {
+	d := newDesk(t)
+	d.closedWithMail("app")
+	d.send("app.claude", "letter")
+	d.pass(1)
+	d.must(os.Mkdir(filepath.Join(d.Home, "app"), 0o700))
+	d.pass(20)
+	d.must(os.Remove(filepath.Join(d.Home, "app")))
+
+	d.pass(20)
+	d.expectRemovalIn(30)
+}
+
+// Rules: SES-8.8
+func TestASessionWhoseFolderIsOutOfSightLosesNothing(t *testing.T) {
+	for name, hide := range map[string]func(*Record){
+		"a disk that is not mounted": func(s *Record) { s.Mount = s.Folder },
+		"a container":                func(s *Record) { s.PIDNamespace = "pid:[1]" },
+		"another machine":            func(s *Record) { s.Machine += "-other" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			d.closedWithMail("app")
+			_, err := d.inbox.Subscribe(t.Context(), app.Subscribe{Name: "ci", Subscriber: "app.claude"})
+			d.must(err)
+			closed := d.Records.ClosedAs("app.claude")
+			hide(closed)
+			d.must(d.Records.WithLock(t.Context(), func(context.Context) error { return d.Records.CloseSession(closed) }))
+
+			d.pass(40)
+			d.pass(40)
+
+			d.expectMessages("app.claude", 1)
+			d.publish("ci", "deployed")
+			d.has(d.claude(closed.Folder, "app.claude ").fire("Stop"), "deployed")
+		})
+	}
+}
+
+// Rules: SES-8.8
+func TestANameThatHasPassedOnKeepsItsMail(t *testing.T) {
+	for name, machine := range map[string]func(desk) desk{"here": func(d desk) desk { return d }, "elsewhere": desk.elsewhere} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			d.closedWithMail("app")
+			d.pass(8) // which frees the name
+			next := machine(d)
+			next.claude(next.clone("b/app", "me/app", "main"), "app.claude ").kill()
+			next.Sweep(t.Context(), d.inbox)
+			d.send("app.claude", "letter")
+
+			d.pass(40)
+
+			d.expectMessages("app.claude", 2)
+		})
+	}
+}

@@ -1,0 +1,152 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/session/records"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+)
+
+// History returns the recorded events that match a query, the latest first.
+func (r *Registry) History(query records.EventQuery) iter.Seq[history.Event] {
+	return r.Records.Events(query)
+}
+
+// RecordEvent adds an event to the history. It never waits, and ignores errors (LOG-3).
+func (r *Registry) RecordEvent(event history.Event) { r.Records.RecordEvent(event) }
+
+// WakeUpsToday returns how often each agent has been woken since midnight in now's time zone. All
+// commands and pages that show this count get it from here (LOG-4).
+func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
+	midnight := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location())
+	counts := map[string]int{}
+	for event := range r.Records.Events(records.EventQuery{Since: midnight, Kind: history.Woken}) {
+		counts[event.Agent]++
+	}
+	return counts
+}
+
+// RecordNews adds an event of the poller about a branch to the history. An event without an agent
+// is filed under the open session that receives the branch's news, or else under the last session
+// that pushed the branch within a week.
+func (r *Registry) RecordNews(branch Upstream, event history.Event) {
+	event.Repo, event.Branch = branch.Repo, branch.Branch
+	open := r.Living()
+	if recipient := (&rules.KnownSessions{Open: open}).Recipient(branch); recipient != nil {
+		event.Agent = cmp.Or(event.Agent, recipient.Name)
+	} else if event.Agent == "" {
+		event.Agent = r.lastPusher(branch)
+	}
+	r.Records.RecordEvent(event)
+
+	// A closed session has no waiter, which would otherwise record why the failure wakes nobody.
+	isClosed := event.Agent != "" && !slices.ContainsFunc(open, func(s *Record) bool { return s.Name == event.Agent })
+	if isClosed && event.IsTrouble() && len(event.Items) > 0 {
+		r.Records.RecordEvent(history.Event{Kind: history.Held, Agent: event.Agent, Items: event.Items, Reason: string(rules.Closed)})
+	}
+}
+
+// lastPusher returns the name of the last session that pushed a branch recently, or "". It first
+// looks at the pushes of closed sessions that are still watched. The history has the others, but
+// cannot tell namesakes on two servers apart.
+func (r *Registry) lastPusher(branch Upstream) string {
+	for _, push := range r.Records.ClosedPushes().Recent(time.Now().Unix()) {
+		if push.Same(branch) {
+			return push.Agent
+		}
+	}
+	for push := range r.Records.Events(records.EventQuery{Since: time.Now().Add(-rules.Week), Kind: history.Pushed}) {
+		if branch.Same(Upstream{Repo: push.Repo, Branch: push.Branch}) {
+			return push.Agent
+		}
+	}
+	return ""
+}
+
+// RecordHookError adds an error to the history of a hook's session. part is "hook" or "waiter".
+func (r *Registry) RecordHookError(h *Hook, part string, err error) {
+	name := h.role()
+	if s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation); s != nil {
+		name = s.Name
+	}
+	r.Records.RecordEvent(errorEvent(name, part, err))
+}
+
+func errorEvent(name, part string, err error) history.Event {
+	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
+}
+
+// recordDelivery records the items that a hook has printed. An event without items means that the
+// mail of a failed turn was repeated.
+func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
+	occasion := history.InTurn
+	switch {
+	case d.Input.Notice:
+		occasion = history.WithNotice
+	case d.isSessionStart():
+		occasion = history.AtStart
+	case d.Input.Typed:
+		occasion = history.WithPrompt
+	case d.Event.Continues:
+		occasion = history.AtTurnEnd
+	}
+	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
+}
+
+// recordWakeUp records a wake-up. It takes the time at which the wake-up began, because the host's
+// hooks may have recorded later events by now.
+func (w *Waiter) recordWakeUp(began time.Time, cause []int64) {
+	w.lastRecorded = history.Event{}
+	event := history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause}
+	if w.hook.Host.Sessions.Notify != nil && len(cause) > 0 { // no hook records that it has repeated the mail of a failed turn
+		event.Reason = history.WithNotice
+	} else if len(cause) == 0 && w.worker.Has(jobs.NeedsNudge) {
+		event.Reason = history.ForJob
+	}
+	w.registry.Records.RecordEvent(event)
+}
+
+// recordBlocker records why the mail that the waiter has found does not wake the session.
+func (w *Waiter) recordBlocker(mail unreadMail) {
+	if w.nextBlocker.Reason == "" || w.nextBlocker.Reason == rules.NoticeSent { // the notice has an event of its own
+		return
+	}
+	event := history.Event{Kind: history.Held, Agent: w.session.Name, Reason: string(w.nextBlocker.Reason), Detail: w.nextBlocker.Detail, Until: w.nextBlocker.Until}
+	if mail.First != 0 {
+		event.Items = []int64{mail.First}
+	}
+	w.recordState(event)
+}
+
+// recordError records an error of the waiter. It ignores a subscription that does not exist yet,
+// and the cancellation of the wait.
+func (w *Waiter) recordError(err error) {
+	if err != nil && domain.CodeOf(err) != domain.NotFound && !errors.Is(err, context.Canceled) {
+		w.recordState(errorEvent(w.session.Name, "waiter", err))
+	}
+}
+
+// recordState adds an event about a lasting condition, such as a blocker or an error, to the
+// history. It skips the event if it repeats the last one that this waiter recorded, so that
+// repeated checks with the same result touch no file.
+func (w *Waiter) recordState(event history.Event) {
+	if !event.Repeats(w.lastRecorded) {
+		w.lastRecorded = event
+		w.registry.Records.RecordEvent(event)
+	}
+}
+
+func itemsOf(plan inbox.Plan) []int64 {
+	var items writtenItems
+	items.add(plan)
+	return items
+}

@@ -1,0 +1,201 @@
+package session
+
+import (
+	"context"
+	"reflect"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
+	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
+	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/cmd/internal/session/workers"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+)
+
+// This file tells package workers what a session is doing, in its hooks and in its waiter, and tells the agent
+// what has become of its jobs.
+
+// Waits says what an idle session waits for.
+type Waits struct {
+	GoesOn     bool  // its checks, an answer or other mail will put it back to work (SEE-8.3, SEE-4.16)
+	ReminderAt int64 // the Unix second of its next reminder to itself; 0 for none
+}
+
+// WaitsFunc finds what a session waits for. Its pushes, questions and reminders count from the Unix second since.
+// It must use the given registry, because a waiter would lose its lock if another one read its file.
+type WaitsFunc func(ctx context.Context, in *app.Inbox, r *Registry, s *Record, since int64) (Waits, error)
+
+// jobNote is what an agent must be told about its jobs. The zero value says nothing.
+type jobNote struct {
+	worker        jobs.Worker
+	occasion      jobs.Occasion
+	name, program string
+}
+
+// before returns the text that precedes the mail of a plan, or "". It omits the loss of a job that comes back.
+func (n jobNote) before(plan inbox.Plan) string {
+	worker := n.worker
+	for _, batch := range plan.Batches {
+		worker.Gone = worker.Take(batch.Leases).Gone
+	}
+	if text := worker.Note(n.occasion, n.program); text != "" {
+		return host.JobNoteLead(n.name) + text
+	}
+	return ""
+}
+
+// text returns the note as it stands alone, which is its longest form.
+func (n jobNote) text() string { return n.before(inbox.Plan{}) }
+
+// editWorker changes what is known about a session's jobs. It takes no lock for a change without effect, and
+// ignores errors, because the agent has got its text by now.
+func (r *Registry) editWorker(ctx context.Context, s *Record, edit func(jobs.Worker) jobs.Worker) {
+	if worker := r.Records.Worker(s); !reflect.DeepEqual(worker, edit(worker)) {
+		_ = r.Records.EditWorker(ctx, s, func(worker jobs.Worker) (jobs.Worker, error) { return edit(worker), nil })
+	}
+}
+
+// afterTelling records that the agent has got the note of told, and a prompt or mail of some origin.
+func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker, origin stops.Origin) {
+	if len(told.Gone) == 0 && len(told.Held) == 0 && origin < stops.Sequel {
+		return
+	}
+	r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
+		switch worker = worker.AfterNote(told); {
+		case origin == stops.User:
+			return worker.AfterUser()
+		case origin >= stops.Sequel:
+			return worker.AfterSequel()
+		default:
+			return worker
+		}
+	})
+}
+
+// isWaiting reports whether an idle session's work goes on, because it waits for something (JOB-2.1).
+func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Record, worker jobs.Worker) (isWaiting bool, _ error) {
+	if h.Waits == nil {
+		return false, nil
+	}
+	waits, err := h.Waits(ctx, in, r, s, worker.Since())
+	if err != nil || waits.GoesOn {
+		return waits.GoesOn, err
+	}
+	now, err := in.Now(ctx)
+	if err == nil {
+		r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
+			worker, isWaiting = worker.AwaitReminder(waits.ReminderAt, now)
+			return worker
+		})
+	}
+	return isWaiting, err
+}
+
+// reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent.
+// After an error, the hook still has half of its time to deliver mail.
+func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, state jobs.State) jobNote {
+	worker := r.Records.Worker(s)
+	if len(worker.Held) > 0 {
+		ctx, cancel := git.HalfTime(ctx)
+		defer cancel()
+		var err error
+		worker, err = workers.Review(ctx, in, r.Records, s, state)
+		r.warn(d, s, err)
+	}
+	occasion := jobs.InTurn
+	switch {
+	case d.Input.Subagent, len(worker.Held)+len(worker.Gone) == 0:
+		return jobNote{}
+	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
+		return jobNote{}
+	case d.Event.Continues:
+		occasion = jobs.AtTurnEnd
+	case d.isSessionStart():
+		occasion = jobs.AfterBreak
+	}
+	return jobNote{worker: worker, occasion: occasion, name: s.Name, program: d.Pull.Program}
+}
+
+// reviewJobsAtTurnEnd is reviewJobs for a turn that no mail continues. Only a waiter can keep a job through a
+// wait, so a session without one has come to rest in any case.
+func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) jobNote {
+	worker := r.Records.Worker(s)
+	if !worker.HasWork() || d.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
+		return jobNote{}
+	}
+	if !s.WakingOff && r.Records.HadWaiter(s) {
+		ctx, cancel := git.HalfTime(ctx)
+		defer cancel()
+		if isWaiting, err := r.isWaiting(ctx, in, &d.Hook, s, worker); isWaiting || err != nil { // the waiter looks again
+			return jobNote{}
+		}
+	}
+	return r.reviewJobs(ctx, in, d, s, jobs.AtRest)
+}
+
+// waitsInterval is the time between two looks of a waiter at what its idle session waits for.
+const waitsInterval = 10 * time.Second
+
+// workTimes is what a waiter remembers about the work of its session.
+type workTimes struct {
+	lastHook  int64     // Session.WorkedAt at the last probe
+	atWork    time.Time // when the session was last seen to work or wait
+	lastWaits time.Time // when the waiter last looked at what it waits for
+}
+
+// reviewJobs looks after the jobs of the waiter's session. An error only goes into the history, so that mail
+// still wakes the session.
+func (w *Waiter) reviewJobs(ctx context.Context, in *app.Inbox) {
+	if w.worker = w.registry.Records.Worker(w.session); len(w.worker.Held) == 0 {
+		return
+	}
+	state, err := w.observeState(ctx, in)
+	w.recordError(err)
+	w.worker, err = workers.Review(ctx, in, w.registry.Records, w.session, state)
+	w.recordError(err)
+}
+
+// observeState returns what the session is doing. It is at rest once it has neither worked nor waited for
+// anything for as long as SEE-4.16 demands, which also bridges the time between a wake-up and its turn.
+func (w *Waiter) observeState(ctx context.Context, in *app.Inbox) (state jobs.State, err error) {
+	r, s, now, times := w.registry, w.session, w.hook.Now(), &w.workTimes
+	facts := r.observeFacts(w.hook.Host, s, nil, rules.Waiter{Runs: true}, now)
+	if reason := rules.Stoppage(facts).Reason; reason != "" && reason != rules.Dialog {
+		return jobs.Unable, nil
+	}
+
+	isAtWork := facts.Busy || r.traces.Activity(s).HasBusySubagent || times.atWork.IsZero() || s.WorkedAt != times.lastHook
+	if !isAtWork && w.worker.HasWork() && now.Sub(times.lastWaits).Abs() >= waitsInterval {
+		times.lastWaits = now
+		isAtWork, err = r.isWaiting(ctx, in, &w.hook.Hook, s, w.worker)
+	}
+	if times.lastHook = s.WorkedAt; isAtWork {
+		times.atWork = now
+	}
+	usesPlugin := w.hook.Host.Sessions.Activity == nil // no hook may run at the end of its turns
+	switch {
+	case !waiting.HasRested(now.Sub(times.atWork), false):
+		return jobs.AtWork, err
+	case s.EndedByHook() || usesPlugin:
+		return jobs.AtRest, err
+	}
+	return jobs.Interrupted, err
+}
+
+// allowanceFor returns which jobs of a subscription may wake the waiter's session.
+func (w *Waiter) allowanceFor(sub inbox.Subscription, now int64) jobs.Allowance {
+	w.readsJobs = true
+	return w.worker.AllowanceFor(sub, now)
+}
+
+// freeJobsOfEndedSessions closes the sessions whose hosts have ended, if the waiter's own session could take
+// their jobs. A host may end without a hook, and take its waiter with it (JOB-3.2).
+func (w *Waiter) freeJobsOfEndedSessions(ctx context.Context, in *app.Inbox) {
+	if w.readsJobs {
+		w.registry.SweepIfDue(ctx, in)
+	}
+}

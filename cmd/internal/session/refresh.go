@@ -1,0 +1,63 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
+)
+
+// refreshSession brings a session up to date before a pull. It updates the saved mail, the role in
+// the shell's environment, the record and the branch subscriptions. It reports errors only as
+// warnings, so that messages are delivered regardless.
+func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
+	r.dropSavedMail(d, s)
+
+	var err error
+	if !s.HasOwnName() {
+		err = d.Host.TellShell(s.Name, d.Getenv)
+	}
+	err = errors.Join(err, r.updateRecord(ctx, d, s))
+
+	recipes := s.BranchRecipes(d.Recipes)
+	if reconcile.MayHaveMoved(s) || !slices.Equal(s.Recipes, recipes) {
+		err = errors.Join(err, r.SubscribeToBranch(ctx, in, s, recipes))
+	}
+	err = errors.Join(err, r.followPushes(ctx, in, d, s))
+	r.warn(d, s, err)
+}
+
+// warn shows and records the error of a hook that goes on regardless. It does nothing for nil.
+func (r *Registry) warn(d *Delivery, s *Record, err error) {
+	if err != nil {
+		d.Note("%v", err)
+		r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
+	}
+}
+
+// dropSavedMail removes the mail that no longer needs repeating. A typed prompt proves that the user
+// has seen the conversation, and a hook at the end of a turn proves that the turn has not failed.
+func (r *Registry) dropSavedMail(d *Delivery, s *Record) {
+	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
+		r.Records.DropReplay(s)
+	}
+	if d.endsOwnTurn() && s.Key != "" {
+		r.Records.DropTurnMail(s)
+	}
+}
+
+// updateRecord stores a changed path of the transcript. It removes a command line that an earlier release
+// has stored.
+func (r *Registry) updateRecord(ctx context.Context, d *Delivery, s *Record) (err error) {
+	transcript := d.Input.Transcript
+	transcriptChanged := transcript != "" && transcript != s.Transcript
+	if transcriptChanged && s.Key != "" && !d.Input.Subagent {
+		err = r.Edit(ctx, s, func(s *Record) error { s.Transcript = transcript; return nil })
+	}
+	if s.HasCommandLine {
+		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))
+	}
+	return err
+}

@@ -1,0 +1,47 @@
+package session
+
+import (
+	"fmt"
+	"time"
+
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/host"
+)
+
+// Stopped returns the sessions that need their user because of a dialog, a limit, an error or failed jobs
+// (SEE-3). The notifier calls it every few seconds. To keep that cheap, it reads the files of a
+// session that is not stopped only if they have changed.
+func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
+	for _, s := range r.Records.Sessions() {
+		agentHost, _ := host.Find(s.Host)
+		facts := r.observeFacts(agentHost, s, nil, rules.Waiter{}, now)
+		for _, blocker := range []rules.WakeBlocker{rules.Stoppage(facts), facts.JobsBlocker()} {
+			if blocker.Reason != "" && !s.Headless && r.Alive(s) {
+				blocked := r.blockedSession(s, blocker)
+				blocked.Command = "" // notifications leave the machine
+				stopped = append(stopped, blocked)
+			}
+		}
+	}
+	return stopped
+}
+
+// TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a
+// turn, or shows a dialog, and when that has stayed. working reports whether any session is at work, and so may stop at any
+// moment. A turn that waits at a dialog also counts as working. The caller must keep checking it,
+// because two consecutive dialogs can be told apart only by seeing the gap between them.
+func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
+	var text []byte
+	for _, s := range r.Records.Sessions() {
+		activity := r.traces.Activity(s)
+		text = fmt.Appendln(text, s.Key, activity)
+		if activity.Dialog.Kind != "" {
+			text = fmt.Appendln(text, rules.DialogStays(r.traces.DialogSince(s, activity.Dialog), time.Now()))
+		}
+		if !activity.InTurn { // a whole turn may have passed since the last call
+			text = fmt.Appendln(text, s.WorkedAt)
+		}
+		working = working || activity.IsAtWork() && r.Alive(s)
+	}
+	return string(text), working
+}

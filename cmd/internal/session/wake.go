@@ -1,0 +1,184 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
+	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
+	"github.com/tundish-go/tundish/cmd/internal/session/records"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+)
+
+// WakeHook is a call of the hook that waits for mail.
+type WakeHook struct {
+	Hook
+	Only        []string      // the subscriptions whose items wake the session; nil for all
+	Every       time.Duration // the least time between wake-ups for items other than messages (WAKE-6)
+	EagerRoutes bool          // news about the session's branch wakes it as promptly as a message
+	Program     string        // how texts for the agent spell the tundish command
+	Args        []string      // the arguments of this process, for starting it again
+	Now         func() time.Time
+	Out         Output // receives the mail, unless the host is woken by a notice
+	// Key is set if another background process has started this waiter. It then has the wrong environment
+	// to identify its session.
+	Key string
+}
+
+// Output is a pipe to the host.
+type Output interface {
+	io.Writer
+	HasReader() bool
+}
+
+// StartWaiter makes this process the waiter of a hook's session. It returns nil if this process
+// need not wait, because no person attends the session or another process waits for it (WAKE-4,
+// WAKE-5).
+func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter, err error) {
+	if w.Input.Subagent {
+		return nil, nil
+	}
+	var s *Record
+	if w.Key != "" {
+		s = r.Records.ByKey(w.Key)
+	} else {
+		s, err = r.Identify(ctx, &w.Hook)
+	}
+	if s == nil || err != nil {
+		return nil, err
+	}
+	isAttended := !s.Headless && !s.Script
+	if s.Name == "" || !isAttended {
+		return nil, nil
+	}
+	if w.Host.Sessions.Notify != nil && w.Process == 0 {
+		if !isShown(w.Host, s) {
+			return nil, nil
+		}
+		return nil, (&Keeper{Launch: w.Launch, registry: r, byPrompt: true}).startWaiter(ctx, s, rules.Health{}, w.Args)
+	}
+	if s.Process == 0 {
+		s.Process = os.Getppid()
+	}
+	release := func(bool) {}
+	if s.Key != "" { // lock before the previous waiter ends, so that the lock is always held
+		usesPlugin := w.Host.Sessions.Activity == nil // a plugin may kill its waiter, and that is no fault
+		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), !usesPlugin)
+	}
+	info := records.NewWaiterInfo(s)
+	info.Conversation = w.Input.Conversation
+	info.Args, info.Retired = w.Args, w.Key != ""
+	info.Every, info.EagerRoutes, info.Only = w.Every, w.EagerRoutes, w.Only
+	registration, ok, err := r.Records.Register(info, w.Host.Sessions.TimesOut)
+	if err != nil || !ok {
+		release(false)
+		return nil, err
+	}
+	return &Waiter{Registration: registration, release: release, registry: r, hook: w, session: s, sleep: time.Sleep, keeper: r.NewKeeper(w.Launch, PartWaiter)}, nil
+}
+
+// wake wakes the session for the mail that mailKey identifies. It sends a notice to the
+// conversation on the screen, or prints the mail if the host accepts no notices. cause is what the
+// history records as the cause of a notice: the id of the first item that is due, or nothing for
+// the mail of a failed turn and for a note about jobs.
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause []int64) (app.Step, error) {
+	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mailKey)
+	if !reserved {
+		return app.Rest, nil
+	}
+	if w.hook.Host.Sessions.Notify != nil {
+		return w.wakeByNotice(ctx, mailKey, cause, release)
+	}
+
+	defer release()
+	if printed, err := w.print(ctx, in); err != nil || !printed {
+		return app.Rest, err
+	}
+	_ = w.SaveWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
+	w.recordWakeUp(time.Now(), w.written)
+	w.Printed = true
+	return app.Done, nil
+}
+
+// wakeByNotice asks the host to start a turn, for mail that this waiter has reserved. If the notice
+// was sent, the reservation stays, because the session's hook has yet to pull the mail. Otherwise
+// wakeByNotice calls release.
+func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64, release func()) (app.Step, error) {
+	w.worker = w.registry.Records.Worker(w.session)
+	unread, err := w.findUnread(ctx)
+	if err != nil || unread.key != mailKey { // a hook took the mail before the reservation
+		release()
+		return app.Soon, err
+	}
+
+	began := time.Now()
+	err = w.SaveWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
+	if noticeErr := w.notify(ctx); noticeErr != nil {
+		release()
+		return app.Rest, err
+	}
+	sent := rules.Notices{Mail: mailKey, Conversation: w.shown, Count: w.Notices.Count + 1, LastAt: w.hook.Now().UnixMilli()}
+	w.recordWakeUp(began, cause)
+	return app.Rest, errors.Join(err, w.SaveNotices(sent))
+}
+
+// print writes the session's mail to the host, after any note about its jobs. It reports false if another
+// session has taken the mail.
+func (w *Waiter) print(ctx context.Context, in *app.Inbox) (printed bool, err error) {
+	r, s, origin := w.registry, w.session, stops.Nobody
+	note := jobNote{worker: w.worker, occasion: jobs.InTurn, name: s.Name, program: w.hook.Program}
+	write := func(text string) error {
+		_, err := io.WriteString(w.hook.Out, note.text()+text)
+		return err
+	}
+	switch {
+	case r.hasFailedMail(s):
+		printed, err = true, r.repeatFailedMail(s, w.hook.Program, write)
+	case w.worker.Has(jobs.NeedsNudge):
+		printed, err = true, write("")
+	default:
+		printed, origin, err = w.printNewMail(ctx, in, note)
+	}
+	if printed && err == nil {
+		r.afterTelling(ctx, s, w.worker, origin)
+	}
+	return printed, err
+}
+
+// printNewMail pulls the session's mail, and writes it after note.
+func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote) (printed bool, origin stops.Origin, _ error) {
+	r, host, s := w.registry, w.hook.Host, w.session
+	p, mail := wakingPull(s, w.wants), deliveryText{session: s, records: r.Records}
+	p.Program, p.Whole = w.hook.Program, mail.noteItem
+	pulled, err := mail.pull(ctx, in, p, host.MaxBytes-len(note.text()), w.hook.Out, func(plan inbox.Plan, text string) ([]byte, error) {
+		if anyNew := w.written.add(plan); !anyNew {
+			return nil, nil
+		}
+		return []byte(note.before(plan) + text), nil
+	})
+	if err == nil && pulled.Delivered > 0 {
+		text, count := mail.withoutJobs()
+		r.saveTurnMail(host, s, text, count)
+		origin = mail.origin(r.Turns)
+		r.Turns.AfterWakeUp(s, origin)
+	}
+	return pulled.Delivered > 0, origin, err
+}
+
+// notify sends a notice to the conversation on the screen. If that conversation is new, notify
+// first records it, so that its first hook finds this session.
+func (w *Waiter) notify(ctx context.Context) error {
+	if w.shown != w.session.Conversation {
+		_ = w.registry.Edit(ctx, w.session, func(s *Record) error { s.Notified = w.shown; return nil }) // on failure, the hook has to guess
+	}
+	err := w.hook.Host.Sessions.Notify(ctx, w.shown, w.session.Trace)
+	_ = w.SaveNoticeError(err) // only status reads it
+	w.recordError(err)
+	return err
+}

@@ -1,0 +1,82 @@
+package settings
+
+import (
+	_ "embed" // for the plugins
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/tundish-go/tundish/cmd/internal/host"
+)
+
+// opencode describes the settings of opencode. One plugin pulls the mail. A second one wakes sessions; it is
+// a plugin of the terminal interface, because only that knows which session is on the screen.
+func opencode() Settings {
+	inUserFolder := func(name string) location {
+		return location{variable: "XDG_CONFIG_HOME", folder: ".config", name: "opencode/" + name}
+	}
+	hooks := inUserFolder("plugins/tundish.js")
+	hooks.project, hooks.inSubfolder = ".opencode/plugins/tundish.js", true
+	waiter := script{host: "opencode", text: opencodeWakeText, sums: []string{
+		"ba248d7d0efea57c3b7c3c62ee16c22aa1e6a561d17c5fb8dd1257f4ac145528",
+		"dc5702b7e0a89eed9647d02c8b096b371101f5a7e219e0031db0d153138da75c",
+	}}
+
+	return Settings{
+		Host: host.Opencode(), Start: "opencode",
+		hookFile: managedFile{location: hooks},
+		wakeFiles: []managedFile{
+			{location: inUserFolder("tundish-wake.js"), editor: waiter},
+			{location: inUserFolder("tui.json"), editor: jsonListEntry{"plugin", "./tundish-wake.js"}},
+		},
+		instructions: instructionFiles{paths: opencodeInstructionPaths},
+		versions: versionRange{
+			needs:  []need{{since: "1.3.6", without: "its terminal interface loads no plugins, so mail wakes no session", forWaking: true}},
+			tooNew: "2.0.0", tooNewText: "cannot load tundish's plugins, so its sessions get no mail and are not woken",
+			tooNewRemedy: "use opencode 1, or send prompts with the outbox; see tundish docs how-to-opencode",
+		},
+		checkSwitches: checkOpencodeSwitches,
+		manualSteps: func(Place) []string {
+			return []string{"with a plugin there, opencode installs @opencode-ai/plugin beside it when it starts first, which needs the network"}
+		},
+	}.withScript(script{text: opencodePluginText, sums: []string{
+		"65b496ef51b77e25eed45018257a6b8e2f6e5398f3071cd7e5693ca47ac701b8",
+		"b1f094ae6e709db45ab1647a0603751793ad910a57b33e2467d4b8a127124079",
+		"4e0e20b61d97bc5cb94616cca491ce74c62ec5cfedf381a458b56710e3e308f4",
+	}})
+}
+
+func checkOpencodeSwitches(p Place, wakes bool) []Finding {
+	found := checkDisableVariable(p, "OPENCODE_PURE")
+	files := []string{
+		filepath.Join(opencode().userFolder(p), "tui.json"),
+		filepath.Join(p.Folder, "tui.json"),
+		filepath.Join(p.Folder, ".opencode", "tui.json"),
+		filepath.Join(p.folder("XDG_STATE_HOME", ".local/state"), "opencode", "kv.json"), // what the user chose on the screen
+	}
+	if enabled, file := lastSetting(files, "plugin_enabled", "tundish-wake"); wakes && enabled == "false" {
+		found = append(found, bad("plugin_enabled in "+file+" turns tundish-wake off, so that mail wakes no session", "set it to true"))
+	}
+	return found
+}
+
+//go:embed opencode_plugin.js
+var opencodePluginText string
+
+//go:embed opencode_wake.js
+var opencodeWakeText string
+
+// opencodeInstructionPaths returns the paths of opencode's AGENTS.md and Claude Code's CLAUDE.md,
+// normally in that order. If only CLAUDE.md exists and opencode is allowed to fall back to it,
+// CLAUDE.md comes first, because creating AGENTS.md would stop opencode from reading it.
+func opencodeInstructionPaths(p Place) []string {
+	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
+	_, ownErr := os.Stat(files[0])
+	_, borrowedErr := os.Stat(files[1])
+	onlyBorrowedExists := ownErr != nil && borrowedErr == nil
+	mayBorrow := p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE") == "" && p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE_PROMPT") == ""
+	if onlyBorrowedExists && mayBorrow {
+		slices.Reverse(files)
+	}
+	return files
+}

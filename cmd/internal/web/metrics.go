@@ -1,0 +1,199 @@
+package web
+
+import (
+	"bytes"
+	"context"
+	"crypto/subtle"
+	"fmt"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/lib/loopback"
+	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// maxSeries is the most subscribers, or queues of workers, that get time series of their own. With
+// more, only the totals are exported, because a monitoring system keeps every name forever.
+const maxSeries = 200
+
+// metrics serves /metrics to a monitoring system that sends the token (WEB-8).
+type metrics struct {
+	token  string
+	inbox  *app.Inbox // nil if only the outbox's metrics are served
+	outbox *outbox.Service
+	now    func() time.Time
+}
+
+// metricsToken returns the token that is stored in a private folder, and creates it if needed.
+func metricsToken(folder string) (string, error) {
+	token, err := loadOrCreateSecret(filepath.Join(folder, "metrics.token"))
+	return strings.TrimSpace(string(token)), err
+}
+
+// ServeMetrics serves the metrics of the outbox while work runs, and returns the first error of
+// either.
+func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() error) error {
+	token, err := metricsToken(deps.Private)
+	if err != nil {
+		return err
+	}
+	listener, err := loopback.Listen(ctx, deps.Listen)
+	if err != nil {
+		return err
+	}
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", metrics{token: token, outbox: deps.Outbox, now: deps.Now})
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	ended := make(chan error, 1)
+	go func() { ended <- loopback.Serve(ctx, listener, loopback.OnlyThisMachine(withSecurityHeaders(mux))) }()
+	deps.Ready("http://" + listener.Addr().String() + "/metrics")
+	err = work()
+	stop()
+	if served := <-ended; err == nil {
+		err = served
+	}
+	return err
+}
+
+func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+m.token)) != 1 {
+		w.Header().Set("WWW-Authenticate", "Bearer")
+		http.Error(w, "send the token in the file metrics.token; see tundish docs how-to-web", http.StatusUnauthorized)
+		return
+	}
+	var all gauges
+	if m.inbox != nil {
+		state, bounds, err := service.ReadOverview(r.Context(), m.inbox)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		all.writeInbox(state)
+		all.writeSingle("unread_is_bound", "1 if unread counts and ages may be too high, because a filter was not tried on all items.", int64(min(len(bounds), 1)))
+	}
+	prompts, err := m.outbox.Status(r.Context())
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	all.writeOutbox(prompts, m.now())
+	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+	_, _ = all.WriteTo(w)
+}
+
+// gauges builds a response in Prometheus's text format.
+type gauges struct{ bytes.Buffer }
+
+// declareGauge writes the header of a gauge, which must precede its values.
+func (g *gauges) declareGauge(name, help string) { g.declare(name, "gauge", help) }
+
+// declare writes the header of a metric of the given type.
+func (g *gauges) declare(name, kind, help string) {
+	fmt.Fprintf(&g.Buffer, "# HELP tundish_%s %s\n# TYPE tundish_%[1]s %[3]s\n", name, help, kind)
+}
+
+// writeSingle writes the header and the value of a gauge without labels.
+func (g *gauges) writeSingle(name, help string, value int64) {
+	g.declareGauge(name, help)
+	fmt.Fprintf(&g.Buffer, "tundish_%s %d\n", name, value)
+}
+
+// writeLabelled writes one sample of a metric, in the form tundish_name{label="text"} value.
+func (g *gauges) writeLabelled(name, label, text string, value int64) {
+	text = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(text, "\uFFFD"))
+	fmt.Fprintf(&g.Buffer, "tundish_%s{%s=\"%s\"} %d\n", name, label, text, value)
+}
+
+func (g *gauges) writeInbox(state app.Overview) {
+	var items, unread, oldest, dead, leases int64
+	for _, q := range state.Queues {
+		items += q.Items
+	}
+	for _, sub := range state.Subscriptions {
+		dead, leases = dead+sub.Parked, leases+sub.Leased
+	}
+	for _, a := range state.Agents {
+		unread, oldest = unread+a.Unread, max(oldest, a.Age)
+	}
+	g.writeSingle("items", "Items in all queues.", items)
+	g.writeSingle("dead_letters", "Items on which every attempt failed.", dead)
+	g.writeSingle("leases", "Items that a subscriber holds now.", leases)
+	g.writeSingle("subscribers", "Subscribers.", int64(len(state.Agents)))
+	g.writeSingle("unread_items", "Unread items of all subscribers, without those that filters reject.", unread)
+	g.writeSingle("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
+	g.writeQueues(state.Subscriptions)
+	if len(state.Agents) > maxSeries {
+		return
+	}
+	g.declareGauge("subscriber_unread_items", "Unread items of a subscriber, without those that filters reject.")
+	for _, a := range state.Agents {
+		g.writeLabelled("subscriber_unread_items", "subscriber", a.Name, a.Unread)
+	}
+	g.declareGauge("subscriber_oldest_unread_seconds", "Age of the oldest unread item of a subscriber, or 0.")
+	for _, a := range state.Agents {
+		g.writeLabelled("subscriber_oldest_unread_seconds", "subscriber", a.Name, a.Age)
+	}
+}
+
+// writeQueues writes the figures of each queue that has a subscription with leases. Other queues,
+// such as the agents' mailboxes, have no running or dead jobs.
+func (g *gauges) writeQueues(subscriptions []app.SubscriptionStatus) {
+	running, dead := map[string]int64{}, map[string]int64{}
+	for _, sub := range subscriptions {
+		if sub.Rules.Consume == inbox.OnAck || sub.Running+sub.Parked > 0 {
+			running[sub.Queue] += sub.Running
+			dead[sub.Queue] += sub.Parked
+		}
+	}
+	if len(running) > maxSeries {
+		return
+	}
+	queues := slices.Sorted(maps.Keys(running))
+	g.declareGauge("queue_running_jobs", "Items of a queue that workers hold now, without those that wait for a retry.")
+	for _, queue := range queues {
+		g.writeLabelled("queue_running_jobs", "queue", queue, running[queue])
+	}
+	g.declareGauge("queue_dead_letters", "Items of a queue on which every attempt failed.")
+	for _, queue := range queues {
+		g.writeLabelled("queue_dead_letters", "queue", queue, dead[queue])
+	}
+}
+
+func (g *gauges) writeOutbox(prompts outbox.Status, now time.Time) {
+	g.declareGauge("outbox_entries", "Prompts in the outbox by status; error is for those that somebody must decide about.")
+	for _, status := range []string{
+		outbox.StatusPending, outbox.StatusDelivering, outbox.StatusVerifying, outbox.StatusError, outbox.StatusParked, outbox.StatusUnreadable,
+	} {
+		g.writeLabelled("outbox_entries", "status", status, prompts.Entries[status])
+	}
+	var oldest, lastLoop, stale int64
+	if !prompts.OldestAt.IsZero() {
+		oldest = max(0, int64(now.Sub(prompts.OldestAt)/time.Second))
+	}
+	if !prompts.LastLoopAt.IsZero() {
+		lastLoop = prompts.LastLoopAt.Unix()
+	}
+	for _, lease := range prompts.Leases {
+		if lease.Stale {
+			stale++
+		}
+	}
+	g.writeSingle("outbox_oldest_entry_seconds", "Age of the oldest prompt in any status, or 0.", oldest)
+	g.writeSingle("outbox_last_loop_timestamp_seconds", "Unix time at which a worker last started or swept, or 0.", lastLoop)
+	g.writeSingle("outbox_leases", "Lanes that a worker holds.", int64(len(prompts.Leases)))
+	g.writeSingle("outbox_stale_leases", "Lanes whose worker seems to be dead.", stale)
+	g.writeSingle("outbox_parked_workspaces", "Workspaces that are parked.", int64(len(prompts.Holds)))
+	g.declare("outbox_swept_total", "counter", "Prompts in error that sweeps have looked at, by outcome.")
+	for _, outcome := range []string{"completed", "rearmed", "unchanged", "indeterminate"} {
+		g.writeLabelled("outbox_swept_total", "outcome", outcome, prompts.Sweeps[outcome])
+	}
+}
