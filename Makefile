@@ -62,7 +62,7 @@ fmt: ## format all Go files
 docs: build ## write docs/reference.md from the commands' help
 	$(BIN)/tundish gen-reference docs/reference.md
 
-bench: ## measure whole processes (docs/performance.md)
+bench: ## measure whole processes (docs/guides/performance.md)
 	$(GO) run ./bench
 
 clean: ## remove bin

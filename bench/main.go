@@ -1,6 +1,6 @@
 // Command bench measures both builds of tundish. It writes a table to standard output, and its
 // progress to standard error. Run it in the root of the repository, on a quiet machine.
-// README.md and docs/performance.md have the commands and their results.
+// README.md and docs/guides/performance.md have the commands and their results.
 package main
 
 import (

@@ -1,7 +1,7 @@
 //go:build unix
 
 // Package demo holds what `make demo` runs, and the tests that keep the demo and
-// the README and docs/library.md true.
+// the README and docs/guides/go.md true.
 package demo
 
 import (
@@ -97,7 +97,7 @@ func tryDemo(t *testing.T, binary string) {
 		t.Errorf("the demo lacks the mail about the failure or the pass:\n%s", story)
 	}
 
-	shown, printed := events(blocks(t, "../docs/guides/how-to-web.md", "```text\n")[0]), events(morning)
+	shown, printed := events(blocks(t, "../docs/guides/web.md", "```text\n")[0]), events(morning)
 	if len(shown) == 0 || !slices.Equal(shown, printed) {
 		t.Errorf("the guide shows the log\n%s\nbut the demo prints\n%s", strings.Join(shown, "\n"), strings.Join(printed, "\n"))
 	}
@@ -233,7 +233,7 @@ func tryWorker(t *testing.T, database string) {
 	}
 }
 
-// TestModuleCanBeRequiredAsDocumented lets a module require this one as docs/library.md says.
+// TestModuleCanBeRequiredAsDocumented lets a module require this one as docs/guides/go.md says.
 func TestModuleCanBeRequiredAsDocumented(t *testing.T) {
 	here, err := filepath.Abs("..")
 	if err != nil {
@@ -246,13 +246,13 @@ func TestModuleCanBeRequiredAsDocumented(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(folder, "mail"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../docs/library.md")
+	page, err := os.ReadFile("../docs/guides/go.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	edit := regexp.MustCompile(`(?m)^    (go mod edit .*)$`).FindSubmatch(page)
 	if edit == nil {
-		t.Fatal("docs/library.md does not say how to require the module")
+		t.Fatal("docs/guides/go.md does not say how to require the module")
 	}
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "go mod init example.com/mail && "+string(edit[1])+" && go list -m -f '{{.Replace}}' github.com/tundish-go/tundish")
 	cmd.Dir, cmd.Env = filepath.Join(folder, "mail"), append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=mod", "GOPROXY=off")

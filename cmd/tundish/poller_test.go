@@ -38,7 +38,7 @@ func TestSessionsRunThePoller(t *testing.T) {
 		defer server.Close()
 		config := "format: 1\ndatabase: t.db\nwatch: {every: 1s, hosts: {github.com: {api: '" + server.URL + "'}}}\n"
 		check(os.WriteFile(filepath.Join(g.folder, "c.yml"), []byte(config), 0o600))
-		guidePage, err := os.ReadFile("../../docs/guides/how-to-ci.md")
+		guidePage, err := os.ReadFile("../../docs/guides/ci.md")
 		check(err)
 		g.env = append(g.env, "GH_TOKEN="+githubtest.Token)
 		g.must(t, "sh", "-ec", `mkdir "$HOME/.claude"; git init -qb fix/login; git remote add origin git@github.com:me/app.git; `+

@@ -131,7 +131,7 @@ func TestARequestThatACommentCutsGetsAWarning(t *testing.T) {
 }
 
 func TestTheGuidesEntriesAreValid(t *testing.T) {
-	guide, err := guides.Pages.ReadFile("how-to-sources.md")
+	guide, err := guides.Pages.ReadFile("sources.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -64,7 +64,7 @@ def test_readme(home: pathlib.Path) -> None:
 
 # Rules: PY-7.1, PY-7.2, PY-8.1
 def test_workers_of_the_guide(home: pathlib.Path) -> None:
-    _, threads, tasks, _, asker, _ = blocks("docs/guides/how-to-python.md", "py")
+    _, threads, tasks, _, asker, _ = blocks("docs/guides/python.md", "py")
     for program, stop, status in (threads, signal.SIGTERM, 0), (tasks, signal.SIGINT, -signal.SIGINT):
         for action in "closed", "opened":
             item = run("tundish", "publish", "github", json.dumps({"action": action, "issue": {"title": action}}))
@@ -85,7 +85,7 @@ def test_workers_of_the_guide(home: pathlib.Path) -> None:
 # Rules: PY-7.8
 @pytest.mark.long
 def test_fastapi_worker_finishes_its_job_after_sigterm(home: pathlib.Path) -> None:
-    (program,) = (block for block in blocks("docs/guides/how-to-python.md", "py") if "FastAPI" in block)
+    (program,) = (block for block in blocks("docs/guides/python.md", "py") if "FastAPI" in block)
     (home / "service.py").write_text(program)
     run("tundish", "publish", "orders", "7")
     command = [sys.executable, "-m", "uvicorn", "--host=127.0.0.1", "--port=0", "service:app"]
@@ -133,7 +133,7 @@ class Slack:
 def test_slack_socket(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The one thing that is replaced is the address, which Slack's service would tell."""
     run("tundish", "subscribe", "--as", "helper", "--recipe", "slack")
-    short, *_, program = blocks("docs/guides/how-to-python.md", "py")
+    short, *_, program = blocks("docs/guides/python.md", "py")
     run(sys.executable, "-c", short)
     (home / "slack_events.py").write_text(program)
     slack = Slack()

@@ -45,7 +45,7 @@ func readParameters(raw string) (url.Values, error) {
 	for _, name := range slices.Sorted(maps.Keys(query)) {
 		if !slices.Contains(appliedParameters(), name) && !slices.Contains(ignoredParameters(), name) {
 			return nil, invalidAddress(fmt.Sprintf("the address of the database has the unknown parameter %q", domain.Shorten(name)),
-				"correct it or take it out; tundish docs how-to-team lists those that tundish supports")
+				"correct it or take it out; tundish docs postgres lists those that tundish supports")
 		}
 	}
 	return query, nil

@@ -20,7 +20,7 @@ func (b *Builds) trustFindings(ctx context.Context) (findings []Finding, err err
 		login := strings.TrimPrefix(state.Name, UnquotedAppPrefix)
 		if quote.LacksAppSuffix(b.Trust(), login) {
 			findings = append(findings, Finding{
-				Key: state.Name, Topic: "review app", Once: true, Command: []string{"docs", "how-to-ci"},
+				Key: state.Name, Topic: "review app", Once: true, Command: []string{"docs", "ci"},
 				Text:   fmt.Sprintf("the reviews of %s wake nobody, because watch.trust has its name without [bot]", login),
 				Remedy: fmt.Sprintf("write %q in watch.trust", login),
 			})

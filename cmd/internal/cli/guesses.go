@@ -46,7 +46,7 @@ func commandMeanings() []meaning {
 		{"retry requeue redrive redeliver", "tundish unpark ID --subscription NAME retries a dead letter, and tundish outbox retry ID a prompt"},
 		{"replay rewind reset skip offset cursor", "tundish seek NAME --as WHO --to all|new|ID|TIME moves a reader back or forward"},
 		{"filter template test try preview dry-run", "tundish subscribe --queue QUEUE --filter EXPRESSION --dry-run tries a filter or a template on the newest items"},
-		{"config configuration settings", "tundish check checks ~/.config/tundish/config.yml, tundish retention QUEUE shows its limits, and tundish docs cli-reference explains it"},
+		{"config configuration settings", "tundish check checks ~/.config/tundish/config.yml, tundish retention QUEUE shows its limits, and tundish docs configuration explains it"},
 		{"limits limit ttl", "tundish retention QUEUE shows how long a queue keeps its items"},
 		{"rm remove del drop clear flush truncate empty", "tundish purge QUEUE deletes the items of a queue, tundish cancel ID one job, and tundish delete NAME a subscription"},
 		{"pub push lpush rpush xadd put enqueue add post produce emit", "tundish publish QUEUE JSON stores an item"},

@@ -44,7 +44,7 @@ func catalog() []Recipe {
 		{Name: Watch, Queue: inbox.WatchQueue, About: "failed builds, reviews and conflicts that tundish watch finds"},
 		{Name: "gitlab-ci", Queue: "gitlab", About: "failed pipelines of GitLab"},
 		{Name: "slack", Queue: "slack", About: "mentions of your Slack app, and direct messages to it"},
-		{Name: "jobs", Queue: "jobs", About: "failed cron jobs: see tundish docs how-to-publish"},
+		{Name: "jobs", Queue: "jobs", About: "failed cron jobs: see tundish docs queues"},
 	}
 }
 

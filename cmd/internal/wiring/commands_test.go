@@ -115,10 +115,10 @@ func TestCommandsAreListedUnderTheirOwnNames(t *testing.T) {
 
 // The reference names every flag of subscribe.
 func TestReferenceNamesEveryFlagOfSubscribe(t *testing.T) {
-	reference := guide(t, "cli-reference")
+	reference := guide(t, "configuration")
 	tree("subscribe").Commands()[0].LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		if !strings.Contains(reference, "--"+flag.Name) {
-			t.Errorf("cli-reference does not name --%s", flag.Name)
+			t.Errorf("configuration does not name --%s", flag.Name)
 		}
 	})
 }

@@ -196,7 +196,7 @@ func HowToWatch(program, name string) string {
 	for _, forge := range Listable() {
 		ways = append(ways, "for "+forge.Title+", run "+program+" init "+Server{Forge: forge, Name: name}.Fill(forge.InitFlags))
 	}
-	return strings.Join(ways, "; ") + "; for other servers, see " + program + " docs how-to-ci"
+	return strings.Join(ways, "; ") + "; for other servers, see " + program + " docs ci"
 }
 
 // HostOf returns the host of an address in lower case, without its port. The address may lack its scheme.

@@ -126,7 +126,7 @@ func TestAfterAndAtRoundUpToSeconds(t *testing.T) {
 // and new text. The first block is a program. The others are functions, which must compile.
 func buildGuide(t *testing.T, replacements ...string) (path string) {
 	var source string
-	for _, page := range []string{"library.md", "guides/how-to-workers.md"} {
+	for _, page := range []string{"guides/go.md", "guides/workers.md"} {
 		for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(must(os.ReadFile("../../../docs/"+page)), -1) {
 			source += string(block[1])
 		}

@@ -25,34 +25,39 @@ type guide struct{ topic, about string }
 func topics() []guide {
 	first := []guide{
 		{"getting-started", "Start here to run agents: a build, a review, the morning"},
-		{"how-to-ci", "Builds and reviews on GitHub, GitLab and Gitea"},
-		{"how-to-messages", "Send messages between agents, and ask questions"},
-		{"how-to-sources", "Send issues, alerts and chat messages to an agent"},
-		{"how-to-web", "See your agents in a browser, and get notified"},
-		{"how-to-sessions", "Run several sessions: names, roles and branches"},
-		{"how-to-wake", "Wake idle agents, and limit the cost"},
+		{"ci", "Builds and reviews on GitHub, GitLab and Gitea"},
+		{"messages", "Send messages between agents, and ask questions"},
+		{"sources", "Send issues, alerts and chat messages to an agent"},
+		{"web", "See your agents in a browser, and get notified"},
+		{"sessions", "Run several sessions: names, roles and branches"},
+		{"wake", "Wake idle agents, and limit the cost"},
 		{"security", "Who can read and write what"},
 		{"troubleshooting", "Missing mail, disk full, a corrupt database"},
 		{"hosts", "Install hooks or the plugin; what an agent sees"},
 	}
 	for _, h := range settings.All() {
-		if _, err := guides.Pages.Open("how-to-" + h.Name + ".md"); err == nil {
-			first = append(first, guide{"how-to-" + h.Name, "Deliver mail to " + h.Title})
+		if _, err := guides.Pages.Open(h.Name + ".md"); err == nil {
+			first = append(first, guide{h.Name, "Deliver mail to " + h.Title})
 		}
 	}
 	return append(first, []guide{
-		{"how-to-others", "Deliver mail to Copilot, Cursor and other hosts"},
-		{"how-to-mcp", "Give agents mail tools through MCP"},
-		{"how-to-publish", "Start here to write a program: queues and subscriptions"},
-		{"acknowledge", "Work through a queue of jobs; retries and dead letters"},
-		{"how-to-python", "Publish and consume from Python; forward Slack events"},
-		{"how-to-workers", "Run workers in production: settings, deploys and alerts"},
+		{"others", "Deliver mail to Copilot, Cursor and other hosts"},
+		{"mcp", "Give agents mail tools through MCP"},
+		{"queues", "Start here to write a program: queues and subscriptions"},
+		{"jobs", "Work through a queue of jobs; retries and dead letters"},
+		{"python", "Publish and consume from Python; forward Slack events"},
+		{"workers", "Run workers in production: settings, deploys and alerts"},
 		{"outbox", "Push prompts to agents' sessions reliably"},
-		{"how-to-webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
+		{"webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
 		{"maintenance", "Start here to operate a database: backups, retention"},
-		{"how-to-team", "Share an inbox between machines with PostgreSQL"},
+		{"postgres", "Share an inbox between machines with PostgreSQL"},
+		{"go", "Publish and consume from Go"},
+		{"install", "Install tundish"},
+		{"upgrading", "The steps that an upgrade needs"},
+		{"reliability", "What tundish guarantees"},
+		{"performance", "Measured speed and cost"},
 		{"what-is-tundish", "When you need it, and what its terms mean"},
-		{"cli-reference", "Files, configuration, rules, JSON output and exit codes"},
+		{"configuration", "Files, configuration, rules, JSON output and exit codes"},
 		{"expressions", "Filters and templates: jq, its limits and differences"},
 	}...)
 }
@@ -149,15 +154,24 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		listDocs(env, topics())
 		return nil
 	}
-	name := strings.TrimSuffix(topic, ".md")
-	name = cmp.Or(map[string]string{"claims": "acknowledge", "care": "maintenance"}[name], name) // names from the first release
+	name := currentTopic(topic)
 	for _, g := range topics() {
-		if g.topic == name || g.topic == "how-to-"+name {
+		if g.topic == name {
 			env.PrintProse(g.text())
 			return nil
 		}
 	}
 	return unknownGuideError(topic)
+}
+
+// currentTopic returns today's name of a topic, which may be a file's name or a name from an earlier release.
+func currentTopic(topic string) string {
+	name := strings.TrimPrefix(strings.TrimSuffix(topic, ".md"), "how-to-")
+	renamed := map[string]string{
+		"acknowledge": "jobs", "claims": "jobs", "care": "maintenance", "cli-reference": "configuration",
+		"library": "go", "publish": "queues", "team": "postgres",
+	}
+	return cmp.Or(renamed[name], name)
 }
 
 // unknownGuideError returns the error for an unknown topic, and suggests similar ones (CMD-4).

@@ -19,7 +19,7 @@ The verdict names what failed, was skipped, waits for approval or cannot be seen
 Until the checks pass, the request also covers reruns and the session's next push
 of the branch. It stays open while the machine sleeps or its server is down.
 
-This needs "tundish init --watch --wake". See "tundish docs how-to-ci".`,
+This needs "tundish init --watch --wake". See "tundish docs ci".`,
 		Example: `  git push && tundish ci`,
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

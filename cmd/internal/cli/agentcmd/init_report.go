@@ -132,7 +132,7 @@ func (c *initCall) printClosing(report setup.Report) {
 			c.printLine(c.hearsOfBuilds())
 		}
 		if r.ByBranch() && r.Recipe != recipes.Watch {
-			c.printLine(r.Recipe + ": an event goes to the session on its branch; to receive events, see tundish docs how-to-webhooks")
+			c.printLine(r.Recipe + ": an event goes to the session on its branch; to receive events, see tundish docs webhooks")
 		} else if shared := report.Hosts[0].Subscription; shared.Name != "" {
 			c.printLine("sessions share the subscription " + shared.Name + ", on the queue " + shared.Queue)
 		}

@@ -37,7 +37,7 @@ publish. It stores all or none. subscribe takes "name" and the rules.
 
 consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
 order_by_key, workers, backoff, drain, timeout and delete_after; see tundish docs
-how-to-workers. It sends the notification "handle" for each item, and renews the lease
+workers. It sends the notification "handle" for each item, and renews the lease
 until you call finish with its "job". With "error", the item is retried; otherwise it is
 acked. The notification "abort" asks you to finish a job early. To stop, send
 notifications/cancelled with the call's id as "requestId". After that, or after a

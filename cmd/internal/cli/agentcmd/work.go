@@ -31,7 +31,7 @@ pauses for the length of a lease. Any other failure uses one of the job's
 attempts. Ctrl-C stops the program and gives its job back.
 
 Exits 1 if dead letters remain, or after three jobs in a row have failed.
-The guide is "tundish docs acknowledge".`
+The guide is "tundish docs jobs".`
 
 // Work returns the command tundish work.
 func Work(env *cli.Env) *cobra.Command {

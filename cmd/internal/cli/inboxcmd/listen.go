@@ -33,7 +33,7 @@ List each sender and its secret in the configuration:
 The senders are github, gitlab, slack and, for your own programs, json. Events
 go to a queue named after the sender, unless you set "queue". The server listens
 on loopback only, so use a tunnel or "gh webhook forward". See
-"tundish docs how-to-webhooks".`,
+"tundish docs webhooks".`,
 		Example: `  tundish listen
   tundish listen --listen 127.0.0.1:9000`,
 		Args: cli.Operands(),
@@ -74,7 +74,7 @@ func readWebhooks(settings config.Listen) (all []netprogram.Webhook, err error) 
 		all = append(all, netprogram.Webhook{Sender: hook.Sender, Queue: hook.Queue, Secret: secret})
 	}
 	if len(all) == 0 {
-		return nil, cli.Usage(`add one, such as listen: {github: {secret_file: PATH}}; see tundish docs how-to-webhooks`, "the configuration names no sender of webhooks")
+		return nil, cli.Usage(`add one, such as listen: {github: {secret_file: PATH}}; see tundish docs webhooks`, "the configuration names no sender of webhooks")
 	}
 	return all, nil
 }

@@ -25,7 +25,7 @@ func Sources(env *cli.Env) *cobra.Command {
 		Long: `List the sources in ~/.config/tundish/sources.yml. A source repeats a command that
 lists things, such as issues or alerts, and sends an agent what is new. Without a
 command, it is a timer. It runs while its recipient has an open session on this
-machine. "tundish docs how-to-sources" has entries to copy.
+machine. "tundish docs sources" has entries to copy.
 
 For each source, the list shows the recipient, the last run, the number of events
 that the last successful run has listed, any error or warning, and why it does not
@@ -39,7 +39,7 @@ Exits 2 if the file is wrong.`,
 			}
 			all, err := env.Sessions().Sources.List()
 			if err == nil && len(all) == 0 {
-				env.Note("there are no sources in %s; to add one, see tundish docs how-to-sources", config.SourcesFile)
+				env.Note("there are no sources in %s; to add one, see tundish docs sources", config.SourcesFile)
 			}
 			printSources(env, all, time.Now().Unix())
 			if at := slices.IndexFunc(all, func(s sources.Status) bool { return s.Error != "" }); at >= 0 {

@@ -45,7 +45,7 @@ plugins that "tundish init HOST --wake" installs. HOST is one of
 ` + host.WakeableList() + `.
 
 Wake-ups are rate limited, because each costs a model request: see
-"tundish docs how-to-wake".
+"tundish docs wake".
 
 Exits 0 when the host exits, when another process takes over the
 session, or when the session is not interactive, as with "claude -p".`,

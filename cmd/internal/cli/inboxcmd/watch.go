@@ -38,7 +38,7 @@ each branch's verdict, who hears of it, and which runs were left out.
 
 Access is read-only, using your login of gh, glab or tea, or a token such as
 GH_TOKEN. After "tundish init --watch", sessions run this in the background for
-you. See "tundish docs how-to-ci".`,
+you. See "tundish docs ci".`,
 		Example: `  tundish watch
   tundish watch --once --repo me/app --branch fix/login
   tundish watch --once --repo gitlab.com/group/team/app --branch main`,

@@ -33,7 +33,7 @@ func opencode() Settings {
 		versions: versionRange{
 			needs:  []need{{since: "1.3.6", without: "its terminal interface loads no plugins, so mail wakes no session", forWaking: true}},
 			tooNew: "2.0.0", tooNewText: "cannot load tundish's plugins, so its sessions get no mail and are not woken",
-			tooNewRemedy: "use opencode 1, or send prompts with the outbox; see tundish docs how-to-opencode",
+			tooNewRemedy: "use opencode 1, or send prompts with the outbox; see tundish docs opencode",
 		},
 		checkSwitches: checkOpencodeSwitches,
 		manualSteps: func(Place) []string {

@@ -66,7 +66,7 @@ func newBacklog(t *testing.T, h agent, program string) *backlog {
 	b.write(filepath.Join(b.work, "Makefile"), "test:\n\t@[ ! -e slow ] || sleep 900$$TUNDISH_ITEM\n")
 	b.command(b.env, "sh", "-c", "git switch -qC main && git add Makefile && git commit -qm 'Add tests'")
 
-	guide := strings.ReplaceAll(b.read("../../../../docs/guides/acknowledge.md"), "\\\n", "")
+	guide := strings.ReplaceAll(b.read("../../../../docs/guides/jobs.md"), "\\\n", "")
 	b.write(filepath.Join(b.home, "job.sh"), regexp.MustCompile("#!/bin/sh\n[^`]*").FindString(guide))
 	b.line = regexp.MustCompile(`tundish work .*job\.sh ` + program + ` .*`).FindString(guide)
 	return b
@@ -98,7 +98,7 @@ func (b *backlog) publishJobs(h agent) {
 		}
 	}
 	b.write(filepath.Join(b.work, "tasks.txt"), tasks.String())
-	b.command(b.env, "sh", "-c", b.guideLines("acknowledge.md", "tundish publish jobs --lines --raw <"))
+	b.command(b.env, "sh", "-c", b.guideLines("jobs.md", "tundish publish jobs --lines --raw <"))
 }
 
 func (b *backlog) startRunner(worktree string) {
