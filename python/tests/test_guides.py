@@ -64,7 +64,7 @@ def test_readme(home: pathlib.Path) -> None:
 
 # Rules: PY-7.1, PY-7.2, PY-8.1
 def test_workers_of_the_guide(home: pathlib.Path) -> None:
-    _, threads, tasks, _, asker, _ = blocks("docs/guides/python.md", "py")
+    _, threads, tasks, _, asker = blocks("docs/guides/python.md", "py")
     for program, stop, status in (threads, signal.SIGTERM, 0), (tasks, signal.SIGINT, -signal.SIGINT):
         for action in "closed", "opened":
             item = run("tundish", "publish", "github", json.dumps({"action": action, "issue": {"title": action}}))
@@ -133,7 +133,8 @@ class Slack:
 def test_slack_socket(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The one thing that is replaced is the address, which Slack's service would tell."""
     run("tundish", "subscribe", "--as", "helper", "--recipe", "slack")
-    short, *_, program = blocks("docs/guides/python.md", "py")
+    short = blocks("docs/guides/python.md", "py")[0]
+    (program,) = (block for block in blocks("docs/guides/webhooks.md", "py") if "slack_sdk" in block)
     run(sys.executable, "-c", short)
     (home / "slack_events.py").write_text(program)
     slack = Slack()

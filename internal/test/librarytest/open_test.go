@@ -122,11 +122,11 @@ func TestAfterAndAtRoundUpToSeconds(t *testing.T) {
 	equal(t, "At", []inbox.When{tundish.At(time.Time{}), tundish.At(time.Unix(7, 0)), tundish.At(time.Unix(7, 1))}, []inbox.When{{}, {At: 7}, {At: 8}})
 }
 
-// buildGuide builds the Go blocks of the library's two guides, after it has replaced pairs of old
+// buildGuide builds the Go blocks of the library's guides, after it has replaced pairs of old
 // and new text. The first block is a program. The others are functions, which must compile.
 func buildGuide(t *testing.T, replacements ...string) (path string) {
 	var source string
-	for _, page := range []string{"guides/go.md", "guides/workers.md"} {
+	for _, page := range []string{"guides/go.md", "guides/transactions.md", "guides/workers.md"} {
 		for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(must(os.ReadFile("../../../docs/"+page)), -1) {
 			source += string(block[1])
 		}
