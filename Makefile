@@ -36,7 +36,7 @@ demo: ## show a lease, a prompt of the outbox, and how a failed build wakes an a
 
 quick: export TMPDIR ?= $(MEMORY)
 quick: ## test only the pure packages, app, service and the plans of init, in under a minute
-	$(TEST) -short ./domain/... ./internal/domain/... ./app/... ./cmd/internal/service/... ./cmd/internal/setup
+	$(TEST) -short ./domain/... ./internal/domain/... ./cmd/internal/domain/... ./app/... ./cmd/internal/service/... ./cmd/internal/setup ./cmd/internal/test/quotetest
 
 # The Go tests take longest. The other parts run beside them, one after the other.
 test: check-format check-build skip-log ## check the format, and run the short tests of Go and Python on this machine's build

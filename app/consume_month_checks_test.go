@@ -1,10 +1,11 @@
 package app_test
 
 import (
+	"maps"
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -44,7 +45,7 @@ func (m *month) spendQuota() {
 // unparkAll retries the dead letters of both queues, as people do after an outage.
 func (m *month) unparkAll() {
 	parked := m.deadLetters()
-	done, err := service.UnparkAll(m.Context(), m.Inbox, "s")
+	done, err := m.Unpark(m.Context(), app.Unpark{Subscription: "s", Items: slices.Sorted(maps.Keys(parked))})
 	m.must(err)
 	queues := map[string]bool{}
 	for _, id := range done {

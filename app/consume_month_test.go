@@ -17,7 +17,6 @@ import (
 	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/test/short"
@@ -231,11 +230,12 @@ func (m *month) play() {
 }
 
 func (m *month) deadLetters() map[int64]bool {
-	letters, err := service.DeadLetters(m.Context(), m.Inbox, "s", -1)
-	m.must(err)
 	parked := map[int64]bool{}
-	for _, letter := range letters {
-		parked[letter.ID] = true
+	for _, queue := range []string{"q", "refunds"} {
+		m.must(m.List(m.Context(), app.List{Queue: queue, Subscription: "s", Parked: true, Limit: -1}, func(v app.ItemView) error {
+			parked[v.ID] = true
+			return nil
+		}))
 	}
 	return parked
 }

@@ -14,9 +14,6 @@ import (
 	"strings"
 	"syscall"
 	"time"
-
-	events "github.com/tundish-go/tundish/cmd/internal/domain/history"
-	"github.com/tundish-go/tundish/cmd/internal/session"
 )
 
 // eventGap is the time between two events of a history, so that twelve hours have 360 of them.
@@ -62,10 +59,11 @@ func (p *pastInbox) fill(ctx context.Context, count int) error {
 	if err := os.Mkdir(p.home, 0o700); err != nil {
 		return err
 	}
-	records := session.Open(p.home, filepath.Join(p.home, "t.db"), false).Records
-	if err := records.WithLock(ctx, func(context.Context) error { return nil }); err != nil {
+	path, err := p.startHistory(ctx)
+	if err != nil {
 		return err
 	}
+	var events []byte
 	const batch = 100 // one command sends the messages of so many events
 	first, lastMessage := time.Now().Add(-time.Duration(count)*eventGap), int64(0)
 	for i := 0; i < count; i += batch {
@@ -76,19 +74,38 @@ func (p *pastInbox) fill(ctx context.Context, count int) error {
 			return fmt.Errorf("%w: %s", err, out)
 		}
 		for n := batch / 10; n < batch; n++ {
-			event := events.Event{Kind: events.Pushed, Repo: "me/app", Branch: "fix/login", Commit: "cc1538a"}
+			const commit = `"repo":"me/app","branch":"fix/login","commit":"cc1538a"`
+			fields := `"kind":"pushed",` + commit
 			if n%2 == 1 {
-				event.Kind, event.Reason = events.Checks, "passed"
+				fields = `"kind":"checks","reason":"passed",` + commit
 			}
 			if n < 2*batch/10 {
 				lastMessage++
-				event = events.Event{Kind: events.Woken, Items: []int64{lastMessage}}
+				fields = fmt.Sprintf(`"kind":"woken","items":[%d]`, lastMessage)
 			}
-			event.At, event.Agent = at.Add(time.Duration(n)*eventGap), name
-			records.RecordEvent(event)
+			events = fmt.Appendf(events, "\n%d {%s,\"agent\":%q}", at.Add(time.Duration(n)*eventGap).UnixMilli(), fields, name)
 		}
 	}
-	return nil
+	return os.WriteFile(path, events, 0o600)
+}
+
+// startHistory makes the program record a pause, and returns the file to which it has written that.
+func (p *pastInbox) startHistory(ctx context.Context) (events string, _ error) {
+	for _, args := range [][]string{{"pause", "1h"}, {"pause", "--lift"}} {
+		if out, err := p.command(ctx, args...).CombinedOutput(); err != nil {
+			return "", fmt.Errorf("%w: %s", err, out)
+		}
+	}
+	err := filepath.WalkDir(p.home, func(path string, _ os.DirEntry, err error) error {
+		if filepath.Base(path) == "events" {
+			events = path
+		}
+		return err
+	})
+	if events == "" {
+		return "", errors.Join(err, fmt.Errorf("%s has written no history below %s", p.program.path, p.home))
+	}
+	return events, err
 }
 
 // historyRows measures the histories in turn, so that a change of the machine's load affects all alike.

@@ -19,11 +19,11 @@ fuzz: ## run each fuzz target for FUZZTIME (30s)
 
 GREMLINS = $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0 unleash --config mk/gremlins.yml
 
-MUTATE  ?= ./domain ./internal/domain ./app
+MUTATE  ?= ./domain ./internal/domain ./cmd/internal/domain ./app
 
 # gremlins derives its time limit from a first run of the tests, which therefore must not come from the cache.
 mutate: GOFLAGS += -count=1 -vet=off
-mutate: ## change the conditions in the folders MUTATE (domain, internal/domain and app) one by one: a test must fail for at least 90 % of them
+mutate: ## change the conditions in the folders MUTATE (the three domain folders and app) one by one: a test must fail for at least 90 % of them
 	status=0; for folder in $(MUTATE); do $(GREMLINS) $$folder || status=1; done; exit $$status
 
 # MONKEYTIME is how long each build runs. What a failed round prints repeats it, with

@@ -18,8 +18,8 @@ skip-log:
 	@: >$(SKIPPED)
 
 # These tests import no patched module, so go test finds them in the cache after check-build.
-COMPILED_EARLY := ./domain/... ./internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
-	./internal/test/archtest ./internal/test/interop
+COMPILED_EARLY := ./domain/... ./internal/domain/... ./cmd/internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
+	./cmd/internal/lib/... ./internal/test/archtest ./internal/test/interop
 
 # The tests expect programs that are not stamped with a commit. SQLite keeps one core busy for a minute, so go list
 # compiles the programs' other packages and some tests meanwhile. With less garbage collection, that takes a tenth less.
@@ -167,8 +167,8 @@ test-root: skip-log ## as root: run the tests that the last make test or test-al
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 
 # These packages have no tests that need the tools of Unix.
-PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
-	./cmd/internal/session/process ./cmd/internal/session/singleton
+PORTABLE := ./domain/... ./app/... ./internal/domain/... ./cmd/internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
+	./cmd/internal/session/process ./cmd/internal/session/singleton ./cmd/internal/test/quotetest
 WINE ?= wine
 
 # Wine's services inherit the output of the program that starts them, and go test would wait for them to end.

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/address"
@@ -55,7 +55,18 @@ func (db database) fill(ctx context.Context, jobs, keys int, isOrdered bool) err
 
 func (db database) unparkAll(ctx context.Context) error {
 	return db.withInbox(ctx, func(box *tundish.Inbox) error {
-		_, err := service.UnparkAll(ctx, box.Inbox, subscription)
+		const perCommit = 100 // as in tundish unpark --all
+		var parked []int64
+		err := box.List(ctx, app.List{Queue: queue, Subscription: subscription, Parked: true, Limit: -1}, func(v app.ItemView) error {
+			parked = append(parked, v.ID)
+			return nil
+		})
+		for batch := range slices.Chunk(parked, perCommit) {
+			if err != nil {
+				break
+			}
+			_, err = box.Unpark(ctx, app.Unpark{Subscription: subscription, Items: batch})
+		}
 		return err
 	})
 }

@@ -19,7 +19,8 @@ import (
 // TestExamplesInTheGuidesWork runs what the guides show, page by page, in the order of the page:
 // every block of sh has to succeed, and to print what a block of text right behind
 // it says; a console has to print what it shows. Times and ids that are made up do
-// not count, and a last line "…" stands for the rest. Programs in Python and Go have to run too. What needs a host or a
+// not count, and a last line "…" stands for the rest. Programs in Python have to run too; librarytest runs those in Go.
+// What needs a host or a
 // server, and pieces of programs, are in blocks of other kinds.
 func TestExamplesInTheGuidesWork(t *testing.T) {
 	pages, err := filepath.Glob("../../docs/guides/*.md")
@@ -197,27 +198,7 @@ func (g guide) run(t *testing.T, block fence) {
 		}
 	case "python":
 		g.must(t, "python3", "-c", block.body)
-	case "go":
-		if strings.Contains(block.body, "package main") {
-			g.program(t, block.body)
-		}
 	}
-}
-
-// program builds a Go program inside the module, and runs it in the guide's place.
-func (g guide) program(t *testing.T, source string) {
-	t.Helper()
-	path := filepath.Join(g.folder, "program.go")
-	if err := os.WriteFile(path, []byte(source), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	binary := filepath.Join(g.folder, "program")
-	cmd := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-ldflags=-s", "-o", binary, path)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s\n%v\n%s", source, err, out)
-	}
-	g.must(t, binary)
 }
 
 func (g guide) must(t *testing.T, name string, args ...string) string {

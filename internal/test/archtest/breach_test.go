@@ -13,12 +13,11 @@ func TestImportLawCatches(t *testing.T) {
 		pkg  pkg
 		want string // a part of the only violation; "" for none
 	}{
-		"a package in no layer":    {pkg{path: "internal/website"}, "no layer"},
+		"a package in no layer":    {pkg{path: "cmd/internal/website"}, "no layer"},
 		"builds on service":        {pkg{path: "cmd/internal/builds", imports: []string{module + "/cmd/internal/service"}}, "cmd/internal/service"},
 		"builds on net/http":       {pkg{path: "cmd/internal/builds", imports: []string{"net/http"}}, "barred"},
 		"builds on an adapter":     {pkg{path: "cmd/internal/builds", imports: []string{module + "/cmd/internal/builds/github"}}, "github"},
 		"poller on an adapter":     {pkg{path: "cmd/internal/builds/poller", imports: []string{module + "/cmd/internal/builds/github"}}, "github"},
-		"the root":                 {pkg{path: "", imports: []string{module + "/cmd/internal/cli"}}, "barred"},
 		"standard library":         {pkg{path: "adapters/memory", imports: []string{"os", "database/sql"}}, ""},
 		"domain on a module":       {pkg{path: "domain", imports: []string{yaml}}, "domain imports " + yaml},
 		"inbox on storage":         {pkg{path: "domain/inbox", imports: []string{module + "/ports/storage"}}, "ports/storage"},

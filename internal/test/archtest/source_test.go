@@ -84,7 +84,7 @@ func clocks() map[string]bool {
 func clocked(files []source) []string {
 	var found []string
 	for _, s := range files {
-		if s.test() || !below(s.path, []string{"domain", "internal/domain"}) {
+		if s.test() || !below(s.path, []string{"domain", "internal/domain", "cmd/internal/domain"}) {
 			continue
 		}
 		file, fset, err := s.parse()

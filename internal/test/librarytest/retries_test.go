@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -143,21 +142,17 @@ func TestDeadLettersOfASecondQueueAreFoundUnderTheConsumersName(t *testing.T) {
 			must(in.Publish(ctx, message(queue, "0")))
 			consumeSome(t, in, app.Consumer{Subscription: "billing", Queue: queue}, 1, app.Park(errors.New(queue)))
 		}
-		listed := func(limit int64) (errs []string) {
-			for _, letter := range must(service.DeadLetters(ctx, in, "billing", limit)) {
-				errs = append(errs, letter.Error)
-			}
-			return errs
+		parked := func(queue string) (ids []int64) {
+			check(in.List(ctx, app.List{Queue: queue, Subscription: "billing", Parked: true, Limit: -1}, func(v app.ItemView) error {
+				equal(t, "the error", v.Failures[0].Error, queue)
+				ids = append(ids, v.ID)
+				return nil
+			}))
+			return ids
 		}
-		equal(t, "the newest", listed(3), []string{"refunds", "invoices", "refunds"})
-		var refunds []int64
-		check(in.List(ctx, app.List{Queue: "refunds", Subscription: "billing", Parked: true, Limit: -1}, func(v app.ItemView) error {
-			refunds = append(refunds, v.ID)
-			return nil
-		}))
-		equal(t, "those of the second queue", refunds, []int64{2, 4})
+		equal(t, "those of the first queue", parked("invoices"), []int64{1, 3})
+		equal(t, "those of the second queue", parked("refunds"), []int64{2, 4})
 		equal(t, "unparked by id", must(in.Unpark(ctx, app.Unpark{Subscription: "billing", Items: []int64{1, 2}})), []int64{1, 2})
-		equal(t, "the rest", must(service.UnparkAll(ctx, in, "billing")), []int64{3, 4})
-		equal(t, "left", listed(-1), nil)
+		equal(t, "left", append(parked("invoices"), parked("refunds")...), []int64{3, 4})
 	})
 }

@@ -29,7 +29,7 @@ func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
 		"read [Security](security.md) first": "read Security (tundish docs security) first",
 		"[a\nservice](maintenance.md#run)":   "a\nservice (tundish docs maintenance)",
-		"[Go](../library.md#the-outbox)":     "Go (docs/guides/go.md in the repository)",
+		"[Rules](../rules.md#the-outbox)":    "Rules (docs/rules.md in the repository)",
 		"![The page](../web.png)":            "Picture: The page (docs/web.png in the repository)",
 		"[ci#1] (failed)":                    "[ci#1] (failed)",
 	} {

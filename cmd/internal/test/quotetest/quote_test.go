@@ -1,4 +1,4 @@
-package forge_test
+package quotetest
 
 import (
 	"math/rand/v2"
