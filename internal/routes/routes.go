@@ -131,3 +131,14 @@ func (m *Builder) Routes(delivers []string, o config.Outbox) (all []outbox.Route
 	}
 	return all, nil
 }
+
+// WithoutReceivers returns the configured limits and routes for a command that contacts no receiver. The
+// routes have only the settings that affect the state of prompts: the order of delivery, and whether
+// the receiver ignores duplicates.
+func WithoutReceivers(o config.Outbox) outbox.Options {
+	all := make([]outbox.Route, len(o.Routes))
+	for i, r := range o.Routes {
+		all[i] = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
+	}
+	return outbox.Options{Config: o.Config, Routes: all}
+}

@@ -24,6 +24,13 @@ func (r reader) Prompt(id string) (record storage.DeliveredRecord, ok bool, err 
 	return rows[0].record(), true, err
 }
 
+// IDsEndingIn implements [private.PromptReader].
+func (r reader) IDsEndingIn(suffix string, limit int) ([]string, error) {
+	return db.Collect(r.tx, func(id *string) []any { return []any{id} }, `
+SELECT id FROM outbox_entry WHERE right(id, length($1::text)) = $1
+UNION SELECT id FROM outbox_delivered WHERE right(id, length($1::text)) = $1 ORDER BY id LIMIT $2`, suffix, int64(limit))
+}
+
 // Figure implements [private.PromptReader].
 func (r reader) Figure(name string) (int64, error) {
 	values, err := db.Collect(r.tx, func(value *int64) []any { return []any{value} }, "SELECT value FROM outbox_figure WHERE name = $1", name)

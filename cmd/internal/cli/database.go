@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -147,7 +148,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 	live := config.Follow(settings, env.global.config, home.Folder)
 	s, err := service.Open(context.WithoutCancel(ctx), service.Options{
 		Mode: mode, Database: path, Sessions: env.Sessions(), Program: env.AgentCommand(host.Host{}), Exists: env.Exists, Note: env.Note,
-		WatchedServers: live.Servers, HidesLastWords: live.NoLastWords, Notify: env.followStopSettings(),
+		WatchedServers: live.Servers, HidesLastWords: live.NoLastWords, Notify: env.followStopSettings(), Outbox: routes.WithoutReceivers(settings.Outbox),
 		Trust: func() []string {
 			now, _, _ := env.WithFlags(env.GlobalFlags()).Configuration() // a page or a notifier outlives an edit
 			return now.Watch.Trust

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/domain/forges"
@@ -45,6 +46,8 @@ type Options struct {
 	Database string // a path, or the address of a server
 	Sessions *session.Registry
 	Program  string // how notes spell the tundish command, such as "tundish --db /srv/t.db"
+
+	Outbox outbox.Options // only its Config and Routes are used
 
 	WatchedServers func() forges.Servers // returns the setting watch.hosts as it is now
 	Trust          func() []string       // returns the setting watch.trust as it is now

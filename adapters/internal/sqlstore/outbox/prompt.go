@@ -18,6 +18,14 @@ func (r *reader) Prompt(id string) (storage.DeliveredRecord, bool, error) {
 	return delivered.record(), ok, err
 }
 
+// IDsEndingIn implements [private.PromptReader].
+func (r *reader) IDsEndingIn(suffix string, limit int) (ids []string, err error) {
+	err = r.tx.Select(&ids, `
+SELECT id FROM outbox_entry WHERE substr(id, -length(?1)) = ?1
+UNION SELECT id FROM outbox_delivered WHERE substr(id, -length(?1)) = ?1 ORDER BY id LIMIT ?2 + 0`, suffix, limit)
+	return ids, err
+}
+
 // Figure implements [private.PromptReader].
 func (r *reader) Figure(name string) (value int64, err error) {
 	_, err = r.tx.Get(&value, "SELECT value FROM outbox_figure WHERE name = ?", name)
