@@ -13,7 +13,9 @@ import (
 
 // Inbox is what an app.Inbox offers to our other packages. The type parameters stand for the types
 // of the same names in package app, which imports this one.
-type Inbox[StateChange, Job any] interface {
+type Inbox[StateChange, Job, Subscribed any] interface {
+	Subscriptions[Subscribed]
+
 	// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
 	NewestMail(ctx context.Context, names []string) (int64, error)
 
@@ -106,6 +108,6 @@ type Rehearsal struct {
 type DueCounter func(context.Context) ([]DueTotal, error)
 
 // InboxOf returns what an *app.Inbox offers. A call with any other type does not compile.
-func InboxOf[StateChange, Job any](in offerer[Inbox[StateChange, Job]]) Inbox[StateChange, Job] {
+func InboxOf[StateChange, Job, Subscribed any](in offerer[Inbox[StateChange, Job, Subscribed]]) Inbox[StateChange, Job, Subscribed] {
 	return *in.offered()
 }

@@ -21,7 +21,7 @@ type Relay struct {
 	table table
 	path  string // of the application's database; empty if that is in memory
 	inbox *app.Inbox
-	port  private.Inbox[app.StateChange, app.Job]
+	port  private.Inbox[app.StateChange, app.Job, app.Subscribed]
 	log   func() *slog.Logger
 
 	insert     *sql.Stmt // insertSQL; nil if it could not be prepared

@@ -1,0 +1,4 @@
+package private
+
+// Subscriptions is the part of [Inbox] that changes the rules of subscriptions.
+type Subscriptions[Subscribed any] interface{}
