@@ -5,6 +5,7 @@ package main_test
 import (
 	"encoding/json"
 	"fmt"
+	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -64,8 +65,9 @@ func (h oldHome) sh(script string, args ...string) string {
 	return string(out)
 }
 
-func (h oldHome) isFrom(releases ...string) bool {
-	return slices.ContainsFunc(releases, func(release string) bool { return strings.Contains(h.Name(), "/"+release+"/") })
+// isAtLeast reports whether the home is from a release or a later one. Those that are named after commits are the earliest.
+func (h oldHome) isAtLeast(release string) bool {
+	return version.Compare("go"+filepath.Base(filepath.Dir(h.Name())), "go"+release) >= 0
 }
 
 // clone makes a repository on the branch that the release has seen, and returns its folder.
@@ -188,7 +190,7 @@ func TestUpgradeKeepsHistoryPausesWorkAndClosedPushes(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.4.0", "0.5.0", "0.6.0", "0.7.0") { // earlier releases stored none
+		if !h.isAtLeast("0.4.0") { // earlier releases stored none
 			return
 		}
 		pushes := h.store.ClosedPushes()
@@ -207,7 +209,7 @@ func TestUpgradeKeepsTheOpenPullRequestOfAClosedSession(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.5.0", "0.6.0", "0.7.0") { // earlier releases stored none
+		if !h.isAtLeast("0.5.0") { // earlier releases stored none
 			return
 		}
 		if words := h.store.LastWords(h.store.ClosedAs("shop.claude")); words.Text != "Shall I add a checkout too?" {
@@ -224,7 +226,7 @@ func TestUpgradeKeepsLastWordsAndWhatIsSetAside(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheWorkThatTheUserHasGiven(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.6.0", "0.7.0") { // earlier releases stored none
+		if !h.isAtLeast("0.6.0") { // earlier releases stored none
 			return
 		}
 		if task := h.store.Task(h.store.ByConversation("claude-code", "app")); task.GivenAt == 0 || task.GivenAt > h.store.UserAt() {
@@ -236,7 +238,7 @@ func TestUpgradeKeepsTheWorkThatTheUserHasGiven(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsTheJobThatASessionHolds(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.7.0") { // earlier releases stored none
+		if !h.isAtLeast("0.7.0") { // earlier releases stored none
 			return
 		}
 		folder := h.clone("farm")
@@ -259,7 +261,7 @@ func TestUpgradeKeepsTheJobThatASessionHolds(t *testing.T) {
 // Rules: STO-6.7
 func TestUpgradeKeepsWhatASourceHasSent(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
-		if !h.isFrom("0.7.0") { // earlier releases had no sources
+		if !h.isAtLeast("0.7.0") { // earlier releases had no sources
 			return
 		}
 		mail := h.sh(`printf '"%s issue"\n' first second >issues.json

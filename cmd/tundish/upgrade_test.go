@@ -39,15 +39,16 @@ func eachFixture(t *testing.T, pattern string, test func(t *testing.T, f fixture
 func (f fixture) beside(name string) string { return filepath.Join(filepath.Dir(f.path), name) }
 
 // answers fails unless a shell script prints what the release printed. $1 is the fixture,
-// and use runs use.sh on a database.
+// and use and use_jobs run use.sh and use-jobs.sh on a database.
 func (f fixture) answers(t *testing.T, b build, script string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "sh", "-ec", `use() { sh "$USE" "$CONFIG" "$1"; }; `+script, "sh", f.path)
+	const functions = `use() { sh "$SCRIPTS/use.sh" "$CONFIG" "$1"; }; use_jobs() { sh "$SCRIPTS/use-jobs.sh" "$CONFIG" "$1"; }; `
+	cmd := exec.CommandContext(t.Context(), "sh", "-ec", functions+script, "sh", f.path)
 	var stderr bytes.Buffer
 	cmd.Dir, cmd.Stderr = f.dir, &stderr
 	cmd.Env = append([]string{
 		"HOME=" + f.dir, "PATH=" + filepath.Dir(b.path) + ":" + os.Getenv("PATH"),
-		"USE=" + f.beside("../use.sh"), "CONFIG=" + f.beside("config.yml"),
+		"SCRIPTS=" + f.beside(".."), "CONFIG=" + f.beside("config.yml"),
 	}, b.env...)
 	got, err := cmd.Output()
 	if err != nil {
@@ -99,17 +100,28 @@ func TestReleasedDatabaseFilesOpenWhole(t *testing.T) {
 		eachFixture(t, "export.ndjson", func(t *testing.T, f fixture) {
 			f.answers(t, b, `tundish --config "$CONFIG" --db t.db --now 1800000000 import <"$1" >&2; use t.db`)
 		})
+		eachFixture(t, "jobs.tar.gz", func(t *testing.T, f fixture) {
+			f.answers(t, b, `tar -xzf "$1"; use_jobs mail.db`)
+		})
+		eachFixture(t, "jobs-export.ndjson", func(t *testing.T, f fixture) {
+			f.answers(t, b, `tundish --config "$CONFIG" --db t.db --now 1800000000 import <"$1" >&2; use_jobs t.db`)
+		})
 	})
 }
 
 // Rules: STO-6.7
 func TestReleasedServerSchemasOpenWhole(t *testing.T) {
 	short.Skip(t)
-	eachFixture(t, "postgres.sql.gz", func(t *testing.T, f fixture) {
-		b := builds[0]
-		b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))
-		f.answers(t, b, `gzip -dc "$1" | psql -qX -v ON_ERROR_STOP=1 >&2; use 'postgres:///?schema=released'`)
-	})
+	for dump, use := range map[string]string{
+		"postgres.sql.gz":      "use 'postgres:///?schema=released'",
+		"jobs-postgres.sql.gz": "use_jobs 'postgres:///?schema=jobs'",
+	} {
+		eachFixture(t, dump, func(t *testing.T, f fixture) {
+			b := builds[0]
+			b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))
+			f.answers(t, b, `gzip -dc "$1" | psql -qX -v ON_ERROR_STOP=1 >&2; `+use)
+		})
+	}
 }
 
 func TestProgramsWrittenForReleasesStillWork(t *testing.T) {
