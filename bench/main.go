@@ -24,8 +24,6 @@ type options struct {
 	only       string
 	scale      string
 	piles      string
-	throughput int
-	outbox     int
 	work       int
 	server     string
 	load       bool
@@ -53,8 +51,6 @@ func main() {
 	flag.StringVar(&o.only, "only", "", "measure the cases whose name holds this text")
 	flag.StringVar(&o.scale, "scale", "", "compare databases of so many items, as in 1000,1000000")
 	flag.StringVar(&o.piles, "piles", "", "compare queues with so many dead letters, postponed jobs or ended leases, as in 15000,150000; also with -server")
-	flag.IntVar(&o.throughput, "throughput", 0, "store and read so many items, beside the bare driver")
-	flag.IntVar(&o.outbox, "outbox", 0, "accept so many prompts, beside the bare driver, and time ticks and deliveries")
 	flag.IntVar(&o.work, "work", 0, "run so many jobs with tundish work, beside xargs, and measure its memory while a job prints a gigabyte")
 	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
@@ -135,12 +131,8 @@ func measurePrograms(ctx context.Context, dir string, programs []program, o opti
 		return scale(ctx, &yard{dir: dir, programs: programs, runs: o.runs, only: o.only}, small, large)
 	case o.work > 0:
 		return work(dir, programs, o.work)
-	case o.throughput > 0:
-		return throughput(ctx, dir, programs, o.throughput)
 	case o.server != "":
 		return server(ctx, dir, programs[0], o)
-	case o.outbox > 0:
-		return outbox(ctx, dir, programs, o.outbox, o.only)
 	}
 	if o.peer != "" {
 		programs = append(programs, program{peerName, o.peer})

@@ -83,3 +83,9 @@ func (f promptFigure) take(ctx context.Context, dir string, programs []string) (
 	}
 	return got, nil
 }
+
+// fresh is a path for a database of its own.
+func fresh(dir string) (path string, remove func(), err error) {
+	own, err := os.MkdirTemp(dir, "db-")
+	return filepath.Join(own, "x.db"), func() { _ = os.RemoveAll(own) }, err
+}

@@ -175,3 +175,12 @@ func crowdOf(ctx context.Context, p program, db, config string) (stop func()) {
 	}
 	return func() { cancel(); all.Wait() }
 }
+
+// load is how many processes wanted a core, on average of 1, 5 and 15 minutes.
+func load() string {
+	text, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return "unknown"
+	}
+	return strings.Join(strings.Fields(string(text))[:3], " ")
+}

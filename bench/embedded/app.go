@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"io"
 	"strings"
 
 	"github.com/tundish-go/tundish/adapters/jq"
@@ -14,13 +12,11 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ours is the side of app.
+// ours is a client with a store of its own.
 type ours struct {
 	store storage.Store
 	mail  *app.Inbox
 }
-
-func openApp(ctx context.Context, path string) (side, error) { return openOurs(ctx, path) }
 
 func openOurs(ctx context.Context, path string) (*ours, error) {
 	store, err := openPlace(ctx, path)
@@ -35,7 +31,6 @@ func openOurs(ctx context.Context, path string) (*ours, error) {
 		return nil, err
 	}
 	rules := inbox.DefaultRules("q")
-	rules.Limit = perPull
 	_, err = mail.Subscribe(ctx, app.Subscribe{Name: "s", Subscriber: "w", Rules: &rules})
 	return &ours{store, mail}, err
 }
@@ -51,15 +46,6 @@ func openPlace(ctx context.Context, path string) (place, error) {
 func (o *ours) publish(ctx context.Context, payload string) error {
 	_, err := o.mail.Publish(ctx, app.Message{Queue: "q", Payload: []byte(payload)})
 	return err
-}
-
-func (o *ours) pull(ctx context.Context) (int64, error) {
-	done, err := o.mail.Pull(ctx, app.Pull{Subscription: "s", Subscriber: "w", MaxBytes: 1 << 20}, io.Discard)
-	return done.Delivered, err
-}
-
-func (o *ours) lines(context.Context, string) error {
-	return errors.New("tundish publish --lines is that side")
 }
 
 func (o *ours) close() error { return o.store.Close() }

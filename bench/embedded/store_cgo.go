@@ -5,8 +5,6 @@ package main
 import (
 	"context"
 
-	_ "github.com/mattn/go-sqlite3" // the driver by itself
-
 	sqlitecgo "github.com/tundish-go/tundish/adapters/sqlite_cgo"
 )
 

@@ -5,8 +5,6 @@ package main
 import (
 	"context"
 
-	_ "github.com/ncruces/go-sqlite3/driver" // the driver by itself
-
 	sqlitewasm "github.com/tundish-go/tundish/adapters/sqlite_wasm"
 )
 
