@@ -3,9 +3,12 @@
 .PHONY: skip-log check-build check-builds check-tests check-other-tests check-python python test-root test-windows
 .PHONY: check-fleet-test check-postgres-race check-process-tests check-package-tests check-script-tests test-386
 
-# TIMEOUT is how long the tests of one package may take.
-TIMEOUT ?= 10m
-TEST     = $(GO) test -vet=off -shuffle=on -timeout $(TIMEOUT)
+# TIMEOUT is how long the tests of one package may take. The three longest packages get it twice: Go reads 10m10m as a sum.
+TIMEOUT       ?= 10m
+DOUBLE_TIMEOUT = -timeout $(TIMEOUT)$(TIMEOUT)
+
+# This asks for the long tests too, unless a target adds -short.
+TEST = $(GO) test -vet=off -shuffle=on -short=false -timeout $(TIMEOUT)
 
 # Tests run through SKIPS, which prints their progress, and notes in SKIPPED what did not run.
 SKIPS     := $(BIN)/tools/skips
@@ -86,17 +89,14 @@ check-other-tests: check-process-tests check-package-tests check-script-tests
 
 # These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT beside
 # the other two packages, or in one piece. So they run before those, and their scripts are a part of their own.
-# The other two would come close to it in one piece, so their tests that match KILLS run first, and then the rest.
 COMMAND_TESTS := ./cmd/tundish
 PROCESS_TESTS := ./internal/test/interop ./internal/test/librarytest
 SCRIPTS       := ^(TestScript|TestReference)$$
-KILLS         := Kill|Monkey|PowerCut
 
 check-process-tests:
 	@status=0; \
 	$(RUN_TESTS) -skip '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
-	$(RUN_TESTS) -run '$(KILLS)' -skip '$(FLEET)' $(PROCESS_TESTS) || status=1; \
-	$(RUN_TESTS) -skip '$(KILLS)|$(FLEET)' $(PROCESS_TESTS) && exit $$status
+	$(RUN_TESTS) $(DOUBLE_TIMEOUT) -skip '$(FLEET)' $(PROCESS_TESTS) && exit $$status
 
 check-script-tests:
 	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
@@ -113,17 +113,11 @@ check-package-tests:
 	echo "with the race detector:"; \
 	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) && exit $$status
 
-# On a slow machine, the tests of the PostgreSQL store would reach TIMEOUT in one piece.
-FIRST_HALF := ^Test[A-O]
-
 # These tests nearly always have a transaction open, which the server ends if they stall for a second (PG-4).
 # So they run alone, and not beside compilers that fill the processor and the disk.
 check-postgres-race: export GOGC = 400
 check-postgres-race:
-	@[ -n "$(HAVE_CC)" ] || exit 0; \
-	status=0; \
-	$(RUN_TESTS) -race -run '$(FIRST_HALF)' -skip '$(NO_RACE)' ./adapters/postgres || status=1; \
-	$(RUN_TESTS) -race -skip '$(FIRST_HALF)|$(NO_RACE)' ./adapters/postgres && exit $$status
+	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) $(DOUBLE_TIMEOUT) -race -skip '$(NO_RACE)' ./adapters/postgres
 
 VENV   := $(BIN)/python
 PYTHON ?= python3
