@@ -22,7 +22,7 @@ GREMLINS = $(GO) run github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0 unleash
 MUTATE  ?= ./domain ./internal/domain ./cmd/internal/domain ./app
 
 # gremlins derives its time limit from a first run of the tests, which therefore must not come from the cache.
-mutate: GOFLAGS += -count=1 -vet=off
+mutate: GOFLAGS += -count=1 -vet=off -short=false
 mutate: ## change the conditions in the folders MUTATE (the three domain folders and app) one by one: a test must fail for at least 90 % of them
 	status=0; for folder in $(MUTATE); do $(GREMLINS) $$folder || status=1; done; exit $$status
 

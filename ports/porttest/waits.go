@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -60,7 +59,9 @@ func testWaitEnds(t *testing.T, f Factory) {
 // testBusy waits for the five seconds of Update.
 // Rules: STO-1.3
 func testBusy(t *testing.T, f Factory) {
-	short.Skip(t)
+	if testing.Short() {
+		t.Skip("a long test, which runs with -short=false")
+	}
 	s := newSite(t, f)
 	stores := []storage.Store{s.store, s.another()}
 	s.update(func(w storage.Writer) { fill(w, "q", 1) })

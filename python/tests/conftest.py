@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import json
 import os
 import pathlib
@@ -14,6 +15,19 @@ from typing import Any
 import pytest
 
 Command = Callable[..., str]
+
+
+def pytest_configure() -> None:
+    """Clear the variables of the contributor's shell that the tests of Go clear too."""
+    listed = pathlib.Path(__file__).parents[2] / "internal/test/isolated/variables.txt"
+    patterns = [word for line in listed.read_text().splitlines() for word in line.partition("#")[0].split()]
+
+    def is_listed(word: str) -> bool:
+        return any(fnmatch.fnmatchcase(word, pattern) for pattern in patterns)
+
+    for name in list(os.environ):
+        if is_listed(name) and not is_listed("!" + name):
+            del os.environ[name]
 
 
 @pytest.fixture

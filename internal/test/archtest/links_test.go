@@ -65,7 +65,7 @@ func TestLinksAndTopicsExist(t *testing.T) {
 			t.Errorf("docs/guides/README.md does not link to %s", name)
 		}
 	}
-	broken := source{path: "docs/a.md", text: "[a](gone.md) [b](install.md#gone) [c](install.md#install) `tundish docs gone`"}
+	broken := source{path: "docs/guides/a.md", text: "[a](gone.md) [b](install.md#gone) [c](install.md#install) `tundish docs gone`"}
 	caught(t, brokenLinks(top, broken), "gone.md", "install.md#gone")
 	caught(t, unknownTopics(top, broken), "guide gone")
 }

@@ -22,7 +22,7 @@ type goTest struct {
 // goTests asks make which commands a target runs.
 func goTests(t *testing.T, target, haveCC string) []goTest {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "make", "-s", target, "NOTE_TEST=echo go test", "SKIPPED="+os.DevNull, "HAVE_CC="+haveCC)
+	cmd := exec.CommandContext(t.Context(), "make", "-s", target, "NOTE_TEST=echo $(TEST)", "GO=go", "SKIPPED="+os.DevNull, "HAVE_CC="+haveCC)
 	cmd.Dir, cmd.Env = root(t), append(os.Environ(), "MAKEFLAGS=")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -32,10 +32,11 @@ func goTests(t *testing.T, target, haveCC string) []goTest {
 	for _, line := range regexp.MustCompile(`(?m)^go test .*`).FindAllString(string(out), -1) {
 		g := goTest{run: regexp.MustCompile(""), skip: regexp.MustCompile("^$")}
 		words := strings.Fields(line)
+		if slices.Contains(words, "-short") || !slices.Contains(words, "-short=false") {
+			t.Errorf("make %s leaves out the long tests: %s", target, line)
+		}
 		for i, word := range words {
 			switch {
-			case word == "-short":
-				t.Errorf("make %s leaves out the long tests: %s", target, line)
 			case word == "-run":
 				g.run = regexp.MustCompile(words[i+1])
 			case word == "-skip":

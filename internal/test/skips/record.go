@@ -32,6 +32,7 @@ type event struct {
 type recorder struct {
 	held    map[string][]event // the output of each package that is still running
 	skipped []skip
+	isShort bool // the command has -short, so its long tests are meant to be skipped
 	progress
 }
 
@@ -46,7 +47,7 @@ func record(out io.Writer, log string, cmd *exec.Cmd, interval time.Duration) er
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	r := recorder{held: map[string][]event{}, progress: progress{passed: map[string]int{}}}
+	r := recorder{held: map[string][]event{}, isShort: slices.Contains(cmd.Args, "-short"), progress: progress{passed: map[string]int{}}}
 	start, ticks, lines := time.Now(), time.Tick(interval), linesOf(pipe)
 	for {
 		select { // errors of out are ignored: the exit status tells the result too
@@ -99,11 +100,16 @@ func (r *recorder) take(line string) string {
 		if e.Test == "" && e.Action == "pass" && len(output) > 0 {
 			return output[len(output)-1]
 		}
-		if e.Test != "" && e.Action == "skip" && reason(output) != short.Reason {
+		if e.Test != "" && e.Action == "skip" && !r.expects(reason(output)) {
 			r.skipped = append(r.skipped, skip{strings.TrimPrefix(e.Package, module), e.Test, reason(output)})
 		}
 	}
 	return ""
+}
+
+// expects reports whether the command has asked for a skip with this reason.
+func (r *recorder) expects(reason string) bool {
+	return r.isShort && strings.HasPrefix(reason, short.Reason)
 }
 
 // release removes a part of a package's output and returns it.

@@ -49,6 +49,18 @@ func TestSkipsAreRecordedAndListed(t *testing.T) {
 	}
 }
 
+func TestCIFailsIfALongTestIsSkippedUnasked(t *testing.T) {
+	t.Setenv("CI", "true")
+	log, events := file(t, ""), file(t, `{"Action":"output","Package":"app","Test":"TestIsLong","Output":"    a_test.go:1: a long test\n"}
+{"Action":"skip","Package":"app","Test":"TestIsLong"}`)
+	if _, err := skips(t, "record", log, "cat", events); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := skips(t, "list", log, "../../../.ci/skips"); err == nil || !strings.Contains(err.Error(), "TestIsLong") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestUndeclaredSkipFailsInCI(t *testing.T) {
 	t.Setenv("CI", "true")
 	declared := file(t, "# a comment\n\nweb   no moon\n")

@@ -45,6 +45,7 @@ func inNewHome(t *testing.T, script string) (home string, err error) {
 	}
 	home = Resolve(t.TempDir())
 	t.Setenv("HOME", home)
+	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(home, ".gitconfig"))
 	cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
 	cmd.Dir = home
 	out, err := cmd.CombinedOutput()
