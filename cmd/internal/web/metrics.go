@@ -67,7 +67,7 @@ func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() erro
 func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+m.token)) != 1 {
 		w.Header().Set("WWW-Authenticate", "Bearer")
-		http.Error(w, "send the token in the file metrics.token; see tundish docs web", http.StatusUnauthorized)
+		http.Error(w, "send the token in the file metrics.token; see tundish docs monitoring", http.StatusUnauthorized)
 		return
 	}
 	var all gauges

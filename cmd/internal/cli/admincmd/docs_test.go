@@ -2,6 +2,8 @@ package admincmd
 
 import (
 	"io/fs"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,8 +21,26 @@ func TestGuideListMatchesTheFiles(t *testing.T) {
 		if !strings.HasPrefix(text, "# ") || !strings.HasSuffix(text, "\n") || strings.HasSuffix(text, "\n\n") {
 			t.Errorf("%s does not begin with a title, or end with one newline", g.topic)
 		}
+		if link := regexp.MustCompile(`\]\((#|\.\./|https?:|[\w-]+\.md)\S*`).FindString(text); link != "" {
+			t.Errorf("%s shows the raw link %s", g.topic, link)
+		}
 		if len(g.topic) > 20 || strings.HasSuffix(g.about, ".") {
 			t.Errorf("%s is too long for the list, or ends with a full stop: %q", g.topic, g.about)
+		}
+	}
+}
+
+// Rules: CMD-0.18
+func TestReleasedTopicsStillOpen(t *testing.T) {
+	const released = `getting-started how-to-ci how-to-messages how-to-sources how-to-web how-to-sessions how-to-wake security
+		troubleshooting hosts how-to-claude-code how-to-codex how-to-gemini how-to-opencode how-to-gaff how-to-pi
+		how-to-others how-to-mcp how-to-publish acknowledge how-to-python how-to-workers outbox how-to-webhooks
+		maintenance how-to-team what-is-tundish cli-reference expressions claims care`
+	for topic := range strings.FieldsSeq(released) {
+		for _, name := range []string{topic, topic + ".md", strings.TrimPrefix(topic, "how-to-")} {
+			if !slices.ContainsFunc(topics(), func(g guide) bool { return g.topic == currentTopic(name) }) {
+				t.Errorf("tundish docs %s finds no guide", name)
+			}
 		}
 	}
 }
@@ -31,6 +51,11 @@ func TestLinksReadWellOffline(t *testing.T) {
 		"[a\nservice](maintenance.md#run)":   "a\nservice (tundish docs maintenance)",
 		"[Rules](../rules.md#the-outbox)":    "Rules (docs/rules.md in the repository)",
 		"![The page](../web.png)":            "Picture: The page (docs/web.png in the repository)",
+		"[jq](https://jqlang.org/manual/)":   "jq (https://jqlang.org/manual/)",
+		"[`Open`](../../open.go)":            "`Open` (open.go in the repository)",
+		"[Recipes](#recipes)":                "Recipes",
+		"[not always](#not-guaranteed)":      `not always (see "not guaranteed")`,
+		"`f[T](x)`\n```go\ng[T](y)\n```":     "`f[T](x)`\n```go\ng[T](y)\n```",
 		"[ci#1] (failed)":                    "[ci#1] (failed)",
 	} {
 		if got := rewriteLinks(page); got != want {

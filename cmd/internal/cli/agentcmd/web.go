@@ -30,7 +30,7 @@ one browser in for 30 days. If the server is already running, the command prints
 a new link and exits.
 
 The server listens on loopback only. For remote access with ssh -L, and for
-Prometheus metrics at /metrics, see "tundish docs web".
+Prometheus metrics at /metrics, see "tundish docs monitoring".
 
 You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 		Example: `  tundish web --open
