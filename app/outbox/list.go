@@ -75,10 +75,11 @@ func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, 
 	for i := range entries {
 		e := &entries[i]
 		e.WorkspaceParked = e.Waits() && parked[e.WorkspaceID]
-		if lease, ok := leaseOf[e.Lane()]; ok && e.Status == StatusPending {
+		lease, isLeased := leaseOf[e.Lane()]
+		if isLeased && e.Status == StatusPending {
 			e.BlockedByInFlight, e.InFlightFor = true, max(0, now.Sub(lease.Acquired))
-			e.StaleLease = lease.Expired(now)
 		}
+		e.StaleLease = isLeased && lease.Expired(now) && (e.BlockedByInFlight || lease.EntryID == e.ID)
 	}
 	return entries, nil
 }

@@ -99,6 +99,8 @@ func (j *job) sleep(ctx context.Context, d time.Duration) {
 func (j *job) logResult(result eventResult) {
 	log := j.s.log.With("entry", j.entry.ID, "workspace", j.lane.Workspace, "session", j.lane.Session, "attempt", j.entry.AttemptNo)
 	switch e := result.entry; {
+	case result.delivered && j.action == outbox.Verify:
+		log.Info("delivered", "verified", true)
 	case result.delivered:
 		log.Info("delivered")
 	case e.ID == "":

@@ -3,6 +3,7 @@ package outbox
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -70,6 +71,29 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
+	}
+}
+
+// logHeldLanes says why a worker that has just started leaves some lanes alone. It cannot know yet whether
+// their workers are dead (OUT-22.10).
+func (w *worker) logHeldLanes(ctx context.Context) {
+	if !w.s.log.Enabled(ctx, slog.LevelInfo) {
+		return
+	}
+	var leases []storage.LaneLease
+	_ = w.s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) { // the next scan logs a store that fails
+		leases, err = r.Leases()
+		return err
+	})
+	held, longest, now := 0, time.Duration(0), w.s.now()
+	for _, l := range leases {
+		if route, _ := w.s.findRoute(w.routes, l.Lane.Workspace); route.Deliverer != nil && l.Owner != w.s.owner {
+			held++
+			longest = max(longest, min(l.Until.Sub(now), l.Length), w.s.config.TakeoverDelay(l.Lease))
+		}
+	}
+	if held > 0 {
+		w.s.log.Info("another worker holds some sessions; if it has died, this one takes them over after a wait", "sessions", held, "wait", longest.Round(time.Second))
 	}
 }
 

@@ -53,6 +53,7 @@ func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err
 	w.beginTick()
 	if w.scanAndStart(ctx, jobCtx) == nil {
 		s.recordHeartbeat(ctx)
+		w.logHeldLanes(ctx)
 	}
 	for w.serveUntilNextTick(ctx, jobCtx, tick) {
 		w.beginTick()

@@ -4,13 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/domain/overdue"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -18,36 +19,67 @@ import (
 
 // Prompt is a prompt of the outbox, with what has become of it (ASK-7).
 type Prompt struct {
-	Entry       outbox.Entry // a delivered one has StatusDelivered, and usually no text any more
-	DeliveredAt time.Time    // zero unless it was delivered
-	WorkerAt    time.Time    // the last heartbeat of a worker; zero if none has ever run
+	Entry       outbox.Entry    // a delivered one has StatusDelivered, and usually no text any more
+	DeliveredAt time.Time       // zero unless it was delivered
+	Survey      *prompts.Survey // of the prompts that its diagnosis depends on
 }
 
-// FindPrompt returns the prompt with an id. ok is false if the outbox does not know it, or has forgotten it.
-func FindPrompt(ctx context.Context, store storage.Outbox, id string) (p Prompt, ok bool, err error) {
+// Diagnose says what is wrong with the prompt, and what helps.
+func (p Prompt) Diagnose() prompts.Diagnosis { return p.Survey.Diagnose(p.Entry) }
+
+// Explain says in sentences what has become of the prompt, or what it waits for.
+func (p Prompt) Explain() string { return p.Survey.Explain(p.Entry) }
+
+// FindPrompt returns the prompt with a whole or a short id. ok is false if the outbox does not know it, or has
+// forgotten it. A short id that fits several prompts is an error with the code Invalid (OUT-22.4).
+func (v OutboxView) FindPrompt(ctx context.Context, id string) (p Prompt, ok bool, err error) {
 	if domain.CheckLabel("id", id) != nil {
 		return p, false, nil
 	}
-	err = store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
-		prompts, isOurs := r.(private.PromptReader)
+	err = v.Store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
+		reader, isOurs := r.(private.PromptReader)
 		if !isOurs {
 			return &domain.Error{Code: domain.Unsupported, Text: "the store cannot find a prompt by its id"}
 		}
+		wholeID, err := completeID(reader, id)
+		if err != nil {
+			return err
+		}
 		var record storage.DeliveredRecord
-		if record, ok, err = prompts.Prompt(id); !ok || err != nil {
+		if record, ok, err = reader.Prompt(wholeID); !ok || err != nil {
 			return err
 		}
 		p = Prompt{Entry: record.Entry, DeliveredAt: record.At}
 		if !record.At.IsZero() {
 			p.Entry.Status = outbox.StatusDelivered
 		}
-		heartbeat, err := prompts.Figure(overdue.HeartbeatFigure)
-		if heartbeat != 0 {
-			p.WorkerAt = time.UnixMilli(heartbeat)
+
+		related := storage.EntryQuery{Workspace: p.Entry.WorkspaceID, Session: p.Entry.SessionID, HeadsOnly: true}
+		if p.Survey, err = v.readSurvey(r, related, nil); err == nil && p.Diagnose().State == prompts.Parked {
+			related.Session = "" // unpark releases the other sessions too
+			p.Survey, err = v.readSurvey(r, related, nil)
 		}
 		return err
 	})
 	return p, ok, err
+}
+
+// completeID returns the id for which a short id stands. It returns any other word unchanged.
+func completeID(reader private.PromptReader, word string) (string, error) {
+	if !prompts.IsShortID(word) {
+		return word, nil
+	}
+	const maxNamed = 5
+	ids, err := reader.IDsEndingIn(word, maxNamed)
+	switch {
+	case err != nil || len(ids) == 0:
+		return word, err
+	case len(ids) > 1:
+		return "", &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("the id %q is ambiguous: it fits %s", word, strings.Join(ids, " and ")), Remedy: "give the whole id",
+		}
+	}
+	return ids[0], nil
 }
 
 // PromptMail is the message that the receiver mail: has made of a prompt, or a reply to it.
@@ -104,40 +136,4 @@ func unreadBy(reader, mailbox string, deliveries []tracking.Delivery) *bool {
 		}
 	}
 	return nil
-}
-
-// Explain says in sentences what has become of the prompt, or what it waits for. hasRoute says whether
-// the configuration has a route for its workspace.
-func (p Prompt) Explain(hasRoute bool, now time.Time) string {
-	e := p.Entry
-	switch {
-	case e.Status == outbox.StatusDelivered:
-		return "Its receiver has accepted it."
-	case e.Status == outbox.StatusError:
-		return "It is not sent again until you run outbox retry. outbox dismiss deletes it."
-	case e.Status == outbox.StatusUnreadable:
-		return "Its record is damaged. outbox dismiss deletes it."
-	case e.Status == outbox.StatusParked, e.WorkspaceParked:
-		return "Its workspace is parked, so it waits for outbox unpark."
-	case e.Sending():
-		return "A worker has begun to send it, and has stored no outcome yet."
-	case e.BlockedBy != "":
-		return "It waits for the prompt " + e.BlockedBy + "."
-	case e.BlockedByInFlight:
-		return "It waits until the session's running send has ended."
-	}
-
-	text := "It waits for a worker, which outbox run starts."
-	switch {
-	case e.Status == outbox.StatusVerifying:
-		text = "A worker must find out whether its last send arrived."
-	case e.NextAttemptAt.After(now):
-		text = "It waits for its next attempt."
-	case !overdue.IsLongAgo(p.WorkerAt, now):
-		text = "A worker has run lately, and has not taken it."
-	}
-	if !hasRoute && e.AttemptNo == 0 {
-		text += fmt.Sprintf(" The configuration has no route for the workspace %s, so only a worker with a matching --deliver sends it.", e.WorkspaceID)
-	}
-	return text
 }

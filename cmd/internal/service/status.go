@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/builds"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -25,6 +26,7 @@ type Status struct {
 	StopsAside  []Finding // those that the user has set aside
 	Agents      []Agent
 	Branches    []builds.BranchStatus
+	Outbox      *prompts.Survey
 	Queues      []Queue // by name, without mailboxes, which belong to their agents
 }
 
@@ -42,6 +44,9 @@ type Finding struct {
 	Subscription app.SubscriptionStatus
 	Lag          app.Lag
 	Bound        Bound // of Lag
+	// Trouble is set if the finding concerns the outbox. Prompts counts as [prompts.Group.Count] does.
+	Trouble prompts.State
+	Prompts int64
 	// Queue or Agent is set if the finding concerns one.
 	Queue, Agent string
 	// Key is set if the finding belongs on the [Agenda], and so causes a notification. It stays the
@@ -130,16 +135,16 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 		return Status{}, err
 	}
 	now := s.options.Now().Local()
-	overdue, err := OverdueFindings(ctx, s.db, all, now)
+	survey, err := s.OutboxView().Survey(ctx, "")
 	if err != nil {
 		return Status{}, err
 	}
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
-	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, overdue, SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
+	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, UndeliveredFindings(all, survey, now), SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
 	status := StatusOf(all, bounds, present, findings...)
-	status.Branches, status.SetAside = report.branches, report.setAside
+	status.Branches, status.SetAside, status.Outbox = report.branches, report.setAside, survey
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)
 	s.addReminders(ctx, status.Agents, all.Queues)
@@ -151,7 +156,7 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 // merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
 // are not escaped.
 func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent, findings ...Finding) Status {
-	status := Status{Overview: all, Bounds: bounds, Agents: joinAgents(all.Agents, sessions)}
+	status := Status{Overview: all, Bounds: bounds, Agents: joinAgents(all.Agents, sessions), Outbox: prompts.NewSurvey(prompts.Facts{})}
 	bounds.markAgents(status.Agents)
 	for _, sub := range all.Subscriptions {
 		status.addDeadLetters(sub)
@@ -190,19 +195,6 @@ func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent
 	}
 	for _, q := range all.Queues {
 		status.addQueue(q, readers[q.Queue], hasBranchSubs[q.Queue])
-	}
-	if all.Stopped > 0 {
-		status.add(Finding{
-			About: AboutOutbox, Command: []string{"outbox", "list"},
-			Text: humanize.Count(all.Stopped, "prompt") + " of the outbox in error; the list says what happened",
-		})
-	}
-	if all.InDoubt > 0 {
-		status.add(Finding{
-			About: AboutFailover, Command: []string{"outbox", "unpark", "--in-doubt"},
-			Text: "prompts of " + humanize.Count(all.InDoubt, "workspace") + " may have been sent before a failover or a restore; " +
-				"find them in the outbox's list, dismiss those that have arrived, and then release the rest",
-		})
 	}
 	return status
 }

@@ -29,7 +29,6 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 		Queues: []app.QueueStatus{
 			{Queue: "ci", Items: 9}, {Queue: "events", Items: 1}, {Queue: "jobs", Items: 4}, {Queue: "later", Scheduled: 1}, {Queue: "mail:planner", Items: 1},
 		},
-		Stopped: 1,
 	}
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
 	g := StatusOf(all, nil, map[string]session.Agent{"fixer": {CanWake: true, WakeUpsToday: 70}}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.RateLimit}, Record: session.Record{Name: "fixer"}}, time.Time{}))
@@ -45,7 +44,6 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 		"nobody has read 1 item of work; the oldest waits for 66 minutes > pull work --as w1 --peek",
 		"mail has woken fixer 60 times in an hour; further mail waits for its next turn > agents",
 		"nobody reads the queue events (1 item) > subscribe events --as WHO --queue events",
-		"1 prompt of the outbox in error; the list says what happened > outbox list",
 	}
 	if !slices.Equal(needs, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(needs, "\n"), strings.Join(want, "\n"))

@@ -235,7 +235,14 @@ func (s *server) park(ctx context.Context, f form) error {
 }
 
 func (s *server) resume(ctx context.Context, f form) error {
-	_, err := s.Outbox.UnparkWorkspace(ctx, f.Get("workspace"))
+	survey, err := s.OutboxView().Survey(ctx, f.Get("workspace"))
+	if err != nil {
+		return err
+	}
+	if survey.HasParkedInDoubt(f.Get("workspace")) && f.Get("sure") == "" {
+		return confirmation{"Some of its prompts may have been sent before a restore or a failover. Delete those that have arrived first, or they may arrive twice.", "Unpark it", "sure"}
+	}
+	_, err = s.Outbox.UnparkWorkspace(ctx, f.Get("workspace"))
 	return err
 }
 

@@ -11,9 +11,11 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // maxRows is the most rows that a table shows. The most urgent come first.
@@ -32,7 +34,7 @@ type homeData struct {
 	Next       int             // the value of Skip for the next page
 	AllDone    *button         // marks all messages but questions as done; nil if there are few
 	Dead       []deadLetter
-	Prompts    []outbox.Entry
+	Prompts    []service.DiagnosedPrompt
 	Needs      []findingRow // the findings that cause no notification, unlike Alarms
 	Stops      []stopRow
 	SetAside   []findingRow
@@ -125,7 +127,7 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 		return err
 	}
 	if state.Stopped > 0 {
-		if data.Prompts, err = s.Outbox.ListSome(r.Context(), outbox.StatusError, 0, 5); err != nil {
+		if data.Prompts, err = s.OutboxView().List(r.Context(), state.Outbox, storage.EntryQuery{Status: outbox.StatusError, Limit: 5}); err != nil {
 			return err
 		}
 	}
@@ -152,6 +154,10 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 	for _, dead := range d.Dead {
 		shown[dead.Subscription]++
 	}
+	shownPrompts := map[prompts.State]int64{}
+	for _, prompt := range d.Prompts {
+		shownPrompts[prompt.State]++
+	}
 	d.Total += len(d.Dead) + len(d.Prompts)
 	for _, finding := range state.NeedsUser {
 		count, list := int64(1), &d.Needs
@@ -160,8 +166,8 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 			list = &d.Alarms
 		case finding.About == service.AboutDeadLetters:
 			count = finding.Subscription.Parked - shown[finding.Subscription.Subscription]
-		case finding.About == service.AboutOutbox:
-			count = state.Stopped - int64(len(d.Prompts))
+		case finding.Trouble == prompts.Failed, finding.Trouble == prompts.MayHaveArrived:
+			count = finding.Prompts - shownPrompts[finding.Trouble]
 		case finding.Agent == s.Person: // the page already lists the person's messages
 			count = 0
 		}

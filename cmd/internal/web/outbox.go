@@ -5,23 +5,40 @@ import (
 	"strconv"
 
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // outboxData is what the page of the outbox shows.
 type outboxData struct {
 	outbox.Status
-	Groups []promptGroup
-	Start  string // the command that accepts the first prompt
-	Worker string // the command that sends prompts
+	Summary      string
+	Troubles     []troubleRow
+	MoreTroubles int    // how many Troubles leaves out
+	AllTroubles  string // the command that lists them
+	Groups       []promptGroup
+	Start        string // the command that accepts the first prompt
+	Worker       string // the command that sends prompts
 }
 
 // promptGroup holds the oldest prompts that have one status.
 type promptGroup struct {
 	Status, Title string
 	Count         int64
-	Prompts       []outbox.Entry
+	Prompts       []service.DiagnosedPrompt
 	Next          int64 // the sequence number of the last prompt if more follow; else 0
 }
+
+// troubleRow is a trouble of one workspace, with what helps.
+type troubleRow struct {
+	Title, Cause string
+	NeedsUser    bool
+	Steps        []stepRow
+}
+
+type stepRow struct{ Text, Command string }
 
 // fewRows is how many prompts of each status the page shows unless one status is selected.
 const fewRows = 20
@@ -40,6 +57,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	}
 	p.Stopped, p.SnapshotAge = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)
 	data := &outboxData{Status: status.Status, Start: s.Command("outbox", "accept", "WORKSPACE", "SESSION", "run the tests again"), Worker: s.Command("outbox", "run", "--deliver", "exec:PROGRAM")}
+	s.addTroubles(data, status)
 	only := r.URL.Query().Get("status")
 	rows := fewRows
 	if only != "" {
@@ -49,8 +67,8 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	for _, g := range []promptGroup{
 		{Status: outbox.StatusError, Title: "In error: you decide"},
 		{Status: outbox.StatusUnreadable, Title: "Cannot be read"},
-		{Status: outbox.StatusDelivering, Title: "Being sent"},
-		{Status: outbox.StatusVerifying, Title: "Being verified"},
+		{Status: outbox.StatusDelivering, Title: "Sent, without a result yet"},
+		{Status: outbox.StatusVerifying, Title: "To be verified"},
 		{Status: outbox.StatusPending, Title: "Waiting"},
 		{Status: outbox.StatusParked, Title: "Parked"},
 	} {
@@ -59,7 +77,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 		if g.Count == 0 || !isSelected {
 			continue
 		}
-		if g.Prompts, err = s.Outbox.ListSome(r.Context(), g.Status, after, rows); err != nil {
+		if g.Prompts, err = s.OutboxView().List(r.Context(), status.Survey, storage.EntryQuery{Status: g.Status, AfterSeq: after, Limit: rows}); err != nil {
 			return err
 		}
 		if n := len(g.Prompts); n == rows && int64(n) < g.Count {
@@ -69,4 +87,20 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	}
 	p.Data = data
 	return nil
+}
+
+func (s *server) addTroubles(data *outboxData, status *outboxSnapshot) {
+	for _, group := range prompts.Pick(status.Troubles, fewRows) {
+		row := troubleRow{Title: service.GroupTitle(group), Cause: group.Cause, NeedsUser: group.NeedsUser()}
+		for _, step := range group.Steps {
+			shown := stepRow{Text: step.Text}
+			if step.Command != nil {
+				shown.Command = domain.Escape(s.Command(step.Command...))
+			}
+			row.Steps = append(row.Steps, shown)
+		}
+		data.Troubles = append(data.Troubles, row)
+	}
+	data.Summary = service.OutboxSummary(status.Survey)
+	data.MoreTroubles, data.AllTroubles = len(status.Troubles)-len(data.Troubles), s.Command("outbox", "status", "--all")
 }

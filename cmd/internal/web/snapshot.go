@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 )
@@ -63,10 +64,12 @@ type snapshot struct {
 	At        time.Time
 }
 
-// outboxSnapshot holds the counts of the outbox at one moment.
+// outboxSnapshot holds the counts and troubles of the outbox at one moment.
 type outboxSnapshot struct {
 	outbox.Status
-	At time.Time
+	Survey   *prompts.Survey
+	Troubles []prompts.Group
+	At       time.Time
 }
 
 // get returns a value that was read after the call began. If that takes longer than limit, it
@@ -200,5 +203,12 @@ func closedRank(a service.Agent) int {
 
 func (s *server) readPrompts(ctx context.Context) (*outboxSnapshot, error) {
 	status, err := s.Outbox.Status(ctx)
-	return &outboxSnapshot{status, s.Now()}, err
+	if err != nil {
+		return nil, err
+	}
+	survey, err := s.OutboxView().Survey(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	return &outboxSnapshot{status, survey, survey.Groups(), s.Now()}, nil
 }

@@ -78,7 +78,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, all bool)
 // The entries are shortened further, the last first, only to keep an agent or its words, and lose their commands only
 // to keep an open agent (SEE-1.12).
 func (s screen) fitted() string {
-	sections := []cli.Section{{}, s.workSection(true), s.findingsSection("WAITING MAIL", s.WaitingMail, gists), s.jobs}
+	sections := []cli.Section{{}, s.workSection(true), s.findingsSection("WAITING MAIL", s.WaitingMail, gists), s.jobs, s.outboxSection()}
 	if !s.all {
 		person := personName(s.env)
 		workers := slices.DeleteFunc(slices.Clone(s.Agents), func(a service.Agent) bool {
@@ -123,6 +123,15 @@ func (s screen) fitted() string {
 		return "Nothing needs you, and no agent is open. " + s.env.CommandLine("status", "--all") + " shows the rest.\n"
 	}
 	return text
+}
+
+// outboxSection counts the undelivered prompts, if there are any.
+func (s screen) outboxSection() cli.Section {
+	if s.Outbox.Total == 0 {
+		return cli.Section{}
+	}
+	text := s.size.Wrap("  ", service.OutboxSummary(s.Outbox)) + s.commandLines("", s.env.CommandLine("outbox", "status"))
+	return cli.Section{Head: s.env.Bold("OUTBOX") + "\n", Entries: []cli.Entry{{Text: text}}}
 }
 
 // isRole reports whether a name is only the role that the sessions of a host share.

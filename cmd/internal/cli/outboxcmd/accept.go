@@ -1,6 +1,7 @@
 package outboxcmd
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 type acceptFlags struct{ id, user, model string }
@@ -43,9 +45,13 @@ still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 					return err
 				}
 			}
-			return withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
-				entry, err := service.Accept(cmd.Context(), args[0], args[1], flags.user, flags.id, text, json.RawMessage(flags.model))
-				return printAccepted(env, outbox.Entry{WorkspaceID: args[0], SessionID: args[1]}, entry, err)
+			return withOutbox(cmd.Context(), env, func(box openedOutbox) error {
+				entry, err := box.Accept(cmd.Context(), args[0], args[1], flags.user, flags.id, text, json.RawMessage(flags.model))
+				isParked := err == nil && entry.Status == outbox.StatusParked
+				if err = printAccepted(env, outbox.Entry{WorkspaceID: args[0], SessionID: args[1]}, entry, err); err == nil && isParked {
+					noteParked(cmd.Context(), env, box, *entry)
+				}
+				return err
 			})
 		},
 	}
@@ -63,11 +69,11 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 	var duplicate *outbox.Duplicate
 	switch {
 	case errors.As(err, &duplicate):
-		differs := ""
+		differs, sentence := "", fmt.Sprintf("stored nothing, because this is a duplicate of %s (%s)", duplicate.AcceptedID, duplicate.State)
 		if duplicate.BodyDiffers {
-			differs = " body differs"
+			differs, sentence = " body differs", sentence+", although their contents differ"
 		}
-		env.PrintResult(acceptedJSON{duplicate.AcceptedID, duplicate.State, true, duplicate.BodyDiffers}, "duplicate %s %s%s\n", duplicate.AcceptedID, duplicate.State, differs)
+		printAnswer(env, sentence, acceptedJSON{duplicate.AcceptedID, duplicate.State, true, duplicate.BodyDiffers}, "duplicate %s %s%s\n", duplicate.AcceptedID, duplicate.State, differs)
 		return nil
 	case errors.Is(err, outbox.ErrCapped):
 		return newFullLaneError(env, request)
@@ -76,19 +82,24 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 	case err != nil:
 		return err
 	}
-	env.PrintResult(acceptedJSON{ID: entry.ID, Status: entry.Status}, "%s\n", entry.ID)
-	if err := env.FlushStored("the prompt is accepted as "+entry.ID, "accept"); err != nil {
-		return err
+	sentence := fmt.Sprintf("accepted %s for %s in %s", entry.ID, entry.SessionID, entry.WorkspaceID)
+	printAnswer(env, sentence, acceptedJSON{ID: entry.ID, Status: entry.Status}, "%s\n", entry.ID)
+	return env.FlushStored("the prompt is accepted as "+entry.ID, "accept")
+}
+
+// noteParked says that a new prompt waits in a parked workspace. Prompts in doubt are a workspace's oldest, so
+// it reads only a few.
+func noteParked(ctx context.Context, env *cli.Env, box openedOutbox, entry outbox.Entry) {
+	const oldest = 100
+	because, warning := "", ""
+	if entry.Reason != "" {
+		because = ": " + entry.Reason
 	}
-	if entry.Status == outbox.StatusParked {
-		because := ""
-		if entry.Reason != "" {
-			because = ": " + entry.Reason
-		}
-		env.Note("workspace %q is parked%s; its prompts wait for %s",
-			entry.WorkspaceID, because, shell.Call(nil, "outbox", "unpark", entry.WorkspaceID))
+	survey, err := box.view.Walk(ctx, storage.EntryQuery{Workspace: entry.WorkspaceID, Limit: oldest, HeadsOnly: true}, nil)
+	if err != nil || survey.HasParkedInDoubt(entry.WorkspaceID) {
+		warning = ", but older ones may then arrive twice, so first see " + env.CommandLine("outbox", "status", "--all")
 	}
-	return nil
+	env.Note("workspace %q is parked%s; its prompts wait for %s%s", entry.WorkspaceID, because, shell.Call(nil, "outbox", "unpark", entry.WorkspaceID), warning)
 }
 
 // invalidPromptError wraps an error about the prompt, so that its exit code differs from that of a

@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
 )
@@ -23,8 +22,8 @@ func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 		// are offered only once the user has typed part of the word.
 		offersIDs := operands == 3 && len(args) == 0 && begun != ""
 		var names []string
-		err := withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
-			entries, err := service.List(cmd.Context(), lane[0], lane[1])
+		err := withOutbox(cmd.Context(), env, func(box openedOutbox) error {
+			entries, err := box.List(cmd.Context(), lane[0], lane[1])
 			for _, e := range entries {
 				names = append(names, domain.Escape([...]string{e.WorkspaceID, e.SessionID, e.ID}[len(args)]))
 				if offersIDs {
@@ -41,8 +40,8 @@ func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 func completeIDs(env *cli.Env) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		var ids []string
-		err := withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
-			entries, err := service.List(cmd.Context(), "", "")
+		err := withOutbox(cmd.Context(), env, func(box openedOutbox) error {
+			entries, err := box.List(cmd.Context(), "", "")
 			for i := 0; i < len(entries) && len(args) == 0; i++ {
 				ids = append(ids, domain.Escape(entries[i].ID))
 			}

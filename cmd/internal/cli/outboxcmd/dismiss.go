@@ -13,25 +13,26 @@ func dismiss(env *cli.Env) *cobra.Command {
 		Short: "Delete a prompt",
 		Long: `Delete a prompt permanently, even an unreadable one. Its --id still counts as
 used. If the prompt is being sent or verified, it is kept and the command exits
-3.`,
-		Example: `  tundish outbox dismiss ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
+3. ID is the whole id, or its last eight characters.`,
+		Example: `  tundish outbox dismiss 456789ab
   tundish outbox dismiss web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab`,
 		Args:              promptOperands,
 		ValidArgsFunction: completeEntries(env, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
-				workspace, session, id, err := locatePrompt(cmd.Context(), service, args)
+			return withOutbox(cmd.Context(), env, func(box openedOutbox) error {
+				prompt, err := locatePrompt(cmd.Context(), box, args)
 				if err != nil {
 					return err
 				}
-				done, err := service.Dismiss(cmd.Context(), workspace, session, id)
+				workspace, session, id := prompt.Entry.WorkspaceID, prompt.Entry.SessionID, prompt.Entry.ID
+				done, err := box.Dismiss(cmd.Context(), workspace, session, id)
 				switch {
 				case err != nil:
 					return err
 				case done == outbox.DismissNotFound:
-					return notFoundError(workspace, session, id)
+					return newNotInSessionError(workspace, session, id)
 				case done == outbox.DismissBusy:
-					return busyError(cmd.Context(), env, service, workspace, session, id)
+					return newBusyError(env, prompt)
 				}
 				env.PrintResult(dismissedJSON{id, true}, "dismissed %s\n", id)
 				return nil

@@ -13,7 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
-	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/routes"
@@ -29,10 +29,10 @@ func Outbox(*cli.Env) *cobra.Command {
 "outbox accept" returns once the prompt is on disk, and a worker, "outbox run",
 delivers it. After an interrupted send, the worker checks whether the prompt
 arrived before resending it. Each session gets one prompt at a time,
-independently of the others.`,
+independently of the others. "outbox status" says what is wrong, and what to do.`,
 		Example: `  tundish outbox accept web app.claude 'run the tests again' --id chat-17
   tundish outbox run --deliver mail:
-  tundish outbox list web`,
+  tundish outbox status`,
 	})
 }
 
@@ -56,15 +56,25 @@ type workerOptions struct {
 	needsRoute bool // the command delivers, so it fails without a usable route
 }
 
+// openedOutbox is an outbox, with the view that explains its prompts.
+type openedOutbox struct {
+	*outbox.Service
+	view service.OutboxView
+}
+
+func newView(env *cli.Env, store cli.Store, settings config.Config) service.OutboxView {
+	return service.OutboxView{Store: store, Settings: routes.WithoutReceivers(settings.Outbox), Now: env.Clock.Now}
+}
+
 // withOutbox calls do with an outbox that cannot deliver or verify prompts. It is for the commands
 // that only use the database.
-func withOutbox(ctx context.Context, env *cli.Env, do func(*outbox.Service) error) error {
-	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(service *outbox.Service, _ []outbox.Route) error { return do(service) })
+func withOutbox(ctx context.Context, env *cli.Env, do func(openedOutbox) error) error {
+	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(box openedOutbox, _ []outbox.Route) error { return do(box) })
 }
 
 // withReceivers calls do with an outbox that can contact the receivers of prompts, and with that
 // outbox's routes. It is for the commands that deliver or verify, which run in tundish-net.
-func withReceivers(ctx context.Context, env *cli.Env, o workerOptions, do func(*outbox.Service, []outbox.Route) error) error {
+func withReceivers(ctx context.Context, env *cli.Env, o workerOptions, do func(openedOutbox, []outbox.Route) error) error {
 	return openOutbox(ctx, env, o, routesWithReceivers, do)
 }
 
@@ -72,7 +82,7 @@ func withReceivers(ctx context.Context, env *cli.Env, o workerOptions, do func(*
 type routeBuilder func(*cli.Env, cli.Store, config.Config, workerOptions) ([]outbox.Route, error)
 
 // openOutbox reads the configuration, opens the database, and calls do with the outbox.
-func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeBuilder, do func(*outbox.Service, []outbox.Route) error) error {
+func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeBuilder, do func(openedOutbox, []outbox.Route) error) error {
 	settings, path, err := env.Configuration()
 	if err != nil {
 		return err
@@ -81,14 +91,14 @@ func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeB
 		return err
 	}
 	return env.WithStore(ctx, path, env.Warn, func(store cli.Store) error {
-		service, all, err := newService(env, store, settings, o, build)
+		box, all, err := newService(env, store, settings, o, build)
 		if err != nil {
 			return err
 		}
 		if o.log != nil {
 			private.WarnIfUnprepared(ctx, store, func(line string) { o.log.Warn(line) })
 		}
-		return do(service, all)
+		return do(openedOutbox{box, newView(env, store, settings)}, all)
 	})
 }
 
@@ -98,8 +108,8 @@ func Service(env *cli.Env, store cli.Store, settings config.Config) (*outbox.Ser
 	if err := routes.CheckConfig(settings.Outbox); err != nil {
 		return nil, err
 	}
-	service, _, err := newService(env, store, settings, workerOptions{}, routesWithReceivers)
-	return service, err
+	box, _, err := newService(env, store, settings, workerOptions{}, routesWithReceivers)
+	return box, err
 }
 
 // newService builds the routes and the outbox. The options override the configuration.
@@ -112,21 +122,15 @@ func newService(env *cli.Env, store cli.Store, settings config.Config, o workerO
 	if o.workers > 0 {
 		limits.Workers = o.workers
 	}
-	service, err := outbox.New(outbox.Options{
+	box, err := outbox.New(outbox.Options{
 		Store: store, Config: limits, Clock: env.Clock, Routes: all, Log: o.log, Drain: cmp.Or(o.drain, settings.Outbox.Drain),
 	})
-	return service, all, err
+	return box, all, err
 }
 
-// routesWithoutReceivers is the routeBuilder for commands that contact no receiver. Its routes have
-// only the settings that affect the state of prompts: the order of delivery, and whether the
-// receiver ignores duplicates.
+// routesWithoutReceivers is the routeBuilder for commands that contact no receiver.
 func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
-	all := make([]outbox.Route, len(settings.Outbox.Routes))
-	for i, r := range settings.Outbox.Routes {
-		all[i] = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
-	}
-	return all, nil
+	return routes.WithoutReceivers(settings.Outbox).Routes, nil
 }
 
 // routesWithReceivers is the routeBuilder whose routes include the adapters that contact the
@@ -151,29 +155,6 @@ func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, 
 	if len(all) == 0 {
 		return nil, cli.Usage("give --deliver, such as --deliver mail: or exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
 	}
+	env.Notes(routes.HiddenWarnings(all[:len(o.delivers)], settings.Outbox.Routes))
 	return all, builder.CheckReady(func(warning string) { env.Note("%s", warning) })
-}
-
-// busyError returns the error for a prompt that is being sent or verified. It names the worker if
-// that still holds the lease.
-func busyError(ctx context.Context, env *cli.Env, service *outbox.Service, workspace, session, id string) error {
-	lease, ok, err := service.Holder(ctx, workspace, session)
-	switch {
-	case err != nil:
-		return err
-	case !ok || lease.EntryID != id:
-		return &domain.Error{Code: domain.Claimed, Text: "prompt " + id + " is being sent or verified", Remedy: "try again"}
-	}
-	age := max(0, env.Clock.Now().Sub(lease.Acquired)).Truncate(time.Second)
-	return &domain.Error{
-		Code: domain.Claimed, Text: "prompt " + id + " is being sent or verified by " + lease.Owner + " for " + age.String(),
-		Remedy: "try again when that has ended",
-	}
-}
-
-func notFoundError(workspace, session, id string) error {
-	return &domain.Error{
-		Code: domain.NotFound, Text: "session " + session + " of " + workspace + " has no prompt " + id,
-		Remedy: "tundish outbox list names them",
-	}
 }

@@ -24,8 +24,9 @@ This is unrelated to the inbox's parked items, which are dead letters.`,
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
-				return service.ParkWorkspace(ctx, args[0], reason)
+			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, box openedOutbox) (int, string, error) {
+				n, err := box.ParkWorkspace(ctx, args[0], reason)
+				return n, "parked " + args[0] + " with " + countPrompts(n), err
 			})
 		},
 	}
@@ -57,10 +58,14 @@ or they may arrive twice.`,
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if inDoubt {
-				return withOutbox(cmd.Context(), env, func(service *outbox.Service) error { return unparkInDoubt(cmd.Context(), env, service) })
+				return withOutbox(cmd.Context(), env, func(box openedOutbox) error { return unparkInDoubt(cmd.Context(), env, box) })
 			}
-			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
-				return service.UnparkWorkspace(ctx, args[0])
+			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, box openedOutbox) (int, string, error) {
+				n, err := box.UnparkWorkspace(ctx, args[0])
+				if n == 0 { // a restore parks a workspace without changing its prompts, so some may still have been released
+					return 0, args[0] + " is not parked now", err
+				}
+				return n, "unparked " + args[0] + " with " + countPrompts(n), err
 			})
 		},
 	}
@@ -70,12 +75,12 @@ or they may arrive twice.`,
 }
 
 // unparkInDoubt releases the prompts that only a failover keeps parked, and prints their number.
-func unparkInDoubt(ctx context.Context, env *cli.Env, service *outbox.Service) error {
-	parked, err := service.ListSome(ctx, outbox.StatusParked, 0, 0)
+func unparkInDoubt(ctx context.Context, env *cli.Env, box openedOutbox) error {
+	parked, err := box.ListSome(ctx, outbox.StatusParked, 0, 0)
 	if err != nil {
 		return err
 	}
-	status, err := service.Status(ctx)
+	status, err := box.Status(ctx)
 	if err != nil {
 		return err
 	}
@@ -86,13 +91,13 @@ func unparkInDoubt(ctx context.Context, env *cli.Env, service *outbox.Service) e
 
 	total := 0
 	for _, workspace := range failover.Workspaces(parked, holdReasons) {
-		n, err := service.UnparkWorkspace(ctx, workspace)
+		n, err := box.UnparkWorkspace(ctx, workspace)
 		if err != nil {
 			return err
 		}
 		total += n
 	}
-	env.PrintResult(countedJSON{Count: total}, "%d\n", total)
+	printAnswer(env, "unparked "+countPrompts(total), countedJSON{Count: total}, "%d\n", total)
 	return nil
 }
 
@@ -101,18 +106,19 @@ type countedJSON struct {
 	Count     int    `json:"count"`     // prompts; for cleanup, deleted rows
 }
 
-// changeWorkspace checks the name of a workspace, runs change, and prints the count that it
-// returns.
-func changeWorkspace(ctx context.Context, env *cli.Env, workspace string, change func(context.Context, *outbox.Service) (int, error)) error {
+// changeWorkspace checks the name of a workspace, and runs change. It prints the sentence that change
+// returns for a person, and the count for a script.
+func changeWorkspace(ctx context.Context, env *cli.Env, workspace string, change func(context.Context, openedOutbox) (int, string, error)) error {
 	if err := domain.CheckLabel("workspace", workspace); err != nil {
 		return err
 	}
-	return withOutbox(ctx, env, func(service *outbox.Service) error {
-		n, err := change(ctx, service)
+	return withOutbox(ctx, env, func(box openedOutbox) error {
+		noteUnknownWorkspace(ctx, env, box, workspace)
+		n, sentence, err := change(ctx, box)
 		if err != nil {
 			return err
 		}
-		env.PrintResult(countedJSON{workspace, n}, "%d\n", n)
+		printAnswer(env, sentence, countedJSON{workspace, n}, "%d\n", n)
 		return nil
 	})
 }

@@ -20,11 +20,12 @@ func retry(env *cli.Env) *cobra.Command {
 		Short: "Retry a prompt in error",
 		Long: `Retry a prompt in error and reset its attempts. If the outcome of its last send
 is unknown, the route's verifier is asked first. Without a verifier you need
---resend, and the prompt may arrive twice.
+--resend, and the prompt may arrive twice. ID is the whole id, or its last eight
+characters.
 
 With --all, name only a workspace. That retries all its prompts in error that
 were rejected or have failed, and leaves alone those that may have arrived.`,
-		Example: `  tundish outbox retry ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
+		Example: `  tundish outbox retry 456789ab
   tundish outbox retry web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
   tundish outbox retry --all web`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -43,8 +44,8 @@ were rejected or have failed, and leaves alone those that may have arrived.`,
 			if all {
 				return retryAll(cmd.Context(), env, args[0])
 			}
-			return withReceivers(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, _ []outbox.Route) error {
-				return retryOne(cmd.Context(), env, service, args, resend)
+			return withReceivers(cmd.Context(), env, workerOptions{}, func(box openedOutbox, _ []outbox.Route) error {
+				return retryOne(cmd.Context(), env, box, args, resend)
 			})
 		},
 	}
@@ -55,29 +56,24 @@ were rejected or have failed, and leaves alone those that may have arrived.`,
 }
 
 // retryOne retries the prompt that the operands name.
-func retryOne(ctx context.Context, env *cli.Env, service *outbox.Service, args []string, resend bool) error {
-	workspace, session, id, err := locatePrompt(ctx, service, args)
+func retryOne(ctx context.Context, env *cli.Env, box openedOutbox, args []string, resend bool) error {
+	prompt, err := locatePrompt(ctx, box, args)
 	if err != nil {
 		return err
 	}
-	done, err := service.RetryWith(ctx, workspace, session, id, outbox.RetryOptions{Resend: resend, Ask: true})
+	workspace, session, id := prompt.Entry.WorkspaceID, prompt.Entry.SessionID, prompt.Entry.ID
+	done, err := box.RetryWith(ctx, workspace, session, id, outbox.RetryOptions{Resend: resend, Ask: true})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
-		return &domain.Error{
-			Code: domain.Claimed, Text: "nobody knows what became of the last send of " + id + ", and its route has no verifier",
-			Remedy: "look at the session; then dismiss the prompt, or send it again with --resend",
-		}
+		return newRefusal(env, domain.Claimed, "nobody knows what became of the last send of "+id+", and its route has no verifier", prompt)
 	case err != nil:
 		return err
 	case done == outbox.RetryNotFound:
-		return notFoundError(workspace, session, id)
+		return newNotInSessionError(workspace, session, id)
 	case done == outbox.RetryNotError:
-		return &domain.Error{
-			Code: domain.NotFound, Text: "prompt " + id + " is not in error",
-			Remedy: "tundish outbox list shows its state",
-		}
+		return newRefusal(env, domain.NotFound, "prompt "+id+" is not in error", prompt)
 	case done == outbox.RetryBusy:
-		return busyError(ctx, env, service, workspace, session, id)
+		return newBusyError(env, prompt)
 	}
 	env.PrintResult(retriedJSON{id, true}, "retried %s\n", id)
 	return nil
@@ -85,8 +81,8 @@ func retryOne(ctx context.Context, env *cli.Env, service *outbox.Service, args [
 
 // retryAll retries the prompts of a workspace that have certainly not arrived, and says how many it has left.
 func retryAll(ctx context.Context, env *cli.Env, workspace string) error {
-	return withOutbox(ctx, env, func(service *outbox.Service) error {
-		retried, unknown, err := private.Of[private.RetryFailed](service)(ctx, workspace)
+	return withOutbox(ctx, env, func(box openedOutbox) error {
+		retried, unknown, err := private.Of[private.RetryFailed](box.Service)(ctx, workspace)
 		if err != nil {
 			return err
 		}
@@ -94,9 +90,9 @@ func retryAll(ctx context.Context, env *cli.Env, workspace string) error {
 		_ = env.Flush() // so that a note follows the count; the command's last flush reports an error
 		switch {
 		case unknown > 0:
-			env.Note("left alone %s that may have arrived; %s shows which, with unknown=1",
+			env.Note("left alone %s that may have arrived; %s shows which",
 				humanize.Count(int64(unknown), "prompt"), env.CommandLine("outbox", "list", workspace))
-		case retried == 0:
+		case retried == 0 && !noteUnknownWorkspace(ctx, env, box, workspace):
 			env.Note("workspace %q has no prompt in error; %s shows all prompts", workspace, env.CommandLine("outbox", "list"))
 		}
 		return nil

@@ -2,6 +2,7 @@ package outboxcmd
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"os/signal"
@@ -36,11 +37,13 @@ or inbox:QUEUE. mail: sends each prompt as a message to the agent whose name is
 the prompt's session. GLOB limits a route to matching workspaces. PROGRAM runs
 without a shell. Its arguments are split at spaces; only on Windows can double
 quotes join them. The first matching route wins, and --deliver takes precedence
-over the configuration. Prompts without a route wait.
+over the configuration. Its routes have no verifier, ledger or strict order, so
+the worker warns if they override one that has. Prompts without a route wait.
 
---once prints four counts. "sent" and "verified" count sends and verifications,
-including those that have failed. "delivered" counts the prompts that are known
-to have arrived, and "recovered" the interrupted sends of dead workers.
+When piped, --once prints four counts. "sent" and "verified" count sends and
+verifications, including those that have failed. "delivered" counts the prompts
+that are known to have arrived, and "recovered" the interrupted sends of dead
+workers.
 
 On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
 to finish, and then cancels them. Their outcome is unknown, unless the receiver
@@ -65,9 +68,9 @@ signal twice.`,
 			if flags.once && flags.metrics != "" {
 				return cli.Usage("leave one of them out", "--metrics was given with --once")
 			}
-			return withReceivers(cmd.Context(), env, options, func(service *outbox.Service, _ []outbox.Route) error {
-				return withMetrics(cmd.Context(), env, service, flags.metrics, func() error {
-					return runOutbox(cmd.Context(), env, service, flags.once)
+			return withReceivers(cmd.Context(), env, options, func(box openedOutbox, _ []outbox.Route) error {
+				return withMetrics(cmd.Context(), env, box.Service, flags.metrics, func() error {
+					return runOutbox(cmd.Context(), env, box.Service, flags.once)
 				})
 			})
 		},
@@ -76,7 +79,7 @@ signal twice.`,
 	cmd.Flags().StringVar(&flags.workers, "workers", "", "at most `N` sends and verifications at once, from 1 to 256; those that have run for 2s no longer count")
 	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
 	cmd.Flags().StringVar(&flags.level, "log-level", "info", "log this `LEVEL` and above: debug, info, warn or error")
-	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs web")
+	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs monitoring")
 	cmd.Flags().BoolVar(&flags.once, "once", false, "process one due entry of each lane, print counts and exit")
 	env.AddJSON(cmd)
 	err := cmd.RegisterFlagCompletionFunc("log-level", cobra.FixedCompletions([]cobra.Completion{"debug", "info", "warn", "error"}, cobra.ShellCompDirectiveNoFileComp))
@@ -126,7 +129,7 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	defer stopOnSignals(env, service, cancel)()
 	if once {
 		done, err := service.RunOnce(ctx, nil)
-		env.PrintResult(done, "sent %d verified %d delivered %d recovered %d\n", done.Sent, done.Verified, done.Delivered, done.Recovered)
+		printAnswer(env, describeRound(done), done, "sent %d verified %d delivered %d recovered %d\n", done.Sent, done.Verified, done.Delivered, done.Recovered)
 		noteUnconfirmed(env, done)
 		return err
 	}
@@ -134,6 +137,19 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	err := service.Run(ctx, nil, 0)
 	env.Note("the outbox worker has ended")
 	return err
+}
+
+// describeRound puts the counts of a round into words.
+func describeRound(done outbox.Round) string {
+	if done == (outbox.Round{}) {
+		return "no prompt was due for this worker"
+	}
+	text := fmt.Sprintf("delivered %s, after %s and %s",
+		countPrompts(done.Delivered), humanize.Count(int64(done.Sent), "send"), humanize.Count(int64(done.Verified), "verification"))
+	if done.Recovered > 0 {
+		text += "; took over " + humanize.Count(int64(done.Recovered), "interrupted send")
+	}
+	return text
 }
 
 // noteUnconfirmed says how many prompts of a round were tried without a confirmed delivery, because a

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
@@ -24,7 +25,8 @@ func show(env *cli.Env) *cobra.Command {
 		Short: "Say what has become of a prompt",
 		Long: `Say what has become of the prompt whose ID "outbox accept" has printed: whether
 it was delivered, or else what it waits for. If the receiver was mail:, also
-print its message and the replies to that.
+print its message and the replies to that. The last eight characters of the id
+are enough. On a terminal, a prompt in trouble also gets the next command.
 
 The outbox forgets a dismissed prompt at once, and a delivered one after
 outbox.dedupe_ttl, by default a day. The command then exits 2, as for any
@@ -57,45 +59,35 @@ unknown id.`,
 // promptStory is what outbox show prints (ASK-7).
 type promptStory struct {
 	service.Prompt
-	explanation string
-	mail        []service.PromptMail // the message, and then the replies
+	mail []service.PromptMail // the message, and then the replies
 }
 
 func readPromptStory(ctx context.Context, env *cli.Env, store cli.Store, settings config.Config, id string) (story promptStory, err error) {
 	var found bool
-	if story.Prompt, found, err = service.FindPrompt(ctx, store, id); err != nil {
+	if story.Prompt, found, err = newView(env, store, settings).FindPrompt(ctx, id); err != nil {
 		return story, err
 	}
 	if !found {
-		return story, newUnknownPromptError(id)
+		return story, newUnknownIDError(id)
 	}
-	prompts, routes, err := newService(env, store, settings, workerOptions{}, routesWithoutReceivers)
+	box, _, err := newService(env, store, settings, workerOptions{}, routesWithoutReceivers)
 	if err != nil {
 		return story, err
 	}
-	lane, err := prompts.List(ctx, story.Entry.WorkspaceID, story.Entry.SessionID) // which says what blocks each
+	lane, err := box.List(ctx, story.Entry.WorkspaceID, story.Entry.SessionID) // which says what blocks each
 	if err != nil {
 		return story, err
 	}
-	if at := slices.IndexFunc(lane, func(e outbox.Entry) bool { return e.ID == id }); at >= 0 {
+	isUnchanged := func(e outbox.Entry) bool { return e.ID == story.Entry.ID && e.Version == story.Entry.Version }
+	if at := slices.IndexFunc(lane, isUnchanged); at >= 0 {
 		story.Entry = lane[at]
 	}
-	hasRoute := slices.ContainsFunc(routes, func(r outbox.Route) bool { return r.Matches(story.Entry.WorkspaceID) })
-	story.explanation = story.Explain(hasRoute, env.Clock.Now())
 
 	in, err := env.Inbox(store, settings)
 	if err == nil {
 		story.mail, err = service.MailOfPrompt(ctx, in, story.Entry)
 	}
 	return story, err
-}
-
-func newUnknownPromptError(id string) error {
-	remedy := "it may have been dismissed, or delivered and then forgotten; tundish outbox list shows the undelivered prompts"
-	if !strings.HasPrefix(id, "ob_") {
-		remedy = "an id begins with ob_: outbox accept prints it, and tundish outbox list shows those of undelivered prompts"
-	}
-	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("the outbox knows no prompt with the id %q", domain.Shorten(id)), Remedy: remedy}
 }
 
 // json returns the object of outbox list, with further fields.
@@ -105,7 +97,8 @@ func (s promptStory) json() []byte {
 		Explanation string               `json:"explanation"`
 		Message     *service.PromptMail  `json:"message,omitempty"`
 		Replies     []service.PromptMail `json:"replies,omitempty"`
-	}{Explanation: s.explanation}
+		Trouble     prompts.State        `json:"trouble,omitempty"`
+	}{Explanation: s.Explain(), Trouble: s.Diagnose().Trouble()}
 	if !s.DeliveredAt.IsZero() {
 		further.DeliveredAt = s.DeliveredAt.UTC().Format("2006-01-02T15:04:05.000Z") // as the entry's times
 	}
@@ -117,7 +110,8 @@ func (s promptStory) json() []byte {
 }
 
 func (s promptStory) print(env *cli.Env) {
-	e := s.Entry
+	e, diagnosis := s.Entry, s.Diagnose()
+	showsSteps := env.Tabular() && diagnosis.Trouble() != ""
 	var fields cli.Fields
 	addTime := func(label string, at time.Time) {
 		if !at.IsZero() {
@@ -127,7 +121,14 @@ func (s promptStory) print(env *cli.Env) {
 	fields.AddVerbatim("Prompt", e.ID)
 	fields.AddVerbatim("Workspace", e.WorkspaceID)
 	fields.AddVerbatim("Session", e.SessionID)
-	fields.Add("Status", e.Status+". "+s.explanation)
+	switch {
+	case !showsSteps:
+		fields.Add("Status", e.Status+". "+s.Explain())
+	case strings.HasPrefix(string(diagnosis.State), e.Status):
+		fields.Add("Status", string(diagnosis.State))
+	default:
+		fields.Add("Status", fmt.Sprintf("%s (%s)", e.Status, diagnosis.State))
+	}
 	addTime("Accepted", e.AcceptedAt)
 	addTime("Delivered", s.DeliveredAt)
 	fields.Add("Receiver", e.Deliverer)
@@ -141,8 +142,12 @@ func (s promptStory) print(env *cli.Env) {
 		if e.Unknown {
 			fields.Add("Last send", "may have arrived")
 		}
-		fields.Add("Reason", e.Reason)
-		fields.Add("Last error", e.LastError)
+		if showsSteps {
+			fields.Add("Cause", diagnosis.Cause)
+		} else {
+			fields.Add("Reason", e.Reason)
+			fields.Add("Last error", e.LastError)
+		}
 	}
 	fields.Add("Text", e.Text)
 	for i, mail := range s.mail {
@@ -156,6 +161,9 @@ func (s promptStory) print(env *cli.Env) {
 		fields.Add("Reply", "none is stored")
 	}
 	env.PrintFields("", fields)
+	if showsSteps {
+		env.Print("\n%s", stepsText(env, "", diagnosis.Steps))
+	}
 }
 
 // readingClause says what is known of a message's reader. A position does not tell a pull from a seek.

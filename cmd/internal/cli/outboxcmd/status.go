@@ -12,25 +12,32 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 func status(env *cli.Env) *cobra.Command {
+	var all bool
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "status",
-		Short: "Print a summary of the outbox",
-		Long: `Print a summary of the outbox: prompts by status, the oldest prompt, sweep
-totals, when a worker last polled, parked workspaces, and sessions with an
-active worker.`,
+		Short: "Say what is wrong with the outbox, and what to do",
+		Long: `On a terminal, count the undelivered prompts, and list the troubles of each
+workspace with their cause and the next command. Those under WAITING need nobody
+yet. The list ends after two screens, unless you give --all.
+
+When piped, or with --json, print a summary: prompts by status, the oldest
+prompt, sweep totals, when a worker last polled, parked workspaces, and sessions
+with an active worker. "outbox show ID" explains one prompt.`,
 		Example:           "  tundish outbox status\n  tundish outbox status --json",
 		Args:              cli.Operands(),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
+			return withOutbox(cmd.Context(), env, func(box openedOutbox) error {
 				if err := env.NoteAbsent(cmd.Context()); err != nil {
 					return err
 				}
-				status, err := service.Status(cmd.Context())
+				if env.Tabular() || all && !env.JSON {
+					return printStatusScreen(cmd.Context(), env, box, all)
+				}
+				status, err := box.Status(cmd.Context())
 				switch {
 				case err != nil:
 					return err
@@ -38,25 +45,14 @@ active worker.`,
 					line := domain.JSON(newStatusJSON(status))
 					return env.PrintRaw([]byte(domain.Escape(line)))
 				}
-				formatTime, formatDuration := timeText, func(d time.Duration) string { return d.Truncate(time.Second).String() }
-				if env.Tabular() {
-					formatTime, formatDuration = terminalFormats(env.Clock.Now())
-				}
-				lines := statusLines(status, formatTime, formatDuration)
-				if env.Tabular() {
-					for i, line := range lines {
-						lines[i] = []string{line[0], strings.Join(line[1:], "  ")}
-					}
-					env.PrintTable(cli.Table{Rows: lines}) // a long line wraps
-					return nil
-				}
-				for _, line := range lines {
+				for _, line := range statusLines(status) {
 					env.Print("%s\n", strings.Join(line, "\t"))
 				}
 				return nil
 			})
 		},
 	})
+	cmd.Flags().BoolVar(&all, "all", false, "list all troubles in words, even when piped")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print it as JSON")
 	return cmd
 }
@@ -133,16 +129,17 @@ func timeTextOrEmpty(t time.Time) string {
 
 // statusLines returns the fields of each line of the status: the counts and times, then one line
 // for each parked workspace and each lease.
-func statusLines(status outbox.Status, formatTime func(time.Time) string, formatDuration func(time.Duration) string) [][]string {
+func statusLines(status outbox.Status) [][]string {
+	formatDuration := func(d time.Duration) string { return d.Truncate(time.Second).String() }
 	oldest := []string{"oldest", "-"}
 	if status.OldestID != "" {
-		oldest = []string{"oldest", domain.Escape(status.OldestID), "accepted=" + formatTime(status.OldestAt)}
+		oldest = []string{"oldest", domain.Escape(status.OldestID), "accepted=" + timeText(status.OldestAt)}
 	}
 	lines := [][]string{
 		countsLine("entries", status.Entries, entryStates()),
 		oldest,
 		countsLine("sweeps", status.Sweeps, sweepOutcomes()),
-		{"loop", formatTime(status.LastLoopAt)},
+		{"loop", timeText(status.LastLoopAt)},
 	}
 	for _, h := range status.Holds {
 		lines = append(lines, []string{"hold", domain.Escape(h.WorkspaceID), "for=" + formatDuration(h.For), "reason=" + cli.Quoted(h.Reason)})
@@ -158,18 +155,6 @@ func statusLines(status outbox.Status, formatTime func(time.Time) string, format
 		})
 	}
 	return lines
-}
-
-// terminalFormats returns the functions that format a time and a duration for a person at a
-// terminal (SEE-2).
-func terminalFormats(now time.Time) (formatTime func(time.Time) string, formatDuration func(time.Duration) string) {
-	formatTime = func(t time.Time) string {
-		if t.IsZero() {
-			return "-"
-		}
-		return humanize.Distance(t.Unix(), now.Unix())
-	}
-	return formatTime, func(d time.Duration) string { return humanize.Span(int64(d / time.Second)) }
 }
 
 // countsLine returns the fields of a line of counts: the title, the counts of names in their order,

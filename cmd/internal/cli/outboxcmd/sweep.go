@@ -1,6 +1,7 @@
 package outboxcmd
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -28,12 +29,14 @@ ledger or verifier to ask.`,
 			if err := domain.CheckLabel("workspace", args[0]); err != nil {
 				return err
 			}
-			return withReceivers(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, all []outbox.Route) error {
-				done, err := service.SweepWorkspace(cmd.Context(), args[0])
+			return withReceivers(cmd.Context(), env, workerOptions{}, func(box openedOutbox, all []outbox.Route) error {
+				noteUnknownWorkspace(cmd.Context(), env, box, args[0])
+				done, err := box.SweepWorkspace(cmd.Context(), args[0])
 				if err != nil {
 					return err
 				}
-				env.PrintResult(sweptJSON{args[0], done.Rearmed, done.Completed, done.Indeterminate}, "rearmed %d completed %d\n", done.Rearmed, done.Completed)
+				sentence := fmt.Sprintf("%s had arrived after all, and %d will be checked or sent again", countPrompts(done.Completed), done.Rearmed)
+				printAnswer(env, sentence, sweptJSON{args[0], done.Rearmed, done.Completed, done.Indeterminate}, "rearmed %d completed %d\n", done.Rearmed, done.Completed)
 				if n := done.Indeterminate; n > 0 {
 					env.Note("the ledger could not be asked about %s, so nothing changed there", humanize.Count(int64(n), "prompt"))
 				}

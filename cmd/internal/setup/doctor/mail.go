@@ -21,6 +21,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // checkMail checks all subscriptions and their subscribers.
@@ -44,11 +45,11 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	if d.contacts, err = watched.Contacts(ctx); err != nil {
 		return err
 	}
-	overdue, err := service.OverdueFindings(ctx, store, all, now)
+	survey, err := service.OutboxView{Store: store, Settings: routes.WithoutReceivers(given.Outbox), Now: d.deps.Now}.Survey(ctx, "")
 	if err != nil {
 		return err
 	}
-	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, overdue)...)
+	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, service.UndeliveredFindings(all, survey, now))...)
 	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
 		if need.About == service.AboutWaking && need.Weight == service.Wrong {

@@ -1,0 +1,81 @@
+package outboxcmd
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// printAnswer prints a sentence on a terminal. Otherwise it is [cli.Env.PrintResult] (OUT-22.7).
+func printAnswer(env *cli.Env, sentence string, value any, format string, args ...any) {
+	if env.Tabular() {
+		env.PrintParagraph("", sentence)
+	} else {
+		env.PrintResult(value, format, args...)
+	}
+}
+
+func countPrompts(n int) string { return humanize.Count(int64(n), "prompt") }
+
+// noteUnknownWorkspace tells a person if a workspace has no prompts and is not parked, and reports whether it
+// has. It leaves errors to the command itself.
+func noteUnknownWorkspace(ctx context.Context, env *cli.Env, box openedOutbox, workspace string) bool {
+	if workspace == "" || !env.Tabular() {
+		return false
+	}
+	own, err := box.view.Walk(ctx, storage.EntryQuery{Workspace: workspace, Limit: 1, HeadsOnly: true}, nil)
+	if err != nil || slices.Contains(own.Workspaces(), workspace) {
+		return false
+	}
+	all, err := box.view.Survey(ctx, "")
+	if err != nil {
+		return false
+	}
+	guess := domain.Similar(workspace, all.Workspaces())
+	if guess != "" {
+		guess = "; did you mean " + guess + "?"
+	}
+	env.Note("workspace %q has no prompts%s", workspace, guess)
+	return true
+}
+
+// newRefusal returns an error whose remedy is the advice for a prompt.
+func newRefusal(env *cli.Env, code domain.Code, text string, prompt service.Prompt) error {
+	steps := prompt.Diagnose().Steps
+	if len(steps) == 0 {
+		steps = []prompts.Step{{Text: prompt.Explain()}}
+	}
+	clauses := make([]string, len(steps))
+	for i, step := range steps {
+		clauses[i] = strings.ToLower(step.Text[:1]) + strings.TrimSuffix(step.Text[1:], ".")
+		if step.Command != nil {
+			clauses[i] += " " + env.CommandLine(step.Command...)
+		}
+	}
+	return &domain.Error{Code: code, Text: text, Remedy: strings.Join(clauses, "; ")}
+}
+
+// newBusyError returns the error for a prompt that a worker has taken.
+func newBusyError(env *cli.Env, prompt service.Prompt) error {
+	id := prompt.Entry.ID
+	if prompt.Diagnose().State == prompts.WorkerLost {
+		return newRefusal(env, domain.Claimed, "prompt "+id+" has lost its worker", prompt)
+	}
+	lease := prompt.Survey.Leases[prompt.Entry.Lane()]
+	if lease.EntryID != id {
+		return &domain.Error{Code: domain.Claimed, Text: "prompt " + id + " is being sent or verified", Remedy: "try again"}
+	}
+	age := max(0, prompt.Survey.Now.Sub(lease.Acquired)).Truncate(time.Second)
+	return &domain.Error{
+		Code: domain.Claimed, Text: "prompt " + id + " is being sent or verified by " + lease.Owner + " for " + age.String(),
+		Remedy: "try again when that has ended",
+	}
+}

@@ -1,0 +1,53 @@
+package prompts
+
+import (
+	"github.com/tundish-go/tundish/domain/outbox"
+)
+
+// Explain puts the diagnosis of a prompt into the sentences that scripts get from outbox show (ASK-7.1).
+func (s *Survey) Explain(e outbox.Entry) string {
+	state, _ := s.judge(e)
+	switch state {
+	case Delivered:
+		return "Its receiver has accepted it."
+	case Failed:
+		return "It is not sent again until you run outbox retry. outbox dismiss deletes it."
+	case MayHaveArrived:
+		return "If its session has it, outbox dismiss deletes it. outbox retry --resend sends it again, so it may arrive twice."
+	case Unreadable:
+		return "Its record is damaged. outbox dismiss deletes it."
+	case WorkerLost:
+		return "Its worker has died or stalled. It waits for the next one, which outbox run starts."
+	case Parked, ParkedInDoubt:
+		text := "Its workspace is parked, so it waits for outbox unpark."
+		if s.HasParkedInDoubt(e.WorkspaceID) {
+			text += " First dismiss the prompts that arrived before the restore or failover, or they may arrive twice."
+		}
+		return text
+	}
+	return s.explainWait(e)
+}
+
+// explainWait says what a prompt waits for that a worker can deliver without the user.
+func (s *Survey) explainWait(e outbox.Entry) string {
+	_, isLeased := s.Leases[e.Lane()]
+	text := "It waits for a worker, which outbox run starts."
+	switch {
+	case e.Sending():
+		return "A worker has begun to send it, and has stored no outcome yet."
+	case s.blockerOf(e) != "":
+		return "It waits for the prompt " + s.blockerOf(e) + "."
+	case isLeased && e.Status == outbox.StatusPending:
+		return "It waits until the session's running send has ended."
+	case e.Status == outbox.StatusVerifying:
+		text = "A worker must find out whether its last send arrived."
+	case e.NextAttemptAt.After(s.Now):
+		text = "It waits for its next attempt."
+	case s.WorkerRuns():
+		text = "A worker has run lately, and has not taken it."
+	}
+	if !s.RouteOf(e.WorkspaceID).Exists && e.AttemptNo == 0 {
+		text += " The configuration has no route for the workspace " + e.WorkspaceID + ", so only a worker with a matching --deliver sends it."
+	}
+	return text
+}

@@ -1,0 +1,129 @@
+package prompts
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+)
+
+// Step is a piece of advice.
+type Step struct {
+	Text    string   // whole sentences; it ends with a colon if a command follows
+	Command []string // the arguments of a tundish command, or nil
+}
+
+func step(text string, words ...string) Step {
+	return Step{text, append([]string{"outbox"}, words...)}
+}
+
+// withNames appends names to a command, so that none is read as a flag.
+func (s Step) withNames(names ...string) Step {
+	for _, name := range names {
+		if strings.HasPrefix(name, "-") {
+			s.Command = append(s.Command, "--")
+			break
+		}
+	}
+	s.Command = append(s.Command, names...)
+	return s
+}
+
+// stepsFor returns what helps a prompt in a state. A step that can cause a second copy says so (OUT-22.3).
+func (s *Survey) stepsFor(e outbox.Entry, state State) []Step {
+	switch state {
+	case Unreadable:
+		return []Step{step("Its record is damaged, so it cannot be sent. To delete it:", "dismiss", e.ID)}
+	case Failed:
+		return []Step{step("The worker has given up. Fix the cause, and then run:", "retry", "--all").withNames(e.WorkspaceID)}
+	case MayHaveArrived:
+		return decisionSteps(e)
+	case Parked, ParkedInDoubt:
+		return unparkSteps(e.WorkspaceID, state == ParkedInDoubt || s.HasParkedInDoubt(e.WorkspaceID))
+	case WorkerLost:
+		return []Step{s.takeoverStep(e)}
+	case NoWorker:
+		return []Step{s.workerStep(e, "No worker is running. Start one")}
+	case NoRoute:
+		return []Step{step("No configured route matches this workspace. If its name is right, add one under outbox.routes, and restart the worker:", "run")}
+	case Overdue:
+		return []Step{s.workerStep(e, "The worker has stopped, is too busy, or has no route for this workspace. Check its log, or start another")}
+	case Retrying:
+		return s.retrySteps(e, fmt.Sprintf("Sending has failed %s. Check the receiver.", times(e.Attempts+e.TransientFails)))
+	case Unconfirmed:
+		return s.retrySteps(e, fmt.Sprintf("The worker has tried %s to confirm the last send. Check the receiver and its verifier.", times(e.VerifyAttempts)))
+	}
+	return nil
+}
+
+func times(n int) string {
+	if n == 1 {
+		return "once"
+	}
+	return fmt.Sprintf("%d times", n)
+}
+
+// decisionSteps is for a prompt of which only a person can tell whether it has arrived.
+func decisionSteps(e outbox.Entry) []Step {
+	id := ShortID(e.ID)
+	steps := []Step{
+		step("Look for the prompt in the session "+e.SessionID+". If it is there:", "dismiss", id),
+		step("If it is not, resend it. Should you have missed it, it arrives twice:", "retry", id, "--resend"),
+	}
+	if e.Reason != outbox.ReasonNoVerifier {
+		steps = append(steps, step("Or let the worker check again:", "retry", id))
+	}
+	return steps
+}
+
+// unparkSteps warns if any prompt of the workspace is in doubt, because unpark releases them all.
+func unparkSteps(workspace string, isInDoubt bool) []Step {
+	if !isInDoubt {
+		return []Step{step("To resume delivery:", "unpark", workspace)}
+	}
+	return []Step{
+		step("Some prompts of this workspace may have been sent before a restore or a failover. Dismiss those that have arrived:", "list").withNames(workspace),
+		step("Then resume. Unless the route can check them, any that you miss arrive twice:", "unpark", workspace),
+	}
+}
+
+func (s *Survey) takeoverStep(e outbox.Entry) Step {
+	if lease, isLeased := s.Leases[e.Lane()]; isLeased && s.hasSuccessor(lease) {
+		return s.workerStep(e, fmt.Sprintf("A running worker should take over within %s. If none does, start one", s.Config.TakeoverDelay(lease).Round(time.Second)))
+	}
+	return s.workerStep(e, "The next worker checks whether the prompt has arrived, or asks you. Start one")
+}
+
+func (s *Survey) retrySteps(e outbox.Entry, text string) []Step {
+	if s.WorkerRuns() {
+		return []Step{{Text: text + " The worker tries again by itself."}}
+	}
+	return []Step{s.workerStep(e, text+" Then start a worker")}
+}
+
+// workerStep ends a sentence with the command that starts a worker for a prompt. Without a configured
+// route, only the user knows the receiver.
+func (s *Survey) workerStep(e outbox.Entry, text string) Step {
+	if s.RouteOf(e.WorkspaceID).Exists {
+		return step(text+":", "run")
+	}
+	return step(text+", in your own service or with the workspace's RECEIVER:", "run", "--deliver", "RECEIVER")
+}
+
+// fullSessionSteps is for a session that refuses new prompts.
+func fullSessionSteps(lane outbox.Lane) []Step {
+	const text = "It has room again once a prompt is delivered or dismissed, or you raise outbox.cap. To see its prompts:"
+	return []Step{step(text, "list").withNames(lane.Workspace, lane.Session)}
+}
+
+// lookupSteps leads to the prompts of a group on which the user must decide one by one.
+func lookupSteps(g Group) []Step {
+	switch {
+	case g.State != MayHaveArrived:
+		return nil
+	case g.Count > 1:
+		return []Step{step("Decide on one prompt at a time. To read the first:", "show", ShortID(g.Example.ID))}
+	}
+	return []Step{step("To read the prompt:", "show", ShortID(g.Example.ID))}
+}

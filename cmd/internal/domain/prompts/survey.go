@@ -1,0 +1,178 @@
+package prompts
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+)
+
+// Facts describes an outbox at one moment, apart from its prompts.
+type Facts struct {
+	Now      time.Time
+	WorkerAt time.Time // when a worker was last seen; zero if never
+	Leases   map[outbox.Lane]outbox.Lease
+	Holds    map[string]outbox.Hold // by workspace
+
+	// These come from the reader's configuration. A worker may have other settings.
+	Config    outbox.Config // complete
+	HasRoutes bool
+	RouteOf   func(workspace string) Route
+}
+
+// Route is what the configuration says about a workspace.
+type Route struct{ Exists, IsStrict bool }
+
+// Survey sums up the prompts of an outbox. Its size depends on the number of sessions, and not on that
+// of prompts. After the last call of Add, it is safe for concurrent use.
+type Survey struct {
+	Facts
+	Total int64 // the prompts that were added
+
+	served     map[string]bool // the workspaces in which a worker is busy
+	inDoubt    map[string]bool // has each workspace with prompts; true if one is parked in doubt
+	sessions   map[outbox.Lane]session
+	groups     map[groupKey]*Group
+	exceedsCap bool // a session has more prompts than Config.Cap
+}
+
+type session struct {
+	prompts        int
+	firstID        string
+	isFirstOverdue bool
+	wasTried       bool // a worker has sent its first prompt
+}
+
+type groupKey struct {
+	workspace string
+	state     State
+}
+
+// Group is the prompts of a workspace that have the same trouble.
+type Group struct {
+	Diagnosis              // of Example
+	Example   outbox.Entry // the oldest of the most urgent; only its lane is set if the group is not about one prompt
+	Count     int64        // prompts; for SessionFull, sessions
+	DueSince  time.Time    // of Example
+}
+
+// NewSurvey returns a survey that has seen no prompts.
+func NewSurvey(facts Facts) *Survey {
+	empty := Survey{inDoubt: map[string]bool{}, sessions: map[outbox.Lane]session{}, groups: map[groupKey]*Group{}}
+	return empty.With(facts)
+}
+
+// With returns a survey of the same prompts with newer facts, to diagnose a prompt that was read with those.
+func (s *Survey) With(facts Facts) *Survey {
+	next := *s
+	next.Facts, next.served = facts, map[string]bool{}
+	for lane, lease := range facts.Leases {
+		if !lease.Expired(facts.Now) {
+			next.served[lane.Workspace] = true
+		}
+		if renewed := lease.Until.Add(-lease.Length); renewed.After(next.WorkerAt) && !renewed.After(facts.Now) {
+			next.WorkerAt = renewed
+		}
+	}
+	return &next
+}
+
+// WorkerRuns reports whether a worker is busy, or has missed at most one heartbeat.
+func (s *Survey) WorkerRuns() bool {
+	const leastSilence = time.Minute // leaves time for a restart
+	silence := max(leastSilence, 2*(s.Config.ParkedSweepInterval+s.Config.Tick))
+	return len(s.served) > 0 || s.Now.Sub(s.WorkerAt) < silence
+}
+
+// Add counts a prompt. Prompts must be added in the order of their acceptance.
+func (s *Survey) Add(e outbox.Entry) {
+	lane, isKnown := s.sessions[e.Lane()]
+	if !isKnown {
+		lane = session{firstID: e.ID, isFirstOverdue: s.isOverdue(e), wasTried: e.AttemptNo > 0}
+	}
+	lane.prompts++
+	s.sessions[e.Lane()] = lane
+	s.Total++
+	s.exceedsCap = s.exceedsCap || lane.prompts > s.Config.Cap
+	s.inDoubt[e.WorkspaceID] = s.inDoubt[e.WorkspaceID] || s.isParkedInDoubt(e)
+
+	if state, urgency := s.judge(e); urgency != Fine {
+		s.addToGroup(e, state, urgency)
+	}
+	if lane.prompts == s.Config.Cap {
+		s.addToGroup(outbox.Entry{WorkspaceID: e.WorkspaceID, SessionID: e.SessionID}, SessionFull, Notable)
+	}
+}
+
+func (s *Survey) addToGroup(e outbox.Entry, state State, urgency Urgency) {
+	key := groupKey{e.WorkspaceID, state}
+	group := s.groups[key]
+	if group == nil {
+		group = &Group{}
+		s.groups[key] = group
+	}
+	group.Count++
+	if urgency > group.Urgency {
+		e.Text, e.Model = "", nil
+		group.State, group.Urgency, group.Example, group.DueSince = state, urgency, e, dueSince(e)
+	}
+}
+
+// HasParkedInDoubt reports whether unparking a workspace may send a prompt that has already arrived.
+func (s *Survey) HasParkedInDoubt(workspace string) bool { return s.inDoubt[workspace] }
+
+// Workspaces returns the sorted names of the workspaces that have prompts or are parked.
+func (s *Survey) Workspaces() []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(s.inDoubt)), maps.Keys(s.Holds))
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Groups returns the troubles of a whole outbox, the most urgent and then the oldest first.
+func (s *Survey) Groups() []Group {
+	// A Go service can raise the cap in its code. A session beyond the default shows that it has.
+	isCapUnknown := s.exceedsCap && s.Config.Cap == outbox.DefaultConfig().Cap
+	groups := make([]Group, 0, len(s.groups))
+	for _, stored := range s.groups {
+		group := *stored
+		switch {
+		case group.State != SessionFull:
+			group.Diagnosis = s.Diagnose(group.Example)
+			group.Steps = append(lookupSteps(group), group.Steps...)
+		case isCapUnknown:
+			continue
+		default:
+			group.Cause = fmt.Sprintf("%s has reached the limit of %d, and refuses new prompts", group.Example.SessionID, s.Config.Cap)
+			group.Steps = fullSessionSteps(group.Example.Lane())
+		}
+		groups = append(groups, group)
+	}
+	for workspace, hold := range s.Holds {
+		if s.groups[groupKey{workspace, Parked}] == nil && s.groups[groupKey{workspace, ParkedInDoubt}] == nil {
+			idle := Diagnosis{Parked, Passing, hold.Reason, unparkSteps(workspace, s.HasParkedInDoubt(workspace))}
+			groups = append(groups, Group{Diagnosis: idle, Example: outbox.Entry{WorkspaceID: workspace}})
+		}
+	}
+	slices.SortFunc(groups, func(a, b Group) int {
+		return cmp.Or(cmp.Compare(b.Urgency, a.Urgency), cmp.Compare(a.Example.Seq, b.Example.Seq), cmp.Compare(a.Example.WorkspaceID, b.Example.WorkspaceID))
+	})
+	return groups
+}
+
+// Pick returns up to limit of the groups, in their order. The troubles take turns, so that one that
+// affects many workspaces hides no other.
+func Pick(groups []Group, limit int) (picked []Group) {
+	turns, order, seen := make([]int, len(groups)), make([]int, len(groups)), map[State]int{}
+	for i, group := range groups {
+		turns[i], order[i] = seen[group.State], i
+		seen[group.State]++
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(turns[a], turns[b]) })
+	for _, i := range slices.Sorted(slices.Values(order[:min(limit, len(order))])) {
+		picked = append(picked, groups[i])
+	}
+	return picked
+}

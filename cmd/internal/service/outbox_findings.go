@@ -1,0 +1,111 @@
+package service
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// UndeliveredFindings reports the scheduled messages that have long been due, and the outbox's troubles
+// that need the user. All workspaces with the same trouble share a finding (SEE-1.11).
+func UndeliveredFindings(all app.Overview, survey *prompts.Survey, now time.Time) []Finding {
+	findings := overdueMailFindings(all.Queues, now.Unix())
+	groups := survey.Groups()
+	for len(groups) > 0 && groups[0].NeedsUser() {
+		first := groups[0]
+		var count, workspaces int64
+		groups = slices.DeleteFunc(groups, func(g prompts.Group) bool {
+			isAlike := g.State == first.State && g.Urgency == first.Urgency
+			if isAlike {
+				count, workspaces = count+g.Count, workspaces+1
+			}
+			return isAlike
+		})
+		findings = append(findings, troubleFinding(survey, first, count, workspaces))
+	}
+	return findings
+}
+
+// troubleFinding words a trouble that affects count prompts or sessions, in first's workspace and others.
+func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspaces int64) Finding {
+	e := first.Example
+	f := Finding{About: AboutOutbox, Command: []string{"outbox", "status"}, Trouble: first.State, Prompts: count}
+	if first.Urgency != prompts.Stuck {
+		f.Weight = Attention
+	}
+	place := e.WorkspaceID
+	if workspaces > 1 {
+		place += " and " + humanize.Count(workspaces-1, "other workspace")
+	}
+	subject := humanize.Count(count, "prompt") + " of the outbox for " + place
+
+	switch first.State {
+	case prompts.Failed:
+		f.Text = subject + " could not be delivered"
+	case prompts.MayHaveArrived, prompts.Unconfirmed:
+		f.Text = subject + " may or may not have arrived"
+	case prompts.Unreadable:
+		f.Text = subject + " cannot be read"
+	case prompts.Retrying:
+		f.Text = fmt.Sprintf("a receiver was unavailable %d times, which delays %s", e.TransientFails, subject)
+	case prompts.WorkerLost:
+		f.About, f.Text = AboutOverdue, "a worker died or stalled while it had "+subject
+	case prompts.SessionFull:
+		f.Text = "the outbox refuses new prompts for " + humanize.Count(count, "full session") + " of " + place
+	case prompts.Parked:
+		f.Text = "the outbox holds back " + humanize.Count(count, "parked prompt") + " for " + place
+	case prompts.ParkedInDoubt:
+		f.Text = "prompts of " + humanize.Count(workspaces, "workspace") + " may have been sent before a failover or a restore"
+		if isFailover := first.Urgency == prompts.Stuck; isFailover {
+			f.About, f.Command = AboutFailover, []string{"outbox", "unpark", "--in-doubt"}
+			f.Text += "; find them in the outbox's list, dismiss those that have arrived, which could otherwise arrive twice, and then release the rest"
+		}
+	default:
+		f.About, f.Text = AboutOverdue, overdueText(survey, first, count)
+		if first.State == prompts.NoWorker {
+			f.Command, f.OtherCommand = first.Steps[0].Command, f.Command
+		}
+	}
+	return f
+}
+
+func overdueText(survey *prompts.Survey, first prompts.Group, count int64) string {
+	e, waited := first.Example, int64(survey.Now.Sub(first.DueSince).Seconds())
+	text := fmt.Sprintf("a prompt of the outbox for %s in %s has been due for %s", e.SessionID, e.WorkspaceID, humanize.Span(waited))
+	if count > 1 {
+		text += ", and others wait too"
+	}
+	if survey.WorkerRuns() {
+		return text + "; the worker may have no route for " + e.WorkspaceID
+	}
+	return text + "; no worker runs"
+}
+
+// OutboxSummary says in two sentences how many prompts wait, and what is known of the workers.
+func OutboxSummary(survey *prompts.Survey) string {
+	text := humanize.Count(survey.Total, "prompt") + " undelivered."
+	if survey.Total == 0 {
+		text = "No prompts are waiting."
+	}
+	switch ago := survey.Now.Unix() - survey.WorkerAt.Unix(); {
+	case survey.WorkerAt.IsZero():
+		return text + " No worker is running."
+	case ago <= 0:
+		return text + " A worker was seen just now."
+	default:
+		return text + " A worker was last seen " + humanize.Span(ago) + " ago."
+	}
+}
+
+// GroupTitle names a group of troubled prompts, as in "billing: failed (3 prompts)".
+func GroupTitle(g prompts.Group) string {
+	unit := "prompt"
+	if g.State == prompts.SessionFull {
+		unit = "session"
+	}
+	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State, humanize.Count(g.Count, unit))
+}
