@@ -69,7 +69,7 @@ func TestReadmeCommandsWork(t *testing.T) {
 	t.Run("worker", func(t *testing.T) { tryWorker(t, database) })
 }
 
-// tryDemo demands that the demo's tour, its story and its log each fit on a screen, and that the
+// tryDemo demands that the demo's tour, its prompt, its story and its log each fit on a screen, and that the
 // guide shows exactly that log, apart from the times.
 func tryDemo(t *testing.T, binary string) {
 	linked := filepath.Join(t.TempDir(), "var") // as on a Mac
@@ -86,10 +86,15 @@ func tryDemo(t *testing.T, binary string) {
 	screen := regexp.MustCompile(erasedLine+`|\r|\x1b\[\dm`).ReplaceAllString(string(out), "")
 	screen = regexp.MustCompile(`"/\S*/app"`).ReplaceAllString(screen, `"/home/ann/app"`)
 	tour, rest, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
+	prompt, rest, _ := strings.Cut(rest, "\n\n")
+	fitsOnAScreen(t, prompt)
+	if !regexp.MustCompile(`(?s)sent 1 verified 0 delivered 0.*sent 0 verified 1 delivered 1.*received\n +1$`).MatchString(prompt) {
+		t.Errorf("the demo's prompt was not verified, or did not arrive once:\n%s", prompt)
+	}
 	story, morning, _ := strings.Cut(rest, "\n\n")
 	fitsOnAScreen(t, tour)
-	if strings.Count(tour, "I fixed two links.") != 2 || !strings.Contains(tour, "night: 2 done") || !strings.HasSuffix(tour, " Now restart the server.") {
-		t.Errorf("the demo lacks a job's note, the counts or the prompt:\n%s", tour)
+	if strings.Count(tour, "I fixed two links.") != 2 || !strings.Contains(tour, "night: 2 done") {
+		t.Errorf("the demo lacks a job's note or the counts:\n%s", tour)
 	}
 	fitsOnAScreen(t, story)
 	fitsOnAScreen(t, morning)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# run.sh BINARY [COMMAND...]: a runner does a list of jobs, and a prompt goes through the outbox. Then a build
+# run.sh BINARY [COMMAND...]: a runner does a list of jobs, and the outbox survives a broken send. Then a build
 # fails, two agents get it green, and tundish log tells the story. The commands and their output are
 # real. A test server plays GitHub, and functions play the agents, in a temporary folder.
 # COMMAND compiles tundish-net. It runs after the first scene, which does not need that program.
@@ -96,12 +96,18 @@ show_backlog() (
 
 show_outbox() (
 	enter_tour
-	tundish subscribe deploys --as deployer --queue deploys >>setup # the outbox delivers only to a known name
-	scene program 'The outbox keeps a prompt until its worker has delivered it, once:'
+	echo 'cat >>received; kill -9 $$' >send.sh
+	echo 'grep -q "$TUNDISH_ENTRY" received && echo delivered || echo absent' >has.sh
+	echo "outbox: {verify_delay: 1s, routes: [{deliver: 'exec:sh send.sh', verify: 'exec:sh has.sh'}]}" >>tour.yml
+	echo
+	scene program 'The outbox sends a prompt. Its receiver stores it, but dies before it answers:'
 	types "tundish outbox accept web deployer 'Now restart the server.'"
-	runs 'tundish outbox run --once --log-level warn --deliver mail:'
-	who=deployer
-	runs 'tundish pull --due --as deployer'
+	runs 'tundish outbox run --once 2>>log'
+	sleep 1
+	scene program 'The worker does not send it again. It asks a verifier, which finds the prompt:'
+	runs 'tundish outbox run --once 2>>log'
+	scene deployer 'The agent has got it once:'
+	runs "grep -c 'Now restart the server.' received"
 	echo
 )
 
