@@ -51,7 +51,10 @@ func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspac
 	case prompts.Unreadable:
 		f.Text = subject + " cannot be read"
 	case prompts.Retrying:
-		f.Text = fmt.Sprintf("a receiver was unavailable %d times, which delays %s", e.TransientFails, subject)
+		f.Text = fmt.Sprintf("the outbox's receiver for %s was unavailable %d times", e.WorkspaceID, e.TransientFails)
+		if workspaces > 1 {
+			f.Text += ", and sends to " + humanize.Count(workspaces-1, "other workspace") + " fail too"
+		}
 	case prompts.WorkerLost:
 		f.About, f.Text = AboutOverdue, "a worker died or stalled while it had "+subject
 	case prompts.SessionFull:

@@ -139,7 +139,7 @@ func (s promptStory) print(env *cli.Env) {
 		if e.Waits() && e.NextAttemptAt.After(env.Clock.Now()) {
 			addTime("Next attempt", e.NextAttemptAt)
 		}
-		if e.Unknown {
+		if isSaid := showsSteps && diagnosis.State == prompts.MayHaveArrived; e.Unknown && !isSaid {
 			fields.Add("Last send", "may have arrived")
 		}
 		if showsSteps {

@@ -92,7 +92,7 @@ func (s *Survey) takeoverStep(e outbox.Entry) Step {
 	if lease, isLeased := s.Leases[e.Lane()]; isLeased && s.hasSuccessor(lease) {
 		return s.workerStep(e, fmt.Sprintf("A running worker should take over within %s. If none does, start one", s.Config.TakeoverDelay(lease).Round(time.Second)))
 	}
-	return s.workerStep(e, "The next worker checks whether the prompt has arrived, or asks you. Start one")
+	return s.workerStep(e, "The next worker checks whether it has arrived, or asks you. Start one")
 }
 
 func (s *Survey) retrySteps(e outbox.Entry, text string) []Step {

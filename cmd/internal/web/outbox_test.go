@@ -1,0 +1,38 @@
+package web
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// changedPrompt stores a prompt of the workspace web after a change.
+func (r *rig) changedPrompt(change func(*outbox.Entry)) {
+	e, err := r.prompt.Accept(r.Context(), "web", "ses", "", "", "hello", nil)
+	r.must(err)
+	change(e)
+	r.must(r.store.UpdateLane(r.Context(), e.Lane(), func(w storage.LaneWriter) error { return w.Put(*e) }))
+}
+
+// Rules: OUT-22.1
+func TestPageKnowsOfALostWorker(t *testing.T) {
+	r := newRig(t)
+	r.changedPrompt(func(e *outbox.Entry) { e.Status, e.SendToken, e.AttemptNo = outbox.StatusDelivering, "token", 1 })
+	inOrder(t, r.get("/outbox"), "web: worker lost (1 prompt)", "tundish outbox run", "hello", "worker lost")
+	inOrder(t, r.get("/"), `href="/outbox">a worker died or stalled`)
+}
+
+// Rules: OUT-22.3
+func TestPageAsksBeforeItUnparksRestoredPrompts(t *testing.T) {
+	r := newRig(t)
+	r.changedPrompt(func(e *outbox.Entry) { e.Unknown = true })
+	r.post("park", "workspace", "web")
+	_, question := r.post("resume", "workspace", "web")
+	inOrder(t, question+r.get("/outbox"), "they may arrive twice", "web: parked, in doubt")
+	if status, text := r.post("resume", "workspace", "web", "sure", "1"); status != http.StatusSeeOther || strings.Contains(r.get("/outbox"), "in doubt") {
+		t.Error(status, text)
+	}
+}
