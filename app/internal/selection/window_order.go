@@ -15,11 +15,21 @@ type keyOrder struct {
 	waiting  []int64     // the items that the window leaves out because they must wait, ascending
 }
 
+func (w *windowBuilder) isLookahead() bool { return w.fair != nil && w.evaluate }
+
+// itemLimit returns how many deliverable items the window needs, or 0 for any number. All items of a lookahead may
+// turn out to wait, so that of an obstructed consumer takes a whole step, whatever its limit is (KEY-1.5).
+func (w *windowBuilder) itemLimit() int64 {
+	if w.isLookahead() && w.fair.IsObstructed {
+		return lines.Step
+	}
+	return w.window.MostItems()
+}
+
 // mustWait reports whether a new item must wait for its key, and notes it if so (KEY-1.1). Retries need no such
 // check, since they hold their keys. A consumer's lookahead leaves the decision to its turns.
 func (w *windowBuilder) mustWait(id int64) (bool, error) {
-	isLookahead := w.fair != nil && w.evaluate
-	if !w.rules().OrderByKey || isLookahead {
+	if !w.rules().OrderByKey || w.isLookahead() {
 		return false, nil
 	}
 	job, err := w.jobOf(id)
