@@ -119,7 +119,7 @@ func (f *fleet) checkHandled(t *testing.T) {
 func TestFleetOfTwoReleasesOutlastsKillsCutsAndACrash(t *testing.T) {
 	short.Skip(t)
 	server := pgtest.Start(t, pgtest.Settings{})
-	today, last := buildWithBothLibraries(t, "bench/replica", release060)
+	today, last := buildWithBothLibraries(t, "bench/replica", release080)
 	_, earlier := buildWithBothLibraries(t, "bench/replica", release050)
 	network, f := newBadNetwork(t, server), newFleet(t, server.Address("fleet"))
 	f.start(t, network.address("fleet"), "mixed", today, last, today, last, today, earlier, today, earlier)
@@ -147,13 +147,13 @@ func startSlowPair(t *testing.T) (primary, standby *pgtest.Server) {
 	return primary, standby
 }
 
-// The load is light, because 0.7.0 holds the lock through a sync for each publish and each turn.
+// The load is light, because each commit is slow, and two servers share the machine with the replicas.
 //
 // Rules: LIB-1.4, LIB-2.3, LIB-3.1, PG-1.1, PG-3.3, PG-3.4, PG-6.10
 func TestFleetOfTwoReleasesOutlastsSlowCommitsAndAFailover(t *testing.T) {
 	short.Skip(t)
 	const jobsBetweenFaults = 40
-	today, last := buildWithBothLibraries(t, "bench/replica", release070)
+	today, last := buildWithBothLibraries(t, "bench/replica", release080)
 	primary, standby := startSlowPair(t)
 	network := newBadNetwork(t, primary)
 	address := network.address("fleet")

@@ -15,8 +15,8 @@ var (
 	release050 = earlierRelease{"0.5.0", "1aed6535"}
 	// release060 gives each change of the outbox on a server a transaction of its own.
 	release060 = earlierRelease{"0.6.0", "493ea1b1"}
-	// release070 syncs the commits of each process apart from those of the others.
-	release070 = earlierRelease{"0.7.0", "f6609738"}
+	// release080 is the last release. It shares commits with today's processes.
+	release080 = earlierRelease{"0.8.0", "8de8e301"}
 )
 
 // buildWithBothLibraries builds the program in a folder of this module with today's library, and with that
