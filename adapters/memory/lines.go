@@ -141,3 +141,6 @@ func (w writer) removeLeases(matches func(claimKey) bool) int64 {
 	}
 	return removed
 }
+
+// CountLost implements [private.Lines]. Nothing restores a part of this store, so it loses no lease.
+func (r reader) CountLost(string) (count, lowest int64, err error) { return 0, 0, nil }

@@ -3,10 +3,12 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/private"
@@ -25,7 +27,11 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 		if err != nil {
 			return err
 		}
-		findings = append(findings, missing...)
+		lagging, err := laggingSequences(t)
+		if err != nil {
+			return err
+		}
+		findings = slices.Concat(findings, missing, lagging)
 		subs, err := r.Subscriptions()
 		for _, sub := range subs {
 			if sub.Broken != "" {
@@ -47,13 +53,24 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 	return findings, err
 }
 
+// laggingSequences describes the sequences that would give new rows lower numbers than stored ones (PG-14.4).
+func laggingSequences(t *db.Tx) (findings []string, err error) {
+	var name string
+	err = t.Rows([]any{&name}, func() {
+		findings = append(findings, "the sequence "+name+" is behind its table, as after logical replication, so new messages or prompts can overtake older ones")
+	}, unversioned.LaggingSequences())
+	return findings, err
+}
+
 // missingLineObjects describes what a schema lacks of the objects for order by key, if it has been raised for that (KEY-4.4).
 func missingLineObjects(t *db.Tx) ([]string, error) {
 	if !private.Of[timeline.Opening](t).HasLines {
 		return nil, nil
 	}
 	return db.Collect(t, func(finding *string) []any { return []any{finding} }, `
-SELECT format('the index %s is missing', name) FROM unnest('{line_pkey, line_key, lease_parked}'::text[]) AS name WHERE to_regclass(name) IS NULL
+SELECT 'the index line_pkey is missing' WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass('line') AND indisprimary)
+UNION ALL
+SELECT format('the index %s is missing', name) FROM unnest('{line_key, lease_parked}'::text[]) AS name WHERE to_regclass(name) IS NULL
 UNION ALL
 SELECT format('the trigger %s is missing or disabled', name) FROM unnest('{join_line, leave_line}'::text[]) AS name
 WHERE NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'lease'::regclass AND tgname = name AND tgenabled IN ('O', 'A'))`)

@@ -7,6 +7,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/failover"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -28,7 +29,7 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := t.Later("LOCK TABLE outbox_hold"); err != nil {
 			return err
 		}
-		if err := cmp.Or(t.Later(timeline.SkipNumbers), t.Later("DO $$ BEGIN "+timeline.DoubtPrompts+" END $$")); err != nil {
+		if err := cmp.Or(t.Later(timeline.SkipNumbers), t.Later(unversioned.RaiseSequences()), t.Later("DO $$ BEGIN "+timeline.DoubtPrompts+" END $$")); err != nil {
 			return err
 		}
 		// The store may have noticed the restore, and parked prompts that a worker would unpark.

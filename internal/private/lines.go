@@ -26,6 +26,8 @@ type Lines interface {
 	CountWaiting(subscription string) (count, lowest int64, err error)
 	// CountStuck is CountWaiting for the jobs that wait behind no holder. Only damage causes those.
 	CountStuck(subscription string) (count, lowest int64, err error)
+	// CountLost is CountWaiting for the jobs that are in a line but have no lease, as after a partial restore.
+	CountLost(subscription string) (count, lowest int64, err error)
 	// CountBehind counts the jobs that wait in the lines of any of the items.
 	CountBehind(subscription string, items []int64) (int64, error)
 
@@ -34,7 +36,8 @@ type Lines interface {
 	// JoinLines puts items that OutsideLines has returned into their lines, whatever the subscription's rules are.
 	JoinLines(subscription string, items []int64) error
 	// LeaveLines takes the highest limit waiting jobs out of their lines, and returns them in any order. The caller
-	// must replace their leases. If fewer than limit wait, the holders leave their lines too.
+	// must replace their leases. Unfinished jobs that have lost their leases follow the waiting ones. If there are
+	// fewer than limit in all, the holders leave their lines too.
 	LeaveLines(subscription string, limit int) ([]int64, error)
 }
 

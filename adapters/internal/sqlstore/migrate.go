@@ -102,7 +102,7 @@ func migrateFrom(ctx context.Context, conn *connection, from, to int64) error {
 			continue
 		}
 		if err := conn.exec(ctx, m.sql); err != nil {
-			return err
+			return explainClash(err)
 		}
 	}
 	return nil

@@ -45,6 +45,7 @@ type Store struct {
 	// locklessFS holds the file system's name if a container and its host share the folder but not
 	// their locks. The store is then read-only. Otherwise it holds nil.
 	locklessFS atomic.Pointer[string]
+	takenNames sync.Map // by the name of an optional index, whether another program uses it
 
 	mu   sync.Mutex // guards the fields below
 	pool *sqlx.DB   // nil until the first connection is needed

@@ -44,6 +44,8 @@ type DB struct {
 	writers         *gate // has a slot for each open write transaction
 	connections     *gate // has a slot for each connection in use
 
+	writerIdleTimeout time.Duration // the constant of that name, except in tests
+
 	mu        sync.Mutex    // guards the fields below
 	idle      []*connection // the most recently used one last
 	trimTimer *time.Timer   // nil unless a call of trim is pending
@@ -61,10 +63,11 @@ func Open(text string, migrations []string) (*DB, error) {
 		return nil, err
 	}
 	db := &DB{location: loc, migrations: migrations, clock: ports.NewServerClock(), writers: newGate(maxWriters)}
+	db.writerIdleTimeout = writerIdleTimeout
 	db.connections = newGate(max(1, loc.maxConnections-1)) // the last one is the reserve
 	db.timeline.enabled = strings.Contains(strings.Join(migrations, ""), timeline.Record)
 	db.privateOffer = private.New(backdoor.DB{
-		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load,
+		OneShot: db.execOneShot, HasReadFunctions: db.canOpenFast.Load, WriterIdleTimeout: &db.writerIdleTimeout,
 		Poll: db.poll, Prepare: db.install, WarnIfUnprepared: db.warnIfUnprepared,
 	})
 	return db, nil

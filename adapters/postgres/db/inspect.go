@@ -9,18 +9,20 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/timeline"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // inspectServer reads the server's version and time, whether the current role may use the schema,
 // the number and age of the old snapshots that hold back vacuum, and whether the activity of other
-// roles is hidden. It needs no privileges. The unlogged tables are optional.
+// roles is hidden. It needs no privileges. The role needs no right on the table request, or on the application's tables.
 const inspectServer = `
 SELECT current_setting('server_version'), (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
   coalesce((SELECT has_schema_privilege(n.oid, 'USAGE') AND coalesce((SELECT bool_and(
       has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'INSERT') AND has_table_privilege(c.oid, 'UPDATE') AND has_table_privilege(c.oid, 'DELETE'))
-      FROM pg_class AS c WHERE c.relnamespace = n.oid AND c.relkind = 'r' AND c.relpersistence = 'p'), has_schema_privilege(n.oid, 'CREATE'))
+      FROM pg_class AS c WHERE c.relnamespace = n.oid AND c.relkind = 'r' AND (c.relname = ANY(%[3]s)
+        OR c.relname = 'line' AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = 'waits'))), has_schema_privilege(n.oid, 'CREATE'))
     FROM pg_namespace AS n WHERE n.nspname = %[1]s), has_database_privilege(current_database(), 'CREATE'))::int,
   (SELECT count(*) FROM pg_stat_activity WHERE %[2]s), coalesce((SELECT max(extract(epoch FROM clock_timestamp() - xact_start))::bigint FROM pg_stat_activity WHERE %[2]s), 0),
   (NOT pg_has_role('pg_read_all_stats', 'USAGE'))::int`
@@ -40,9 +42,7 @@ func (db *DB) Inspect(ctx context.Context) (storage.Server, error) {
 		return s, err
 	}
 	missing, err := db.missingParts(ctx)
-	if warning := db.unpreparedWarning(missing); warning != nil {
-		s.Warnings = append(s.Warnings, warning)
-	}
+	s.Warnings = append(s.Warnings, db.warningsAbout(missing)...)
 	return s, err
 }
 
@@ -57,7 +57,7 @@ func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) 
 	}
 
 	begun := time.Now()
-	server := fmt.Sprintf(inspectServer, schema, oldSnapshots)
+	server := fmt.Sprintf(inspectServer, schema, oldSnapshots, unversioned.RequiredTables(db.wholeSchema()))
 	results, err := db.run(ctx, conn, responseTimeout, server+";"+fmt.Sprintf(inspectTables, schema))
 	if err != nil {
 		return s, db.describeError(ctx, "inspect", err)

@@ -22,8 +22,9 @@ const indexTimeout = 6 * time.Hour
 // missingPart is an optional part of the schema that this role cannot use.
 type missingPart struct {
 	unversioned.Part
-	matters       bool // false if it serves only a table that has no pages
-	comesByItself bool // this role's processes create it when they need it
+	matters       bool   // false if it serves only a table that has no pages
+	comesByItself bool   // this role's processes create it when they need it
+	clashes       string // the application's objects that have taken its names, if any
 }
 
 func (db *DB) missingParts(ctx context.Context) (missing []missingPart, err error) {
@@ -34,26 +35,38 @@ func (db *DB) missingParts(ctx context.Context) (missing []missingPart, err erro
 	}
 	parts := unversioned.Parts(schema)
 	for _, row := range rows {
-		missing = append(missing, missingPart{Part: parts[row.Int(0)], matters: row.isTrue(1), comesByItself: row.isTrue(2)})
+		missing = append(missing, missingPart{Part: parts[row.Int(0)], matters: row.isTrue(1), comesByItself: row.isTrue(2), clashes: row.Text(3)})
 	}
 	return missing, nil
 }
 
-// unpreparedWarning returns nil if none of the missing parts matters.
-func (db *DB) unpreparedWarning(missing []missingPart) *domain.Error {
-	var names []string
+// warningsAbout returns a warning for each part with a clash, and one for all other parts that matter.
+func (db *DB) warningsAbout(missing []missingPart) (warnings []*domain.Error) {
+	var names, risks []string
 	for _, part := range missing {
-		if part.matters {
-			names = append(names, part.Name)
+		switch {
+		case part.clashes != "":
+			warnings = append(warnings, db.newClashError(part))
+		case part.matters:
+			names, risks = append(names, part.Name), append(risks, part.Risk)
 		}
 	}
 	if len(names) == 0 {
-		return nil
+		return warnings
 	}
-	return &domain.Error{
-		Text: "the schema is not prepared for this release, which can make a busy service several times slower, " +
-			"and can reorder the messages of transactions (the role lacks " + strings.Join(names, ", ") + ")",
+	slices.Sort(risks)
+	return append(warnings, &domain.Error{
+		Text: fmt.Sprintf("the schema is not prepared for this release, which %s (the role lacks %s)",
+			strings.Join(slices.Compact(risks), ", and "), strings.Join(names, ", ")),
 		Remedy: db.prepareRemedy(),
+	})
+}
+
+func (db *DB) newClashError(part missingPart) *domain.Error {
+	return &domain.Error{
+		Code:   domain.Foreign,
+		Text:   fmt.Sprintf("tundish has not created %s, and needs that name; it works without its own object, which %s", part.clashes, part.Risk),
+		Remedy: unversioned.ClashRemedy + "; then " + db.prepareRemedy(),
 	}
 }
 
@@ -68,8 +81,8 @@ func (db *DB) warnIfUnprepared(ctx context.Context, warn func(line string)) {
 	}
 	missing, err := db.missingParts(ctx)
 	db.wasSurveyed.Store(err == nil)
-	missing = slices.DeleteFunc(missing, func(part missingPart) bool { return part.comesByItself })
-	if warning := db.unpreparedWarning(missing); warning != nil {
+	missing = slices.DeleteFunc(missing, func(part missingPart) bool { return part.comesByItself && part.clashes == "" })
+	for _, warning := range db.warningsAbout(missing) {
 		warn(warning.Error())
 	}
 }
@@ -89,19 +102,34 @@ func (db *DB) install(ctx context.Context, building func(index string)) (done pr
 		script.WriteString(part.Script())
 		done.Installed = append(done.Installed, part.Name)
 	}
-	if done.Granted, done.Ungranted, err = db.createAndGrant(ctx, script.String()); err != nil {
+	if done.Granted, done.Ungranted, err = db.createAndGrant(ctx, script.String()+unversioned.RaiseSequences()); err != nil {
 		return done, err
 	}
 
 	for _, part := range missing {
-		if part.IsIndex() {
+		if part.IsIndex() && part.clashes == "" {
 			building(part.Name)
 			if err := db.buildIndex(ctx, part.Part); err != nil {
 				return done, err
 			}
 		}
 	}
-	return done, nil
+	return done, db.requireAllParts(ctx)
+}
+
+// requireAllParts returns an error for the first part that is still missing.
+func (db *DB) requireAllParts(ctx context.Context) error {
+	missing, err := db.missingParts(ctx)
+	switch {
+	case len(missing) == 0:
+		return err
+	case missing[0].clashes != "":
+		return db.newClashError(missing[0])
+	}
+	return &domain.Error{
+		Code: domain.Denied, Text: fmt.Sprintf("cannot prepare the inbox at %s: the role still cannot use %s", db.location.label, missing[0].Name),
+		Remedy: "give the tables' owner all rights on the objects of tundish, and try again",
+	}
 }
 
 // createOrRequireOwner creates a missing inbox. An existing one must belong to the role, and have a version
@@ -147,7 +175,7 @@ func (db *DB) createAndGrant(ctx context.Context, script string) (granted, ungra
 
 // changeAsOwner runs script under the inbox's lock, and returns the grants that are missing afterward.
 func (db *DB) changeAsOwner(ctx context.Context, script string) (missingGrants []Row, err error) {
-	wholeSchema := ownTables + strings.Join(db.migrations, "")
+	wholeSchema := db.wholeSchema()
 	settings := "SET LOCAL search_path TO " + db.Quoted() + ", pg_temp; SET LOCAL jit = off"
 	_, err = db.runAlone(ctx, fmt.Sprintf("%s; %s; %s %s; COMMIT", db.beginLockedSQL(ctx), settings, unversioned.ActAsOwner(wholeSchema), script), 0)
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok && refusal.Code == "42501" { // insufficient_privilege

@@ -48,8 +48,8 @@ func (db *DB) checkSQL(p Purpose) string {
 		return ""
 	}
 	schema := Quote(db.Quoted())
-	return fmt.Sprintf(", %s, (%s OR %s) AND has_schema_privilege(%s, 'CREATE'), %s, %s",
-		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), unversioned.LacksByQueue(schema), Quote(db.location.schema),
+	return fmt.Sprintf(", %s, %s AND has_schema_privilege(%s, 'CREATE'), %s, %s",
+		timeline.IsRecorded(db.Quoted(), db.timeline.hidden.Load()), unversioned.NeedsRenewal(schema), Quote(db.location.schema),
 		unversioned.CanOpen(schema), unversioned.CanSendOneShots(schema))
 }
 
@@ -88,9 +88,9 @@ const functionsRecheck = time.Minute
 // adopt runs [timeline.Adopt] and renews the schema's functions, in a transaction of its own. It
 // changes nothing if another process has done so first.
 func (db *DB) adopt(ctx context.Context, op string) error {
-	_, err := db.runAlone(ctx, fmt.Sprintf("%s; SET LOCAL search_path TO %s, pg_temp; %s; %s; %s; COMMIT",
-		db.beginLockedSQL(ctx), db.Quoted(), timeline.Adopt(db.Quoted(), db.timeline.hidden.Load()),
-		unversioned.RenewIfPossible(), unversioned.CreateByQueueIfPossible()), 0)
+	_, err := db.runAlone(ctx, fmt.Sprintf("%s; SET LOCAL search_path TO %s, pg_temp; %s; %s; COMMIT",
+		db.beginLockedSQL(ctx), db.Quoted(), timeline.Adopt(db.Quoted(), db.timeline.hidden.Load(), unversioned.RaiseSequences()),
+		unversioned.RenewIfPossible()), 0)
 	db.timeline.adopted.Store(err == nil)
 	if hasCode(err, "42P10") { // a primary key is missing; see [Tx.CheckIndexes]
 		return db.truncatedBackupError()

@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/lines"
 )
@@ -9,7 +10,7 @@ import (
 // In the statements of this file, the first parameter is the name of the subscription.
 const waitingLeases = "lease AS l WHERE subscription = $1 AND NOT parked AND until = " + noEnd
 
-// claimOn selects columns of the subscription's row for an item, from the table lease or line. It searches by the
+// claimOn selects columns of the subscription's row for an item, from the table lease, ack or line. It searches by the
 // item, whatever the statistics say.
 func claimOn(columns, table, item string) string {
 	return "(SELECT " + columns + " FROM " + table + " WHERE item = ANY(ARRAY[" + item + "]) AND (subscription = $1) IS TRUE ORDER BY item LIMIT 1)"
@@ -28,11 +29,15 @@ func (b bulkTx) CreateLines() error {
 	if b.HasLines() {
 		return nil
 	}
-	var owner string
+	var owner, clashes string
 	var isOwner bool
-	_, err := b.r.tx.Row([]any{&owner, &isOwner}, "SELECT relowner::regrole::text, pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = 'lease'::regclass")
+	_, err := b.r.tx.Row([]any{&owner, &isOwner, &clashes},
+		"SELECT relowner::regrole::text, pg_has_role(relowner, 'USAGE'), "+unversioned.LineClashes()+" FROM pg_class WHERE oid = 'lease'::regclass")
 	if err != nil {
 		return err
+	}
+	if clashes != "" {
+		return &domain.Error{Code: domain.Foreign, Text: "order by key needs the name of " + clashes + ", which tundish has not created", Remedy: unversioned.ClashRemedy}
 	}
 	if !isOwner {
 		return &domain.Error{
@@ -75,6 +80,17 @@ func (b bulkTx) countWaiting(subscription, condition string) (count, lowest int6
 	return count, lowest, err
 }
 
+// lostJobs returns a table with a WHERE clause, for the rows of line that have no lease.
+func lostJobs() string {
+	return "line AS l WHERE subscription = $1 AND " + claimOn("true", "lease", "l.item") + " IS NULL"
+}
+
+// CountLost implements [private.Lines].
+func (b bulkTx) CountLost(subscription string) (count, lowest int64, err error) {
+	_, err = b.r.tx.Row([]any{&count, &lowest}, "SELECT count(*), COALESCE(min(item), 0) FROM "+lostJobs(), subscription)
+	return count, lowest, err
+}
+
 // CountBehind implements [private.Lines].
 func (b bulkTx) CountBehind(subscription string, items []int64) (int64, error) {
 	return b.r.queryNumber(`
@@ -98,8 +114,9 @@ func (b bulkTx) JoinLines(subscription string, items []int64) error {
 
 // LeaveLines implements [private.Lines].
 func (b bulkTx) LeaveLines(subscription string, limit int) ([]int64, error) {
-	items, err := b.r.queryIDs("SELECT item FROM lease WHERE subscription = $1 AND NOT parked AND until >= "+noEnd+
-		" ORDER BY until DESC, item DESC"+hiddenLimit("$2"), subscription, limit)
+	waiting := "SELECT item FROM lease WHERE subscription = $1 AND NOT parked AND until >= " + noEnd + " ORDER BY until DESC, item DESC" + hiddenLimit("$2")
+	lost := "SELECT item FROM " + lostJobs() + " AND " + claimOn("true", "ack", "l.item") + " IS NULL AND (SELECT true FROM item WHERE id = l.item)"
+	items, err := b.r.queryIDs("("+waiting+") UNION ALL "+lost+hiddenLimit("$2"), subscription, limit)
 	switch {
 	case err != nil:
 		return nil, err

@@ -1,5 +1,9 @@
 package inbox
 
+import (
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
+)
+
 // noEnd is lines.NoEnd.
 const noEnd = "253402300799"
 
@@ -10,7 +14,8 @@ const asTrigger = "() RETURNS trigger LANGUAGE plpgsql SET plan_cache_mode = for
 //
 // The table line indexes the leases of ordered subscriptions by key. A column of lease would change the results of
 // running processes' statements, and adding it would wait for a backup. The table gets the owner and the grants of
-// lease. A restore of an earlier backup may have left it behind, and its functions too.
+// lease. A restore of an earlier backup may have left it behind, and its functions too. The caller must have
+// made sure that no object of the application has one of these names.
 //
 // The trigger leave_line repeats lines.Next. Each ORDER BY and IS TRUE steers the planner to one index.
 const linesSchema = `
@@ -36,7 +41,7 @@ BEGIN
   END LOOP;
   RETURN NULL;
 END $$;
-CREATE TRIGGER join_line AFTER INSERT ON lease REFERENCING NEW TABLE AS added EXECUTE FUNCTION join_line();
+CREATE ` + unversioned.JoinTrigger + `
 
 CREATE OR REPLACE FUNCTION leave_line` + asTrigger + `
 DECLARE _left record; _first record;

@@ -45,7 +45,7 @@ WHERE id IN (SELECT subscription_id FROM (SELECT * FROM used EXCEPT SELECT * FRO
    OR id IN (SELECT subscription_id FROM (SELECT * FROM recorded EXCEPT SELECT * FROM used)) ORDER BY name`)
 	for _, name := range subscriptions {
 		findings = append(findings, fmt.Sprintf("the keys recorded for the subscription %q differ from those of its jobs, which may run out of order; "+
-			"stop its workers, and repeat its subscribe command without --order-by-key and then with it", name))
+			"stop its workers, and repeat its subscribe command with --order-by-key=false and then with --order-by-key", name))
 	}
 	return findings, err
 }

@@ -107,8 +107,7 @@ const openAttempted = ` AND l.item_id IN (
 // attempts <> 0, because SQLite would take attempts > 0 as the start of its search, and read the
 // leases of all postponed jobs.
 func (w Writer) createAttemptsIndex() error {
-	_, err := w.tx.Exec("CREATE INDEX IF NOT EXISTS lease_attempted ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts <> 0")
-	return err
+	return w.tx.AddIndex("lease_attempted", "lease", "(subscription_id, attempts) WHERE parked = 0 AND attempts <> 0")
 }
 
 // leaseConditions returns the WHERE clause and its arguments for the leases that query selects. The

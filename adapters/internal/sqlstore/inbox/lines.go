@@ -11,6 +11,8 @@ var _ private.Lines = Reader{}
 const (
 	ofSubscription = "subscription_id = (SELECT id FROM subscription WHERE name = ?1)"
 	waitingLeases  = "lease AS l INDEXED BY lease_until WHERE " + ofSubscription + " AND parked = 0 AND until_ms = " + noEnd
+	lostJobs       = "line AS l WHERE " + ofSubscription + " AND NOT EXISTS (SELECT 1 FROM lease WHERE " + ofSameJob + ")"
+	ofSameJob      = "subscription_id = l.subscription_id AND item_id = l.item_id"
 	linesByKey     = "line_key AS k CROSS JOIN line USING (subscription_id, number) WHERE " + ofSubscription
 	keyedLeases    = "lease AS l CROSS JOIN item AS i ON i.id = l.item_id WHERE " + ofSubscription + " AND key IS NOT NULL"
 )
@@ -44,20 +46,25 @@ FROM item AS i WHERE `+where, args, []any{&job.Item, &job.Key, &job.Holder}, fun
 
 // CountWaiting implements [private.Lines].
 func (r Reader) CountWaiting(subscription string) (count, lowest int64, err error) {
-	return r.countWaiting(subscription, "")
+	return r.countJobs(subscription, waitingLeases)
 }
 
 // CountStuck implements [private.Lines].
 func (r Reader) CountStuck(subscription string) (count, lowest int64, err error) {
-	return r.countWaiting(subscription, ` AND NOT EXISTS (
+	return r.countJobs(subscription, waitingLeases+` AND NOT EXISTS (
   SELECT 1 FROM line AS own CROSS JOIN line AS holder USING (subscription_id, number)
   CROSS JOIN lease AS held ON held.subscription_id = holder.subscription_id AND held.item_id = holder.item_id
   WHERE own.item_id = l.item_id AND own.subscription_id = l.subscription_id AND holder.waits = 0 AND held.until_ms <> `+noEnd+")")
 }
 
-func (r Reader) countWaiting(subscription, condition string) (count, lowest int64, err error) {
+// CountLost implements [private.Lines].
+func (r Reader) CountLost(subscription string) (count, lowest int64, err error) {
+	return r.countJobs(subscription, lostJobs)
+}
+
+func (r Reader) countJobs(subscription, from string) (count, lowest int64, err error) {
 	var row struct{ Count, Lowest int64 }
-	_, err = r.tx.Get(&row, "SELECT COUNT(*) AS count, COALESCE(MIN(item_id), 0) AS lowest FROM "+waitingLeases+condition, subscription)
+	_, err = r.tx.Get(&row, "SELECT COUNT(*) AS count, COALESCE(MIN(item_id), 0) AS lowest FROM "+from, subscription)
 	return row.Count, row.Lowest, err
 }
 
@@ -90,7 +97,9 @@ func (r Reader) JoinLines(subscription string, items []int64) error {
 
 // LeaveLines implements [private.Lines].
 func (r Reader) LeaveLines(subscription string, limit int) (items []int64, err error) {
-	if err := r.tx.Select(&items, "SELECT item_id FROM "+waitingLeases+" ORDER BY item_id DESC LIMIT ?2 + 0", subscription, limit); err != nil {
+	const waiting = "SELECT item_id FROM " + waitingLeases + " ORDER BY item_id DESC LIMIT ?2 + 0"
+	const lost = "SELECT item_id FROM " + lostJobs + " AND NOT EXISTS (SELECT 1 FROM ack WHERE " + ofSameJob + ") AND item_id IN (SELECT id FROM item WHERE id = l.item_id)"
+	if err := r.tx.Select(&items, "SELECT * FROM ("+waiting+") UNION ALL "+lost+" LIMIT ?2 + 0", subscription, limit); err != nil {
 		return nil, err
 	}
 	if len(items) < limit {

@@ -57,7 +57,7 @@ func (r Reader) Overtake(queue string, selected []private.Earlier) error {
 	if err != nil || !hasMessages {
 		return err
 	}
-	_, err = r.tx.Exec("CREATE INDEX IF NOT EXISTS scheduled_key ON scheduled (queue_id, key, " + notOvertaken + ") WHERE key IS NOT NULL")
+	err = r.tx.AddIndex("scheduled_key", "scheduled", "(queue_id, key, "+notOvertaken+") WHERE key IS NOT NULL")
 	if err != nil {
 		return err
 	}

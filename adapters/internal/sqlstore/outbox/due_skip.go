@@ -13,15 +13,10 @@ import (
 // have no route. The indexes are not part of any schema version. SQLite keeps them up to date even
 // when an earlier release of tundish writes, and all queries also work without them (decision 20).
 func createWorkerIndexes(t sqltx.Tx) error {
-	for _, statement := range []string{
-		"CREATE INDEX IF NOT EXISTS outbox_entry_sending ON outbox_entry (status, accepted_ms) WHERE send_token <> ''",
-		"CREATE INDEX IF NOT EXISTS outbox_entry_waiting ON outbox_entry (workspace, next_ms) WHERE waits = 1",
-	} {
-		if _, err := t.Exec(statement); err != nil {
-			return err
-		}
+	if err := t.AddIndex("outbox_entry_sending", "outbox_entry", "(status, accepted_ms) WHERE send_token <> ''"); err != nil {
+		return err
 	}
-	return nil
+	return t.AddIndex("outbox_entry_waiting", "outbox_entry", "(workspace, next_ms) WHERE waits = 1")
 }
 
 // selectDueWorkspaces lists the workspaces that have a due entry. It skips through the index from

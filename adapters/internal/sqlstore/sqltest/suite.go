@@ -38,6 +38,8 @@ func topics() []topic {
 		{"only risky modes are reported", testToldModes},
 		{"paths that can hold no database are refused", testRefusedPaths},
 		{"files of other applications are refused", testForeignFiles},
+		{"a name that another program has taken stays its own", testTakenNames},
+		{"check finds lost leases, and its remedy works", testLostLeases},
 		{"a newer schema is refused", testNewer},
 		{"an upgrade under an open store is noticed", testNewerLater},
 		{"a missing permission is named", testDenied},

@@ -24,6 +24,9 @@ type Tx interface {
 	// Insert is like Exec, but also returns the id of the last inserted row. The id is meaningless
 	// if no row was inserted.
 	Insert(query string, args ...any) (changed, id int64, err error)
+	// AddIndex creates an index that belongs to no schema version, unless its name is in use. definition is what
+	// follows the table in the statement.
+	AddIndex(name, table, definition string) error
 }
 
 // NamedExec is like [Tx.Exec], but takes the statement's named parameters from the fields of row.

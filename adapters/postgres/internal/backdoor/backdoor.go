@@ -3,6 +3,7 @@ package backdoor
 
 import (
 	"context"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -14,6 +15,8 @@ type DB struct {
 	OneShot oneshot.Func
 	// HasReadFunctions reports whether the SQL functions with unversioned.ReadSuffix are known to be usable.
 	HasReadFunctions func() bool
+	// WriterIdleTimeout lets a test lift the limit of PG-4.1, before the first transaction.
+	WriterIdleTimeout *time.Duration
 
 	// These implement the fields of [private.Store] with the same names.
 	Poll             func(context.Context, inbox.BoundSubscription, int64) (private.Prospect, bool, error)

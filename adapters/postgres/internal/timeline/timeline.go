@@ -118,16 +118,16 @@ WHERE ` + promptWaits + ` AND workspace NOT IN (SELECT workspace FROM outbox_hol
 UPDATE outbox_entry SET since_ms = accepted_ms, next_attempt_ms = (SELECT ` + nowMicros + ` / 1000) WHERE reason = '` + failover.HoldReason + `';
 UPDATE outbox_hold SET since_ms = ` + nowMicros + ` / 1000 WHERE reason = '` + failover.HoldReason + `';`
 
-// Adopt records the present identity. If another one was recorded, it also skips the numbers, and
-// parks the waiting prompts. A schema of an earlier release has no record, so nothing says that it has
-// gone back. The caller must hold the inbox's lock, and have the schema first in the search path.
-func Adopt(schema string, hidden bool) string {
+// Adopt records the present identity. If another one was recorded, it also skips the numbers, runs
+// raiseSequences, and parks the waiting prompts. A schema of an earlier release has no record, so nothing says that
+// it has gone back. The caller must hold the inbox's lock, and have the schema first in the search path.
+func Adopt(schema string, hidden bool, raiseSequences string) string {
 	block := fmt.Sprintf(`
 DECLARE recorded boolean := %s;
 BEGIN
-  IF NOT recorded THEN %s; %s %s END IF;
+  IF NOT recorded THEN %s; %s %s %s END IF;
   %s%s WHERE recorded IS NOT TRUE ON CONFLICT (subscription, item) DO UPDATE SET note = excluded.note;
-END`, IsRecorded(schema, hidden), SkipNumbers, DoubtPrompts, parkPrompts, insertIdentity, identity(schema, hidden))
+END`, IsRecorded(schema, hidden), SkipNumbers, raiseSequences, DoubtPrompts, parkPrompts, insertIdentity, identity(schema, hidden))
 	return "DO " + literal(block)
 }
 

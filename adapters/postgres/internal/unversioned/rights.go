@@ -11,24 +11,48 @@ import (
 func ownObjects(script string) string {
 	return `
 WITH own AS MATERIALIZED (
-  SELECT *, format('%I.%I', current_schema(), name) AS label FROM (
+  SELECT *, concat(format('%I.%I', current_schema(), name), arguments) AS label FROM (
     SELECT oid, relname, relnamespace, relowner, relacl, CASE relkind WHEN 'S' THEN 'SEQUENCE' WHEN 'c' THEN 'TYPE' ELSE 'TABLE' END,
-      relkind = 'r' AND relpersistence = 'p' AND relname <> 'line'
-    FROM pg_class WHERE relkind IN ('r', 'S', 'c')
-    UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false FROM pg_proc
-  ) AS object (id, name, namespace, owner, acl, kind, has_data)
-  WHERE namespace = ` + currentSchema + `::regnamespace AND (name = ANY(` + createdNames(script) + `)
-    OR name = 'line' AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = namespace AND proname = 'join_line')))`
+      relname = ANY(` + RequiredTables(script) + `), NULL
+    FROM pg_class WHERE relkind IN ('r', 'S', 'c') AND (relname = ANY(` + RequiredTables(script) + `) OR relname = ANY(` + nameArray(relations()) + `))
+    UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false,
+      CASE WHEN to_regproc(proname::text) IS NULL THEN '(' || oidvectortypes(proargtypes) || ')' END
+    FROM pg_proc WHERE ` + isCreatedRoutine(script) + `
+  ) AS object (id, name, namespace, owner, acl, kind, has_data, arguments)
+  WHERE namespace = ` + currentSchema + `::regnamespace AND id NOT IN (SELECT id FROM (` + findClashes(currentSchema, objects()) + `) AS clash))`
 }
 
-// createdNames returns an SQL array with the names of those objects.
-func createdNames(script string) string {
+// relations returns the optional tables, types and sequences.
+func relations() []object {
+	return only(objects(), func(o object) bool { return o.kind == table || o.kind == rowType || o.kind == sequence })
+}
+
+// RequiredTables returns an SQL array with the names of the tables that script creates, apart from the optional ones.
+func RequiredTables(script string) string {
 	var names []string
-	create := regexp.MustCompile(`CREATE (?:OR REPLACE |UNLOGGED )?(?:FUNCTION|PROCEDURE|TABLE|SEQUENCE|TYPE) (?:IF NOT EXISTS )?(\w+)`)
-	for _, match := range create.FindAllStringSubmatch(script, -1) {
+	for _, match := range regexp.MustCompile(`CREATE TABLE (\w+)`).FindAllStringSubmatch(script, -1) {
 		names = append(names, match[1])
 	}
 	return "'{" + strings.Join(names, ",") + "}'"
+}
+
+// isCreatedRoutine returns a condition on pg_proc for the routines that script creates. It compares the types of
+// the arguments too, because an application may have overloaded a name such as finish.
+func isCreatedRoutine(script string) string {
+	var names, signatures []string
+	create := regexp.MustCompile(`CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) (\w+)\(([^)]*)\)`)
+	for _, match := range create.FindAllStringSubmatch(script, -1) {
+		var types []string
+		for parameter := range strings.SplitSeq(match[2], ",") {
+			parameter, _, _ = strings.Cut(parameter, " DEFAULT ")
+			if words := strings.Fields(parameter); len(words) > 0 && words[0] != "OUT" {
+				types = append(types, words[len(words)-1])
+			}
+		}
+		names, signatures = append(names, match[1]), append(signatures, "'"+match[1]+" "+strings.Join(types, ", ")+"'")
+	}
+	const signature = "proname || ' ' || replace(oidvectortypes(proargtypes), pronamespace::regnamespace || '.', '')"
+	return "proname = ANY('{" + strings.Join(names, ",") + "}') AND " + signature + " IN (" + strings.Join(signatures, ", ") + ")"
 }
 
 // ActAsOwner returns SQL after which a transaction has the role of the tables' owner. That role also gets what

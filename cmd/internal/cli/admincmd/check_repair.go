@@ -16,6 +16,7 @@ type repairKind int
 const (
 	upgradeProgram repairKind = iota
 	restoreBackup
+	prepareSchema
 	replaceRules
 	checkAgain // for a finding that names its own repair, or only counts further ones
 )
@@ -48,6 +49,8 @@ func repairFor(env *cli.Env, finding string) repair {
 		return repair{checkAgain, "repair those that are listed, and then run " + env.CommandLine("check")}
 	case begins("jobs of the subscription "), begins("the keys recorded for the subscription "):
 		return repair{checkAgain, "after that repair, run " + env.CommandLine("check")}
+	case begins("the sequence "):
+		return repair{prepareSchema, "run this as the schema's owner: " + env.CommandLine("prepare")}
 	case withBadRules == nil:
 		return repair{restoreBackup, "restore a backup: " + env.CommandLine("restore", "FILE")}
 	case upgradeAdvice != "":

@@ -16,7 +16,8 @@ func Prepare(env *cli.Env) *cobra.Command {
 		Long: `Install the functions, indexes and other optional objects that this release uses
 on PostgreSQL, and let the roles that use the inbox use them too. Run it as the
 schema's owner, before you deploy a new release under another role. If there is
-no inbox yet, it creates an empty one.
+no inbox yet, it creates an empty one. Also run it after a move by logical
+replication, which leaves the inbox's sequences behind.
 
 Running programs go on, also those of earlier releases. Building an index blocks
 no writer, but waits until older transactions have ended, such as a backup. You
