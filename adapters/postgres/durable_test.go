@@ -2,8 +2,12 @@ package postgres_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
+	"strconv"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
@@ -112,4 +116,42 @@ func requireStandby(t *testing.T, server *pgtest.Server) {
 	t.Helper()
 	configure(t, server, "synchronous_standby_names", "missing")
 	server.Query(t, "CHECKPOINT") // the checkpointer turns the waiting on, before it does this
+}
+
+// Rules: PG-3.4, PG-3.6
+func TestFewSessionsStayBehindWhileTheStandbyIsAbsent(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	const processes, mostWaiting = 24, 18
+	server := pgtest.Start(t, pgtest.Settings{Pooled: true, Config: []string{"wal_level=replica", "max_wal_senders=4"}})
+	var clients []client
+	for i := range processes {
+		clients = append(clients, newClient(t, []string{server.Address("s"), server.Pooled("s")}[i%2]))
+		clients[i].publish(t)
+	}
+
+	requireStandby(t, server)
+	var calls sync.WaitGroup
+	for i, c := range clients {
+		calls.Go(func() {
+			ctx, hangUp := context.WithTimeout(t.Context(), 3*time.Second)
+			time.AfterFunc(time.Second, hangUp)
+			if _, err := c.Publish(ctx, app.Message{Queue: "q", Payload: []byte("1")}); err == nil {
+				t.Error("a publish was confirmed")
+			}
+		})
+		calls.Go(func() {
+			ctx, stop := context.WithTimeout(t.Context(), 2*time.Second)
+			defer stop()
+			if _, err := c.prompts.Accept(ctx, "w", strconv.Itoa(i), "", "", "text", nil); err == nil {
+				t.Error("a prompt was confirmed")
+			}
+		})
+	}
+	calls.Wait()
+	if n, _ := strconv.Atoi(server.Query(t, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")); n > mostWaiting {
+		t.Errorf("%d sessions wait for the standby", n)
+	}
+	configure(t, server, "synchronous_standby_names", "")
+	clients[0].publish(t)
 }

@@ -127,7 +127,7 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 		return nil, false, db.describeError(ctx, p.Op, err)
 	}
 
-	t = &Tx{ctx: ctx, db: db, conn: conn, op: p.Op, writes: p.Writes, plain: plain}
+	t = &Tx{ctx: ctx, db: db, conn: conn, op: p.Op, writes: p.Writes, plain: plain, hasInboxLock: p.Lock == InboxLock}
 	return t.verifyOpening(results, p)
 }
 
@@ -155,7 +155,7 @@ const (
 func (db *DB) openingSQL(ctx context.Context, p Purpose, fast bool) string {
 	begin, idle, wait := "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", readerIdleTimeout, time.Duration(0)
 	if p.Writes {
-		begin, idle, wait = "BEGIN ISOLATION LEVEL READ COMMITTED", writerIdleTimeout, lockTimeoutFor(ctx)
+		begin, idle, wait = "BEGIN ISOLATION LEVEL READ COMMITTED", db.writerIdleTimeout, lockTimeoutFor(ctx)
 	}
 	if fast && p.Facts == unversioned.ReadFacts {
 		p.Facts = unversioned.ReadNewestFacts

@@ -60,6 +60,9 @@ func (t *Tx) commit() error {
 	}
 	if t.hasSynchronousStandby {
 		t.queued.Queue("SET LOCAL client_min_messages = warning") // see errNotReplicated
+		if !t.hasInboxLock {
+			t.queued.Queue(t.db.takeCommitSlotSQL())
+		}
 	}
 	t.queued.Queue("COMMIT")
 
@@ -114,11 +117,13 @@ func (db *DB) resolveCommit(ctx context.Context, token, begun int64) error {
 	const format = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL synchronous_commit = on; SET LOCAL lock_timeout = %d;
 SET LOCAL client_min_messages = warning;
 INSERT INTO %[2]s.token (id, lost) VALUES (%[3]d, true), (%[5]d + floor(random() * %[6]d)::bigint, true) ON CONFLICT (id) DO NOTHING;
-SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`
+SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d;
+SELECT FROM pg_advisory_xact_lock(` + lockClass + `, hashtext(%[7]s)); COMMIT`
 	const selectStatement = 5 // the index of the SELECT in sql
 	const lostColumn, timeColumn = 0, 1
-	sql := fmt.Sprintf(format, lockWait.Milliseconds(), db.Quoted(), token, serverTime, lowestTokenAt(begun), 1<<tokenRandomBits)
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
+		sql := fmt.Sprintf(format, lockTimeoutFor(ctx).Milliseconds(), db.Quoted(), token, serverTime,
+			lowestTokenAt(begun), 1<<tokenRandomBits, db.lockName(resolverLock))
 		rows, err := db.runAlone(private.WithUrgency(ctx, time.Now()), sql, selectStatement)
 		switch {
 		case err != nil || len(rows) == 0: // try again

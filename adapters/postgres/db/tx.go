@@ -32,6 +32,7 @@ type Tx struct {
 	begun  int64 // the server's time at the opening, in Unix microseconds
 
 	hasSynchronousStandby bool // commits wait for a standby
+	hasInboxLock          bool
 
 	// mu guards the use of conn and the fields below, because heartbeat runs on another goroutine.
 	// Only the transaction's own goroutine uses changed and storeToken.
@@ -176,7 +177,7 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, rea
 		if _, err := t.db.run(ctx, t.conn, responseTimeout, idleTimeoutSQL(responseTimeout)); err != nil {
 			return err
 		}
-		first := &pgx.QueuedQuery{SQL: idleTimeoutSQL(writerIdleTimeout)}
+		first := &pgx.QueuedQuery{SQL: idleTimeoutSQL(t.db.writerIdleTimeout)}
 		batch.QueuedQueries = append([]*pgx.QueuedQuery{first}, batch.QueuedQueries...)
 	}
 	t.queued = pgx.Batch{}
@@ -211,7 +212,7 @@ func idleTimeoutSQL(limit time.Duration) string {
 func (t *Tx) restoreIdleTimeout() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	_, err := t.db.run(t.ctx, t.conn, responseTimeout, idleTimeoutSQL(writerIdleTimeout))
+	_, err := t.db.run(t.ctx, t.conn, responseTimeout, idleTimeoutSQL(t.db.writerIdleTimeout))
 	return err
 }
 
