@@ -129,7 +129,7 @@ func (p *program) publishTogether() (results [4]string) {
 	}
 	publish := func(ctx context.Context, i int) {
 		done, err := p.PublishAll(ctx, queues[i], batches[i])
-		if results[i] = fmt.Sprint(done, err); err == nil {
+		if results[i] += fmt.Sprint(done, err); err == nil {
 			lastIDs[i] = done[len(done)-1].ID
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -27,6 +28,7 @@ import (
 
 type movedClock struct {
 	ports.Clock
+	private.Offer[private.ExtraTime]
 	now atomic.Int64
 }
 
@@ -66,7 +68,8 @@ func connectTo(t *testing.T, p place) *pgx.Conn {
 func newProgram(t *testing.T, at place, seed uint64, limits inbox.Retention, wrapped bool) *program {
 	p := &program{t: t, store: at.Open(t).(*postgres.Store), conn: connectTo(t, at), random: rand.New(rand.NewPCG(seed, 0))}
 	t.Cleanup(func() { _ = p.store.Close() })
-	p.clock = &movedClock{Clock: p.store.Clock()}
+	postgres.LetWritersIdle(p.store)
+	p.clock = &movedClock{Clock: p.store.Clock(), Offer: private.New(private.ExtraTime(time.Hour))}
 	p.clock.now.Store(100_000)
 	withoutTime := func(_ []string, a slog.Attr) slog.Attr { return map[bool]slog.Attr{true: a}[a.Key != slog.TimeKey] }
 	o := app.Options{

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app/internal/selection"
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // All filters that one publish runs share these time limits (RET-4).
@@ -74,7 +75,8 @@ func (k *Retainer) RunFilters(ctx context.Context, f *FilterResults) error {
 		pending := slices.DeleteFunc(slices.Clone(f.unevaluated), func(l inbox.Loss) bool {
 			return f.evaluators[l.Subscription].Compile() != nil // it can deliver nothing, so each of its items counts as dropped
 		})
-		filterCtx, stop := cputime.WithTimeout(ctx, filterCPUTime, filterWallTime)
+		extra := private.ExtraTimeOf(k.evaluators.Clock)
+		filterCtx, stop := cputime.WithTimeout(ctx, filterCPUTime+extra, filterWallTime+extra)
 		defer stop()
 		for _, l := range pending {
 			if filterCtx.Err() != nil {
