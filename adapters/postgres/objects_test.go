@@ -74,20 +74,20 @@ func TestApplicationKeepsItsObjectsWithOptionalNames(t *testing.T) {
 	admin := owner
 	admin.address = owner.server.Address(owner.schema)
 	admin.asMember(t)
-	for _, test := range []struct{ ours, kind, name, definition string }{
-		{"TABLE", "TABLE", "request", table},
-		{"TABLE", "TYPE", "request", " AS ENUM ('get')"},
-		{"TYPE", "TABLE", "publish_result", table},
-		{"SEQUENCE", "SEQUENCE", "caller_number", ""},
-		{"SEQUENCE", "TABLE", "caller_number", table},
-		{"INDEX", "TABLE", "scheduled_key", table},
-		{"INDEX", "INDEX", "open_lease_until", " ON @.dedupe (at)"},
-		{"ROUTINE", "FUNCTION", "facts_2", "() RETURNS int RETURN 1"},
-		{"ROUTINE", "FUNCTION", "leases_on", "(bigint[]) RETURNS int RETURN 1"},
-		{"ROUTINE", "FUNCTION", "check_requester", "() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"},
+	for _, test := range []struct{ lacking, kind, name, definition string }{
+		{"TABLE request", "TABLE", "request", table},
+		{"TABLE request", "TYPE", "request", " AS ENUM ('get')"},
+		{"TYPE publish_result", "TABLE", "publish_result", table},
+		{"SEQUENCE caller_number", "SEQUENCE", "caller_number", ""},
+		{"SEQUENCE caller_number", "TABLE", "caller_number", table},
+		{"INDEX scheduled_key", "TABLE", "scheduled_key", table},
+		{"INDEX open_lease_until", "INDEX", "open_lease_until", " ON @.dedupe (at)"},
+		{"ROUTINE facts_2, bindings_2", "FUNCTION", "facts_2", "() RETURNS int RETURN 1"},
+		{"ROUTINE leases_on, put_acks", "FUNCTION", "leases_on", "(bigint[]) RETURNS int RETURN 1"},
+		{"ROUTINE check_requester, group_commit_2", "FUNCTION", "check_requester", "() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"},
 	} {
 		object, name := test.kind+" @."+test.name, admin.schema+"."+test.name
-		admin.runScript(t, fmt.Sprintf("SET LOCAL search_path = @; DROP %s %s CASCADE; CREATE %s %[2]s%[4]s", test.ours, test.name, test.kind, test.definition))
+		admin.runScript(t, fmt.Sprintf("SET LOCAL search_path = @; DROP %s CASCADE; CREATE %s %s%s", test.lacking, test.kind, test.name, test.definition))
 		before := admin.describe(t, test.name)
 
 		admin.useEverything(t)

@@ -29,11 +29,3 @@ func findClashes(schema string, objects []object) string {
       ELSE true END IS NOT TRUE
     OFFSET 0) AS theirs (catalog, id), pg_identify_object(catalog, id, 0)`
 }
-
-// canCall returns an expression for whether a group's routines exist, nothing else has their names, and the
-// current role may call them.
-func canCall(schema string, g group) string {
-	routines := only(objectsOf(g), object.isRoutine)
-	return fmt.Sprintf("ARRAY(SELECT %s AND has_function_privilege(oid, 'EXECUTE') FROM pg_proc"+
-		" WHERE proname = ANY(%s) AND pronamespace = to_regnamespace(%s)::oid) = array_fill(true, '{%d}')", isOwnRoutine, nameArray(routines), schema, len(routines))
-}
