@@ -28,7 +28,7 @@ func main() {
 	id := call("POST", "?id=1&text=hello")
 	fmt.Println(call("POST", "?id=1&text=hello") == id)
 	call("POST", "?id=2&text=more")
-	hangUp := func(context.Context, string, string, outbox.Entry) error { return outbox.Ambiguous(errors.New("lost")) }
+	hangUp := func(_ context.Context, workspace, session string, _ outbox.Entry) error { return outbox.Ambiguous(errors.New("lost")) }
 	for range 2 { // the send, and the search for a verifier
 		for !prompts.DeliverOnce(context.Background(), "web", "s", hangUp) {
 		}
