@@ -30,7 +30,7 @@ type pastInbox struct {
 }
 
 func (p *pastInbox) command(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, p.program.path, append([]string{"--db", filepath.Join(p.home, "t.db")}, args...)...)
+	cmd := exec.CommandContext(ctx, p.program.path, append([]string{"--config", filepath.Join(p.home, "config.yml")}, args...)...)
 	cmd.Env = []string{"HOME=" + p.home, "USER=ann"}
 	return cmd
 }
@@ -57,6 +57,9 @@ func compareHistories(ctx context.Context, dir string, programs []program, o opt
 // these wakes its reader. The others are pushes and verdicts.
 func (p *pastInbox) fill(ctx context.Context, count int) error {
 	if err := os.Mkdir(p.home, 0o700); err != nil {
+		return err
+	}
+	if err := os.WriteFile(filepath.Join(p.home, "config.yml"), []byte("format: 1\ndatabase: t.db\n"), 0o600); err != nil {
 		return err
 	}
 	path, err := p.startHistory(ctx)

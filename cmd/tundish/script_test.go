@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // The scripts in testdata/reference were recorded from the program that this one
@@ -70,7 +72,7 @@ func runScripts(t *testing.T, b build, files []string) {
 			env.Setenv("HOME", filepath.Join(env.WorkDir, ".home")) // only root can write to the default
 			env.Setenv("DRIVER", b.driver)
 			env.Setenv("TURNS_FILE", filepath.Join(bin, "turns"))
-			env.Vars = append(env.Vars, b.env...)
+			env.Vars = append(append(env.Vars, isolated.HiddenConfiguration()), b.env...)
 			return nil
 		},
 		Condition: func(cond string) (bool, error) {

@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // Where testdata/released/record-sessions.sh has worked.
@@ -55,7 +56,7 @@ func (h oldHome) sh(script string, args ...string) string {
 	cmd := exec.CommandContext(h.Context(), "sh", append([]string{"-ec", script, "sh"}, args...)...)
 	cmd.Dir = h.path
 	cmd.Env = append([]string{
-		"HOME=" + h.path, "PATH=" + filepath.Dir(h.build.path) + ":" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1",
+		"HOME=" + h.path, "PATH=" + filepath.Dir(h.build.path) + ":" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", isolated.HiddenConfiguration(),
 		"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()),
 	}, h.build.env...)
 	out, err := cmd.CombinedOutput()

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // A notifier that an agent's command started would run in that agent's sandbox.
@@ -20,7 +21,7 @@ func TestWatchStartsTheNotifierOnlyOutsideAnAgent(t *testing.T) {
 	for marker, want := range map[string]bool{"CODEX_THREAD_ID=1": false, "CODEX_THREAD_ID=": true} {
 		s := newWatchSite(t, builds[0])
 		cmd := s.command("watch --repo me/app --branch fix")
-		cmd.Env = []string{marker, "HOME=" + s.dir, "PATH=" + os.Getenv("PATH"), "GH_TOKEN=" + githubtest.Token}
+		cmd.Env = []string{marker, isolated.HiddenConfiguration(), "HOME=" + s.dir, "PATH=" + os.Getenv("PATH"), "GH_TOKEN=" + githubtest.Token}
 		shell := guide{folder: s.dir, env: cmd.Env}
 		shell.must(t, "sh", "-ec", `mkdir -p .config/tundish; printf 'format: 1\nnotify: {command: [cat]}\n' >.config/tundish/config.yml`)
 		stdout, err := cmd.StdoutPipe()

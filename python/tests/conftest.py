@@ -6,6 +6,7 @@ import fnmatch
 import json
 import os
 import pathlib
+import pwd
 import subprocess
 import sys
 import time
@@ -18,7 +19,7 @@ Command = Callable[..., str]
 
 
 def pytest_configure() -> None:
-    """Clear the variables of the contributor's shell that the tests of Go clear too."""
+    """Hide the contributor's variables and configuration, as internal/test/isolated does for Go."""
     listed = pathlib.Path(__file__).parents[2] / "internal/test/isolated/variables.txt"
     patterns = [word for line in listed.read_text().splitlines() for word in line.partition("#")[0].split()]
 
@@ -28,6 +29,11 @@ def pytest_configure() -> None:
     for name in list(os.environ):
         if is_listed(name) and not is_listed("!" + name):
             del os.environ[name]
+    try:
+        home = pwd.getpwuid(os.getuid()).pw_dir
+    except KeyError:
+        home = os.path.expanduser("~")
+    os.environ["TUNDISH_TEST_HIDDEN_FOLDER"] = str(pathlib.Path(home, ".config", "tundish"))
 
 
 @pytest.fixture

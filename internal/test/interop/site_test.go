@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // patience bounds every process: one that hangs fails its test.
@@ -38,7 +40,7 @@ func newSite(t *testing.T) *site {
 		t: t, dir: dir,
 		db:     filepath.Join(dir, "state", "tundish", "t.db"),
 		config: filepath.Join(dir, "config.yml"),
-		env:    []string{"HOME=" + dir, "PATH=" + os.Getenv("PATH"), "TMPDIR=" + dir},
+		env:    []string{"HOME=" + dir, "PATH=" + os.Getenv("PATH"), "TMPDIR=" + dir, isolated.HiddenConfiguration()},
 	}
 	s.configure("format: 1\n")
 	return s

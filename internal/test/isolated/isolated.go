@@ -1,6 +1,7 @@
-// Package isolated makes a test binary independent of the shell that starts it. Importing it has two effects:
+// Package isolated makes a test binary independent of the shell that starts it. Importing it has these effects:
 //
 //   - The variables in variables.txt are cleared, and git reads neither the user's configuration nor the system's.
+//   - On Unix, tundish finds nothing in the user's ~/.config/tundish.
 //   - The flag -short is on, unless -short=false turns it off, or -run selects tests.
 //
 // The package short imports it, and archtest names the other tests that must. No released package may
@@ -12,9 +13,11 @@ import (
 	"errors"
 	"flag"
 	"os"
+	"os/user"
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -30,7 +33,7 @@ func init() {
 	if !testing.Testing() || os.Getenv(doneVariable) != "" {
 		return
 	}
-	if err := errors.Join(cleanEnvironment(), defaultToShort(), os.Setenv(doneVariable, "1")); err != nil {
+	if err := errors.Join(cleanEnvironment(), hideConfiguration(), defaultToShort(), os.Setenv(doneVariable, "1")); err != nil {
 		panic(err)
 	}
 }
@@ -46,6 +49,20 @@ func cleanEnvironment() (err error) {
 	}
 	noFile := filepath.Join(os.DevNull, "none") // as root, git config --global would replace os.DevNull itself
 	return errors.Join(err, os.Setenv("GIT_CONFIG_GLOBAL", noFile), os.Setenv("GIT_CONFIG_NOSYSTEM", "1"))
+}
+
+// hiddenVariable is read by internal/lib/home.
+const hiddenVariable = "TUNDISH_TEST_HIDDEN_FOLDER"
+
+// HiddenConfiguration returns the entry that a test must add if it runs tundish in an environment of its own.
+func HiddenConfiguration() string { return hiddenVariable + "=" + os.Getenv(hiddenVariable) }
+
+func hideConfiguration() error {
+	home := os.Getenv("HOME")
+	if account, err := user.LookupId(strconv.Itoa(os.Getuid())); err == nil {
+		home = account.HomeDir
+	}
+	return os.Setenv(hiddenVariable, filepath.Join(home, ".config", "tundish"))
 }
 
 // isListed reports whether a pattern of variables.txt matches word.
