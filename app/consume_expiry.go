@@ -12,7 +12,7 @@ import (
 
 // expiry cancels a handler when its lease ends. It waits in two stages, and the second begins only when this
 // process has seen the first one end. So a process that was suspended past the end of a lease still has the second
-// stage in which to renew it (LIB-3.3). It is safe for concurrent use.
+// stage in which to renew it (LIB-3.2). It is safe for concurrent use.
 type expiry struct {
 	cancel context.CancelCauseFunc
 	isLost atomic.Bool
@@ -65,7 +65,7 @@ func (c *consumerRun) renewalDue(now int64) bool {
 }
 
 // noticeSleep checks whether the machine has slept since the last call. The leases of all its consumers may then
-// have ended. So this one renews its own at once, and leaves the others time to do the same (LIB-3.4).
+// have ended. So this one renews its own at once, and leaves the others time to do the same (LIB-3.3).
 func (c *consumerRun) noticeSleep() {
 	now := time.Now()
 	byWallClock := now.Round(0).Sub(c.awakeAt.Round(0))

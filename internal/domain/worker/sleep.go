@@ -24,7 +24,7 @@ func HasSlept(byWallClock, byMonotonicClock time.Duration) bool {
 func TimeToRenew(left time.Duration) time.Duration { return min(left/2, 5*time.Second) }
 
 // Revived returns the stored lease of an item whose handler has never been told to stop. If that is the worker's
-// own lease, and has merely ended, it is in effect again for length seconds (LIB-3.3).
+// own lease, and has merely ended, it is in effect again for length seconds (LIB-3.2).
 func Revived(stored, own inbox.Lease, length, now int64) inbox.Lease {
 	if stored.Continues(own) && !stored.Parked && !stored.Live(now) {
 		stored.Granted, stored.Until = min(stored.Granted, now), now+length

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
-// Rules: LIB-3.3
+// Rules: LIB-3.2
 func TestOnlyAWorkersOwnEndedLeaseIsRevived(t *testing.T) {
 	own := inbox.Lease{Owner: "worker", Attempts: 1, Granted: 100, Until: 160}
 	row := table.Of(t, own, func(stored inbox.Lease) int64 { return Revived(stored, own, 60, 1000).Until })
@@ -18,7 +18,7 @@ func TestOnlyAWorkersOwnEndedLeaseIsRevived(t *testing.T) {
 	row("another worker has had it", 160, func(l *inbox.Lease) { l.Attempts = 2 })
 }
 
-// Rules: LIB-3.4
+// Rules: LIB-3.3
 func TestMachineHasSleptIfOnlyItsWallClockWentOn(t *testing.T) {
 	for byWallClock, want := range map[time.Duration]bool{-time.Hour: false, time.Minute: false, 61 * time.Second: false, 62 * time.Second: true} {
 		if got := HasSlept(byWallClock, time.Minute); got != want {
@@ -27,7 +27,7 @@ func TestMachineHasSleptIfOnlyItsWallClockWentOn(t *testing.T) {
 	}
 }
 
-// Rules: LIB-3.3
+// Rules: LIB-3.2
 func TestTimeToRenewIsShort(t *testing.T) {
 	for left, want := range map[time.Duration]time.Duration{2 * time.Second: time.Second, time.Hour: 5 * time.Second} {
 		if got := TimeToRenew(left); got != want {
