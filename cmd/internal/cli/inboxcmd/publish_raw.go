@@ -1,14 +1,11 @@
 package inboxcmd
 
 import (
-	"bytes"
-	"cmp"
-	"unicode"
-
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/plaintext"
 )
 
 // readTextPayload returns all of standard input as a JSON string, without its final line break.
@@ -35,31 +32,13 @@ func noteIfFileName(env *cli.Env, text string) {
 
 // textPayload returns a text as a JSON string. Its errors have the code Payload (PUB-6).
 func textPayload(text []byte) ([]byte, error) {
-	if err := checkText("it", text); err != nil {
+	if err := plaintext.Check("it", text); err != nil {
 		return nil, &domain.Error{Code: domain.Payload, Text: "the text cannot be stored", Err: err}
 	}
-	if isBlank(text) {
+	if plaintext.IsBlank(text) {
 		return nil, &domain.Error{Code: domain.Payload, Text: "the text is empty", Remedy: "give it as an argument, or on standard input"}
 	}
 	return []byte(domain.JSON(string(text))), nil
-}
-
-// checkText returns an error unless an input is plain text in UTF-8. what names the input in the error.
-func checkText(what string, input []byte) error {
-	return cmp.Or(checkNotBinary(what, input), domain.CheckUTF8(what, input))
-}
-
-// checkNotBinary returns an error if the start of an input shows that none of its lines can be read as text.
-func checkNotBinary(what string, start []byte) error {
-	if err := domain.CheckEncoding(what, start); err != nil || bytes.IndexByte(start, 0) < 0 {
-		return err
-	}
-	return &domain.Error{Code: domain.Invalid, Text: what + " contains a NUL byte", Remedy: "save it as plain text in UTF-8"}
-}
-
-// isBlank reports whether a text has no visible character.
-func isBlank(text []byte) bool {
-	return !bytes.ContainsFunc(text, func(r rune) bool { return !unicode.In(r, unicode.White_Space, unicode.Cc, unicode.Cf) })
 }
 
 // newRefusedInputError returns the error for an input that is refused as a whole.
