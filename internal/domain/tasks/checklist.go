@@ -1,0 +1,194 @@
+package tasks
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// These limit a task's section, which each of its jobs repeats.
+const (
+	maxLabelBytes   = 200
+	maxSectionBytes = 1000
+)
+
+// label is a heading with its level, or a plain bullet with its indentation.
+type label struct {
+	depth int
+	text  string
+}
+
+// checklistReader finds the outermost checkboxes in Markdown, line by line.
+type checklistReader struct {
+	tasks       []Task
+	openTasks   int
+	hasCheckbox bool
+
+	headings, bullets []label // those above the present line
+	paragraph         string  // the previous line, if it was prose outside of a task
+	isAfterBlank      bool
+
+	task       *Task // the one whose lines are being read, or nil
+	taskIndent int
+	details    strings.Builder
+
+	fence       string // of the present code block
+	fenceIndent int
+	isInComment bool
+}
+
+// parseChecklist returns the checkboxes of a text.
+func parseChecklist(text string) (_ []Task, isChecklist bool) {
+	r := checklistReader{}
+	for line := range strings.SplitSeq(text, "\n") {
+		if r.read(line); r.openTasks > MaxTasks {
+			break
+		}
+	}
+	r.endTask()
+	return r.tasks, r.hasCheckbox
+}
+
+func (r *checklistReader) read(line string) {
+	indent, text := cutIndent(line)
+	switch {
+	case r.isInComment:
+		r.isInComment = !strings.Contains(text, "-->") || opensComment(text)
+		r.noteCheckbox(text)
+	case text == "":
+		r.paragraph = ""
+		r.addDetail("")
+	case r.fence != "" && !r.endsUnclosedFence(indent, text):
+		if closesFence(text, r.fence) && indent < r.fenceIndent+tabWidth {
+			r.fence = ""
+		}
+		r.addDetail(line)
+	case strings.HasPrefix(text, "<!--"):
+		r.isInComment = opensComment(text)
+		r.noteCheckbox(strings.TrimSpace(strings.TrimPrefix(text, "<!--")))
+	case r.isIndentedCode(indent):
+		r.noteCheckbox(text)
+		return // its next line is code too
+	default:
+		r.readContent(line, indent, text)
+	}
+	r.isAfterBlank = text == ""
+}
+
+// endsUnclosedFence reports whether a line begins the next task, although the present one has left a code block open.
+func (r *checklistReader) endsUnclosedFence(indent int, text string) bool {
+	_, _, isTask := cutTask(text)
+	return isTask && r.task != nil && indent <= r.taskIndent && r.fenceIndent > r.taskIndent
+}
+
+func (r *checklistReader) isIndentedCode(indent int) bool {
+	isInList := r.task != nil || len(r.bullets) > 0
+	return indent >= tabWidth && r.isAfterBlank && !isInList
+}
+
+// noteCheckbox makes the file a checklist if a line has a checkbox, even one that is no task.
+func (r *checklistReader) noteCheckbox(text string) {
+	_, _, isTask := cutTask(text)
+	r.hasCheckbox = r.hasCheckbox || isTask
+}
+
+// cutTask splits a line that begins with a checkbox. Only an empty or a ticked one may lack its bullet.
+func cutTask(text string) (_ Mark, title string, isTask bool) {
+	content, isItem := cutBullet(text)
+	mark, title, hasCheckbox := cutCheckbox(content)
+	isBare := strings.HasPrefix(content, "[ ] ") || mark == Ticked && title != ""
+	return mark, title, hasCheckbox && (isItem || isBare)
+}
+
+// readContent reads a line outside of comments and code blocks.
+func (r *checklistReader) readContent(line string, indent int, text string) {
+	content, isItem := cutBullet(text)
+	r.fence, r.fenceIndent = openingFence(content), indent
+	if r.isInComment = strings.HasSuffix(text, "<!--"); r.isInComment {
+		text = strings.TrimSpace(strings.TrimSuffix(text, "<!--"))
+	}
+	mark, title, isTask := cutTask(text)
+	if r.continuesTask(indent, text, isItem || isTask) {
+		r.addDetail(line)
+		return
+	}
+
+	r.endTask()
+	r.bullets = above(r.bullets, indent)
+	previous := r.paragraph
+	r.paragraph = ""
+	switch level, heading := cutHeading(text); {
+	case isTask:
+		r.hasCheckbox = true
+		r.task, r.taskIndent = &Task{Mark: mark, Title: title, Section: r.section()}, indent
+	case isItem:
+		r.bullets = append(r.bullets, label{indent, content})
+	case level > 0:
+		r.headings = append(above(r.headings, level), label{level, heading})
+	case previous != "" && underlineLevel(text) > 0:
+		r.headings = append(above(r.headings, underlineLevel(text)), label{underlineLevel(text), previous})
+	default:
+		r.paragraph = text
+	}
+}
+
+// continuesTask reports whether a line belongs to the present task. An item that is off by one space is its sibling.
+// Prose or code directly below the task needs no indentation.
+func (r *checklistReader) continuesTask(indent int, text string, isItem bool) bool {
+	switch level, _ := cutHeading(text); {
+	case r.task == nil:
+		return false
+	case isItem:
+		return indent > r.taskIndent+1
+	case indent > r.taskIndent:
+		return true
+	default:
+		isLabel := level > 0 || underlineLevel(text) > 0 || strings.HasSuffix(text, ":") || strings.HasPrefix(text, "**") || strings.HasPrefix(text, "<")
+		return !r.isAfterBlank && !isLabel
+	}
+}
+
+func above(labels []label, depth int) []label {
+	return slices.DeleteFunc(labels, func(l label) bool { return l.depth >= depth })
+}
+
+func (r *checklistReader) section() string {
+	var texts []string
+	size := 0
+	for _, l := range slices.Backward(slices.Concat(r.headings, r.bullets)) {
+		text := domain.Truncate(l.text, maxLabelBytes)
+		if size += len(text); size <= maxSectionBytes && text != "" {
+			texts = append(texts, text)
+		}
+	}
+	slices.Reverse(texts)
+	return strings.Join(texts, " > ")
+}
+
+func (r *checklistReader) addDetail(line string) {
+	if r.task != nil {
+		r.details.WriteString(line)
+		r.details.WriteByte('\n')
+	}
+}
+
+// endTask completes the present task. A checkbox without any text is only a placeholder.
+func (r *checklistReader) endTask() {
+	if r.task == nil {
+		return
+	}
+	task := *r.task
+	task.Details = strings.TrimRight(r.details.String(), " \t\n")
+	r.task = nil
+	r.details.Reset()
+	if isBlank(task.Title) {
+		task.Title, task.Details, _ = strings.Cut(strings.TrimSpace(task.Details), "\n")
+	}
+	if isBlank(task.Title) {
+		return
+	}
+	if r.tasks = append(r.tasks, task); task.Mark == Open {
+		r.openTasks++
+	}
+}

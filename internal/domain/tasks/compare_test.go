@@ -1,0 +1,88 @@
+package tasks
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/domain/tracking"
+)
+
+// queue applies plans.
+type queue struct {
+	jobs   []Job
+	lastID int64
+}
+
+func (q *queue) sync(list List) Plan {
+	plan := Compare(list.Tasks, q.jobs)
+	for _, step := range plan {
+		q.jobs = slices.DeleteFunc(q.jobs, func(job Job) bool { return step.Status.Cancels() && job.ID == step.Job })
+		if step.Status.Publishes() {
+			q.lastID++
+			q.jobs = append(q.jobs, Job{q.lastID, step.Task.Key, tracking.Waiting})
+		}
+	}
+	return plan
+}
+
+// Rules: TASK-3.1, TASK-3.2
+func TestPlanAfterAnEdit(t *testing.T) {
+	const four, states = "[ ] a\n[ ] b\n[ ] c\n[ ] d\n", "done running retrying dead"
+	for name, c := range map[string]struct{ before, states, after, want string }{
+		"unchanged":        {four, states, "[ ] e\n" + four, "new:0 done:1 running:2 waiting:3 dead:4"},
+		"edited below":     {four, states, strings.ReplaceAll(four, "\n", "\n  note\n"), "done:1 running:2 edited:3 edited:4"},
+		"ticked":           {four, states, strings.ReplaceAll(four, "[ ]", "[x]"), "ticked:3 ticked:4"},
+		"removed":          {four, states, "", "removed:3 removed:4"},
+		"passed by seek":   {"a", "skipped", "a", "edited:1"},
+		"reformatted":      {"1. a b", "done", "# H\n* [ ]  a   b ", "done:1"},
+		"equal lines":      {"a\na", "done waiting", "a\na\na", "done:1 waiting:2 new:0"},
+		"a new section":    {"# A\n[ ] a", "done", "# B\n[ ] a\n# A\n[x] a", "new:0"},
+		"a renamed one":    {"# A\n[x] a\n# B\n[ ] a", "done", "# C\n[x] a\n# D\n[ ] a", "done:1"},
+		"asked for again":  {"[ ] a", "done", "[x] a\n  note\n[ ] a", "new:0"},
+		"other details":    {"[ ] a\n  one", "done", "[ ] a\n  two\n[ ] a\n  one", "new:0 done:1"},
+		"a duplicate goes": {"[ ] a\n[ ] a", "done waiting", "[ ] a", "done:1 removed:2"},
+		"a section goes":   {"# A\n[ ] a\n# B\n[ ] a", "done waiting", "# B\n[ ] a", "waiting:2"},
+	} {
+		var q queue
+		q.sync(parse(t, c.before))
+		for i, state := range strings.Fields(c.states) {
+			q.jobs[i].State = tracking.State(state)
+		}
+		var got []string
+		for _, step := range q.sync(parse(t, c.after)) {
+			got = append(got, fmt.Sprint(step.Status, ":", step.Job))
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %v, want %s", name, got, c.want)
+		}
+	}
+}
+
+// The files have so few different lines that most tasks look alike.
+// Rules: TASK-3.3
+func TestSecondStartOnTheSameFileChangesNothing(t *testing.T) {
+	choices := []string{"# A", "# B", "[ ] a", "[ ] a", "[x] a", "[ ] b", "[x] b", "  one", "  two"}
+	for seed := range uint64(500) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		var q queue
+		lines := make([]string, 8)
+		for range 12 {
+			for range 2 {
+				lines[random.IntN(len(lines))] = choices[random.IntN(len(choices))]
+			}
+			list := parse(t, "[x] first\n"+strings.Join(lines, "\n"))
+			q.sync(list)
+			for i := range q.jobs {
+				if random.IntN(3) == 0 {
+					q.jobs[i].State = tracking.Done
+				}
+			}
+			if plan := q.sync(list); plan.Count(Waiting, Done) != len(plan) || len(plan) != list.Count(Open) {
+				t.Fatalf("seed %d: %q gives %+v", seed, lines, []Step(plan))
+			}
+		}
+	}
+}

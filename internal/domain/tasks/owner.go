@@ -1,0 +1,139 @@
+package tasks
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+const (
+	// OwnerPrefix and a queue's name make the name of the state that stores its Owner. As with a pause, the prefix
+	// is one that publishers cannot use.
+	OwnerPrefix = inbox.FailurePrefix + "tasks/"
+	// LimitOwner owns the remembered limit that keeps all jobs of a file (TASK-2.2).
+	LimitOwner = "tundish work --file"
+
+	maxSigns = 32
+)
+
+// QueueName returns the name of the queue and the subscription of a file. Its real path has slashes (TASK-2.1).
+func QueueName(realPath string) string {
+	parts := strings.Split("/"+realPath, "/")
+	return nameFrom(parts[len(parts)-2], "tasks") + "-" + nameFrom(parts[len(parts)-1], "file") + "-" + digest(realPath)[:6]
+}
+
+func nameFrom(text, fallback string) string {
+	words := strings.FieldsFunc(text, func(r rune) bool { return r == ':' || inbox.CheckSubscription(string(r)) != nil })
+	return cmp.Or(domain.Truncate(strings.TrimLeft(strings.Join(words, "_"), "-."), 24), fallback)
+}
+
+// Project is where a runner works: a repository, or else a plain folder.
+type Project struct {
+	Folder string `json:"folder"` // the main worktree, or the plain folder
+	// Signs has digests of what the clones of a repository have in common. It is empty without a commit or a remote.
+	Signs []string `json:"signs,omitempty"`
+}
+
+// NewProject returns the project in a folder. shared has the first commit of its repository, and its origin's address.
+func NewProject(folder string, shared ...string) Project {
+	p := Project{Folder: folder}
+	for _, text := range shared {
+		if text != "" {
+			p.Signs = append(p.Signs, digest(text)) // an address may contain a password
+		}
+	}
+	return p
+}
+
+// Is reports whether two projects are one folder, or clones of one repository. On a server, the same folder is not
+// enough for repositories, because machines share paths.
+func (p Project) Is(other Project, isOnServer bool) bool {
+	if areRepositories := len(p.Signs) > 0 && len(other.Signs) > 0; p.Folder == other.Folder && !(isOnServer && areRepositories) {
+		return true
+	}
+	isCloneOfOther := slices.Contains(p.Signs, digest(other.Folder)) || slices.Contains(other.Signs, digest(p.Folder))
+	return isCloneOfOther || slices.ContainsFunc(p.Signs, func(sign string) bool { return slices.Contains(other.Signs, sign) })
+}
+
+// Owner is the file and the project to which a queue belongs. The zero value stands for none.
+type Owner struct {
+	Path       string  `json:"path"`       // the file's real path
+	Repository string  `json:"repository"` // the main worktree of the file's repository, or else its folder
+	InnerPath  string  `json:"inner_path"` // the file's path within its own worktree
+	Project    Project `json:"project"`
+}
+
+// After returns the owner to store in place of an earlier one. It still recognizes that one's clones.
+func (o Owner) After(earlier Owner) Owner {
+	signs := slices.Clone(earlier.Project.Signs)
+	for _, sign := range o.Project.Signs {
+		if !slices.Contains(signs, sign) {
+			signs = append(signs, sign)
+		}
+	}
+	o.Project.Signs = signs[max(0, len(signs)-maxSigns):]
+	return o
+}
+
+// Queue is what is stored under the name of a file's queue.
+type Queue struct {
+	Owner   Owner
+	Version int64 // of the owner's state; 0 for none
+	Jobs    []Job // ascending
+	IsInUse bool  // a subscription or a queue has the name
+}
+
+// Claim has the facts that decide whether a runner may use a queue.
+type Claim struct {
+	Queue      Queue
+	Claimant   Owner
+	IsNamed    bool // the user has chosen the queue's name
+	IsOnServer bool
+
+	// These describe the queue's owner on this machine.
+	IsSameFile, IsFileGone, IsProjectGone bool
+}
+
+// Conflict is the reason why a runner may not use a queue.
+type Conflict uint8
+
+// The values of Conflict.
+const (
+	NoConflict   Conflict = iota
+	NotAFiles             // the name belongs to something that is no file's
+	OtherFile             // it belongs to another file that still exists
+	OtherProject          // the queue has run elsewhere
+)
+
+// Conflict judges the claim (TASK-2.3). A queue that has a file's jobs but no owner, as after an import, is free.
+func (c Claim) Conflict() Conflict {
+	hasOwner := c.Queue.Version != 0
+	switch {
+	case !hasOwner && c.IsNamed && c.Queue.IsInUse && len(c.Queue.Jobs) == 0:
+		return NotAFiles
+	case !hasOwner:
+		return NoConflict
+	case !c.IsSameFile && !c.IsFileGone:
+		return OtherFile
+	case !c.IsSameProject():
+		return OtherProject
+	}
+	return NoConflict
+}
+
+// IsSameProject reports whether the claimant works where the queue has run. A plain folder that is gone may have moved.
+func (c Claim) IsSameProject() bool {
+	owned := c.Queue.Owner.Project
+	return owned.Is(c.Claimant.Project, c.IsOnServer) || c.IsProjectGone && len(owned.Signs) == 0
+}
+
+// IsCopy reports whether the queue belongs to the claimant's file under another name or path: in another worktree,
+// or before its repository was moved (TASK-2.4).
+func (c Claim) IsCopy() bool {
+	owner := c.Queue.Owner
+	isCounterpart := owner.InnerPath == c.Claimant.InnerPath && (owner.Repository == c.Claimant.Repository || c.IsFileGone)
+	return (c.IsSameFile || isCounterpart) && owner.Project.Is(c.Claimant.Project, c.IsOnServer)
+}
