@@ -24,6 +24,9 @@ func (r *Registry) History(query records.EventQuery) iter.Seq[history.Event] {
 // RecordEvent adds an event to the history. It never waits, and ignores errors (LOG-3).
 func (r *Registry) RecordEvent(event history.Event) { r.Records.RecordEvent(event) }
 
+// RecordRunEvent is RecordEvent for a runner, whose database may never have had a session.
+func (r *Registry) RecordRunEvent(event history.Event) { r.Records.RecordRunEvent(event) }
+
 // WakeUpsToday returns how often each agent has been woken since midnight in now's time zone. All
 // commands and pages that show this count get it from here (LOG-4).
 func (r *Registry) WakeUpsToday(now time.Time) map[string]int {

@@ -84,6 +84,7 @@ type Event struct {
 
 	Host   string      `json:"host,omitempty"` // as in pull --hook
 	Folder string      `json:"folder,omitempty"`
+	Queue  string      `json:"queue,omitempty"`
 	Repo   string      `json:"repo,omitempty"`
 	Branch string      `json:"branch,omitempty"`
 	Commit string      `json:"commit,omitempty"`
@@ -115,7 +116,8 @@ func (k Kind) IsState() bool { return k == Held || k == TurnFailed || k == Faile
 // IsTrouble reports whether an event describes something that has gone wrong.
 func (e Event) IsTrouble() bool {
 	isRedBuild := e.Kind == Checks && e.Reason == checksFailed
-	return e.Kind == Failed || e.Kind == TurnFailed || isRedBuild
+	isFailedWork := e.Kind == JobDied || e.Kind == RunEnded && e.Reason == RunFailed
+	return e.Kind == Failed || e.Kind == TurnFailed || isRedBuild || isFailedWork
 }
 
 // Repeats reports whether an event describes the same lasting condition as an earlier one (LOG-3).

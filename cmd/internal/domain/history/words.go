@@ -62,6 +62,8 @@ func (e Entry) words() string {
 			return "wake-ups were turned on again"
 		}
 		return "the pause of wake-ups was lifted" + e.forAll()
+	case RunStarted, RunPaused, RunEnded, JobDied:
+		return e.runWords()
 	case Notified:
 		return "you were notified: " + e.Reason + e.quotedDetail()
 	case Failed:

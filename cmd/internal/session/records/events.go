@@ -57,6 +57,14 @@ func (r *Store) RecordEvent(event history.Event) {
 	}
 }
 
+// RecordRunEvent is RecordEvent for a runner, which needs no session. It starts agents too, so the database counts as
+// used from then on.
+func (r *Store) RecordRunEvent(event history.Event) {
+	if filepath.IsAbs(r.folder) && os.MkdirAll(r.folder, 0o700) == nil {
+		r.RecordEvent(event)
+	}
+}
+
 // isRecorded reports whether the history already has the condition that state describes, such as a
 // blocker or an error, and nothing else has happened to the agent since.
 func (r *Store) isRecorded(state history.Event) bool {
