@@ -203,3 +203,47 @@ func TestFollowingRunnerStopsACancelledJobAndLetsTheMachineSleep(t *testing.T) {
 	runner.Process.Signal(syscall.SIGTERM)
 	q.wantExit(runner, 143)
 }
+
+// Rules: LIB-3.2, WORK-6.4
+func TestSuspensionCostsNeitherTheLeaseNorTheTimeLimit(t *testing.T) {
+	short.Skip(t)
+	q := newJobQueue(t, "--max-attempts", "1", "--lease", "10s")
+	runner := q.launch(q.runner("read job; echo ready >>events; until [ -e go ]; do sleep 0.1; done; sleep 1", "--timeout", "10s"))
+	q.await("events", "ready")
+	runner.Process.Signal(syscall.SIGTSTP)
+	q.await("/proc/"+strconv.Itoa(runner.Process.Pid)+"/stat", ") T ")
+	time.Sleep(11 * time.Second) // longer than both
+	os.WriteFile(filepath.Join(q.dir, "go"), nil, 0o600)
+	runner.Process.Signal(syscall.SIGCONT)
+	q.wantExit(runner, 0)
+	q.await("log", "1 done")
+}
+
+// Rules: WORK-4.4, WORK-7.3
+func TestJobsThatAlwaysMeetServerErrorsHoldUpNoOther(t *testing.T) {
+	short.Skip(t)
+	q := newJobQueue(t, "--max-attempts", "1", "--lease", "5s")
+	q.run("publish", "jobs", "2")
+	q.run("publish", "jobs", "3")
+	q.wantExit(q.launch(q.runner(`[ "$(cat)" = 3 ] || { echo 'API Error: 500'; exit 1; }`)), 1)
+	q.await("log", "job 2 cannot run now; pausing for 10 seconds")
+	q.await("log", "1 done, 0 running, 0 waiting, 2 dead")
+	q.until(": server error", "log")
+}
+
+// Rules: WORK-1.4
+func TestRunnerOfAMisspeltQueueTakesNoJobOfTheCorrectedOne(t *testing.T) {
+	t.Parallel()
+	q := jobQueue{front{T: t, b: builds[0], dir: t.TempDir()}}
+	q.run("publish", "jobs", "1")
+	q.run("publish", "jobs", "2")
+	misspelt := q.launch(q.runner("echo wrong >>events", "--queue", "job", "--follow"))
+	q.until("started in", "log")
+	corrected := q.launch(q.runner("until [ -e go ]; do sleep 0.1; done; echo $TUNDISH_ATTEMPT >>events", "--queue", "jobs"))
+	q.wantExit(misspelt, 2)
+	os.WriteFile(filepath.Join(q.dir, "go"), nil, 0o600)
+	q.wantExit(corrected, 0)
+	if got := q.read("events"); got != "1\n1" {
+		t.Errorf("events: %q", got)
+	}
+}

@@ -44,8 +44,10 @@ type Inbox[StateChange, Job, Subscribed any] interface {
 	CancelJobs(ctx context.Context, items []int64, approve func([]progress.Target) error) ([]progress.Target, error)
 
 	// CreateSubscription creates a subscription and binds the subscriber, unless the name is in use. Like Consume,
-	// it logs a warning if the new subscription gets items that another has finished (WORK-1.1).
-	CreateSubscription(ctx context.Context, name, subscriber string, rules inbox.Rules, log *slog.Logger) error
+	// it logs a warning if the new subscription gets items that another has finished (WORK-1.1). One whose queue has
+	// never had an item is moved to the queue of the rules, and keeps its other rules (WORK-1.4).
+	CreateSubscription(ctx context.Context, name, subscriber string, rules inbox.Rules, log *slog.Logger) (movedFrom string, err error)
+	TaskFiles
 
 	// Expect makes the consumers of a queue look for a message that a caller's transaction is about to
 	// commit (LIB-4.3).

@@ -41,11 +41,11 @@ func ClaudeCode() Host {
 			MaxContinuations: 8, LimitVariable: "CLAUDE_CODE_STOP_HOOK_BLOCK_CAP", RecountEvents: []string{"PostToolUse", "PostToolBatch"},
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}, readMember: readClaudeMember},
-		outageMessages: []string{
-			`You.ve hit your .*limit`,
-			`API Error: (Repeated )?5\d\d\b`,
-			`API Error: (Request rejected \(429\)|Server is temporarily limiting requests|Unable to connect|Connection )`,
+		errorFormats: []errorFormat{
+			{pattern: `API Error: (.*)`, isOfAPI: true},
+			{pattern: `((?:You.ve (?:hit|reached) your|You.re out of|[\w -]+ limit reached.* resets|Request timed out).*)`},
 		},
+		watchConversations: watchClaudeConversations,
 	}
 }
 

@@ -45,12 +45,9 @@ func Codex() Host {
 			Activity: codexActivity, TurnBegan: codexTurnBegan, StillAsks: codexStillAsks, AnswersItself: codexReviewsItself, Failure: codexFailure, ToolSteps: codexToolSteps,
 			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, Notify: notifyCodex,
 		},
-		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
-		outageMessages: []string{
-			`ERROR: You.ve hit your .*limit`,
-			`ERROR: (unexpected status|exceeded retry limit, last status:) (429|5\d\d)\b`,
-			`ERROR: (Selected model is at capacity|We.re currently experiencing high demand|stream disconnected before completion)`,
-		},
+		dialect:            dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
+		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`}},
+		watchConversations: watchCodexConversations,
 	}
 }
 

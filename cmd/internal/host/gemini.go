@@ -15,6 +15,7 @@ func Gemini() Host {
 			ShortName: "gemini", FolderVariable: "GEMINI_PROJECT_DIR", BatchArgs: []string{"-p", "--prompt"}, StartEvent: "SessionStart",
 			MaxContinuations: 99, // after a tool call, its input says that the turn was not continued
 		},
-		dialect: dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
+		dialect:      dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
+		errorFormats: []errorFormat{{pattern: `\[API Error: (.*)`, isOfAPI: true}, {pattern: `An unexpected critical error occurred: (.*)`}},
 	}
 }

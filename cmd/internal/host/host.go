@@ -50,9 +50,10 @@ type Host struct {
 	// Sessions describes what the host reveals about its sessions.
 	Sessions Sessions
 
-	dialect dialect
-	// outageMessages has a regular expression for the beginning of each line that [ReportsOutage] knows.
-	outageMessages []string
+	dialect      dialect
+	errorFormats []errorFormat // for [FindOutage]
+	// watchConversations is called before a headless run. It is nil if the host's conversation cannot be found.
+	watchConversations func(HeadlessRun) conversationFinder
 }
 
 // knownHost is an entry in the list of hosts.

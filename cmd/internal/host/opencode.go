@@ -13,8 +13,9 @@ func Opencode() Host {
 			{Name: "tool.execute.after", Form: Text, Hooked: true},
 			{Name: "session.idle", Form: Text, Continues: true, Hooked: true},
 		},
-		Sessions: Sessions{ShortName: "opencode", ProcessVariable: "OPENCODE_PID", BatchArgs: []string{"run"}, ServerArgs: []string{"serve", "web", "acp"}},
-		dialect:  dialect{readMember: readOpencodeMember},
+		Sessions:     Sessions{ShortName: "opencode", ProcessVariable: "OPENCODE_PID", BatchArgs: []string{"run"}, ServerArgs: []string{"serve", "web", "acp"}},
+		dialect:      dialect{readMember: readOpencodeMember},
+		errorFormats: []errorFormat{{pattern: `Error: (.*)`, banner: `^> \S+ · `}},
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/domain/progress"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -50,6 +51,9 @@ func CancelNotes(job progress.Target) (notes []string) {
 	}
 	if job.IsRunningInOrder() {
 		notes = append(notes, fmt.Sprintf("the next job with the same key may start before job %d has stopped", job.Number))
+	}
+	if _, isTask := tasks.KeyOf(job.Item.Key); isTask {
+		notes = append(notes, fmt.Sprintf("the task of job %d returns at the next start of tundish work, unless you tick it or remove it from its file", job.Number))
 	}
 	return notes
 }

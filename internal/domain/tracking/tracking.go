@@ -62,6 +62,7 @@ type Delivery struct {
 	PassedBy     []string `json:"passed_by,omitempty"` // the subscribers whose positions are past it
 	WaitsFor     []string `json:"waits_for,omitempty"` // the other subscribers
 	Behind       int64    `json:"behind,omitempty"`    // the job with its key for which it waits
+	Resume       string   `json:"resume,omitempty"`    // the command that opens the conversation of a runner's last try
 	Explanation  string   `json:"explanation"`         // for a person; it leaves out Note and Error
 }
 

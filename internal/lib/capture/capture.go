@@ -63,9 +63,9 @@ func (t *Tail) LastLines(count int) []string {
 // EndsInMidLine reports whether the last line lacks its newline.
 func (t *Tail) EndsInMidLine() bool { return len(t.kept) > 0 && t.kept[len(t.kept)-1] != '\n' }
 
-// Censor returns an excerpt of Text, or a placeholder if the end of the output contains a secret.
+// Censor returns an excerpt of the output, or a placeholder if it or the end of the output contains a secret.
 func (t *Tail) Censor(excerpt string) string {
-	if showsSecret(t.kept, t.secrets) || showsSecret([]byte(t.Text()), t.secrets) { // colors may have divided it
+	if showsSecret(t.kept, t.secrets) || showsSecret([]byte(t.Text()+"\n"+excerpt), t.secrets) { // colors may have divided it
 		return "(the output shows a secret and is withheld)"
 	}
 	return excerpt

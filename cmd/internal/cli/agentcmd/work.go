@@ -15,72 +15,123 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/service/runner"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-const workHelp = `Run PROGRAM once for each job of the subscription NAME, one job at a time, until
-none is left. To work in parallel, start this command in several folders.
+const workFileExample = "tundish work --file TODO.md -- claude -p 'Do this job:'"
+
+const workHelp = `Run PROGRAM once for each task of a file, or for each job of the subscription
+NAME, one at a time, until none is left. To work in parallel, start this command
+in several worktrees.
+
+With --file, each empty Markdown checkbox is a task; in a file without any, each
+line is. Running the command again does only the tasks that are not done yet.
+The file gets a queue of its own, which is called NAME if you give one.
 
 The program reads the job on standard input: a string as its text, and anything
 else as JSON. TUNDISH_ITEM and TUNDISH_ATTEMPT hold the job's id and attempt.
-An agent obeys its input, so whoever can publish to the queue can prompt it.
+An agent obeys its input, so whoever can edit the file or publish to the queue
+can prompt it.
 
 If the program exits 0, the job is done, and the end of its output is the note
-that "tundish list" shows. If it exits 75, or Claude Code or Codex reports a
-usage limit or an outage, the job goes back to the queue, and this command
-pauses for the length of a lease. Any other failure uses one of the job's
-attempts. Ctrl-C stops the program and gives its job back.
+that "tundish list" shows. If it exits 75, or an agent reports a usage limit or
+an outage, the job goes back to the queue, and this command pauses. Any other
+failure uses one of the job's attempts. Ctrl-C stops the program and gives its
+job back.
 
 Exits 1 if dead letters remain, or after three jobs in a row have failed.
 The guide is "tundish docs jobs".`
 
+// workFlags has the flags of work.
+type workFlags struct {
+	runner.Options
+	file, timeout string
+	isDryRun      bool
+}
+
 // Work returns the command tundish work.
 func Work(env *cli.Env) *cobra.Command {
-	var options runner.Options
-	var timeout string
+	var flags workFlags
 	cmd := &cobra.Command{
-		Use:   "work NAME [--queue QUEUE] -- PROGRAM [ARG...]",
+		Use:   "work [NAME] [--file FILE | --queue QUEUE] -- PROGRAM [ARG...]",
 		Short: "Run a program for each job",
 		Long:  workHelp,
-		Example: `  tundish work night --queue jobs -- claude -p 'Do this job:'
+		Example: `  tundish work --file TODO.md --dry-run
+  ` + workFileExample + `
   tundish work thumbnails --queue uploads --follow --timeout 5m -- ./resize.sh`,
 		Args: workOperands,
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			options.Subscription, options.Command = args[0], args[1:]
-			options.Timeout, err = cli.DurationFlag("timeout", timeout)
-			if cmd.Flags().Changed("queue") {
-				err = cmp.Or(err, inbox.CheckQueue(options.Queue))
-			}
-			if err := cmp.Or(err, inbox.CheckSubscription(args[0]), inbox.CheckSubscriber(options.Subscriber), checkProgram(args[1])); err != nil {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := flags.complete(cmd, args); err != nil {
 				return err
 			}
-			return work(cmd.Context(), env, options)
+			return work(cmd.Context(), env, flags.Options, flags.isDryRun)
 		},
 	}
-	cmd.Flags().StringVar(&options.Queue, "queue", "", "create the subscription for this `QUEUE` if it is missing")
-	cmd.Flags().StringVar(&options.Subscriber, "as", runner.DefaultSubscriber, "hold the jobs as the subscriber `WHO`")
-	cmd.Flags().StringVar(&timeout, "timeout", "2h", "fail a job after this `DURATION`")
-	cmd.Flags().BoolVar(&options.Follows, "follow", false, "wait for new jobs when none is left")
+	cmd.Flags().StringVar(&flags.file, "file", "", "do the tasks in this `FILE` that are not done yet")
+	cmd.Flags().BoolVar(&flags.isDryRun, "dry-run", false, "only list the file's tasks with their states")
+	cmd.Flags().StringVar(&flags.Queue, "queue", "", "create the subscription for this `QUEUE` if it is missing")
+	cmd.Flags().StringVar(&flags.Subscriber, "as", runner.DefaultSubscriber, "hold the jobs as the subscriber `WHO`")
+	cmd.Flags().StringVar(&flags.timeout, "timeout", "2h", "fail a job after this `DURATION`")
+	cmd.Flags().BoolVar(&flags.Follows, "follow", false, "wait for new jobs when none is left")
+	cmd.Flags().BoolVar(&flags.KeepsGoing, "keep-going", false, "do not stop after three jobs in a row have failed")
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		if hasProgram := cmd.Flags().NArg() > 1; hasProgram { // the flag is probably the program's
-			return newMissingDashesError(cmd.Flags().Arg(1))
+		operands := cmd.Flags().Args()
+		if hasProgram := len(operands) > 1 || len(operands) == 1 && flags.file != "" && checkProgram(operands[0]) == nil; hasProgram {
+			return newMissingDashesError(cmd, operands[min(1, len(operands)-1)]) // the flag is probably the program's
 		}
 		return cmd.Root().FlagErrorFunc()(cmd, err)
 	})
 	return cmd
 }
 
+// complete adds the operands and the file to the options, and checks them.
+func (f *workFlags) complete(cmd *cobra.Command, args []string) (err error) {
+	var names []string
+	if names, f.Command = splitAtDashes(cmd, args); len(names) > 0 {
+		f.Subscription, f.IsNamed = names[0], true
+	}
+	f.OtherFlags = otherFlags(cmd)
+	f.Timeout, err = cli.DurationFlag("timeout", f.timeout)
+	switch {
+	case cmd.Flags().Changed("file"):
+		err = cmp.Or(err, addFile(&f.Options, f.file))
+	case cmd.Flags().Changed("queue"):
+		err = cmp.Or(err, inbox.CheckQueue(f.Queue))
+	}
+	if err := cmp.Or(err, inbox.CheckSubscription(f.Subscription), inbox.CheckSubscriber(f.Subscriber)); err != nil || f.isDryRun {
+		return err
+	}
+	return checkProgram(f.Command[0])
+}
+
+// splitAtDashes returns the operands before and after "--". program is nil if it is missing.
+func splitAtDashes(cmd *cobra.Command, args []string) (names, program []string) {
+	if dashes := cmd.ArgsLenAtDash(); dashes >= 0 && dashes < len(args) {
+		return args[:dashes], args[dashes:]
+	}
+	return args, nil
+}
+
 func workOperands(cmd *cobra.Command, args []string) error {
 	switch dashes := cmd.ArgsLenAtDash(); {
+	case cmd.Flags().Changed("file"):
+		return checkFileOperands(cmd, args)
+	case cmd.Flags().Changed("dry-run"):
+		return cli.Usage("add --file FILE, or see a queue's jobs with tundish list QUEUE", "--dry-run lists only the tasks of a file")
 	case dashes == 0:
 		args = nil
 	case dashes != 1 && len(args) > 1:
-		return newMissingDashesError(args[1])
+		return newMissingDashesError(cmd, args[1])
 	}
 	return cli.Operands("NAME", "PROGRAM")(cmd, args[:min(2, len(args))])
 }
 
-func newMissingDashesError(word string) error {
-	return cli.Usage("write -- before the program, as in tundish work night --queue jobs -- ./job.sh", "unexpected argument %q", word)
+func newMissingDashesError(cmd *cobra.Command, word string) error {
+	example := "tundish work shop --queue shop -- ./job.sh"
+	if cmd.Flags().Changed("file") {
+		example = workFileExample
+	}
+	return cli.Usage("write -- before the program, as in "+example, "unexpected argument %q", word)
 }
 
 // checkProgram returns an error unless a word names a program that can be run.
@@ -103,20 +154,24 @@ func checkProgram(word string) error {
 }
 
 // work adds the process's surroundings to the options, and runs the jobs.
-func work(ctx context.Context, env *cli.Env, options runner.Options) error {
-	settings, _, err := env.Configuration()
+func work(ctx context.Context, env *cli.Env, options runner.Options, isDryRun bool) error {
+	settings, database, err := env.Configuration()
 	if err != nil {
 		return err
 	}
-	options.KeepAwake = settings.Watch.AwakeLimit()
+	options.KeepAwake, options.IsOnServer = settings.Watch.AwakeLimit(), address.Is(database)
 	options.Stdout, options.Stderr, options.Note, options.CommandLine = env.Stdout, env.Stderr, env.Note, env.CommandLine
+	if isDryRun {
+		return listTasks(ctx, env, options)
+	}
+	options.RecordEvent = env.Sessions().RecordRunEvent
 	options.Person = cmp.Or(env.Notifications().As, env.Sessions().Person())
 	options.StartNotifier = func(ctx context.Context) { startNotifierFor(ctx, env, options.Person) }
 
 	ctx, stop := cli.UntilSignalOrHangup(ctx, runner.ShutdownTime)
 	defer stop()
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
-		if options.Queue != "" {
+		if options.Queue != "" && options.File == nil {
 			env.NoteIfQueueMissing(ctx, s.Inbox, options.Queue)
 		}
 		return cli.ExitBySignal(runner.Run(ctx, s, options))

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -143,7 +144,11 @@ type jobTable struct {
 
 func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 	key, published := "", humanize.Clock(job.CreatedAt, env.Clock.Now().Local())
-	if job.Key != nil {
+	payload := cli.PayloadExcerpt(job.Payload)
+	if _, isTask := tasks.KeyOf(job.Key); isTask { // a person knows it by its first line, and not by the digests in its key
+		title, _, _ := strings.Cut(humanize.PayloadText(job.Payload, len(job.Payload)), "\n")
+		payload = cli.Excerpt(title)
+	} else if job.Key != nil {
 		key = cli.Excerpt(*job.Key)
 	}
 	deliveries := job.Deliveries
@@ -158,7 +163,6 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 		if d.Error != "" {
 			notes = append(notes, "error: "+cli.Excerpt(d.Error))
 		}
-		payload := cli.PayloadExcerpt(job.Payload)
 		t.rows = append(t.rows, []string{number(job.ID), published, d.Subscription, stateWord(d.State), d.Owner, key, payload})
 		t.notes = append(t.notes, notes)
 		if !slices.Contains(t.subscriptions, d.Subscription) {

@@ -51,6 +51,9 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbo
 		env.Print("\n%s\n", env.Bold(d.Subscription+": "+stateWord(d.State)))
 		env.PrintParagraph("  ", d.Explanation)
 		env.PrintFields("  ", deliveryFields(env, d))
+		if d.Resume != "" {
+			env.Print("  To resume: %s\n", domain.Escape(d.Resume))
+		}
 		if d.State == tracking.Dead {
 			env.PrintCommand("  To retry: ", "unpark", number(item.ID), "--subscription", d.Subscription)
 		}

@@ -2,11 +2,7 @@
 // runner pauses or gives up (WORK-3, WORK-4).
 package exits
 
-import (
-	"time"
-
-	"github.com/tundish-go/tundish/internal/domain/jobs"
-)
+import "time"
 
 // CodeUnavailable is the exit code with which a program says that it cannot work at present. It is EX_TEMPFAIL
 // of sysexits.h.
@@ -23,12 +19,22 @@ const (
 	ByLoss // the job was cancelled, or its lease has ended
 )
 
+// Outage is a kind of trouble with a model's API that passes by itself.
+type Outage string
+
+// The values of Outage. The history stores them.
+const (
+	NoOutage    Outage = ""
+	UsageLimit  Outage = "usage limit"  // no job can run until it is reset
+	ServerError Outage = "server error" // also a rate limit or a lost connection; one job alone may cause it
+	Offline     Outage = "no network"   // the host was still waiting for it at the end
+)
+
 // Exit describes the end of a program.
 type Exit struct {
-	Code int // -1 if a signal has ended the program
-	Stop Stop
-	// ReportsOutage says that its last lines have a host's message about a usage limit or a server's error.
-	ReportsOutage bool
+	Code   int // -1 if a signal has ended the program
+	Stop   Stop
+	Outage Outage // what its output reports
 }
 
 // Outcome is what an exit means for the job.
@@ -39,6 +45,7 @@ const (
 	Done        Outcome = iota // it is acked
 	Failed                     // it has used an attempt
 	Postponed                  // it is given back, and the runner pauses
+	Unserved                   // it has met a server error, which [Run.Record] judges
 	Interrupted                // it is given back
 	Lost                       // it is no longer the runner's
 )
@@ -51,12 +58,16 @@ func (e Exit) Outcome() Outcome {
 		return Interrupted
 	case e.Stop == ByLoss:
 		return Lost
+	case e.Stop == ByTimeout && e.Outage == Offline:
+		return Unserved
 	case e.Stop == ByTimeout:
 		return Failed
 	case e.Code == 0:
 		return Done
-	case e.Code == CodeUnavailable, e.ReportsOutage:
+	case e.Code == CodeUnavailable, e.Outage == UsageLimit:
 		return Postponed
+	case e.Outage != NoOutage:
+		return Unserved
 	}
 	return Failed
 }
@@ -67,30 +78,3 @@ func (e Exit) Outcome() Outcome {
 func ShutdownWait(ran time.Duration) time.Duration {
 	return min(ran/20, time.Second).Truncate(10 * time.Millisecond)
 }
-
-// Streak counts a runner's recent setbacks. The zero value has had none.
-type Streak struct {
-	Failures int // first attempts that have failed since a job was last done
-	Pauses   int // since a job was last done or has failed
-}
-
-// After returns the streak after an attempt, whose number begins at 1. A job that fails again says nothing
-// about the program, so only first attempts count.
-func (s Streak) After(outcome Outcome, attempt int) Streak {
-	switch outcome {
-	case Done:
-		return Streak{}
-	case Failed:
-		s.Pauses = 0
-		if attempt == 1 {
-			s.Failures++
-		}
-	case Postponed:
-		s.Pauses++
-	case Interrupted, Lost:
-	}
-	return s
-}
-
-// GivesUp reports whether the program seems broken, so that the runner must stop before it parks the queue.
-func (s Streak) GivesUp() bool { return s.Failures >= jobs.MaxFailures }

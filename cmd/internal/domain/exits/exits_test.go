@@ -15,16 +15,18 @@ func TestOutcomeOfAnExit(t *testing.T) {
 	row("an error", Failed, nil)
 	row("a signal from elsewhere", Failed, func(e *Exit) { e.Code = -1 })
 	row("success", Done, func(e *Exit) { e.Code = 0 })
-	row("a success that quotes a limit", Done, func(e *Exit) { e.Code, e.ReportsOutage = 0, true })
+	row("a success that quotes a limit", Done, func(e *Exit) { e.Code, e.Outage = 0, UsageLimit })
 	row("the code for a pause", Postponed, func(e *Exit) { e.Code = 75 })
-	row("a host's message", Postponed, func(e *Exit) { e.ReportsOutage = true })
+	row("a usage limit", Postponed, func(e *Exit) { e.Outage = UsageLimit })
+	row("a server error", Unserved, func(e *Exit) { e.Outage = ServerError })
+	row("no network until the timeout", Unserved, func(e *Exit) { e.Stop, e.Outage = ByTimeout, Offline })
 }
 
 // Rules: WORK-3.3, WORK-6.1
 func TestOnlyTheReasonCountsForAStoppedProgram(t *testing.T) {
 	for stop, want := range map[Stop]Outcome{ByShutdown: Interrupted, ByTimeout: Failed, ByLoss: Lost} {
 		for code := -1; code < 256; code++ {
-			for _, exit := range []Exit{{code, stop, false}, {code, stop, true}} {
+			for _, exit := range []Exit{{code, stop, NoOutage}, {code, stop, UsageLimit}, {code, stop, ServerError}} {
 				if got := exit.Outcome(); got != want {
 					t.Fatalf("%+v: got %v, want %v", exit, got, want)
 				}
@@ -35,6 +37,7 @@ func TestOnlyTheReasonCountsForAStoppedProgram(t *testing.T) {
 
 // Rules: WORK-4.1, WORK-4.2
 func TestStreakAfterAnAttempt(t *testing.T) {
+	type Streak struct{ Failures, Pauses int }
 	for _, tt := range []struct {
 		outcome Outcome
 		attempt int
@@ -47,7 +50,9 @@ func TestStreakAfterAnAttempt(t *testing.T) {
 		{Interrupted, 1, Streak{Failures: 2, Pauses: 1}},
 		{Lost, 1, Streak{Failures: 2, Pauses: 1}},
 	} {
-		if got := (Streak{Failures: 2, Pauses: 1}).After(tt.outcome, tt.attempt); got != tt.want {
+		run := Run{Failures: 2, Pauses: 1}
+		run.Record(Try{Outcome: tt.outcome, Attempt: tt.attempt}, time.Minute)
+		if got := (Streak{run.Failures, run.Pauses}); got != tt.want {
 			t.Errorf("%+v: got %+v", tt, got)
 		}
 	}
@@ -56,12 +61,12 @@ func TestStreakAfterAnAttempt(t *testing.T) {
 // Rules: WORK-4.2
 func TestBrokenProgramHarmsExactlyThreeJobsInAnyOrder(t *testing.T) {
 	property := func(picks []uint8) bool {
-		var streak Streak
+		var run Run
 		attempts := map[uint8]int{}
 		for _, pick := range picks {
 			job := pick % 5
 			attempts[job]++
-			if streak = streak.After(Failed, attempts[job]); streak.GivesUp() {
+			if run.Record(Try{Outcome: Failed, Attempt: attempts[job]}, time.Minute); run.GivesUp() {
 				return len(attempts) == 3
 			}
 		}

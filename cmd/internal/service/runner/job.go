@@ -9,6 +9,8 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
@@ -23,6 +25,9 @@ const (
 // handle runs the program for a job, and returns the result for Consume. ctx is that of the run, and lease that
 // of the handler. pause makes the runner take no job for a while.
 func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()) error {
+	if err := r.admit(ctx, d); err != nil {
+		return err
+	}
 	job, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	defer context.AfterFunc(lease, func() { stop(context.Cause(lease)) })()
@@ -32,33 +37,74 @@ func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()
 	defer r.endJob()
 
 	r.noteStart(d)
-	began := time.Now()
 	result, err := r.runProgram(job, d)
 	if err != nil {
 		r.end(err)
 		return trouble.ErrGivenBack
 	}
-	ran := time.Since(began)
-	if result.Stop == exits.NotStopped && endsWithin(ctx, exits.ShutdownWait(ran)) {
+	if result.Stop == exits.NotStopped && endsWithin(ctx, exits.ShutdownWait(result.took)) {
 		result.Stop = exits.ByShutdown
 	}
+	r.storeConversation(context.WithoutCancel(ctx), d, result)
+	return r.settle(ctx, d, result, pause)
+}
 
-	outcome := result.Outcome()
-	if r.streak = r.streak.After(outcome, d.Attempt); r.streak.Pauses == 0 {
+// admit returns the result for Consume if a leased job must not run now.
+func (r *runner) admit(ctx context.Context, d app.Delivery) error {
+	if d.Queue != r.Queue {
+		r.end(r.newMovedError(d.Queue))
+		return trouble.ErrGivenBack
+	}
+	if delay := r.tries.Yield(d.ID); delay > 0 {
+		return app.RetryAfter(delay)
+	}
+	switch isTicked, err := r.cancelIfTicked(ctx, d); {
+	case err != nil && ctx.Err() == nil:
+		r.Note("%v", err)
+		return app.RetryAfter(r.leaseLength())
+	case isTicked:
+		return trouble.ErrGivenBack
+	}
+	return nil
+}
+
+func (r *runner) hasRunBefore(d app.Delivery) bool { return d.Attempt > 1 || r.postponed[d.ID] }
+
+func (r *runner) storeConversation(ctx context.Context, d app.Delivery, result programResult) {
+	if result.Stop == exits.ByLoss { // the job is gone, or has a newer conversation
+		return
+	}
+	if err := service.SetJobConversation(ctx, r.service.Inbox, r.Subscription, d.ID, result.conversation); err != nil && result.conversation.ID != "" {
+		r.Note("the conversation of job %d could not be stored: %v", d.ID, err)
+	}
+}
+
+// settle reports what a run of the program means for its job, and returns the result for Consume.
+func (r *runner) settle(ctx context.Context, d app.Delivery, result programResult, pause func()) error {
+	if result.Outcome() != exits.Done {
+		r.rereadRules(ctx)
+	}
+	verdict := r.tries.Record(exits.Try{Job: d.ID, Attempt: d.Attempt, Outcome: result.Outcome(), Took: result.took}, r.leaseLength())
+	if verdict.Pause > 0 {
+		r.pause = verdict.Pause
+		pause()
+		r.announcePause(ctx, d, result)
+	} else if r.tries.Pauses == 0 {
 		r.withdrawPauseMessage(ctx)
 	}
-	switch outcome {
+
+	delete(r.postponed, d.ID)
+	switch verdict.Outcome {
 	case exits.Done:
-		r.Note("job %d is done after %s", d.ID, humanize.Span(int64(ran.Seconds())))
+		r.Note("job %d is done after %s", d.ID, humanize.Span(int64(result.took.Seconds())))
 		return trouble.DoneError{Note: result.note}
 	case exits.Failed:
-		return r.fail(ctx, d, result)
+		return r.fail(d, result)
 	case exits.Lost:
 		r.Note("job %d was stopped: %s", d.ID, result.state)
 		return errors.New(result.state)
-	case exits.Postponed:
-		pause()
-		r.announcePause(ctx, d, result)
+	case exits.Postponed, exits.Unserved:
+		r.postponed[d.ID] = true
 	case exits.Interrupted:
 		r.Note("job %d was interrupted, and goes back to the queue", d.ID)
 	}
@@ -88,7 +134,7 @@ func (r *runner) beginJob(ctx context.Context, item int64, stop context.CancelCa
 func (r *runner) endJob() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.activity = activity{started: r.activity.started, isPausing: r.streak.Pauses > 0}
+	r.activity = activity{started: r.activity.started, isPausing: r.tries.Pauses > 0}
 	select {
 	case r.jobEnded <- struct{}{}:
 	default:
@@ -100,30 +146,33 @@ func (r *runner) noteStart(d app.Delivery) {
 	if d.Attempt > 1 {
 		start = fmt.Sprintf("job %d starts attempt %d: ", d.ID, d.Attempt)
 	}
-	r.Note("%s%s", start, humanize.OneLine(inputOf(d), lineBytes-len(start)))
+	r.Note("%s%s", start, humanize.OneLine(titleOf(d), lineBytes-len(start)))
 }
 
 // fail reports a failed attempt, and returns the job's error. It ends the run if the program seems broken.
-func (r *runner) fail(ctx context.Context, d app.Delivery, result programResult) error {
-	r.rereadRules(ctx)
+func (r *runner) fail(d app.Delivery, result programResult) error {
 	sequel := "it returns in " + humanize.Span(r.rules.Lease)
 	if int64(d.Attempt) >= r.rules.MaxAttempts {
 		sequel = "it is now a dead letter"
+		r.deaths.add(d.ID, titleOf(d), result.describe())
+		r.record(history.Event{Kind: history.JobDied, Items: []int64{d.ID}, Detail: result.state})
 	}
 	r.Note("job %d has failed (%s); %s", d.ID, result.state, sequel)
-	if r.streak.GivesUp() {
-		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause, and start tundish work again",
-			r.streak.Failures, humanize.OneLine(result.describe(), causeBytes)))
+	if r.tries.GivesUp() && !r.KeepsGoing {
+		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
+			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
 	}
 	return errors.New(result.describe())
 }
 
 // announcePause prints that the runner pauses. Only the first pause in a row is worth a notification.
 func (r *runner) announcePause(ctx context.Context, d app.Delivery, result programResult) {
-	r.rereadRules(ctx)
-	r.Note("job %d cannot run now; pausing for %s", d.ID, humanize.Span(r.rules.Lease))
-	if r.streak.Pauses == 1 {
+	r.Note("job %d cannot run now; pausing for %s", d.ID, humanize.Span(int64(r.pause.Seconds())))
+	r.record(history.Event{
+		Kind: history.RunPaused, Items: []int64{d.ID}, Reason: cmp.Or(string(result.Outage), result.state), Until: time.Now().Add(r.pause),
+	})
+	if r.tries.Pauses == 1 {
 		cause := humanize.OneLine(cmp.Or(result.outage, result.describe()), causeBytes)
-		r.pauseMessage = r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s is pausing, and will retry job %d: %s", r.rules.Queue, d.ID, cause))
+		r.pauseMessage = r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s is pausing, and will retry job %d: %s", r.Queue, d.ID, cause))
 	}
 }

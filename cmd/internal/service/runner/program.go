@@ -17,7 +17,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/capture"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/child"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -41,7 +41,10 @@ type programResult struct {
 	state     string // such as "exit status 1", or why the program was stopped
 	note      string // the end of standard output
 	lastLines string // of both outputs
-	outage    string // the host's message, if ReportsOutage is set
+	outage    string // the host's message, if it has reported an outage
+
+	took         time.Duration
+	conversation host.Conversation // zero if it is not known
 }
 
 func (p programResult) describe() string { return strings.TrimSuffix(p.state+": "+p.lastLines, ": ") }
@@ -49,9 +52,13 @@ func (p programResult) describe() string { return strings.TrimSuffix(p.state+": 
 // runProgram runs the program until it exits, its time is up or ctx ends (WORK-2). It returns an error only if the
 // program cannot be started.
 func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result programResult, _ error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, r.Timeout, errTimeout)
-	defer cancel()
-	stdout, stderr := capture.NewTail(), capture.NewTail()
+	home, _ := os.UserHomeDir() // without one, no conversation is found
+	findConversation := host.HeadlessRun{Folder: currentFolder(), Input: inputOf(d), Home: home, Getenv: os.Getenv}.WatchConversations()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go cancelAfterRunning(ctx, r.Timeout, cancel)
+
+	stdout, stderr, began := newOutput(), newOutput(), time.Now()
 	process, err := child.Start(ctx, child.Options{
 		Command: r.Command, Env: environmentOf(d), Stdout: io.MultiWriter(stdout, r.Stdout), Stderr: io.MultiWriter(stderr, r.Stderr),
 		KillAfter: killAfter, DrainOutput: time.Second, Guard: r.guard,
@@ -68,7 +75,7 @@ func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result program
 		_, _ = fmt.Fprintln(r.Stderr) // so that the runner's next note begins a line
 	}
 
-	result.Code, result.state = exit.Code, exit.State
+	result.Code, result.state, result.took = exit.Code, exit.State, time.Since(began)
 	if cause := context.Cause(ctx); exit.WasStopped {
 		result.Stop, result.state = stopFor(cause), cause.Error()
 	}
@@ -77,14 +84,26 @@ func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result program
 	} else {
 		result = result.withLastLines(stdout).withLastLines(stderr)
 	}
+	result.conversation = findConversation(slices.Concat(linesOf(stdout.head), linesOf(stderr.head)))
 	return result, nil
 }
 
+// cancelAfterRunning cancels ctx when this process has run for the given time. It waits in short steps, so that a
+// suspension of any length counts as only one of them.
+func cancelAfterRunning(ctx context.Context, limit time.Duration, cancel context.CancelCauseFunc) {
+	for left := limit; left > 0; left -= time.Second {
+		if endsWithin(ctx, min(left, time.Second)) {
+			return
+		}
+	}
+	cancel(errTimeout)
+}
+
 // withLastLines adds what the end of an output says about a failure.
-func (p programResult) withLastLines(output *capture.Tail) programResult {
+func (p programResult) withLastLines(output *output) programResult {
 	lines := output.LastLines(lastLineCount)
-	if i := slices.IndexFunc(lines, host.ReportsOutage); i >= 0 {
-		p.ReportsOutage, p.outage = true, output.Censor(lines[i])
+	if outage, message := host.FindOutage(linesOf(output.end)); outage != exits.NoOutage && p.Outage == exits.NoOutage {
+		p.Outage, p.outage = outage, output.Censor(message)
 	}
 	excerpt := output.Censor(humanize.Ending(strings.Join(lines, "\n"), excerptBytes))
 	p.lastLines = strings.TrimSpace(p.lastLines + "\n" + excerpt)
@@ -106,6 +125,15 @@ func inputOf(d app.Delivery) string {
 	text := string(d.Payload)
 	if strings.HasPrefix(text, `"`) {
 		_ = json.Unmarshal(d.Payload, &text) // a stored payload is valid
+	}
+	return text
+}
+
+// titleOf returns the text by which notes name a job. For a file's task, that is its first line.
+func titleOf(d app.Delivery) string {
+	text := inputOf(d)
+	if _, isTask := tasks.KeyOf(&d.Key); isTask {
+		text, _, _ = strings.Cut(text, "\n")
 	}
 	return text
 }

@@ -1,13 +1,13 @@
 // Package runner runs a program for each job of a subscription, as tundish work does. [app.Inbox.Consume] leases
 // the jobs and stores their results, and package exits judges how a program has ended.
 //
-// Begin at [Run]. job.go runs one program, and watch.go notices the end of the queue.
+// Begin at [Run]. file_sync.go fills the queue from a file, job.go runs one program, and watch.go notices the end of
+// the queue.
 package runner
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"sync"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/child"
@@ -40,7 +41,14 @@ type Options struct {
 	Command                  []string      // the program and its arguments
 	Timeout                  time.Duration // for one job
 	Follows                  bool          // the runner waits for new jobs instead of ending
+	KeepsGoing               bool          // failures in a row do not end the run
 	KeepAwake                time.Duration // the length of one hold on the machine's sleep; 0 for none
+
+	// File has the tasks for Queue, which is then the same as Subscription. It is nil if others fill the queue.
+	File       *File
+	IsNamed    bool // the user has chosen Subscription
+	IsOnServer bool
+	OtherFlags []string // those of the command line that advice must repeat
 
 	Stdout, Stderr io.Writer // get the program's output
 	// Note prints a line for the user. It must be safe for concurrent use, like the functions below.
@@ -50,6 +58,7 @@ type Options struct {
 	// StartNotifier makes sure that Person is notified of what the runner has just stored.
 	StartNotifier func(context.Context)
 	Person        string
+	RecordEvent   func(history.Event)
 }
 
 // runner is the state of one call of Run.
@@ -62,7 +71,11 @@ type runner struct {
 
 	// These belong to the handler while Consume runs.
 	rules        inbox.Rules // as they were last read
-	streak       exits.Streak
+	tries        exits.Run
+	pause        time.Duration  // that the last try has asked for
+	postponed    map[int64]bool // the jobs whose last try has used no attempt
+	ticked       map[int64]bool // the jobs whose checkboxes are ticked; nil after a change of the file
+	deaths       deaths
 	pauseMessage int64 // the id of the message about the present pause; 0 for none
 
 	mu       sync.Mutex // guards activity
@@ -80,7 +93,7 @@ type activity struct {
 // Run works through a subscription until no job is open, and prints the counts (WORK-5). It returns an error if
 // dead letters remain or it has given up. If ctx ends first, the error is its cause. s must be in the mode Server.
 func Run(ctx context.Context, s *service.Service, options Options) (err error) {
-	r := &runner{Options: options, service: s, jobEnded: make(chan struct{}, 1)}
+	r := &runner{Options: options, service: s, jobEnded: make(chan struct{}, 1), postponed: map[int64]bool{}}
 	if err := r.subscribe(ctx); err != nil {
 		return err
 	}
@@ -88,6 +101,7 @@ func Run(ctx context.Context, s *service.Service, options Options) (err error) {
 		return err
 	}
 	defer r.guard.Close()
+	r.record(history.Event{Kind: history.RunStarted, Folder: currentFolder()})
 
 	running, end := context.WithCancelCause(ctx)
 	r.end = end
@@ -114,13 +128,13 @@ func (r *runner) consume(ctx context.Context) error {
 		})
 		stopTaking()
 		if err != nil {
-			mayRecover := trouble.Temporary(err) && r.streak.Pauses > 0 // one outage can hit the program and the database
+			mayRecover := trouble.Temporary(err) && r.tries.Pauses > 0 // one outage can hit the program and the database
 			if !mayRecover && ctx.Err() == nil {
 				return err
 			}
 			r.Note("%v", err)
 		}
-		if endsWithin(ctx, r.leaseLength()) {
+		if endsWithin(ctx, r.pause) {
 			break
 		}
 	}
@@ -130,27 +144,3 @@ func (r *runner) consume(ctx context.Context) error {
 func (r *runner) leaseLength() time.Duration { return time.Duration(r.rules.Lease) * time.Second }
 
 func (r *runner) logger() *slog.Logger { return slog.New(noteHandler{r.Note}) }
-
-// finish tells the user how the run has ended, and returns the result of Run.
-func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) error {
-	isFinished := errors.Is(cause, errFinished)
-	r.withdrawPauseMessage(ctx)
-	if r.activity.started > 0 {
-		r.reportIfFinished(ctx)
-		if !isFinished && !wasInterrupted {
-			r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s has stopped: %v", r.rules.Queue, cause))
-		}
-	}
-
-	counts, err := r.service.JobCounts(ctx, r.Subscription)
-	if err == nil {
-		r.Note("%s: %s", r.Subscription, counts)
-	}
-	switch {
-	case !isFinished:
-		return cause
-	case err == nil && counts.Dead > 0:
-		return fmt.Errorf("dead letters remain; see %s --parked", r.CommandLine("list", r.rules.Queue))
-	}
-	return err
-}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/service/runner"
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
 	"github.com/tundish-go/tundish/ports"
@@ -36,6 +37,7 @@ func TestRunnersThatStartTogetherDoEachJobOnceAndNotifyOnce(t *testing.T) {
 		runners.Go(func() {
 			err := runner.Run(t.Context(), s, runner.Options{
 				Subscription: "night", Subscriber: "worker", Queue: "jobs", Command: []string{"cat"}, Timeout: time.Hour,
+				CommandLine: func(...string) string { return "" }, RecordEvent: func(history.Event) {},
 				Stdout: &outputs[i], Stderr: io.Discard, Note: t.Logf, StartNotifier: func(context.Context) { notifications.Add(1) },
 			})
 			if err != nil {

@@ -73,6 +73,10 @@ func (w *watcher) probe(ctx context.Context, isQuiet bool) {
 		return
 	}
 
+	if sub, exists, err := w.service.Inbox.Subscription(ctx, w.Subscription); err == nil && exists && sub.Rules.Queue != w.Queue {
+		w.end(w.newMovedError(sub.Rules.Queue))
+		return
+	}
 	switch hasOpenJobs, err := w.service.HasOpenJobs(ctx, w.Subscription); {
 	case err != nil:
 	case hasOpenJobs && w.isSubscriptionPaused(ctx):

@@ -20,6 +20,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/routes"
 )
@@ -99,7 +100,7 @@ func (d *diagnosis) checkSubscriptions(subscriptions []app.SubscriptionStatus, l
 // from those of this configuration (RET-5).
 func (d *diagnosis) checkRememberedLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	held, err := in.HeldLimits(ctx)
-	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Retention() == limits(l.Queue) })
+	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Owner == tasks.LimitOwner || l.Retention() == limits(l.Queue) })
 	for _, l := range slices.CompactFunc(held, func(a, b app.QueueLimit) bool { return a.Queue == b.Queue }) {
 		d.add("retention", settings.Note, domain.Escape(l.Owner+" has set other limits for "+l.Queue+" than your configuration has"),
 			"to see them, run "+d.commandLine("retention"))

@@ -39,7 +39,7 @@ func TestTwoRunnersWorkThroughABacklog(t *testing.T) {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
 			b := newBacklog(t, h, program)
-			b.publishJobs(h)
+			b.writeTasks(h)
 			for _, worktree := range []string{"one", "two"} {
 				b.git("app", "worktree", "add", "--detach", "../"+worktree)
 				b.startRunner(worktree)
@@ -72,13 +72,13 @@ func newBacklog(t *testing.T, h agent, program string) *backlog {
 	return b
 }
 
-// publishJobs gives each job a model of its own, whose steps go on from one run of the host to the next.
-func (b *backlog) publishJobs(h agent) {
+// writeTasks gives each job a model of its own, whose steps go on from one run of the host to the next.
+func (b *backlog) writeTasks(h agent) {
 	runs := func(command string) step { return step{calls: []call{h.shell(command)}} }
 	var tasks strings.Builder
 	for id := 1; id <= backlogJobs; id++ {
 		key, m := b.model.guest()
-		fmt.Fprintf(&tasks, "Write the file for %s.\n", key)
+		fmt.Fprintf(&tasks, "- [ ] Write the file for %s.\n", key)
 		solution := runs(fmt.Sprint("touch result-", id))
 		solution.arrive = "the last run"
 		m.deliver = func(string) {
@@ -97,8 +97,7 @@ func (b *backlog) publishJobs(h agent) {
 			m.steps = []step{solution}
 		}
 	}
-	b.write(filepath.Join(b.work, "tasks.txt"), tasks.String())
-	b.command(b.env, "sh", "-c", b.guideLines("jobs.md", "tundish publish jobs --lines --raw <"))
+	b.write(filepath.Join(b.work, "TODO.md"), tasks.String())
 }
 
 func (b *backlog) startRunner(worktree string) {
@@ -159,11 +158,11 @@ func (b *backlog) checkMorning() {
 		isAsExpected := noBranch != nil
 		switch id {
 		case impossibleJob:
-			b.contains(shown, `"night":"dead"`, "The agent has changed nothing.")
+			b.contains(shown, `"state":"dead"`, "The agent has changed nothing.")
 		case cancelledJob:
 			b.contains(shown, "no item")
 		default:
-			b.contains(shown, `"night":"done"`, reply)
+			b.contains(shown, `"state":"done"`, `"resume":"cd `, reply)
 			isAsExpected = changed == fmt.Sprint("result-", id)
 		}
 		if !isAsExpected {

@@ -14,7 +14,6 @@ issue) echo 'Fix issue 7. Read it with gh issue view.' ;;
 esac
 EOF
 	printf '#!/bin/sh\ncat\n' >bin/claude
-	printf '%s\n' 'Add tests for the cart.' 'Update the changelog.' >tasks.txt
 	chmod +x bin/gh bin/claude
 	printf 'listen:\n  json: {secret_file: %s/.config/tundish/json.secret, queue: deploys}\n' "$HOME" >>c.yml
 	git init -q app

@@ -1,0 +1,70 @@
+package exits
+
+import (
+	"cmp"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// Message is an error that a host has printed, without the host's prefix.
+type Message struct {
+	Text    string
+	Status  int  // of the HTTP response, if the host gives it apart from the text
+	IsOfAPI bool // the host says that a request to its model has failed
+	IsLast  bool // the output ends with it
+}
+
+// Judge tells the kinds of messages apart. It holds their compiled patterns.
+type Judge struct {
+	usageLimit, status, serverError, retrying, offline *regexp.Regexp
+}
+
+// NewJudge returns a Judge.
+func NewJudge() Judge {
+	compile := func(pattern string) *regexp.Regexp { return regexp.MustCompile("(?i)" + pattern) }
+	return Judge{
+		usageLimit: compile(`(hit|reached) your .*limit|usage limit.* reached|(out of|limit) .*\bresets\b|exhausted your .*(quota|capacity)`),
+		status:     compile(`(?:\bstatus(?: code)?"?:? ?|"code": ?|rejected \()([45]\d\d)\b`),
+		serverError: compile(`rate.?limit|too many requests|exceeded your .*quota|overloaded|at capacity|high demand|` +
+			`server (had an )?error|service unavailable|bad gateway|gateway time.?out|` +
+			`stream (disconnected|error)|connect to (the )?API|sending request|request timed out|socket connection was closed`),
+		retrying: compile(`^reconnecting\.\.\.`),
+		offline:  compile(`waiting for network`),
+	}
+}
+
+// OutageOf returns what a message reports (WORK-3.5). isDecisive is false if it says nothing about why the host has
+// ended, so that an earlier message may.
+func (j Judge) OutageOf(m Message) (_ Outage, isDecisive bool) {
+	m.Status = cmp.Or(m.Status, j.statusIn(m))
+	const requestTimeout, tooManyRequests = 408, 429
+	isPassing := m.Status == requestTimeout || m.Status == tooManyRequests || m.Status/100 == 5
+	switch {
+	case m.IsLast && j.offline.MatchString(m.Text):
+		return Offline, true
+	case j.retrying.MatchString(m.Text):
+		return NoOutage, false
+	case j.usageLimit.MatchString(m.Text):
+		return UsageLimit, true
+	case m.Status != 0 && !isPassing:
+		return NoOutage, true
+	case isPassing, m.IsOfAPI, j.serverError.MatchString(m.Text):
+		return ServerError, true
+	}
+	return NoOutage, false
+}
+
+// statusIn returns the HTTP status that a message's text names, or 0. An error of the API may begin with it.
+func (j Judge) statusIn(m Message) int {
+	firstWord, _, _ := strings.Cut(m.Text, " ")
+	if status, err := strconv.Atoi(firstWord); err == nil && m.IsOfAPI {
+		return status
+	}
+	found := j.status.FindStringSubmatch(m.Text)
+	if found == nil {
+		return 0
+	}
+	status, _ := strconv.Atoi(found[1]) // it has three digits
+	return status
+}

@@ -1,0 +1,145 @@
+package runner
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
+)
+
+// timeGranularity is how long after a write another may leave a file's time unchanged.
+const timeGranularity = 2 * time.Second
+
+// File is a file of tasks, as it was last read.
+type File struct {
+	tasks.List
+	name string // as the user has typed it
+	path string // the real one
+
+	content []byte
+	info    fs.FileInfo
+	readAt  time.Time
+}
+
+// ReadFile reads the tasks of a file.
+func ReadFile(name string) (*File, error) {
+	path, err := filepath.Abs(name)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{name: name, path: path}
+	if isStream := name == "-" || path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/"); isStream {
+		return nil, f.newNotRegularError()
+	}
+	if !filepath.IsAbs(name) { // Abs would apply ".." to a link in the shell's name of this folder
+		path = filepath.Join(currentFolder(), name)
+	}
+	f.path = git.Resolve(path)
+	_, err = f.reread()
+	return f, err
+}
+
+// QueueName returns the name that the file's queue has unless the user chooses one.
+func (f *File) QueueName() string { return tasks.QueueName(filepath.ToSlash(f.path)) }
+
+// reread updates the tasks if the file has changed.
+func (f *File) reread() (hasChanged bool, _ error) {
+	now := time.Now()
+	info, err := os.Stat(f.path)
+	switch {
+	case err != nil:
+		return false, f.newReadError(err)
+	case !info.Mode().IsRegular():
+		return false, f.newNotRegularError()
+	case info.Size() > tasks.MaxFileBytes:
+		return false, &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("the file %q has more than %d MiB", f.name, tasks.MaxFileBytes>>20), Remedy: "split it into smaller files",
+		}
+	case f.isUpToDate(info):
+		return false, nil
+	}
+
+	content, err := os.ReadFile(f.path)
+	if err != nil {
+		return false, f.newReadError(err)
+	}
+	hasChanged = f.info == nil || !bytes.Equal(content, f.content)
+	if f.content, f.info, f.readAt = content, info, now; hasChanged {
+		f.List, err = tasks.Parse(f.name, content)
+	}
+	return hasChanged, err
+}
+
+func (f *File) isUpToDate(info fs.FileInfo) bool {
+	looksSame := f.info != nil && os.SameFile(f.info, info) && f.info.Size() == info.Size() && f.info.ModTime().Equal(info.ModTime())
+	return looksSame && f.readAt.Sub(info.ModTime()).Abs() > timeGranularity
+}
+
+func (f *File) newReadError(cause error) error {
+	if pathError, ok := errors.AsType[*fs.PathError](cause); ok {
+		cause = pathError.Err
+	}
+	err := &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the file %q cannot be read", f.name), Err: cause}
+	if errors.Is(cause, fs.ErrNotExist) {
+		err.Remedy = `correct its name, or create it with a line such as "- [ ] Fix the login"`
+	}
+	return err
+}
+
+func (f *File) newNotRegularError() error {
+	return &domain.Error{
+		Code: domain.Invalid, Text: fmt.Sprintf("%q is not a regular file", f.name),
+		Remedy: "save the tasks in one, because tundish remembers by its path which of them are done",
+	}
+}
+
+// owner describes the file, and the project in the current folder.
+func (f *File) owner(ctx context.Context) tasks.Owner {
+	worktree := git.Worktree(filepath.Dir(f.path))
+	inner, _ := filepath.Rel(worktree, f.path) // the worktree contains the file
+	return tasks.Owner{Path: f.path, Repository: git.Resolve(git.MainWorktree(worktree)), InnerPath: inner, Project: currentProject(ctx)}
+}
+
+// pathForJobs returns how jobs name a file. If the runner's worktree has the file too, the path is relative, so that it
+// leads no agent into another worktree.
+func pathForJobs(owner tasks.Owner) string {
+	ownCopy := filepath.Join(git.Worktree(currentFolder()), owner.InnerPath)
+	if owner.Repository != owner.Project.Folder || isGone(ownCopy) {
+		return owner.Path
+	}
+	relative, _ := filepath.Rel(currentFolder(), ownCopy)
+	return cmp.Or(relative, owner.Path)
+}
+
+func currentProject(ctx context.Context) tasks.Project {
+	worktree := git.Worktree(currentFolder())
+	firstCommit, origin := git.Origins(ctx, worktree)
+	return tasks.NewProject(git.Resolve(git.MainWorktree(worktree)), firstCommit, origin)
+}
+
+func currentFolder() string {
+	folder, _ := os.Getwd() // without one, no program can work either
+	return git.Resolve(folder)
+}
+
+func isGone(path string) bool {
+	_, err := os.Stat(path)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// isSameFile also knows two spellings of a name on a file system that ignores case.
+func isSameFile(a, b string) bool {
+	first, firstErr := os.Stat(a)
+	second, secondErr := os.Stat(b)
+	return a == b || firstErr == nil && secondErr == nil && os.SameFile(first, second)
+}

@@ -1,0 +1,146 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/shell"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// checkFile returns the runner's claim to the file's queue, or the reason why it may not use that (TASK-2).
+func (o Options) checkFile(ctx context.Context, in *app.Inbox) (claim tasks.Claim, _ error) {
+	if o.File.Count(tasks.Open) > tasks.MaxTasks {
+		return claim, o.newTooManyTasksError()
+	}
+	if o.IsOnServer && !o.IsNamed {
+		return claim, newRefusal("on PostgreSQL, a file's queue needs a name, because machines share paths",
+			"choose one, as in "+o.workLine(o.Subscription, "--file", o.File.name))
+	}
+	queue, err := private.InboxOf(in).TaskQueue(ctx, o.Subscription)
+	if err != nil {
+		return claim, err
+	}
+	claim = o.claimTo(queue, o.File.owner(ctx))
+	switch claim.Conflict() {
+	case tasks.NotAFiles:
+		return claim, newRefusal(fmt.Sprintf("the name %q belongs to a queue or a subscription that has no file", o.Subscription), o.adviseNewName(ctx, in))
+	case tasks.OtherFile:
+		if claim.IsCopy() {
+			return claim, o.newCopyError(o.Subscription, claim)
+		}
+		return claim, newRefusal(fmt.Sprintf("the name %q belongs to the file %s", o.Subscription, queue.Owner.Path), o.adviseNewName(ctx, in))
+	case tasks.OtherProject:
+		return claim, newRefusal(describeProject(queue.Owner), "run the command there; to do all the tasks here too, "+o.adviseNewName(ctx, in))
+	case tasks.NoConflict:
+	}
+
+	sub, exists, err := in.Subscription(ctx, o.Subscription)
+	switch {
+	case err != nil:
+		return claim, err
+	case exists:
+		return claim, o.checkSubscription(sub)
+	case o.IsNamed:
+		return claim, nil
+	}
+	return claim, o.checkNoCopyHasQueue(ctx, in, claim.Claimant)
+}
+
+func (o Options) claimTo(queue tasks.Queue, claimant tasks.Owner) tasks.Claim {
+	return tasks.Claim{
+		Queue: queue, Claimant: claimant, IsNamed: o.IsNamed, IsOnServer: o.IsOnServer,
+		IsSameFile: isSameFile(queue.Owner.Path, claimant.Path), IsFileGone: isGone(queue.Owner.Path), IsProjectGone: isGone(queue.Owner.Project.Folder),
+	}
+}
+
+// checkNoCopyHasQueue returns an error if a new queue would repeat tasks that the file has under another name or path.
+func (o Options) checkNoCopyHasQueue(ctx context.Context, in *app.Inbox, claimant tasks.Owner) error {
+	owners, err := private.InboxOf(in).TaskOwners(ctx)
+	delete(owners, o.Subscription) // another runner may just have created it
+	for _, name := range slices.Sorted(maps.Keys(owners)) {
+		claim := o.claimTo(tasks.Queue{Owner: owners[name]}, claimant)
+		if !claim.IsCopy() {
+			continue
+		}
+		queue, err := private.InboxOf(in).TaskQueue(ctx, name)
+		if err != nil {
+			return err
+		}
+		if tasks.ShareAny(o.File.Tasks, queue.Jobs) {
+			return o.newCopyError(name, claim)
+		}
+	}
+	return err
+}
+
+// checkProject returns an error if a runner without a file would do a file's tasks in another project.
+func (o Options) checkProject(ctx context.Context, in *app.Inbox) error {
+	owners, err := private.InboxOf(in).TaskOwners(ctx)
+	owner, hasFile := owners[o.Queue]
+	if hasFile && !o.claimTo(tasks.Queue{Owner: owner}, tasks.Owner{Project: currentProject(ctx)}).IsSameProject() {
+		return newRefusal(describeProject(owner), "run the command there")
+	}
+	return err
+}
+
+func describeProject(owner tasks.Owner) string {
+	return fmt.Sprintf("the tasks of %s belong to the project in %s", owner.Path, owner.Project.Folder)
+}
+
+func (o Options) newCopyError(name string, claim tasks.Claim) error {
+	path := claim.Queue.Owner.Path
+	words := []string{name, "--file", path}
+	if claim.IsFileGone {
+		words = []string{name, "--file", o.File.name}
+	} else if name == tasks.QueueName(filepath.ToSlash(path)) && !o.IsOnServer {
+		words = words[1:]
+	}
+	return newRefusal(fmt.Sprintf("tasks of %s are already in the queue %q, from %s", o.File.name, name, path),
+		"so that none runs twice, use "+o.workLine(words...))
+}
+
+func (o Options) newTooManyTasksError() error {
+	text := fmt.Sprintf("the file %q has more than %d tasks", o.File.name, tasks.MaxTasks)
+	if o.File.IsChecklist || o.Command == nil {
+		return newRefusal(text, "split it into smaller files")
+	}
+	name := o.File.QueueName() + "-all"
+	work := o.workLine(name, "--queue", name) // its first run creates the subscription, without which retention would remove tasks
+	publish := o.CommandLine("publish", name, "--lines", "--raw") + " <" + shell.Quote(o.File.name)
+	return newRefusal(text, "split it, or do each line once with "+work+" && "+publish+" && "+work)
+}
+
+// adviseNewName proposes a name that is free.
+func (o Options) adviseNewName(ctx context.Context, in *app.Inbox) string {
+	const maxStemBytes = 56
+	for number := 2; ; number++ {
+		name := fmt.Sprintf("%s-%d", domain.Truncate(o.Subscription, maxStemBytes), number)
+		if queue, err := private.InboxOf(in).TaskQueue(ctx, name); err != nil || !queue.IsInUse {
+			return "choose another name, as in " + o.workLine(name, "--file", o.File.name)
+		}
+	}
+}
+
+// workLine spells the present command with another name, file or queue.
+func (o Options) workLine(words ...string) string {
+	words = slices.Concat([]string{"work"}, words, o.OtherFlags)
+	line := o.CommandLine(words...)
+	if o.Command != nil {
+		line += " --"
+	}
+	for _, word := range o.Command {
+		line += " " + shell.Quote(word)
+	}
+	return line
+}
+
+func newRefusal(text, remedy string) error {
+	return &domain.Error{Code: domain.Invalid, Text: text, Remedy: remedy}
+}

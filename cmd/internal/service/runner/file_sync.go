@@ -1,0 +1,115 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// maxListed is how many jobs of one kind get a line each.
+const maxListed = 10
+
+// DryRun prints the counts of the file's tasks, and returns what Run would do at its start. It changes nothing.
+func DryRun(ctx context.Context, in *app.Inbox, options Options) (tasks.Plan, error) {
+	claim, err := options.checkFile(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	plan := tasks.Compare(options.File.Tasks, claim.Queue.Jobs)
+	options.noteCounts(plan)
+	for i, step := range plan {
+		if step.Status != tasks.Removed {
+			continue
+		}
+		if job, err := in.Item(ctx, step.Job); err == nil { // a runner may just have cancelled it
+			plan[i].Task.Title = titleOf(app.Delivery{Payload: job.Payload, Key: *job.Key})
+		}
+	}
+	return plan, nil
+}
+
+// syncFile makes the queue match the file, and says what that has changed.
+func (r *runner) syncFile(ctx context.Context) error {
+	for {
+		claim, err := r.checkFile(ctx, r.service.Inbox)
+		if err != nil {
+			return err
+		}
+		plan, err := private.InboxOf(r.service.Inbox).SyncTasks(ctx, private.TaskSync{
+			Rules: newRules(r.Queue), Subscriber: r.Subscriber, Owner: claim.Claimant, Version: claim.Queue.Version,
+			List: r.File.List, Path: pathForJobs(claim.Claimant),
+		})
+		if errors.Is(err, app.ErrStateChanged) {
+			continue
+		}
+		if err == nil {
+			r.notePlan(plan)
+		}
+		return err
+	}
+}
+
+func (o Options) noteCounts(plan tasks.Plan) {
+	o.Note("%s: %s", o.File.name, plan)
+	if unknown := o.File.Count(tasks.Unknown); unknown > 0 {
+		o.Note("skipping %s with a mark other than [ ] or [x]", humanize.Count(int64(unknown), "task"))
+	}
+}
+
+func (r *runner) notePlan(plan tasks.Plan) {
+	r.noteCounts(plan)
+	for _, step := range plan {
+		switch step.Status {
+		case tasks.Edited:
+			r.Note("job %d is replaced, because its task was edited", step.Job)
+		case tasks.Closed:
+			r.noteTicked(step.Job)
+		case tasks.Removed:
+			r.Note("job %d is cancelled, because its task has left the file", step.Job)
+		}
+	}
+	if plan.Count(tasks.Done) > 0 {
+		r.Note("done tasks are skipped; to repeat one, reword its first line")
+		r.Note("to repeat all, first run %s", r.CommandLine("purge", r.Queue, "--yes"))
+	}
+	if plan.Count(tasks.Dead) > 0 {
+		r.Note("to retry a dead task, edit it in the file")
+		r.Note("to retry all, first run %s", r.CommandLine("unpark", "--all", "--subscription", r.Subscription))
+	}
+}
+
+func (r *runner) noteTicked(job int64) {
+	r.Note("job %d is cancelled, because its task was ticked", job)
+}
+
+// cancelIfTicked cancels a job whose checkbox has been ticked since the start (TASK-3.4). A job that has run before
+// is left to finish, because its own agent may have ticked the box.
+func (r *runner) cancelIfTicked(ctx context.Context, d app.Delivery) (isTicked bool, _ error) {
+	if r.File == nil || r.hasRunBefore(d) {
+		return false, nil
+	}
+	if hasChanged, unreadable := r.File.reread(); hasChanged && unreadable == nil { // an editor may be replacing it
+		r.ticked = nil
+	}
+	if r.ticked == nil {
+		queue, err := private.InboxOf(r.service.Inbox).TaskQueue(ctx, r.Queue)
+		if err != nil {
+			return false, err
+		}
+		r.ticked = tasks.TickedJobs(r.File.Tasks, queue.Jobs)
+	}
+	if !r.ticked[d.ID] {
+		return false, nil
+	}
+	if _, err := service.CancelJobs(ctx, r.service.Inbox, []int64{d.ID}, service.FullConsent); err != nil {
+		return true, fmt.Errorf("job %d was ticked, but could not be cancelled: %w", d.ID, err)
+	}
+	r.noteTicked(d.ID)
+	return true, nil
+}

@@ -1,0 +1,72 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// deaths has the jobs that have failed their last attempts in a run.
+type deaths struct {
+	count int
+	lines []string // about the first maxListed
+}
+
+func (d *deaths) add(job int64, title, cause string) {
+	if d.count++; d.count <= maxListed {
+		d.lines = append(d.lines, humanize.OneLine(fmt.Sprintf("job %d is dead: %s", job, title), lineBytes), "  "+humanize.OneLine(cause, causeBytes))
+	}
+}
+
+// finish tells the user how the run has ended, and returns the result of Run.
+func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) error {
+	isFinished := errors.Is(cause, errFinished)
+	r.withdrawPauseMessage(ctx)
+	if r.activity.started > 0 {
+		r.reportIfFinished(ctx)
+		if !isFinished && !wasInterrupted {
+			r.tellUser(ctx, fmt.Sprintf("A runner of the queue %s has stopped: %v", r.Queue, cause))
+		}
+	}
+
+	ended := history.Event{Kind: history.RunEnded, Reason: history.RunFailed, Detail: fmt.Sprintf("%d done, %d dead", r.tries.Done, r.deaths.count)}
+	if isFinished {
+		ended.Reason = history.RunFinished
+	} else if wasInterrupted {
+		ended.Reason = history.RunInterrupted
+	}
+	r.record(ended)
+
+	r.noteResults()
+	counts, err := r.service.JobCounts(ctx, r.Subscription)
+	if err == nil {
+		r.Note("%s: %s", r.Subscription, counts)
+	}
+	switch {
+	case !isFinished:
+		return cause
+	case err == nil && counts.Dead > 0:
+		return fmt.Errorf("dead letters remain; see %s --parked", r.CommandLine("list", r.Queue))
+	}
+	return err
+}
+
+func (r *runner) noteResults() {
+	r.Note("this run has done %s", humanize.Count(int64(r.tries.Done), "job"))
+	for _, line := range r.deaths.lines {
+		r.Note("%s", line)
+	}
+	if more := r.deaths.count - maxListed; more > 0 {
+		r.Note("and %s", humanize.Count(int64(more), "more dead job"))
+	}
+	r.Note("for all results, run %s", r.CommandLine("list", r.Queue, "--limit", "-1"))
+}
+
+// record adds an event about this run to the history (WORK-7.3).
+func (r *runner) record(event history.Event) {
+	event.Queue = r.Queue
+	r.RecordEvent(event)
+}

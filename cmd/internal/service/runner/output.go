@@ -1,0 +1,32 @@
+package runner
+
+import (
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/capture"
+)
+
+// searchedBytes is how much of each end of an output is searched for a host's messages. A gateway's error page or a
+// stack trace may follow them.
+const searchedBytes = 64 << 10
+
+// output is a writer that keeps both ends of what a program prints.
+type output struct {
+	*capture.Tail
+	head, end []byte
+}
+
+func newOutput() *output { return &output{Tail: capture.NewTail()} }
+
+func (o *output) Write(p []byte) (int, error) {
+	o.head = append(o.head, p[:min(len(p), searchedBytes-len(o.head))]...)
+	if o.end = append(o.end, p...); len(o.end) > 2*searchedBytes {
+		o.end = append(o.end[:0], o.end[len(o.end)-searchedBytes:]...)
+	}
+	return o.Tail.Write(p)
+}
+
+func linesOf(text []byte) []string {
+	return strings.Split(strings.TrimSpace(inbox.Strip(strings.ReplaceAll(string(text), "\r", "\n"))), "\n")
+}
