@@ -73,7 +73,7 @@ enter_tour() {
 # show_backlog puts a script in the place of Claude Code.
 show_backlog() (
 	enter_tour
-	printf '%s\n' 'Add tests for the cart.' 'Fix the links in the README.' >tasks.txt
+	printf '%s\n' '- [x] Show the total.' '- [ ] Add tests for the cart.' '- [ ] Fix the links in the README.' >TODO.md
 	mkdir stand-in
 	cat >stand-in/claude <<-'EOF'
 		#!/bin/sh
@@ -85,13 +85,14 @@ show_backlog() (
 	EOF
 	chmod +x stand-in/claude
 	PATH=$folder/stand-in:$PATH
-	scene you 'Each line of a file becomes a job for a fresh agent, which a script plays here:'
-	types 'tundish publish jobs --lines --raw <tasks.txt'
-	work="tundish work night --queue jobs -- claude -p 'Do this job:' --permission-mode acceptEdits"
+	scene you 'Each empty checkbox becomes a job for a fresh agent, which a script plays here:'
+	runs 'cat TODO.md'
+	work="tundish work --file TODO.md -- claude -p 'Do this job:' --permission-mode acceptEdits"
 	shows "\$ $work"
-	eval "$work" 2>&1 | while read -r line; do shows "$line"; done
-	scene you 'Each job keeps its result:'
-	runs "tundish list jobs --jq '.acks[].note'"
+	eval "$work" 2>&1 | while read -r line; do shows "$(echo "$line" | sed 's/ --config .* list/ list/')"; done
+	scene you 'tundish remembers what is done, so the next run does only new tasks:'
+	types "echo '- [ ] Add a coupon field.' >>TODO.md"
+	runs 'tundish work --file TODO.md --dry-run'
 )
 
 show_outbox() (
