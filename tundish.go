@@ -40,6 +40,7 @@
 //   - To cancel a job by its key: [Inbox.Cancel].
 //   - To work: [Inbox.Consume] with a [Consumer]. Its handler gets a [Delivery], and can return [Park]
 //     or [RetryAfter]. [Typed] decodes the payload for it.
+//   - To read without a worker: [Inbox.Subscribe], [Inbox.Pull] and [Inbox.Ack].
 //   - To ask what became of a job: [Inbox.Job] and [Inbox.JobByKey].
 //   - For tests: [github.com/tundish-go/tundish/tundishtest.Open].
 //   - For dead letters: [app.Inbox.List] and [app.Inbox.Unpark], as in the example of Park.
@@ -67,6 +68,7 @@ package tundish
 import (
 	"cmp"
 	"context"
+	"io"
 	"log/slog"
 	"time"
 
@@ -156,6 +158,21 @@ func (in Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
 	stop()
 	return cmp.Or(err, <-relayErr)
 }
+
+// Subscribe binds a subscriber to a subscription. With Rules, it first creates the subscription or replaces all its
+// rules. Only their Queue is required. See [app.Inbox.Subscribe].
+func (in Inbox) Subscribe(ctx context.Context, s app.Subscribe) (app.Subscribed, error) {
+	return in.Inbox.Subscribe(ctx, s)
+}
+
+// Pull writes a subscriber's next items to w as text, and marks them as delivered. To get their ids and payloads,
+// set p.Whole; w may then be nil. It does not wait for items, as Consume does. See [app.Inbox.Pull].
+func (in Inbox) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled, error) {
+	return in.Inbox.Pull(ctx, p, w)
+}
+
+// Ack marks a pulled item as done. See [app.Inbox.Ack].
+func (in Inbox) Ack(ctx context.Context, a app.Ack) (app.Acked, error) { return in.Inbox.Ack(ctx, a) }
 
 // After returns the time d after the publish, for a Message's Release or Expires. d is rounded up
 // to whole seconds, and is at least one second. It counts from the start of the current second.

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
@@ -55,7 +56,7 @@ func pausableSubscriptions(r txn.Reader, name string) (names []string, _ error) 
 	if err := cmp.Or(err, checkUsable(sub)); err != nil {
 		return nil, err
 	}
-	reason, remedy := "does not lease its items", "use one with --share one and --consume on-ack"
+	reason, remedy := "does not lease its items", "use one with "+r.Caller().Rules(ruleflags.Leasing()...)
 	if owner := inbox.MailboxOwner(sub.Rules.Queue); owner != "" {
 		reason, remedy = "reads a mailbox", "to stop wake-ups for an hour, run tundish pause 1h "+owner
 	}

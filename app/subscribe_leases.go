@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/lines"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -27,7 +28,7 @@ func clearLeases(tx txn.Writer, name string, bindings []inbox.Binding) ([]int64,
 			return nil, &domain.Error{
 				Code:   domain.Invalid,
 				Text:   fmt.Sprintf("under share all, the subscription %q would skip the jobs that order by key has held back, such as job %d", name, l.Item),
-				Remedy: "keep --share one and --consume on-ack until they are done, or delete the subscription first",
+				Remedy: "keep " + tx.Caller().Rules(ruleflags.Leasing()...) + " until they are done, or delete the subscription first",
 			}
 		}
 		leasedBy[l.Owner] = append(leasedBy[l.Owner], l.Item)

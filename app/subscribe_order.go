@@ -13,9 +13,13 @@ import (
 
 // warnOfRaisedSchema says that a commit has locked earlier releases out (KEY-4.1).
 func (in *Inbox) warnOfRaisedSchema(ctx context.Context) {
-	const warning = "order by key has raised the database's schema, so releases before 0.8.0 can no longer use it"
+	in.warnOfSubscribe(ctx, "order by key has raised the database's schema, so releases before 0.8.0 can no longer use it")
+}
+
+// warnOfSubscribe passes a warning to the command that has subscribed, or else to the logger.
+func (in *Inbox) warnOfSubscribe(ctx context.Context, warning string) {
 	if note := private.NotePrinter(ctx); note != nil {
-		note(warning)
+		note("%s", warning)
 		return
 	}
 	cmp.Or(in.log, slog.Default()).WarnContext(ctx, "tundish: "+warning)

@@ -1,10 +1,13 @@
 package inbox
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -52,7 +55,8 @@ const (
 // Rules are the settings of a subscription (OBJ-2). They are stored and printed in the order of the
 // fields (CMD-2). A Limit of 0 means no limit. Every is the minimum time between two deliveries,
 // and 0 means that the subscription is always due. An empty Filter matches everything, and an empty
-// Template prints items in the default form. Every and Lease are in seconds.
+// Template prints items in the default form. Every and Lease are in seconds. In a subscribe, each other
+// rule that is zero gets its value from [DefaultRules].
 type Rules struct {
 	Queue       string  `json:"queue"`
 	Filter      string  `json:"filter,omitempty"`
@@ -97,11 +101,12 @@ func (r Rules) Check() error {
 }
 
 func (r Rules) checkValues() error {
+	const secondsRemedy = "give a number of seconds, from 1 second to 36500 days"
 	switch {
 	case r.Select != SinceLastRead && r.Select != Latest && r.Select != LatestPerKey:
-		return invalid("use since-last-read, latest or latest-per-key", "select %q is unknown", domain.Shorten(string(r.Select)))
+		return invalid("use since_last_read, latest or latest_per_key", "select %q is unknown", domain.Shorten(string(r.Select)))
 	case r.Consume != OnRead && r.Consume != OnAck:
-		return invalid("use on-read or on-ack", "consume %q is unknown", domain.Shorten(string(r.Consume)))
+		return invalid("use on_read or on_ack", "consume %q is unknown", domain.Shorten(string(r.Consume)))
 	case r.Share != All && r.Share != One:
 		return invalid("use all or one", "share %q is unknown", domain.Shorten(string(r.Share)))
 	case r.Start != StartAll && r.Start != StartNew:
@@ -109,17 +114,17 @@ func (r Rules) checkValues() error {
 	case r.Limit < 0:
 		return invalid("use 1 or more, or leave it out", "limit %d is below 1", r.Limit)
 	case r.Every < 0 || r.Every > MaxDuration:
-		return invalid("use 1 second to 36500 days", "every %d is out of range", r.Every)
+		return invalid(secondsRemedy, "every %d is out of range", r.Every)
 	case r.Lease < 1 || r.Lease > MaxDuration:
-		return invalid("use 1 second to 36500 days", "lease %d is out of range", r.Lease)
+		return invalid(secondsRemedy, "lease %d is out of range", r.Lease)
 	case r.MaxAttempts < 1:
 		return invalid("use 1 or more", "max_attempts %d is below 1", r.MaxAttempts)
 	case r.OrderByKey && !r.grantsLeases():
-		return invalid("use share one and consume on-ack", "order by key needs a subscription that leases its items")
+		return invalid("use share one and consume on_ack", "order by key needs a subscription that leases its items")
 	case r.Select == Latest && r.Limit == 0:
-		return invalid("give --limit N", "select latest needs a limit")
+		return invalid("give one of 1 or more", "select latest needs a limit")
 	case r.Select != SinceLastRead && r.Share == One:
-		return invalid("use share all, or select since-last-read",
+		return invalid("use share all, or the default select",
 			"select %s cannot be combined with share one", strings.ReplaceAll(string(r.Select), "_", "-"))
 	}
 	return nil
@@ -138,7 +143,7 @@ func ParseRules(text string) (Rules, error) {
 	var r Rules
 	err := decodeObject(dec, func(name string, value json.Token) error { return setField(&r, name, value) })
 	if err != nil {
-		return Rules{}, &domain.Error{Code: domain.Corrupt, Text: "stored rules cannot be read", Err: err}
+		return Rules{}, &domain.Error{Code: domain.Corrupt, Text: "stored rules cannot be read", Err: cmp.Or(checkFieldNames(text), err)}
 	}
 	if _, err := dec.Token(); err != io.EOF {
 		return Rules{}, &domain.Error{Code: domain.Corrupt, Text: "stored rules are followed by other text"}
@@ -150,6 +155,23 @@ func ParseRules(text string) (Rules, error) {
 		return Rules{}, &domain.Error{Code: domain.Corrupt, Text: "stored rules cannot be used", Err: err}
 	}
 	return r, nil
+}
+
+// checkFieldNames returns an error that names all unknown fields of stored rules.
+func checkFieldNames(text string) error {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal([]byte(text), &fields) // other text has no fields
+	var unknown []string
+	for name := range fields {
+		if setField(&Rules{}, name, nil) != nil {
+			unknown = append(unknown, strconv.Quote(name))
+		}
+	}
+	if len(unknown) == 0 {
+		return nil
+	}
+	slices.Sort(unknown)
+	return errors.New("unknown field " + strings.Join(unknown, ", "))
 }
 
 // RulesFor returns the values of [Subscription.Rules] and [Subscription.Broken] for a stored

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -14,7 +15,8 @@ type Store struct {
 	Outbox        storage.Outbox  // nil if the store has none
 	Watched       storage.Watched // nil if the store can only be polled
 	IsOnServer    bool
-	IsWrapped     bool // see [private.Wraps]
+	IsWrapped     bool          // see [private.Wraps]
+	Caller        advice.Caller // see [Reader]
 
 	base storage.Store
 }
@@ -33,14 +35,14 @@ func NewStore(base storage.Store) *Store {
 
 // View is that of [storage.Store].
 func (s *Store) View(ctx context.Context, fn func(Reader) error) error {
-	return s.base.View(ctx, func(r storage.Reader) error { return fn(NewReader(r)) })
+	return s.base.View(ctx, func(r storage.Reader) error { return fn(newReader(r, s.Caller)) })
 }
 
 // Update is that of [storage.Store].
 func (s *Store) Update(ctx context.Context, fn func(Writer) error) error {
 	var unwrapped storage.StateWriter
 	return s.base.Update(private.WithStates(ctx, &unwrapped), func(w storage.Writer) error {
-		return fn(newWriter(w, statesOr(w, nil), unwrapped))
+		return fn(newWriter(w, statesOr(w, nil), unwrapped, s.Caller))
 	})
 }
 
@@ -49,7 +51,7 @@ func (s *Store) Update(ctx context.Context, fn func(Writer) error) error {
 func (s *Store) UpdateWithStates(ctx context.Context, fn func(Writer) error) error {
 	var unwrapped storage.StateWriter
 	return s.base.Update(private.WithStates(ctx, &unwrapped), func(w storage.Writer) error {
-		return fn(newWriter(w, statesOr(w, unwrapped), unwrapped))
+		return fn(newWriter(w, statesOr(w, unwrapped), unwrapped, s.Caller))
 	})
 }
 

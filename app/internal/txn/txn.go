@@ -7,6 +7,7 @@ package txn
 
 import (
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -20,6 +21,8 @@ type Reader interface {
 	private.Versioned         // returns nil if the store has no versions
 	private.ContentIdentifier // returns nil if the store cannot detect a restore
 
+	// Caller says for whom the transaction runs, so that a refusal can advise in their terms.
+	Caller() advice.Caller
 	// RequireStates returns code Unsupported if the store keeps no states.
 	RequireStates() error
 	// RequireFinder returns code Unsupported if the store cannot search several queues.

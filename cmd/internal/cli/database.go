@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -108,10 +109,14 @@ func Label(database string) string { return address.FullLabel(database) }
 // Inbox returns an inbox on a store. Its retention follows later changes to the configuration file.
 func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, error) {
 	live := config.Follow(settings, env.global.config, home.Folder)
-	return app.New(app.Options{
+	in, err := app.New(app.Options{
 		Store: store, Clock: env.Clock, Expressions: env.Expressions(), Payloads: env.Payloads(),
 		Retention: live.Retention, Configured: live.Configured, Owner: live.Owner,
 	})
+	if err == nil {
+		private.InboxOf(in).SetCaller(env.Advice())
+	}
+	return in, err
 }
 
 // LimitsOwner returns the name under which the database remembers the retention limits of this run.

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
@@ -15,6 +16,11 @@ import (
 // and --config of this run.
 func (env *Env) CommandLine(words ...string) string {
 	return shell.Call(env.GlobalFlags(), words...)
+}
+
+// Advice returns the wording of remedies for the user of this run.
+func (env *Env) Advice() advice.Caller {
+	return advice.Caller{Language: advice.Shell, Join: shell.Join, CommandLine: env.CommandLine}
 }
 
 // GlobalFlags returns the --db and --config of this run, with absolute paths so that they also work

@@ -56,7 +56,7 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 		given = json.RawMessage(domain.JSON(texts))
 	}
 	if err := json.Unmarshal(given, input); err != nil {
-		return invalid("the tool's input schema says what it takes", "the arguments cannot be decoded: %v", err)
+		return invalid("check their types", "the arguments cannot be decoded: %v", err)
 	}
 	return nil
 }

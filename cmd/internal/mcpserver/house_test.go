@@ -14,8 +14,11 @@ import (
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
+	"github.com/tundish-go/tundish/internal/domain/advice"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -67,7 +70,7 @@ func newHouse(t *testing.T, as string, change ...func(*house)) *house {
 	t.Helper()
 	h := &house{T: t, store: &store{Store: memory.New().Open(), failed: make(chan struct{}, 9)}, over: make(chan struct{})}
 	h.deps = netprogram.ServerDeps{
-		Version: "test", Subscriber: as, MaxBytes: 9000, Service: servicetest.Open(t, h.store, ports.SystemClock()),
+		Version: "test", Subscriber: as, MaxBytes: 9000, Service: openForCalls(t, h.store),
 		Caller: func(string) session.Caller { return session.Caller{} },
 	}
 	h.inbox = h.deps.Service.Inbox
@@ -186,4 +189,11 @@ func (h *house) cursor() int64 {
 	lines, err := h.inbox.Status(context.Background())
 	h.must(err)
 	return lines[0].Cursor
+}
+
+// openForCalls opens a service as tundish mcp does.
+func openForCalls(t *testing.T, store storage.Store) *service.Service {
+	s := servicetest.Open(t, store, ports.SystemClock())
+	private.InboxOf(s.Inbox).SetCaller(advice.Caller{Language: advice.Call})
+	return s
 }

@@ -3,8 +3,6 @@ package mcpserver
 import (
 	"cmp"
 	"context"
-	"errors"
-	"strings"
 	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -129,10 +127,5 @@ func (s *server) unschedule(ctx context.Context, input unscheduleInput) (unsched
 		return unscheduleOutput{}, invalid("list_scheduled shows the numbers", "%d is not the number of a scheduled item", input.Number)
 	}
 	err := s.withService(ctx, func(svc *service.Service) error { return svc.Unschedule(ctx, input.Number) })
-	if missing, ok := errors.AsType[*domain.Error](err); ok && missing.Code == domain.NotFound {
-		renamed := *missing
-		renamed.Remedy = strings.Replace(missing.Remedy, "list --scheduled", "list_scheduled", 1)
-		return unscheduleOutput{}, &renamed
-	}
 	return unscheduleOutput{Unscheduled: input.Number}, err
 }

@@ -1,7 +1,6 @@
 package mcpserver
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -10,12 +9,13 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 )
 
 type subscribeInput struct {
 	Name        string `json:"name" jsonschema:"the subscription, such as builds"`
 	As          string `json:"as,omitempty" jsonschema:"the subscriber: a lasting name, such as an agent's role"`
-	Queue       string `json:"queue,omitempty" jsonschema:"create the subscription on this queue, or replace all its rules; leave it out to join an existing one"`
+	Queue       string `json:"queue,omitempty" jsonschema:"create the subscription on this queue, or replace all its rules; leave it out to join an existing one, or to change only the given rules"`
 	Filter      string `json:"filter,omitempty" jsonschema:"a jq expression over {id, queue, key, payload, created_at}; an item matches if any output is neither false nor null"`
 	Template    string `json:"template,omitempty" jsonschema:"a jq expression whose output is the text of an item"`
 	Select      string `json:"select,omitempty" jsonschema:"since-last-read (default); latest for the newest limit items only; latest-per-key for the newest item of each key only"`
@@ -46,7 +46,7 @@ func (s *server) addSubscribe(to *sdk.Server) {
 		title:       "Subscribe to a queue",
 		destructive: true,
 		idempotent:  true,
-		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and its rules stay as they are.
+		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and only the rules that you give change.
 With queue, the subscription is created, or all of its rules are replaced, for its other subscribers too: a rule that you leave out gets its default. status lists the subscriptions.`,
 	}, s.subscribe)
 }
@@ -60,9 +60,16 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 	if err != nil {
 		return out, err
 	}
-	err = s.withService(ctx, func(svc *service.Service) error {
-		request := app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: rules}
-		done, err := svc.Subscribe(ctx, request)
+	err = s.withService(ctx, func(svc *service.Service) (err error) {
+		var done service.Subscribed
+		switch change := ruleflags.NonZero(rules); {
+		case rules.Queue != "":
+			done, err = svc.Subscribe(ctx, app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: new(ruleflags.WithDefaults(rules))})
+		case len(change.Names) > 0:
+			done, err = svc.ChangeRules(ctx, input.Name, who.Name, change)
+		default:
+			done, err = svc.Subscribe(ctx, app.Subscribe{Name: input.Name, Subscriber: who.Name})
+		}
 		out = subscribeOutput{
 			Created: done.Created, Replaced: done.Replaced, MovedFrom: done.MovedFrom, Bound: done.Bound,
 			Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: done.Notes,
@@ -72,24 +79,12 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 	return out, err
 }
 
-// rules returns the subscription's rules, or nil if the input only joins an existing subscription.
-func (i subscribeInput) rules() (*inbox.Rules, error) {
-	if i.Queue == "" {
-		withoutRules := subscribeInput{Name: i.Name, As: i.As}
-		if i != withoutRules {
-			return nil, invalid("add queue, and all rules that you want to keep", "a rule was given, and queue is missing")
-		}
-		return nil, nil
-	}
-	rules := inbox.DefaultRules(i.Queue)
-	rules.Filter, rules.Template, rules.Limit, rules.OrderByKey = i.Filter, i.Template, i.Limit, i.OrderByKey
-	rules.MaxAttempts = cmp.Or(i.MaxAttempts, rules.MaxAttempts)
-	rules.Select = cmp.Or(inbox.Select(storedForm(i.Select)), rules.Select)
-	rules.Consume = cmp.Or(inbox.Consume(storedForm(i.Consume)), rules.Consume)
-	rules.Share = cmp.Or(inbox.Share(i.Share), rules.Share)
-	rules.Start = cmp.Or(inbox.Start(i.Start), rules.Start)
-	if rules.Select == inbox.Latest && rules.Limit == 0 {
-		return nil, invalid("give limit too, 1 or more", "select latest needs a limit")
+// rules returns the rules that the input gives. The others are zero. Models often send an empty value for an argument
+// that they mean to leave out, so such a value removes no rule.
+func (i subscribeInput) rules() (inbox.Rules, error) {
+	rules := inbox.Rules{
+		Queue: i.Queue, Filter: i.Filter, Template: i.Template, Limit: i.Limit, MaxAttempts: i.MaxAttempts, OrderByKey: i.OrderByKey,
+		Select: inbox.Select(storedForm(i.Select)), Consume: inbox.Consume(storedForm(i.Consume)), Share: inbox.Share(i.Share), Start: inbox.Start(i.Start),
 	}
 	for _, d := range []struct {
 		name, text string
@@ -100,11 +95,11 @@ func (i subscribeInput) rules() (*inbox.Rules, error) {
 		}
 		seconds, err := inbox.ParseDuration(d.text)
 		if err != nil {
-			return nil, argumentError(d.name, err)
+			return rules, argumentError(d.name, err)
 		}
 		*d.to = seconds
 	}
-	return &rules, rules.Check()
+	return rules, nil
 }
 
 // storedForm converts a choice such as "on-ack" into the form that is stored, "on_ack".

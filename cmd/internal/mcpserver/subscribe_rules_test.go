@@ -17,7 +17,7 @@ func TestSubscribeTakesEachSetting(t *testing.T) {
 		if err := json.Unmarshal([]byte(arguments), &input); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := input.rules(); err != nil || *got != want {
+		if got, err := input.rules(); err != nil || got != want {
 			t.Errorf("%s gives %+v, %v", arguments, got, err)
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -72,10 +73,14 @@ func (d Directory) UnreadQueueNote(queue string) string {
 	return note
 }
 
-// emptyQueueNote returns a note if a queue has no items, but one with a similar name has (SURE-1).
+// emptyQueueNote returns a note if a queue has no items, but its name looks like a pattern, or like that of
+// a queue with items (SURE-1).
 func emptyQueueNote(queue string, withItems []string) string {
 	if slices.Contains(withItems, queue) || inbox.MailboxOwner(queue) != "" {
 		return ""
+	}
+	if strings.ContainsAny(queue, "*>,|") || strings.HasSuffix(queue, "#") {
+		return fmt.Sprintf("%s is taken as the name of one queue, not as a pattern or a list; give each queue a subscription of its own", queue)
 	}
 	for _, other := range withItems {
 		if inbox.MailboxOwner(other) == "" && areAlike(queue, other) {

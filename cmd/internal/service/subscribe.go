@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -17,39 +19,60 @@ import (
 type Subscribed struct {
 	app.Subscribed
 	Notes []string
+	Hints []string // further notes, for a person at a terminal
 }
 
 // Subscribe creates, changes or joins a subscription. The result has notes for the user about other
 // subscribers that the change affects, items that will not be delivered, and likely mistakes
 // (CMD-3, CMD-5, MCP-3).
 func (s *Service) Subscribe(ctx context.Context, request app.Subscribe) (Subscribed, error) {
-	aboutRules := s.ruleNotes(ctx, request, false)
-	note := func(format string, args ...any) { aboutRules = append(aboutRules, fmt.Sprintf(format, args...)) }
-	done, err := s.Inbox.Subscribe(private.WithNotePrinter(ctx, note), request)
+	if request.Rules == nil {
+		done, err := s.Inbox.Subscribe(ctx, request)
+		return Subscribed{Subscribed: done, Notes: s.subscribeNotes(request, done)}, err
+	}
+	return s.setRules(ctx, request, func(ctx context.Context) (app.Subscribed, error) { return s.Inbox.Subscribe(ctx, request) })
+}
+
+// ChangeRules is Subscribe for some rules of an existing subscription. An empty subscriber binds nobody (CMD-2.7).
+func (s *Service) ChangeRules(ctx context.Context, name, subscriber string, change ruleflags.Change) (Subscribed, error) {
+	return s.setRules(ctx, app.Subscribe{Name: name, Subscriber: subscriber}, func(ctx context.Context) (app.Subscribed, error) {
+		return private.InboxOf(s.Inbox).ChangeRules(ctx, name, subscriber, change)
+	})
+}
+
+// setRules calls store, and adds the notes to its result. The request has rules only if store replaces all of them.
+func (s *Service) setRules(ctx context.Context, request app.Subscribe, store func(context.Context) (app.Subscribed, error)) (Subscribed, error) {
+	before, _ := ReadDirectory(ctx, s.Inbox) // after an error there are simply fewer notes
+	var warnings []string
+	note := func(format string, args ...any) { warnings = append(warnings, fmt.Sprintf(format, args...)) }
+	done, err := store(private.WithNotePrinter(ctx, note))
 	if err != nil {
 		return Subscribed{}, err
 	}
-	return Subscribed{done, append(s.subscribeNotes(request, done), aboutRules...)}, nil
+
+	old, _ := before.Subscription(request.Name)
+	resets := s.resetNotes(old, request.Rules, "are back at")
+	request.Rules = &done.Rules
+	notes := s.subscribeNotes(request, done)
+	request.Subscriber = cmp.Or(request.Subscriber, cmp.Or(before.SubscribersOf(request.Name)...), "WHO")
+	notes = slices.Concat(notes, s.lossNotes(ctx, request, old.Rules, done), s.ruleNotes(before, request, false), resets, warnings)
+	return Subscribed{done, notes, s.subscribeHints(request, old, done)}, nil
+}
+
+// subscriberCommand returns the command line that applies verb to a subscription in the name of a subscriber.
+func (s *Service) subscriberCommand(verb, name, subscriber string, flags ...string) string {
+	return s.options.Program + strings.TrimPrefix(shell.Call(nil, append([]string{verb, name, "--as", subscriber}, flags...)...), inbox.Program)
 }
 
 func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (lines []string) {
-	program, show, keys := s.options.Program, s.options.Program+" show ID", "--key, or from the payload with --key-jq"
+	keys := "--key, or from the payload with --key-jq"
 	if s.options.Mode == Server {
-		program, show, keys = inbox.Program, "the tool show", "key"
+		keys = "key"
 	}
-	command := func(verb, name string, flags ...string) string {
-		return program + strings.TrimPrefix(shell.Call(nil, append([]string{verb, name, "--as", request.Subscriber}, flags...)...), inbox.Program)
-	}
+	command := func(verb, name string) string { return s.subscriberCommand(verb, name, request.Subscriber) }
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	if len(done.SharedWith) > 0 {
+	if len(done.SharedWith) > 0 && request.Subscriber != "" {
 		add("the rules of %s now changed for %s too", request.Name, strings.Join(done.SharedWith, ", "))
-	}
-	if done.Failed {
-		add("the old filter of %s failed on items, and they stay skipped; to get all kept items again, with those: %s",
-			request.Name, command("seek", request.Name, "--to", "all"))
-	}
-	if len(done.Lost) > 0 {
-		add("leased items that nobody gets again under share all: %s; read them with %s", idList(done.Lost), show)
 	}
 	if twice := done.Twice; twice.Name != "" {
 		add("%s gets the items of %s twice, also from %s; to get only these: %s; to get all, each once: %s",

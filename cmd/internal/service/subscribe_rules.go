@@ -1,25 +1,19 @@
 package service
 
 import (
-	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 )
 
 // ruleNotes returns the notes about rules that do something else than their author probably meant
-// (SURE-1). Call it before they are stored. After an error there are simply fewer notes.
-func (s *Service) ruleNotes(ctx context.Context, request app.Subscribe, isRehearsal bool) []string {
-	if request.Rules == nil {
-		return nil
-	}
+// (SURE-1). all is the directory before they are stored.
+func (s *Service) ruleNotes(all Directory, request app.Subscribe, isRehearsal bool) []string {
 	rules := *request.Rules
-	all, _ := ReadDirectory(ctx, s.Inbox)
 	notes := []string{idleRulesNote(rules, s.spellRules)}
 	old, exists := all.Subscription(request.Name)
 	isSameQueue := exists && old.Rules.Queue == rules.Queue
@@ -30,19 +24,25 @@ func (s *Service) ruleNotes(ctx context.Context, request app.Subscribe, isRehear
 		notes = append(notes, mistakenSubscriptionNote(named))
 	}
 
-	if reset := ruleflags.Reset(old.Rules, rules); exists && old.Broken == "" && len(reset) > 0 {
-		verb := "are back at"
-		if isRehearsal {
-			verb = "would return to"
-		}
-		notes = append(notes, fmt.Sprintf("rules of %s that were not repeated %s their defaults; to keep them, add: %s", request.Name, verb, s.spellRules(reset)))
-	}
 	keepsPosition := rules.Share == inbox.One || slices.Contains(all.SubscribersOf(request.Name), request.Subscriber)
 	if isSameQueue && keepsPosition && rules.Start == inbox.StartNew && old.Rules.Start != inbox.StartNew {
 		start := s.spellRules([]ruleflags.Flag{{Name: "start", Value: "new"}})
 		notes = append(notes, start+" moves no existing position; tundish seek with --to new skips the backlog")
 	}
 	return slices.DeleteFunc(notes, func(note string) bool { return note == "" })
+}
+
+// resetNotes names the rules of old that a replacement of all rules leaves out. old is the zero value for a new
+// subscription, and rules is nil if only some rules change.
+func (s *Service) resetNotes(old inbox.Subscription, rules *inbox.Rules, verb string) []string {
+	if rules == nil || old.Name == "" || old.Broken != "" {
+		return nil
+	}
+	reset := ruleflags.Reset(old.Rules, *rules)
+	if len(reset) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("rules of %s that were not repeated %s their defaults; to keep them, add: %s", old.Name, verb, s.spellRules(reset))}
 }
 
 // idleRulesNote names the rules that have no effect, or returns "".
@@ -59,12 +59,5 @@ func (s *Service) spellRules(flags []ruleflags.Flag) string {
 	if s.options.Mode != Server {
 		return shellFlags(flags)
 	}
-	arguments := make([]string, len(flags))
-	for i, f := range flags {
-		if !f.IsSwitch() {
-			f.Value = domain.JSON(f.Value)
-		}
-		arguments[i] = strings.ReplaceAll(f.Name, "-", "_") + " " + f.Value
-	}
-	return strings.Join(arguments, ", ")
+	return advice.Caller{Language: advice.Call}.Rules(flags...)
 }

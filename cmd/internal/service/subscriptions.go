@@ -126,8 +126,9 @@ func (r Rehearsal) Summary() string {
 	return fmt.Sprintf("the rules select %d of the newest %d", matching, len(r.Trials))
 }
 
-// Rehearse tries rules for the subscription with a name, which may be empty, and stores nothing.
-func (s *Service) Rehearse(ctx context.Context, name string, rules inbox.Rules) (Rehearsal, error) {
+// Rehearse tries rules for the subscription with a name, which may be empty, and stores nothing. replacesAll says
+// that the rules are not based on the stored ones.
+func (s *Service) Rehearse(ctx context.Context, name string, rules inbox.Rules, replacesAll bool) (Rehearsal, error) {
 	done, err := private.InboxOf(s.Inbox).Rehearse(ctx, rules, RehearsedItems)
 	if err != nil {
 		return Rehearsal{}, err
@@ -135,5 +136,10 @@ func (s *Service) Rehearse(ctx context.Context, name string, rules inbox.Rules) 
 	request := app.Subscribe{Name: name, Rules: &rules}
 	notes := s.subscribeNotes(request, app.Subscribed{FilterStray: done.FilterStray, TemplateStray: done.TemplateStray, FilterAssigns: done.FilterAssigns})
 	untried := slices.DeleteFunc(ruleflags.Of(rules), func(f ruleflags.Flag) bool { return f.Name != "select" && f.Name != "start" })
-	return Rehearsal{done.Trials, append(notes, s.ruleNotes(ctx, request, true)...), s.spellRules(untried)}, nil
+	all, _ := ReadDirectory(ctx, s.Inbox) // after an error there are simply fewer notes
+	notes = append(notes, s.ruleNotes(all, request, true)...)
+	if old, _ := all.Subscription(name); replacesAll {
+		notes = append(notes, s.resetNotes(old, &rules, "would return to")...)
+	}
+	return Rehearsal{done.Trials, notes, s.spellRules(untried)}, nil
 }

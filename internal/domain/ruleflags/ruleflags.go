@@ -1,5 +1,5 @@
-// Package ruleflags writes a subscription's rules as the flags of subscribe, and finds the rules that
-// their author probably did not mean (ASK-1, SURE-1).
+// Package ruleflags writes a subscription's rules as the flags of subscribe, changes single rules, and finds the
+// rules that their author probably did not mean (ASK-1, SURE-1).
 package ruleflags
 
 import (
@@ -92,11 +92,8 @@ func Words(flags []Flag) (words []string) {
 	return words
 }
 
-// UpgradeAdvice returns the remedy for stored rules that have a setting of a newer release, and otherwise "". broken
-// is the subscription's field of that name (PULL-10.13).
-func UpgradeAdvice(broken string) string {
-	if strings.Contains(broken, ": unknown field ") {
-		return "install a newer tundish; setting the rules again would erase that setting"
-	}
-	return ""
-}
+// Queue returns the flag that names a queue.
+func Queue(name string) Flag { return Flag{"queue", name} }
+
+// Leasing returns the flags that make a subscription lease its items.
+func Leasing() []Flag { return []Flag{{"share", "one"}, {"consume", "on-ack"}} }

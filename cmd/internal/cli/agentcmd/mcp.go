@@ -15,7 +15,9 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // mcpMaxBytes is the default size limit of a pull. No host truncates a result of this size.
@@ -89,6 +91,7 @@ func serve(
 	deps.Input, deps.Output = env.Stdin, env.Out
 	deps.Note = env.Note
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
+		private.InboxOf(s.Inbox).SetCaller(advice.Caller{Language: advice.Call})
 		deps.Service = s
 		deps.Caller = func(id string) session.Caller {
 			return s.Sessions.Caller(session.Call{Getenv: env.Getenv, Host: deps.Host, Session: id})

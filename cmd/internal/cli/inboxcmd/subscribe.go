@@ -3,6 +3,7 @@ package inboxcmd
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/ports"
 )
@@ -31,13 +31,17 @@ type subscribeFlags struct {
 func Subscribe(env *cli.Env) *cobra.Command {
 	var flags subscribeFlags
 	cmd := &cobra.Command{
-		Use:   "subscribe NAME --as WHO [--queue QUEUE [RULES] | --recipe RECIPE]",
+		Use:   "subscribe NAME --as WHO [--queue QUEUE | --recipe RECIPE] [RULES]",
 		Short: "Subscribe to a queue, or change the rules",
 		Long: `Add a subscriber to the subscription NAME, and print its rules.
 
 --queue creates the subscription or replaces all its rules; omitted rules revert
-to their defaults. Without --queue, the rules are unchanged. Filters and
-templates are jq over {id, queue, key, payload, created_at}.
+to their defaults. Filters and templates are jq over
+{id, queue, key, payload, created_at}.
+
+Without --queue, only the rules that you give change, and --as is optional. To
+remove one, give --filter '', --template '', --limit 0, --every 0 or
+--order-by-key=false.
 
 To spread work with --share one, add --limit 1. Otherwise the first subscriber
 to pull takes as many items as fit in its output. With --consume on-ack, an
@@ -53,6 +57,7 @@ them.`,
   tundish subscribe digest --as lead --queue ci --select latest --limit 5 --every 1h
   tundish subscribe state --as fixer --queue ci --select latest-per-key
   tundish subscribe builds --as fixer
+  tundish subscribe work --max-attempts 5
   tundish subscribe --queue ci --filter '.payload.ok == false' --dry-run
   tundish subscribe --as fixer --recipe github-ci --here`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -80,20 +85,30 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 	if err != nil {
 		return err
 	}
-	rules, err := f.buildRules(cmd.Flags())
+	change, err := f.parseRules(cmd.Flags())
 	if err != nil {
 		return err
 	}
-	if f.dryRun && !f.recipe.printOnly {
-		return f.rehearse(cmd.Context(), env, wanted.name, rules)
+	var rules *inbox.Rules // nil unless all rules are replaced
+	if cmd.Flags().Changed("queue") {
+		rules = &change.Values
+		if err := env.Advice().CheckRules(*rules); err != nil {
+			return err
+		}
 	}
-	if !cmd.Flags().Changed("as") {
+	changesSomeRules := rules == nil && len(change.Names) > 0
+	switch hasSubscriber := cmd.Flags().Changed("as"); {
+	case f.dryRun && !f.recipe.printOnly:
+		return f.rehearse(cmd.Context(), env, wanted.name, rules, change)
+	case !hasSubscriber && !changesSomeRules:
 		return cli.Missing(cmd, "--as WHO")
-	}
-	if f.recipe.printOnly {
+	case f.recipe.printOnly:
 		printSubscribe(env, wanted.name, f.as, cmd.Flags())
 		return nil
+	case hasSubscriber && f.as == "":
+		return inbox.CheckSubscriber(f.as)
 	}
+
 	return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
 		name, err := wanted.freeName(cmd.Context(), s.Inbox)
 		if err == nil && f.recipe.renew {
@@ -103,23 +118,17 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 			return err
 		}
 		request := app.Subscribe{Name: name, Subscriber: f.as, Rules: rules}
-		done, err := s.Subscribe(cmd.Context(), request)
+		var done service.Subscribed
+		if changesSomeRules {
+			done, err = s.ChangeRules(cmd.Context(), name, f.as, change)
+		} else {
+			done, err = s.Subscribe(cmd.Context(), request)
+		}
 		if err != nil {
 			return f.withExpressionFlag(err)
 		}
 		done.Notes = append(done.Notes, wanted.notes...)
-		if env.JSON {
-			env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
-		} else {
-			PrintSubscribed(env, name, f.as, done.Subscribed)
-			usesRecipe := cmd.Flags().Changed("recipe") || f.recipe.renew
-			printRules(env, done.Rules, usesRecipe)
-		}
-		env.Notes(done.Notes)
-		isUnlimited := rules != nil && rules.Limit == 0 && jobs.AreLeased(inbox.Subscription{Rules: *rules})
-		if isUnlimited && !env.JSON && cli.IsTerminal(env.Stdout) {
-			env.Note("to share the work, subscribe again with --limit 1; without it, the first subscriber takes as many items as fit in its output")
-		}
+		reportSubscribed(env, request, done, cmd.Flags().Changed("recipe") || f.recipe.renew)
 		return nil
 	})
 }
@@ -143,34 +152,35 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	f.recipe.define(flags)
 }
 
-// buildRules returns the rules that the flags describe (CMD-2), or nil without --queue.
-func (f *subscribeFlags) buildRules(flags *pflag.FlagSet) (*inbox.Rules, error) {
-	if !flags.Changed("queue") {
-		for _, name := range ruleflags.Names() {
-			if flags.Changed(name) {
-				return nil, cli.Usage("add --queue QUEUE and all rules that you want to keep", "--%s changes rules, and --queue is missing", name)
-			}
-		}
-		return nil, nil
+// parseRules returns the rules that the flags give, with the defaults as the values of the others (CMD-2).
+func (f *subscribeFlags) parseRules(flags *pflag.FlagSet) (ruleflags.Change, error) {
+	change := ruleflags.Change{
+		Names:  slices.DeleteFunc(ruleflags.Names(), func(name string) bool { return !flags.Changed(name) }),
+		Values: inbox.DefaultRules(f.queue),
 	}
-	rules := inbox.DefaultRules(f.queue)
+	rules := &change.Values
 	rules.Filter, rules.Template, rules.OrderByKey = f.filter, f.template, f.orderByKey
-	if err := f.parseChoices(&rules); err != nil {
-		return nil, err
+	if err := f.parseChoices(rules); err != nil {
+		return change, err
 	}
 	for _, each := range []struct{ name, text string }{{"filter", f.filter}, {"template", f.template}} {
-		if flags.Changed(each.name) && strings.TrimSpace(each.text) == "" {
-			return nil, &domain.Error{Code: domain.Expression, Text: fmt.Sprintf("--%s %q is empty", each.name, each.text), Remedy: "give a jq expression, or leave it out"}
+		if setsRule(flags, each.name, "") && strings.TrimSpace(each.text) == "" {
+			return change, &domain.Error{Code: domain.Expression, Text: fmt.Sprintf("--%s %q is empty", each.name, each.text), Remedy: "give a jq expression, or leave it out"}
 		}
 	}
-	if err := f.parseNumbers(flags, &rules); err != nil {
-		return nil, err
-	}
-	return &rules, rules.Check()
+	err := f.parseNumbers(flags, rules)
+	return change, err
+}
+
+// setsRule reports whether the flag of an optional rule has a value to parse. Without --queue, the value none removes
+// that rule.
+func setsRule(flags *pflag.FlagSet, name, none string) bool {
+	removesRule := !flags.Changed("queue") && flags.Lookup(name).Value.String() == none
+	return flags.Changed(name) && !removesRule
 }
 
 func (f *subscribeFlags) parseNumbers(flags *pflag.FlagSet, rules *inbox.Rules) (err error) {
-	if flags.Changed("limit") {
+	if setsRule(flags, "limit", "0") {
 		if rules.Limit, err = cli.Number("limit", f.limit, 1); err != nil {
 			return err
 		}
@@ -178,7 +188,7 @@ func (f *subscribeFlags) parseNumbers(flags *pflag.FlagSet, rules *inbox.Rules) 
 	if rules.MaxAttempts, err = cli.Number("max-attempts", f.attempts, 1); err != nil {
 		return err
 	}
-	if flags.Changed("every") {
+	if setsRule(flags, "every", "0") {
 		if rules.Every, err = parseDurationFlag("every", f.every); err != nil {
 			return err
 		}

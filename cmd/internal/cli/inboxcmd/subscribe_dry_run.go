@@ -9,11 +9,12 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 )
 
 // rehearse prints what rules make of the newest items (ASK-5). Without rules, it uses those of the
-// subscription with the name.
-func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string, rules *inbox.Rules) error {
+// subscription with the name, after the change.
+func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string, rules *inbox.Rules, change ruleflags.Change) error {
 	if rules == nil && name == "" {
 		return cli.Usage("add --queue QUEUE, or name a subscription", "--dry-run has no rules to try")
 	}
@@ -25,14 +26,18 @@ func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string
 		if err != nil {
 			return err
 		}
-		if rules == nil {
+		replacesAll := rules != nil
+		if !replacesAll {
 			sub, exists, err := s.Inbox.Subscription(ctx, name)
 			if err != nil || !exists {
 				return cmp.Or(err, newNoSubscriptionError(ctx, env, s.Inbox, name))
 			}
-			rules = &sub.Rules
+			if sub.Broken != "" {
+				return cli.Usage("add --queue to try other rules", "the subscription %q cannot be used: %s", name, sub.Broken)
+			}
+			rules = new(change.Apply(sub.Rules))
 		}
-		done, err := s.Rehearse(ctx, name, *rules)
+		done, err := s.Rehearse(ctx, name, *rules, replacesAll)
 		if err != nil {
 			return f.withExpressionFlag(err)
 		}

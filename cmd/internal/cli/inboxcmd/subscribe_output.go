@@ -10,6 +10,20 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
+// reportSubscribed prints the result of tundish subscribe, with its notes.
+func reportSubscribed(env *cli.Env, request app.Subscribe, done service.Subscribed, usesRecipe bool) {
+	if env.JSON {
+		env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
+	} else {
+		PrintSubscribed(env, request.Name, request.Subscriber, done.Subscribed)
+		printRules(env, done.Rules, usesRecipe)
+	}
+	env.Notes(done.Notes)
+	if !env.JSON && cli.IsTerminal(env.Stdout) {
+		env.Notes(done.Hints)
+	}
+}
+
 // PrintSubscribed prints what a subscribe has changed, without the rules.
 func PrintSubscribed(env *cli.Env, name, who string, done app.Subscribed) {
 	switch {

@@ -19,7 +19,7 @@ func TestEachSettingIsPrintedAsAFlagThatSetsIt(t *testing.T) {
 		if err := flags.Parse(words); err != nil || flags.NArg() > 0 {
 			t.Fatalf("%q leaves %q: %v", words, flags.Args(), err)
 		}
-		if got, err := f.buildRules(flags); err != nil || *got != want {
+		if got, err := f.parseRules(flags); err != nil || got.Apply(inbox.DefaultRules(want.Queue)) != want {
 			t.Errorf("%q gives %+v, %v; want %+v", words, got, err, want)
 		}
 	})

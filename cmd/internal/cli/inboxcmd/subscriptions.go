@@ -122,7 +122,7 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 	if tracking.GrantsLeases(info.Rules) || info.Parked > 0 {
 		fields.Add("Jobs", fmt.Sprintf("%d leased, %d parked", info.Leased, info.Parked))
 	}
-	if rehearsal, unusable := s.Rehearse(ctx, "", info.Rules); unusable == nil && info.Rules.Filter != "" {
+	if rehearsal, unusable := s.Rehearse(ctx, "", info.Rules, false); unusable == nil && info.Rules.Filter != "" {
 		fields.Add("Newest items", rehearsal.Summary())
 		info.Notes = slices.Compact(slices.Sorted(slices.Values(append(info.Notes, rehearsal.Notes...))))
 	}

@@ -1,0 +1,89 @@
+package app
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/tundish-go/tundish/app/internal/cputime"
+	"github.com/tundish-go/tundish/app/internal/txn"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// SetCaller implements [private.Subscriptions].
+func (p privateAPI) SetCaller(caller advice.Caller) { p.in.store.Caller = caller }
+
+// ChangeRules implements [private.Subscriptions].
+func (p privateAPI) ChangeRules(ctx context.Context, name, subscriber string, change ruleflags.Change) (Subscribed, error) {
+	err := inbox.CheckSubscription(name)
+	if err == nil && subscriber != "" {
+		err = inbox.CheckSubscriber(subscriber)
+	}
+	if err != nil {
+		return Subscribed{}, err
+	}
+
+	var rules inbox.Rules
+	applyChange := func(r txn.Reader) error {
+		stored, err := requireSubscriptionFor(r, name, subscriber, change.Flags()...)
+		if err := cmp.Or(err, checkUsable(stored)); err != nil {
+			return err
+		}
+		rules = change.Apply(stored.Rules)
+		return p.in.checkRules(rules)
+	}
+	// A trial on a snapshot creates no database, and compiles the expressions outside the lock.
+	if err := p.in.store.View(ctx, applyChange); err != nil {
+		return Subscribed{}, err
+	}
+	request := Subscribe{Name: name, Subscriber: subscriber, Rules: &rules}
+	order := &orderSwitch{mayTurnOff: change.SetsOrder()}
+	return p.in.commitSubscribe(ctx, request, order, func(r txn.Reader) (string, error) { return name, applyChange(r) })
+}
+
+// FirstPassedOver implements [private.Subscriptions].
+func (p privateAPI) FirstPassedOver(ctx context.Context, name, subscriber, oldFilter string) (first int64, err error) {
+	err = p.in.store.View(ctx, func(r txn.Reader) error {
+		b, err := requireBound(r, name, subscriber)
+		if err != nil {
+			return err
+		}
+		rules, position := b.Subscription.Rules, b.Binding.Position
+		if rules.Share == inbox.One {
+			position = b.Subscription.Scan
+		}
+		before := p.in.evaluators.For(inbox.Rules{Filter: oldFilter}, p.in.now())
+		after := p.in.evaluators.For(inbox.Rules{Filter: rules.Filter}, p.in.now())
+		if err := cmp.Or(before.Compile(), after.Compile()); err != nil {
+			return err
+		}
+
+		ctx, stop := cputime.WithTimeout(ctx, overviewCPUTime, overviewWallTime)
+		defer stop()
+		return r.Scan(storage.Scan{Queue: rules.Queue}, func(item inbox.Item) (bool, error) {
+			was, _ := before.Filter(ctx, item)
+			is, _ := after.Filter(ctx, item)
+			if item.ID > position || timedOut(ctx) {
+				return false, nil
+			}
+			if is == inbox.Matched && was != inbox.Matched {
+				first = item.ID
+			}
+			return first == 0, nil
+		})
+	})
+	return first, err
+}
+
+// OldestItem implements [private.Subscriptions].
+func (p privateAPI) OldestItem(ctx context.Context, queue string) (oldest int64, err error) {
+	err = p.in.store.View(ctx, func(r txn.Reader) error {
+		return r.Scan(storage.Scan{Queue: queue, Limit: 1, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+			oldest = item.ID
+			return false, nil
+		})
+	})
+	return oldest, err
+}
