@@ -10,11 +10,13 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/ports"
 )
 
 // jqFlag holds the state of the flag --jq.
 type jqFlag struct {
 	text   string
+	query  ports.Query
 	apply  func(value []byte, yield func(output string) error) error // nil if the flag was not given
 	failed error                                                     // the first failure; nothing is printed after it
 }
@@ -47,8 +49,17 @@ func (env *Env) compileJQ(ctx context.Context, flags *pflag.FlagSet) error {
 	if err != nil {
 		return &domain.Error{Code: domain.Invalid, Text: "--jq", Err: err}
 	}
+	env.jq.query = query
 	env.jq.apply = func(value []byte, yield func(output string) error) error {
 		return query.Run(ctx, value, env.Clock.Now().Unix(), yield)
+	}
+	return nil
+}
+
+// JQFields returns the fields that the expression in --jq reads by name. It returns none without --jq.
+func (env *Env) JQFields() map[string]bool {
+	if query, ok := env.jq.query.(interface{ InputFields() map[string]bool }); ok {
+		return query.InputFields()
 	}
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // Follow returns the command tundish follow.
@@ -25,7 +24,7 @@ func Follow(env *cli.Env) *cobra.Command {
 A batch counts as delivered once it is fully written. An interrupt lets the
 current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 		Example: `  tundish follow builds --as reviewer
-  tundish follow --due --as reviewer --json | your-program`,
+  tundish follow --due --as reviewer --jq '{item, payload}' | your-program`,
 		Args: cli.Operands("[NAME]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			request, err := flags.buildRequest(env, cmd, args)
@@ -36,9 +35,8 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 				return err
 			}
 			setReplyProgram(env, &request)
-			if env.JSON {
-				request.Form = func(plan inbox.Plan) ([]byte, error) { return planAsJSON(env, plan) }
-			}
+			noteStrayFields(env)
+			request = withPullForm(env, request)
 			ctx, stop := cli.UntilSignal(cmd.Context())
 			defer stop()
 			return env.WithService(ctx, service.Command, func(s *service.Service) error { return follow(ctx, env, s, request) })
@@ -47,7 +45,7 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 	cmd.Flags().BoolVar(&flags.due, "due", false, "follow all subscriptions of the subscriber, each when it is due")
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO`")
 	cmd.Flags().StringVar(&flags.maxBytes, "max-bytes", defaultMaxBytes, "print at most `N` bytes per batch; 400 or more")
-	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line: status lines and items")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, pullJSONUsage)
 	return cmd
 }
 

@@ -40,7 +40,8 @@ head discards some. A pull that fails or times out marks nothing. The shorter of
 --timeout and GAFF_TIMEOUT_MS applies. If a status line has more=1, pull again.
 
 With --json, each status line and each item is an object, and --max-bytes limits
-the text inside them.
+the text inside them. A --jq that names payload, key or created_at gets that
+field whole. It then gets no status lines, unless it names one of their counters.
 
 --hook formats the output for HOST and the event, which comes from standard
 input or --event. It prints nothing without new items or inside a subagent, and
@@ -50,7 +51,7 @@ such as app.claude.`,
   tundish pull builds --as reviewer
   tundish pull --due --as reviewer --max-bytes 4096 --timeout 400ms
   tundish pull --due --as reviewer --peek
-  tundish pull builds --as reviewer --jq 'select(.item) | .text'
+  tundish pull builds --as reviewer --jq .payload
   tundish pull --due --as reviewer --hook claude-code
   tundish pull --due --as reviewer --hook copilot --event sessionStart`,
 		Args: cli.Operands("[NAME]"),
@@ -92,9 +93,7 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 		return pullInHook(env, cmd, h, request, limit, f.hook)
 	}
 	setReplyProgram(env, &request)
-	if env.JSON {
-		request.Form = func(plan inbox.Plan) ([]byte, error) { return planAsJSON(env, plan) }
-	}
+	noteStrayFields(env)
 	do := pull
 	if f.peek {
 		do, env.MayWrite = peek, false
@@ -108,7 +107,7 @@ func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
 	flags.StringVar(&f.maxBytes, "max-bytes", defaultMaxBytes, "print at most `N` bytes; 400 or more")
 	flags.StringVar(&f.timeout, "timeout", "", "give up after this `DURATION`, such as 400ms or 2s")
 	flags.BoolVar(&f.peek, "peek", false, "print what the next pull would print, and mark nothing")
-	flags.BoolVar(&env.JSON, "json", false, "print one JSON object per line: status lines and items")
+	flags.BoolVar(&env.JSON, "json", false, pullJSONUsage)
 	f.hook.define(flags)
 }
 
@@ -163,13 +162,13 @@ func checkOutputOpen(env *cli.Env) error {
 
 func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
-		return in.Pull(ctx, request, env.Out)
+		return in.Pull(ctx, withPullForm(env, request), env.Out)
 	})
 }
 
 func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
-		return in.Peek(ctx, request, cmd.OutOrStdout())
+		return in.Peek(ctx, withPeekForm(ctx, env, in, request), cmd.OutOrStdout())
 	})
 }
 

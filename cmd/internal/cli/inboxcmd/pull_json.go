@@ -1,7 +1,10 @@
 package inboxcmd
 
 import (
+	"context"
+	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
@@ -9,35 +12,121 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
+const pullJSONUsage = "print one JSON object per line: status lines, and items with their text; for the published JSON, use --jq .payload"
+
 // pullItemJSON is the JSON line of one item. It follows the status line of its subscription.
 type pullItemJSON struct {
 	Item         int64  `json:"item"`
 	Queue        string `json:"queue"`
 	Subscription string `json:"subscription"`
 	Text         string `json:"text"`
+
+	// These are set only if --jq names them.
+	Key       *string         `json:"key,omitempty"`
+	Payload   json.RawMessage `json:"payload,omitempty"`
+	CreatedAt *int64          `json:"created_at,omitempty"`
 }
 
-// planAsJSON formats a pull's output as one JSON object per line, in the same order as the text
-// form (VIEW-2).
-func planAsJSON(env *cli.Env, plan inbox.Plan) (out []byte, err error) {
+// jsonForm formats a pull's output as one JSON object per line, in the same order as the text form. A payload can be
+// far larger than --max-bytes, and a pull writes under the lock, so only an expression that names it gets it (VIEW-2).
+type jsonForm struct {
+	env   *cli.Env
+	named map[string]bool // the fields that --jq reads
+	item  func(id int64) (inbox.Item, error)
+}
+
+// withPullForm returns a request that prints JSON if the flags ask for that.
+func withPullForm(env *cli.Env, request app.Pull) app.Pull {
+	if !env.JSON {
+		return request
+	}
+	items := map[int64]inbox.Item{}
+	form := jsonForm{env, env.JQFields(), func(id int64) (inbox.Item, error) { return items[id], nil }}
+	if form.needsItems() {
+		request.Whole = func(item inbox.Item) { items[item.ID] = item }
+	}
+	request.Form = func(plan inbox.Plan) ([]byte, error) {
+		defer clear(items)
+		return form.render(plan)
+	}
+	return request
+}
+
+// withPeekForm is withPullForm for a peek, which hands over no items.
+func withPeekForm(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pull) app.Pull {
+	if env.JSON {
+		request.Form = jsonForm{env, env.JQFields(), func(id int64) (inbox.Item, error) {
+			view, err := in.Item(ctx, id)
+			return view.Item, err
+		}}.render
+	}
+	return request
+}
+
+func (f jsonForm) namesAny(fields ...string) bool {
+	return slices.ContainsFunc(fields, func(field string) bool { return f.named[field] })
+}
+
+func (f jsonForm) needsItems() bool { return f.namesAny("key", "payload", "created_at") }
+
+func (f jsonForm) readsStatus() bool {
+	return f.namesAny("subscriber", "delivered", "more", "unacked", "parked", "errors", "dropped", "lease")
+}
+
+// skipsStatus reports whether the expression is only about items. It would make a null or an error of a status line.
+func (f jsonForm) skipsStatus() bool { return f.needsItems() && !f.readsStatus() }
+
+func (f jsonForm) render(plan inbox.Plan) (out []byte, err error) {
+	var values []any
 	for _, b := range plan.Batches {
 		if !b.Printed {
 			continue
 		}
-		status := app.RowOf(b)
-		values := []any{status}
-		for i, text := range b.Texts {
-			values = append(values, pullItemJSON{b.Items[i], status.Queue, status.Subscription, text})
+		if !f.skipsStatus() {
+			values = append(values, app.RowOf(b))
 		}
-		for _, value := range values {
-			line, err := env.JSONLines([]byte(domain.JSON(value)))
-			if err != nil {
-				return nil, &domain.Error{
-					Code: domain.Output, Text: "the output could not be made", Err: errors.Unwrap(err), Remedy: "nothing was marked as delivered",
-				}
+		for i, text := range b.Texts {
+			row := pullItemJSON{Item: b.Items[i], Queue: b.Subscription.Rules.Queue, Subscription: b.Status.Subscription, Text: text}
+			if err := f.addNamedFields(&row); err != nil {
+				return nil, err
 			}
-			out = append(out, line...)
+			values = append(values, row)
 		}
 	}
+	for _, value := range values {
+		line, err := f.env.JSONLines([]byte(domain.JSON(value)))
+		if err != nil {
+			return nil, &domain.Error{
+				Code: domain.Output, Text: "the output could not be made", Err: errors.Unwrap(err), Remedy: "nothing was marked as delivered",
+			}
+		}
+		out = append(out, line...)
+	}
 	return out, nil
+}
+
+func (f jsonForm) addNamedFields(row *pullItemJSON) error {
+	if !f.needsItems() {
+		return nil
+	}
+	item, err := f.item(row.Item)
+	if f.named["key"] {
+		row.Key = item.Key
+	}
+	if f.named["payload"] {
+		row.Payload = item.Payload
+	}
+	if f.named["created_at"] {
+		row.CreatedAt = &item.CreatedAt
+	}
+	return err
+}
+
+// noteStrayFields tells a user whose --jq reads fields that no line of a pull has, and so probably prints null.
+func noteStrayFields(env *cli.Env) {
+	form := jsonForm{named: env.JQFields()}
+	readsKnownField := form.needsItems() || form.readsStatus() || form.namesAny("item", "queue", "subscription", "text")
+	if len(form.named) > 0 && !readsKnownField || form.named["id"] && !form.named["item"] {
+		env.Note("--jq reads a field that a pull does not have; an item's id is in .item, and what was published is in .payload")
+	}
 }
