@@ -24,9 +24,10 @@ type ackFlags struct {
 func Ack(env *cli.Env) *cobra.Command {
 	var flags ackFlags
 	cmd := &cobra.Command{
-		Use:   "ack ID... --as WHO [--subscription NAME]",
+		Use:   "ack [NAME] ID... --as WHO",
 		Short: "Mark messages or items as done, or set a branch aside",
 		Long: `Mark messages or other items as done by WHO. On a terminal, WHO defaults to you.
+A NAME before the ids is short for --subscription NAME.
 
 With --branch instead of ids, take a branch or its pull request out of "Needs
 you", until it has a new commit or needs you for another reason. It keeps its
@@ -41,7 +42,7 @@ exits 3: leave the item to them. Either all the items are acked or none is.
 Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 		Example: `  tundish ack 17
   tundish ack --branch fix/login
-  tundish ack 17 18 21 --as reviewer --subscription builds
+  tundish ack builds 17 18 21 --as reviewer
   tundish ack 17 --as reviewer --note 'fixed in 4f1c2ab'
   tundish ack --through 21 --as reviewer`,
 		Args: ackOperands,
@@ -79,17 +80,21 @@ func ackOperands(cmd *cobra.Command, args []string) error {
 	if !through.Changed {
 		return requireIDs(cmd, args)
 	}
-	if len(args) > 0 && !cmd.Flags().Changed("version") {
+	if args = takeSubscription(cmd, args, 0); len(args) > 0 && !cmd.Flags().Changed("version") {
 		return cli.Usage("leave one of them out", "--through %s and %q were both given", domain.Shorten(through.Value.String()), domain.Shorten(args[0]))
 	}
 	return cli.Operands()(cmd, args)
 }
 
 func (f *ackFlags) buildRequest(cmd *cobra.Command, args []string) (request app.AckMany, err error) {
-	request = app.AckMany{Subscriber: f.subscriber, Subscription: f.subscription, Note: f.note}
+	request = app.AckMany{Subscriber: f.subscriber, Note: f.note}
+	if cmd.Flags().Changed("through") {
+		args = nil // ackOperands has taken the only possible one
+	}
 	if request.Items, err = f.parseIDs(cmd, args); err != nil {
 		return request, err
 	}
+	request.Subscription = f.subscription
 	if cmd.Flags().Changed("through") {
 		if request.Through, err = f.tags.ID(f.through); err != nil {
 			return request, err

@@ -23,10 +23,10 @@ func (f *claimFlags) define(env *cli.Env, cmd *cobra.Command, verb string) {
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 }
 
-// parseIDs returns the item ids in args. It also makes those checks of --as and --subscription that
-// need no database.
+// parseIDs returns the item ids in args, and sets f.subscription if they begin with its name. It also makes those
+// checks of --as and --subscription that need no database.
 func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, err error) {
-	if ids, err = f.tags.IDs(args); err != nil {
+	if ids, err = f.tags.IDs(takeSubscription(cmd, args, 1)); err != nil {
 		return nil, err
 	}
 	if f.subscriber == "" && !cmd.Flags().Changed("as") {

@@ -1,6 +1,8 @@
 package inboxcmd
 
 import (
+	"regexp"
+
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
@@ -13,20 +15,22 @@ func Extend(env *cli.Env) *cobra.Command {
 	var flags claimFlags
 	var lease string
 	cmd := &cobra.Command{
-		Use:   "extend ID... --as WHO --lease DURATION",
+		Use:   "extend [NAME] ID... --as WHO --lease DURATION",
 		Short: "Extend the leases of items",
 		Long: `Set WHO's leases to expire DURATION from now, which may also shorten them.
 Either all the leases change or none does. This does not count as an attempt.
+A DURATION with a unit can also follow the ids, without --lease.
 
 Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 		Example: `  tundish extend 17 --as reviewer --lease 1h
-  tundish extend 17 18 --as reviewer --lease 30s`,
+  tundish extend 17 18 30s --as reviewer`,
 		Args: requireIDs,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			request := app.Extend{Subscriber: flags.subscriber, Subscription: flags.subscription}
-			if request.Items, err = flags.parseIDs(cmd, args); err != nil {
+			request := app.Extend{Subscriber: flags.subscriber}
+			if request.Items, err = flags.parseIDs(cmd, takeLease(cmd, args)); err != nil {
 				return err
 			}
+			request.Subscription = flags.subscription
 			if !cmd.Flags().Changed("lease") {
 				return cli.Missing(cmd, "--lease DURATION")
 			}
@@ -48,4 +52,14 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 	flags.define(env, cmd, "extend")
 	cmd.Flags().StringVar(&lease, "lease", "", "hold them for this `DURATION` from now, such as 30m")
 	return cmd
+}
+
+// takeLease moves a duration from the last operand to --lease, and returns the other operands. A bare number is an id.
+func takeLease(cmd *cobra.Command, args []string) []string {
+	last := len(args) - 1
+	if last == 0 || cmd.Flags().Changed("lease") || !regexp.MustCompile(`^[0-9].*[a-z]$`).MatchString(args[last]) {
+		return args
+	}
+	_ = cmd.Flags().Set("lease", args[last]) // it takes any text once
+	return args[:last]
 }

@@ -13,7 +13,7 @@ func Nack(env *cli.Env) *cobra.Command {
 	var flags claimFlags
 	var delay, reason string
 	cmd := &cobra.Command{
-		Use:   "nack ID... --as WHO [--subscription NAME]",
+		Use:   "nack [NAME] ID... --as WHO",
 		Short: "Release leased items for redelivery",
 		Long: `Release items leased to WHO, so that any subscriber can pull them. --delay
 postpones redelivery, though anyone may ack them in the meantime. Either all the
@@ -27,10 +27,11 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
   tundish nack 17 18 --as reviewer --delay 10m --reason 'the registry is down'`,
 		Args: requireIDs,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			request := app.Nack{Subscriber: flags.subscriber, Subscription: flags.subscription, Reason: reason}
+			request := app.Nack{Subscriber: flags.subscriber, Reason: reason}
 			if request.Items, err = flags.parseIDs(cmd, args); err != nil {
 				return err
 			}
+			request.Subscription = flags.subscription
 			if cmd.Flags().Changed("delay") {
 				if request.Delay, err = parseDurationFlag("delay", delay); err != nil {
 					return err

@@ -26,8 +26,8 @@ func Seek(env *cli.Env) *cobra.Command {
 the next pull starts:
 
     17     at item 17, or the first one after it
-    all    at the oldest retained item
-    new    after all existing items
+    all    at the oldest retained item; start and 0 mean the same
+    new    after all existing items; end means the same
     2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
 
 --to subscription:OTHER starts where another subscription to the same queue is,
@@ -39,15 +39,22 @@ seeking forward do not count as dropped. With --share one, all subscribers share
 the position, and acked, leased or parked items are not redelivered. Acks,
 leases and counters are unchanged.`,
 		Example: `  tundish seek builds --as reviewer --to 17
-  tundish seek builds --as reviewer --to new
+  tundish seek builds new --as reviewer
   tundish seek builds --as reviewer --to 2h
   tundish seek dispatch --as worker --to subscription:shipping`,
-		Args: cli.Operands("NAME"),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("to") {
+				return cli.Operands("NAME")(cmd, args)
+			}
+			return cli.Operands("NAME", "[PLACE]")(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !cmd.Flags().Changed("as") {
 				return cli.Missing(cmd, "--as WHO")
 			}
-			if !cmd.Flags().Changed("to") {
+			if len(args) == 2 {
+				to = args[1]
+			} else if !cmd.Flags().Changed("to") {
 				return cli.Missing(cmd, "--to ID|new|all|TIME")
 			}
 			return seek(cmd.Context(), env, app.Seek{Subscription: args[0], Subscriber: as}, to)
@@ -92,9 +99,9 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 func parsePosition(text string, now int64) (inbox.Place, error) {
 	const forms = "use an item's id, new, all, subscription:NAME, @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2h for two hours ago"
 	switch {
-	case text == "all":
+	case text == "all", text == "start", text == "0":
 		return inbox.Place{}, nil
-	case text == "new":
+	case text == "new", text == "end":
 		return inbox.Place{New: true}, nil
 	case text == "":
 		return inbox.Place{}, cli.Usage(forms, "--to is empty")

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/spf13/cobra"
+
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/domain"
@@ -56,8 +58,8 @@ func (t *Tags) IDs(args []string) ([]int64, error) {
 	ids := make([]int64, 0, len(args))
 	for _, arg := range args {
 		id, err := t.ID(arg)
-		if err != nil && len(args) > 1 && inbox.CheckSubscription(arg) == nil && unicode.IsLetter(rune(arg[0])) {
-			err = cli.Usage("it is the number after # in [queue#id], and a subscription is named with --subscription", "%q is not an item's id", domain.Shorten(arg))
+		if err != nil && len(args) > 1 && isName(arg) {
+			err = cli.Usage("leave it out, and give only the numbers after # in [queue#id]", "%q is not an item's id", domain.Shorten(arg))
 		}
 		if err != nil {
 			return nil, err
@@ -91,4 +93,19 @@ func (t *Tags) Check(ctx context.Context, in *app.Inbox) error {
 // tagQueue escapes the name of a queue as printed tags do.
 func tagQueue(queue string) string {
 	return strings.ReplaceAll(domain.Escape(queue), "]", `\u005d`)
+}
+
+// takeSubscription moves a subscription's name from the first operand to --subscription, as people expect after
+// "pull NAME". It returns the other operands, of which at least minRest must remain (ACK-3.17).
+func takeSubscription(cmd *cobra.Command, args []string, minRest int) []string {
+	if len(args) <= minRest || cmd.Flags().Changed("subscription") || !isName(args[0]) {
+		return args
+	}
+	_ = cmd.Flags().Set("subscription", args[0]) // it takes any text once
+	return args[1:]
+}
+
+// isName reports whether an operand is a subscription's name that cannot be a mistyped id.
+func isName(operand string) bool {
+	return inbox.CheckSubscription(operand) == nil && unicode.IsLetter(rune(operand[0]))
 }

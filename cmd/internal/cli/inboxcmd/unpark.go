@@ -22,15 +22,18 @@ Either all the items are unparked or none is. --all works in batches, and
 prints what it has unparked even if it then fails.
 
 "tundish list QUEUE --parked --subscription NAME" shows parked items.`,
-		Example: "  tundish unpark 17 18 --subscription builds\n  tundish unpark --all --subscription builds",
+		Example: "  tundish unpark 17 18 --subscription builds\n  tundish unpark builds --all",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if all {
-				return cli.Operands()(cmd, args)
+				return cli.Operands()(cmd, takeSubscription(cmd, args, 0))
 			}
 			return requireIDs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if request.Items, err = tags.IDs(args); err != nil {
+			if all {
+				args = nil // Args has taken the only possible one
+			}
+			if request.Items, err = tags.IDs(takeSubscription(cmd, args, 1)); err != nil {
 				return err
 			}
 			if !cmd.Flags().Changed("subscription") {
