@@ -3,6 +3,7 @@ package tundish
 import (
 	"cmp"
 	"context"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -41,6 +42,11 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 	database, err := o.locate(settings)
 	if err != nil {
 		return nil, err
+	}
+	if o.Database == "" {
+		if note := config.IgnoredVariable(database, o.Config, os.Getenv, o.home); note != "" {
+			o.warn(note + "; to use another, set Options.Database")
+		}
 	}
 	expressions := jq.New()
 	store, err := o.openStore(ctx, database, settings, expressions)

@@ -29,6 +29,7 @@ func (env *Env) Confirm(yes bool, format string, args ...any) error {
 // Ask prints a prompt, and returns the next line of standard input in lower case, without the space
 // around it. ok is false if the input has ended, as after Ctrl-D.
 func (env *Env) Ask(prompt string) (answer string, ok bool) {
+	env.noteIgnoredVariable()
 	_, _ = fmt.Fprint(env.Stderr, domain.Escape(prompt))
 	line, err := bufio.NewReader(env.Stdin).ReadString('\n')
 	if err != nil {

@@ -172,6 +172,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 // Open opens the database at a path or a server's address. Later calls of Exists, Absent and
 // NoDatabase refer to this database.
 func (env *Env) Open(ctx context.Context, database string, warn func(string)) (Store, error) {
+	env.noteIgnoredVariable()
 	env.Database, env.server = database, nil
 	if !address.Is(database) {
 		return env.openFile(ctx, database, warn)

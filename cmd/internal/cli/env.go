@@ -33,6 +33,10 @@ type Env struct {
 	jq      jqFlag
 	helpErr error // set if --help was given for a command that does not exist
 
+	// noteIgnoredVariable prints its note on the first call: before the command opens the database, asks a question
+	// or ends. Until then, tundish-net may take over and print it instead.
+	noteIgnoredVariable func()
+
 	server        Server   // nil unless the database is on a server
 	configuration struct { // the cached result of Configuration
 		read     bool
@@ -45,5 +49,8 @@ type Env struct {
 // NewEnv returns the Env for one run of a program.
 func NewEnv(p Program) *Env {
 	out := &stdio.Output{File: p.Stdout, State: p.Output}
-	return &Env{Program: p, Begun: time.Now(), Out: out, text: bufio.NewWriter(out), home: sync.OnceValues(home.Folder)}
+	return &Env{
+		Program: p, Begun: time.Now(), Out: out, text: bufio.NewWriter(out), home: sync.OnceValues(home.Folder),
+		noteIgnoredVariable: func() {},
+	}
 }

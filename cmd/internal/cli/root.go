@@ -162,6 +162,10 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName stri
 		if env.needsNet(c, cmd) {
 			return env.execNet()
 		}
+		if !c.OpensNothing {
+			env.prepareVariableNote(cmd)
+			defer env.noteIgnoredVariable()
+		}
 		return run(cmd, args)
 	}
 	if env.Completing() {
@@ -169,7 +173,7 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName stri
 	} else { // not during completion, which parses the flags more than once
 		cmd.Flags().VisitAll(forbidRepeat)
 	}
-	if as := cmd.Flags().Lookup("as"); as != nil {
+	if as := cmd.Flags().Lookup("as"); as != nil && as.DefValue == "" {
 		as.Usage += "; the default is TUNDISH_AS"
 	}
 	cmd.Flags().SortFlags = false
