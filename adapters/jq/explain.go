@@ -58,7 +58,7 @@ func hintForToken(token, before, after string) string {
 	continuesProse := couldBeWord && looksLikeProse(before)
 	switch {
 	case strings.Contains(before+after, "{{"):
-		return `{{…}} is not jq; write a template as "\(.payload.name) failed"`
+		return `{{…}} is not jq; write a template as '"\(.payload.name) failed"'`
 	case token == "&" && strings.HasPrefix(after, "&&"), token == "AND":
 		return "write and"
 	case token == "|" && strings.HasSuffix(before, "|"), token == "OR":

@@ -102,6 +102,9 @@ func parse(file string, text []byte, mode fs.FileMode, home func() (string, erro
 	if err == nil {
 		root.warnings = &c.Warnings
 		err = root.read(c.keys(home))
+		if refusal, ok := errors.AsType[*domain.Error](err); ok && root.child("format").isNull() {
+			refusal.Text += "; also add the first line format: 1"
+		}
 	}
 	if err == nil && root.child("format").isNull() {
 		err = root.Wrong("format", "the format is missing; the first line of the file must be format: 1")

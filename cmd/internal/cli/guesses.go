@@ -2,12 +2,10 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -75,31 +73,6 @@ func outboxMeanings() []meaning {
 	}
 }
 
-// flagMeanings returns the advice for flags that a command lacks. One that is for this command comes first.
-func flagMeanings(cmd *cobra.Command) []meaning {
-	const pullsNoLimit = "a pull's limit is a rule: tundish subscribe takes --limit, and here --max-bytes limits the output"
-	meanings := map[string][]meaning{
-		"publish": {
-			{"queue", "the queue comes first: tundish publish QUEUE JSON"}, {"file f", "give a file as standard input: tundish publish QUEUE <FILE"},
-			{"R raw-input text", "--raw takes plain text; add --lines to publish each line as an item"},
-		},
-		"pull":          {{"limit n count", pullsNoLimit}, {"dry-run", "did you mean --peek?"}, {"queue subscription", "name the subscription first: tundish pull NAME --as WHO"}},
-		"subscriptions": {{"queue all", "without a NAME it lists all subscriptions, each with its queue"}},
-		"list": {
-			{"queue", "name the queue first: tundish list QUEUE"}, {"subscriptions", "tundish subscriptions lists them"},
-			{"dead failed dlq errors", "did you mean --parked?"}, {"all a", "--limit -1 lists all items"},
-			{"filter", "--jq 'select(…)' filters the listed items, and tundish subscribe --dry-run tries a filter"},
-			{"state status", "--parked lists the dead letters, and --unacked the items that are not done"},
-		},
-	}[strings.TrimPrefix(cmd.CommandPath(), "tundish ")]
-	for flag, words := range map[string]string{"json": "o output format", "limit": "n count", "yes": "y force", "as": "worker consumer subscriber"} {
-		if cmd.Flags().Lookup(flag) != nil {
-			meanings = append(meanings, meaning{words, "did you mean --" + flag + "?"})
-		}
-	}
-	return meanings
-}
-
 func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
 	meanings, owner := outboxMeanings(), ""
 	if !parent.HasParent() {
@@ -119,37 +92,4 @@ func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
 		remedy = "did you mean " + strings.Join(near, " or ") + "?"
 	}
 	return Usage(remedy, "there is no command %q", domain.Shorten(name))
-}
-
-// flagError returns the usage error for an invalid flag. If the command itself does not exist, it reports
-// that instead.
-func (env *Env) flagError(cmd *cobra.Command, err error) error {
-	if words := cmd.Flags().Args(); cmd.HasSubCommands() && len(words) > 0 {
-		return env.unknownCommand(cmd, words[0])
-	}
-	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.parentOfSubcommand(env.Args[at]) != "" {
-		return env.unknownCommand(cmd, env.Args[at])
-	}
-	remedy := cmd.CommandPath() + " --help lists the flags"
-	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		name, short := unknown.GetSpecifiedName(), unknown.GetSpecifiedShortnames()
-		advice, near := adviceFor(name, flagMeanings(cmd)), nearFlags(cmd, name)
-		switch {
-		case len(short) > 1 && cmd.Flag(short) == nil:
-			remedy += "; a name that begins with a dash goes last, after --"
-		case advice != "" && len(short) <= 1:
-			remedy = advice
-		case len(near) > 0 && short == "":
-			remedy = "did you mean " + strings.Join(near, " or ") + "?"
-		}
-		if short != "" {
-			return Usage(remedy, "there is no flag -%s", name)
-		}
-		return Usage(remedy, "there is no flag --%s", name)
-	}
-	text, needs := strings.CutPrefix(err.Error(), "flag needs an argument: ")
-	if needs {
-		text += " needs a value"
-	}
-	return Usage(remedy, "%s", text)
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
+var errGivenTwice = errors.New("it was given twice")
+
 // onceValue wraps the value of a flag that may be given only once. If a command line names two
 // subscribers or two queues, one of them is a mistake. Global flags such as --db may be repeated,
 // because a wrapper script may put one before the command while its caller adds it again after the
@@ -25,7 +27,7 @@ func forbidRepeat(flag *pflag.Flag) {
 // Set implements [pflag.Value].
 func (o *onceValue) Set(text string) error {
 	if o.given {
-		return errors.New("it was given twice")
+		return errGivenTwice
 	}
 	o.given = true
 	return o.Value.Set(text)
