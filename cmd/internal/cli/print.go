@@ -56,9 +56,10 @@ func Quoted(text string) string {
 }
 
 // Note writes one line for a person to standard error. It escapes the text, so that words from a
-// publisher cannot break the line or move the cursor.
+// publisher cannot break the line or move the cursor. On a terminal, a long note continues on indented lines.
 func (env *Env) Note(format string, args ...any) {
-	fmt.Fprintln(env.Stderr, "tundish: "+domain.Escape(env.humanizeTimes(env.Stderr, fmt.Sprintf(format, args...))))
+	text := domain.Escape(env.humanizeTimes(env.Stderr, fmt.Sprintf(format, args...)))
+	fmt.Fprintf(env.Stderr, "%s", sizeOf(env.Stderr).WrapAdvice("tundish: ", "  ", text))
 }
 
 // Notes writes each line as a note.

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -17,8 +18,10 @@ import (
 type Size struct{ Columns, Rows int }
 
 // ScreenSize returns the size of the terminal that standard output is.
-func (env *Env) ScreenSize() Size {
-	columns, rows, err := term.GetSize(int(env.Stdout.Fd()))
+func (env *Env) ScreenSize() Size { return sizeOf(env.Stdout) }
+
+func sizeOf(terminal *os.File) Size {
+	columns, rows, err := term.GetSize(int(terminal.Fd()))
 	if err != nil {
 		return Size{}
 	}
@@ -136,9 +139,14 @@ func (size Size) Wrap(indent, text string) string { return size.WrapAfter(indent
 
 // WrapAfter is like Wrap, but the first line begins with head.
 func (size Size) WrapAfter(head, indent, text string) string {
+	return size.fill(head, indent, strings.Fields(text))
+}
+
+// fill puts as many words on each line as fit.
+func (size Size) fill(head, indent string, words []string) string {
 	var b strings.Builder
 	line := head
-	for word := range strings.FieldsSeq(text) {
+	for _, word := range words {
 		switch {
 		case line == head:
 			line += word

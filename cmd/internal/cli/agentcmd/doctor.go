@@ -2,6 +2,7 @@ package agentcmd
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -139,11 +140,12 @@ func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
 	env.Print("%s%s.\n", gap, summary)
 }
 
-// printFinding prints one line: the state, what was checked, and the remedy.
+// printFinding prints the state, what was checked, and the remedy. Outside a terminal, that is one line.
 func printFinding(env *cli.Env, about string, f settings.Finding) {
 	remedy := ""
 	if f.Remedy != "" {
 		remedy = "; " + f.Remedy
 	}
-	env.Print("%-7s %s: %s\n", f.State, about, domain.Escape(f.What+remedy))
+	state := fmt.Sprintf("%-7s ", f.State)
+	env.Print("%s", env.ScreenSize().WrapAdvice(state, strings.Repeat(" ", len(state)), about+": "+domain.Escape(f.What+remedy)))
 }

@@ -72,7 +72,7 @@ func newNoSubscriptionError(ctx context.Context, env *cli.Env, in *app.Inbox, na
 const maxListedRuleBytes = 150
 
 func listSubscriptions(env *cli.Env, all []service.SubscriptionInfo) {
-	t := cli.Table{Head: []string{"SUBSCRIPTION", "QUEUE", "UNREAD", "LEASED", "PARKED", "SUBSCRIBERS"}}
+	t := cli.Table{Head: []string{"SUBSCRIPTION", "QUEUE", "UNREAD", "LEASED", "DEAD", "SUBSCRIBERS"}}
 	for _, info := range all {
 		var subscribers, notes []string
 		for _, lag := range info.Subscribers {
@@ -120,7 +120,7 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 	addRules(&fields, info)
 	fields.Add("Subscribers", subscriberLines(env, info, bounds))
 	if tracking.GrantsLeases(info.Rules) || info.Parked > 0 {
-		fields.Add("Jobs", fmt.Sprintf("%d leased, %d parked", info.Leased, info.Parked))
+		fields.Add("Jobs", fmt.Sprintf("%d leased, %d dead", info.Leased, info.Parked))
 	}
 	if rehearsal, unusable := s.Rehearse(ctx, "", info.Rules, false); unusable == nil && info.Rules.Filter != "" {
 		fields.Add("Newest items", rehearsal.Summary())
