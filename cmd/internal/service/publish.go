@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Published is the result of Publish.
@@ -76,6 +77,16 @@ func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts [
 		return app.Done, err
 	})
 	return done, err
+}
+
+// OldestWithoutReader returns the id of a queue's oldest item if no subscription reads that queue. Otherwise, and
+// after an error, it returns 0.
+func (s *Service) OldestWithoutReader(ctx context.Context, queue string) int64 {
+	if subscribed, err := s.Inbox.SubscribedQueues(ctx); err != nil || slices.Contains(subscribed, queue) {
+		return 0
+	}
+	oldest, _ := private.InboxOf(s.Inbox).OldestItem(ctx, queue)
+	return oldest
 }
 
 // maxCheckedQueues bounds the size of Service.checkedQueues.

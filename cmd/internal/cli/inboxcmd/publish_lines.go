@@ -29,9 +29,10 @@ const (
 type lineBatch struct {
 	format lineFormat
 
-	drafts      []app.Draft
-	bytes       int
-	first, last int64 // line numbers
+	drafts  []app.Draft
+	numbers []int64 // of the drafts' lines
+	bytes   int
+	losses  lineLosses
 
 	stored, refused, duplicates int64
 	preamble                    []refusedLine // refused lines that are not reported yet; see maxPreamble
@@ -57,6 +58,8 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 	defer env.ClearProgress()
 	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes, SplitsAtCR: isRaw}
 	batch := lineBatch{format: lineFormat{isRaw: isRaw}}
+	ctx = batch.losses.watch(ctx, env)
+	defer batch.losses.report(ctx, env, s, message)
 	for {
 		var until time.Time // block for the first line of a batch, and then take only lines that are already there
 		if len(batch.drafts) > 0 {
@@ -118,10 +121,7 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 		b.preamble = nil
 		env.Note("skipped %s before the first JSON document", humanize.Count(int64(n), "line"))
 	}
-	if len(b.drafts) == 0 {
-		b.first = number
-	}
-	b.drafts, b.last, b.bytes = append(b.drafts, draft), number, b.bytes+len(payload)
+	b.drafts, b.numbers, b.bytes = append(b.drafts, draft), append(b.numbers, number), b.bytes+len(payload)
 	return nil
 }
 
@@ -170,16 +170,18 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 	if len(b.drafts) == 0 {
 		return nil
 	}
+	first, last := b.numbers[0], b.numbers[len(b.numbers)-1]
 	done, err := s.PublishStreamBatch(ctx, queue, b.drafts)
 	if err != nil {
 		outcome := "are not stored"
 		if errors.Is(err, storage.ErrUnknown) {
 			outcome = "may be stored"
 		}
-		return &domain.Error{Code: domain.CodeOf(err), Text: fmt.Sprintf("lines %d to %d %s", b.first, b.last, outcome), Err: err}
+		return &domain.Error{Code: domain.CodeOf(err), Text: fmt.Sprintf("lines %d to %d %s", first, last, outcome), Err: err}
 	}
 	env.ClearProgress()
-	for _, item := range done {
+	for i, item := range done {
+		b.losses.record(b.numbers[i], item)
 		if item.Duplicate {
 			b.duplicates++
 		} else {
@@ -191,12 +193,12 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 			env.Print("%d\n", item.ID)
 		}
 	}
-	stored := fmt.Sprintf("lines %d to %d are stored under ids %d to %d", b.first, b.last, done[0].ID, done[len(done)-1].ID)
+	stored := fmt.Sprintf("lines %d to %d are stored under ids %d to %d", first, last, done[0].ID, done[len(done)-1].ID)
 	if err := env.FlushStored(stored, "publish"); err != nil {
 		return err
 	}
 	env.Progress("%d stored, %d refused", b.stored, b.refused)
-	b.drafts, b.bytes = b.drafts[:0], 0
+	b.drafts, b.numbers, b.bytes = b.drafts[:0], b.numbers[:0], 0
 	return nil
 }
 

@@ -1,0 +1,86 @@
+package inboxcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+const (
+	maxLineRuns = 100_000 // bounds the memory of a stream that lasts for days
+	screenRows  = 20      // so many ids can push a warning off the screen
+)
+
+// lineLosses lets publish --lines say last what retention has removed meanwhile, since a warning amid the ids
+// scrolls away (PUB-3.20).
+type lineLosses struct {
+	runs         []lineRun
+	warning      string // retention's latest
+	idsAfterward int    // how many ids have been printed since
+}
+
+// lineRun is a series of consecutive lines that have got consecutive ids.
+type lineRun struct{ firstID, firstLine, length int64 }
+
+// watch returns a context for the publishes, whose warnings are printed and remembered.
+func (l *lineLosses) watch(ctx context.Context, env *cli.Env) context.Context {
+	return private.WithNotePrinter(ctx, func(format string, args ...any) {
+		l.warning, l.idsAfterward = fmt.Sprintf(format, args...), 0
+		env.ClearProgress()
+		env.Warn(l.warning)
+	})
+}
+
+// record notes the result for a line.
+func (l *lineLosses) record(line int64, item app.Published) {
+	l.idsAfterward++
+	if item.Duplicate || len(l.runs) == maxLineRuns {
+		return
+	}
+	if len(l.runs) > 0 {
+		if last := &l.runs[len(l.runs)-1]; item.ID == last.firstID+last.length && line == last.firstLine+last.length {
+			last.length++
+			return
+		}
+	}
+	l.runs = append(l.runs, lineRun{item.ID, line, 1})
+}
+
+// lastLineBelow returns the last line whose id is lower than the given one. It returns 0 if there is none, or if
+// that is not known.
+func (l *lineLosses) lastLineBelow(id int64) int64 {
+	for i, run := range slices.Backward(l.runs) {
+		switch {
+		case run.firstID >= id:
+		case i == maxLineRuns-1:
+			return 0
+		default:
+			return run.firstLine + min(run.length, id-run.firstID) - 1
+		}
+	}
+	return 0
+}
+
+// report names the lines that nobody can have read, or else repeats a warning that may have scrolled away.
+func (l *lineLosses) report(ctx context.Context, env *cli.Env, s *service.Service, m app.Message) {
+	if len(l.runs) == 0 {
+		return
+	}
+	caveat := ""
+	if m.DedupeSelector != "" {
+		caveat = ", without --dedupe-jq"
+	}
+	env.ClearProgress()
+	switch last := l.lastLineBelow(s.OldestWithoutReader(ctx, m.Queue)); {
+	case last > 0:
+		env.Note("retention has already removed lines %d to %d, because no subscription reads the queue %q; "+
+			"start its worker or raise its max_items, and then publish only those lines again%s", l.runs[0].firstLine, last, m.Queue, caveat)
+	case l.warning != "" && l.idsAfterward > screenRows:
+		env.Warn(l.warning)
+	}
+}
