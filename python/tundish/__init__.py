@@ -14,6 +14,7 @@ All work is done by the program tundish, of which a box keeps one child, and one
 from __future__ import annotations
 
 import os
+from datetime import datetime
 from typing import Any
 
 from ._async_box import AsyncBox
@@ -24,6 +25,7 @@ from ._job import Job
 from ._mail import AsyncMail, Mail
 from ._scheduled import Scheduled
 from ._steps import Item
+from ._values import Duration
 
 __all__ = [
     "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Job", "Leased", "Mail",
@@ -39,10 +41,11 @@ for _public in (
 
 def open(
     database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None,
-    config: str | os.PathLike[str] | None = None,
+    config: str | os.PathLike[str] | None = None, db: str | os.PathLike[str] | None = None,
 ) -> Box:  # fmt: skip
     """Return the inbox in a database: the user's own, or that at a path or an address.
 
+    db is another name for database.
     name is the sender and subscriber of calls that give none: by default TUNDISH_AS, the session
     of the agent that runs this program, or the login name.
     program is the path of tundish, if it is neither beside Python nor on PATH.
@@ -50,26 +53,28 @@ def open(
     Relative paths keep their meaning if the working folder changes later.
     Nothing is started or opened before the first call. Threads may share a box.
     """
-    return Box(database, name, program, config)
+    return Box(database, name, program, config, db=db)
 
 
 def open_async(
     database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None,
-    config: str | os.PathLike[str] | None = None,
+    config: str | os.PathLike[str] | None = None, db: str | os.PathLike[str] | None = None,
 ) -> AsyncBox:  # fmt: skip
     """Return the same as open does, with methods for asyncio."""
-    return AsyncBox(database, name, program, config)
+    return AsyncBox(database, name, program, config, db=db)
 
 
 def publish(
     queue: str, payload: Any, key: str | None = None, db: str | os.PathLike[str] | None = None,
-    config: str | os.PathLike[str] | None = None,
+    config: str | os.PathLike[str] | None = None, *, database: str | os.PathLike[str] | None = None,
+    program: str | None = None, dedupe: str | None = None, expires: Duration | datetime | None = None,
 ) -> int:  # fmt: skip
-    """Publish one JSON value, and return its id once it is on the disk. db and config are as in open.
+    """Publish one JSON value, and return its id once it is on the disk.
 
+    The arguments are those of open and Box.publish. A delayed item has no id yet, so it needs a box.
     Each call starts the program tundish, so a box is faster for many items.
     """
     if config is not None and not os.path.exists(config):
         raise Invalid(f"{os.fspath(config)}: no such config file; create it, or leave config out", "invalid")
-    with open(db, config=config) as box:
-        return box.publish(queue, payload, key=key).id
+    with open(database, db=db, program=program, config=config) as box:
+        return box.publish(queue, payload, key=key, dedupe=dedupe, expires=expires).id

@@ -12,9 +12,9 @@ from ._handlers import DeadLetter, Delivery, Tasks
 from ._job import Job, cancel_jobs, find_job
 from ._mail import AsyncMail, _fields
 from ._run import _await
-from ._scheduled import Scheduled, list_scheduled
+from ._scheduled import Scheduled, list_scheduled, unschedule
 from ._steps import Core, Item, T
-from ._values import Duration, Path
+from ._values import Duration, HasID, Path, id_of, one_database
 
 # The boxes whose handlers have started the current task, directly or not.
 _handling: contextvars.ContextVar[tuple[Core, ...]] = contextvars.ContextVar("tundish_handling", default=())
@@ -24,9 +24,11 @@ class AsyncBox:
     """An inbox for asyncio. Tasks may share it, and a fork gets a child of its own."""
 
     def __init__(
-        self, database: Path | None, name: str | None, program: str | None, config: Path | None = None
-    ) -> None:
-        self._core = Core(database, name, program, config)
+        self, database: Path | None = None, name: str | None = None, program: str | None = None,
+        config: Path | None = None, *, db: Path | None = None,
+    ) -> None:  # fmt: skip
+        """Do as tundish.open."""
+        self._core = Core(one_database(database, db), name, program, config)
         self._consuming: set[asyncio.Future[None]] = set()  # each is done when its call of consume ends
 
     async def publish(
@@ -56,9 +58,9 @@ class AsyncBox:
         """Do as Box.ask."""
         return await _await(self._core.ask(to, text, sender, wait))
 
-    async def reply(self, id: int, text: str, *, sender: str | None = None) -> Item:
+    async def reply(self, id: int | HasID, text: str, *, sender: str | None = None) -> Item:
         """Do as Box.reply."""
-        return await _await(self._core.write("reply", id=id, text=text, **{"as": sender}))
+        return await _await(self._core.write("reply", id=id_of(id), text=text, **{"as": sender}))
 
     async def subscribe(
         self, subscription: str, *, subscriber: str | None = None, queue: str | None = None,
@@ -66,13 +68,13 @@ class AsyncBox:
         select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
         share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
         lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
-        start: Literal["all", "new"] | None = None, order_by_key: bool = False,
+        start: Literal["all", "new"] | None = None, order_by_key: bool | None = None,
     ) -> None:  # fmt: skip
         """Do as Box.subscribe."""
         await _await(self._core.subscribe(
             subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
             share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
-            order_by_key=order_by_key or None,
+            order_by_key=None if order_by_key is None else bool(order_by_key),
         ))  # fmt: skip
 
     async def consume(
@@ -105,9 +107,9 @@ class AsyncBox:
         """Do as Box.set_paused."""
         await _await(self._core.call("set_paused", True, subscription=subscription, paused=paused))
 
-    async def job(self, id: int) -> Job:
+    async def job(self, id: int | HasID) -> Job:
         """Do as Box.job."""
-        return await _await(find_job(self._core, id=id))
+        return await _await(find_job(self._core, id=id_of(id)))
 
     async def job_by_key(self, queue: str, key: str) -> Job:
         """Do as Box.job_by_key."""
@@ -121,15 +123,15 @@ class AsyncBox:
         """Do as Box.list_scheduled."""
         return await _await(list_scheduled(self._core, queue, limit))
 
-    async def unschedule(self, number: int) -> None:
+    async def unschedule(self, number: int | Item | Scheduled) -> None:
         """Do as Box.unschedule."""
-        await _await(self._core.call("unschedule", False, number=number))
+        await _await(unschedule(self._core, number))
 
     async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Do as Box.dead_letters."""
         return await _await(self._core.dead_letters(subscription, limit))
 
-    async def unpark(self, subscription: str, ids: Iterable[int] | None = None) -> list[int]:
+    async def unpark(self, subscription: str, ids: Iterable[int | HasID] | int | HasID | None = None) -> list[int]:
         """Do as Box.unpark."""
         return await _await(self._core.unpark(subscription, ids))
 

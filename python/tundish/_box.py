@@ -10,18 +10,20 @@ from ._handlers import DeadLetter, Delivery, Threads
 from ._job import Job, cancel_jobs, find_job
 from ._mail import Mail, _fields
 from ._run import _run
-from ._scheduled import Scheduled, list_scheduled
+from ._scheduled import Scheduled, list_scheduled, unschedule
 from ._steps import Core, Item, T
-from ._values import Duration, Path
+from ._values import Duration, HasID, Path, id_of, one_database
 
 
 class Box:
     """An inbox. Threads may share it, and a fork gets a child of its own."""
 
     def __init__(
-        self, database: Path | None, name: str | None, program: str | None, config: Path | None = None
-    ) -> None:
-        self._core = Core(database, name, program, config)
+        self, database: Path | None = None, name: str | None = None, program: str | None = None,
+        config: Path | None = None, *, db: Path | None = None,
+    ) -> None:  # fmt: skip
+        """Do as tundish.open."""
+        self._core = Core(one_database(database, db), name, program, config)
 
     def publish(
         self, queue: str, payload: Any, *, key: str | None = None, dedupe: str | None = None,
@@ -68,9 +70,9 @@ class Box:
         """
         return _run(self._core, lambda core: core.ask(to, text, sender, wait))
 
-    def reply(self, id: int, text: str, *, sender: str | None = None) -> Item:
+    def reply(self, id: int | HasID, text: str, *, sender: str | None = None) -> Item:
         """Answer the message with an id."""
-        return _run(self._core, lambda core: core.write("reply", id=id, text=text, **{"as": sender}))
+        return _run(self._core, lambda core: core.write("reply", id=id_of(id), text=text, **{"as": sender}))
 
     def subscribe(
         self, subscription: str, *, subscriber: str | None = None, queue: str | None = None,
@@ -78,16 +80,17 @@ class Box:
         select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
         share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
         lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
-        start: Literal["all", "new"] | None = None, order_by_key: bool = False,
+        start: Literal["all", "new"] | None = None, order_by_key: bool | None = None,
     ) -> None:  # fmt: skip
         """Join a subscription. With queue, create it or replace all its rules first.
 
+        Without queue, only the rules that you give change; an empty or false value removes none.
         The rules and their defaults are those of `tundish subscribe --help`.
         """
         _run(self._core, lambda core: core.subscribe(
             subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
             share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
-            order_by_key=order_by_key or None,
+            order_by_key=None if order_by_key is None else bool(order_by_key),
         ))  # fmt: skip
 
     def consume(
@@ -134,9 +137,9 @@ class Box:
         """
         _run(self._core, lambda core: core.call("set_paused", True, subscription=subscription, paused=paused))
 
-    def job(self, id: int) -> Job:
+    def job(self, id: int | HasID) -> Job:
         """Say what has become of an item. If it never existed, or retention has removed it, raise NotFound."""
-        return _run(self._core, lambda core: find_job(core, id=id))
+        return _run(self._core, lambda core: find_job(core, id=id_of(id)))
 
     def job_by_key(self, queue: str, key: str) -> Job:
         """Do as job, for the message with a key that was published last, even if it still waits for its time."""
@@ -155,9 +158,9 @@ class Box:
         """Return what waits for its time, the soonest first. The messages to an agent are in the queue "mail:NAME"."""
         return _run(self._core, lambda core: list_scheduled(core, queue, limit))
 
-    def unschedule(self, number: int) -> None:
+    def unschedule(self, number: int | Item | Scheduled) -> None:
         """Cancel what waits for its time under a number, such as Item.scheduled. If nothing does, raise NotFound."""
-        _run(self._core, lambda core: core.call("unschedule", False, number=number))
+        _run(self._core, lambda core: unschedule(core, number))
 
     def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
         """Return the newest items that are parked in a subscription, by id. A limit of None means all.
@@ -166,7 +169,7 @@ class Box:
         """
         return _run(self._core, lambda core: core.dead_letters(subscription, limit))
 
-    def unpark(self, subscription: str, ids: Iterable[int] | None = None) -> list[int]:
+    def unpark(self, subscription: str, ids: Iterable[int | HasID] | int | HasID | None = None) -> list[int]:
         """Give dead letters their attempts back, by default all of them, and return their ids.
 
         If one of ids is not parked, that raises NotFound, and nothing changes.

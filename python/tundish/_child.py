@@ -6,7 +6,6 @@ import atexit
 import collections
 import contextlib
 import json
-import logging
 import os
 import queue
 import select
@@ -19,6 +18,7 @@ from typing import Any
 
 from ._errors import Gone, Invalid, from_answer
 from ._here import can_wait
+from ._notes import pass_on
 from ._pipe import Pipe, close_now
 
 try:
@@ -192,7 +192,7 @@ class Child:
             for line in lines:
                 text = line.decode(errors="replace").strip()
                 self.said.append(text)
-                logging.getLogger("tundish").warning("%s", text)
+                pass_on(text)
         self.err.close()
 
     def _why(self) -> str:

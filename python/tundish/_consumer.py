@@ -15,7 +15,8 @@ from typing import Any
 from ._child import Child
 from ._errors import Error, Gone, Invalid
 from ._handlers import Delivery, Job, Park, RetryAfter, Tasks, Threads
-from ._steps import TRIES, Core, Steps, check, log
+from ._notes import log
+from ._steps import TRIES, Core, Steps, check
 from ._values import parameters, whole_seconds
 
 SETTLED = 10  # seconds after which the end of a child is not a failure to start

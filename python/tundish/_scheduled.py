@@ -7,7 +7,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 from ._errors import Invalid
-from ._steps import Core, Steps
+from ._steps import Core, Item, Steps
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -35,3 +35,8 @@ def _scheduled_of(row: dict[str, Any]) -> Scheduled:
         at=datetime.fromtimestamp(row["at"], timezone.utc),
         expires=datetime.fromtimestamp(row["expires_at"], timezone.utc) if "expires_at" in row else None,
     )  # fmt: skip
+
+
+def unschedule(core: Core, which: int | Item | Scheduled) -> Steps[None]:
+    number = which.scheduled if isinstance(which, Item) else which.number if isinstance(which, Scheduled) else which
+    yield from core.call("unschedule", False, number=number)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import collections
 import copy
 import itertools
-import logging
 import math
 import os
 import re
@@ -25,7 +24,8 @@ from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
 from ._here import Here
-from ._values import Duration, Path, anchored, is_relative, parameters, seconds, whole_seconds
+from ._notes import warn, warn_if_encoded, warn_of_kept_rules
+from ._values import Duration, HasID, Path, anchored, id_of, is_relative, parameters, seconds, whole_seconds
 
 if TYPE_CHECKING:
     from ._consumer import Consumer
@@ -35,8 +35,6 @@ Steps = Generator["Future[Any]", Any, T]
 
 TRIES = 4  # of a call whose child ends, or that the program could not finish
 MAX_BATCH = 10_000  # items that the program takes in one call
-
-log = logging.getLogger("tundish")
 
 
 @dataclass(frozen=True)
@@ -199,6 +197,7 @@ class Core:
         self, queue: str, payload: Any, key: str | None, dedupe: str | None, delay: Duration | None,
         at: datetime | str | None, expires: Duration | datetime | None,
     ) -> Steps[Item]:  # fmt: skip
+        warn_if_encoded(queue, payload)
         own = dedupe or new_id()
         done = yield from self.call(
             "publish", True, queue=queue, payload=payload, key=key, dedupe=own, delay=delay, at=at, expires=expires
@@ -212,6 +211,7 @@ class Core:
         if isinstance(payloads, str | bytes | dict):
             raise Invalid(f"payloads is one {type(payloads).__name__}; give a list, or call publish", "invalid")
         values = list(itertools.islice(payloads, MAX_BATCH + 1))
+        warn_if_encoded(queue, values[0] if values else None)
         ids = [dedupe(value) if dedupe else None for value in values]
         items = [
             parameters(payload=value, key=key(value) if callable(key) else key, dedupe=given or new_id(), **times)
@@ -221,7 +221,9 @@ class Core:
         return list(map(item_of, rows, ids))
 
     def subscribe(self, name: str, subscriber: str | None, **rules: Any) -> Steps[None]:
-        warn((yield from self.call("subscribe", True, name=name, **{"as": subscriber}, **rules)))
+        done = yield from self.call("subscribe", True, name=name, **{"as": subscriber}, **rules)
+        warn(done)
+        warn_of_kept_rules(rules, done["rules"])
 
     def dead_letters(self, subscription: str, limit: int | None) -> Steps[list[DeadLetter]]:
         if limit is not None and limit < 1:
@@ -229,8 +231,10 @@ class Core:
         rows = yield from self.call("dead_letters", True, subscription=subscription, limit=limit or -1)
         return [DeadLetter(id=row.pop("item"), error=row.pop("error", None), **row) for row in rows]
 
-    def unpark(self, subscription: str, ids: Iterable[int] | None) -> Steps[list[int]]:
-        which: dict[str, Any] = {"all": True} if ids is None else {"ids": list(ids)}
+    def unpark(self, subscription: str, ids: Iterable[int | HasID] | int | HasID | None) -> Steps[list[int]]:
+        which: dict[str, Any] = {"all": True}
+        if ids is not None:
+            which = {"ids": [id_of(item) for item in (ids if isinstance(ids, Iterable) else [ids])]}
         if which.get("ids") == []:
             return []
         rows = yield from self.call("unpark", False, subscription=subscription, **which)
@@ -257,11 +261,6 @@ def new_id() -> str:
 
 def item_of(row: dict[str, Any], dedupe: str | None) -> Item:
     return Item(row.get("id", 0), row.get("scheduled", 0), bool(dedupe) and row["duplicate"])
-
-
-def warn(answer: dict[str, Any]) -> None:
-    for note in answer.get("notes", ()):
-        log.warning("%s", note)
 
 
 def find() -> str:

@@ -5,12 +5,21 @@ from __future__ import annotations
 import math
 import os
 from datetime import datetime, timedelta
-from typing import Any, TypeAlias
+from typing import Any, Protocol, TypeAlias, cast
+
+from ._errors import Invalid
 
 Duration: TypeAlias = float | timedelta | str
 Path: TypeAlias = str | os.PathLike[str]
 
 LONGEST = timedelta(days=36500)  # that the program takes
+
+
+class HasID(Protocol):
+    """An Item, Mail, Delivery, DeadLetter or Job."""
+
+    @property
+    def id(self) -> int: ...
 
 
 def parameters(**params: Any) -> dict[str, Any]:
@@ -52,3 +61,16 @@ def _time_text(value: object) -> str:
     if isinstance(value, float | timedelta) and math.isfinite(seconds(value)):
         return str(math.ceil(seconds(value)))
     return str(value)
+
+
+def one_database(database: Path | None, db: Path | None) -> Path | None:
+    if database is not None and db is not None:
+        raise Invalid("database and db were both given; leave one of them out", "invalid")
+    return db if database is None else database
+
+
+def id_of(item: int | HasID) -> int:
+    """Take an id, or any of our results that has one."""
+    if getattr(item, "scheduled", 0):
+        raise Invalid("the item waits for its time, so it has no id yet; give it a key, and use job_by_key", "invalid")
+    return cast(int, getattr(item, "id", item))  # the program refuses other values
