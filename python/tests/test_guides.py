@@ -64,7 +64,7 @@ def test_readme(home: pathlib.Path) -> None:
 
 # Rules: PY-7.1, PY-7.2, PY-8.1
 def test_workers_of_the_guide(home: pathlib.Path) -> None:
-    _, threads, tasks, _, asker = blocks("docs/guides/python.md", "py")
+    _, threads, tasks, *_, asker = blocks("docs/guides/python.md", "py")
     for program, stop, status in (threads, signal.SIGTERM, 0), (tasks, signal.SIGINT, -signal.SIGINT):
         for action in "closed", "opened":
             item = run("tundish", "publish", "github", json.dumps({"action": action, "issue": {"title": action}}))

@@ -133,7 +133,8 @@ func buildGuide(t *testing.T, replacements ...string) (path string) {
 	}
 	source = strings.Replace(source, "import (", `import ("database/sql"; "encoding/json"; "errors"; "fmt"; "testing"; "testing/synctest"; "time"
 		"github.com/tundish-go/tundish/tundishtest"; "github.com/jackc/pgx/v5"; "golang.org/x/sync/errgroup"
-		"github.com/tundish-go/tundish/app/outbox"`, 1)
+		"github.com/tundish-go/tundish/app"; "github.com/tundish-go/tundish/domain/inbox"; "github.com/tundish-go/tundish/adapters/memory"
+		"github.com/tundish-go/tundish/adapters/jq"; "github.com/tundish-go/tundish/adapters/payload"; "github.com/tundish-go/tundish/app/outbox"`, 1)
 	source = strings.Replace(source, "Options{", "Options{Config: os.Args[1], ", 1) // never the user's
 	source = strings.NewReplacer(replacements...).Replace(source)
 	worker := filepath.Join(t.TempDir(), "worker")
