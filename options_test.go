@@ -139,3 +139,14 @@ func TestWorkerNeedsOnlyATemporaryFolder(t *testing.T) {
 		t.Errorf("the handler got %q", got)
 	}
 }
+
+// Rules: CFG-1.6
+func TestOpenLogsAnIgnoredVariableUnlessTheDatabaseIsNamed(t *testing.T) {
+	t.Setenv("TUNDISH_DB", "scratch.db")
+	for database, want := range map[string]int{"": 1, "~/named.db": 0} {
+		var log bytes.Buffer
+		options := tundish.Options{Database: database, Log: slog.New(slog.NewTextHandler(&log, nil))}
+		check(must(tundish.OpenWithHome(t.Context(), options, t.TempDir())).Close())
+		equal(t, log.String(), strings.Count(log.String(), "TUNDISH_DB"), want)
+	}
+}

@@ -28,7 +28,7 @@ func (p privateAPI) ChangeRules(ctx context.Context, name, subscriber string, ch
 	var rules inbox.Rules
 	applyChange := func(r txn.Reader) error {
 		stored, err := requireSubscriptionFor(r, name, subscriber, change.Flags()...)
-		if err := cmp.Or(err, checkUsable(stored)); err != nil {
+		if err := cmp.Or(err, checkUsableFor(r, stored, subscriber)); err != nil {
 			return err
 		}
 		rules = change.Apply(stored.Rules)

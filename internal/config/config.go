@@ -102,9 +102,6 @@ func parse(file string, text []byte, mode fs.FileMode, home func() (string, erro
 	if err == nil {
 		root.warnings = &c.Warnings
 		err = root.read(c.keys(home))
-		if refusal, ok := errors.AsType[*domain.Error](err); ok && root.child("format").isNull() {
-			refusal.Text += "; also add the first line format: 1"
-		}
 	}
 	if err == nil && root.child("format").isNull() {
 		err = root.Wrong("format", "the format is missing; the first line of the file must be format: 1")
@@ -113,7 +110,16 @@ func parse(file string, text []byte, mode fs.FileMode, home func() (string, erro
 		err = c.checkPasswordIsPrivate(root, mode)
 	}
 	c.Outbox.value = root.child("outbox")
-	return c, addInvisibleCharacterHint(err, text)
+	return c, addFormatHint(addInvisibleCharacterHint(err, text), text)
+}
+
+// addFormatHint spares the author of a new file a second refusal, after they have corrected another fault.
+func addFormatHint(err error, text []byte) error {
+	refusal, ok := errors.AsType[*domain.Error](err)
+	if ok && !strings.Contains(string(text), "format") && !strings.Contains(err.Error(), "format: 1") {
+		refusal.Remedy = strings.TrimPrefix(refusal.Remedy+"; also add the first line format: 1", "; ")
+	}
+	return err
 }
 
 // readFile returns the content and the mode of a file. It reads one byte more than maxFileBytes, so

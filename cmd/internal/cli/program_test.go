@@ -94,7 +94,7 @@ func TestFailedOutputIsReported(t *testing.T) {
 		}
 		code := Program{
 			Args: []string{"prints"}, Commands: []Group{{Title: "All", Commands: []Command{{Name: "prints", New: test.make}}}},
-			Stdout: stdout, Stderr: stderr,
+			Stdout: stdout, Stderr: stderr, Getenv: func(string) string { return "" },
 		}.Run()
 		told, err := os.ReadFile(stderr.Name())
 		if err != nil || code != 1 || strings.Contains(string(told), "the output could not be written") != test.told {

@@ -59,7 +59,7 @@ func TestArgumentErrorNamesValueFaultAndRemedy(t *testing.T) {
 		{"publish", `{"queue":"q","payload":1,"key":"` + strings.Repeat("k", 256) + `"}`, "is 256 bytes long", "shorten it to 255"},
 		{"publish", `{"queue":"q","payload":"\ud800"}`, "invalid surrogate pair", ""},
 		{"subscribe", `{"name":"","queue":"q"}`, "the subscription name is empty", "use 1 to 64"},
-		{"subscribe", `{"name":"s","queue":"q","select":"latest"}`, "select latest needs a limit", "give limit too"},
+		{"subscribe", `{"name":"s","queue":"q","select":"latest"}`, "select latest needs a limit", "add limit 1"},
 		{"subscribe", `{"name":"s","queue":"q","limit":-1}`, "limit -1 is below 1", "use 1 or more"},
 		{"subscribe", `{"name":"s","queue":"q","max_attempts":1.5}`, "max_attempts 1.5 is not an integer", "give an integer ("},
 		{"subscribe", `{"name":"s","queue":"q","lease":"1w"}`, `lease: "1w" is not a duration`, "such as 90s"},

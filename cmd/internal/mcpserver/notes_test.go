@@ -37,7 +37,8 @@ func TestToolsReturnTheNotesOfTheCommands(t *testing.T) {
 	h.must(err)
 	want := []string{
 		"the rules of jobs now changed for v too",
-		"leased items that nobody gets again under share all: 1; read them with the tool show",
+		"leased items that nobody gets again under share all: 1; to get them back, run tundish subscribe jobs --as w --share one --consume on-ack; " +
+			"then run tundish seek jobs --as w --to 1",
 		`rules of jobs that were not repeated are back at their defaults; to keep them, add: share "one", consume "on-ack"`,
 	}
 	if got := h.notesOf("subscribe", args{"name": "jobs", "queue": "jobs"}); !slices.Equal(got, want) {

@@ -29,7 +29,7 @@ func newRaw(t *testing.T, change ...func(*house)) *raw {
 	rules := subscribeInput{Queue: "q"}
 	wanted, err := rules.rules()
 	h.must(err)
-	_, err = h.inbox.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "w", Rules: wanted})
+	_, err = h.inbox.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "w", Rules: &wanted})
 	h.must(err)
 	h.publish(`"news"`)
 	return r

@@ -3,6 +3,7 @@ package mcpserver
 import (
 	"encoding/json"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -21,4 +22,14 @@ func TestSubscribeTakesEachSetting(t *testing.T) {
 			t.Errorf("%s gives %+v, %v", arguments, got, err)
 		}
 	})
+}
+
+// Rules: CMD-2.7, CMD-2.10
+func TestSubscribeWithoutAQueueChangesOnlyTheRulesThatAreNotEmpty(t *testing.T) {
+	h := newHouse(t, "a").connect()
+	h.good("subscribe", map[string]any{"name": "few", "queue": "other", "limit": 2})
+	got := h.good("subscribe", map[string]any{"name": "few", "select": "latest", "limit": 0})
+	if !strings.Contains(got, `"queue":"other","select":"latest","limit":2`) {
+		t.Error(got)
+	}
 }

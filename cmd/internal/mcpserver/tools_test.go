@@ -136,7 +136,7 @@ func TestRefusalsAreToolErrorsAndBadCallsProtocolErrors(t *testing.T) {
 	h.bad("list", args{"limit": 3}, "queue is missing")
 	h.bad("list", args{"queue": "q", "limit": 201}, "limit 201 is out of range")
 	h.bad("list", args{"queue": "q", "subscription": "s"}, "add unacked")
-	h.bad("subscribe", args{"name": "s", "filter": "true"}, "queue is missing")
+	h.bad("subscribe", args{"name": "s", "filter": "true"}, `queue "QUEUE", filter "true"`)
 	h.bad("subscribe", args{"name": "s", "queue": "q", "every": "soon"}, `"soon" is not a duration`)
 	h.bad("subscribe", args{"name": "s", "queue": "q", "share": "most"}, `"most" is unknown`, "all or one")
 	h.bad("subscribe", args{"name": "s", "queue": "q", "filter": ".["}, `.[`)
@@ -248,14 +248,14 @@ func TestSubscribeToolHasTheRulesOfTheCommand(t *testing.T) {
 		Queue: "q", Filter: "f", Template: "t", Select: inbox.Latest, Limit: 2, Consume: inbox.OnAck, Share: inbox.One,
 		Every: 120, Lease: 180, MaxAttempts: 4, Start: inbox.StartNew,
 	}
-	if got != nil && *got != want || err != nil && !strings.Contains(err.Error(), "latest") {
+	if got != want || err != nil {
 		t.Errorf("%+v, %v", got, err)
 	}
-	got, err = subscribeInput{Queue: "q"}.rules()
-	if err != nil || *got != inbox.DefaultRules("q") {
-		t.Errorf("%+v, %v", got, err)
-	}
-	if got, err = (subscribeInput{Name: "n", As: "w"}).rules(); got != nil || err != nil {
-		t.Errorf("%+v, %v", got, err)
+	h := newHouse(t, "w").connect()
+	h.bad("subscribe", args{"name": "n", "queue": "q", "select": "latest", "limit": 2, "share": "one"}, "latest")
+	for _, arguments := range []args{{"name": "n", "queue": "q"}, {"name": "n"}} {
+		if out := h.good("subscribe", arguments); !strings.Contains(out, inbox.DefaultRules("q").JSON()) || !strings.Contains(out, `"replaced":false`) {
+			t.Errorf("%v: %s", arguments, out)
+		}
 	}
 }

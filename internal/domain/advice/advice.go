@@ -92,6 +92,8 @@ func (c Caller) CheckRules(rules inbox.Rules) error {
 		refusal.Remedy = "for the newest item, add " + c.Rules(ruleflags.Flag{Name: "limit", Value: "1"})
 	case rules.OrderByKey && leasing.Check() == nil:
 		refusal.Remedy = "use " + c.Rules(ruleflags.Leasing()...)
+	case c.Language != Go: // they spell a choice such as on_ack with a hyphen
+		refusal.Remedy = strings.ReplaceAll(refusal.Remedy, "_", "-")
 	}
 	return refusal
 }

@@ -17,7 +17,7 @@ const (
 )
 
 // lineLosses lets publish --lines say last what retention has removed meanwhile, since a warning amid the ids
-// scrolls away (PUB-3.20).
+// scrolls away (PUB-3.16).
 type lineLosses struct {
 	runs         []lineRun
 	warning      string // retention's latest

@@ -84,7 +84,7 @@ func TestUnknownCommitIsReportedEvenAfterTheDeadline(t *testing.T) {
 		if err != nil {
 			return app.Done, err
 		}
-		err = commitLines(ctx, env, s, "q", &lineBatch{drafts: []app.Draft{draft}, first: 3, last: 3})
+		err = commitLines(ctx, env, s, "q", &lineBatch{drafts: []app.Draft{draft}, numbers: []int64{3}})
 		cancel()
 		return app.Rest, err
 	})

@@ -1,0 +1,54 @@
+"""The calls that a newcomer tries first work, or say what does."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import pathlib
+
+import pytest
+from conftest import Command
+
+import tundish
+
+
+# Rules: PY-2.5
+def test_calls_take_each_others_words(path: pathlib.Path) -> None:
+    assert tundish.publish("q", 1, database=path, dedupe="a") == tundish.publish("q", 1, db=path, dedupe="a")
+    with pytest.raises(tundish.Invalid, match="both"):
+        tundish.open(path, db=path)
+    with tundish.Box(path) as box:
+        box.subscribe("s", queue="q", share="one", consume="on-ack", max_attempts=1)
+        next(box.pull("s")).nack()
+        assert box.unpark("s", box.dead_letters("s")) == [1]
+        later = box.publish("q", 2, delay=3600)
+        with pytest.raises(tundish.Invalid, match="job_by_key"):
+            box.job(later)
+        box.unschedule(later)
+        assert box.list_scheduled() == []
+
+    async def find() -> tundish.Job:
+        async with tundish.open_async(db=path) as box:
+            return await box.job(await box.publish("q", 7))
+
+    assert asyncio.run(find()).payload == 7
+
+
+# Rules: CMD-2.7, CMD-2.10
+def test_one_rule_changes_alone(path: pathlib.Path, command: Command, caplog: pytest.LogCaptureFixture) -> None:
+    with tundish.open(path, name="w") as box:
+        box.subscribe("s", limit=2)
+        assert "stays" not in caplog.text
+        box.subscribe("s", limit=0)
+    assert '"limit":2,"consume":"on_ack","share":"one"' in command("subscribe", "s", "--as", "w")
+    assert "limit stays as it was" in caplog.text
+
+
+# Rules: PY-2.6
+def test_encoded_json_gets_one_warning(path: pathlib.Path, caplog: pytest.LogCaptureFixture) -> None:
+    with tundish.open(path) as box:
+        box.publish("encoded", "[draft] Fix it")
+        assert not caplog.messages
+        box.publish_many("encoded", [json.dumps([1])])
+        assert box.job(box.publish("encoded", json.dumps({}))).payload == "{}"
+    assert caplog.text.count("json.dumps") == 1
