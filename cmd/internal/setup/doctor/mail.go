@@ -15,7 +15,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
@@ -198,10 +197,10 @@ func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 // checkExpressions checks that a subscription's filter and template work, and that a pull is fast enough
 // for a hook. It marks nothing as delivered.
 func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
-	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) +
-		"; to change them, add --queue " + shell.Quote(b.Queue) + " and all rules that you want to keep"
+	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) + "; to change one, add --filter or --template"
 	switch {
 	case b.Broken != "":
+		change = "set all of them again: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber, "--queue", b.Queue)
 		d.bad("expressions", "the rules of "+b.Subscription+" cannot be used: "+b.Broken, cmp.Or(ruleflags.UpgradeAdvice(b.Broken), change))
 		return
 	case b.LastError != "":
