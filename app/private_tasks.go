@@ -72,9 +72,10 @@ func readTaskQueue(r txn.Reader, name string, now int64) (queue tasks.Queue, _ e
 	queue.Version, queue.IsInUse = state.Version, exists || len(readers) > 0
 
 	var items []inbox.Item
-	err = r.Scan(storage.Scan{Queue: name, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+	err = r.Scan(storage.Scan{Queue: name}, func(item inbox.Item) (bool, error) {
 		queue.IsInUse = true
 		if _, isTask := tasks.KeyOf(item.Key); isTask {
+			item.Payload = nil
 			items = append(items, item)
 		}
 		return true, nil
