@@ -116,6 +116,8 @@ func explainCompileError(text string, err error) error {
 		problem.Hint = "write true, false or null"
 	case standsForValue(text[:problem.Offset], text[problem.Offset+len(bare):]):
 		problem.Hint = textHint
+	case regexp.MustCompile(`^\s*(==|!=|<|>)`).MatchString(text[problem.Offset+len(bare):]):
+		problem.Hint = "a field needs its path, such as .payload." + bare
 	}
 	return problem
 }

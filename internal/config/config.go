@@ -89,7 +89,7 @@ func Load(path string, home func() (string, error)) (Config, error) {
 		return Config{}, nil
 	case absent:
 		return Config{}, &domain.Error{
-			Code: domain.Invalid, Text: "the configuration cannot be read: " + file + " does not exist", Remedy: "create it or leave --config out",
+			Code: domain.Invalid, Text: "the configuration cannot be read: " + file + " does not exist", Remedy: "create it, or name none to use the default one",
 		}
 	}
 	return Config{}, &domain.Error{Code: domain.IO, Text: "the configuration cannot be read", Err: err}

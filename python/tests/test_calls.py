@@ -39,7 +39,7 @@ def test_tour(path: pathlib.Path) -> None:
             assert error.owner == "v" and error.until and error.until > time.time() and error.code == "claimed"
         again.ack(note="mine")
         assert box.send("v", "hello").id == 2 and box.reply(2, "yes", sender="v").id == 3
-        with pytest.raises(tundish.NotFound, match="tundish subscribe none"):
+        with pytest.raises(tundish.NotFound, match='subscribe, giving "none"'):
             next(box.pull("none"))
         with pytest.raises(tundish.Invalid, match="queue name is empty"):
             box.publish("", 1)

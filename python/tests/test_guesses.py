@@ -52,3 +52,14 @@ def test_encoded_json_gets_one_warning(path: pathlib.Path, caplog: pytest.LogCap
         box.publish_many("encoded", [json.dumps([1])])
         assert box.job(box.publish("encoded", json.dumps({}))).payload == "{}"
     assert caplog.text.count("json.dumps") == 1
+
+
+# Rules: PY-2.5
+def test_wait_can_be_text_and_a_filter_must_be(path: pathlib.Path, command: Command) -> None:
+    with tundish.open(path, name="w") as box:
+        box.publish("q", 1, delay="1s")
+        assert next(box.pull("news", wait="1m")).payload == 1
+        with pytest.raises(tundish.Invalid, match="not a duration"):
+            next(box.pull("news", wait="soon"))
+        with pytest.raises(tundish.Invalid, match="jq expression"):
+            box.subscribe("s", filter=bool)  # type: ignore[arg-type]

@@ -54,7 +54,7 @@ class AsyncBox:
         options = {"as": sender, "dedupe": dedupe, "delay": delay, "at": at, "expires": expires}
         return await _await(self._core.write("send", to=to, text=text, **options))
 
-    async def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
+    async def ask(self, to: str, text: str, *, sender: str | None = None, wait: Duration = 600) -> str | None:
         """Do as Box.ask."""
         return await _await(self._core.ask(to, text, sender, wait))
 
@@ -136,7 +136,7 @@ class AsyncBox:
         return await _await(self._core.unpark(subscription, ids))
 
     async def pull(
-        self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0
+        self, subscription: str, *, subscriber: str | None = None, wait: Duration = 0
     ) -> AsyncIterator[AsyncMail]:
         """Do as Box.pull."""
         closes = self._core.closes if wait else None

@@ -62,7 +62,7 @@ class Box:
         options = {"as": sender, "dedupe": dedupe, "delay": delay, "at": at, "expires": expires}
         return _run(self._core, lambda core: core.write("send", to=to, text=text, **options))
 
-    def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
+    def ask(self, to: str, text: str, *, sender: str | None = None, wait: Duration = 600) -> str | None:
         """Send a message to an agent, and return the text of its answer.
 
         After wait seconds, or if the box is closed, return None. The answer then comes as mail.
@@ -176,7 +176,7 @@ class Box:
         """
         return _run(self._core, lambda core: core.unpark(subscription, ids))
 
-    def pull(self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0) -> Iterator[Mail]:
+    def pull(self, subscription: str, *, subscriber: str | None = None, wait: Duration = 0) -> Iterator[Mail]:
         """Yield new items until none comes for so many whole seconds; math.inf waits for ever.
 
         subscribe makes the subscription, and says who reads it. Each item is fetched when

@@ -10,11 +10,11 @@ import queue
 import threading
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Any
 
 from ._errors import Invalid
-from ._values import whole_seconds
+from ._values import Duration, whole_seconds
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,7 +53,7 @@ class Park(Exception):
 class RetryAfter(Exception):
     """A handler raises this to get its item again after delay, never sooner. The attempt does not count."""
 
-    def __init__(self, delay: float | timedelta) -> None:
+    def __init__(self, delay: Duration) -> None:
         super().__init__(delay)
         self._seconds = max(1, whole_seconds(delay))
 

@@ -16,7 +16,7 @@ import weakref
 from collections.abc import Callable, Generator, Iterable
 from concurrent.futures import Future
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 from importlib import metadata
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -106,7 +106,8 @@ class Core:
                 text = "arrays and objects are nested deeper than 1000, or than Python's recursion limit"
                 raise Invalid(f"the value cannot be JSON: {text}", "invalid") from wrong
             except (TypeError, ValueError) as wrong:
-                raise Invalid(f"the value cannot be JSON: {wrong}", "invalid") from wrong
+                remedy = "use only dict, list, str, finite numbers, bool and None"
+                raise Invalid(f"the value cannot be JSON: {wrong}; {remedy}", "invalid") from wrong
             except BaseException:  # Ctrl-C, or the task was cancelled
                 if future is not None and method == "pull":
                     self.give_up(child, future, given)
@@ -175,7 +176,7 @@ class Core:
         kept.extend(row for row in rows if "item" in row)
 
     def next(
-        self, subscription: str, subscriber: str | None, wait: float | timedelta, closes: int | None
+        self, subscription: str, subscriber: str | None, wait: Duration, closes: int | None
     ) -> Steps[dict[str, Any] | None]:
         """Fetch one item, or None if none came in time. closes is as in call."""
         if self.pid != os.getpid():  # what was fetched before a fork is the parent's
@@ -240,7 +241,7 @@ class Core:
         rows = yield from self.call("unpark", False, subscription=subscription, **which)
         return [row["item"] for row in rows]
 
-    def ask(self, to: str, text: str, sender: str | None, wait: float | timedelta) -> Steps[str | None]:
+    def ask(self, to: str, text: str, sender: str | None, wait: Duration) -> Steps[str | None]:
         if not seconds(wait) > 0:
             raise Invalid(f"wait {wait} leaves no time for an answer; give a second or more, or call send", "invalid")
         done = yield from self.call("send", False, to=to, text=text, wait=whole_seconds(wait), **{"as": sender})

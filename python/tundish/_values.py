@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import os
+import re
 from datetime import datetime, timedelta
 from typing import Any, Protocol, TypeAlias, cast
 
@@ -27,6 +28,9 @@ def parameters(**params: Any) -> dict[str, Any]:
     given = {name: value for name, value in params.items() if value is not None or name == "payload"}
     for name in given.keys() & {"at", "delay", "delete_after", "drain", "every", "expires", "lease", "timeout"}:
         given[name] = _time_text(given[name])
+    for name in given.keys() & {"filter", "template"}:
+        if callable(given[name]):
+            raise Invalid(f"{name} is a function; give a jq expression, such as '.payload.ok'", "invalid")
     if given.get("delay") == "0":
         del given["delay"]
     return given
@@ -45,11 +49,15 @@ def anchored(program: str) -> str:
     return os.path.join(os.getcwd(), program) if os.path.dirname(program) and is_relative(program) else program
 
 
-def seconds(duration: float | timedelta) -> float:
+def seconds(duration: Duration) -> float:
+    if isinstance(duration, str):
+        if not (found := re.fullmatch(r"([0-9]+)([smhd]?)", duration)):
+            raise Invalid(f"{duration!r} is not a duration; give seconds, a timedelta, or text such as '5m'", "invalid")
+        return int(found[1]) * {"m": 60, "h": 3600, "d": 86400}.get(found[2], 1)
     return duration.total_seconds() if isinstance(duration, timedelta) else duration
 
 
-def whole_seconds(duration: float | timedelta) -> int:
+def whole_seconds(duration: Duration) -> int:
     """Round up. math.inf becomes the longest duration."""
     return math.ceil(min(seconds(duration), seconds(LONGEST)))
 

@@ -3,7 +3,9 @@ package service
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -56,11 +58,22 @@ func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.Su
 	if err != nil {
 		return nil, err
 	}
-	subs := slices.DeleteFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool { return !worker.MadeFor(name, sub.Subscription, sub.Queue) })
-	if len(subs) == 0 {
+	subs := slices.DeleteFunc(slices.Clone(all.Subscriptions), func(sub app.SubscriptionStatus) bool { return !worker.MadeFor(name, sub.Subscription, sub.Queue) })
+	if len(subs) > 0 {
+		return subs, nil
+	}
+	var ofQueue []string
+	for _, sub := range all.Subscriptions {
+		if sub.Queue == name {
+			ofQueue = append(ofQueue, sub.Subscription)
+		}
+	}
+	if len(ofQueue) == 0 {
 		return nil, newMissingSubscriptionError(name)
 	}
-	return subs, nil
+	return nil, &domain.Error{
+		Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: "that is a queue, so use " + strings.Join(ofQueue, " or "),
+	}
 }
 
 func listParked(ctx context.Context, in *app.Inbox, sub app.SubscriptionStatus, limit int64, yield func(app.ItemView)) error {

@@ -83,6 +83,9 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 		return cli.Usage("to end a pause, run "+env.CommandLine("pause", "--lift"), "the length of the pause: %q is not a duration", duration)
 	}
 	seconds, err := inbox.ParseDuration(duration)
+	if err != nil && !startsWithDigit(duration) && inbox.CheckSubscription(duration) == nil {
+		err = fmt.Errorf("%w; if that is a subscription, run %s", err, env.CommandLine("pause", "--subscription", duration))
+	}
 	if err != nil {
 		return fmt.Errorf("the length of the pause: %w", err)
 	}

@@ -1,13 +1,17 @@
 package inboxcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -26,6 +30,9 @@ func (f *claimFlags) define(env *cli.Env, cmd *cobra.Command, verb string) {
 // parseIDs returns the item ids in args, and sets f.subscription if they begin with its name. It also makes those
 // checks of --as and --subscription that need no database.
 func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, err error) {
+	if err := checkNoText(cmd, args); err != nil {
+		return nil, err
+	}
 	if ids, err = f.tags.IDs(takeSubscription(cmd, args, 1)); err != nil {
 		return nil, err
 	}
@@ -36,6 +43,19 @@ func (f *claimFlags) parseIDs(cmd *cobra.Command, args []string) (ids []int64, e
 		err = inbox.CheckSubscription(f.subscription)
 	}
 	return ids, err
+}
+
+// checkNoText refuses words after the ids, if the command has a flag for such a text.
+func checkNoText(cmd *cobra.Command, args []string) error {
+	flag := cmp.Or(cmd.Flag("note"), cmd.Flag("reason"))
+	if flag == nil || len(args) < 2 {
+		return nil
+	}
+	last := args[len(args)-1]
+	if _, err := parseTag(last); err == nil || !strings.ContainsFunc(last, unicode.IsLetter) {
+		return nil
+	}
+	return cli.Usage("a text follows --"+flag.Name+", and a subscription's name follows --subscription", "%q is not an item's id", domain.Shorten(last))
 }
 
 // WithCheckedTags opens an existing database and calls do with its inbox. It first checks that each

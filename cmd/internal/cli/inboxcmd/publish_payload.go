@@ -77,7 +77,7 @@ func payloadHint(queue, text string, isArgument bool) string {
 	case text == "" && isArgument:
 		return `give one JSON value in single quotes, such as '{"a": 1}', or - for standard input`
 	case text == "":
-		return "standard input held nothing"
+		return "standard input held nothing; usage: tundish publish QUEUE JSON"
 	case !isArgument && hasLines([]byte(text)):
 		return linesHint
 	case !isArgument:
