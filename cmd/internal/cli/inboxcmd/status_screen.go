@@ -127,7 +127,7 @@ func (s screen) fitted() string {
 
 // outboxSection counts the undelivered prompts, if there are any.
 func (s screen) outboxSection() cli.Section {
-	if s.Outbox.Total == 0 {
+	if s.Outbox == nil || s.Outbox.Total == 0 {
 		return cli.Section{}
 	}
 	text := s.size.Wrap("  ", service.OutboxSummary(s.Outbox)) + s.commandLines("", s.env.CommandLine("outbox", "status"))
