@@ -55,6 +55,9 @@ func TestOnlyPassingErrorsOfTheAPIAreOutages(t *testing.T) {
 			// Other programs, and agents that have ended well, print these.
 			"The test expects API Error: 500",
 			"API Error: 5000 rows are too many",
+			"ERROR: test_rate_limit_exceeded (tests.Shop.test_overloaded)",
+			"Error: Cannot find module 'express-rate-limit'",
+			"ERROR: You have reached your storage limit.",
 			"ERROR: 512 rows are missing",
 			"Error: Request failed with status code 500\n    at test.js:3",
 			`{"type":"result","is_error":false,"result":"API Error: 500 is now handled"}`,
