@@ -121,6 +121,10 @@ func printMail(env *cli.Env, item inbox.Item, text string) {
 	}
 
 	env.Print("%s\n\n", env.Bold(domain.Escape(heading)))
+	printText(env, text)
+}
+
+func printText(env *cli.Env, text string) {
 	for line := range strings.Lines(text) {
 		line = strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "    ")
 		env.Print("%s\n", domain.Escape(line))

@@ -10,10 +10,12 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// printItem prints an item for a person, with its payload as indented JSON.
+// printItem prints an item for a person, with its payload as indented JSON, or a file's task as its text.
 func printItem(env *cli.Env, item inbox.Item) {
 	env.Print("%s\n", env.Bold(domain.Escape(fmt.Sprintf("item %d of %s", item.ID, item.Queue))))
 	var fields cli.Fields
@@ -21,11 +23,16 @@ func printItem(env *cli.Env, item inbox.Item) {
 	if item.ExpiresAt != 0 {
 		fields.Add("Expires", env.LocalTime(item.ExpiresAt))
 	}
-	if item.Key != nil {
+	_, isTask := tasks.KeyOf(item.Key)
+	if item.Key != nil && !isTask {
 		fields.AddVerbatim("Key", *item.Key)
 	}
 	env.PrintFields("", fields)
 	env.Print("\n")
+	if isTask {
+		printText(env, humanize.PayloadText(item.Payload, len(item.Payload)))
+		return
+	}
 	env.PrintIndented(env.EscapeJSON(item.Payload))
 }
 
