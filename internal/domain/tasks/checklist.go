@@ -23,6 +23,7 @@ type label struct {
 type checklistReader struct {
 	tasks       []Task
 	openTasks   int
+	strayBoxes  int
 	hasCheckbox bool
 
 	headings, bullets []label // those above the present line
@@ -39,7 +40,7 @@ type checklistReader struct {
 }
 
 // parseChecklist returns the checkboxes of a text.
-func parseChecklist(text string) (_ []Task, isChecklist bool) {
+func parseChecklist(text string) List {
 	r := checklistReader{}
 	for line := range strings.SplitSeq(text, "\n") {
 		if r.read(line); r.openTasks > MaxTasks {
@@ -47,7 +48,7 @@ func parseChecklist(text string) (_ []Task, isChecklist bool) {
 		}
 	}
 	r.endTask()
-	return r.tasks, r.hasCheckbox
+	return List{r.tasks, r.hasCheckbox, r.strayBoxes}
 }
 
 func (r *checklistReader) read(line string) {
@@ -110,6 +111,9 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	}
 	mark, title, isTask := cutTask(text)
 	if r.continuesTask(indent, text, isItem || isTask) {
+		if isTask && mark == Open && r.task.Mark != Open {
+			r.strayBoxes++
+		}
 		r.addDetail(line)
 		return
 	}
@@ -125,6 +129,7 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	case isItem:
 		r.bullets = append(r.bullets, label{indent, content})
 	case level > 0:
+		r.strayBoxes += strings.Count(heading, "[ ]")
 		r.headings = append(above(r.headings, level), label{level, heading})
 	case previous != "" && underlineLevel(text) > 0:
 		r.headings = append(above(r.headings, underlineLevel(text)), label{underlineLevel(text), previous})

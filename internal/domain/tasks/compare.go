@@ -3,6 +3,7 @@ package tasks
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
@@ -40,6 +41,8 @@ type Step struct {
 	Status Status
 	Task   Task  // zero if it was removed
 	Job    int64 // the id of the existing job; 0 for none
+	// HasNewDetails says that the lines below an open task are not those that its job has.
+	HasNewDetails bool
 }
 
 // Plan has a step for each open task in the file's order, and then one for each job that must be cancelled.
@@ -77,7 +80,7 @@ func Compare(tasks []Task, jobs []Job) Plan {
 		isClosed := map[int64]bool{}
 		for i, job := range jobOfTask {
 			if tasks[i].Mark != Open && job.isIdle() {
-				isClosed[job.ID], cancelled = true, append(cancelled, Step{Closed, tasks[i], job.ID})
+				isClosed[job.ID], cancelled = true, append(cancelled, Step{Status: Closed, Task: tasks[i], Job: job.ID})
 			}
 		}
 		if len(isClosed) == 0 {
@@ -88,7 +91,7 @@ func Compare(tasks []Task, jobs []Job) Plan {
 
 	for i, job := range jobOfTask {
 		if tasks[i].Mark == Open {
-			open = append(open, Step{statusOf(tasks[i], job), tasks[i], job.ID})
+			open = append(open, Step{statusOf(tasks[i], job), tasks[i], job.ID, job.Key.Details != tasks[i].Key.Details})
 		}
 	}
 	for _, job := range unmatched {
@@ -99,16 +102,28 @@ func Compare(tasks []Task, jobs []Job) Plan {
 	return append(open, cancelled...)
 }
 
-// TickedJobs returns the set of the jobs whose checkboxes are no longer empty.
-func TickedJobs(tasks []Task, jobs []Job) map[int64]bool {
-	ticked := map[int64]bool{}
+// Ticks says which jobs have been ticked in a file.
+type Ticks struct {
+	tasks  []Task
+	markOf map[int64]Mark // by job, if it has a task
+}
+
+// NewTicks matches the jobs to the tasks.
+func NewTicks(tasks []Task, jobs []Job) *Ticks {
+	ticks := &Ticks{tasks, map[int64]Mark{}}
 	jobOfTask, _ := match(tasks, jobs)
 	for i, job := range jobOfTask {
-		if job.ID != 0 && tasks[i].Mark != Open {
-			ticked[job.ID] = true
-		}
+		ticks.markOf[job.ID] = tasks[i].Mark
 	}
-	return ticked
+	return ticks
+}
+
+// Has reports whether a job's checkbox is no longer empty. Whoever has ticked it may have added words to its title.
+func (t *Ticks) Has(job int64, title string) bool {
+	if mark, hasTask := t.markOf[job]; hasTask {
+		return mark != Open
+	}
+	return slices.ContainsFunc(t.tasks, func(task Task) bool { return task.Mark != Open && strings.HasPrefix(task.Title, title+" ") })
 }
 
 // ShareAny reports whether one of the jobs stands for one of the tasks.

@@ -38,7 +38,7 @@ func TestPlanAfterAnEdit(t *testing.T) {
 		"removed":          {four, states, "", "removed:3 removed:4"},
 		"passed by seek":   {"a", "skipped", "a", "edited:1"},
 		"reformatted":      {"1. a b", "done", "# H\n* [ ]  a   b ", "done:1"},
-		"equal lines":      {"a\na", "done waiting", "a\na\na", "done:1 waiting:2 new:0"},
+		"equal lines":      {"- a\n- a", "done waiting", "- a\n- a\n- a", "done:1 waiting:2 new:0"},
 		"a new section":    {"# A\n[ ] a", "done", "# B\n[ ] a\n# A\n[x] a", "new:0"},
 		"a renamed one":    {"# A\n[x] a\n# B\n[ ] a", "done", "# C\n[x] a\n# D\n[ ] a", "done:1"},
 		"asked for again":  {"[ ] a", "done", "[x] a\n  note\n[ ] a", "new:0"},
@@ -83,6 +83,17 @@ func TestSecondStartOnTheSameFileChangesNothing(t *testing.T) {
 			if plan := q.sync(list); plan.Count(Waiting, Done) != len(plan) || len(plan) != list.Count(Open) {
 				t.Fatalf("seed %d: %q gives %+v", seed, lines, []Step(plan))
 			}
+		}
+	}
+}
+
+// Rules: TASK-3.4
+func TestTicksDuringARun(t *testing.T) {
+	var q queue
+	q.sync(parse(t, "[ ] a"))
+	for file, want := range map[string]bool{"[x] a": true, "[x] a (done with b)": true, "[x] a b\n[ ] a": false, "[ ] a b": false, "[x] ab": false, "": false} {
+		if got := NewTicks(parse(t, file).Tasks, q.jobs).Has(1, "a"); got != want {
+			t.Errorf("%q: got %t", file, got)
 		}
 	}
 }

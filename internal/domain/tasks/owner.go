@@ -124,10 +124,13 @@ func (c Claim) Conflict() Conflict {
 	return NoConflict
 }
 
-// IsSameProject reports whether the claimant works where the queue has run. A plain folder that is gone may have moved.
+// IsSameProject reports whether the claimant works where the queue has run. A plain folder gives its queue up if it is
+// gone, or if the file's own project lies within it.
 func (c Claim) IsSameProject() bool {
-	owned := c.Queue.Owner.Project
-	return owned.Is(c.Claimant.Project, c.IsOnServer) || c.IsProjectGone && len(owned.Signs) == 0
+	owned, own := c.Queue.Owner.Project, c.Claimant.Project
+	rest, hasPrefix := strings.CutPrefix(own.Folder, owned.Folder)
+	ranAboveProject := own.Folder == c.Claimant.Repository && hasPrefix && strings.IndexAny(rest, `/\`) == 0
+	return owned.Is(own, c.IsOnServer) || len(owned.Signs) == 0 && (c.IsProjectGone || ranAboveProject)
 }
 
 // IsCopy reports whether the queue belongs to the claimant's file under another name or path: in another worktree,

@@ -29,6 +29,11 @@ func TestQueueBelongsToOneFileAndOneProject(t *testing.T) {
 	row("rewritten history", NoConflict, func(c *Claim) { c.Claimant.Project = NewProject("/shop", "other") })
 	row("another machine's folder", OtherProject, func(c *Claim) { c.Claimant.Project, c.IsOnServer = NewProject("/shop", "other"), true })
 	row("another plain folder", OtherProject, func(c *Claim) { c.Queue.Owner.Project = NewProject("/old") })
+	for folder, want := range map[string]Conflict{"/src/shop": NoConflict, "/src/blog": OtherProject} {
+		row("from the folder above to "+folder, want, func(c *Claim) {
+			c.Queue.Owner.Project, c.Claimant.Repository, c.Claimant.Project.Folder = NewProject("/src"), "/src/shop", folder
+		})
+	}
 	row("a moved plain folder", NoConflict, func(c *Claim) { c.Queue.Owner.Project, c.IsProjectGone = NewProject("/old"), true })
 }
 

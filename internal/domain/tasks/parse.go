@@ -23,7 +23,7 @@ func Parse(name string, content []byte) (list List, _ error) {
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(content))
 	text = strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")
 
-	list.Tasks, list.IsChecklist = parseChecklist(text)
+	list = parseChecklist(text)
 	lowerName := strings.ToLower(name)
 	switch {
 	case list.IsChecklist:

@@ -33,6 +33,7 @@ type Task struct {
 type List struct {
 	Tasks       []Task
 	IsChecklist bool
+	StrayBoxes  int // empty checkboxes that no job will get: those in headings, and below closed tasks
 }
 
 // Count returns how many tasks have a mark.

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -19,26 +20,13 @@ func (o Options) checkFile(ctx context.Context, in *app.Inbox) (claim tasks.Clai
 	if o.File.Count(tasks.Open) > tasks.MaxTasks {
 		return claim, o.newTooManyTasksError()
 	}
-	if o.IsOnServer && !o.IsNamed {
-		return claim, newRefusal("on PostgreSQL, a file's queue needs a name, because machines share paths",
-			"choose one, as in "+o.workLine(o.Subscription, "--file", o.File.name))
-	}
 	queue, err := private.InboxOf(in).TaskQueue(ctx, o.Subscription)
 	if err != nil {
 		return claim, err
 	}
 	claim = o.claimTo(queue, o.File.owner(ctx))
-	switch claim.Conflict() {
-	case tasks.NotAFiles:
-		return claim, newRefusal(fmt.Sprintf("the name %q belongs to a queue or a subscription that has no file", o.Subscription), o.adviseNewName(ctx, in))
-	case tasks.OtherFile:
-		if claim.IsCopy() {
-			return claim, o.newCopyError(o.Subscription, claim)
-		}
-		return claim, newRefusal(fmt.Sprintf("the name %q belongs to the file %s", o.Subscription, queue.Owner.Path), o.adviseNewName(ctx, in))
-	case tasks.OtherProject:
-		return claim, newRefusal(describeProject(queue.Owner), "run the command there; to do all the tasks here too, "+o.adviseNewName(ctx, in))
-	case tasks.NoConflict:
+	if refusal := o.refusalOf(ctx, in, claim); refusal != nil { // its advice of a new queue must not repeat the tasks of an old one
+		return claim, cmp.Or(o.checkNoCopyHasQueue(ctx, in, claim.Claimant), refusal)
 	}
 
 	sub, exists, err := in.Subscription(ctx, o.Subscription)
@@ -51,6 +39,24 @@ func (o Options) checkFile(ctx context.Context, in *app.Inbox) (claim tasks.Clai
 		return claim, nil
 	}
 	return claim, o.checkNoCopyHasQueue(ctx, in, claim.Claimant)
+}
+
+// refusalOf returns an error unless the claim holds.
+func (o Options) refusalOf(ctx context.Context, in *app.Inbox, claim tasks.Claim) error {
+	switch conflict, owner := claim.Conflict(), claim.Queue.Owner; {
+	case conflict == tasks.NotAFiles:
+		return newRefusal(fmt.Sprintf("the name %q belongs to a queue or a subscription that has no file", o.Subscription), o.adviseNewName(ctx, in))
+	case conflict == tasks.OtherFile && claim.IsCopy():
+		return o.newCopyError(o.Subscription, claim)
+	case conflict == tasks.OtherFile:
+		return newRefusal(fmt.Sprintf("the name %q belongs to the file %s", o.Subscription, owner.Path), o.adviseNewName(ctx, in))
+	case conflict == tasks.OtherProject:
+		return newRefusal(describeProject(owner), "run the command there; to do all the tasks here too, "+o.adviseNewName(ctx, in))
+	case o.IsOnServer && !o.IsNamed:
+		return newRefusal("on PostgreSQL, a file's queue needs a name, because machines share paths",
+			"choose one, as in "+o.workLine(o.Subscription, "--file", o.File.name))
+	}
+	return nil
 }
 
 func (o Options) claimTo(queue tasks.Queue, claimant tasks.Owner) tasks.Claim {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/private"
@@ -22,7 +23,7 @@ func DryRun(ctx context.Context, in *app.Inbox, options Options) (tasks.Plan, er
 		return nil, err
 	}
 	plan := tasks.Compare(options.File.Tasks, claim.Queue.Jobs)
-	options.noteCounts(plan)
+	options.noteOverview(plan, claim.Claimant)
 	for i, step := range plan {
 		if step.Status != tasks.Removed {
 			continue
@@ -49,21 +50,35 @@ func (r *runner) syncFile(ctx context.Context) error {
 			continue
 		}
 		if err == nil {
+			r.noteOverview(plan, claim.Claimant)
 			r.notePlan(plan)
 		}
 		return err
 	}
 }
 
-func (o Options) noteCounts(plan tasks.Plan) {
+// noteOverview prints the counts, and whatever the user may not expect of them.
+func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	o.Note("%s: %s", o.File.name, plan)
 	if unknown := o.File.Count(tasks.Unknown); unknown > 0 {
 		o.Note("skipping %s with a mark other than [ ] or [x]", humanize.Count(int64(unknown), "task"))
 	}
+	if stray := o.File.StrayBoxes; stray > 0 {
+		o.Note("skipping %s in headings or below ticked tasks", humanize.Count(int64(stray), "open item"))
+	}
+	if _, isInRepository := git.RepositoryOf(owner.Repository); isInRepository && owner.Repository != owner.Project.Folder {
+		o.Note("the file belongs to the repository in %s, but its tasks run in %s", owner.Repository, currentFolder())
+	}
+	listed := 0
+	for _, step := range plan {
+		if step.Status == tasks.Done && step.HasNewDetails && listed < maxListed {
+			listed++
+			o.Note("job %d stays done, although its task was edited: %s", step.Job, humanize.OneLine(step.Task.Title, lineBytes))
+		}
+	}
 }
 
 func (r *runner) notePlan(plan tasks.Plan) {
-	r.noteCounts(plan)
 	for _, step := range plan {
 		switch step.Status {
 		case tasks.Edited:
@@ -91,20 +106,20 @@ func (r *runner) noteTicked(job int64) {
 // cancelIfTicked cancels a job whose checkbox has been ticked since the start (TASK-3.4). A job that has run before
 // is left to finish, because its own agent may have ticked the box.
 func (r *runner) cancelIfTicked(ctx context.Context, d app.Delivery) (isTicked bool, _ error) {
-	if r.File == nil || r.hasRunBefore(d) {
+	if _, isTask := tasks.KeyOf(&d.Key); !isTask || r.File == nil || r.hasRunBefore(d) {
 		return false, nil
 	}
 	if hasChanged, unreadable := r.File.reread(); hasChanged && unreadable == nil { // an editor may be replacing it
-		r.ticked = nil
+		r.ticks = nil
 	}
-	if r.ticked == nil {
+	if r.ticks == nil {
 		queue, err := private.InboxOf(r.service.Inbox).TaskQueue(ctx, r.Queue)
 		if err != nil {
 			return false, err
 		}
-		r.ticked = tasks.TickedJobs(r.File.Tasks, queue.Jobs)
+		r.ticks = tasks.NewTicks(r.File.Tasks, queue.Jobs)
 	}
-	if !r.ticked[d.ID] {
+	if !r.ticks.Has(d.ID, titleOf(d)) {
 		return false, nil
 	}
 	if _, err := service.CancelJobs(ctx, r.service.Inbox, []int64{d.ID}, service.FullConsent); err != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/child"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
@@ -74,7 +75,7 @@ type runner struct {
 	tries        exits.Run
 	pause        time.Duration  // that the last try has asked for
 	postponed    map[int64]bool // the jobs whose last try has used no attempt
-	ticked       map[int64]bool // the jobs whose checkboxes are ticked; nil after a change of the file
+	ticks        *tasks.Ticks   // nil after a change of the file
 	deaths       deaths
 	pauseMessage int64 // the id of the message about the present pause; 0 for none
 

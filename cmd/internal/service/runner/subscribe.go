@@ -87,7 +87,7 @@ func (o Options) checkSubscription(sub inbox.Subscription) error {
 	case o.Queue != "" && o.Queue != sub.Rules.Queue:
 		return &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("the subscription %q reads the queue %q, not %q", sub.Name, sub.Rules.Queue, o.Queue),
-			Remedy: "choose another name, or remove it first: " + o.CommandLine("delete", sub.Name),
+			Remedy: "choose another name for that queue, or go on with " + o.workLine(sub.Name, "--queue", sub.Rules.Queue),
 		}
 	case !jobs.AreLeased(sub):
 		return &domain.Error{
