@@ -142,6 +142,11 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	case "42703", "42P01", "42804", "42883": // a column, table or function is missing, or a type is wrong
 		return problem{domain.Foreign, "its tables are not those of tundish", "name another schema with ?schema=NAME"}
 	}
+	return db.classProblem(e)
+}
+
+// classProblem explains an error of the server by the first two characters of its code.
+func (db *DB) classProblem(e *pgconn.PgError) problem {
 	text := db.redact(e.Message)
 	switch e.Code[:min(2, len(e.Code))] {
 	case "53": // insufficient resources
