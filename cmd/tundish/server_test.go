@@ -56,7 +56,7 @@ func clientEnv(t *testing.T, address string) []string {
 func sample() []string {
 	return []string{
 		"ack-outcomes", "due-order", "lease-retry-first", "publish-ids", "retention-age", "one-on-ack", "outbox-run", "seek", "init-remove-status",
-		"answers", "outbox-show", "parked", "surprises", "work",
+		"answers", "outbox-show", "parked", "surprises", "work", "subscribe-one-rule",
 	}
 }
 
@@ -82,6 +82,6 @@ func aboutFiles() map[string]string {
 		"init-allow": file, "rule-docker-desktop": file, "send_late_reply": file, "hook-off-path": program, "unsend": program,
 		"init-instructions": quotes, "init-meant": sandbox, "init-off": sandbox, "init-sessions": sandbox, "late-answer": asker,
 		"slow-default-retention": long, "counters-reported-once": quick,
-		"absent": program, "net": program, "output-closed": program, "server-address": program,
+		"absent": program, "ignored-variable": program, "net": program, "output-closed": program, "server-address": program,
 	}
 }
