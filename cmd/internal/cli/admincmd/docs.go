@@ -26,13 +26,19 @@ powershell. "tundish gen-man DIR" writes man pages for all commands.`,
   tundish docs getting-started
   tundish docs search lease
   tundish docs --all`,
-		Args:              cli.Operands("[TOPIC]", "[TEXT]"),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if isSearch(args) {
+				args = args[:1] // its text may have any number of words
+			}
+			return cli.Operands("[TOPIC]", "[TEXT]")(cmd, args)
+		},
 		ValidArgsFunction: completeTopics,
 		RunE: func(_ *cobra.Command, args []string) error {
 			return runDocs(env, args, all)
 		},
 	})
 	cmd.Flags().BoolVarP(&all, "all", "a", false, "print all guides")
+	cmd.SetFlagErrorFunc(docsFlagError)
 	return cmd
 }
 
@@ -74,7 +80,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		}
 		return nil
 	case topic == "search":
-		return searchDocs(env, args[1:])
+		return searchDocs(env, strings.Join(args[1:], " "))
 	case topic == "" || topic == "list":
 		listChapters(env)
 		return nil
@@ -96,7 +102,11 @@ func unknownGuideError(topic string) error {
 		words = append(words, g.topic)
 	}
 	remedy := "tundish docs search " + shell.Quote(domain.Shorten(topic)) + " finds guides with that text"
-	if near := cli.NearWords(words, topic); len(near) > 0 {
+	near := cli.NearWords(words, topic)
+	if described := topicsAbout(topic); len(near) == 0 && len(described) == 1 {
+		near = described
+	}
+	if len(near) > 0 {
 		remedy = "did you mean tundish docs " + strings.Join(near, " or ") + "?"
 	}
 	return &domain.Error{Text: "there is no guide \"" + domain.Shorten(topic) + "\"", Remedy: remedy}
@@ -115,22 +125,4 @@ func listDocs(env *cli.Env, listed []guide) {
 	for _, g := range listed {
 		env.PrintProse(fmt.Sprintf("  %-20s %s\n", g.topic, g.about))
 	}
-}
-
-// searchDocs lists the guides that contain a text. Case does not matter.
-func searchDocs(env *cli.Env, args []string) error {
-	if len(args) == 0 || strings.TrimSpace(args[0]) == "" {
-		return &domain.Error{Text: "docs search needs a text", Remedy: "give one, such as tundish docs search lease"}
-	}
-	var found []guide
-	for _, g := range topics() {
-		if strings.Contains(strings.ToLower(g.topic+"\n"+g.about+"\n"+g.text()), strings.ToLower(args[0])) {
-			found = append(found, g)
-		}
-	}
-	if len(found) == 0 {
-		return &domain.Error{Text: "no guide contains \"" + domain.Shorten(args[0]) + "\"", Remedy: "tundish docs list names them"}
-	}
-	listDocs(env, found)
-	return nil
 }

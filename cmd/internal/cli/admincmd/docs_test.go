@@ -48,7 +48,8 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
 		"read [Security](security.md) first": "read Security (tundish docs security) first",
-		"[a\nservice](maintenance.md#run)":   "a\nservice (tundish docs maintenance)",
+		"[a\nservice](maintenance.md#run)":   "a\nservice (see \"run\" in tundish docs maintenance)",
+		"[its retention](go.md#retention)":   "its retention (tundish docs go)",
 		"[Rules](../rules.md#the-outbox)":    "Rules (docs/rules.md in the repository)",
 		"![The page](../web.png)":            "Picture: The page (docs/web.png in the repository)",
 		"[jq](https://jqlang.org/manual/)":   "jq (https://jqlang.org/manual/)",
@@ -60,6 +61,14 @@ func TestLinksReadWellOffline(t *testing.T) {
 	} {
 		if got := rewriteLinks(page); got != want {
 			t.Errorf("offline(%q) = %q, want %q", page, got, want)
+		}
+	}
+}
+
+func TestPhrasesAreFoundAcrossLines(t *testing.T) {
+	for phrase, want := range map[string]bool{"dead letter": true, "A  DEAD": true, "deadletter": false, "letter dead": false} {
+		if got := containsPhrase("- A dead\n  letter stays.", phrase); got != want {
+			t.Errorf("%q is found: %t", phrase, got)
 		}
 	}
 }

@@ -37,14 +37,18 @@ func rewriteLinks(page string) string {
 func describeLink(label, target string) string {
 	file, anchor, _ := strings.Cut(target, "#")
 	section := strings.ReplaceAll(anchor, "-", " ")
+	command := "tundish docs " + strings.TrimSuffix(file, ".md")
+	labelSuffices := anchor == "" || containsPhrase(label, section)
 	switch {
 	case strings.Contains(target, "://"):
 		return label + " (" + target + ")"
 	case strings.Contains(file, "/"):
 		return label + " (" + path.Join("docs/guides", file) + " in the repository)"
+	case file != "" && labelSuffices:
+		return label + " (" + command + ")"
 	case file != "":
-		return label + " (tundish docs " + strings.TrimSuffix(file, ".md") + ")"
-	case strings.EqualFold(label, section):
+		return label + ` (see "` + section + `" in ` + command + ")"
+	case labelSuffices:
 		return label
 	}
 	return label + ` (see "` + section + `")`
