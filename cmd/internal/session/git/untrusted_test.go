@@ -16,16 +16,16 @@ import (
 // trace. Its HEAD and its branch topic point to a commit that it lacks. The list follows the pages
 // git-config(1), githooks(5) and gitattributes(5).
 const trapped = `
-printf '#!/bin/sh\necho "$0 $*" >>"$HOME/ran"\nexit 1\n' >trap && chmod +x trap
+printf '#!/bin/sh\necho "$0 $*" >>"$HOME/ran"\nexit 1\n' >leave-trace && chmod +x leave-trace
 git init -qb main $FORMAT app && cd app && git -c user.name=a -c user.email=a@example.test commit -q --allow-empty -m one
 git update-ref refs/heads/topic HEAD && rm -rf .git/objects/??
 git remote add -t main origin git@example.test:me/app.git
-git remote add helper "ext::$HOME/trap" && git remote add folder "$HOME/app"
+git remote add helper "ext::leave-trace" && git remote add folder "$HOME/app"
 for remote in origin helper folder; do
 	git config remote.$remote.promisor true
-	git config remote.$remote.uploadpack "$HOME/trap" && git config remote.$remote.receivepack "$HOME/trap"
+	git config remote.$remote.uploadpack "leave-trace" && git config remote.$remote.receivepack "leave-trace"
 done
-mkdir hooks && for hook in reference-transaction post-index-change pre-auto-gc post-checkout; do ln -s ../../trap hooks/$hook; done
+mkdir hooks && for hook in reference-transaction post-index-change pre-auto-gc post-checkout; do ln -s ../../leave-trace hooks/$hook; done
 echo '* filter=x diff=x merge=x' >.gitattributes
 for key in core.sshCommand core.gitProxy core.askPass core.editor core.pager core.fsmonitor core.alternateRefsCommand \
 	credential.helper diff.external diff.x.command diff.x.textconv filter.x.clean filter.x.smudge filter.x.process merge.x.driver \
@@ -33,8 +33,8 @@ for key in core.sshCommand core.gitProxy core.askPass core.editor core.pager cor
 	hook.x.command pager.config pager.remote pager.rev-parse pager.symbolic-ref; do
 	settings="$settings $key"
 done
-for key in $settings; do git config -f .git/traps $key "$HOME/trap"; done
-for command in config remote rev-parse symbolic-ref; do git config -f .git/traps alias.$command "!$HOME/trap"; done
+for key in $settings; do git config -f .git/traps $key "leave-trace"; done
+for command in config remote rev-parse symbolic-ref; do git config -f .git/traps alias.$command "!leave-trace"; done
 printf '[core]\nhooksPath = hooks\n[hook "x"]\nevent = reference-transaction\n[log]\nshowSignature\n[protocol]\nallow = always\n' >>.git/traps
 git config include.path traps`
 
@@ -45,6 +45,7 @@ func inNewHome(t *testing.T, script string) (home string, err error) {
 	}
 	home = Resolve(t.TempDir())
 	t.Setenv("HOME", home)
+	t.Setenv("PATH", home+string(os.PathListSeparator)+os.Getenv("PATH")) // leave-trace needs no path, which may have spaces
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(home, ".gitconfig"))
 	cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
 	cmd.Dir = home
