@@ -2,6 +2,7 @@ package outboxcmd
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -47,11 +48,17 @@ func noteUnknownWorkspace(ctx context.Context, env *cli.Env, box openedOutbox, w
 	return true
 }
 
-// newRefusal returns an error whose remedy is the advice for a prompt.
-func newRefusal(env *cli.Env, code domain.Code, text string, prompt service.Prompt) error {
+// refuse returns an error whose remedy is the advice for a prompt. On a terminal it prints both itself, so
+// that each command has a line of its own.
+func refuse(env *cli.Env, code domain.Code, text string, prompt service.Prompt) error {
 	steps := prompt.Diagnose().Steps
 	if len(steps) == 0 {
 		steps = []prompts.Step{{Text: prompt.Explain()}}
+	}
+	if env.Tabular() && cli.IsTerminal(env.Stderr) {
+		env.Note("%s", text)
+		fmt.Fprintf(env.Stderr, "%s", stepsText(env, "", steps))
+		return cli.Silent(&domain.Error{Code: code, Text: text})
 	}
 	clauses := make([]string, len(steps))
 	for i, step := range steps {
@@ -63,11 +70,11 @@ func newRefusal(env *cli.Env, code domain.Code, text string, prompt service.Prom
 	return &domain.Error{Code: code, Text: text, Remedy: strings.Join(clauses, "; ")}
 }
 
-// newBusyError returns the error for a prompt that a worker has taken.
-func newBusyError(env *cli.Env, prompt service.Prompt) error {
+// refuseBusy is like refuse, for a prompt that a worker has taken.
+func refuseBusy(env *cli.Env, prompt service.Prompt) error {
 	id := prompt.Entry.ID
 	if prompt.Diagnose().State == prompts.WorkerLost {
-		return newRefusal(env, domain.Claimed, "prompt "+id+" has lost its worker", prompt)
+		return refuse(env, domain.Claimed, "prompt "+id+" has lost its worker", prompt)
 	}
 	lease := prompt.Survey.Leases[prompt.Entry.Lane()]
 	if lease.EntryID != id {

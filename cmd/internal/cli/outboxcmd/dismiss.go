@@ -32,7 +32,7 @@ used. If the prompt is being sent or verified, it is kept and the command exits
 				case done == outbox.DismissNotFound:
 					return newNotInSessionError(workspace, session, id)
 				case done == outbox.DismissBusy:
-					return newBusyError(env, prompt)
+					return refuseBusy(env, prompt)
 				}
 				env.PrintResult(dismissedJSON{id, true}, "dismissed %s\n", id)
 				return nil

@@ -65,15 +65,15 @@ func retryOne(ctx context.Context, env *cli.Env, box openedOutbox, args []string
 	done, err := box.RetryWith(ctx, workspace, session, id, outbox.RetryOptions{Resend: resend, Ask: true})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
-		return newRefusal(env, domain.Claimed, "nobody knows what became of the last send of "+id+", and its route has no verifier", prompt)
+		return refuse(env, domain.Claimed, "nobody knows what became of the last send of "+id+", and its route has no verifier", prompt)
 	case err != nil:
 		return err
 	case done == outbox.RetryNotFound:
 		return newNotInSessionError(workspace, session, id)
 	case done == outbox.RetryNotError:
-		return newRefusal(env, domain.NotFound, "prompt "+id+" is not in error", prompt)
+		return refuse(env, domain.NotFound, "prompt "+id+" is not in error", prompt)
 	case done == outbox.RetryBusy:
-		return newBusyError(env, prompt)
+		return refuseBusy(env, prompt)
 	}
 	env.PrintResult(retriedJSON{id, true}, "retried %s\n", id)
 	return nil
