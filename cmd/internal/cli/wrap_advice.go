@@ -39,6 +39,9 @@ func unbreakableLength(previous string, words []string, width int) int {
 	// The command is the subject of a long sentence, so it is taken to end with the value of its last flag.
 	const programAndCommandAndOperand = 3
 	for i, word := range slices.Backward(clause) {
+		if precedesCommand := word == "--db" || word == "--config"; precedesCommand {
+			return len(clause)
+		}
 		if isFlag(word) {
 			return min(len(clause), i+2)
 		}

@@ -13,6 +13,7 @@ func TestAdviceIsWrappedAroundCommandsAndQuotations(t *testing.T) {
 		"add: --share one --consume on-ack":                  "add:\n --share one --consume on-ack\n",
 		"it is gone; tundish list shows all":                 "it is gone;\n tundish list shows all\n",
 		"or tundish wait NAME --as WHO waits for an item":    "or\n tundish wait NAME --as WHO\n waits for an item\n",
+		"so tundish --db some/path outbox list says why":     "so\n tundish --db some/path outbox list says why\n",
 		"tundish list QUEUE shows what is kept":              "tundish list QUEUE shows\n what is kept\n",
 	} {
 		if got := (Size{Columns: 24}).WrapAdvice("", " ", text); got != want {
