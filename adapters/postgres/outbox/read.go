@@ -23,11 +23,9 @@ var _ storage.OutboxReader = reader{}
 // queryEntries returns the entries that the clauses in rest select. An invalid entry is returned
 // with the status unreadable.
 func queryEntries(t *db.Tx, columns, rest string, args ...any) ([]outbox.Entry, error) {
-	rows, err := db.Collect(t, entryDest, "SELECT "+columns+" FROM outbox_entry "+rest, args...)
+	var row entryRow
 	var found []outbox.Entry
-	for _, row := range rows {
-		found = append(found, row.entry().Readable())
-	}
+	err := t.Rows(entryDest(&row), func() { found = append(found, row.entry().Readable()) }, "SELECT "+columns+" FROM outbox_entry "+rest, args...)
 	return found, err
 }
 
@@ -76,9 +74,12 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 		if err != nil {
 			return nil, err
 		}
+		if query.Status == "" {
+			return page, nil
+		}
 		for _, e := range page {
 			args[0] = e.Seq // the next page starts after this entry
-			if query.Status == "" || e.Status == query.Status {
+			if e.Status == query.Status {
 				found = append(found, e)
 			}
 		}

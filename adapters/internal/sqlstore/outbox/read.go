@@ -40,11 +40,12 @@ const minEntryPage = 256
 func (r *reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err error) {
 	size := query.Limit
 	for after := query.AfterSeq; ; size = max(size, minEntryPage) {
-		var rows []entryRow
+		var rows []*entryRow // pointers, because a row is too large to copy as the slice grows
 		text, args := entryPage(query, after, size)
 		if err := r.tx.Select(&rows, text, args...); err != nil {
 			return nil, err
 		}
+		found = slices.Grow(found, len(rows))
 		for _, row := range rows {
 			after = row.Seq
 			if e := row.entry().Readable(); query.Status == "" || e.Status == query.Status {
