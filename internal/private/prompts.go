@@ -2,11 +2,12 @@ package private
 
 import (
 	"context"
+	"time"
 
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// PromptReader is what the outbox readers of our stores offer. Prompt and Figure take as long for a
+// PromptReader is what the outbox readers of our stores offer. All but IDsEndingIn take as long for a
 // large outbox as for a small one.
 type PromptReader interface {
 	// Prompt returns the prompt with an id, whether it is still in the outbox or has been delivered. The
@@ -15,6 +16,9 @@ type PromptReader interface {
 	// IDsEndingIn returns up to limit ids that end in suffix, in their order. It searches the ids of all
 	// prompts, whether they are still in the outbox or have been delivered.
 	IDsEndingIn(suffix string, limit int) ([]string, error)
+	// LastDeliveries returns the time of each workspace's last delivery, among the newest limit deliveries
+	// whose hooks are done.
+	LastDeliveries(limit int) (map[string]time.Time, error)
 	// Figure returns one value that Count has stored, or 0.
 	Figure(name string) (int64, error)
 }

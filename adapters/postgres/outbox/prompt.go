@@ -1,6 +1,8 @@
 package outbox
 
 import (
+	"time"
+
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -38,4 +40,17 @@ func (r reader) Figure(name string) (int64, error) {
 		return 0, err
 	}
 	return values[0], err
+}
+
+// LastDeliveries implements [private.PromptReader].
+func (r reader) LastDeliveries(limit int) (map[string]time.Time, error) {
+	const query = `
+SELECT workspace, max(delivered_ms) FROM (
+  SELECT workspace, delivered_ms FROM outbox_delivered WHERE hook_done ORDER BY delivered_ms DESC LIMIT $1
+) AS newest GROUP BY workspace`
+	var workspace string
+	var deliveredMS int64
+	last := map[string]time.Time{}
+	err := r.tx.Rows([]any{&workspace, &deliveredMS}, func() { last[workspace] = fromMS(deliveredMS) }, query, int64(limit))
+	return last, err
 }

@@ -1,6 +1,8 @@
 package outbox
 
 import (
+	"time"
+
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -30,4 +32,20 @@ UNION SELECT id FROM outbox_delivered WHERE substr(id, -length(?1)) = ?1 ORDER B
 func (r *reader) Figure(name string) (value int64, err error) {
 	_, err = r.tx.Get(&value, "SELECT value FROM outbox_figure WHERE name = ?", name)
 	return value, err
+}
+
+// LastDeliveries implements [private.PromptReader].
+func (r *reader) LastDeliveries(limit int) (map[string]time.Time, error) {
+	const query = `
+SELECT workspace, max(delivered_ms) FROM (
+  SELECT workspace, delivered_ms FROM outbox_delivered WHERE hook_done = 1 ORDER BY delivered_ms DESC LIMIT ? + 0
+) AS newest GROUP BY workspace`
+	var workspace string
+	var deliveredMS int64
+	last := map[string]time.Time{}
+	err := r.tx.Scan(query, []any{limit}, []any{&workspace, &deliveredMS}, func() (bool, error) {
+		last[workspace] = fromMS(deliveredMS)
+		return true, nil
+	})
+	return last, err
 }
