@@ -16,6 +16,9 @@ import (
 // surveyPageSize is how many prompts a survey holds in memory at once.
 const surveyPageSize = 500
 
+// maxDeliveries is how many of the newest deliveries a survey examines.
+const maxDeliveries = 1000
+
 // OutboxView reads an outbox for the screens that explain it (OUT-22).
 type OutboxView struct {
 	Store    storage.Outbox
@@ -108,6 +111,11 @@ func (v OutboxView) readFacts(r storage.OutboxReader) (facts prompts.Facts, err 
 	}
 	for _, hold := range holds {
 		facts.Holds[hold.Workspace] = hold.Hold
+	}
+	if ours, ok := r.(private.PromptReader); ok {
+		if facts.DeliveredAt, err = ours.LastDeliveries(maxDeliveries); err != nil {
+			return facts, err
+		}
 	}
 	heartbeat, err := readFigure(r, overdue.HeartbeatFigure)
 	if heartbeat != 0 {

@@ -23,8 +23,8 @@ func printListScreen(ctx context.Context, env *cli.Env, box openedOutbox, worksp
 			humanize.Short(max(0, env.Clock.Now().Unix()-p.AcceptedAt.Unix())), strings.Clone(cli.Excerpt(p.Text)),
 		})
 		var notes []string
-		if key := (workspaceCause{p.WorkspaceID, p.Cause}); p.Cause != "" && !isShown[key] {
-			isShown[key], notes = true, []string{domain.Escape(p.Cause)}
+		if key := (workspaceCause{p.WorkspaceID, p.ShortCause()}); p.Cause != "" && !isShown[key] {
+			isShown[key], notes = true, []string{domain.Escape(key.cause)}
 		}
 		table.Notes = append(table.Notes, notes)
 		hasTrouble = hasTrouble || p.Trouble() != ""

@@ -10,13 +10,9 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-const (
-	usualColumns, usualRows = 80, 24 // of a terminal
-	maxCauseBytes           = 300    // in a summary; outbox show has the whole text
-)
+const usualColumns, usualRows = 80, 24 // of a terminal
 
 // printStatusScreen prints the troubles for a person. Unless all is set, they take at most two screens
 // (OUT-22.5).
@@ -65,7 +61,7 @@ func groupsText(env *cli.Env, groups []prompts.Group) string {
 		}
 		b.WriteString(size.Wrap("  ", domain.Escape(service.GroupTitle(group))))
 		if group.Cause != "" {
-			b.WriteString(size.Wrap("    ", domain.Escape(humanize.OneLine(group.Cause, maxCauseBytes))))
+			b.WriteString(size.Wrap("    ", domain.Escape(group.ShortCause())))
 		}
 		b.WriteString(stepsText(env, "    ", group.Steps))
 	}

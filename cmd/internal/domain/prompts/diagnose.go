@@ -3,8 +3,6 @@
 package prompts
 
 import (
-	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -126,7 +124,7 @@ func (s *Survey) judgeUntaken(e outbox.Entry) (State, Urgency) {
 	state, urgency := judgeByAttempts(e)
 	// The worker may have a strict order that the configuration does not show.
 	mayBeBlocked := s.sessions[e.Lane()].firstID != e.ID && !s.sessions[e.Lane()].isFirstOverdue
-	lacksRoute := s.HasRoutes && !s.RouteOf(e.WorkspaceID).Exists && e.AttemptNo == 0
+	lacksRoute := s.HasRoutes && !s.RouteOf(e.WorkspaceID).Exists && e.AttemptNo == 0 && !s.hasRecentDelivery(e.WorkspaceID)
 	switch {
 	case urgency != Fine && !isOverdue, s.served[e.WorkspaceID], s.WorkerRuns() && mayBeBlocked && isOverdue:
 		return state, urgency
@@ -184,7 +182,14 @@ func dueSince(e outbox.Entry) time.Time {
 }
 
 func (s *Survey) isOverdue(e outbox.Entry) bool {
-	return e.Waits() && overdue.IsLongAgo(dueSince(e), s.Now)
+	return e.Waits() && overdue.IsLongAgo(dueSince(e), s.Now) && !s.hasRecentDelivery(e.WorkspaceID)
+}
+
+// hasRecentDelivery reports whether a workspace's prompts are moving, even if no worker is busy right now, as
+// between two turns or during a restart. The worker's clock may be ahead of ours.
+func (s *Survey) hasRecentDelivery(workspace string) bool {
+	at, isKnown := s.DeliveredAt[workspace]
+	return isKnown && s.Now.Sub(at).Abs() < overdue.Limit
 }
 
 // blockerOf returns the id of the prompt for which e waits, or "".
@@ -217,23 +222,4 @@ func (s *Survey) isParkedByFailover(e outbox.Entry) bool {
 func (s *Survey) isParkedInDoubt(e outbox.Entry) bool {
 	isRestored := e.Unknown && e.Stage() == outbox.StatusPending
 	return s.isParked(e) && isRestored || s.isParkedByFailover(e)
-}
-
-func (s *Survey) causeOf(e outbox.Entry, state State) string {
-	switch state {
-	case Parked, ParkedInDoubt:
-		return s.parkReason(e)
-	case MayHaveArrived:
-		if e.Reason != "" && e.LastError != "" {
-			return e.Reason + ": " + e.LastError
-		}
-	case WorkerLost:
-		if lease, isLeased := s.Leases[e.Lane()]; isLeased {
-			return fmt.Sprintf("the worker %s has died or stalled", lease.Owner)
-		}
-		return "its send was interrupted"
-	case Delivered, Sending:
-		return ""
-	}
-	return cmp.Or(e.LastError, e.Reason)
 }

@@ -72,6 +72,10 @@ func leased(session, id string, seconds int) change {
 	}
 }
 
+func delivered(workspace string, seconds int) change {
+	return func(c *scene) { c.DeliveredAt = map[string]time.Time{workspace: ago(seconds)} }
+}
+
 func behind(e outbox.Entry) change {
 	e.ID, e.WorkspaceID, e.SessionID = "first", "w", cmp.Or(e.SessionID, "s")
 	return func(c *scene) { c.earlier = append(c.earlier, e) }
@@ -107,6 +111,14 @@ func TestEachSituationHasItsTroubleAndCommand(t *testing.T) {
 		"backlog":                  {with{aged(9000), leased("other", "first", 0)}, Queued, Fine, ""},
 		"still being processed":    {with{status(outbox.StatusDelivering)}, Sending, Fine, ""},
 		"restart":                  {with{seen(121)}, Queued, Fine, ""},
+		"restart after long turn":  {with{aged(9000), delivered("w", 599)}, Queued, Fine, ""},
+		"left after a long turn":   {with{aged(9000), delivered("w", 600)}, Overdue, Stuck, "run"},
+		"only others are served":   {with{aged(9000), delivered("other", 0)}, Overdue, Stuck, "run"},
+		"worker's clock is ahead":  {with{aged(9000), delivered("w", -5)}, Queued, Fine, ""},
+		"worker's clock was wrong": {with{aged(9000), delivered("w", -600)}, Overdue, Stuck, "run"},
+		"between runs of cron":     {with{aged(9000), seen(9000), delivered("w", 60)}, NoWorker, Passing, "run"},
+		"served without a route":   {with{unrouted, aged(9000), delivered("w", 0)}, Queued, Fine, ""},
+		"outage beside deliveries": {with{unavailable(5), delivered("w", 0)}, Retrying, Stuck, ""},
 		"stopped worker":           {with{seen(122), aged(599)}, NoWorker, Passing, "run"},
 		"forgotten worker":         {with{seen(122), aged(600)}, NoWorker, Stuck, "run"},
 		"unknown receiver":         {with{seen(122), unconfigured}, NoWorker, Passing, "run --deliver RECEIVER"},

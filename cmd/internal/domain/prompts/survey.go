@@ -17,6 +17,8 @@ type Facts struct {
 	Leases   map[outbox.Lane]outbox.Lease
 	Holds    map[string]outbox.Hold // by workspace
 
+	DeliveredAt map[string]time.Time // the last delivery of each workspace, if it is known
+
 	// These come from the reader's configuration. A worker may have other settings.
 	Config    outbox.Config // complete
 	HasRoutes bool
@@ -85,6 +87,14 @@ func (s *Survey) WorkerRuns() bool {
 	const leastSilence = time.Minute // leaves time for a restart
 	silence := max(leastSilence, 2*(s.Config.ParkedSweepInterval+s.Config.Tick))
 	return len(s.served) > 0 || s.Now.Sub(s.WorkerAt) < silence
+}
+
+// IsReusable reports whether a screen that refreshes itself should show the survey again, rather than read
+// all prompts anew. The more prompts it has taken, the longer it lasts (OUT-22.11).
+func (s *Survey) IsReusable(now time.Time) bool {
+	const leastPrompts, agePerPrompt, maxAge = 1000, time.Millisecond, 2 * time.Minute
+	age := now.Sub(s.Now)
+	return s.Total >= leastPrompts && age >= 0 && age < min(maxAge, time.Duration(s.Total)*agePerPrompt)
 }
 
 // Add counts a prompt. Prompts must be added in the order of their acceptance.
