@@ -81,6 +81,7 @@ type Service struct {
 	// questionFreeVersion is the last version of the inbox that was found to have no open question.
 	questionFreeVersion atomic.Pointer[any]
 	recentMail          recentMail
+	surveys             surveyCache
 
 	// mu guards the fields below.
 	mu            sync.Mutex

@@ -135,7 +135,7 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 		return Status{}, err
 	}
 	now := s.options.Now().Local()
-	survey, err := s.OutboxView().Survey(ctx, "")
+	survey, err := s.RecentSurvey(ctx)
 	if err != nil {
 		return Status{}, err
 	}

@@ -204,6 +204,7 @@ func (s *server) unpark(ctx context.Context, f form) error {
 }
 
 func (s *server) retry(ctx context.Context, f form) error {
+	defer s.ForgetSurvey()
 	done, err := s.Outbox.RetryWith(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"), outbox.RetryOptions{Resend: f.Get("resend") != "", Ask: true})
 	switch {
 	case errors.Is(err, outbox.ErrFateUnknown):
@@ -218,6 +219,7 @@ func (s *server) dismiss(ctx context.Context, f form) error {
 	if f.Get("sure") == "" {
 		return confirmation{"The prompt and its text will be deleted for good.", "Delete it", "sure"}
 	}
+	defer s.ForgetSurvey()
 	done, err := s.Outbox.Dismiss(ctx, f.Get("workspace"), f.Get("session"), f.Get("id"))
 	if err == nil && done != outbox.DismissRemoved {
 		return errPromptChanged()
@@ -230,6 +232,7 @@ func errPromptChanged() error {
 }
 
 func (s *server) park(ctx context.Context, f form) error {
+	defer s.ForgetSurvey()
 	_, err := s.Outbox.ParkWorkspace(ctx, f.Get("workspace"), "by "+s.Person)
 	return err
 }
@@ -242,6 +245,7 @@ func (s *server) resume(ctx context.Context, f form) error {
 	if survey.HasParkedInDoubt(f.Get("workspace")) && f.Get("sure") == "" {
 		return confirmation{"Some of its prompts may have been sent before a restore or a failover. Delete those that have arrived first, or they may arrive twice.", "Unpark it", "sure"}
 	}
+	defer s.ForgetSurvey()
 	_, err = s.Outbox.UnparkWorkspace(ctx, f.Get("workspace"))
 	return err
 }

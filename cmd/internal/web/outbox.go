@@ -101,6 +101,6 @@ func (s *server) addTroubles(data *outboxData, status *outboxSnapshot) {
 		}
 		data.Troubles = append(data.Troubles, row)
 	}
-	data.Summary = service.OutboxSummary(status.Survey)
+	data.Summary = service.OutboxSummaryAt(status.Survey, s.Now())
 	data.MoreTroubles, data.AllTroubles = len(status.Troubles)-len(data.Troubles), s.Command("outbox", "status", "--all")
 }

@@ -2,6 +2,7 @@ package web
 
 import (
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -35,4 +36,18 @@ func TestPageAsksBeforeItUnparksRestoredPrompts(t *testing.T) {
 	if status, text := r.post("resume", "workspace", "web", "sure", "1"); status != http.StatusSeeOther || strings.Contains(r.get("/outbox"), "in doubt") {
 		t.Error(status, text)
 	}
+}
+
+// Rules: OUT-22.11
+func TestPageRereadsALargeOutboxOnlyAfterAnAction(t *testing.T) {
+	r := newRig(t)
+	for i := range 1000 {
+		_, err := r.prompt.Accept(r.Context(), "web", strconv.Itoa(i), "", "", "hello", nil)
+		r.must(err)
+	}
+	r.get("/")
+	r.changedPrompt(func(*outbox.Entry) {})
+	inOrder(t, r.get("/outbox"), "1000 prompts undelivered")
+	r.post("park", "workspace", "other")
+	inOrder(t, r.get("/outbox"), "1001 prompts undelivered")
 }

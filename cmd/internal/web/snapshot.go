@@ -206,7 +206,7 @@ func (s *server) readPrompts(ctx context.Context) (*outboxSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	survey, err := s.OutboxView().Survey(ctx, "")
+	survey, err := s.RecentSurvey(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -130,7 +130,7 @@ func (s screen) outboxSection() cli.Section {
 	if s.Outbox == nil || s.Outbox.Total == 0 {
 		return cli.Section{}
 	}
-	text := s.size.Wrap("  ", service.OutboxSummary(s.Outbox)) + s.commandLines("", s.env.CommandLine("outbox", "status"))
+	text := s.size.Wrap("  ", service.OutboxSummaryAt(s.Outbox, s.now)) + s.commandLines("", s.env.CommandLine("outbox", "status"))
 	return cli.Section{Head: s.env.Bold("OUTBOX") + "\n", Entries: []cli.Entry{{Text: text}}}
 }
 
