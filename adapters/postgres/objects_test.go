@@ -76,6 +76,7 @@ func TestApplicationKeepsItsObjectsWithOptionalNames(t *testing.T) {
 	admin.asMember(t)
 	for _, test := range []struct{ lacking, kind, name, definition string }{
 		{"TABLE request", "TABLE", "request", table},
+		{"TYPE publish_call CASCADE; DROP TABLE request", "TABLE", "request", table + "; CREATE INDEX request_arrived ON request (arrived)"},
 		{"TABLE request", "TYPE", "request", " AS ENUM ('get')"},
 		{"TYPE publish_result", "TABLE", "publish_result", table},
 		{"SEQUENCE caller_number", "SEQUENCE", "caller_number", ""},
