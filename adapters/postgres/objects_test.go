@@ -127,6 +127,35 @@ func TestPrepareLeavesAnOverloadedFunctionAlone(t *testing.T) {
 	}
 }
 
+// Rules: PG-12.5, SRV-2.4
+func TestPrintedGrantsCoverOnlyTheInbox(t *testing.T) {
+	for _, hasInbox := range []bool{true, false} {
+		p := direct(t).(place)
+		if hasInbox {
+			p.prepare(t)
+		} else {
+			p.runScript(t, "CREATE SCHEMA @; CREATE TABLE @.item ()")
+		}
+		p.runScript(t, `CREATE TABLE @.line (); CREATE TABLE @.salary (); CREATE FUNCTION @.finish(int) RETURNS int RETURN 1;
+REVOKE ALL ON ALL ROUTINES IN SCHEMA @ FROM PUBLIC; REVOKE ALL ON ALL SEQUENCES IN SCHEMA @ FROM PUBLIC`)
+		server, err := newClient(t, p.asGuest(t)).store.Inspect(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.runScript(t, strings.Join(server.Roles, "; "))
+		p.runScript(t, fmt.Sprintf(`ASSERT has_table_privilege('@_member', '@.item', 'SELECT') = %t;
+ASSERT NOT has_table_privilege('@_member', '@.line', 'SELECT') AND NOT has_table_privilege('@_member', '@.salary', 'SELECT');
+ASSERT NOT has_function_privilege('@_member', '@.finish(int)', 'EXECUTE')`, hasInbox))
+		if hasInbox {
+			p.address += "&user=" + p.schema + "_member"
+			p.useEverything(t)
+			if lines := p.warnings(t); len(lines) > 0 {
+				t.Errorf("the member's service logs %q", lines)
+			}
+		}
+	}
+}
+
 // Rules: PG-12.5
 func TestOrderByKeyIsRefusedUntilItsNamesAreFree(t *testing.T) {
 	p := direct(t).(place)

@@ -64,11 +64,16 @@ func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) 
 	}
 	middle := begun.Add(time.Since(begun) / 2)
 
+	rights, err := db.run(ctx, conn, responseTimeout, unversioned.MemberRights(Quote(db.Quoted()), db.wholeSchema()))
+	if err != nil {
+		return s, db.describeError(ctx, "inspect", err)
+	}
+
 	row := results[0][0]
 	_, encrypted := conn.PgConn().Conn().(*tls.Conn)
 	s = storage.Server{
 		Version: row.Text(0), Ahead: time.UnixMicro(row.Int(1)).Sub(middle), Private: encrypted || isLocalHost(db.location.config.Host), Usable: row.Int(2) == 1,
-		Readers: row.Int(3), Oldest: time.Duration(row.Int(4)) * time.Second, Hidden: row.Int(5) == 1, Roles: db.roleStatements(),
+		Readers: row.Int(3), Oldest: time.Duration(row.Int(4)) * time.Second, Hidden: row.Int(5) == 1, Roles: db.roleStatements(rights[0]),
 	}
 	for _, row := range results[1] {
 		s.Tables = append(s.Tables, storage.Table{Name: row.Text(0), Bytes: row.Int(1), Rows: row.Int(2), Dead: row.Int(3)})
@@ -84,21 +89,27 @@ func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) 
 
 // roleStatements returns the SQL that creates an owner role and a member role for the schema. The
 // roles are named after the schema, or after the default schema if their names would get too long.
-func (db *DB) roleStatements() []string {
+// memberRights are the rows of [unversioned.MemberRights].
+func (db *DB) roleStatements(memberRights []Row) []string {
 	name := db.location.schema
 	if len(name) > maxSchemaBytes-len("_member") {
 		name = "tundish"
 	}
 	owner, member := pgx.Identifier{name + "_owner"}.Sanitize(), pgx.Identifier{name + "_member"}.Sanitize()
 	schema := db.Quoted()
-	return []string{
+	statements := []string{
 		"CREATE ROLE " + owner + " LOGIN",
 		"CREATE ROLE " + member + " LOGIN",
 		"GRANT " + owner + " TO CURRENT_USER", // the administrator of a hosted server is no superuser
 		"CREATE SCHEMA IF NOT EXISTS " + schema + " AUTHORIZATION " + owner,
 		"GRANT USAGE ON SCHEMA " + schema + " TO " + member,
-		"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + schema + " TO " + member,
-		"ALTER DEFAULT PRIVILEGES FOR ROLE " + owner + " IN SCHEMA " + schema + " GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO " + member,
-		"GRANT EXECUTE ON ALL ROUTINES IN SCHEMA " + schema + " TO " + member, // the default, unless it was revoked
 	}
+	if hasInbox := len(memberRights) > 0; !hasInbox {
+		return append(statements,
+			"ALTER DEFAULT PRIVILEGES FOR ROLE "+owner+" IN SCHEMA "+schema+" GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO "+member)
+	}
+	for _, rights := range memberRights {
+		statements = append(statements, "GRANT "+rights.Text(0)+" TO "+member)
+	}
+	return statements
 }

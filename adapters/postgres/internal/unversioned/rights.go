@@ -6,20 +6,23 @@ import (
 )
 
 // ownObjects returns a WITH clause for the tables, types, routines and sequences that script creates, as far as the
-// current schema has them. Users may keep objects of their own in the schema, whose rights must not change.
+// schema has them. Users may keep objects of their own in the schema, whose rights must not change.
 // It includes the table line if order by key has created that, as an object without data of its own.
-func ownObjects(script string) string {
+// It needs no right on the schema.
+func ownObjects(schema, script string) string {
+	withRights := only(objects(), func(o object) bool { return !o.isIndex() })
 	return `
 WITH own AS MATERIALIZED (
-  SELECT *, concat(format('%I.%I', current_schema(), name), arguments) AS label FROM (
+  SELECT *, format('%s.%I%s', namespace::regnamespace, name, arguments) AS label FROM (
     SELECT oid, relname, relnamespace, relowner, relacl, CASE relkind WHEN 'S' THEN 'SEQUENCE' WHEN 'c' THEN 'TYPE' ELSE 'TABLE' END,
       relname = ANY(` + RequiredTables(script) + `), NULL
     FROM pg_class WHERE relkind IN ('r', 'S', 'c') AND (relname = ANY(` + RequiredTables(script) + `) OR relname = ANY(` + nameArray(relations()) + `))
     UNION ALL SELECT oid, proname, pronamespace, proowner, proacl, 'ROUTINE', false,
-      CASE WHEN to_regproc(proname::text) IS NULL THEN '(' || oidvectortypes(proargtypes) || ')' END
-    FROM pg_proc WHERE ` + isCreatedRoutine(script) + `
+      CASE WHEN (SELECT count(*) FROM pg_proc WHERE proname = p.proname AND pronamespace = p.pronamespace) > 1
+        THEN '(' || oidvectortypes(proargtypes) || ')' END
+    FROM pg_proc AS p WHERE ` + isCreatedRoutine(script) + `
   ) AS object (id, name, namespace, owner, acl, kind, has_data, arguments)
-  WHERE namespace = ` + currentSchema + `::regnamespace AND id NOT IN (SELECT id FROM (` + findClashes(currentSchema, objects()) + `) AS clash))`
+  WHERE namespace = to_regnamespace(` + schema + `) AND id NOT IN (SELECT id FROM (` + findClashes(schema, withRights) + `) AS clash))`
 }
 
 // relations returns the optional tables, types and sequences.
@@ -63,7 +66,7 @@ DO $owner$ DECLARE
   _owner name := pg_get_userbyid(` + ownerOf(currentSchema) + `);
   _object text;
 BEGIN
-  FOR _object IN ` + ownObjects(script) + `
+  FOR _object IN ` + ownObjects(currentSchema, script) + `
     SELECT kind || ' ' || label FROM own WHERE pg_get_userbyid(owner) <> _owner AND pg_has_role(owner, 'USAGE')
   LOOP
     EXECUTE format('ALTER %s OWNER TO %I', _object, _owner);
@@ -72,12 +75,26 @@ BEGIN
 END $owner$;`
 }
 
+// MemberRights returns a query for the rights that a new member needs, each as the words between GRANT and TO. It
+// leaves out the routines and sequences that all roles may use, and has no rows unless the schema has an inbox.
+// script creates a new schema.
+func MemberRights(schema, script string) string {
+	return ownObjects(schema, script) + `
+SELECT format('%s ON %s %s', rights, kind, string_agg(label, ', ' ORDER BY label))
+FROM own JOIN (VALUES ('TABLE', 'SELECT, INSERT, UPDATE, DELETE'), ('ROUTINE', 'EXECUTE'), ('SEQUENCE', 'USAGE')) AS needed (kind, rights) USING (kind)
+WHERE EXISTS (SELECT FROM own WHERE name = 'tundish') AND CASE kind
+  WHEN 'ROUTINE' THEN NOT has_function_privilege('public', id, 'EXECUTE')
+  WHEN 'SEQUENCE' THEN NOT has_sequence_privilege('public', id, 'USAGE')
+  ELSE true END
+GROUP BY kind, rights ORDER BY kind DESC`
+}
+
 // MissingGrants returns a query for the GRANT statements that roles lack in the current schema (PG-16.3). A role
 // that may write all tables with data needs all other objects too, and one that may read them needs what pg_dump
 // reads. The second column is true if the role has its rights on those tables itself, and not from a group.
 // script creates a new schema.
 func MissingGrants(script string) string {
-	return ownObjects(script) + `,
+	return ownObjects(currentSchema, script) + `,
 role (id, name) AS (SELECT oid, quote_ident(rolname) FROM pg_roles WHERE rolname !~ '^pg_' UNION ALL SELECT 0, 'PUBLIC'),
 writing (rights) AS (SELECT '{SELECT,INSERT,UPDATE,DELETE}'::text[]),
 rule (held, kind, needed) AS (VALUES
