@@ -23,7 +23,7 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 		if err != nil {
 			return err
 		}
-		missing, err := missingLineObjects(t)
+		missing, err := restoreGaps(t)
 		if err != nil {
 			return err
 		}
@@ -62,12 +62,13 @@ func laggingSequences(t *db.Tx) (findings []string, err error) {
 	return findings, err
 }
 
-// missingLineObjects describes what a schema lacks of the objects for order by key, if it has been raised for that (KEY-4.4).
+// missingLineObjects describes what a schema lacks of the objects for order by key, if it uses that (KEY-4.4).
 func missingLineObjects(t *db.Tx) ([]string, error) {
 	if !private.Of[timeline.Opening](t).HasLines {
-		return nil, nil
+		return queryFindings(t, `SELECT 'the table line, which order by key needs, is missing or not in use'
+WHERE EXISTS (SELECT FROM subscription WHERE strpos(rules, '"order_by_key":true') > 0)`)
 	}
-	return db.Collect(t, func(finding *string) []any { return []any{finding} }, `
+	return queryFindings(t, `
 SELECT 'the index line_pkey is missing' WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass('line') AND indisprimary)
 UNION ALL
 SELECT format('the index %s is missing', name) FROM unnest('{line_key, lease_parked}'::text[]) AS name WHERE to_regclass(name) IS NULL
@@ -76,9 +77,26 @@ SELECT format('the trigger %s is missing or disabled', name) FROM unnest('{join_
 WHERE NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'lease'::regclass AND tgname = name AND tgenabled IN ('O', 'A'))`)
 }
 
-// checkLineObjects returns an error if a restore has left out an object for order by key.
-func checkLineObjects(t *db.Tx) error {
-	missing, err := missingLineObjects(t)
+func queryFindings(t *db.Tx, query string) ([]string, error) {
+	return db.Collect(t, func(finding *string) []any { return []any{finding} }, query)
+}
+
+// restoreGaps describes what a restore has left out. Even a new inbox has rows in the tables counter, ack and
+// tundish, so a restore into it skips those tables, and loads the others.
+func restoreGaps(t *db.Tx) ([]string, error) {
+	counters, err := queryFindings(t, `
+SELECT format('the last id is recorded as %s although item %s exists, as after a restore into tables that were not empty', counter.item, highest)
+FROM counter, (SELECT max(id) AS highest FROM item) AS items WHERE counter.item < highest`)
+	if err != nil {
+		return nil, err
+	}
+	objects, err := missingLineObjects(t)
+	return append(counters, objects...), err
+}
+
+// requireWholeRestore returns an error for the first of [restoreGaps].
+func requireWholeRestore(t *db.Tx) error {
+	missing, err := restoreGaps(t)
 	if err != nil || len(missing) == 0 {
 		return err
 	}

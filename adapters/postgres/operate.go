@@ -21,7 +21,7 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 	purpose := inbox.Writing()
 	purpose.Keeps = true
 	err = s.db.Update(ctx, purpose, func(t *db.Tx) (err error) {
-		if err := cmp.Or(t.CheckIndexes(), checkLineObjects(t)); err != nil {
+		if err := cmp.Or(t.CheckIndexes(), requireWholeRestore(t)); err != nil {
 			return err
 		}
 		// Every transaction that changes a lane reads outbox_hold first. Locking that table
