@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // repairKind orders the repairs as the user should make them, since each can make the later ones needless.
@@ -52,10 +53,19 @@ func repairFor(env *cli.Env, finding string) repair {
 	case begins("the sequence "):
 		return repair{prepareSchema, "run this as the schema's owner: " + env.CommandLine("prepare")}
 	case withBadRules == nil:
-		return repair{restoreBackup, "restore a backup: " + env.CommandLine("restore", "FILE")}
+		return repair{restoreBackup, restoreRemedy(env)}
 	case upgradeAdvice != "":
 		return repair{upgradeProgram, upgradeAdvice}
 	default:
 		return repair{replaceRules, "give the subscription " + withBadRules[1] + " other rules with tundish subscribe, or remove it with tundish delete"}
 	}
+}
+
+// restoreRemedy says how to restore a backup. For a server it names the guide, because the commands drop the whole
+// schema, which may hold an application's tables too.
+func restoreRemedy(env *cli.Env) string {
+	if _, database, err := env.Configuration(); err == nil && address.Is(database) {
+		return `restore a backup with PostgreSQL's tools; see "Back up" in: tundish docs postgres`
+	}
+	return "restore a backup: " + env.CommandLine("restore", "FILE")
 }
