@@ -95,7 +95,7 @@ func TestIDsStayExactInJavaScriptAfterHundredsOfRestores(t *testing.T) {
 	c.publish(t)
 	p.server.Query(t, "UPDATE "+p.schema+".counter SET item = 5000000000")
 	last := c.publish(t)
-	p.server.Query(t, "UPDATE "+p.schema+".counter SET item = 1") // as in the backup
+	p.runScript(t, "UPDATE @.counter SET item = 1; DELETE FROM @.item WHERE id > 1; UPDATE @.queue SET kept = 1, newest = 1") // as in the backup
 	for range 300 {
 		if _, err := c.store.AfterRestore(t.Context(), rules.Hold{}); err != nil {
 			t.Fatal(err)
