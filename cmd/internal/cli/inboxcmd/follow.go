@@ -36,7 +36,6 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 			}
 			setReplyProgram(env, &request)
 			noteStrayFields(env)
-			request = withPullForm(env, request)
 			ctx, stop := cli.UntilSignal(cmd.Context())
 			defer stop()
 			return env.WithService(ctx, service.Command, func(s *service.Service) error { return follow(ctx, env, s, request) })
@@ -51,6 +50,7 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 
 // follow pulls whenever there are new items, until a signal arrives (WAIT-3).
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
+	request, noteLosses := withPullForm(env, request)
 	notedSkips := skipNotes{}
 	out := &slowOutput{file: env.Stdout}
 	healthy := false // a pull has succeeded since the start, or since the last error
@@ -65,6 +65,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				return app.Soon, nil
 			}
 			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
+			noteLosses(err)
 			notedSkips.note(env, pulled.Skipped)
 			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
 			if errors.Is(err, errSlowReader) || writeTimedOut {

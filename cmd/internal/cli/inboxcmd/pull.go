@@ -162,7 +162,10 @@ func checkOutputOpen(env *cli.Env) error {
 
 func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
-		return in.Pull(ctx, withPullForm(env, request), env.Out)
+		request, noteLosses := withPullForm(env, request)
+		pulled, err := in.Pull(ctx, request, env.Out)
+		noteLosses(err)
+		return pulled, err
 	})
 }
 

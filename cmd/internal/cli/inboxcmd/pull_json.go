@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
@@ -35,11 +36,13 @@ type jsonForm struct {
 	item  func(id int64) (inbox.Item, error)
 }
 
-// withPullForm returns a request that prints JSON if the flags ask for that.
-func withPullForm(env *cli.Env, request app.Pull) app.Pull {
+// withPullForm returns a request that prints JSON if the flags ask for that. Call noteLosses with the error of each
+// pull. The form cannot print those notes, because it runs under the lock, and may run again.
+func withPullForm(env *cli.Env, request app.Pull) (_ app.Pull, noteLosses func(error)) {
 	if !env.JSON {
-		return request
+		return request, func(error) {}
 	}
+	var losses []string
 	items := map[int64]inbox.Item{}
 	form := jsonForm{env, env.JQFields(), func(id int64) (inbox.Item, error) { return items[id], nil }}
 	if form.needsItems() {
@@ -47,9 +50,15 @@ func withPullForm(env *cli.Env, request app.Pull) app.Pull {
 	}
 	request.Form = func(plan inbox.Plan) ([]byte, error) {
 		defer clear(items)
+		losses = form.hiddenLosses(plan)
 		return form.render(plan)
 	}
-	return request
+	return request, func(err error) {
+		if err == nil { // otherwise the next pull reports them
+			env.Notes(losses)
+		}
+		losses = nil
+	}
 }
 
 // withPeekForm is withPullForm for a peek, which hands over no items.
@@ -75,6 +84,24 @@ func (f jsonForm) readsStatus() bool {
 
 // skipsStatus reports whether the expression is only about items. It would make a null or an error of a status line.
 func (f jsonForm) skipsStatus() bool { return f.needsItems() && !f.readsStatus() }
+
+// hiddenLosses returns notes for the lost items that only the skipped status lines would report (VIEW-2.2).
+func (f jsonForm) hiddenLosses(plan inbox.Plan) (notes []string) {
+	for _, b := range plan.Batches {
+		if !b.Printed || !f.skipsStatus() {
+			continue
+		}
+		row := app.RowOf(b)
+		if row.Dropped > 0 {
+			notes = append(notes, fmt.Sprintf("%s has missed items that were removed unread (dropped=%d)", row.Subscription, row.Dropped))
+		}
+		if row.Errors > 0 {
+			notes = append(notes, fmt.Sprintf("the filter or template of %s has failed (errors=%d); to see why, run %s",
+				row.Subscription, row.Errors, f.env.CommandLine("subscribe", row.Subscription, "--dry-run")))
+		}
+	}
+	return notes
+}
 
 func (f jsonForm) render(plan inbox.Plan) (out []byte, err error) {
 	var values []any
