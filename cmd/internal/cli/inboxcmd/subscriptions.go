@@ -120,7 +120,11 @@ func describeSubscription(ctx context.Context, env *cli.Env, s *service.Service,
 	addRules(&fields, info)
 	fields.Add("Subscribers", subscriberLines(env, info, bounds))
 	if tracking.GrantsLeases(info.Rules) || info.Parked > 0 {
-		fields.Add("Jobs", fmt.Sprintf("%d leased, %d dead", info.Leased, info.Parked))
+		word := "parked" // scripts may look for it
+		if env.Tabular() {
+			word = "dead"
+		}
+		fields.Add("Jobs", fmt.Sprintf("%d leased, %d %s", info.Leased, info.Parked, word))
 	}
 	if rehearsal, unusable := s.Rehearse(ctx, "", info.Rules, false); unusable == nil && info.Rules.Filter != "" {
 		fields.Add("Newest items", rehearsal.Summary())
