@@ -55,6 +55,12 @@ func TestAdviceWorksWhenItIsPasted(t *testing.T) {
 		"another tool's flag":      {"", "T publish ci 1 --ttl 1h", `mean (\S+)\?`, "T publish ci 1 $1 1h; T show 1", "expires"},
 		"an unknown flag":          {leased, "T ack --all --as a", `flags are .*(--through)`, "T ack $1 1 --as a", "acked 1"},
 		"a pull that waits":        {reader, "T pull s --as a --wait", `tundish (\w+) NAME --as WHO waits`, "T $1 s --as a" + pulls, "ci#1"},
+		"a value without its flag": {item, "T list ci 1", `flags are .*(--limit)`, "T list ci $1 1", "web"},
+		"hidden errors":            {reader + "T subscribe s --filter '.payload + 1'", "T pull s --as a --jq .payload", last, "$1", "cannot add"},
+		"a limit as an operand": {
+			"", "T retention QUEUE 7d", `lines (".*") and (".*")`,
+			"(echo $1; echo $2) >n.yml; T --config n.yml publish QUEUE 1; T --config n.yml retention QUEUE --all", "604800",
+		},
 		"limits as flags": {
 			"", "T retention QUEUE --max-age 7d", `lines (".*") and (".*")`,
 			"(echo $1; echo $2) >n.yml; T --config n.yml publish QUEUE 1; T --config n.yml retention QUEUE --all", "604800",

@@ -23,7 +23,7 @@ func Operands(names ...string) cobra.PositionalArgs {
 			return errVersion
 		}
 		if len(args) > len(names) {
-			return Usage("usage: "+cmd.UseLine(), "unexpected argument %q", domain.Shorten(args[len(names)]))
+			return Usage(surplusOperandAdvice(cmd), "unexpected argument %q", domain.Shorten(args[len(names)]))
 		}
 		if len(args) < len(names) && !strings.HasPrefix(names[len(args)], "[") {
 			return Missing(cmd, names[len(args)])

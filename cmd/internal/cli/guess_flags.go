@@ -8,21 +8,36 @@ import (
 	"github.com/spf13/pflag"
 )
 
+const limitsAdvice = `limits are set in ~/.config/tundish/config.yml, with the lines "format: 1" and ` +
+	`"queues: {QUEUE: {max_age: 7d, max_items: 10000}}"`
+
+// surplusOperandAdvice returns the remedy for an operand too many, which is usually meant as the value of a flag.
+func surplusOperandAdvice(cmd *cobra.Command) string {
+	usage := "usage: " + cmd.UseLine()
+	switch {
+	case cmd.CommandPath() == "tundish retention":
+		return limitsAdvice
+	case len(flagNames(cmd)) == 0:
+		return usage
+	}
+	return usage + "; " + flagList(cmd)
+}
+
 // flagMeanings returns the advice for flags that a command lacks. One that is for this command comes first.
 func flagMeanings(cmd *cobra.Command) []meaning {
 	const pullsNoLimit = "a pull's limit is a rule: tundish subscribe takes --limit, and here --max-bytes limits the output"
 	meanings := map[string][]meaning{
 		"publish": {
 			{"queue", "the queue comes first: tundish publish QUEUE JSON"}, {"file f", "give a file as standard input: tundish publish QUEUE <FILE"},
+			{"priority", "items have no priorities; give urgent ones a queue and workers of their own"},
 			{"R raw-input text", "--raw takes plain text; add --lines to publish each line as an item"},
 		},
 		"pull": {
 			{"limit n count", pullsNoLimit}, {"dry-run", "did you mean --peek?"}, {"queue subscription", "name the subscription first: tundish pull NAME --as WHO"},
 			{"wait block follow watch f w", "tundish wait NAME --as WHO waits for an item, and tundish follow NAME --as WHO prints each as it arrives"},
 		},
-		"work": {{"concurrency workers parallel jobs j P", "a runner does one job at a time; for parallel work, start several with the same command"}},
-		"retention": {{"max-age max-items ttl set", `limits are set in ~/.config/tundish/config.yml, with the lines "format: 1" and ` +
-			`"queues: {QUEUE: {max_age: 7d, max_items: 10000}}"`}},
+		"work":          {{"concurrency workers parallel jobs j P", "a runner does one job at a time; for parallel work, start several with the same command"}},
+		"retention":     {{"max-age max-items ttl set", limitsAdvice}},
 		"subscriptions": {{"queue all", "without a NAME it lists all subscriptions, each with its queue"}},
 		"list": {
 			{"queue", "name the queue first: tundish list QUEUE"}, {"subscriptions", "tundish subscriptions lists them"},
@@ -82,14 +97,18 @@ func (env *Env) flagError(cmd *cobra.Command, err error) error {
 	return Usage(remedy, "%s", text)
 }
 
-// flagList returns a remedy that names the command's own flags (SURE-4.4).
-func flagList(cmd *cobra.Command) string {
-	var names []string
+func flagNames(cmd *cobra.Command) (names []string) {
 	cmd.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
 		if !flag.Hidden && flag.Name != "help" {
 			names = append(names, "--"+flag.Name)
 		}
 	})
+	return names
+}
+
+// flagList returns a remedy that names the command's own flags (SURE-4.4).
+func flagList(cmd *cobra.Command) string {
+	names := flagNames(cmd)
 	if len(names) == 0 {
 		return cmd.CommandPath() + " --help lists the flags"
 	}
