@@ -8,6 +8,7 @@ from types import TracebackType
 from typing import Any, Literal
 
 from ._consumer import Consumer
+from ._guesses import AdvisesOnMethods
 from ._handlers import DeadLetter, Delivery, Tasks
 from ._job import Job, cancel_jobs, find_job
 from ._mail import AsyncMail, _fields
@@ -20,7 +21,7 @@ from ._values import Duration, HasID, Path, id_of, one_database
 _handling: contextvars.ContextVar[tuple[Core, ...]] = contextvars.ContextVar("tundish_handling", default=())
 
 
-class AsyncBox:
+class AsyncBox(AdvisesOnMethods):
     """An inbox for asyncio. Tasks may share it, and a fork gets a child of its own."""
 
     def __init__(

@@ -6,6 +6,7 @@ from types import TracebackType
 from typing import Any, Literal
 
 from ._consumer import Consumer
+from ._guesses import AdvisesOnMethods
 from ._handlers import DeadLetter, Delivery, Threads
 from ._job import Job, cancel_jobs, find_job
 from ._mail import Mail, _fields
@@ -15,7 +16,7 @@ from ._steps import Core, Item, T
 from ._values import Duration, HasID, Path, id_of, one_database
 
 
-class Box:
+class Box(AdvisesOnMethods):
     """An inbox. Threads may share it, and a fork gets a child of its own."""
 
     def __init__(
