@@ -80,11 +80,13 @@ import (
 )
 
 type (
-	// Message is the input of [Inbox.Publish].
+	// Message is the input of [Inbox.Publish]. It needs a Queue, and a Payload of JSON text. [app.Message] lists
+	// its other fields.
 	Message = app.Message
 	// Published is the result of a publish.
 	Published = app.Published
-	// Consumer configures [Inbox.Consume]. [app.Consumer] lists its fields.
+	// Consumer configures [Inbox.Consume]. Give it a Subscription and a Queue. Workers sets its concurrency, and
+	// [app.Consumer] lists its other fields.
 	Consumer = app.Consumer
 	// Delivery is an item as a [Handler] receives it in one attempt. [app.Delivery] lists its fields.
 	Delivery = app.Delivery

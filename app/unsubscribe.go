@@ -26,7 +26,7 @@ func (in *Inbox) Unsubscribe(ctx context.Context, name, subscriber string) error
 			if _, err := requireSubscription(tx, name); err != nil {
 				return err
 			}
-			return notBoundError(tx, name, subscriber, "tundish status lists the bindings")
+			return notBoundError(tx, name, subscriber, tx.Caller().Choose("Status", "tundish status", "status")+" lists the bindings")
 		}
 		if _, err := parking.ParkExhausted(tx, b.Subscription, in.now()); err != nil {
 			return err

@@ -112,7 +112,7 @@ func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease,
 	case lease == nil || !lease.IsParked(sub.Rules, now):
 		return Lease{}, &domain.Error{
 			Code: domain.NotFound, Text: fmt.Sprintf("item %d is not parked in %s", item, sub.Name),
-			Remedy: "tundish status --all lists what is parked",
+			Remedy: "name only its dead letters",
 		}
 	}
 	l := *lease

@@ -63,3 +63,23 @@ def test_wait_can_be_text_and_a_filter_must_be(path: pathlib.Path, command: Comm
             next(box.pull("news", wait="soon"))
         with pytest.raises(tundish.Invalid, match="jq expression"):
             box.subscribe("s", filter=bool)  # type: ignore[arg-type]
+
+
+def test_a_missing_method_names_the_one_to_call(path: pathlib.Path) -> None:
+    for box in tundish.open(path), tundish.open_async(path):
+        for name, want in ("ack", "pull yields"), ("enqueue", "call publish"), ("other", "no attribute 'other'$"):
+            with pytest.raises(AttributeError, match=want):
+                getattr(box, name)
+
+
+# Rules: SURE-7.1
+def test_refusals_name_no_flag(path: pathlib.Path) -> None:
+    for database in "", ":memory:", "~":
+        with pytest.raises(tundish.Error, match=r"the database's path .*name a file"):
+            tundish.publish("q", 1, db=database)
+    with tundish.open(path) as box:
+        box.subscribe("s", queue="q", share="one", consume="on-ack")
+        with pytest.raises(tundish.NotFound, match="; dead_letters lists"):
+            box.unpark("s", box.publish("q", 1))
+        with pytest.raises(tundish.NotFound, match="; tundish subscriptions lists"):
+            box.dead_letters("other")

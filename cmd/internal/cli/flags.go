@@ -3,7 +3,7 @@ package cli
 import (
 	"strings"
 
-	"github.com/spf13/pflag"
+	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
@@ -54,33 +54,37 @@ func (env *Env) WithFlags(flags []string) *Env {
 	return &other
 }
 
-// checkDatabase checks the value of --db.
-func checkDatabase(database string) error {
+// checkDatabase checks the value of --db, which its errors call label.
+func checkDatabase(label, database string) error {
 	switch {
 	case address.Is(database):
 		return address.Check(database)
 	case address.CheckPath(database) != nil:
 		return address.CheckPath(database)
 	case database == "~":
-		return Usage("name a file, such as ~/tundish.db", "--db ~ is a folder")
+		return Usage("name a file, such as ~/tundish.db", "%s ~ is a folder", label)
 	case strings.HasPrefix(database, ":memory:"):
-		return Usage("name a file", "--db %s is an in-memory database, which would be lost when the command ends", database)
+		return Usage("name a file", "%s %s is an in-memory database, which would be lost when the command ends", label, database)
 	}
 	if err := config.Unexpanded(database); err != nil {
-		return &domain.Error{Code: domain.Invalid, Text: "--db " + database, Err: err}
+		return &domain.Error{Code: domain.Invalid, Text: label + " " + database, Err: err}
 	}
 	return nil
 }
 
 // checkGlobals validates the flags that every command has, and applies --now.
-func (env *Env) checkGlobals(flags *pflag.FlagSet) error {
+func (env *Env) checkGlobals(cmd *cobra.Command) error {
+	flags, databaseLabel, configLabel := cmd.Flags(), "--db", "--config"
+	if cmd.Name() == "rpc" { // a client such as Python has written the flags, and shows the error to its caller
+		databaseLabel, configLabel = "the database's path", "the configuration's path"
+	}
 	switch {
 	case flags.Changed("db") && env.global.database == "":
-		return Usage("name a file", "--db is empty")
+		return Usage("name a file", "%s is empty", databaseLabel)
 	case flags.Changed("config") && env.global.config == "":
-		return Usage("name a file", "--config is empty")
+		return Usage("name a file", "%s is empty", configLabel)
 	}
-	if err := checkDatabase(env.global.database); err != nil {
+	if err := checkDatabase(databaseLabel, env.global.database); err != nil {
 		return err
 	}
 	if env.global.now == "" && !flags.Changed("now") {

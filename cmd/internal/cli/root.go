@@ -37,7 +37,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			_, reads := cmd.Annotations[readOnlyAnnotation]
 			env.MayWrite = !reads
-			if err := env.checkGlobals(cmd.Flags()); err != nil {
+			if err := env.checkGlobals(cmd); err != nil {
 				return err
 			}
 			if err := env.confineToAllowedInbox(cmd); err != nil {

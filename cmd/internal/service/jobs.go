@@ -35,7 +35,7 @@ func (s *Service) HasOpenJobs(ctx context.Context, subscription string) (bool, e
 }
 
 func newMissingSubscriptionError(name string) error {
-	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: "tundish status --all lists them"}
+	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: "tundish subscriptions lists them"}
 }
 
 // ReportIfFinished stores a report for the notifier if a subscription has no open job, and some have ended since

@@ -36,6 +36,15 @@ func (c Caller) Choose(inGo, inShell, inCall string) string {
 	return [...]string{Go: inGo, Shell: inShell, Call: inCall}[c.Language]
 }
 
+// Reword adapts the remedy of a store, which does not know its caller and so writes for a shell. It changes err,
+// and returns it.
+func (c Caller) Reword(err error, inShell, elsewhere string) error {
+	if refusal, ok := errors.AsType[*domain.Error](err); ok && c.Language != Shell && strings.Contains(refusal.Remedy, inShell) {
+		refusal.Remedy = strings.Replace(refusal.Remedy, inShell, elsewhere, 1)
+	}
+	return err
+}
+
 // Option returns the caller's name for a flag, such as MaxAttempts or max_attempts for "max-attempts".
 func (c Caller) Option(flag string) string {
 	if flag == "as" {

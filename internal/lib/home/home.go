@@ -25,7 +25,7 @@ func chooseHome(fromDatabase string) (string, error) {
 	case !databaseSet && !envSet:
 		return "", &domain.Error{
 			Code: domain.IO, Text: "your home folder is not known: the passwd database has no entry for you and HOME is not set",
-			Remedy: "give --db and --config",
+			Remedy: "set HOME, or name both the database and the configuration",
 		}
 	case !databaseSet:
 		return fromEnv, nil

@@ -39,7 +39,7 @@ func TestPasswdEntryComesBeforeHOME(t *testing.T) {
 	}
 	for _, bad := range []string{"", "not/absolute"} {
 		t.Setenv("HOME", bad)
-		if got, err := chooseHome(""); err == nil || !strings.Contains(err.Error(), "--db") {
+		if got, err := chooseHome(""); err == nil || !strings.Contains(err.Error(), "set HOME, or name both the database and the configuration") {
 			t.Errorf("with HOME=%q and no entry: %q, %v", bad, got, err)
 		}
 	}
