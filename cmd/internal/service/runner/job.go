@@ -74,6 +74,10 @@ func (r *runner) storeConversation(ctx context.Context, d app.Delivery, result p
 	if result.Stop == exits.ByLoss { // the job is gone, or has a newer conversation
 		return
 	}
+	mayHaveEarlier := r.hasRunBefore(d) || r.tries.Done == 0 // the job of an interrupted run comes first
+	if result.conversation.ID == "" && !mayHaveEarlier {
+		return
+	}
 	if err := service.SetJobConversation(ctx, r.service.Inbox, r.Subscription, d.ID, result.conversation); err != nil && result.conversation.ID != "" {
 		r.Note("the conversation of job %d could not be stored: %v", d.ID, err)
 	}

@@ -73,8 +73,7 @@ func (w *watcher) probe(ctx context.Context, isQuiet bool) {
 		return
 	}
 
-	if sub, exists, err := w.service.Inbox.Subscription(ctx, w.Subscription); err == nil && exists && sub.Rules.Queue != w.Queue {
-		w.end(w.newMovedError(sub.Rules.Queue))
+	if isQuiet && w.endIfMoved(ctx) {
 		return
 	}
 	switch hasOpenJobs, err := w.service.HasOpenJobs(ctx, w.Subscription); {
@@ -100,6 +99,15 @@ func (w *watcher) probe(ctx context.Context, isQuiet bool) {
 	default:
 		w.endUnlessBusy(seen)
 	}
+}
+
+// endIfMoved ends the run if the subscription now reads another queue.
+func (w *watcher) endIfMoved(ctx context.Context) (hasMoved bool) {
+	sub, exists, err := w.service.Inbox.Subscription(ctx, w.Subscription)
+	if hasMoved = err == nil && exists && sub.Rules.Queue != w.Queue; hasMoved {
+		w.end(w.newMovedError(sub.Rules.Queue))
+	}
+	return hasMoved
 }
 
 func (w *watcher) isSubscriptionPaused(ctx context.Context) bool {
