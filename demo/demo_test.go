@@ -93,8 +93,8 @@ func tryDemo(t *testing.T, binary string) {
 	}
 	story, morning, _ := strings.Cut(rest, "\n\n")
 	fitsOnAScreen(t, tour)
-	if strings.Count(tour, "I fixed two links.") != 2 || !strings.Contains(tour, "night: 2 done") {
-		t.Errorf("the demo lacks a job's note or the counts:\n%s", tour)
+	if !regexp.MustCompile(`(?s)I fixed two links\..*shop-TODO\.md-\w+: 2 done.*done\s+2\s+Fix the links.*new\s+-\s+Add a coupon`).MatchString(tour) {
+		t.Errorf("the demo lacks a job's output, the counts or the second run's tasks:\n%s", tour)
 	}
 	fitsOnAScreen(t, story)
 	fitsOnAScreen(t, morning)
@@ -114,7 +114,7 @@ func tryMakeDemo(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "make", "-C", "..", "demo", "BIN="+t.TempDir())
 	cmd.Env = append(os.Environ(), "MAKEFLAGS=")
 	out, err := cmd.CombinedOutput()
-	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*night: 2 done.*Compiling tundish-net .*Now restart the server.*finished and passed`)
+	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*shop-TODO\.md-\w+: 2 done.*Compiling tundish-net .*Now restart the server.*finished and passed`)
 	if err != nil || !inOrder.Match(out) {
 		t.Errorf("%v\n%s", err, out)
 	}

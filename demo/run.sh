@@ -73,6 +73,7 @@ enter_tour() {
 # show_backlog puts a script in the place of Claude Code.
 show_backlog() (
 	enter_tour
+	mkdir shop && cd shop
 	printf '%s\n' '- [x] Show the total.' '- [ ] Add tests for the cart.' '- [ ] Fix the links in the README.' >TODO.md
 	mkdir stand-in
 	cat >stand-in/claude <<-'EOF'
@@ -84,7 +85,7 @@ show_backlog() (
 		esac
 	EOF
 	chmod +x stand-in/claude
-	PATH=$folder/stand-in:$PATH
+	PATH=$PWD/stand-in:$PATH
 	scene you 'Each empty checkbox becomes a job for a fresh agent, which a script plays here:'
 	runs 'cat TODO.md'
 	work="tundish work --file TODO.md -- claude -p 'Do this job:' --permission-mode acceptEdits"
@@ -92,7 +93,7 @@ show_backlog() (
 	eval "$work" 2>&1 | while read -r line; do shows "$(echo "$line" | sed 's/ --config .* list/ list/')"; done
 	scene you 'tundish remembers what is done, so the next run does only new tasks:'
 	types "echo '- [ ] Add a coupon field.' >>TODO.md"
-	runs 'tundish work --file TODO.md --dry-run'
+	runs 'tundish work --file TODO.md --dry-run' 2>>../setup
 )
 
 show_outbox() (
