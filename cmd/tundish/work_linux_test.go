@@ -247,3 +247,14 @@ func TestRunnerOfAMisspeltQueueTakesNoJobOfTheCorrectedOne(t *testing.T) {
 		t.Errorf("events: %q", got)
 	}
 }
+
+// Rules: WORK-1.4
+func TestRunnerWhoseSubscriptionMovesToAnEmptyQueueReportsNoSuccess(t *testing.T) {
+	q := newJobQueue(t)
+	runner := q.launch(q.runner("echo ready >events; until [ -e go ]; do sleep 0.1; done"))
+	q.await("events", "ready")
+	q.run(strings.Fields("subscribe night --as worker --queue other --share one --consume on-ack")...)
+	os.WriteFile(filepath.Join(q.dir, "go"), nil, 0o600)
+	q.wantExit(runner, 2)
+	q.await("log", "was moved")
+}

@@ -73,11 +73,9 @@ func (w *watcher) probe(ctx context.Context, isQuiet bool) {
 		return
 	}
 
-	if isQuiet && w.endIfMoved(ctx) {
-		return
-	}
 	switch hasOpenJobs, err := w.service.HasOpenJobs(ctx, w.Subscription); {
 	case err != nil:
+	case (isQuiet || !hasOpenJobs) && w.endIfMoved(ctx): // between two jobs, the handler notices a move
 	case hasOpenJobs && w.isSubscriptionPaused(ctx):
 		w.hold.Release() // only a person ends this wait
 		resume := w.CommandLine(service.ResumeCommand(w.Subscription)...)
