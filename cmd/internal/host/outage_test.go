@@ -15,6 +15,7 @@ func TestOnlyPassingErrorsOfTheAPIAreOutages(t *testing.T) {
 			"You've hit your 5-hour limit · resets 7:58am (UTC)",
 			"You're out of usage credits · resets 3:59pm (UTC)",
 			`{"is_error":true,"api_error_status":429,"result":"You've hit your 5-hour limit","type":"result"}`,
+			"API Error: 400 You have reached your specified API usage limits.",
 			"ERROR: You’ve hit your usage limit. Upgrade to Pro",
 			"An unexpected critical error occurred: You have exhausted your daily quota on this model. (Status: 429)",
 			`{"type":"result","status":"error","error":{"message":"[API Error: You have exhausted your daily quota on this model.]\nPlease wait"}}`,

@@ -24,7 +24,7 @@ type Judge struct {
 func NewJudge() Judge {
 	compile := func(pattern string) *regexp.Regexp { return regexp.MustCompile("(?i)" + pattern) }
 	return Judge{
-		usageLimit: compile(`you.ve (hit|reached) your .*limit|usage limit.* reached|(out of|limit) .*\bresets\b|exhausted your .*(quota|capacity)`),
+		usageLimit: compile(`you.ve (hit|reached) your .*limit|reached your .*usage limit|usage limit.* reached|(out of|limit) .*\bresets\b|exhausted your .*(quota|capacity)`),
 		status:     compile(`(?:\bstatus(?: code)?"?:? ?|"code": ?|rejected \()([45]\d\d)\b`),
 		serverError: compile(`rate limit|\brate_limit_(error|exceeded)\b|too many requests|exceeded your .*quota|\boverloaded|at capacity|high demand|` +
 			`server (had an )?error|service unavailable|bad gateway|gateway time.?out|` +
