@@ -88,18 +88,22 @@ check-fleet-test:
 check-other-tests: check-process-tests check-package-tests check-script-tests
 
 # These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT beside
-# the other two packages, or in one piece. So they run before those, and their scripts are a part of their own.
+# the other two packages, or in one piece. So they run before those, and their scripts are a part of their own,
+# together with the scenarios of runners, servers, guides and earlier releases.
 COMMAND_TESTS := ./cmd/tundish
 PROCESS_TESTS := ./internal/test/interop ./internal/test/librarytest
 SCRIPTS       := ^(TestScript|TestReference)$$
+SCENARIOS     := Runner|Server|Guides|Advice|Release|Upgrade
 
 check-process-tests:
 	@status=0; \
-	$(RUN_TESTS) -skip '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
+	$(RUN_TESTS) -skip '$(SCRIPTS)|$(SCENARIOS)' $(COMMAND_TESTS) || status=1; \
 	$(RUN_TESTS) $(DOUBLE_TIMEOUT) -skip '$(FLEET)' $(PROCESS_TESTS) && exit $$status
 
 check-script-tests:
-	@$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS)
+	@status=0; \
+	$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
+	$(RUN_TESTS) -run '$(SCENARIOS)' $(COMMAND_TESTS) && exit $$status
 
 # With less garbage collection, linking and running these tests takes up to a fifth less.
 # The other two parts keep Go's default, which is what users' programs have.
