@@ -31,8 +31,8 @@ The file gets a queue of its own, which is called NAME if you give one.
 The program reads the job on standard input: a string as its text, and anything
 else as JSON. TUNDISH_ITEM and TUNDISH_ATTEMPT hold the job's id and attempt.
 If the program runs tundish itself, it needs its own --db and --config.
-An agent obeys its input, so whoever can edit the file or publish to the queue
-can prompt it.
+An agent treats each job as your own prompt. Anyone who can edit the file or
+publish to the queue can therefore give it instructions.
 
 If the program exits 0, the job is done, and the end of its output is the note
 that "tundish list" shows. If it exits 75, or an agent reports a usage limit or

@@ -90,7 +90,7 @@ func (s *Survey) WorkerRuns() bool {
 }
 
 // IsReusable reports whether a screen that refreshes itself should show the survey again, rather than read
-// all prompts anew. The more prompts it has taken, the longer it lasts (OUT-22.11).
+// all prompts again. A large survey is reused for a millisecond per prompt, up to two minutes (OUT-22.11).
 func (s *Survey) IsReusable(now time.Time) bool {
 	const leastPrompts, agePerPrompt, maxAge = 1000, time.Millisecond, 2 * time.Minute
 	age := now.Sub(s.Now)
