@@ -177,12 +177,25 @@ func TestAPromptReplacesAKilledWaiterOfCodex(t *testing.T) {
 	})
 }
 
+// installedCopy installs a build as make install does. Linux may cache a file that was written in one piece, as
+// by the linker, in blocks of megabytes. It then counts nearly all of that file as resident, whether it is used or not.
+func installedCopy(t *testing.T, b build) build {
+	t.Helper()
+	folder := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "install", b.path, b.path+"-net", folder).CombinedOutput(); err != nil {
+		t.Fatalf("install: %v\n%s", err, out)
+	}
+	b.path = filepath.Join(folder, filepath.Base(b.path))
+	return b
+}
+
 // A process that waits for mail, and for nothing else, takes less than 20 MB of memory, and
 // next to no time of the processor.
 // Rules: WAKE-2.4
 func TestWaiterUsesLittleMemoryAndProcessorTime(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		t.Parallel()
+		b = installedCopy(t, b)
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
 		host := exec.CommandContext(t.Context(), "sleep", "2")
