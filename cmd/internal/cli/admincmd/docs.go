@@ -69,6 +69,8 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		return cli.Usage(remedy, "unexpected argument %q", domain.Shorten(args[1]))
 	}
 	switch {
+	case all && isSearch(args):
+		return cli.Usage(flagSearchRemedy(args[1:], "--all"), "docs search always reads all guides, so it has no flag --all")
 	case all && len(args) > 0:
 		return cli.Usage("give one of them", "--all and the topic %q were both given", domain.Shorten(topic))
 	case all:

@@ -52,6 +52,10 @@ func containsPhrase(text, phrase string) bool {
 // docsFlagError says how to search for a word that looks like a flag.
 func docsFlagError(cmd *cobra.Command, err error) error {
 	before := cmd.Flags().Args()
+	if valueless, ok := errors.AsType[*pflag.ValueRequiredError](err); ok && isSearch(before) {
+		word := "--" + valueless.GetFlag().Name
+		return cli.Usage(flagSearchRemedy(before[1:], word), "%s needs a value", word)
+	}
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok || !isSearch(before) {
 		return cmd.Root().FlagErrorFunc()(cmd, err)
@@ -60,6 +64,11 @@ func docsFlagError(cmd *cobra.Command, err error) error {
 	if letters := unknown.GetSpecifiedShortnames(); letters != "" {
 		word = "-" + letters
 	}
-	text := domain.Shorten(strings.Join(append(slices.Clone(before[1:]), word), " "))
-	return cli.Usage("to search for it, run tundish docs search -- "+shell.Quote(text), "docs has no flag %s", domain.Shorten(word))
+	return cli.Usage(flagSearchRemedy(before[1:], word), "docs has no flag %s", domain.Shorten(word))
+}
+
+// flagSearchRemedy gives the command that searches for some words followed by a flag.
+func flagSearchRemedy(words []string, flag string) string {
+	text := domain.Shorten(strings.Join(append(slices.Clone(words), flag), " "))
+	return "to search for it, run tundish docs search -- " + shell.Quote(text)
 }
