@@ -38,7 +38,7 @@ powershell. "tundish gen-man DIR" writes man pages for all commands.`,
 		},
 	})
 	cmd.Flags().BoolVarP(&all, "all", "a", false, "print all guides")
-	cmd.SetFlagErrorFunc(docsFlagError)
+	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return docsFlagError(env, cmd, err) })
 	return cmd
 }
 
@@ -69,8 +69,8 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		return cli.Usage(remedy, "unexpected argument %q", domain.Shorten(args[1]))
 	}
 	switch {
-	case all && isSearch(args):
-		return cli.Usage(flagSearchRemedy(args[1:], "--all"), "docs search always reads all guides, so it has no flag --all")
+	case all && isSearch(args) && slices.Contains(typedSearch(env), "--all"):
+		return flagInSearchError(env)
 	case all && len(args) > 0:
 		return cli.Usage("give one of them", "--all and the topic %q were both given", domain.Shorten(topic))
 	case all:

@@ -1,12 +1,10 @@
 package admincmd
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
@@ -18,7 +16,7 @@ func isSearch(args []string) bool { return len(args) > 0 && args[0] == "search" 
 // searchDocs lists the guides that contain a text.
 func searchDocs(env *cli.Env, text string) error {
 	if strings.TrimSpace(text) == "" {
-		return &domain.Error{Text: "docs search needs a text", Remedy: "give one, such as tundish docs search lease"}
+		return &domain.Error{Text: "docs search needs a text", Remedy: "give one, such as tundish docs search lease; put -- before a text with a flag"}
 	}
 	var found []guide
 	for _, g := range topics() {
@@ -50,25 +48,18 @@ func containsPhrase(text, phrase string) bool {
 }
 
 // docsFlagError says how to search for a word that looks like a flag.
-func docsFlagError(cmd *cobra.Command, err error) error {
-	before := cmd.Flags().Args()
-	if valueless, ok := errors.AsType[*pflag.ValueRequiredError](err); ok && isSearch(before) {
-		word := "--" + valueless.GetFlag().Name
-		return cli.Usage(flagSearchRemedy(before[1:], word), "%s needs a value", word)
-	}
-	unknown, ok := errors.AsType[*pflag.NotExistError](err)
-	if !ok || !isSearch(before) {
+func docsFlagError(env *cli.Env, cmd *cobra.Command, err error) error {
+	if !isSearch(cmd.Flags().Args()) {
 		return cmd.Root().FlagErrorFunc()(cmd, err)
 	}
-	word := "--" + unknown.GetSpecifiedName()
-	if letters := unknown.GetSpecifiedShortnames(); letters != "" {
-		word = "-" + letters
-	}
-	return cli.Usage(flagSearchRemedy(before[1:], word), "docs has no flag %s", domain.Shorten(word))
+	return flagInSearchError(env)
 }
 
-// flagSearchRemedy gives the command that searches for some words followed by a flag.
-func flagSearchRemedy(words []string, flag string) string {
-	text := domain.Shorten(strings.Join(append(slices.Clone(words), flag), " "))
-	return "to search for it, run tundish docs search -- " + shell.Quote(text)
+// flagInSearchError gives the command that searches for the words after "search", as they were typed.
+func flagInSearchError(env *cli.Env) error {
+	text := domain.Shorten(strings.Join(typedSearch(env), " "))
+	return cli.Usage("to search for it, run tundish docs search -- "+shell.Quote(text), "the text %q contains a flag", text)
 }
+
+// typedSearch returns the arguments after "search", including any flags among them.
+func typedSearch(env *cli.Env) []string { return env.Args[slices.Index(env.Args, "search")+1:] }
