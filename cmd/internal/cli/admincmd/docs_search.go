@@ -13,15 +13,15 @@ import (
 
 func isSearch(args []string) bool { return len(args) > 0 && args[0] == "search" }
 
-// searchDocs lists the guides that contain a text.
+// searchDocs lists the guides that contain a text, or else those that contain all of its words.
 func searchDocs(env *cli.Env, text string) error {
 	if strings.TrimSpace(text) == "" {
 		return &domain.Error{Text: "docs search needs a text", Remedy: "give one, such as tundish docs search lease; put -- before a text with a flag"}
 	}
-	var found []guide
-	for _, g := range topics() {
-		if containsPhrase(g.topic+"\n"+g.about+"\n"+g.text(), text) {
-			found = append(found, g)
+	found := guidesWith(text)
+	if words := strings.Fields(text); len(found) == 0 && len(words) > 1 {
+		if found = guidesWith(words...); len(found) > 0 {
+			env.Note("no guide contains that phrase, but these contain all of its words")
 		}
 	}
 	if len(found) == 0 {
@@ -29,6 +29,18 @@ func searchDocs(env *cli.Env, text string) error {
 	}
 	listDocs(env, found)
 	return nil
+}
+
+// guidesWith returns the guides that contain all of the phrases.
+func guidesWith(phrases ...string) (found []guide) {
+	for _, g := range topics() {
+		page := g.topic + "\n" + g.about + "\n" + g.text()
+		isMissing := func(phrase string) bool { return !containsPhrase(page, phrase) }
+		if !slices.ContainsFunc(phrases, isMissing) {
+			found = append(found, g)
+		}
+	}
+	return found
 }
 
 // topicsAbout returns the topics whose descriptions contain a text.
