@@ -3,11 +3,14 @@ package cli
 import (
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/tundish-go/tundish/docs/guides"
 )
 
 func (env *Env) helpCommand() *cobra.Command {
@@ -20,6 +23,9 @@ func (env *Env) helpCommand() *cobra.Command {
 			for _, word := range args {
 				children := named.Commands()
 				at := slices.IndexFunc(children, func(child *cobra.Command) bool { return child.Name() == word })
+				if at < 0 && !named.HasParent() && isGuide(word) {
+					return Usage("to read the guide of that name, run tundish docs "+word, "there is no command %q", word)
+				}
 				if at < 0 {
 					return env.unknownCommand(named, word)
 				}
@@ -29,6 +35,11 @@ func (env *Env) helpCommand() *cobra.Command {
 			return named.Help()
 		},
 	})
+}
+
+func isGuide(topic string) bool {
+	_, err := fs.Stat(guides.Pages, topic+".md")
+	return err == nil
 }
 
 // rejectHelpForUnknownCommand makes an unknown command an error even with --help. cobra's help
