@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-const limitsAdvice = `limits are set in ~/.config/tundish/config.yml, with the lines "format: 1" and ` +
-	`"queues: {QUEUE: {max_age: 7d, max_items: 10000}}"`
+const limitsAdvice = `limits are set in the configuration, by default ~/.config/tundish/config.yml, with the lines "format: 1" and ` +
+	`"queues: {QUEUE: {max_items: 100000}}"; a limit such as "max_age: 7d" also removes unread items`
 
 // surplusOperandAdvice returns the remedy for an operand too many, which is usually meant as the value of a flag.
 func surplusOperandAdvice(cmd *cobra.Command) string {
