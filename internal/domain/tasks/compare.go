@@ -3,7 +3,6 @@ package tasks
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
@@ -100,30 +99,6 @@ func Compare(tasks []Task, jobs []Job) Plan {
 		}
 	}
 	return append(open, cancelled...)
-}
-
-// Ticks says which jobs have been ticked in a file.
-type Ticks struct {
-	tasks  []Task
-	markOf map[int64]Mark // by job, if it has a task
-}
-
-// NewTicks matches the jobs to the tasks.
-func NewTicks(tasks []Task, jobs []Job) *Ticks {
-	ticks := &Ticks{tasks, map[int64]Mark{}}
-	jobOfTask, _ := match(tasks, jobs)
-	for i, job := range jobOfTask {
-		ticks.markOf[job.ID] = tasks[i].Mark
-	}
-	return ticks
-}
-
-// Has reports whether a job's checkbox is no longer empty. Whoever has ticked it may have added words to its title.
-func (t *Ticks) Has(job int64, title string) bool {
-	if mark, hasTask := t.markOf[job]; hasTask {
-		return mark != Open
-	}
-	return slices.ContainsFunc(t.tasks, func(task Task) bool { return task.Mark != Open && strings.HasPrefix(task.Title, title+" ") })
 }
 
 // ShareAny reports whether one of the jobs stands for one of the tasks.

@@ -86,14 +86,3 @@ func TestSecondStartOnTheSameFileChangesNothing(t *testing.T) {
 		}
 	}
 }
-
-// Rules: TASK-3.4
-func TestTicksDuringARun(t *testing.T) {
-	var q queue
-	q.sync(parse(t, "[ ] a"))
-	for file, want := range map[string]bool{"[x] a": true, "[x] a (done with b)": true, "[x] a b\n[ ] a": false, "[ ] a b": false, "[x] ab": false, "": false} {
-		if got := NewTicks(parse(t, file).Tasks, q.jobs).Has(1, "a"); got != want {
-			t.Errorf("%q: got %t", file, got)
-		}
-	}
-}

@@ -50,6 +50,7 @@ func (r *runner) syncFile(ctx context.Context) error {
 			continue
 		}
 		if err == nil {
+			r.tasksAtStart = r.File.Tasks
 			r.noteOverview(plan, claim.Claimant)
 			r.notePlan(plan)
 		}
@@ -117,7 +118,7 @@ func (r *runner) cancelIfTicked(ctx context.Context, d app.Delivery) (isTicked b
 		if err != nil {
 			return false, err
 		}
-		r.ticks = tasks.NewTicks(r.File.Tasks, queue.Jobs)
+		r.ticks = tasks.NewTicks(r.tasksAtStart, r.File.Tasks, queue.Jobs)
 	}
 	if !r.ticks.Has(d.ID, titleOf(d)) {
 		return false, nil

@@ -75,6 +75,7 @@ type runner struct {
 	tries        exits.Run
 	pause        time.Duration  // that the last try has asked for
 	postponed    map[int64]bool // the jobs whose last try has used no attempt
+	tasksAtStart []tasks.Task   // the file may have changed since
 	ticks        *tasks.Ticks   // nil after a change of the file
 	deaths       deaths
 	pauseMessage int64 // the id of the message about the present pause; 0 for none

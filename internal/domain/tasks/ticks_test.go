@@ -1,0 +1,31 @@
+package tasks
+
+import "testing"
+
+// Rules: TASK-3.4
+func TestTicksDuringARun(t *testing.T) {
+	for name, c := range map[string]struct {
+		atStart, now string
+		want         bool // for the first task
+	}{
+		"ticked":                     {"[ ] a", "[x] a", true},
+		"with a remark":              {"[ ] a", "[x] a (done with b)", true},
+		"with a colon":               {"[ ] a", "[x] a: done with b", true},
+		"a remark before the period": {"[ ] a.", "[x] a (done).", true},
+		"struck through":             {"[ ] a", "[x] ~~a~~", true},
+		"still open":                 {"[ ] a", "[x] a b\n[ ] a", false},
+		"only reworded":              {"[ ] a", "[ ] a b", false},
+		"a longer word":              {"[ ] a", "[x] ab", false},
+		"removed":                    {"[ ] a", "", false},
+		"beside an old tick":         {"[ ] a\n[x] a b", "[ ] a c\n[x] a b", false},
+		"beside another job's tick":  {"[ ] a\n[ ] a b", "[ ] a c\n[x] a b", false},
+		"a title without words":      {"[ ] ???", "[x] b", false},
+	} {
+		var q queue
+		atStart := parse(t, c.atStart)
+		q.sync(atStart)
+		if got := NewTicks(atStart.Tasks, parse(t, c.now).Tasks, q.jobs).Has(1, atStart.Tasks[0].Title); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
