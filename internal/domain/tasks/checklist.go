@@ -129,13 +129,23 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	case isItem:
 		r.bullets = append(r.bullets, label{indent, content})
 	case level > 0:
-		r.strayBoxes += strings.Count(heading, "[ ]")
+		r.strayBoxes += countEmptyBoxes(heading)
 		r.headings = append(above(r.headings, level), label{level, heading})
 	case previous != "" && underlineLevel(text) > 0:
 		r.headings = append(above(r.headings, underlineLevel(text)), label{underlineLevel(text), previous})
 	default:
 		r.paragraph = text
 	}
+}
+
+// countEmptyBoxes leaves out the boxes in code spans, such as those of a legend.
+func countEmptyBoxes(text string) (count int) {
+	for i, part := range strings.Split(text, "`") {
+		if isCode := i%2 == 1; !isCode {
+			count += strings.Count(part, "[ ]")
+		}
+	}
+	return count
 }
 
 // continuesTask reports whether a line belongs to the present task. An item that is off by one space is its sibling.

@@ -82,7 +82,7 @@ func TestKeysStayAsTheyWereStored(t *testing.T) {
 
 // Rules: TASK-1.1
 func TestEmptyBoxesThatNoJobGetsAreCounted(t *testing.T) {
-	if got := parse(t, "## [ ] a\n- [x] b\n  - [ ] c\n  - [x] d\n- [ ] e\n  - [ ] f").StrayBoxes; got != 2 {
+	if got := parse(t, "# Tasks (`[ ]` is open)\n## [ ] a\n- [x] b\n  - [ ] c\n  - [x] d\n- [ ] e\n  - [ ] f").StrayBoxes; got != 2 {
 		t.Errorf("got %d", got)
 	}
 }
