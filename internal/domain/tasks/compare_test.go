@@ -64,7 +64,7 @@ func TestPlanAfterAnEdit(t *testing.T) {
 // The files have so few different lines that most tasks look alike.
 // Rules: TASK-3.3
 func TestSecondStartOnTheSameFileChangesNothing(t *testing.T) {
-	choices := []string{"# A", "# B", "[ ] a", "[ ] a", "[x] a", "[ ] b", "[x] b", "  one", "  two"}
+	choices := []string{"# A", "# B", "[ ] a", "[ ] a", "[x] a", "[ ] b", "[x] b", "[x] a (done)", "  one", "  two"}
 	for seed := range uint64(500) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		var q queue

@@ -55,5 +55,6 @@ func match(tasks []Task, jobs []Job) (jobOfTask, unmatched []Job) {
 		}
 		unmatched = slices.DeleteFunc(unmatched, func(job Job) bool { return job.ID == 0 })
 	}
+	keepOpenDuplicates(tasks, jobOfTask, unmatched)
 	return jobOfTask, unmatched
 }

@@ -1,0 +1,45 @@
+package tasks
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/domain/tracking"
+)
+
+// Of two tasks with the same title, the first is done and the second waits.
+// Rules: TASK-3.1, TASK-3.4
+func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {
+	const together, apart = "[ ] a\n[ ] a", "# A\n[ ] a\n# B\n[ ] a"
+	for name, c := range map[string]struct {
+		before, after string
+		isKept        bool
+	}{
+		"the first is ticked":           {together, "[x] a\n[ ] a", true},
+		"the first gets a remark":       {together, "[x] a (12 pass)\n[ ] a", true},
+		"the first is struck through":   {together, "[x] ~~a~~\n[ ] a", true},
+		"the first is moved":            {together, "[ ] a\n# Done\n[x] a", true},
+		"moved with a remark":           {together, "[ ] a\n# Done\n[x] a (12 pass)", true},
+		"the first, under new headings": {apart, "# C\n[x] ~~a~~\n# D\n[ ] a", true},
+
+		"the second is ticked":           {together, "[ ] a\n[x] a", false},
+		"the second gets a remark":       {together, "[ ] a\n[x] a (not needed)", false},
+		"the second, under new headings": {apart, "# C\n[ ] a\n# D\n[x] a", false},
+		"the second, by its section":     {apart, "# Done\n[x] a\n# A\n[ ] a", false},
+		"the second, by its details":     {"[ ] a\n  one\n[ ] a\n  two", "[ ] a\n  one\n# Done\n[x] a\n  two", false},
+		"the second, after another tick": {together, "[x] b\n[ ] a\n[x] ~~a~~", false},
+	} {
+		var q queue
+		before, after := parse(t, c.before), parse(t, c.after)
+		q.sync(before)
+		q.jobs[0].State = tracking.Done
+		if isTicked := NewTicks(before.Tasks, after.Tasks, q.jobs).Has(2, "a"); isTicked == c.isKept {
+			t.Errorf("%s: during a run, the second job is ticked: %t", name, isTicked)
+		}
+		plan := q.sync(after)
+		isKept := slices.ContainsFunc(plan, func(step Step) bool { return step.Job == 2 && step.Status == Waiting })
+		if isKept != c.isKept || plan.Count(New, Edited) > 0 {
+			t.Errorf("%s: a start plans %+v", name, []Step(plan))
+		}
+	}
+}
