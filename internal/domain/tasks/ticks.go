@@ -8,40 +8,47 @@ import (
 
 // Ticks says which jobs have been ticked in a file during a run (TASK-3.4).
 type Ticks struct {
-	markOf   map[int64]Mark // by job, if it has a task
-	reworded []string       // the words of each ticked task whose title is new since the start
+	markOf map[int64]Mark // by job, if it has a task
+
+	newOpen, newTicked []string // the words of the titles that have appeared since the start
 }
 
 // NewTicks matches the jobs to the present tasks. atStart has the tasks with which the run began.
 func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
-	isOldTitle := map[string]bool{}
+	oldOccurrences := map[string]int{}
 	for _, task := range atStart {
-		isOldTitle[task.Key.Title] = true
+		oldOccurrences[task.Key.Title]++
 	}
 	ticks := &Ticks{markOf: map[int64]Mark{}}
 	jobOfTask, _ := match(tasks, jobs)
 	for i, task := range tasks {
-		if job := jobOfTask[i]; job.ID != 0 {
+		switch job := jobOfTask[i]; {
+		case job.ID != 0:
 			ticks.markOf[job.ID] = task.Mark
-		} else if task.Mark != Open && !isOldTitle[task.Key.Title] {
-			ticks.reworded = append(ticks.reworded, wordsOf(task.Title))
+		case task.Mark == Open:
+			ticks.newOpen = append(ticks.newOpen, wordsOf(task.Title))
+		case task.Key.Occurrence >= oldOccurrences[task.Key.Title]:
+			ticks.newTicked = append(ticks.newTicked, wordsOf(task.Title))
 		}
 	}
 	return ticks
 }
 
 // Has reports whether a job's checkbox is no longer empty. Whoever has ticked it may also have struck its
-// title through, or appended a remark.
+// title through, or appended a remark. If the job may as well be that of an open task, it is not ticked.
 func (t *Ticks) Has(job int64, title string) bool {
 	if mark, hasTask := t.markOf[job]; hasTask {
 		return mark != Open
 	}
 	words := wordsOf(title)
-	return slices.ContainsFunc(t.reworded, func(ticked string) bool { return strings.HasPrefix(ticked, words) })
+	mayBeItsTitle := func(other string) bool { return strings.HasPrefix(other, words) }
+	return slices.ContainsFunc(t.newTicked, mayBeItsTitle) && !slices.ContainsFunc(t.newOpen, mayBeItsTitle)
 }
 
-// wordsOf returns a title without punctuation and markup, and with a space after each word.
+// wordsOf returns a title without punctuation and emoji, and with a space after each word.
 func wordsOf(title string) string {
-	isSeparator := func(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark) }
+	isSeparator := func(r rune) bool {
+		return !unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark) || unicode.Is(unicode.Variation_Selector, r)
+	}
 	return strings.Join(strings.FieldsFunc(title, isSeparator), " ") + " "
 }
