@@ -69,8 +69,8 @@ func docsFlagError(env *cli.Env, cmd *cobra.Command, err error) error {
 
 // flagInSearchError gives the command that searches for the words after "search", as they were typed.
 func flagInSearchError(env *cli.Env) error {
-	text := domain.Shorten(strings.Join(typedSearch(env), " "))
-	return cli.Usage("to search for it, run tundish docs search -- "+shell.Quote(text), "the text %q contains a flag", text)
+	text := strings.Join(typedSearch(env), " ")
+	return cli.Usage("to search for it, run tundish docs search -- "+shell.Quote(text), "the text %q contains a flag", domain.Shorten(text))
 }
 
 // typedSearch returns the arguments after "search", including any flags among them.
