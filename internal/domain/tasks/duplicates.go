@@ -18,13 +18,21 @@ type looseTick struct {
 // cancelled, so the two jobs are exchanged.
 func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 	ticks, jobsByTitle := findDoubts(tasks, jobOfTask, unmatched)
+	openTasks := map[string]int{} // by title
+	for _, task := range tasks {
+		if task.Mark == Open {
+			openTasks[task.Key.Title]++
+		}
+	}
 	for i, task := range tasks {
 		done, candidates := jobOfTask[i], jobsByTitle[task.Key.Title]
 		if task.Mark != Open || done.State != tracking.Done {
 			continue
 		}
 		own := slices.IndexFunc(candidates, func(job *Job) bool {
-			return job.State != tracking.Done && !fitsBetter(task.Key, done.Key, job.Key)
+			// A job with other details gets replaced. The next start could then give the done job to another open task.
+			isLasting := job.Key.Details == task.Key.Details || openTasks[task.Key.Title] == 1
+			return job.State != tracking.Done && isLasting && !fitsBetter(task.Key, done.Key, job.Key)
 		})
 		if own < 0 {
 			continue

@@ -43,3 +43,25 @@ func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {
 		}
 	}
 }
+
+// Rules: TASK-3.1
+func TestEditedDuplicateOfADoneTaskGetsANewJob(t *testing.T) {
+	var q queue
+	q.sync(parse(t, "[ ] a\n[ ] a"))
+	q.jobs[0].State = tracking.Done
+	if plan := q.sync(parse(t, "[x] a (done)\n[ ] a\n  note")); len(plan) != 1 || plan[0].Status != Edited {
+		t.Errorf("got %+v", []Step(plan))
+	}
+}
+
+// Rules: TASK-3.3
+func TestSecondStartKeepsTheJobsOfManyDuplicates(t *testing.T) {
+	var q queue
+	q.sync(parse(t, "[ ] a\n[x] a\n[ ] a\n[ ] a\n[ ] a"))
+	q.jobs[0].State, q.jobs[1].State = tracking.Done, tracking.Done
+	edited := parse(t, "[x] a\n[ ] a\n[x] a (done)\n[ ] a\n  note")
+	q.sync(edited)
+	if plan := q.sync(edited); plan.Count(Waiting, Done) != len(plan) {
+		t.Errorf("got %+v", []Step(plan))
+	}
+}
