@@ -45,7 +45,7 @@ func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 			"look at the name of the schema; if it is right, its owner must create it, after the SQL below: "+address.PrepareCommand(d.path))
 		return false
 	case !s.Usable:
-		d.bad("permissions", "the role may not use the database", "let its owner run the SQL below, and connect as one of the two roles")
+		d.bad("permissions", "the role may not use the database", "let an administrator run the SQL below, and connect as one of the two roles")
 		return false
 	}
 	d.good("permissions", "the role may use the database")
