@@ -32,19 +32,21 @@ func (q *queue) sync(list List) Plan {
 func TestPlanAfterAnEdit(t *testing.T) {
 	const four, states = "[ ] a\n[ ] b\n[ ] c\n[ ] d\n", "done running retrying dead"
 	for name, c := range map[string]struct{ before, states, after, want string }{
-		"unchanged":        {four, states, "[ ] e\n" + four, "new:0 done:1 running:2 waiting:3 dead:4"},
-		"edited below":     {four, states, strings.ReplaceAll(four, "\n", "\n  note\n"), "done:1 running:2 edited:3 edited:4"},
-		"ticked":           {four, states, strings.ReplaceAll(four, "[ ]", "[x]"), "ticked:3 ticked:4"},
-		"removed":          {four, states, "", "removed:3 removed:4"},
-		"passed by seek":   {"a", "skipped", "a", "edited:1"},
-		"reformatted":      {"1. a b", "done", "# H\n* [ ]  a   b ", "done:1"},
-		"equal lines":      {"- a\n- a", "done waiting", "- a\n- a\n- a", "done:1 waiting:2 new:0"},
-		"a new section":    {"# A\n[ ] a", "done", "# B\n[ ] a\n# A\n[x] a", "new:0"},
-		"a renamed one":    {"# A\n[x] a\n# B\n[ ] a", "done", "# C\n[x] a\n# D\n[ ] a", "done:1"},
-		"asked for again":  {"[ ] a", "done", "[x] a\n  note\n[ ] a", "new:0"},
-		"other details":    {"[ ] a\n  one", "done", "[ ] a\n  two\n[ ] a\n  one", "new:0 done:1"},
-		"a duplicate goes": {"[ ] a\n[ ] a", "done waiting", "[ ] a", "done:1 removed:2"},
-		"a section goes":   {"# A\n[ ] a\n# B\n[ ] a", "done waiting", "# B\n[ ] a", "waiting:2"},
+		"unchanged":                {four, states, "[ ] e\n" + four, "new:0 done:1 running:2 waiting:3 dead:4"},
+		"edited below":             {four, states, strings.ReplaceAll(four, "\n", "\n  note\n"), "done:1 running:2 edited:3 edited:4"},
+		"ticked":                   {four, states, strings.ReplaceAll(four, "[ ]", "[x]"), "ticked:3 ticked:4"},
+		"removed":                  {four, states, "", "removed:3 removed:4"},
+		"passed by seek":           {"a", "skipped", "a", "edited:1"},
+		"reformatted":              {"1. a b", "done", "# H\n* [ ]  a   b ", "done:1"},
+		"equal lines":              {"- a\n- a", "done waiting", "- a\n- a\n- a", "done:1 waiting:2 new:0"},
+		"a new section":            {"# A\n[ ] a", "done", "# B\n[ ] a\n# A\n[x] a", "new:0"},
+		"a renamed one":            {"# A\n[x] a\n# B\n[ ] a", "done", "# C\n[x] a\n# D\n[ ] a", "done:1"},
+		"asked for again":          {"[ ] a", "done", "[x] a\n  note\n[ ] a", "new:0"},
+		"other details":            {"[ ] a\n  one", "done", "[ ] a\n  two\n[ ] a\n  one", "new:0 done:1"},
+		"a duplicate goes":         {"[ ] a\n[ ] a", "done waiting", "[ ] a", "done:1 removed:2"},
+		"ticks under new headings": {"# A\n[ ] a\n# B\n[ ] a\n# C\n[ ] a", "done done waiting", "# D\n[x] a\n# E\n[ ] a\n# F\n[x] a", "done:2 ticked:3"},
+		"a dead one is ticked":     {"# A\n[ ] a\n# B\n[ ] a", "dead done", "# C\n[x] a\n# D\n[ ] a\n  note", "done:2 ticked:1"},
+		"a section goes":           {"# A\n[ ] a\n# B\n[ ] a", "done waiting", "# B\n[ ] a", "waiting:2"},
 	} {
 		var q queue
 		q.sync(parse(t, c.before))

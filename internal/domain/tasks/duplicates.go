@@ -18,7 +18,8 @@ type looseTick struct {
 // cancelled, so the two jobs are exchanged.
 func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 	ticks, jobsByTitle := findDoubts(tasks, jobOfTask, unmatched)
-	openTasks := map[string]int{} // by title
+	ticksByTitle := map[string][]looseTick{} // those that no exchange has used yet
+	openTasks := map[string]int{}            // by title
 	for _, task := range tasks {
 		if task.Mark == Open {
 			openTasks[task.Key.Title]++
@@ -32,24 +33,45 @@ func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 		own := slices.IndexFunc(candidates, func(job *Job) bool {
 			// A job with other details gets replaced. The next start could then give the done job to another open task.
 			isLasting := job.Key.Details == task.Key.Details || openTasks[task.Key.Title] == 1
-			return job.State != tracking.Done && isLasting && !fitsBetter(task.Key, done.Key, job.Key)
+			isLater := job.Key.Occurrence > done.Key.Occurrence
+			return job.State != tracking.Done && isLater && isLasting && !fitsBetter(task.Key, done.Key, job.Key)
 		})
 		if own < 0 {
 			continue
 		}
-		words, hasStayed := wordsOf(task.Title), task.Key.Section == candidates[own].Key.Section
-		tickOfDone := slices.IndexFunc(ticks, func(tick looseTick) bool {
-			mayHaveBeenEarlier := tick.index < i || hasStayed && tick.section != task.Key.Section
-			return mayHaveBeenEarlier && strings.HasPrefix(tick.words, words)
-		})
-		if tickOfDone >= 0 {
-			jobOfTask[i], *candidates[own] = *candidates[own], done
-			ticks = slices.Delete(ticks, tickOfDone, tickOfDone+1)
+		similar, isKnown := ticksByTitle[task.Key.Title]
+		if !isKnown {
+			similar = ticksBeginningWith(ticks, wordsOf(task.Title))
 		}
+		if at := findTickOfDone(similar, i, task.Key, candidates[own].Key); at >= 0 {
+			jobOfTask[i], *candidates[own] = *candidates[own], done
+			similar = slices.Delete(similar, at, at+1)
+		}
+		ticksByTitle[task.Key.Title] = similar
 	}
 }
 
-// findDoubts returns the ticks without a job of their own section, and the jobs that have such a tick or no task.
+func ticksBeginningWith(ticks []looseTick, words string) (found []looseTick) {
+	for _, tick := range ticks {
+		if strings.HasPrefix(tick.words, words) {
+			found = append(found, tick)
+		}
+	}
+	return found
+}
+
+// findTickOfDone finds a tick that may have stood above the open task at index. It returns -1 if there is none, or if
+// a tick below that task shows that the unfinished job is the one that was ticked.
+func findTickOfDone(ticks []looseTick, index int, task, unfinished Key) int {
+	if slices.ContainsFunc(ticks, func(tick looseTick) bool { return tick.index > index && tick.section == task.Section }) {
+		return -1
+	}
+	hasStayed := task.Section == unfinished.Section // so a tick in another section has moved there
+	return slices.IndexFunc(ticks, func(tick looseTick) bool { return tick.index < index || hasStayed })
+}
+
+// findDoubts returns the ticks that have neither a done job nor one of their own section, and the jobs that have such
+// a tick or no task.
 func findDoubts(tasks []Task, jobOfTask, unmatched []Job) (ticks []looseTick, jobsByTitle map[string][]*Job) {
 	jobsByTitle = map[string][]*Job{}
 	for i, job := range unmatched {
@@ -58,7 +80,7 @@ func findDoubts(tasks []Task, jobOfTask, unmatched []Job) (ticks []looseTick, jo
 	for i, task := range tasks {
 		job := &jobOfTask[i]
 		isInPlace := job.ID != 0 && job.Key.Section == task.Key.Section
-		if task.Mark == Open || isInPlace {
+		if task.Mark == Open || isInPlace || job.State == tracking.Done {
 			continue
 		}
 		ticks = append(ticks, looseTick{i, wordsOf(task.Title), task.Key.Section})

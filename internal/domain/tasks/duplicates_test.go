@@ -27,6 +27,7 @@ func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {
 		"the second, under new headings": {apart, "# C\n[ ] a\n# D\n[x] a", false},
 		"the second, by its section":     {apart, "# Done\n[x] a\n# A\n[ ] a", false},
 		"the second, by its details":     {"[ ] a\n  one\n[ ] a\n  two", "[ ] a\n  one\n# Done\n[x] a\n  two", false},
+		"the second, after an old tick":  {"[x] a b\n" + together, "[x] a b\n[ ] a\n[x] a (not needed)", false},
 		"the second, after another tick": {together, "[x] b\n[ ] a\n[x] ~~a~~", false},
 	} {
 		var q queue
