@@ -44,7 +44,7 @@ func TestPlanAfterAnEdit(t *testing.T) {
 		"asked for again":          {"[ ] a", "done", "[x] a\n  note\n[ ] a", "new:0"},
 		"other details":            {"[ ] a\n  one", "done", "[ ] a\n  two\n[ ] a\n  one", "new:0 done:1"},
 		"a duplicate goes":         {"[ ] a\n[ ] a", "done waiting", "[ ] a", "done:1 removed:2"},
-		"ticks under new headings": {"# A\n[ ] a\n# B\n[ ] a\n# C\n[ ] a", "done done waiting", "# D\n[x] a\n# E\n[ ] a\n# F\n[x] a", "done:2 ticked:3"},
+		"ticks under new headings": {"# A\n[ ] a\n# B\n[ ] a\n# C\n[ ] a", strings.Repeat("done ", 2) + "waiting", "# D\n[x] a\n# E\n[ ] a\n# F\n[x] a", "done:2 ticked:3"},
 		"a dead one is ticked":     {"# A\n[ ] a\n# B\n[ ] a", "dead done", "# C\n[x] a\n# D\n[ ] a\n  note", "done:2 ticked:1"},
 		"a section goes":           {"# A\n[ ] a\n# B\n[ ] a", "done waiting", "# B\n[ ] a", "waiting:2"},
 	} {
