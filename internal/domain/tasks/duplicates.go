@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
-// looseTick is a ticked task that may have been reworded or moved, so that its job is in doubt.
-type looseTick struct {
+// doubtfulTick is a ticked task that may have been reworded or moved, so that its job is in doubt.
+type doubtfulTick struct {
 	index          int // among the tasks
 	words, section string
 }
@@ -18,7 +18,7 @@ type looseTick struct {
 // cancelled, so the two jobs are exchanged.
 func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 	ticks, jobsByTitle := findDoubts(tasks, jobOfTask, unmatched)
-	ticksByTitle := map[string][]looseTick{} // those that no exchange has used yet
+	ticksByTitle := map[string][]doubtfulTick{} // those that no exchange has used yet
 	openTasks := map[string]int{}            // by title
 	for _, task := range tasks {
 		if task.Mark == Open {
@@ -32,9 +32,9 @@ func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 		}
 		own := slices.IndexFunc(candidates, func(job *Job) bool {
 			// A job with other details gets replaced. The next start could then give the done job to another open task.
-			isLasting := job.Key.Details == task.Key.Details || openTasks[task.Key.Title] == 1
+			nextStartAgrees := job.Key.Details == task.Key.Details || openTasks[task.Key.Title] == 1
 			isLater := job.Key.Occurrence > done.Key.Occurrence
-			return job.State != tracking.Done && isLater && isLasting && !fitsBetter(task.Key, done.Key, job.Key)
+			return job.State != tracking.Done && isLater && nextStartAgrees && !fitsBetter(task.Key, done.Key, job.Key)
 		})
 		if own < 0 {
 			continue
@@ -51,7 +51,7 @@ func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 	}
 }
 
-func ticksBeginningWith(ticks []looseTick, words string) (found []looseTick) {
+func ticksBeginningWith(ticks []doubtfulTick, words string) (found []doubtfulTick) {
 	for _, tick := range ticks {
 		if strings.HasPrefix(tick.words, words) {
 			found = append(found, tick)
@@ -62,17 +62,17 @@ func ticksBeginningWith(ticks []looseTick, words string) (found []looseTick) {
 
 // findTickOfDone finds a tick that may have stood above the open task at index. It returns -1 if there is none, or if
 // a tick below that task shows that the unfinished job is the one that was ticked.
-func findTickOfDone(ticks []looseTick, index int, task, unfinished Key) int {
-	if slices.ContainsFunc(ticks, func(tick looseTick) bool { return tick.index > index && tick.section == task.Section }) {
+func findTickOfDone(ticks []doubtfulTick, index int, task, unfinished Key) int {
+	if slices.ContainsFunc(ticks, func(tick doubtfulTick) bool { return tick.index > index && tick.section == task.Section }) {
 		return -1
 	}
 	hasStayed := task.Section == unfinished.Section // so a tick in another section has moved there
-	return slices.IndexFunc(ticks, func(tick looseTick) bool { return tick.index < index || hasStayed })
+	return slices.IndexFunc(ticks, func(tick doubtfulTick) bool { return tick.index < index || hasStayed })
 }
 
 // findDoubts returns the ticks that have neither a done job nor one of their own section, and the jobs that have such
 // a tick or no task.
-func findDoubts(tasks []Task, jobOfTask, unmatched []Job) (ticks []looseTick, jobsByTitle map[string][]*Job) {
+func findDoubts(tasks []Task, jobOfTask, unmatched []Job) (ticks []doubtfulTick, jobsByTitle map[string][]*Job) {
 	jobsByTitle = map[string][]*Job{}
 	for i, job := range unmatched {
 		jobsByTitle[job.Key.Title] = append(jobsByTitle[job.Key.Title], &unmatched[i])
@@ -83,7 +83,7 @@ func findDoubts(tasks []Task, jobOfTask, unmatched []Job) (ticks []looseTick, jo
 		if task.Mark == Open || isInPlace || job.State == tracking.Done {
 			continue
 		}
-		ticks = append(ticks, looseTick{i, wordsOf(task.Title), task.Key.Section})
+		ticks = append(ticks, doubtfulTick{i, wordsOf(task.Title), task.Key.Section})
 		if job.ID != 0 {
 			jobsByTitle[job.Key.Title] = append(jobsByTitle[job.Key.Title], job)
 		}
