@@ -7,6 +7,33 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
+// Rules: TASK-3.6
+func TestUnfinishedDuplicates(t *testing.T) {
+	for name, c := range map[string]struct {
+		done, file string
+		want       []string
+	}{
+		"each title once":      {"", "[ ] a\n[ ] b\n[ ] a\n[ ] c\n[ ] b\n[ ] a", []string{"a", "b"}},
+		"beside a ticked one":  {"[ ] a", "[x] a\n[ ] a", []string{"a"}},
+		"beside a done one":    {"[ ] a", "[ ] a\n[ ] a", []string{"a"}},
+		"all done":             {"[ ] a\n[ ] a", "[ ] a\n[ ] a", nil},
+		"all ticked":           {"", "[x] a\n[x] a", nil},
+		"under other headings": {"", "# A\n[ ] a\n# B\n[ ] a", nil},
+		"with other details":   {"", "[ ] a\n  one\n[ ] a\n  two", nil},
+		"in a plain file":      {"", "a\na", nil},
+	} {
+		var q queue
+		q.sync(parse(t, c.done))
+		for i := range q.jobs {
+			q.jobs[i].State = tracking.Done
+		}
+		list := parse(t, c.file)
+		if got := UnfinishedDuplicates(list, q.sync(list)); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 // Of two tasks with the same title, the first is done and the second waits.
 // Rules: TASK-3.1, TASK-3.4
 func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {

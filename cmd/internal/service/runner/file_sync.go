@@ -77,6 +77,17 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 			o.Note("job %d stays done, although its task was edited: %s", step.Job, humanize.OneLine(step.Task.Title, lineBytes))
 		}
 	}
+	o.noteDuplicates(tasks.UnfinishedDuplicates(o.File.List, plan))
+}
+
+func (o Options) noteDuplicates(titles []string) {
+	if len(titles) == 0 {
+		return
+	}
+	for _, title := range titles[:min(len(titles), maxListed)] {
+		o.Note("this task is in one section more than once: %s", humanize.OneLine(title, lineBytes))
+	}
+	o.Note("if a finished copy is deleted or edited, an open one can count as done; to prevent that, reword the open copies before a run")
 }
 
 func (r *runner) notePlan(plan tasks.Plan) {
