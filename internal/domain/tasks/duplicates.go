@@ -42,7 +42,7 @@ type doubtfulTick struct {
 func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 	ticks, jobsByTitle := findDoubts(tasks, jobOfTask, unmatched)
 	ticksByTitle := map[string][]doubtfulTick{} // those that no exchange has used yet
-	openTasks := map[string]int{}            // by title
+	openTasks := map[string]int{}               // by title
 	for _, task := range tasks {
 		if task.Mark == Open {
 			openTasks[task.Key.Title]++
