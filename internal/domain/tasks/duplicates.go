@@ -7,24 +7,30 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
-// UnfinishedDuplicates returns the titles of a checklist's unfinished tasks that differ from another task only in their
-// place, each title once (TASK-3.6). No matching can tell which of two such tasks was deleted.
-func UnfinishedDuplicates(list List, plan Plan) (titles []string) {
+// AmbiguousTitles returns the titles of a checklist's open tasks that differ from another task only in their place,
+// each title once (TASK-3.6). No matching can tell which of two such tasks was added or deleted. If the plan shows
+// every copy as done, that no longer matters.
+func AmbiguousTitles(list List, plan Plan) (titles []string) {
 	if !list.IsChecklist {
 		return nil // its lines are a program's input, and cannot be reworded
 	}
 	withoutPlace := func(key Key) Key { return Key{Title: key.Title, Section: key.Section, Details: key.Details} }
-	copies := map[Key]int{}
+	copies, doneCopies := map[Key]int{}, map[Key]int{}
 	for _, task := range list.Tasks {
 		copies[withoutPlace(task.Key)]++
 	}
-	isListed := map[string]bool{}
 	for _, step := range plan {
-		key := withoutPlace(step.Task.Key)
-		isFinished := step.Status == Done || step.Status == Closed || step.Status == Removed
-		if !isFinished && copies[key] > 1 && !isListed[key.Title] {
+		if step.Status == Done {
+			doneCopies[withoutPlace(step.Task.Key)]++
+		}
+	}
+	isListed := map[string]bool{}
+	for _, task := range list.Tasks {
+		key := withoutPlace(task.Key)
+		isAmbiguous := task.Mark == Open && copies[key] > 1 && doneCopies[key] < copies[key]
+		if isAmbiguous && !isListed[key.Title] {
 			isListed[key.Title] = true
-			titles = append(titles, step.Task.Title)
+			titles = append(titles, task.Title)
 		}
 	}
 	return titles

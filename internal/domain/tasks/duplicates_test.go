@@ -8,13 +8,14 @@ import (
 )
 
 // Rules: TASK-3.6
-func TestUnfinishedDuplicates(t *testing.T) {
+func TestAmbiguousTitles(t *testing.T) {
 	for name, c := range map[string]struct {
 		done, file string
 		want       []string
 	}{
 		"each title once":      {"", "[ ] a\n[ ] b\n[ ] a\n[ ] c\n[ ] b\n[ ] a", []string{"a", "b"}},
-		"beside a ticked one":  {"[ ] a", "[x] a\n[ ] a", []string{"a"}},
+		"above a ticked one":   {"[ ] a", "[ ] a\n[x] a", []string{"a"}},
+		"below a ticked one":   {"[ ] a", "[x] a\n[ ] a", []string{"a"}},
 		"beside a done one":    {"[ ] a", "[ ] a\n[ ] a", []string{"a"}},
 		"all done":             {"[ ] a\n[ ] a", "[ ] a\n[ ] a", nil},
 		"all ticked":           {"", "[x] a\n[x] a", nil},
@@ -28,7 +29,7 @@ func TestUnfinishedDuplicates(t *testing.T) {
 			q.jobs[i].State = tracking.Done
 		}
 		list := parse(t, c.file)
-		if got := UnfinishedDuplicates(list, q.sync(list)); !slices.Equal(got, c.want) {
+		if got := AmbiguousTitles(list, q.sync(list)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

@@ -77,7 +77,7 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 			o.Note("job %d stays done, although its task was edited: %s", step.Job, humanize.OneLine(step.Task.Title, lineBytes))
 		}
 	}
-	o.noteDuplicates(tasks.UnfinishedDuplicates(o.File.List, plan))
+	o.noteDuplicates(tasks.AmbiguousTitles(o.File.List, plan))
 }
 
 func (o Options) noteDuplicates(titles []string) {
@@ -85,9 +85,9 @@ func (o Options) noteDuplicates(titles []string) {
 		return
 	}
 	for _, title := range titles[:min(len(titles), maxListed)] {
-		o.Note("this task is in one section more than once: %s", humanize.OneLine(title, lineBytes))
+		o.Note("this task appears more than once under the same heading: %s", humanize.OneLine(title, lineBytes))
 	}
-	o.Note("if a finished copy is deleted or edited, an open one can count as done; to prevent that, reword the open copies before a run")
+	o.Note("after an edit, the wrong copy can count as done; between runs, tick the finished copies and reword the others")
 }
 
 func (r *runner) notePlan(plan tasks.Plan) {
