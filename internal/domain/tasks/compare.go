@@ -42,6 +42,8 @@ type Step struct {
 	Job    int64 // the id of the existing job; 0 for none
 	// HasNewDetails says that the lines below an open task are not those that its job has.
 	HasNewDetails bool
+	// HasNewSection says the same of the headings above it.
+	HasNewSection bool
 }
 
 // Plan has a step for each open task in the file's order, and then one for each job that must be cancelled.
@@ -89,8 +91,11 @@ func Compare(tasks []Task, jobs []Job) Plan {
 	}
 
 	for i, job := range jobOfTask {
-		if tasks[i].Mark == Open {
-			open = append(open, Step{statusOf(tasks[i], job), tasks[i], job.ID, job.Key.Details != tasks[i].Key.Details})
+		if task := tasks[i]; task.Mark == Open {
+			open = append(open, Step{
+				Status: statusOf(task, job), Task: task, Job: job.ID,
+				HasNewDetails: job.Key.Details != task.Key.Details, HasNewSection: job.Key.Section != task.Key.Section,
+			})
 		}
 	}
 	for _, job := range unmatched {

@@ -70,14 +70,20 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	if _, isInRepository := git.RepositoryOf(owner.Repository); isInRepository && owner.Repository != owner.Project.Folder {
 		o.Note("the file belongs to the repository in %s, but its tasks run in %s", owner.Repository, currentFolder())
 	}
+	o.noteDoneDespite(plan, "was edited", func(step tasks.Step) bool { return step.HasNewDetails })
+	o.noteDoneDespite(plan, "is now under another heading", func(step tasks.Step) bool { return step.HasNewSection && !step.HasNewDetails })
+	o.noteDuplicates(tasks.AmbiguousTitles(o.File.List, plan))
+}
+
+// noteDoneDespite names the done tasks that have changed since their jobs ran, because they may be meant as new ones.
+func (o Options) noteDoneDespite(plan tasks.Plan, change string, hasChanged func(tasks.Step) bool) {
 	listed := 0
 	for _, step := range plan {
-		if step.Status == tasks.Done && step.HasNewDetails && listed < maxListed {
+		if step.Status == tasks.Done && hasChanged(step) && listed < maxListed {
 			listed++
-			o.Note("job %d stays done, although its task was edited: %s", step.Job, humanize.OneLine(step.Task.Title, lineBytes))
+			o.Note("job %d stays done, although its task %s: %s", step.Job, change, humanize.OneLine(step.Task.Title, lineBytes))
 		}
 	}
-	o.noteDuplicates(tasks.AmbiguousTitles(o.File.List, plan))
 }
 
 func (o Options) noteDuplicates(titles []string) {
