@@ -77,23 +77,36 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 
 // noteDoneDespite names the done tasks that have changed since their jobs ran, because they may be meant as new ones.
 func (o Options) noteDoneDespite(plan tasks.Plan, change string, hasChanged func(tasks.Step) bool) {
-	listed := 0
+	var notes []string
 	for _, step := range plan {
-		if step.Status == tasks.Done && hasChanged(step) && listed < maxListed {
-			listed++
-			o.Note("job %d stays done, although its task %s: %s", step.Job, change, humanize.OneLine(step.Task.Title, lineBytes))
+		if step.Status == tasks.Done && hasChanged(step) {
+			title := humanize.OneLine(step.Task.Title, lineBytes)
+			notes = append(notes, fmt.Sprintf("job %d stays done, although its task %s: %s", step.Job, change, title))
 		}
 	}
+	o.noteFirstFew(notes)
 }
 
 func (o Options) noteDuplicates(titles []string) {
 	if len(titles) == 0 {
 		return
 	}
-	for _, title := range titles[:min(len(titles), maxListed)] {
-		o.Note("this task appears more than once under the same heading: %s", humanize.OneLine(title, lineBytes))
+	var notes []string
+	for _, title := range titles {
+		notes = append(notes, "this task appears more than once under the same heading: "+humanize.OneLine(title, lineBytes))
 	}
+	o.noteFirstFew(notes)
 	o.Note("after an edit, the wrong copy can count as done; between runs, tick the finished copies and reword the others")
+}
+
+// noteFirstFew prints up to maxListed notes about tasks, and counts the rest.
+func (o Options) noteFirstFew(notes []string) {
+	for _, note := range notes[:min(len(notes), maxListed)] {
+		o.Note("%s", note)
+	}
+	if rest := len(notes) - maxListed; rest > 0 {
+		o.Note("the same goes for %s", humanize.Count(int64(rest), "more task"))
+	}
 }
 
 func (r *runner) notePlan(plan tasks.Plan) {
