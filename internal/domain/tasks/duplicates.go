@@ -72,7 +72,7 @@ func keepOpenDuplicates(tasks []Task, jobOfTask, unmatched []Job) {
 		if !isKnown {
 			similar = ticksBeginningWith(ticks, wordsOf(task.Title))
 		}
-		if at := findTickOfDone(similar, i, task.Key, candidates[own].Key); at >= 0 {
+		if at := findTickOfDone(similar, i, task.Key, candidates[own].Key, candidates); at >= 0 {
 			jobOfTask[i], *candidates[own] = *candidates[own], done
 			similar = slices.Delete(similar, at, at+1)
 		}
@@ -90,13 +90,26 @@ func ticksBeginningWith(ticks []doubtfulTick, words string) (found []doubtfulTic
 }
 
 // findTickOfDone finds a tick that may have stood above the open task at index. It returns -1 if there is none, or if
-// a tick below that task shows that the unfinished job is the one that was ticked.
-func findTickOfDone(ticks []doubtfulTick, index int, task, unfinished Key) int {
-	if slices.ContainsFunc(ticks, func(tick doubtfulTick) bool { return tick.index > index && tick.section == task.Section }) {
+// the ticks below that task outnumber the later done jobs, which shows that the unfinished job is one that was ticked.
+func findTickOfDone(ticks []doubtfulTick, index int, task, unfinished Key, spare []*Job) int {
+	isBelow := func(tick doubtfulTick) bool { return tick.index > index && tick.section == task.Section }
+	ticksBelow, laterDoneJobs := 0, 0
+	for _, tick := range ticks {
+		if isBelow(tick) {
+			ticksBelow++
+		}
+	}
+	for _, job := range spare {
+		if job.State == tracking.Done && job.Key.Occurrence > unfinished.Occurrence {
+			laterDoneJobs++
+		}
+	}
+	if ticksBelow > laterDoneJobs {
 		return -1
 	}
+
 	hasStayed := task.Section == unfinished.Section // so a tick in another section has moved there
-	return slices.IndexFunc(ticks, func(tick doubtfulTick) bool { return tick.index < index || hasStayed })
+	return slices.IndexFunc(ticks, func(tick doubtfulTick) bool { return tick.index < index || hasStayed && !isBelow(tick) })
 }
 
 // findDoubts returns the ticks that have neither a done job nor one of their own section, and the jobs that have such

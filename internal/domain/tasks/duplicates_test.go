@@ -49,9 +49,11 @@ func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {
 		"the first is moved":            {together, "[ ] a\n# Done\n[x] a", true},
 		"moved with a remark":           {together, "[ ] a\n# Done\n[x] a (12 pass)", true},
 		"the first, under new headings": {apart, "# C\n[x] ~~a~~\n# D\n[ ] a", true},
+		"a similar task is deleted":     {"[x] a: b\n" + together, "[x] a\n[ ] a", true},
 
 		"the second is ticked":           {together, "[ ] a\n[x] a", false},
 		"the second gets a remark":       {together, "[ ] a\n[x] a (not needed)", false},
+		"the second gets more words":     {"[x] a: b\n" + together, "[x] a: b\n[ ] a\n[x] a not needed", false},
 		"the second, under new headings": {apart, "# C\n[ ] a\n# D\n[x] a", false},
 		"the second, by its section":     {apart, "# Done\n[x] a\n# A\n[ ] a", false},
 		"the second, by its details":     {"[ ] a\n  one\n[ ] a\n  two", "[ ] a\n  one\n# Done\n[x] a\n  two", false},
@@ -69,6 +71,41 @@ func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {
 		isKept := slices.ContainsFunc(plan, func(step Step) bool { return step.Job == 2 && step.Status == Waiting })
 		if isKept != c.isKept || plan.Count(New, Edited) > 0 {
 			t.Errorf("%s: a start plans %+v", name, []Step(plan))
+		}
+	}
+}
+
+// Rules: TASK-3.4
+func TestOldTickCancelsNoDuplicateDuringARun(t *testing.T) {
+	atStart := parse(t, "[ ] a\n[ ] a\n[x] a b")
+	for _, now := range []string{"[x] a (12 pass)\n[ ] a\n[x] a b", "[ ] a\n[x] a b\n# Done\n[x] a"} {
+		var q queue
+		q.sync(atStart)
+		q.jobs[0].State = tracking.Done
+		if NewTicks(atStart.Tasks, parse(t, now).Tasks, q.jobs).Has(2, "a") {
+			t.Errorf("%q: the second job counts as ticked", now)
+		}
+	}
+}
+
+// Of three tasks with the same title, the outer ones are ticked with a remark.
+// Rules: TASK-3.1
+func TestDuplicateBetweenTicksKeepsItsJob(t *testing.T) {
+	for _, c := range []struct {
+		second, third tracking.State
+		want          Status
+	}{
+		{tracking.Dead, tracking.Done, Dead},
+		{tracking.Waiting, tracking.Done, Waiting},
+		{tracking.Done, tracking.Waiting, Done},
+	} {
+		var q queue
+		q.sync(parse(t, "[ ] a\n[ ] a\n[ ] a"))
+		q.jobs[0].State, q.jobs[1].State, q.jobs[2].State = tracking.Done, c.second, c.third
+		for start := range 2 {
+			if plan := q.sync(parse(t, "[x] a (ok)\n[ ] a\n[x] a (ok)")); plan[0].Status != c.want {
+				t.Errorf("after %s and %s, start %d plans %+v", c.second, c.third, start+1, []Step(plan))
+			}
 		}
 	}
 }

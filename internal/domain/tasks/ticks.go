@@ -19,6 +19,16 @@ func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
 	for _, task := range atStart {
 		oldOccurrences[task.Key.Title]++
 	}
+	hasJob := map[string]bool{} // by title
+	for _, job := range jobs {
+		hasJob[job.Key.Title] = true
+	}
+	// A tick that was there at the start says nothing about the jobs of other titles.
+	tasks = slices.DeleteFunc(slices.Clone(tasks), func(task Task) bool {
+		isOld := task.Key.Occurrence < oldOccurrences[task.Key.Title]
+		return task.Mark != Open && isOld && !hasJob[task.Key.Title]
+	})
+
 	ticks := &Ticks{markOf: map[int64]Mark{}}
 	jobOfTask, _ := match(tasks, jobs)
 	for i, task := range tasks {
