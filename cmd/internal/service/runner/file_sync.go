@@ -70,21 +70,37 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	if _, isInRepository := git.RepositoryOf(owner.Repository); isInRepository && owner.Repository != owner.Project.Folder {
 		o.Note("the file belongs to the repository in %s, but its tasks run in %s", owner.Repository, currentFolder())
 	}
-	o.noteDoneDespite(plan, "was edited", func(step tasks.Step) bool { return step.HasNewDetails })
-	o.noteDoneDespite(plan, "is now under another heading", func(step tasks.Step) bool { return step.HasNewSection && !step.HasNewDetails })
+	o.noteChangedDoneTasks(plan)
 	o.noteDuplicates(tasks.AmbiguousTitles(o.File.List, plan))
 }
 
-// noteDoneDespite names the done tasks that have changed since their jobs ran, because they may be meant as new ones.
-func (o Options) noteDoneDespite(plan tasks.Plan, change string, hasChanged func(tasks.Step) bool) {
-	var notes []string
+// noteChangedDoneTasks names the done tasks that have changed since their jobs ran, because they may be meant as new ones.
+func (o Options) noteChangedDoneTasks(plan tasks.Plan) {
+	var edited, moved []string
 	for _, step := range plan {
-		if step.Status == tasks.Done && hasChanged(step) {
-			title := humanize.OneLine(step.Task.Title, lineBytes)
-			notes = append(notes, fmt.Sprintf("job %d stays done, although its task %s: %s", step.Job, change, title))
+		if step.Status != tasks.Done {
+			continue
+		}
+		title := humanize.OneLine(step.Task.Title, lineBytes)
+		switch {
+		case step.HasNewDetails:
+			edited = append(edited, fmt.Sprintf("job %d stays done, although its task was edited: %s", step.Job, title))
+		case step.HasNewSection:
+			moved = append(moved, fmt.Sprintf("job %d stays done, although its task is now under %s: %s", step.Job, headingsOf(step.Task), title))
 		}
 	}
-	o.noteFirstFew(notes)
+	o.noteFirstFew(edited)
+	o.noteFirstFew(moved)
+	if len(edited)+len(moved) > 0 {
+		o.Note("tick a finished task, and it is no longer mentioned")
+	}
+}
+
+func headingsOf(task tasks.Task) string {
+	if task.Section == "" {
+		return "no heading"
+	}
+	return `"` + humanize.OneLine(task.Section, lineBytes) + `"`
 }
 
 func (o Options) noteDuplicates(titles []string) {
