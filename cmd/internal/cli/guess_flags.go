@@ -9,7 +9,7 @@ import (
 )
 
 const limitsAdvice = `limits are set in the configuration, by default ~/.config/tundish/config.yml, with the lines "format: 1" and ` +
-	`"queues: {QUEUE: {max_age: 7d, max_items: 100000}}"; max_age also removes unread items, so leave it out for jobs`
+	`"queues: {QUEUE: {max_age: 7d, max_items: 100000}}"; max_age also removes unread items, so leave it out if none may be lost`
 
 // surplusOperandAdvice returns the remedy for an operand too many, which is usually meant as the value of a flag.
 func surplusOperandAdvice(cmd *cobra.Command) string {
