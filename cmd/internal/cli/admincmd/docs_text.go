@@ -1,9 +1,11 @@
 package admincmd
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"github.com/tundish-go/tundish/docs/guides"
 )
@@ -14,11 +16,12 @@ func (g guide) text() string {
 	if err != nil {
 		panic(err) // the page is embedded, and a test reads it
 	}
-	return rewriteLinks(string(page))
+	return rewriteLinks(g.topic+".md", string(page))
 }
 
-// rewriteLinks replaces each Markdown link or picture outside of code with words that lead to its target.
-func rewriteLinks(page string) string {
+// rewriteLinks replaces each Markdown link or picture outside of code with words that lead to its target. name is the
+// page's file.
+func rewriteLinks(name, page string) string {
 	const code, link = "(?s:```.*?```)|`[^`]*`", `(!?)\[([^][]+)\]\(([^()\s]+)\)`
 	codeOrLink := regexp.MustCompile(code + "|" + link)
 	return codeOrLink.ReplaceAllStringFunc(page, func(found string) string {
@@ -30,13 +33,13 @@ func rewriteLinks(page string) string {
 		if isPicture {
 			label = "Picture: " + label
 		}
-		return describeLink(label, target)
+		return describeLink(name, label, target)
 	})
 }
 
-func describeLink(label, target string) string {
+func describeLink(name, label, target string) string {
 	file, anchor, _ := strings.Cut(target, "#")
-	section := strings.ReplaceAll(anchor, "-", " ")
+	section := headingAt(cmp.Or(file, name), anchor)
 	command := "tundish docs " + strings.TrimSuffix(file, ".md")
 	labelSuffices := anchor == "" || containsPhrase(label, section)
 	switch {
@@ -52,4 +55,29 @@ func describeLink(label, target string) string {
 		return label
 	}
 	return label + ` (see "` + section + `")`
+}
+
+// headingAt returns the heading of a guide to which an anchor leads, or else the anchor.
+func headingAt(file, anchor string) string {
+	page, _ := guides.Pages.ReadFile(file) // a file outside the manual has no headings here
+	for line := range strings.Lines(string(page)) {
+		heading := strings.TrimSpace(strings.TrimLeft(line, "#"))
+		if strings.HasPrefix(line, "#") && anchorOf(heading) == anchor {
+			return heading
+		}
+	}
+	return anchor
+}
+
+// anchorOf returns the anchor that GitHub gives a heading.
+func anchorOf(heading string) string {
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ', r == '-':
+			return '-'
+		case r == '_', unicode.IsLetter(r), unicode.IsNumber(r):
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, heading)
 }
