@@ -29,8 +29,8 @@ The command prints a link and serves the page until interrupted. Each link signs
 one browser in for 30 days. If the server is already running, the command prints
 a new link and exits.
 
-The server listens on loopback only. For remote access with ssh -L, and for
-Prometheus metrics at /metrics, see "tundish docs monitoring".
+The server listens on loopback only. For remote access with ssh -L, see
+"tundish docs web". For Prometheus metrics, see "tundish docs monitoring".
 
 You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 		Example: `  tundish web --open
