@@ -47,6 +47,7 @@ func TestPlanAfterAnEdit(t *testing.T) {
 		"ticks under new headings": {"# A\n[ ] a\n# B\n[ ] a\n# C\n[ ] a", strings.Repeat("done ", 2) + "waiting", "# D\n[x] a\n# E\n[ ] a\n# F\n[x] a", "done:2 ticked:3"},
 		"a dead one is ticked":     {"# A\n[ ] a\n# B\n[ ] a", "dead done", "# C\n[x] a\n# D\n[ ] a\n  note", "done:2 ticked:1"},
 		"a similar task is added":  {"[ ] a\n[ ] a", "done waiting", "[ ] a: b\n[x] a\n[ ] a", "new:0 waiting:2"},
+		"a tick only below":        {"[ ] a\n[ ] a\n[ ] a", "done waiting done", "[ ] a\n[x] a (no need)", "done:1 removed:2"},
 		"a section goes":           {"# A\n[ ] a\n# B\n[ ] a", "done waiting", "# B\n[ ] a", "waiting:2"},
 	} {
 		var q queue

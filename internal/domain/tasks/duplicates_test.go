@@ -58,6 +58,7 @@ func TestTickOfADoneTaskSparesItsDuplicate(t *testing.T) {
 		"the second, by its section":     {apart, "# Done\n[x] a\n# A\n[ ] a", false},
 		"the second, by its details":     {"[ ] a\n  one\n[ ] a\n  two", "[ ] a\n  one\n# Done\n[x] a\n  two", false},
 		"the second, after an old tick":  {"[x] a b\n" + together, "[x] a b\n[ ] a\n[x] a (not needed)", false},
+		"the second, like an old tick":   {together + "\n# Done\n[x] a (done)", "[ ] a\n[x] a (done)\n# Done\n[x] a (done)", false},
 		"the second, after another tick": {together, "[x] b\n[ ] a\n[x] ~~a~~", false},
 	} {
 		var q queue
@@ -129,5 +130,18 @@ func TestSecondStartKeepsTheJobsOfManyDuplicates(t *testing.T) {
 	q.sync(edited)
 	if plan := q.sync(edited); plan.Count(Waiting, Done) != len(plan) {
 		t.Errorf("got %+v", []Step(plan))
+	}
+}
+
+// A cancelled job is gone at the next start, so the first must not rely on it.
+// Rules: TASK-3.3
+func TestSecondStartAgreesAfterADuplicateWasCancelled(t *testing.T) {
+	var q queue
+	q.sync(parse(t, "[ ] a\n[ ] a\n[ ] a"))
+	q.jobs[0].State = tracking.Done
+	edited := parse(t, "[x] a (ok)\n[ ] a\n[x] a (no need)")
+	first, second := q.sync(edited), q.sync(edited)
+	if !slices.Equal(first[:1], second) {
+		t.Errorf("got %+v, and then %+v", []Step(first), []Step(second))
 	}
 }

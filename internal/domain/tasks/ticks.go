@@ -15,20 +15,15 @@ type Ticks struct {
 
 // NewTicks matches the jobs to the present tasks. atStart has the tasks with which the run began.
 func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
-	oldOccurrences := map[string]int{}
+	addedCopies := map[string]int{} // by title
+	for _, task := range tasks {
+		addedCopies[task.Key.Title]++
+	}
 	for _, task := range atStart {
-		oldOccurrences[task.Key.Title]++
+		addedCopies[task.Key.Title]--
 	}
-	hasJob := map[string]bool{} // by title
-	for _, job := range jobs {
-		hasJob[job.Key.Title] = true
-	}
-	// A tick that was there at the start says nothing about the jobs of other titles.
-	tasks = slices.DeleteFunc(slices.Clone(tasks), func(task Task) bool {
-		isOld := task.Key.Occurrence < oldOccurrences[task.Key.Title]
-		return task.Mark != Open && isOld && !hasJob[task.Key.Title]
-	})
 
+	tasks = withoutOldTicks(atStart, tasks, jobs)
 	ticks := &Ticks{markOf: map[int64]Mark{}}
 	jobOfTask, _ := match(tasks, jobs)
 	for i, task := range tasks {
@@ -37,11 +32,35 @@ func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
 			ticks.markOf[job.ID] = task.Mark
 		case task.Mark == Open:
 			ticks.newOpen = append(ticks.newOpen, wordsOf(task.Title))
-		case task.Key.Occurrence >= oldOccurrences[task.Key.Title]:
+		case addedCopies[task.Key.Title] > 0:
 			ticks.newTicked = append(ticks.newTicked, wordsOf(task.Title))
 		}
 	}
 	return ticks
+}
+
+// withoutOldTicks leaves out the ticks that were in their sections at the start, since they say nothing about the jobs of
+// other titles. Those whose own title has a job stay.
+func withoutOldTicks(atStart, tasks []Task, jobs []Job) (rest []Task) {
+	hasJob := map[string]bool{} // by title
+	for _, job := range jobs {
+		hasJob[job.Key.Title] = true
+	}
+	placeOf := func(task Task) Key { return Key{Title: task.Key.Title, Section: task.Key.Section} }
+	oldTicks := map[Key]int{}
+	for _, task := range atStart {
+		if task.Mark != Open && !hasJob[task.Key.Title] {
+			oldTicks[placeOf(task)]++
+		}
+	}
+	for _, task := range tasks {
+		if task.Mark != Open && oldTicks[placeOf(task)] > 0 {
+			oldTicks[placeOf(task)]--
+			continue
+		}
+		rest = append(rest, task)
+	}
+	return rest
 }
 
 // Has reports whether a job's checkbox is no longer empty. Whoever has ticked it may also have struck its

@@ -23,6 +23,10 @@ func TestTicksDuringARun(t *testing.T) {
 		"removed":                    {"[ ] a", "", false},
 		"beside an old tick":         {"[ ] a\n[x] a b", "[ ] a c\n[x] a b", false},
 		"beside another job's tick":  {"[ ] a\n[ ] a b", "[ ] a c\n[x] a b", false},
+		"above an equal old tick":    {"[ ] a\n# Done\n[x] a (done)", "[x] a (done)\n# Done\n[x] a (done)", true},
+		"beside a reopened task":     {"[ ] a\n[x] a b", "[x] a: one\n[ ] a b", false},
+		"an old tick has moved":      {"[ ] a\n# A\n[x] a b", "# B\n[x] a b", false},
+		"only a ticked copy is left": {"[ ] a\n[x] a", "[x] a", true},
 		"a title without words":      {"[ ] ???", "[x] b", false},
 	} {
 		var q queue
