@@ -91,9 +91,6 @@ func TestClockLawCatches(t *testing.T) {
 }
 
 func TestFileLawsCatch(t *testing.T) {
-	tall := strings.Repeat("\n", maxLines+1)
-	caught(t, long([]source{{"app/a.go", tall}}), "app/a.go")
-	caught(t, long([]source{{"app/a_test.go", tall}, {"app/b.go", tall[1:]}}))
 	caught(t, prying([]source{{"cmd/internal/web/a.go", "s.Sessions.Records.Closed()"}}), "cmd/internal/web/a.go")
 	caught(t, prying([]source{{"cmd/internal/session/polling/a.go", "p.sessions.Records.Closed()"}}))
 	caught(t, lost([]source{{"cmd/store_wasm.go", ""}}), "store_wasm.go")

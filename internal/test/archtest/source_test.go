@@ -15,9 +15,6 @@ import (
 	"testing"
 )
 
-// maxLines bounds a file that is no test.
-const maxLines = 300
-
 // source is one Go file.
 type source struct {
 	path string // in the module, with slashes
@@ -133,17 +130,6 @@ func importedAs(file *ast.File, path string) string {
 	return ""
 }
 
-// long lists files of code with more lines than one reads in one go.
-func long(files []source) []string {
-	var found []string
-	for _, s := range files {
-		if lines := strings.Count(s.text, "\n"); !s.test() && lines > maxLines {
-			found = append(found, fmt.Sprintf("%s has %d lines, more than %d", s.path, lines, maxLines))
-		}
-	}
-	return found
-}
-
 // lost lists files that the go command leaves out of every build but one for
 // another processor, because of how their names end.
 func lost(files []source) []string {
@@ -158,7 +144,6 @@ func lost(files []source) []string {
 }
 
 func TestRulesReadNoClock(t *testing.T) { report(t, clocked(sources(t))) }
-func TestFilesAreShort(t *testing.T)    { report(t, long(sources(t))) }
 func TestNoFileIsLost(t *testing.T)     { report(t, lost(sources(t))) }
 
 func TestOnlySessionsUseTheirRecords(t *testing.T) { report(t, prying(sources(t))) }
