@@ -43,26 +43,12 @@ func Codex() Host {
 			StartEvent:       "SessionStart", EndEvent: EndEvent, DialogEvent: "PermissionRequest", RunsGrantedCommand: true,
 			Trace:    func(_ string, _ func(string) string, _ int, in Input) string { return in.Transcript },
 			Activity: codexActivity, TurnBegan: codexTurnBegan, StillAsks: codexStillAsks, AnswersItself: codexReviewsItself, Failure: codexFailure, ToolSteps: codexToolSteps,
-			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, Notify: notifyCodex,
+			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, IsSideThread: codexIsSideThread, Notify: notifyCodex,
 		},
 		dialect:            dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
 		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`}},
 		watchConversations: watchCodexConversations,
 	}
-}
-
-// Unattended reports whether the conversation was started by the non-interactive command "codex
-// exec", according to the first line of its transcript.
-func (in *Input) Unattended() bool {
-	file, err := os.Open(in.Transcript)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	head := make([]byte, 4<<10)
-	n, _ := file.Read(head) // after an error, only the bytes that were read are searched
-	first, _, _ := bytes.Cut(head[:n], []byte("\n"))
-	return bytes.Contains(first, []byte(`"source":"exec"`))
 }
 
 // codexActivity reports whether the last turn in a transcript is still running. If the transcript

@@ -2,6 +2,7 @@ package host
 
 import (
 	"bytes"
+	"io/fs"
 	"os"
 	"syscall"
 	"time"
@@ -43,17 +44,28 @@ func lineTime(timestamp string, changed time.Time) time.Time {
 	return changed
 }
 
-// transcriptTail returns at most the last size bytes of a regular file, or nil if it cannot be read.
-func transcriptTail(path string, size int64) (text []byte, changed time.Time) {
+// openTranscript opens a regular file. It returns nil if that fails.
+func openTranscript(path string) (*os.File, fs.FileInfo) {
 	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a FIFO would block
 	if err != nil {
+		return nil, nil
+	}
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		_ = file.Close()
+		return nil, nil
+	}
+	return file, info
+}
+
+// transcriptTail returns at most the last size bytes of a regular file, or nil if it cannot be read.
+func transcriptTail(path string, size int64) (text []byte, changed time.Time) {
+	file, info := openTranscript(path)
+	if file == nil {
 		return nil, changed
 	}
 	defer file.Close()
-	info, err := file.Stat()
-	if err != nil || !info.Mode().IsRegular() {
-		return nil, changed
-	}
+
 	text = make([]byte, min(size, info.Size()))
 	if _, err := file.ReadAt(text, info.Size()-int64(len(text))); err != nil {
 		return nil, changed

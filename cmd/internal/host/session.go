@@ -68,6 +68,11 @@ type Sessions struct {
 	Opening func(trace string) bool
 	// FolderOf asks the host for the folder of a loaded conversation. It returns "" if that fails.
 	FolderOf func(ctx context.Context, id string) string
+	// IsSideThread reports whether a loaded conversation is a [SideThread]. It is set for a host that has such threads.
+	IsSideThread func(trace, id string, opened time.Time) bool
+	// ContinuesIn reports whether the host has just moved the conversation of a transcript to another process, where
+	// it has a new id.
+	ContinuesIn func(transcript, id string) bool
 
 	// Notify sends WakeNotice as a prompt to a conversation, whose prompt hook then adds the mail.
 	// It is set for a host that blocks until its hooks exit, because a hook of such a host cannot

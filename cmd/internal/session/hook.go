@@ -34,7 +34,10 @@ type Hook struct {
 	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
 	Waits WaitsFunc // nil if no wait is to keep a job
 
-	roles rules.Roles // the roles of the hook's session; set by Identify
+	NotifiedName string // the setting notify.as
+
+	roles  rules.Roles      // the roles of the hook's session; set by Identify
+	thread *host.ThreadKind // see threadKind
 }
 
 // ForTurns describes the hook for [Registry.Turns], as one that ends no turn.
@@ -66,6 +69,14 @@ func (h *Hook) folder() string {
 // typed prompt or the start of a session.
 func (h *Hook) provesOnScreen() bool {
 	return h.Input.Typed || h.Input.Event == h.Host.Sessions.StartEvent
+}
+
+// threadKind returns the kind of the hook's thread. Only the first call reads the transcript.
+func (h *Hook) threadKind() host.ThreadKind {
+	if h.thread == nil {
+		h.thread = new(host.ThreadKindOf(h.Input.Transcript))
+	}
+	return *h.thread
 }
 
 // rolesOf reads the roles from the environments of a terminal and its server. It returns the zero

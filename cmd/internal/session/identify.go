@@ -29,7 +29,7 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	}
 	isCurrentConversation := known != nil && known.Conversation == conversation
 	switch {
-	case !isCurrentConversation && r.isAbandoned(h):
+	case h.isInSideThread(known), !isCurrentConversation && r.isAbandoned(h):
 		return &Record{}, nil
 	case !isCurrentConversation || !r.ownsConversation(h, known):
 		return r.identifyByProcess(ctx, h, nil)
@@ -50,7 +50,7 @@ func (r *Registry) identifyByProcess(ctx context.Context, h *Hook, owner *Record
 		known = r.openRecordOf(s)
 	}
 
-	if h.Nameless() {
+	if h.Nameless() || h.isInUnloggedSideChat(known) {
 		return &Record{}, nil
 	}
 	if s.Headless && h.role() != "" && r.hasInheritedRole(h, s) {
@@ -106,6 +106,27 @@ func (r *Registry) isUpToDate(h *Hook, s *Record) bool {
 	return freshness == rules.Fresh
 }
 
+// isInSideThread reports whether a hook runs in a thread beside the session's conversation, which gets neither its name
+// nor its mail (SES-7.4). known is the record of the hook's conversation, or nil. A hook with that record's transcript
+// opens no file.
+func (h *Hook) isInSideThread(known *Record) bool {
+	isOwnTranscript := known != nil && known.Transcript == h.Input.Transcript
+	return h.mayBeInSideThread() && !isOwnTranscript && h.threadKind() == host.SideThread
+}
+
+// isInUnloggedSideChat is isInSideThread for versions of Codex that keep no transcript of a side chat. shown is the open
+// record of the hook's terminal, or nil. If that has a transcript, so would another conversation of the terminal.
+func (h *Hook) isInUnloggedSideChat(shown *Record) bool {
+	if !h.mayBeInSideThread() || shown == nil || h.Input.Event == "" {
+		return false
+	}
+	return h.Input.Transcript == "" && shown.Transcript != "" && shown.Conversation != h.Input.Conversation
+}
+
+func (h *Hook) mayBeInSideThread() bool {
+	return h.Host.Sessions.IsSideThread != nil && !h.Input.Subagent
+}
+
 // isAbandoned reports whether the hook's conversation is still running in the background, although
 // its session has switched to another one.
 func (r *Registry) isAbandoned(h *Hook) bool {
@@ -125,7 +146,7 @@ func (r *Registry) observeSession(h *Hook) *Record {
 		Host: agentHost.Name, Folder: h.folder(), PIDNamespace: process.PIDNamespace(),
 		Conversation: h.Input.Conversation, Transcript: h.Input.Transcript, Remote: r.Server,
 	}
-	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.IsBatch(agentHost) || h.Input.Unattended()
+	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.IsBatch(agentHost) || h.threadKind() == host.UnattendedThread
 	s.Script = s.Headless && p.HasArg(agentHost.Sessions.ScriptArgs)
 	s.App = agentHost.Sessions.Detached && p.IsServer(agentHost) && !s.Headless
 

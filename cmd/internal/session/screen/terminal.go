@@ -118,7 +118,10 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	}
 	unseen := agentHost.Sessions.Loaded(s.Trace)
 	_, loaded := unseen[s.Conversation]
-	maps.DeleteFunc(unseen, func(id string, opened time.Time) bool { return !store.LinkedAt(s.Host, id).Before(opened) })
+	maps.DeleteFunc(unseen, func(id string, opened time.Time) bool {
+		hasRunHook, isSideThread := !store.LinkedAt(s.Host, id).Before(opened), agentHost.Sessions.IsSideThread
+		return hasRunHook || isSideThread != nil && isSideThread(s.Trace, id, opened)
+	})
 	if len(unseen) == 0 {
 		return s.Conversation
 	}
