@@ -54,7 +54,13 @@ func (r *Registry) updateRecord(ctx context.Context, d *Delivery, s *Record) (er
 	transcript := d.Input.Transcript
 	transcriptChanged := transcript != "" && transcript != s.Transcript
 	if transcriptChanged && s.Key != "" && !d.Input.Subagent {
-		err = r.Edit(ctx, s, func(s *Record) error { s.Transcript = transcript; return nil })
+		err = r.Edit(ctx, s, func(s *Record) error {
+			s.Transcript = transcript
+			if trace := d.Host.Sessions.Trace; trace != nil {
+				s.Trace = trace(r.Home, d.Getenv, s.Process, d.Input)
+			}
+			return nil
+		})
 	}
 	if s.HasCommandLine {
 		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))
