@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -232,6 +233,11 @@ func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 			last = closed[i]
 		}
 	}
+	return r.withFreeName(last)
+}
+
+// withFreeName returns last, which may be nil, after clearing its name and role if lastRecord calls for that.
+func (r *Registry) withFreeName(last *Record) *Record {
 	if last == nil {
 		return nil
 	}
@@ -243,4 +249,24 @@ func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 		last.Name, last.Role = "", ""
 	}
 	return last
+}
+
+// predecessor finds the conversation that the host has just moved into the hook's new session (SES-4.7). It returns the
+// session that is still open with it, or else its last record as lastRecord does. Both are nil if there is none.
+func (r *Registry) predecessor(h *Hook, set *rules.KnownSessions) (open, last *Record) {
+	continuesIn := h.Host.Sessions.ContinuesIn
+	mayBeCopy := h.Input.Source == "fork" || h.Input.Event == "" // a waiter is not told how its conversation began
+	if continuesIn == nil || !mayBeCopy || h.Input.Conversation == "" {
+		return nil, nil
+	}
+
+	hasMovedHere := func(s *Record) bool { return s.Host == h.Host.Name && continuesIn(s.Transcript, h.Input.Conversation) }
+	if i := slices.IndexFunc(set.Open, hasMovedHere); i >= 0 {
+		return set.Open[i], nil
+	}
+	closed := r.Records.Closed()
+	if i := slices.IndexFunc(closed, hasMovedHere); i >= 0 {
+		return nil, r.withFreeName(cmp.Or(r.Records.Past(closed[i].Host, closed[i].Conversation), closed[i]))
+	}
+	return nil, nil
 }

@@ -67,6 +67,9 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	}
 	set.Elsewhere = append(set.Elsewhere, r.Siblings(a.Key)...)
 	a.Last = r.lastRecord(h, &a.Session)
+	if known == nil && a.Last == nil {
+		a.Continued, a.Last = r.predecessor(h, set)
+	}
 	if a.Name == "" && set.NeedsName(&a) {
 		user, err := r.User(ctx, in)
 		if err != nil {
@@ -92,6 +95,11 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 		if last := r.Records.ClosedAs(s.Name); last != nil {
 			s.Recipes = last.Recipes
 		}
+	}
+	if a.Continued != nil {
+		s.Recipes = a.Continued.Recipes
+		r.Records.CarryJobs(a.Continued, s)
+		return s, r.Records.CarryWork(a.Continued, s)
 	}
 	return s, nil
 }

@@ -18,6 +18,7 @@ type Arrival struct {
 	Stem, Short string   // the two parts of an automatic name, such as app and claude
 	Subagent    bool     // the hook runs in a subagent, whose conversation is not on the screen
 	Last        *Session // the record with which the conversation was closed or left; nil for none
+	Continued   *Session // the open session whose host has moved its conversation here; nil for none
 	Now         int64    // Unix microseconds
 }
 
@@ -57,6 +58,10 @@ func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 // session keeps its name when it starts a new conversation. A resumed conversation gets its
 // previous name back, if that is free (SES-4).
 func (set *KnownSessions) Enter(a Arrival) *Session {
+	if a.Continued != nil {
+		a.Continued.Ended = true
+		a.Last = a.Continued
+	}
 	if i := slices.IndexFunc(set.Open, func(s *Session) bool { return s.Ended && a.resumes(s) }); i >= 0 {
 		a.Last = set.Open[i] // its host was killed
 	}

@@ -4,19 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"os"
-	"path/filepath"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
-	"github.com/tundish-go/tundish/internal/lib/filelock"
-)
-
-// The suffixes of the files beside a conversation's list of jobs.
-const (
-	jobsLockSuffix  = ".lock"
-	jobsDraftSuffix = ".draft"
 )
 
 // jobsPath returns the file that lists a session's jobs. It belongs to the conversation, so that one that is
@@ -49,24 +41,22 @@ func parseWorker(text string) (worker jobs.Worker) {
 // If the list cannot be stored, edit runs all the same, and the leases of its jobs run out.
 func (r *Store) EditWorker(ctx context.Context, s *session.Session, edit func(jobs.Worker) (jobs.Worker, error)) error {
 	path := r.jobsPath(s)
-	_ = os.MkdirAll(filepath.Dir(path), 0o700)
-	if lock, err := os.OpenFile(path+jobsLockSuffix, os.O_RDWR|os.O_CREATE, 0o600); err == nil {
-		defer lock.Close()
-		waiting, cancel := context.WithTimeout(ctx, lockTimeout)
-		defer cancel()
-		if !filelock.Await(waiting, lock) {
-			return newLockedError(lock)
+	return withOwnLock(ctx, path, func() error {
+		before := readText(path)
+		worker, err := edit(parseWorker(before))
+		switch text := domain.JSON(worker); {
+		case err != nil, text == before:
+		case text == "{}":
+			_ = remove(path)
+		default:
+			_ = replaceWithDraft(path, path+draftSuffix, text)
 		}
-	}
+		return err
+	})
+}
 
-	before := readText(path)
-	worker, err := edit(parseWorker(before))
-	switch text := domain.JSON(worker); {
-	case err != nil, text == before:
-	case text == "{}":
-		_ = remove(path)
-	case os.WriteFile(path+jobsDraftSuffix, []byte(text), 0o600) == nil:
-		_ = atomicfile.Retry(func() error { return os.Rename(path+jobsDraftSuffix, path) })
-	}
-	return err
+// CarryJobs passes the jobs of a conversation to the one that continues it under another id. If that fails, they are
+// freed with their session.
+func (r *Store) CarryJobs(left, s *session.Session) {
+	_ = atomicfile.Retry(func() error { return os.Rename(r.jobsPath(left), r.jobsPath(s)) })
 }

@@ -154,11 +154,39 @@ func (r *Store) SetUser(id string) error {
 // replace writes a file so that readers see all of the old text or all of the new one. It does not
 // sync, because no session survives a crash of its machine. The caller must hold the store's lock.
 func (r *Store) replace(path string, text []byte) error {
-	draft := r.file(draftFile)
-	if err := os.WriteFile(draft, text, 0o600); err != nil {
-		return r.WrapError(err)
+	return r.WrapError(replaceWithDraft(path, r.file(draftFile), string(text)))
+}
+
+// replaceWithDraft is replace for a caller whose own lock guards the file draft.
+func replaceWithDraft(path, draft, text string) error {
+	if err := os.WriteFile(draft, []byte(text), 0o600); err != nil {
+		return err
 	}
-	return r.WrapError(atomicfile.Retry(func() error { return os.Rename(draft, path) }))
+	return atomicfile.Retry(func() error { return os.Rename(draft, path) })
+}
+
+// The suffixes of the files beside one that has a lock of its own.
+const (
+	lockSuffix  = ".lock"
+	draftSuffix = ".draft"
+)
+
+// withOwnLock calls do while it holds a lock beside path, which holds up no other sessions. If the lock's file cannot be
+// created, do runs all the same.
+func withOwnLock(ctx context.Context, path string, do func() error) error {
+	_ = os.MkdirAll(filepath.Dir(path), 0o700)
+	lock, err := os.OpenFile(path+lockSuffix, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return do()
+	}
+	defer lock.Close()
+
+	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
+	defer cancel()
+	if !filelock.Await(ctx, lock) {
+		return newLockedError(lock)
+	}
+	return do()
 }
 
 // read returns the text of a file that belongs to no single session, or "". It reads the file again
