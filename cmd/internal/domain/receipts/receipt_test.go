@@ -1,0 +1,169 @@
+package receipts
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+// hearing is a delivery with its two witnesses.
+type hearing struct {
+	d Delivery
+	m Moment
+	e Evidence
+}
+
+const (
+	unconfirmed = "unconfirmed"
+	received    = "received"
+)
+
+var printedAt = time.Unix(1000, 0)
+
+// nextPrompt is a delivery of the turn "first", a minute later. Its transcript cannot be read.
+func nextPrompt() hearing {
+	return hearing{
+		d: Delivery{Printing: Printing{At: printedAt, Turn: "first", Transcript: "own"}},
+		m: Moment{Occasion: AtPrompt, Turn: "second", Transcript: "own", Now: printedAt.Add(time.Minute)},
+		e: Evidence{ChangedAt: printedAt},
+	}
+}
+
+func (h hearing) after() Delivery { return h.d.After(h.m, func(Printing) Evidence { return h.e }) }
+
+func (h hearing) verdict() string {
+	switch d := h.after(); {
+	case d.IsReceived:
+		return received
+	case d.Cause != "":
+		return string(d.Cause)
+	}
+	return unconfirmed
+}
+
+// at makes the moment one without a turn.
+func (h *hearing) at(occasion Occasion) {
+	h.m.Occasion = occasion
+	h.m.Turn = ""
+}
+
+// inOwnTurn makes the moment a hook of the delivery's turn.
+func (h *hearing) inOwnTurn(occasion Occasion) {
+	h.m.Occasion = occasion
+	h.m.Turn = "first"
+}
+
+// Rules: RCPT-3.1, RCPT-3.2, RCPT-3.3, RCPT-6.3
+func TestMailOfATurnThatWasCutShortIsLostUnlessItWasKept(t *testing.T) {
+	lost := string(Interrupted)
+	check := table.Of(t, nextPrompt(), hearing.verdict)
+	check("nothing shows it", lost, nil)
+	check("it is on a dead branch", lost, func(h *hearing) { h.e.IsFound, h.e.IsLast = true, true })
+	check("the conversation has kept it", unconfirmed, func(h *hearing) { h.e.IsKept = true })
+	check("the model has answered it", received, func(h *hearing) { h.e.IsAnswered = true })
+	check("the host names no turns", received, func(h *hearing) { h.m.Turn = "" })
+	check("it was confirmed before", received, func(h *hearing) { h.d.IsReceived = true })
+	check("it has failed before", string(FailedTurn), func(h *hearing) { h.d.Cause, h.e.IsAnswered = FailedTurn, true })
+
+	check("an unnamed turn begins", lost, func(h *hearing) { h.d.Turn, h.m.Turn, h.m.IsNewTurn = UnnamedTurn, UnnamedTurn, true })
+	check("the prompt is queued in its turn", unconfirmed, func(h *hearing) { h.inOwnTurn(AtPrompt) })
+	check("a queued prompt has begun another turn", unconfirmed, func(h *hearing) { h.m.Occasion = InTurn })
+	check("the session rests", lost, func(h *hearing) { h.at(AtRest) })
+	check("it has only just come to rest", unconfirmed, func(h *hearing) { h.at(AtRest); h.e.ChangedAt = h.m.Now })
+	check("a hook has just run", unconfirmed, func(h *hearing) { h.at(AtRest); h.m.LastHookAt = h.m.Now })
+	check("it rests, and has kept it", unconfirmed, func(h *hearing) { h.at(AtRest); h.e.IsKept = true })
+
+	check("the user has rewound to a new transcript", lost, func(h *hearing) { h.e.IsKept, h.m.Transcript = true, "new" })
+	check("the user has left the conversation", lost, func(h *hearing) { h.at(AfterLeaving); h.e.IsKept = true })
+	check("the user has left after an answer", received, func(h *hearing) { h.at(AfterLeaving); h.e.IsAnswered = true })
+	check("the conversation is resumed", lost, func(h *hearing) { h.at(AtResume) })
+	check("it is resumed, and ends with the mail", unconfirmed, func(h *hearing) { h.at(AtResume); h.e.IsLast = true })
+
+	check("only a summarizer has read it", string(Compacted), func(h *hearing) { h.at(AtCompaction); h.e.IsSummarized = true })
+	check("it was summarized after Esc", lost, func(h *hearing) { h.e.IsSummarized, h.e.WasInterrupted = true, true })
+	check("a compaction has kept it", unconfirmed, func(h *hearing) { h.at(AtCompaction) })
+}
+
+// Rules: RCPT-2.1, RCPT-2.2
+func TestMailOfATurnThatWentOnIsReceivedUnlessItIsProvablyAbsent(t *testing.T) {
+	proven := nextPrompt()
+	proven.d.WentOn = true
+	proven.e.IsAbsent, proven.e.HasEnded = true, true
+	kept := Evidence{IsFound: true, IsKept: true}
+
+	check := table.Of(t, proven, hearing.verdict)
+	check("the turn is over without it", string(Dropped), nil)
+	check("the user has stopped that turn", string(Interrupted), func(h *hearing) { h.e.WasInterrupted = true })
+	check("nothing proves it absent", received, func(h *hearing) { h.e.IsAbsent = false })
+	check("the transcript does not show the end", received, func(h *hearing) { h.e.HasEnded = false })
+	check("the session rests", string(Dropped), func(h *hearing) { h.at(AtRest) })
+	check("it rests, and the transcript lags", unconfirmed, func(h *hearing) { h.at(AtRest); h.e.HasEnded = false })
+	check("the host was killed", string(Dropped), func(h *hearing) { h.at(AfterLeaving); h.e.HasEnded = false })
+	check("it was killed and resumed", string(Dropped), func(h *hearing) { h.at(AtResume); h.e.HasEnded = false })
+	check("the turn is only ending", unconfirmed, func(h *hearing) { h.inOwnTurn(AtTurnEnd) })
+
+	check("a hook after tools has no proof", received, func(h *hearing) { h.inOwnTurn(InTurn); h.d.WentOn, h.e = false, Evidence{} })
+	check("a parallel tool has ended", unconfirmed, func(h *hearing) { h.inOwnTurn(InTurn); h.e = kept })
+	check("the turn has outgrown the search", received, func(h *hearing) { h.inOwnTurn(InTurn); h.e = kept; h.e.IsCutOff = true })
+	check("the turn ends with it", received, func(h *hearing) { h.inOwnTurn(AtTurnEnd); h.e = kept })
+	check("the user has left with it", received, func(h *hearing) { h.at(AfterLeaving); h.e = kept })
+	check("the user has stopped it and left", string(Interrupted), func(h *hearing) { h.at(AfterLeaving); h.e = kept; h.e.WasInterrupted = true })
+}
+
+// Rules: RCPT-3.4
+func TestAWakeUpIsLostIfItBeginsNoTurn(t *testing.T) {
+	wakeUp := nextPrompt()
+	wakeUp.d.Turn, wakeUp.d.AwaitsTurn = "", true
+	wakeUp.e.IsAbsent = true
+
+	check := table.Of(t, wakeUp, hearing.verdict)
+	check("another prompt comes instead", string(NoTurn), nil)
+	check("that prompt may have overtaken it", unconfirmed, func(h *hearing) { h.m.Now = printedAt.Add(time.Second) })
+	check("its own prompt comes late", unconfirmed, func(h *hearing) { h.m.IsWakeUp = true })
+	check("its prompt follows another turn", unconfirmed, func(h *hearing) { h.m.IsWakeUp, h.d.Turn, h.d.WentOn, h.e.HasEnded = true, "first", true, true })
+	check("the session rests", string(NoTurn), func(h *hearing) { h.at(AtRest) })
+	check("it rests, and nothing proves the loss", unconfirmed, func(h *hearing) { h.at(AtRest); h.e.IsAbsent = false })
+	check("the host resumes in the same process", unconfirmed, func(h *hearing) { h.at(AtResume) })
+	check("the host has ended", string(NoTurn), func(h *hearing) { h.at(AfterLeaving); h.m.Now = printedAt })
+	check("a turn ends without a prompt's hook", received, func(h *hearing) { h.m.Occasion, h.e.IsAbsent = AtTurnEnd, false })
+
+	wakes := table.Of(t, wakeUp, func(h hearing) bool { return h.after().Wakes(nil) })
+	wakes("the loss is proven", true, nil)
+	wakes("the transcript proves nothing", false, func(h *hearing) { h.e.IsAbsent = false })
+}
+
+func TestMailOfASessionsStartBelongsToTheNextTurn(t *testing.T) {
+	start := nextPrompt()
+	start.d.Turn = ""
+
+	check := table.Of(t, start, hearing.verdict)
+	check("that turn begins", unconfirmed, nil)
+	check("an unnamed turn begins", unconfirmed, func(h *hearing) { h.m.Turn, h.m.IsNewTurn = UnnamedTurn, true })
+	check("a second hook runs at the start", unconfirmed, func(h *hearing) { h.at(AtResume) })
+	check("the host runs no other hook", received, func(h *hearing) { h.at(AfterLeaving) })
+	check("it has ended before any answer", string(Interrupted), func(h *hearing) { h.at(AfterLeaving); h.e.IsFound = true })
+	if turn := start.after().Turn; turn != "second" {
+		t.Errorf("its turn is %q", turn)
+	}
+}
+
+func TestKeptMailJoinsTheNextTurn(t *testing.T) {
+	h := nextPrompt()
+	h.d.WentOn = true
+	h.e = Evidence{IsKept: true, WasInterrupted: true}
+	if d := h.after(); d.Turn != "second" || d.WentOn {
+		t.Errorf("it is %+v", d)
+	}
+}
+
+// Rules: RCPT-6.2
+func TestASearchWithoutResultIsNotRepeated(t *testing.T) {
+	absent := nextPrompt()
+	absent.inOwnTurn(InTurn)
+	absent.e.IsAbsent, absent.e.End = true, 70
+
+	check := table.Of(t, absent, func(h hearing) int64 { return h.after().Offset })
+	check("the turn goes on", 70, nil)
+	check("the next search must see the turn's end", 0, func(h *hearing) { h.e.HasEnded = true })
+}
