@@ -1,11 +1,15 @@
 // Written by "tundish init opencode", which overwrites it each time: a file that was
 // edited is kept beside it.
 // It runs the command below when a prompt is sent, when a tool has answered, and when
-// the session goes idle, and gives the model what the command printed.
+// the session goes idle, and gives the model what the command printed. Text that
+// opencode drops, as when another plugin refuses the prompt, comes with the next prompt.
 import { spawn } from "node:child_process"
 
 const command = ["tundish"]
 const timeout = 5000 // milliseconds
+
+const maxRepeats = 5
+const repeatNote = "This mail may not have reached you, so here it is again.\n"
 
 // end kills the command with all that it started: it leads a process group.
 function end(child) {
@@ -40,20 +44,44 @@ function mail(folder, event) {
 }
 
 export const TundishPlugin = async ({ client, directory }) => {
+  // unconfirmed has the texts that no stored part of their session has shown yet. Until one
+  // has been confirmed, opencode may not report its parts at all, so none is repeated.
+  let unconfirmed = []
+  let hasConfirmed = false
+
+  const confirm = (part) => {
+    const stored = part?.text ?? part?.state?.output
+    if (typeof stored !== "string") return
+    const rest = unconfirmed.filter(({ session, text }) => session !== part.sessionID || !stored.includes(text))
+    hasConfirmed ||= rest.length < unconfirmed.length
+    unconfirmed = rest
+  }
+
+  // repeat returns what a session has lost, apart from the text of the prompt that brings it.
+  const repeat = (session, parts) => {
+    const isInPrompt = (text) => parts.some((part) => part.text?.includes(text))
+    const earlier = unconfirmed.filter((one) => one.session === session && !isInPrompt(one.text))
+    const lost = earlier.filter((one) => one.repeats++ < maxRepeats)
+    unconfirmed = unconfirmed.filter((one) => !earlier.includes(one) || lost.includes(one))
+    return hasConfirmed ? lost.map(({ text }) => `${repeatNote}${text}\n`).join("") : ""
+  }
+
   // ask tells the command where it is; a session with a parent is a subagent's.
   const ask = async (name, session) => {
     const event = { hook_event_name: name, session_id: session, cwd: directory }
     try {
       const known = await client.session.get({ path: { id: session } })
       if (known.data?.parentID) event.agent_id = session
-      return await mail(directory, event)
+      const text = await mail(directory, event)
+      if (text !== "") unconfirmed.push({ session, text, repeats: 0 })
+      return text
     } catch {
       return ""
     }
   }
   return {
     "chat.message": async ({ sessionID }, output) => {
-      const text = await ask("chat.message", sessionID)
+      const text = repeat(sessionID, output.parts) + (await ask("chat.message", sessionID))
       if (text === "") return
       const messageID = output.message.id
       const id = messageID.replace(/^msg/, "prt") + "tundish"
@@ -64,6 +92,7 @@ export const TundishPlugin = async ({ client, directory }) => {
       if (text !== "") output.output = `${output.output}\n\n${text}`
     },
     event: async ({ event }) => {
+      if (event.type === "message.part.updated") confirm(event.properties.part)
       if (event.type !== "session.idle") return
       const id = event.properties.sessionID
       // opencode resets the agent, the model and the variant that a prompt leaves out.
