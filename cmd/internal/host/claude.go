@@ -46,6 +46,7 @@ func ClaudeCode() Host {
 			{pattern: `API Error: (.*)`, isOfAPI: true},
 			{pattern: `((?:You.ve (?:hit|reached) your|You.re out of|[\w -]+ limit reached.* resets|Request timed out).*)`},
 		},
+		readEvidence:       readClaudeEvidence,
 		watchConversations: watchClaudeConversations,
 	}
 }
@@ -155,7 +156,7 @@ func claudeFailure(lines [][]byte, changed time.Time) Failure {
 		if line.Type != "assistant" || line.IsSidechain {
 			continue
 		}
-		if line.Error == "" && line.Message.Model == "<synthetic>" { // Claude Code wrote this entry, not the model
+		if line.Error == "" && line.Message.Model == claudeOwnModel {
 			continue
 		}
 		if line.Error == "" {

@@ -47,6 +47,7 @@ func Codex() Host {
 		},
 		dialect:            dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
 		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`}},
+		readEvidence:       readCodexEvidence,
 		watchConversations: watchCodexConversations,
 	}
 }

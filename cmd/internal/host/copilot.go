@@ -18,7 +18,9 @@ func Copilot() Host {
 		Sessions: Sessions{
 			ShortName: "copilot", ConversationVariable: "COPILOT_AGENT_SESSION_ID", FolderVariable: "COPILOT_PROJECT_DIR",
 			BatchArgs: []string{"-p", "--prompt"}, ServerArgs: []string{"--acp"}, StartEvent: "sessionStart",
-			MaxContinuations: 8, // tool calls do not restart the count
+			MaxContinuations:  8, // tool calls do not restart the count
+			PromptsBeginTurns: true, Transcript: copilotTranscript,
 		},
+		readEvidence: readCopilotEvidence,
 	}
 }

@@ -71,7 +71,7 @@ func checkInput(t *testing.T, name, event, file, text string) {
 		want.Source, _ = cmp.Or(told["source"], told["reason"]).(string)
 		want.Folder, _ = told["cwd"].(string)
 		want.Transcript, _ = told["transcript_path"].(string)
-		want.Turn, _ = told["turn_id"].(string)
+		want.Turn, _ = cmp.Or(told["turn_id"], told["prompt_id"]).(string)
 		want.LastAnswer, _ = cmp.Or(told["last_assistant_message"], told["prompt_response"]).(string)
 		want.WasContinued, _ = told["stop_hook_active"].(bool)
 		want.HasBackgroundAgents = strings.Contains(text, `"type":"subagent"`)

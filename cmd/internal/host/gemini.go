@@ -13,8 +13,10 @@ func Gemini() Host {
 		},
 		Sessions: Sessions{
 			ShortName: "gemini", FolderVariable: "GEMINI_PROJECT_DIR", BatchArgs: []string{"-p", "--prompt"}, StartEvent: "SessionStart",
-			MaxContinuations: 99, // after a tool call, its input says that the turn was not continued
+			MaxContinuations:  99, // after a tool call, its input says that the turn was not continued
+			PromptsBeginTurns: true, RollsBackTurns: true,
 		},
+		readEvidence: readGeminiEvidence,
 		dialect:      dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
 		errorFormats: []errorFormat{{pattern: `\[API Error: (.*)`, isOfAPI: true}, {pattern: `An unexpected critical error occurred: (.*)`}},
 	}

@@ -10,6 +10,9 @@ import (
 // maxGreetingBytes is the size of the longest greeting (SES-5).
 const maxGreetingBytes = 400
 
+// greetingWords follow the agent's name in each greeting.
+const greetingWords = " in tundish, the mail between agents. "
+
 // SuggestedWait is the value of --wait that the instructions for agents suggest. It is below the
 // two minutes after which Claude Code and opencode stop waiting for a command. An answer that takes
 // longer arrives as mail (SES-5.3).
@@ -26,7 +29,7 @@ type Greeting struct {
 // Greet returns the text of a greeting. If long names leave too little room, it leaves out the later
 // sentences.
 func (h Host) Greet(g Greeting) string {
-	text := "You are " + g.Name + " in tundish, the mail between agents. "
+	text := "You are " + g.Name + greetingWords
 	if g.Person != "" {
 		text += "Your user is " + g.Person + ". "
 	}

@@ -6,7 +6,11 @@
 // against the real program, unless [Host.Proven] is false.
 package host
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
+)
 
 // NameVariable is the environment variable that holds the name of the session's agent. All sessions
 // of a user run the same hook command, so in a hook the variable takes precedence over --as
@@ -52,6 +56,9 @@ type Host struct {
 
 	dialect      dialect
 	errorFormats []errorFormat // for [FindOutage]
+	// readEvidence says what the lines of a transcript show about a text, for [Host.Examine]. It is nil if the host
+	// gives no receipts.
+	readEvidence func(transcriptLines) receipts.Evidence
 	// watchConversations is called before a headless run. It is nil if the host's conversation cannot be found.
 	watchConversations func(HeadlessRun) conversationFinder
 }

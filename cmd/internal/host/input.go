@@ -177,7 +177,7 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 		in.LastAnswer = jsonString(value)
 	case "stop_hook_active":
 		in.WasContinued = string(value) == "true"
-	case "turn_id":
+	case "turn_id", "prompt_id":
 		in.Turn = jsonString(value)
 	case "tool_name":
 		p.call.Name = jsonString(value)

@@ -35,6 +35,13 @@ type Sessions struct {
 	// PollsTerminal reports whether the host keeps querying its terminal while it is idle. The answers look
 	// like typing (SEE-8.11).
 	PollsTerminal func(getenv func(string) string) bool
+	// Transcript returns the file in which the host logs a conversation. It is set if not every hook is told that.
+	Transcript func(home string, getenv func(string) string, conversation string) string
+	// PromptsBeginTurns says that the hooks name no turn, but that the hook of a prompt never runs during one. Text that
+	// continues a turn is submitted as a prompt too.
+	PromptsBeginTurns bool
+	// RollsBackTurns says that Esc removes a whole turn from the conversation, so that a hook after a tool proves nothing.
+	RollsBackTurns bool
 	// Trace returns the path of a file that the host keeps about a session, such as its transcript. The
 	// functions below get that path as trace.
 	Trace func(home string, getenv func(string) string, process int, in Input) string

@@ -80,6 +80,10 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		explainStoppage(&finding, s, until)
 	case rules.AwaitsRepeat:
 		say("it comes again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", s.Name)
+	case rules.AwaitsPrompt:
+		say(prompt, "mail for %s waits for its next prompt, because its host has lost it, as after Esc or a refused prompt", s.Name)
+	case rules.LeftBehind:
+		say("begin or resume a conversation of "+s.Name+", and type a prompt", "mail for %s waits, because its conversation has ended before answering it", s.Name)
 	case rules.Paused:
 		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", s.Name)
 	case rules.WakingOff:

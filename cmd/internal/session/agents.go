@@ -18,9 +18,9 @@ type Agent struct {
 	CanWake      bool // a process waits for mail and would wake a session
 	Waits        bool // a process waits for mail, even if waking is paused or turned off
 	WakeUpsToday int  // the number of wake-ups since local midnight
-	// FailedItems counts the items that were delivered in turns that then failed. The inbox
-	// considers them read.
-	FailedItems int64
+	// DueItems counts the items that must be repeated, because their turn has failed or the host has lost them. The
+	// inbox considers them read.
+	DueItems    int64
 	HasPageOpen bool // the name belongs to a person who has the web page open
 	// Elsewhere is set if a session in another container has this name. Sessions does not list that
 	// session.
@@ -147,11 +147,12 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 // closed one.
 func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[string]Agent {
 	agents := map[string]Agent{}
-	var ended []*Record
+	var living, ended []*Record
 	for _, s := range r.Records.Sessions() {
 		if r.Alive(s) {
 			a := agents[s.Name]
-			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.summarize(s, now)), FailedItems: a.FailedItems + r.failedItems(s)}
+			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.summarize(s, now)), DueItems: a.DueItems + r.dueMail(s, now).Count()}
+			living = append(living, s)
 		} else if !s.Headless {
 			s.WorkedAt, s.Branch = r.Records.TouchedAt(s).UnixMicro(), git.CheckedOut(s.Folder)
 			ended = append(ended, s)
@@ -160,11 +161,15 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 	for _, s := range append(ended, closed...) {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
-				Sessions:    []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed, HooksRemoved: s.HooksRemoved}},
-				FailedItems: r.failedItems(s),
-				Gone:        s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
+				Sessions: []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed, HooksRemoved: s.HooksRemoved}},
+				Gone:     s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
 			}
 		}
+	}
+	for name, count := range r.leftItems(living, append(ended, closed...)) {
+		a := agents[name]
+		a.DueItems += count
+		agents[name] = a
 	}
 	return agents
 }

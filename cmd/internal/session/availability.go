@@ -50,7 +50,7 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 		coming.items = slices.DeleteFunc(slices.Clone(coming.items), source.HasSent)
 	}
 	return Availability{
-		MayGoOn: len(coming.items) > 0 || r.hasFailedMail(s) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
+		MayGoOn: len(coming.items) > 0 || r.dueMail(s, now).Wakes(f.Waiter.Only) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
 		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),
 	}
 }
@@ -97,15 +97,10 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 
 	coming := comingMail{version: version, workedAt: s.WorkedAt}
 	p := r.pullOfWakingMail(s, only, now)
-	var unread []int64
 	p.MaxBytes, p.Limit = maxComingBytes, maxComingItems
-	p.Form = func(plan inbox.Plan) ([]byte, error) {
-		unread = itemsOf(plan)
-		return nil, nil
-	}
-	_, err := in.Peek(withAllowance(ctx, r.Records, s), p, io.Discard)
+	unread, err := peek(withAllowance(ctx, r.Records, s), in, p)
 	errs := []error{err}
-	for _, id := range unread {
+	for _, id := range itemsOf(unread) {
 		view, err := in.Item(ctx, id)
 		if err == nil && view.Wakes() {
 			coming.items = append(coming.items, view.Item)
@@ -118,6 +113,16 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 		r.coming.Store(s.Name, coming)
 	}
 	return coming
+}
+
+// peek returns what a pull would deliver.
+func peek(ctx context.Context, in *app.Inbox, p app.Pull) (unread inbox.Plan, _ error) {
+	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		unread = plan
+		return nil, nil
+	}
+	_, err := in.Peek(ctx, p, io.Discard)
+	return unread, err
 }
 
 // pullOfWakingMail returns the pull for the mail for which a working waiter would wake a session.

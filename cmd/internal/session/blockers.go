@@ -30,7 +30,7 @@ func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.Known
 		f.Failure = r.traces.LastFailure(s)
 	}
 	if !f.Failure.At.IsZero() {
-		f.TurnMail = r.Records.TurnMail(s)
+		f.TurnMail = r.turnMail(s)
 	}
 	return f
 }
@@ -96,7 +96,16 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 			all = append(all, r.blockedSession(s, blocker))
 		}
 	}
-	return append(all, r.Damaged()...)
+	return slices.Concat(all, r.blockersOfLeftMail(set), r.Damaged())
+}
+
+// blockersOfLeftMail returns a blocker for each name whose mail waits for its next conversation (RCPT-5.1).
+func (r *Registry) blockersOfLeftMail(set *rules.KnownSessions) (all []BlockedSession) {
+	open, ended := set.SplitEnded()
+	for _, name := range slices.Sorted(maps.Keys(r.leftItems(open, ended))) {
+		all = append(all, BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.LeftBehind}, Record: Record{Name: name}})
+	}
+	return all
 }
 
 // blockerOfClosed returns the reason why the mail of a name without an open session waits. ok is
@@ -138,7 +147,8 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 	f.PausedUntil = r.pausedUntil(s, now)
 
 	mail := slices.Concat(unread[s.Name], unread[s.Role])
-	if !f.Busy && r.hasFailedMail(s) {
+	due := r.dueMail(s, now)
+	if due.Wakes(f.Waiter.Only) {
 		mail = append(mail, mailboxOf(s))
 	}
 	if len(mail) > 0 {
@@ -151,6 +161,9 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 	}
 	add(rules.Stoppage(f))
 	add(f.JobsBlocker())
+	if len(due) > 0 && !due.Wakes(f.Waiter.Only) && !f.Busy {
+		add(rules.WakeBlocker{Reason: rules.AwaitsPrompt})
+	}
 	for _, sub := range mail {
 		if !readsSubscription(s, sub, nil) {
 			continue

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/host"
@@ -28,11 +29,12 @@ type Delivery struct {
 	Out     io.Writer
 	Note    func(format string, args ...any) // prints a warning for the user
 
-	NoLastWords  bool   // the setting last_words is false
-	NotifiedName string // the setting notify.as
+	NoLastWords bool // the setting last_words is false
 
-	origin  stops.Origin // of the mail that the hook has delivered
-	jobNote jobNote      // is printed after the greeting
+	origin      stops.Origin  // of the mail that the hook has delivered
+	jobNote     jobNote       // is printed after the greeting
+	due         receipts.Mail // the saved mail that the hook should repeat
+	hasRepeated bool          // it has printed some of that
 }
 
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
@@ -40,6 +42,9 @@ type Delivery struct {
 func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pulled app.Pulled, err error) {
 	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
+	if transcriptOf := d.Host.Sessions.Transcript; transcriptOf != nil {
+		d.Input.Transcript = transcriptOf(r.Home, d.Getenv, d.Input.Conversation)
+	}
 	if d.Host.Sessions.WakesByStderr { // such a host shows its user nothing of the mail
 		d.Event.UserLine = wakingHeadline(ctx, in, d.Input.WakeMail)
 	}
@@ -70,6 +75,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 
 	var result rules.HookResult
 	d.jobNote = r.reviewJobs(ctx, in, d, s, jobs.AtWork)
+	d.due = r.takeReceipts(ctx, in, d, s)
 	if showsMail {
 		pulled, result, err = r.tell(ctx, in, d, s)
 	}
@@ -80,6 +86,8 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	}
 	if !result.Noted {
 		d.jobNote = jobNote{}
+	} else if !result.Delivered {
+		r.saveJobNote(ctx, s, d.jobNote, d.printing(s))
 	}
 	r.afterTelling(ctx, s, d.jobNote.worker, max(turn.PromptOrigin(s), d.origin))
 
@@ -93,8 +101,10 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 // tell prints a session's mail, after the greeting, the hint and the note about its jobs where those are due.
 func (r *Registry) tell(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) (app.Pulled, rules.HookResult, error) {
 	greeting := r.greeting(d, s)
+	if greeting != "" {
+		r.noteGreeting(ctx, s)
+	}
 	unwatched, hint := d.unwatchedHint(s)
-	hadReplay := s.Replay // print may clear it
 	pulled, err := r.print(ctx, in, d, s, greeting+hint)
 	if hint != "" && err == nil {
 		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
@@ -103,7 +113,7 @@ func (r *Registry) tell(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		Greeted:   greeting != "" && err == nil,
 		Noted:     d.jobNote.text() != "" && err == nil,
 		Delivered: pulled.Delivered > 0,
-		Replayed:  hadReplay,
+		Repeated:  d.hasRepeated,
 	}, err
 }
 
@@ -135,12 +145,8 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == host.Attended:
 		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
 		return none, d.writeText(greeting, "")
-	case s.Replay:
-		return none, r.Edit(ctx, s, func(s *Record) error {
-			return r.Records.Replay(s, d.Pull.MaxBytes, func(text string) error { return d.writeText(greeting, text) })
-		})
-	case (d.Input.Notice || d.Input.Typed) && r.hasFailedMail(s):
-		return r.pullAfterFailure(ctx, in, d, s, greeting)
+	case len(d.due) > 0:
+		return r.pullAfterRepeat(ctx, in, d, s, greeting)
 	}
 	return r.pull(ctx, in, d, s, greeting)
 }
@@ -158,15 +164,17 @@ func (d *Delivery) writeText(greeting, mail string) (err error) {
 // waiter sends another notice once it knows where. It checks only at the start of a turn, and not if the
 // user has typed the turn's prompt (SES-7).
 func (r *Registry) mayBeOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
-	if !d.mayNeedReplay(s) || s.Working || d.provesOnScreen() {
+	if !d.mayRunOffScreen(s) || s.Working || d.provesOnScreen() {
 		return false
 	}
 	return screen.Showing(ctx, r.Records, d.Host, s) != s.Conversation
 }
 
-// mayNeedReplay reports whether the host can run the session's conversation off the screen, so that
+// mayRunOffScreen reports whether the host can run the session's conversation off the screen, so that
 // its mail may have to be repeated in another conversation.
-func (d *Delivery) mayNeedReplay(s *Record) bool { return s.MayRunOffScreen(d.Host.Sessions.Detached) }
+func (d *Delivery) mayRunOffScreen(s *Record) bool {
+	return s.MayRunOffScreen(d.Host.Sessions.Detached)
+}
 
 // greeting returns the text that introduces tundish to the agent, or "" if none is due. It is due
 // at the start of a conversation, or with the next prompt if the agent has missed it (SES-5).

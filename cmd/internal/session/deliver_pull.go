@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain"
@@ -37,7 +38,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	}
 	p.Whole = mail.noteItem
 
-	pulled, err := mail.pull(ctx, in, p, p.MaxBytes-len(greeting+d.jobNote.text()), d.Out, func(plan inbox.Plan, rendered string) ([]byte, error) {
+	form := func(plan inbox.Plan, rendered string) ([]byte, error) {
 		if err := r.checkPlan(d, s, plan, mail.anyWakes()); err != nil {
 			return nil, err
 		}
@@ -47,6 +48,10 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		}
 		items = itemsOf(plan)
 		return d.Event.Wrap(greeting + d.jobNote.before(plan) + text), nil
+	}
+	pulled, err := r.pullAndSave(ctx, in, &mail, outputPull{
+		Pull: p, maxBytes: p.MaxBytes - len(greeting+d.jobNote.text()), out: d.Out, form: form,
+		note: d.jobNote, printing: func() receipts.Printing { return d.printing(s) },
 	})
 	hasNoSubscription := p.Due && domain.CodeOf(err) == domain.NotFound
 	if hasNoSubscription || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
@@ -65,13 +70,8 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		return pulled, nil
 	}
 
-	text, count := mail.withoutJobs()
-	if d.mayNeedReplay(s) && !d.Input.Typed && text != "" {
-		_ = r.Records.SaveForReplay(ctx, s, text) // an error would make the host drop the delivered mail
-	}
 	d.origin = mail.origin(r.Turns)
-	r.saveTurnMail(d.Host, s, text, count)
-	r.recordDelivery(d, s, items)
+	r.recordDelivery(d, s, items, "")
 	return pulled, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/host"
@@ -102,14 +103,28 @@ func withAllowance(ctx context.Context, store *records.Store, s *Record) context
 	return private.WithAllowance(ctx, func(sub inbox.Subscription, now int64) jobs.Allowance { return worker().AllowanceFor(sub, now) })
 }
 
-// withoutJobs returns the part of the delivered mail that may be repeated later, and the number of its items.
-// By then, a job may be done or with another agent (JOB-3.6).
-func (l *deliveryText) withoutJobs() (text string, items int64) {
-	rest, plan := *l, inbox.Plan{Batches: slices.DeleteFunc(slices.Clone(l.batches), hasJobs)}
-	if plan.Delivered() == 0 {
-		return "", 0
+// toSave describes what the last plan prints: its items apart from jobs, and whether it tells of jobs. text is what
+// render has returned for it, and note precedes that.
+func (l *deliveryText) toSave(text string, note jobNote, printing receipts.Printing) (saved receipts.Mail) {
+	printing.Beginning = host.BeginningOf(text)
+	withJobs := inbox.Plan{Batches: slices.DeleteFunc(slices.Clone(l.batches), func(b inbox.Batch) bool { return !hasJobs(b) })}
+	plain := inbox.Plan{Batches: slices.DeleteFunc(slices.Clone(l.batches), hasJobs)}
+
+	if plain.Delivered() > 0 {
+		renderer := *l // render changes it
+		d := receipts.Delivery{Printing: printing, Content: receipts.Content{
+			Text: renderer.render(plain), Items: itemsOf(plain), Count: plain.Delivered(),
+			Subscriptions: subscriptionsWithItems(plain), IsQuiet: !l.anyWakes(),
+		}}
+		d.Uncommitted = receipts.Offer{Subscription: d.Subscriptions[0], Item: d.Items[0]}
+		saved = append(saved, d)
 	}
-	return rest.render(plan), plan.Delivered()
+	if len(withJobs.Batches) > 0 || note.text() != "" {
+		saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{
+			IsAboutJobs: true, GoneJobs: note.worker.Gone, Subscriptions: subscriptionsWithItems(withJobs),
+		}})
+	}
+	return saved
 }
 
 // pullWithin runs p, whose whole text may have maxBytes.

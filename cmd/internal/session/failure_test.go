@@ -67,7 +67,7 @@ func TestMailOfFailedTurnsComesThreeTimesMoreAndThenWithAPrompt(t *testing.T) {
 	d.has(w.woken(), "")
 	d.is(d.stopped(), "app.claude: API error")
 	d.is(d.reasons(), "app.claude: API error")
-	if a, logged := d.agent("app.claude"), d.reasonsIn(history.TurnFailed); a.FailedItems != 1 || !slices.Equal(logged, slices.Repeat([]string{"API error"}, 4)) {
+	if a, logged := d.agent("app.claude"), d.reasonsIn(history.TurnFailed); a.DueItems != 1 || !slices.Equal(logged, slices.Repeat([]string{"API error"}, 4)) {
 		t.Errorf("it is listed as %+v, and the history has %q", a, logged)
 	}
 
@@ -94,7 +94,7 @@ func TestMailOutlastsARefusedLogin(t *testing.T) {
 		},
 		"a new session": func(w *window) string {
 			w.kill()
-			if a := w.agent("app.claude"); a.FailedItems != 1 {
+			if a := w.agent("app.claude"); a.DueItems != 1 {
 				w.Errorf("the closed session is listed as %+v", a)
 			}
 			next := w.start("claude-code", w.hook.Input.Folder)
@@ -112,7 +112,7 @@ func TestMailOutlastsARefusedLogin(t *testing.T) {
 			d.has(w.woken(), "")
 			d.is(d.stopped(), "app.claude: login refused")
 			d.has(goOn(w), "letter")
-			if d.is(d.stopped(), ""); d.agent("app.claude").FailedItems != 0 {
+			if d.is(d.stopped(), ""); d.agent("app.claude").DueItems != 0 {
 				t.Error("the mail still counts as unread")
 			}
 		})

@@ -146,7 +146,7 @@ const sharedMailTime = 5 * time.Second
 
 // hasWakingMail reports whether mail waits for which a working waiter would wake a session.
 func (r *Registry) hasWakingMail(ctx context.Context, in *app.Inbox, s *Record, only []string, now time.Time) bool {
-	if r.hasFailedMail(s) {
+	if r.dueMail(s, now).Wakes(only) {
 		return true
 	}
 	watcher, err := in.WatchWaking(r.pullOfWakingMail(s, only, now))

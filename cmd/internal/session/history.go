@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain"
@@ -88,9 +89,8 @@ func errorEvent(name, part string, err error) history.Event {
 	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
 }
 
-// recordDelivery records the items that a hook has printed. An event without items means that the
-// mail of a failed turn was repeated.
-func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
+// recordDelivery records the items that a hook has printed. cause is empty for new mail.
+func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64, cause receipts.Cause) {
 	occasion := history.InTurn
 	switch {
 	case d.Input.Notice:
@@ -102,17 +102,35 @@ func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
 	case d.Event.Continues:
 		occasion = history.AtTurnEnd
 	}
-	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
+	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion, Cause: string(cause)})
 }
 
-// recordWakeUp records a wake-up. It takes the time at which the wake-up began, because the host's
-// hooks may have recorded later events by now.
-func (w *Waiter) recordWakeUp(began time.Time, cause []int64) {
+// recordRepeat records the saved mail that a hook has printed again, with an event for each cause.
+func (r *Registry) recordRepeat(d *Delivery, s *Record, mail receipts.Mail) {
+	for len(mail) > 0 {
+		cause := mail[0].Cause
+		items := mail.Where(func(saved receipts.Delivery) bool { return saved.Cause == cause }).Items()
+		if isWakeUpRecorded := d.Input.Notice && len(items) == 0; !isWakeUpRecorded {
+			r.recordDelivery(d, s, items, cause)
+		}
+		mail = mail.Where(func(saved receipts.Delivery) bool { return saved.Cause != cause })
+	}
+}
+
+// recordWakeUp records a wake-up for new items, for a repeat, or without either for a note about jobs. It takes the time
+// at which the wake-up began, because the host's hooks may have recorded later events by now.
+func (w *Waiter) recordWakeUp(began time.Time, items []int64, repeated receipts.Mail) {
 	w.lastRecorded = history.Event{}
-	event := history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause}
-	if w.hook.Host.Sessions.Notify != nil && len(cause) > 0 { // no hook records that it has repeated the mail of a failed turn
+	event := history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: items}
+	if len(repeated) > 0 {
+		event.Items = repeated.Items()
+		event.Cause = string(repeated[0].Cause)
+	}
+
+	switch {
+	case len(event.Items) > 0 && w.hook.Host.Sessions.Notify != nil:
 		event.Reason = history.WithNotice
-	} else if len(cause) == 0 && w.worker.Has(jobs.NeedsNudge) {
+	case len(event.Items) == 0 && event.Cause == "" && w.worker.Has(jobs.NeedsNudge):
 		event.Reason = history.ForJob
 	}
 	w.registry.Records.RecordEvent(event)

@@ -9,12 +9,9 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
 )
 
-// refreshSession brings a session up to date before a pull. It updates the saved mail, the role in
-// the shell's environment, the record and the branch subscriptions. It reports errors only as
-// warnings, so that messages are delivered regardless.
+// refreshSession brings a session up to date before a pull. It updates the role in the shell's environment, the
+// record and the branch subscriptions. It reports errors only as warnings, so that messages are delivered regardless.
 func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
-	r.dropSavedMail(d, s)
-
 	var err error
 	if !s.HasOwnName() {
 		err = d.Host.TellShell(s.Name, d.Getenv)
@@ -37,19 +34,8 @@ func (r *Registry) warn(d *Delivery, s *Record, err error) {
 	}
 }
 
-// dropSavedMail removes the mail that no longer needs repeating. A typed prompt proves that the user
-// has seen the conversation, and a hook at the end of a turn proves that the turn has not failed.
-func (r *Registry) dropSavedMail(d *Delivery, s *Record) {
-	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
-		r.Records.DropReplay(s)
-	}
-	if d.endsOwnTurn() && s.Key != "" {
-		r.Records.DropTurnMail(s)
-	}
-}
-
-// updateRecord stores a changed path of the transcript. It removes a command line that an earlier release
-// has stored.
+// updateRecord stores a changed path of the transcript, as after a rewind in Codex. It removes a command line that an
+// earlier release has stored.
 func (r *Registry) updateRecord(ctx context.Context, d *Delivery, s *Record) (err error) {
 	transcript := d.Input.Transcript
 	transcriptChanged := transcript != "" && transcript != s.Transcript

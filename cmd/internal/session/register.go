@@ -81,11 +81,8 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	}
 	// Enter changes known in place, so left keeps its earlier state.
 	s := set.Enter(a)
-	r.carryFailedMail(set, &left, s)
+	r.carrySavedMail(ctx, h, set, &left, s)
 	if s == known && s.Conversation != left.Conversation {
-		if h.Host.Sessions.Detached {
-			s.Replay = r.Records.ScheduleReplay(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
-		}
 		left.Pushes = rules.Pushes{} // the pushes stay with the session, not with its old conversation
 		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s), workers.Release(ctx, in, r.Records, &left))
 	}

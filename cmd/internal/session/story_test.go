@@ -123,7 +123,7 @@ func TestTheHistoryShowsThatAPromptHasBroughtTheMailOfAFailedTurn(t *testing.T) 
 	d.clock.sleep(time.Hour)
 	d.has(w.woken(), "")
 	d.has(w.typed(), "letter")
-	d.is(d.story(history.Woken, history.TurnFailed, history.Delivered), "app.claude woken 1; app.claude turn_failed login refused; app.claude delivered prompt")
+	d.is(d.story(history.Woken, history.TurnFailed, history.Delivered), "app.claude woken 1; app.claude turn_failed login refused; app.claude delivered prompt 1")
 }
 
 // Rules: LOG-1.2

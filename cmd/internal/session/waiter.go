@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
@@ -26,14 +27,15 @@ type Waiter struct {
 	// process exits.
 	Printed bool
 
-	registry *Registry
-	hook     *WakeHook
-	session  *Record
-	release  func(done bool) // unlocks the session's lock file
-	sleep    func(time.Duration)
-	written  writtenItems
-	keeper   *Keeper
-	pulse    rules.Pulse
+	registry  *Registry
+	hook      *WakeHook
+	session   *Record
+	release   func(done bool) // unlocks the session's lock file
+	sleep     func(time.Duration)
+	written   writtenItems
+	keeper    *Keeper
+	pulse     rules.Pulse
+	startedAt time.Time
 
 	follower           reconcile.Follower
 	sharers            *rules.KnownSessions // the sessions that share its branch subscriptions; empty while there is no mail
@@ -99,7 +101,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 
 // probeMail wakes the session if mail is ready, and otherwise does the chores of an idle waiter.
 func (w *Waiter) probeMail(ctx context.Context, in *app.Inbox) (app.Step, error) {
-	pending, err := w.findUnread(ctx)
+	pending, err := w.findUnread(ctx, in)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
 		return app.Rest, nil
@@ -181,16 +183,17 @@ func (w *Waiter) reload(ctx context.Context) bool {
 // unreadMail is the mail that waits for a session.
 type unreadMail struct {
 	app.Pending
-	key       string // identifies the mail in reservations; empty if there is no mail
-	hasNoItem bool   // it is the mail of a failed turn, which must be repeated, or a note about the session's jobs
+	key       string        // identifies the mail in reservations; empty if there is no mail
+	hasNoItem bool          // it is a repeat, or a note about the session's jobs
+	due       receipts.Mail // the saved mail, if it is a repeat
 }
 
-// findUnread returns the mail that waits for the session. The mail of a failed turn comes first.
-func (w *Waiter) findUnread(ctx context.Context) (u unreadMail, err error) {
-	if !w.registry.traces.Activity(w.session).InTurn {
-		if mail, failed := w.registry.failedMail(w.session); failed {
-			return unreadMail{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), hasNoItem: true}, nil
-		}
+// findUnread returns the mail that waits for the session. Saved mail that is due comes first. If that has been lost too
+// often, findUnread gives it up, because no hook would do so while the user is away.
+func (w *Waiter) findUnread(ctx context.Context, in *app.Inbox) (u unreadMail, err error) {
+	due := w.registry.dueMailAt(w.session, w.restMoment())
+	if due = w.registry.giveUpExhausted(ctx, in, &w.hook.Hook, w.session, due); due.Wakes(w.Only) {
+		return unreadMail{key: records.MailKey(w.session.Key, due.LastPrintedAt().UnixMicro()), hasNoItem: true, due: due}, nil
 	}
 	if w.worker.Has(jobs.NeedsNudge) {
 		return unreadMail{key: records.MailKey(w.session.Key, w.worker.Since()), hasNoItem: true}, nil
@@ -278,12 +281,12 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 	if mail.hasNoItem {
 		w.facts.Waiter.Only = nil
 		if w.wakesNow(mailboxOf(w.session)) {
-			return w.wake(ctx, in, mail.key, nil)
+			return w.wake(ctx, in, mail, nil)
 		}
 	} else if ready, err := w.findReady(ctx); err != nil {
 		return app.Rest, err
 	} else if ready.Items > 0 {
-		return w.wake(ctx, in, mail.key, []int64{ready.First})
+		return w.wake(ctx, in, mail, []int64{ready.First})
 	}
 	if wait := w.nextBlocker.Until.Sub(w.facts.Now); wait > 0 && wait <= maxSleep {
 		w.sleep(wait)

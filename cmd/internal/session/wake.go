@@ -80,28 +80,34 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 		release(false)
 		return nil, err
 	}
-	return &Waiter{Registration: registration, release: release, registry: r, hook: w, session: s, sleep: time.Sleep, keeper: r.NewKeeper(w.Launch, PartWaiter)}, nil
+	return &Waiter{
+		Registration: registration, release: release, registry: r, hook: w, session: s,
+		sleep: time.Sleep, keeper: r.NewKeeper(w.Launch, PartWaiter), startedAt: w.Now(),
+	}, nil
 }
 
-// wake wakes the session for the mail that mailKey identifies. It sends a notice to the
-// conversation on the screen, or prints the mail if the host accepts no notices. cause is what the
-// history records as the cause of a notice: the id of the first item that is due, or nothing for
-// the mail of a failed turn and for a note about jobs.
-func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause []int64) (app.Step, error) {
-	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mailKey)
+// wake wakes the session for some mail. It sends a notice to the conversation on the screen, or prints the mail if the
+// host accepts no notices. cause is what the history records as the cause of a notice: the id of the first item that is
+// due, or nothing for a repeat and for a note about jobs.
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail unreadMail, cause []int64) (app.Step, error) {
+	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mail.key)
 	if !reserved {
 		return app.Rest, nil
 	}
 	if w.hook.Host.Sessions.Notify != nil {
-		return w.wakeByNotice(ctx, mailKey, cause, release)
+		return w.wakeByNotice(ctx, in, mail.key, cause, release)
 	}
 
 	defer release()
-	if printed, err := w.print(ctx, in); err != nil || !printed {
+	var again repeat
+	if len(mail.due) > 0 {
+		again = w.newRepeat(ctx, in)
+	}
+	if printed, err := w.print(ctx, in, again); err != nil || !printed {
 		return app.Rest, err
 	}
 	_ = w.SaveWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
-	w.recordWakeUp(time.Now(), w.written)
+	w.recordWakeUp(time.Now(), w.written, again.mail)
 	w.Printed = true
 	return app.Done, nil
 }
@@ -109,9 +115,9 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mailKey string, cause 
 // wakeByNotice asks the host to start a turn, for mail that this waiter has reserved. If the notice
 // was sent, the reservation stays, because the session's hook has yet to pull the mail. Otherwise
 // wakeByNotice calls release.
-func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64, release func()) (app.Step, error) {
+func (w *Waiter) wakeByNotice(ctx context.Context, in *app.Inbox, mailKey string, cause []int64, release func()) (app.Step, error) {
 	w.worker = w.registry.Records.Worker(w.session)
-	unread, err := w.findUnread(ctx)
+	unread, err := w.findUnread(ctx, in)
 	if err != nil || unread.key != mailKey { // a hook took the mail before the reservation
 		release()
 		return app.Soon, err
@@ -124,51 +130,68 @@ func (w *Waiter) wakeByNotice(ctx context.Context, mailKey string, cause []int64
 		return app.Rest, err
 	}
 	sent := rules.Notices{Mail: mailKey, Conversation: w.shown, Count: w.Notices.Count + 1, LastAt: w.hook.Now().UnixMilli()}
-	w.recordWakeUp(began, cause)
+	w.recordWakeUp(began, cause, unread.due)
 	return app.Rest, errors.Join(err, w.SaveNotices(sent))
 }
 
-// print writes the session's mail to the host, after any note about its jobs. It reports false if another
-// session has taken the mail.
-func (w *Waiter) print(ctx context.Context, in *app.Inbox) (printed bool, err error) {
-	r, s, origin := w.registry, w.session, stops.Nobody
-	note := jobNote{worker: w.worker, occasion: jobs.InTurn, name: s.Name, program: w.hook.Program}
-	write := func(text string) error {
-		_, err := io.WriteString(w.hook.Out, note.text()+text)
-		return err
+// newRepeat returns the saved mail with which to wake the session, if there still is any.
+func (w *Waiter) newRepeat(ctx context.Context, in *app.Inbox) repeat {
+	due := w.registry.settle(ctx, in, &w.hook.Hook, w.session, w.restMoment(), true)
+	if !due.Wakes(w.Only) {
+		return repeat{}
 	}
-	switch {
-	case r.hasFailedMail(s):
-		printed, err = true, r.repeatFailedMail(s, w.hook.Program, write)
-	case w.worker.Has(jobs.NeedsNudge):
-		printed, err = true, write("")
-	default:
-		printed, origin, err = w.printNewMail(ctx, in, note)
+	return w.registry.newRepeat(w.session, due, w.hook.Program, w.hook.Host.MaxBytes-len(w.jobNote().text()))
+}
+
+func (w *Waiter) jobNote() jobNote {
+	return jobNote{worker: w.worker, occasion: jobs.InTurn, name: w.session.Name, program: w.hook.Program}
+}
+
+// print writes a repeat or else the session's new mail to the host, after any note about its jobs. It reports false if
+// another session has taken the mail.
+func (w *Waiter) print(ctx context.Context, in *app.Inbox, again repeat) (printed bool, err error) {
+	r, s, note := w.registry, w.session, w.jobNote()
+	if again.text == "" && !w.worker.Has(jobs.NeedsNudge) {
+		return w.printNewMail(ctx, in, note)
 	}
-	if printed && err == nil {
-		r.afterTelling(ctx, s, w.worker, origin)
+
+	printing := w.printing()
+	if _, err := io.WriteString(w.hook.Out, note.text()+again.text); err != nil {
+		return false, err
 	}
-	return printed, err
+	if again.text != "" {
+		r.saveRepeat(ctx, s, again, printing)
+	}
+	if note.text() != "" {
+		r.saveJobNote(ctx, s, note, w.printing())
+	}
+	r.afterTelling(ctx, s, w.worker, stops.Nobody)
+	return true, nil
 }
 
 // printNewMail pulls the session's mail, and writes it after note.
-func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote) (printed bool, origin stops.Origin, _ error) {
-	r, host, s := w.registry, w.hook.Host, w.session
+func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote) (printed bool, _ error) {
+	r, s := w.registry, w.session
 	p, mail := wakingPull(s, w.wants), deliveryText{session: s, records: r.Records}
 	p.Program, p.Whole = w.hook.Program, mail.noteItem
-	pulled, err := mail.pull(ctx, in, p, host.MaxBytes-len(note.text()), w.hook.Out, func(plan inbox.Plan, text string) ([]byte, error) {
+	form := func(plan inbox.Plan, text string) ([]byte, error) {
 		if anyNew := w.written.add(plan); !anyNew {
 			return nil, nil
 		}
 		return []byte(note.before(plan) + text), nil
-	})
-	if err == nil && pulled.Delivered > 0 {
-		text, count := mail.withoutJobs()
-		r.saveTurnMail(host, s, text, count)
-		origin = mail.origin(r.Turns)
-		r.Turns.AfterWakeUp(s, origin)
 	}
-	return pulled.Delivered > 0, origin, err
+
+	pulled, err := r.pullAndSave(ctx, in, &mail, outputPull{
+		Pull: p, maxBytes: w.hook.Host.MaxBytes - len(note.text()), out: w.hook.Out, form: form, note: note, printing: w.printing,
+	})
+	if err != nil || pulled.Delivered == 0 {
+		return false, err
+	}
+
+	origin := mail.origin(r.Turns)
+	r.Turns.AfterWakeUp(s, origin)
+	r.afterTelling(ctx, s, w.worker, origin)
+	return true, nil
 }
 
 // notify sends a notice to the conversation on the screen. If that conversation is new, notify

@@ -17,9 +17,12 @@ import (
 // wakeSession waits for mail, and wakes the session with it. It returns at once if the session is
 // not interactive (WAKE-5).
 func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
-	if _, _, err := env.Configuration(); err != nil {
+	settings, _, err := env.Configuration()
+	if err != nil {
 		return err
 	}
+	w.NotifiedName = settings.Notify.As
+
 	if w.Host.Sessions.WakesByStderr {
 		if w.Host.ModeOf(env.Getenv) == host.Unstated {
 			if cli.IsTerminal(env.Stdin) {

@@ -39,7 +39,9 @@ func Condense(entries []Entry) []Entry {
 			}
 		case entry.Kind == Delivered && entry.Reason == WithNotice:
 			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].ledTo(entry) {
-				condensed[i].Kind, condensed[i].Items = Woken, entry.Items
+				condensed[i].Kind = Woken
+				condensed[i].Items = entry.Items
+				condensed[i].Cause = entry.Cause
 				continue
 			}
 		}

@@ -25,6 +25,7 @@ const (
 	Delivered  Kind = "delivered"   // a hook has given Items to a session, at the occasion in Reason
 	Held       Kind = "held"        // mail could not wake a session because of Reason; Detail and Until may be set
 	TurnFailed Kind = "turn_failed" // the error in Reason has ended a turn; Detail and Until may be set
+	GivenUp    Kind = "given_up"    // the host has lost Items too often, last for Cause, so they are not repeated again
 	Paused     Kind = "paused"      // the user has stopped wake-ups, of all sessions if Agent is empty
 	Unpaused   Kind = "unpaused"    // the user has lifted the pause
 	Notified   Kind = "notified"    // the user was notified of Reason
@@ -93,6 +94,7 @@ type Event struct {
 
 	Items  []int64   `json:"items,omitempty"`  // the ids of the mail that it is about
 	Reason string    `json:"reason,omitempty"` // a few fixed words, such as "usage limit"
+	Cause  string    `json:"cause,omitempty"`  // why the mail came again, as in receipts.Cause; empty for new mail
 	Detail string    `json:"detail,omitempty"` // an error or a name, which others may have written
 	Until  time.Time `json:"until,omitzero"`   // when a pause or a blocker ends by itself
 }
@@ -106,7 +108,7 @@ func (e Event) HasAgentAsSubject() bool {
 	if e.Kind == Pushed {
 		return e.Reason != Indirect
 	}
-	return slices.Contains([]Kind{Started, Closed, Woken, Notice, Delivered, Held, TurnFailed, Message}, e.Kind)
+	return slices.Contains([]Kind{Started, Closed, Woken, Notice, Delivered, Held, TurnFailed, GivenUp, Message}, e.Kind)
 }
 
 // IsState reports whether events of this kind describe a lasting condition, which several processes
@@ -117,7 +119,7 @@ func (k Kind) IsState() bool { return k == Held || k == TurnFailed || k == Faile
 func (e Event) IsTrouble() bool {
 	isRedBuild := e.Kind == Checks && e.Reason == checksFailed
 	isFailedWork := e.Kind == JobDied || e.Kind == RunEnded && e.Reason == RunFailed
-	return e.Kind == Failed || e.Kind == TurnFailed || isRedBuild || isFailedWork
+	return e.Kind == Failed || e.Kind == TurnFailed || e.Kind == GivenUp || isRedBuild || isFailedWork
 }
 
 // Repeats reports whether an event describes the same lasting condition as an earlier one (LOG-3).

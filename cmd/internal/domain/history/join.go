@@ -23,7 +23,7 @@ func JoinWakeUps(entries []Entry) []Entry {
 
 	joined := slices.Clone(entries)
 	for i, wakeUp := range entries {
-		if wakeUp.Kind != Woken || len(wakeUp.Items) == 0 {
+		if wakeUp.Kind != Woken || len(wakeUp.Items) == 0 || wakeUp.Cause != "" {
 			continue
 		}
 		mail, found := entryOfMail[slices.Max(wakeUp.Items)]

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/quote"
@@ -16,10 +17,6 @@ const (
 	NamedItems = 3
 
 	maxGistBytes = 160
-
-	// failedTurnWords describes the mail of a Woken or Delivered event that lists no items. Such an
-	// event means that the mail of a failed turn was delivered again.
-	failedTurnWords = "the mail of its failed turn"
 )
 
 // Sentence describes the entry on one line. It leaves out the entry's agent, which is often the
@@ -46,11 +43,13 @@ func (e Entry) words() string {
 		if e.Reason == ForJob {
 			return "was woken to ack or nack its job"
 		}
-		return "was woken by " + e.mailNames(failedTurnWords)
+		return "was woken by " + e.deliveredMail("")
 	case Notice:
 		return "was sent a notice of " + e.mailNames("its mail") + ", which has not brought it that mail"
 	case Delivered:
-		return "got " + e.mailNames(failedTurnWords) + " " + occasions()[e.Reason]
+		return "got " + e.deliveredMail(" "+occasions()[e.Reason])
+	case GivenUp:
+		return "has not received " + e.mailNames("the note about its jobs") + ", and tundish has stopped repeating it; the last time, " + e.causeWords()
 	case Held:
 		return "was not yet woken by " + e.mailNames("its mail") + ", because " + e.blockerWords()
 	case TurnFailed:
@@ -70,6 +69,27 @@ func (e Entry) words() string {
 		return "tundish's " + e.Reason + " failed: " + e.Detail
 	}
 	return string(e.Kind) + prefixed(": ", e.Reason) + e.quotedDetail() // a later release has stored it
+}
+
+// deliveredMail names the mail of a wake-up or a delivery, followed by its occasion and the cause of a repeat. Earlier
+// releases have recorded the repeat of a failed turn with neither items nor a cause.
+func (e Entry) deliveredMail(occasion string) string {
+	if e.Cause == "" {
+		return e.mailNames("the mail of its failed turn") + occasion
+	}
+	return e.mailNames("its mail") + " again" + occasion + ", because " + e.causeWords()
+}
+
+// causeWords says why mail has come again (RCPT-5.2).
+func (e Entry) causeWords() string {
+	return cmp.Or(map[receipts.Cause]string{
+		receipts.FailedTurn:  "an error had ended its turn",
+		receipts.OffScreen:   "it had gone to a conversation that you had left",
+		receipts.Interrupted: "its turn had been interrupted or refused",
+		receipts.Dropped:     "its host had dropped it",
+		receipts.NoTurn:      "its wake-up had begun no turn",
+		receipts.Compacted:   "a compaction had removed it before any answer",
+	}[receipts.Cause(e.Cause)], "of this: "+e.Cause)
 }
 
 func occasions() map[string]string {

@@ -31,6 +31,18 @@ func (set *KnownSessions) InProcessOf(a *Arrival) *Session {
 	return set.Open[i]
 }
 
+// SplitEnded returns the open sessions that go on, and those that must be closed.
+func (set *KnownSessions) SplitEnded() (living, ended []*Session) {
+	for _, s := range set.Open {
+		if s.Ended {
+			ended = append(ended, s)
+		} else {
+			living = append(living, s)
+		}
+	}
+	return living, ended
+}
+
 // NeedsName reports whether [KnownSessions.Enter] may have to make a new name for an arrival without a
 // role. The caller must then fill in Stem.
 func (set *KnownSessions) NeedsName(a *Arrival) bool {
@@ -56,7 +68,7 @@ func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 
 // Enter returns the session for an arrival: the open session of its process, or else a new one. A
 // session keeps its name when it starts a new conversation. A resumed conversation gets its
-// previous name back, if that is free (SES-4).
+// previous name back, if that is free. So does one that has moved, which ends its old session (SES-4).
 func (set *KnownSessions) Enter(a Arrival) *Session {
 	if a.Continued != nil {
 		a.Continued.Ended = true

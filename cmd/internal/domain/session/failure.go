@@ -15,16 +15,14 @@ type Failure struct {
 // TurnMail describes the mail that a conversation has received since its last successful turn. The
 // zero value means no mail.
 type TurnMail struct {
-	Delivered time.Time `json:"-"`       // the time of the last delivery
-	Items     int64     `json:"items"`   // the number of items
-	Repeats   int       `json:"repeats"` // how often the mail has been delivered again
-	Carried   bool      `json:"carried"` // the mail was moved here from a failed turn of the previous conversation
+	Delivered time.Time // the time of the last delivery
+	Repeats   int       // how often the mail has been delivered again
 }
 
 // FailedWith reports whether the mail went into a turn that failed, and so must be delivered again
 // (WAKE-10).
 func (m TurnMail) FailedWith(failure Failure) bool {
-	return m.Carried || !m.Delivered.IsZero() && !failure.At.Before(m.Delivered)
+	return !m.Delivered.IsZero() && !failure.At.Before(m.Delivered)
 }
 
 // MaxRepeats is the most times that a session is woken again with the same mail, after the turns

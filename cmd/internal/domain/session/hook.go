@@ -68,11 +68,11 @@ type HookResult struct {
 	Greeted   bool // the greeting
 	Noted     bool // a note about the session's jobs
 	Delivered bool // new mail
-	Replayed  bool // the mail of the previous conversation
+	Repeated  bool // saved mail
 }
 
 // ContinuesTurn reports whether the output keeps a turn from ending.
-func (r HookResult) ContinuesTurn() bool { return r.Delivered || r.Replayed || r.Noted }
+func (r HookResult) ContinuesTurn() bool { return r.Delivered || r.Repeated || r.Noted }
 
 // RecordHook updates the fields that every hook changes.
 func (s *Session) RecordHook(now time.Time, event HookEvent, result HookResult) {

@@ -104,7 +104,7 @@ func TestAHookRecordsWhetherTheTurnContinues(t *testing.T) {
 		"after a tool":      {HookEvent{}, HookResult{}, state{now, shown, true, false}},
 		"end":               {HookEvent{TurnEnd: true}, HookResult{}, state{now, shown, false, false}},
 		"end with mail":     {HookEvent{TurnEnd: true}, HookResult{Delivered: true}, state{now, shown, true, false}},
-		"end with a replay": {HookEvent{TurnEnd: true}, HookResult{Replayed: true}, state{now, shown, true, false}},
+		"end with a repeat": {HookEvent{TurnEnd: true}, HookResult{Repeated: true}, state{now, shown, true, false}},
 	} {
 		s := Session{WorkedAt: worked, ShownAt: shown}
 		s.RecordHook(time.UnixMicro(now), c.event, c.result)

@@ -52,10 +52,12 @@ type Session struct {
 	Transcript    string // the file in which the host logs the conversation
 	Greeted       bool   // the conversation has been told its name
 	ToldUnwatched string // the last server of which it has been told that it is not watched
-	Replay        bool   // mail of the previous conversation must still be repeated
 	WakingOff     bool   // init has turned waking off since the session began
 	HooksRemoved  bool   // init has removed every hook that served it; also set in a closed record
 	ExpectsWaiter bool   // when it began, its host had a hook that starts a waiter
+
+	GreetingAt          int64 // the offset in Transcript after which the greeting is logged; see receipts.NoGreeting
+	HasCurrentMailFiles bool  // no earlier release has saved mail for it, so hooks need not look for that
 
 	Subagents      []Subagent // those that may still work
 	Timers         Timers     // as of the end of its last turn

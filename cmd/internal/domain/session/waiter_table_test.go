@@ -113,7 +113,6 @@ func TestAFailedTurnBlocksMailUntilATurnEndsWell(t *testing.T) {
 	row("a later turn has ended", "", func(c *turn) { c.WorkedAt = failedAt.UnixMicro() + 1 })
 	row("a later turn has only begun", APIError, func(c *turn) { c.WorkedAt, c.Working = failedAt.UnixMicro()+1, true })
 	row("the mail came later", "", func(c *turn) { c.Delivered = failedAt.Add(time.Second) })
-	row("it was carried over", APIError, func(c *turn) { c.Delivered, c.Carried = failedAt.Add(time.Second), true })
 }
 
 func TestTheLongestPauseOfASessionCounts(t *testing.T) {

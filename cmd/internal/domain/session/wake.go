@@ -22,7 +22,9 @@ const (
 	NoCredit      Reason = "usage limit without a reset"
 	LoginRefused  Reason = "login refused"
 	APIError      Reason = "API error"
-	AwaitsRepeat  Reason = "failed turn" // the turn's mail is repeated at WakeBlocker.Until
+	AwaitsRepeat  Reason = "failed turn"      // the turn's mail is repeated at WakeBlocker.Until
+	AwaitsPrompt  Reason = "mail lost"        // its host has lost mail that must not begin a turn
+	LeftBehind    Reason = "mail left behind" // a conversation has ended without its mail, which waits for the next
 	Paused        Reason = "paused"
 	WakingOff     Reason = "waking off"
 	Dialog        Reason = "dialog"

@@ -103,7 +103,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 	for folder, age := range map[string]time.Duration{
 		pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod,
 		scriptsFolder: session.Week, closingFolder: session.Week, lastWordsFolder: session.Week,
-		tasksFolder: session.Week, fromUserFolder: session.Week, jobsFolder: session.RetentionPeriod,
+		tasksFolder: session.Week, fromUserFolder: session.Week, jobsFolder: session.RetentionPeriod, savedMailFolder: session.RetentionPeriod,
 	} {
 		for _, file := range r.olderThan(folder, age) {
 			_ = os.Remove(r.path(folder, file))

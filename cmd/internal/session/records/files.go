@@ -16,8 +16,9 @@ const (
 	conversationsFolder = "conversations" // a link to the record for each conversation
 	pastFolder          = "past"          // the last record of each conversation that may be resumed
 	scriptsFolder       = "scripts"       // an empty file for each script that has ended a turn
-	replayFolder        = "replay"        // mail that may have gone to a conversation off the screen
-	turnFolder          = "turn"          // the mail of a turn that has not succeeded yet
+	savedMailFolder     = "saved-mail"    // the mail that may have to be repeated; see Store.SavedMail
+	replayFolder        = "replay"        // earlier releases' mail that may have gone to a conversation off the screen
+	turnFolder          = "turn"          // earlier releases' mail of a turn that has not succeeded yet
 	lastWordsFolder     = "last-words"    // the end of the answer with which each agent has ended its turn
 	tasksFolder         = "tasks"         // the work that the user has last given each session
 	jobsFolder          = "jobs"          // the jobs of each conversation; see Store.EditWorker

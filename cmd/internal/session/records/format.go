@@ -21,7 +21,7 @@ func fields(s *session.Session) map[string]any {
 		"headless": &s.Headless, "script": &s.Script, "app": &s.App, "remote": &s.Remote,
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
 		"process": &s.Process, "birth": &s.StartTime, "space": &s.PIDNamespace, "polls-terminal": &s.PollsTerminal,
-		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.DialogAt,
+		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "asked": &s.DialogAt,
 		"failed": &s.FailedAt, "waking-off": &s.WakingOff, "hooks-removed": &s.HooksRemoved,
 		"recipe": &s.Recipes, "watched": &s.GitFiles, "stamp": &s.Fingerprint, "git-error": &s.GitError, "retry": &s.RetryAt,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
@@ -29,6 +29,7 @@ func fields(s *session.Session) map[string]any {
 		"expects-waiter": &s.ExpectsWaiter, "by-server": &s.SelectsByServer, "told-unwatched": &s.ToldUnwatched, "subagent": &s.Subagents,
 		"scheduled-prompts": &s.Timers.AreSet, "timer": &s.Timers.Hashes, "timers-known-until": &s.Timers.KnownUntil,
 		"settled-through": &s.SettledThrough, "conversation-began": &s.ConversationBegan,
+		"greeting-at": &s.GreetingAt, "current-mail-files": &s.HasCurrentMailFiles,
 	}
 }
 

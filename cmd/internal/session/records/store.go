@@ -103,7 +103,7 @@ func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) er
 	if !filepath.IsAbs(r.folder) {
 		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
 	}
-	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, closingFolder, goneFolder, conversationsFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, reservationsFolder} {
+	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, closingFolder, goneFolder, conversationsFolder, pastFolder, scriptsFolder, reservationsFolder} {
 		if err := os.MkdirAll(r.path(folder, ""), 0o700); err != nil {
 			return r.WrapError(err)
 		}

@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/lib/filecache"
@@ -27,6 +29,7 @@ type Traces struct {
 	prompts    filecache.Cache[bool]
 	calls      filecache.Cache[host.ToolStep]
 	failures   filecache.Cache[session.Failure]
+	evidence   filecache.Cache[receipts.Evidence]
 	// grants has the time of the last granted prompt of each trace. Its command ends before the trace says so.
 	grants sync.Map
 }
@@ -169,6 +172,15 @@ func (t *Traces) LastFailure(s *session.Session) session.Failure {
 	return t.failures.Get(filecache.Key{Path: s.Transcript}, func() (session.Failure, time.Duration) {
 		agentHost, _ := host.Find(s.Host)
 		return session.Failure(agentHost.LastFailure(s.Transcript)), filecache.Forever
+	})
+}
+
+// Examine returns what a transcript says about a text that was printed for a session.
+func (t *Traces) Examine(s *session.Session, printed receipts.Printing) receipts.Evidence {
+	question := fmt.Sprintln(printed.Offset, printed.GreetingAt, printed.Beginning)
+	return t.evidence.Get(filecache.Key{Path: printed.Transcript, Question: question}, func() (receipts.Evidence, time.Duration) {
+		agentHost, _ := host.Find(s.Host)
+		return agentHost.Examine(printed), filecache.Forever
 	})
 }
 

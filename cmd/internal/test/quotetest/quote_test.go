@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -85,7 +86,7 @@ func ownLines(t *testing.T) []string {
 			t.Fatalf("the mail lacks %q:\n%s", kind, mail)
 		}
 	}
-	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.RepeatNote +
+	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.RepeatNote(receipts.FailedTurn) +
 		"tundish: subscription=ci subscriber=fixer delivered=1 more=0\n" +
 		"[mail:fixer#2] from ann; to answer: tundish reply 2 '…'\n"
 	lines := strings.Split(frame+unmarked(mail+"\n"+strings.ReplaceAll(mail, "[github-watch#1] ", "")), "\n")

@@ -1,0 +1,160 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
+	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+)
+
+// repeat is saved mail as one hook or wake-up prints it again, whatever the cause. The zero value is none.
+type repeat struct {
+	mail receipts.Mail
+	text string
+}
+
+// newRepeat takes as much of the due mail as fits into maxBytes, the oldest first. The rest waits for the next hook.
+func (r *Registry) newRepeat(s *Record, due receipts.Mail, program string, maxBytes int) (again repeat) {
+	for i := range due {
+		text := r.textOfRepeat(s, due[:i+1], program)
+		if len(text) > maxBytes {
+			if i == 0 {
+				again = repeat{mail: due[:1], text: cutRepeat(text, program, maxBytes)}
+			}
+			break
+		}
+		again = repeat{mail: due[:i+1], text: text}
+	}
+	return again
+}
+
+// textOfRepeat returns some saved mail after the notes that say why it comes again. The note on jobs is last.
+func (r *Registry) textOfRepeat(s *Record, mail receipts.Mail, program string) (text string) {
+	lastNote := ""
+	for _, d := range mail {
+		if note := host.RepeatNote(d.Cause); note != lastNote {
+			text += note
+			lastNote = note
+		}
+		text += d.Text
+	}
+	return text + r.noteOnJobs(s, mail, program)
+}
+
+// cutRepeat shortens a delivery that has fitted into a hook before. Each one leaves room for its note, so this is
+// needed only for the mail of an earlier release, or for a hook with a smaller --max-bytes.
+func cutRepeat(text, program string, maxBytes int) string {
+	end := "…\nThe rest does not fit. To read an item: " + cmp.Or(program, inbox.Program) + " show ID\n"
+	return domain.Truncate(text, max(0, maxBytes-len(end))) + end
+}
+
+// noteOnJobs returns what replaces the deliveries about jobs in some mail: the jobs that the session holds now, and
+// those that it has lost and not got back (JOB-3.6).
+func (r *Registry) noteOnJobs(s *Record, mail receipts.Mail, program string) string {
+	aboutJobs := mail.Where(func(d receipts.Delivery) bool { return d.IsAboutJobs })
+	if len(aboutJobs) == 0 {
+		return ""
+	}
+
+	worker := jobs.Worker{Held: r.Records.Worker(s).Held}
+	for _, d := range aboutJobs {
+		for _, gone := range d.GoneJobs {
+			isBack := slices.ContainsFunc(worker.Held, func(job jobs.Job) bool { return job.ID == gone.ID })
+			if !isBack && !slices.Contains(worker.Gone, gone) {
+				worker.Gone = append(worker.Gone, gone)
+			}
+		}
+	}
+	return jobNote{worker: worker, occasion: jobs.AfterBreak, name: s.Name, program: program}.text()
+}
+
+// saveRepeat records that a repeat was printed. Its mail stays saved, because the host may lose it again.
+func (r *Registry) saveRepeat(ctx context.Context, s *Record, again repeat, printing receipts.Printing) {
+	printing.Beginning = host.BeginningOf(again.text)
+	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
+		return mail.Edit(func(d *receipts.Delivery) {
+			if again.mail.Has(*d) {
+				*d = d.Repeated(printing)
+			}
+		})
+	})
+}
+
+// pullAfterRepeat prints the mail that is due to be repeated, in a hook. New mail follows if there is room, and
+// otherwise waits for the next hook.
+func (r *Registry) pullAfterRepeat(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
+	room := d.Pull.MaxBytes - len(d.jobNote.text())
+	if first := r.newRepeat(s, d.due[:1], d.Pull.Program, room); len(greeting+first.text) > room {
+		return pulled, d.writeText(greeting, "") // the next hook has no greeting
+	}
+
+	again, printing := r.newRepeat(s, d.due, d.Pull.Program, room-len(greeting)), d.printing(s)
+	if len(greeting+again.text) > d.Pull.MaxBytes/2 {
+		err = d.writeText(greeting, again.text)
+	} else {
+		pulled, err = r.pull(ctx, in, d, s, greeting+again.text)
+	}
+	if err != nil {
+		return pulled, err
+	}
+
+	d.hasRepeated = true
+	r.saveRepeat(ctx, s, again, printing)
+	r.recordRepeat(d, s, again.mail)
+	return pulled, nil
+}
+
+// giveUpExhausted gives up the due mail that has been repeated too often, and returns the rest.
+func (r *Registry) giveUpExhausted(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) (rest receipts.Mail) {
+	for _, d := range due {
+		if d.IsExhausted() {
+			r.giveUp(ctx, in, h, s, d)
+		} else {
+			rest = append(rest, d)
+		}
+	}
+	return rest
+}
+
+// giveUp ends the repeats of a delivery, and passes it to the user (RCPT-4.4). If that fails, the delivery stays saved
+// for another try.
+func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record, lost receipts.Delivery) {
+	if person := cmp.Or(h.NotifiedName, r.Person()); person != "" && !lost.IsAboutJobs { // a job's lease runs out by itself
+		text := fmt.Sprintf("%s has not received this mail, although it was given to %s %d times. Please pass it on yourself.\n\n%s",
+			s.Name, h.Host.Title, 1+lost.Losses, lost.Text)
+		if err := TellUser(ctx, in, person, text); err != nil {
+			r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
+			return
+		}
+	}
+
+	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
+		return mail.Where(func(d receipts.Delivery) bool { return !receipts.Mail{lost}.Has(d) })
+	})
+	r.Records.RecordEvent(history.Event{Kind: history.GivenUp, Agent: s.Name, Items: lost.Items, Cause: string(lost.Cause)})
+	if lost.DiscreditsTranscript() {
+		_ = r.Edit(ctx, s, func(s *Record) error { s.GreetingAt = receipts.NoGreeting; return nil }) // on failure, the next loss tries again
+	}
+}
+
+// TellUser sends a person a message, which status shows and the notifier announces. The message has no sender, because
+// nobody would read a reply.
+func TellUser(ctx context.Context, in *app.Inbox, person, text string) error {
+	mailbox, err := inbox.Mailbox(person)
+	if err != nil {
+		return err
+	}
+	if err := in.OpenMailbox(ctx, person); err != nil { // otherwise the user could not ack the message
+		return err
+	}
+	_, err = in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text))})
+	return err
+}
