@@ -36,7 +36,7 @@ func (d *Delivery) moment(s *Record) receipts.Moment {
 	}
 
 	m.Turn = d.Input.Turn
-	if d.Host.Sessions.PromptsBeginTurns {
+	if d.Host.Sessions.PromptsBeginTurns && s.Transcript != "" { // the hooks alone would repeat all mail of an interrupted turn
 		m.Turn = receipts.UnnamedTurn
 	}
 	return m
