@@ -44,48 +44,66 @@ func (e claudeEntry) endsTurn() bool {
 }
 
 // readClaudeEvidence implements Host.readEvidence.
-func readClaudeEvidence(lines transcriptLines) (evidence receipts.Evidence) {
-	var copies []string         // the entries that have the text
-	branch := map[string]bool{} // those, and their descendants
+func readClaudeEvidence(lines transcriptLines) receipts.Evidence {
+	tree := claudeTree{branch: map[string]bool{}}
 	for line, hasText := range lines {
 		isInterruption := bytes.Contains(line, []byte(claudeInterruption))
-		mayMatter := hasText || len(branch) > 0 || isInterruption || bytes.Contains(line, []byte(`"subtype"`))
-		if !mayMatter {
-			continue
+		mayEndTurn := isInterruption || bytes.Contains(line, []byte(`"subtype"`))
+		if !hasText && len(tree.branch) == 0 && !mayEndTurn {
+			continue // decoding a line takes much longer than searching it
 		}
+
 		var entry claudeEntry
 		_ = json.Unmarshal(line, &entry) // a line of another format can still have the text
 		hasText = hasText && !entry.isBookkeeping()
-		evidence.IsFound = evidence.IsFound || hasText
+		tree.IsFound = tree.IsFound || hasText
 		if entry.UUID == "" || entry.IsSidechain {
 			continue
 		}
 
-		if isInterruption = isInterruption && entry.Type == "user"; isInterruption || entry.endsTurn() {
-			evidence.HasEnded = true
-			evidence.WasInterrupted = isInterruption || evidence.WasInterrupted && entry.Subtype != "stop_hook_summary"
-		}
-
-		descends := branch[entry.ParentUUID]
-		if entry.Subtype == "compact_boundary" && len(copies) > 0 {
-			preserved := entry.CompactMetadata.PreservedMessages.UUIDs
-			descends = slices.ContainsFunc(copies, func(id string) bool { return slices.Contains(preserved, id) })
-			evidence.IsKept = descends
-			evidence.IsSummarized = !descends
-		}
-		if hasText {
-			copies = append(copies, entry.UUID)
-		}
-		if evidence.IsLast = hasText || descends; evidence.IsLast {
-			branch[entry.UUID] = true
-		}
-
-		isMessage := entry.Type == "user" || entry.Type == "assistant"
-		evidence.IsKept = evidence.IsKept || descends && (isMessage || entry.endsTurn())
-		evidence.IsAnswered = descends && entry.Type == "assistant" && entry.Message.Model != claudeOwnModel
-		if evidence.IsAnswered || evidence.IsSummarized {
+		tree.noteEndOfTurn(entry, isInterruption && entry.Type == "user")
+		tree.add(entry, hasText)
+		if tree.IsAnswered || tree.IsSummarized {
 			break
 		}
 	}
-	return evidence
+	return tree.Evidence
+}
+
+// claudeTree follows a text through the entries of a transcript.
+type claudeTree struct {
+	receipts.Evidence
+	copies []string        // the ids of the entries that have the text
+	branch map[string]bool // those, and their descendants
+}
+
+// noteEndOfTurn updates HasEnded and WasInterrupted. Of the ends of a turn, only the summary of its Stop hooks shows that
+// it was not interrupted.
+func (t *claudeTree) noteEndOfTurn(entry claudeEntry, isInterruption bool) {
+	t.HasEnded = t.HasEnded || isInterruption || entry.endsTurn()
+	if isInterruption || entry.Subtype == "stop_hook_summary" {
+		t.WasInterrupted = isInterruption
+	}
+}
+
+// add appends an entry. A compaction begins a new tree, and names the entries that it takes along.
+func (t *claudeTree) add(entry claudeEntry, hasText bool) {
+	descends := t.branch[entry.ParentUUID]
+	if entry.Subtype == "compact_boundary" && len(t.copies) > 0 {
+		preserved := entry.CompactMetadata.PreservedMessages.UUIDs
+		descends = slices.ContainsFunc(t.copies, func(id string) bool { return slices.Contains(preserved, id) })
+		t.IsKept = descends
+		t.IsSummarized = !descends
+	}
+
+	if hasText {
+		t.copies = append(t.copies, entry.UUID)
+	}
+	if t.IsOnLastBranch = hasText || descends; t.IsOnLastBranch {
+		t.branch[entry.UUID] = true
+	}
+
+	isMessage := entry.Type == "user" || entry.Type == "assistant"
+	t.IsKept = t.IsKept || descends && (isMessage || entry.endsTurn())
+	t.IsAnswered = descends && entry.Type == "assistant" && entry.Message.Model != claudeOwnModel
 }

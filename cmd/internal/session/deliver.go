@@ -40,14 +40,7 @@ type Delivery struct {
 // Deliver identifies the session of a hook, and prints its mail in the format of the hook's event.
 // It then records the hook in the session's record (HOOK-1).
 func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pulled app.Pulled, err error) {
-	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
-	d.Input.Event = d.Event.Name
-	if transcriptOf := d.Host.Sessions.Transcript; transcriptOf != nil {
-		d.Input.Transcript = transcriptOf(r.Home, d.Getenv, d.Input.Conversation)
-	}
-	if d.Host.Sessions.WakesByStderr { // such a host shows its user nothing of the mail
-		d.Event.UserLine = wakingHeadline(ctx, in, d.Input.WakeMail)
-	}
+	d.complete(ctx, in, r.Home)
 	event := d.event()
 
 	s, err := r.Identify(ctx, &d.Hook)
@@ -96,6 +89,18 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	r.Turns.AfterMail(turn, &before, s, d.origin)
 	r.Records.Touch(s)
 	return pulled, err
+}
+
+// complete adds what the host has not told the hook.
+func (d *Delivery) complete(ctx context.Context, in *app.Inbox, home string) {
+	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
+	d.Input.Event = d.Event.Name
+	if transcriptOf := d.Host.Sessions.Transcript; transcriptOf != nil {
+		d.Input.Transcript = transcriptOf(home, d.Getenv, d.Input.Conversation)
+	}
+	if d.Host.Sessions.WakesByStderr { // such a host shows its user nothing of the mail
+		d.Event.UserLine = wakingHeadline(ctx, in, d.Input.WakeMail)
+	}
 }
 
 // tell prints a session's mail, after the greeting, the hint and the note about its jobs where those are due.

@@ -112,12 +112,12 @@ func (l *deliveryText) toSave(text string, note jobNote, printing receipts.Print
 
 	if plain.Delivered() > 0 {
 		renderer := *l // render changes it
-		d := receipts.Delivery{Printing: printing, Content: receipts.Content{
+		one := receipts.Delivery{Printing: printing, Content: receipts.Content{
 			Text: renderer.render(plain), Items: itemsOf(plain), Count: plain.Delivered(),
 			Subscriptions: subscriptionsWithItems(plain), IsQuiet: !l.anyWakes(),
 		}}
-		d.Uncommitted = receipts.Offer{Subscription: d.Subscriptions[0], Item: d.Items[0]}
-		saved = append(saved, d)
+		one.Uncommitted = receipts.Offer{Subscription: one.Subscriptions[0], Item: one.Items[0]}
+		saved = append(saved, one)
 	}
 	if len(withJobs.Batches) > 0 || note.text() != "" {
 		saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{

@@ -48,16 +48,16 @@ func (r *Registry) judgeMail(s *Record, mail receipts.Mail, m receipts.Moment, m
 	if len(mail) == 0 {
 		return nil
 	}
-	mail = mail.Edit(func(d *receipts.Delivery) { d.Transcript = cmp.Or(d.Transcript, s.Transcript) }) // a waiter may not know it
+	mail = mail.Edit(func(one *receipts.Delivery) { one.Transcript = cmp.Or(one.Transcript, s.Transcript) }) // a waiter may not know it
 	mail = mail.After(m, func(printed receipts.Printing) receipts.Evidence { return r.traces.Examine(s, printed) })
 
-	if inTurn := mail.Where(func(d receipts.Delivery) bool { return d.MayFail }); mayHaveFailed && len(inTurn) > 0 {
+	if inTurn := mail.Where(func(one receipts.Delivery) bool { return one.MayFail }); mayHaveFailed && len(inTurn) > 0 {
 		logged := Record{Host: s.Host, Transcript: cmp.Or(s.Transcript, inTurn[len(inTurn)-1].Transcript)}
 		mail = mail.AfterFailure(r.traces.LastFailure(&logged).At)
 	}
 
-	hasNothingToSay := func(d receipts.Delivery) bool {
-		return d.IsAboutJobs && d.Cause != "" && r.noteOnJobs(s, receipts.Mail{d}, inbox.Program) == ""
+	hasNothingToSay := func(one receipts.Delivery) bool {
+		return one.IsAboutJobs && one.Cause != "" && r.noteOnJobs(s, receipts.Mail{one}, inbox.Program) == ""
 	}
 	return slices.DeleteFunc(mail, hasNothingToSay)
 }
@@ -96,7 +96,7 @@ func (r *Registry) settle(ctx context.Context, in *app.Inbox, h *Hook, s *Record
 
 // withoutUnread drops the deliveries whose pull has failed to commit, from due and from the saved mail (RCPT-1.2).
 func (r *Registry) withoutUnread(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) receipts.Mail {
-	if !slices.ContainsFunc(due, func(d receipts.Delivery) bool { return d.Uncommitted != receipts.Offer{} }) {
+	if !slices.ContainsFunc(due, func(one receipts.Delivery) bool { return one.Uncommitted != receipts.Offer{} }) {
 		return due
 	}
 	unread, err := peek(ctx, in, app.Pull{
@@ -115,9 +115,9 @@ func restMoment(s *Record, now time.Time) receipts.Moment {
 	return receipts.Moment{Occasion: receipts.AtRest, Now: now, Transcript: s.Transcript, LastHookAt: time.UnixMicro(s.WorkedAt)}
 }
 
-// restMoment is the function restMoment for a waiter. That is started by a hook too, beside one that may not have stored
-// anything yet.
-func (w *Waiter) restMoment() receipts.Moment {
+// moment describes the waiter's idle session. A host starts the waiter together with its other hooks, so that start counts
+// as a hook, even before the record has it.
+func (w *Waiter) moment() receipts.Moment {
 	m := restMoment(w.session, w.hook.Now())
 	if w.startedAt.After(m.LastHookAt) {
 		m.LastHookAt = w.startedAt
@@ -144,10 +144,10 @@ func (r *Registry) dueMailAt(s *Record, atRest receipts.Moment) receipts.Mail {
 
 // turnMail describes the mail that a session has received since its last successful turn.
 func (r *Registry) turnMail(s *Record) (turn rules.TurnMail) {
-	mail := r.Records.SavedMail(s).Where(func(d receipts.Delivery) bool { return d.MayFail })
+	mail := r.Records.SavedMail(s).Where(func(one receipts.Delivery) bool { return one.MayFail })
 	turn.Delivered = mail.LastPrintedAt()
-	for _, d := range mail {
-		turn.Repeats = max(turn.Repeats, d.Failures)
+	for _, one := range mail {
+		turn.Repeats = max(turn.Repeats, one.Failures)
 	}
 	return turn
 }

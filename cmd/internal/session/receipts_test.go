@@ -328,7 +328,7 @@ func TestTheHistorySaysWhyMailHasComeAgain(t *testing.T) {
 	c.begin()
 	for event := range d.Records.Events(records.EventQuery{Kind: history.Delivered}) {
 		entry := history.Entry{Event: event, Mail: []history.Mail{{ID: 1, Queue: "mail:app.claude", From: "ann"}}}
-		d.is(entry.Sentence(), "got a message from ann (mail 1) again with a prompt, because its turn had been interrupted or refused")
+		d.is(entry.Sentence(), "got a message from ann (mail 1) again with a prompt, because its turn had been cut short")
 		return
 	}
 	t.Error("the history has no delivery")

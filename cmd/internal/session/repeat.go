@@ -39,12 +39,12 @@ func (r *Registry) newRepeat(s *Record, due receipts.Mail, program string, maxBy
 // textOfRepeat returns some saved mail after the notes that say why it comes again. The note on jobs is last.
 func (r *Registry) textOfRepeat(s *Record, mail receipts.Mail, program string) (text string) {
 	lastNote := ""
-	for _, d := range mail {
-		if note := host.RepeatNote(d.Cause); note != lastNote {
+	for _, one := range mail {
+		if note := host.RepeatNote(one.Cause); note != lastNote {
 			text += note
 			lastNote = note
 		}
-		text += d.Text
+		text += one.Text
 	}
 	return text + r.noteOnJobs(s, mail, program)
 }
@@ -59,14 +59,14 @@ func cutRepeat(text, program string, maxBytes int) string {
 // noteOnJobs returns what replaces the deliveries about jobs in some mail: the jobs that the session holds now, and
 // those that it has lost and not got back (JOB-3.6).
 func (r *Registry) noteOnJobs(s *Record, mail receipts.Mail, program string) string {
-	aboutJobs := mail.Where(func(d receipts.Delivery) bool { return d.IsAboutJobs })
+	aboutJobs := mail.Where(func(one receipts.Delivery) bool { return one.IsAboutJobs })
 	if len(aboutJobs) == 0 {
 		return ""
 	}
 
 	worker := jobs.Worker{Held: r.Records.Worker(s).Held}
-	for _, d := range aboutJobs {
-		for _, gone := range d.GoneJobs {
+	for _, one := range aboutJobs {
+		for _, gone := range one.GoneJobs {
 			isBack := slices.ContainsFunc(worker.Held, func(job jobs.Job) bool { return job.ID == gone.ID })
 			if !isBack && !slices.Contains(worker.Gone, gone) {
 				worker.Gone = append(worker.Gone, gone)
@@ -80,9 +80,9 @@ func (r *Registry) noteOnJobs(s *Record, mail receipts.Mail, program string) str
 func (r *Registry) saveRepeat(ctx context.Context, s *Record, again repeat, printing receipts.Printing) {
 	printing.Beginning = host.BeginningOf(again.text)
 	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		return mail.Edit(func(d *receipts.Delivery) {
-			if again.mail.Has(*d) {
-				*d = d.Repeated(printing)
+		return mail.Edit(func(one *receipts.Delivery) {
+			if again.mail.Has(*one) {
+				*one = one.Repeated(printing)
 			}
 		})
 	})
@@ -114,11 +114,11 @@ func (r *Registry) pullAfterRepeat(ctx context.Context, in *app.Inbox, d *Delive
 
 // giveUpExhausted gives up the due mail that has been repeated too often, and returns the rest.
 func (r *Registry) giveUpExhausted(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) (rest receipts.Mail) {
-	for _, d := range due {
-		if d.IsExhausted() {
-			r.giveUp(ctx, in, h, s, d)
+	for _, one := range due {
+		if one.IsExhausted() {
+			r.giveUp(ctx, in, h, s, one)
 		} else {
-			rest = append(rest, d)
+			rest = append(rest, one)
 		}
 	}
 	return rest
@@ -137,7 +137,7 @@ func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record
 	}
 
 	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		return mail.Where(func(d receipts.Delivery) bool { return !receipts.Mail{lost}.Has(d) })
+		return mail.Where(func(one receipts.Delivery) bool { return !receipts.Mail{lost}.Has(one) })
 	})
 	r.Records.RecordEvent(history.Event{Kind: history.GivenUp, Agent: s.Name, Items: lost.Items, Cause: string(lost.Cause)})
 	if lost.DiscreditsTranscript() {

@@ -98,9 +98,9 @@ func (r *Registry) pullAndSave(ctx context.Context, in *app.Inbox, mail *deliver
 // noteCommit records that the pull of some saved mail has committed.
 func (r *Registry) noteCommit(ctx context.Context, s *Record, committed receipts.Mail) {
 	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		return mail.Edit(func(d *receipts.Delivery) {
-			if committed.Has(*d) {
-				d.Uncommitted = receipts.Offer{}
+		return mail.Edit(func(one *receipts.Delivery) {
+			if committed.Has(*one) {
+				one.Uncommitted = receipts.Offer{}
 			}
 		})
 	})

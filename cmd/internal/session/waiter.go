@@ -191,7 +191,7 @@ type unreadMail struct {
 // findUnread returns the mail that waits for the session. Saved mail that is due comes first. If that has been lost too
 // often, findUnread gives it up, because no hook would do so while the user is away.
 func (w *Waiter) findUnread(ctx context.Context, in *app.Inbox) (u unreadMail, err error) {
-	due := w.registry.dueMailAt(w.session, w.restMoment())
+	due := w.registry.dueMailAt(w.session, w.moment())
 	if due = w.registry.giveUpExhausted(ctx, in, &w.hook.Hook, w.session, due); due.Wakes(w.Only) {
 		return unreadMail{key: records.MailKey(w.session.Key, due.LastPrintedAt().UnixMicro()), hasNoItem: true, due: due}, nil
 	}

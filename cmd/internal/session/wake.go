@@ -136,7 +136,7 @@ func (w *Waiter) wakeByNotice(ctx context.Context, in *app.Inbox, mailKey string
 
 // newRepeat returns the saved mail with which to wake the session, if there still is any.
 func (w *Waiter) newRepeat(ctx context.Context, in *app.Inbox) repeat {
-	due := w.registry.settle(ctx, in, &w.hook.Hook, w.session, w.restMoment(), true)
+	due := w.registry.settle(ctx, in, &w.hook.Hook, w.session, w.moment(), true)
 	if !due.Wakes(w.Only) {
 		return repeat{}
 	}

@@ -85,7 +85,7 @@ func (e Entry) causeWords() string {
 	return cmp.Or(map[receipts.Cause]string{
 		receipts.FailedTurn:  "an error had ended its turn",
 		receipts.OffScreen:   "it had gone to a conversation that you had left",
-		receipts.Interrupted: "its turn had been interrupted or refused",
+		receipts.Interrupted: "its turn had been cut short",
 		receipts.Dropped:     "its host had dropped it",
 		receipts.NoTurn:      "its wake-up had begun no turn",
 		receipts.Compacted:   "a compaction had removed it before any answer",

@@ -84,7 +84,7 @@ type Cause string
 const (
 	FailedTurn  Cause = "failed turn" // an error of the model's API has ended its turn
 	OffScreen   Cause = "off screen"  // it went to a conversation that the user had left
-	Interrupted Cause = "interrupted" // its turn was interrupted or refused
+	Interrupted Cause = "interrupted" // its turn was cut short, as by Esc, a refusal or a kill
 	Dropped     Cause = "dropped"     // its turn has gone on without it
 	NoTurn      Cause = "no turn"     // its wake-up has begun no turn
 	Compacted   Cause = "compacted"   // only the summarizer of a compaction has read it

@@ -141,7 +141,7 @@ func TestNoWitnessMakesMailRepeatWithoutEnd(t *testing.T) {
 		rarely := func() bool { return random.IntN(20) == 0 }
 		examine := func(Printing) Evidence {
 			return Evidence{
-				IsFound: maybe(), IsAbsent: random.IntN(20) > 0, IsCutOff: rarely(), IsKept: rarely(), IsLast: maybe(),
+				IsFound: maybe(), IsAbsent: random.IntN(20) > 0, IsCutOff: rarely(), IsKept: rarely(), IsOnLastBranch: maybe(),
 				IsSummarized: rarely(), HasEnded: maybe(), WasInterrupted: maybe(),
 			}
 		}

@@ -54,7 +54,7 @@ type Evidence struct {
 
 	// These are false if the format is not understood.
 	IsKept         bool // the conversation has the text
-	IsLast         bool // it was taken back, but nothing has replaced it, so it returns if the conversation is resumed
+	IsOnLastBranch bool // the transcript's last entry is or follows the text, so even if that was taken back, a resume restores it
 	IsAnswered     bool // the model has answered it, if only with the call of a tool
 	IsSummarized   bool // a compaction has removed it before any answer
 	HasEnded       bool // a turn has ended since
@@ -174,7 +174,7 @@ func (d Delivery) afterGoingOn(m Moment, e Evidence) Delivery {
 // afterBeingCutShort judges a delivery that is lost unless the present conversation has kept it (RCPT-3).
 func (d Delivery) afterBeingCutShort(m Moment, e Evidence) Delivery {
 	isPresent := m.Occasion != AfterLeaving && m.Transcript == d.Transcript
-	isKept := isPresent && (e.IsKept || e.IsLast && m.Occasion == AtResume)
+	isKept := isPresent && (e.IsKept || e.IsOnLastBranch && m.Occasion == AtResume)
 	switch {
 	case !isKept && d.AwaitsTurn && e.IsAbsent:
 		return d.lost(NoTurn)

@@ -30,9 +30,9 @@ func nextPrompt() hearing {
 	}
 }
 
-func (h hearing) after() Delivery { return h.d.After(h.m, func(Printing) Evidence { return h.e }) }
+func (h *hearing) after() Delivery { return h.d.After(h.m, func(Printing) Evidence { return h.e }) }
 
-func (h hearing) verdict() string {
+func verdict(h hearing) string {
 	switch d := h.after(); {
 	case d.IsReceived:
 		return received
@@ -57,9 +57,9 @@ func (h *hearing) inOwnTurn(occasion Occasion) {
 // Rules: RCPT-3.1, RCPT-3.2, RCPT-3.3, RCPT-6.3
 func TestMailOfATurnThatWasCutShortIsLostUnlessItWasKept(t *testing.T) {
 	lost := string(Interrupted)
-	check := table.Of(t, nextPrompt(), hearing.verdict)
+	check := table.Of(t, nextPrompt(), verdict)
 	check("nothing shows it", lost, nil)
-	check("it is on a dead branch", lost, func(h *hearing) { h.e.IsFound, h.e.IsLast = true, true })
+	check("it is on a dead branch", lost, func(h *hearing) { h.e.IsFound, h.e.IsOnLastBranch = true, true })
 	check("the conversation has kept it", unconfirmed, func(h *hearing) { h.e.IsKept = true })
 	check("the model has answered it", received, func(h *hearing) { h.e.IsAnswered = true })
 	check("the host names no turns", received, func(h *hearing) { h.m.Turn = "" })
@@ -78,7 +78,7 @@ func TestMailOfATurnThatWasCutShortIsLostUnlessItWasKept(t *testing.T) {
 	check("the user has left the conversation", lost, func(h *hearing) { h.at(AfterLeaving); h.e.IsKept = true })
 	check("the user has left after an answer", received, func(h *hearing) { h.at(AfterLeaving); h.e.IsAnswered = true })
 	check("the conversation is resumed", lost, func(h *hearing) { h.at(AtResume) })
-	check("it is resumed, and ends with the mail", unconfirmed, func(h *hearing) { h.at(AtResume); h.e.IsLast = true })
+	check("it is resumed, and ends with the mail", unconfirmed, func(h *hearing) { h.at(AtResume); h.e.IsOnLastBranch = true })
 
 	check("only a summarizer has read it", string(Compacted), func(h *hearing) { h.at(AtCompaction); h.e.IsSummarized = true })
 	check("it was summarized after Esc", lost, func(h *hearing) { h.e.IsSummarized, h.e.WasInterrupted = true, true })
@@ -92,7 +92,7 @@ func TestMailOfATurnThatWentOnIsReceivedUnlessItIsProvablyAbsent(t *testing.T) {
 	proven.e.IsAbsent, proven.e.HasEnded = true, true
 	kept := Evidence{IsFound: true, IsKept: true}
 
-	check := table.Of(t, proven, hearing.verdict)
+	check := table.Of(t, proven, verdict)
 	check("the turn is over without it", string(Dropped), nil)
 	check("the user has stopped that turn", string(Interrupted), func(h *hearing) { h.e.WasInterrupted = true })
 	check("nothing proves it absent", received, func(h *hearing) { h.e.IsAbsent = false })
@@ -117,7 +117,7 @@ func TestAWakeUpIsLostIfItBeginsNoTurn(t *testing.T) {
 	wakeUp.d.Turn, wakeUp.d.AwaitsTurn = "", true
 	wakeUp.e.IsAbsent = true
 
-	check := table.Of(t, wakeUp, hearing.verdict)
+	check := table.Of(t, wakeUp, verdict)
 	check("another prompt comes instead", string(NoTurn), nil)
 	check("that prompt may have overtaken it", unconfirmed, func(h *hearing) { h.m.Now = printedAt.Add(time.Second) })
 	check("its own prompt comes late", unconfirmed, func(h *hearing) { h.m.IsWakeUp = true })
@@ -137,7 +137,7 @@ func TestMailOfASessionsStartBelongsToTheNextTurn(t *testing.T) {
 	start := nextPrompt()
 	start.d.Turn = ""
 
-	check := table.Of(t, start, hearing.verdict)
+	check := table.Of(t, start, verdict)
 	check("that turn begins", unconfirmed, nil)
 	check("an unnamed turn begins", unconfirmed, func(h *hearing) { h.m.Turn, h.m.IsNewTurn = UnnamedTurn, true })
 	check("a second hook runs at the start", unconfirmed, func(h *hearing) { h.at(AtResume) })

@@ -43,12 +43,12 @@ func TestThePluginOfOpencodeRepeatsWhatWasNotStored(t *testing.T) {
 	}
 
 	for prompts, want := range map[string]string{
-		"stored stored stored":                   "0 1 0",
-		"stored refused stored stored":           "0 1 1 0",
-		"stored" + strings.Repeat(" refused", 7): "0 1 1 1 1 1 1 0",
-		"unreported unreported unreported":       "0 1 0",
+		"stored,stored,stored":                   "0 1 0",
+		"stored,refused,stored,stored":           "0 1 1 0",
+		"stored" + strings.Repeat(",refused", 7): "0 1 1 1 1 1 1 0",
+		"unreported,unreported,unreported":       "0 1 0",
 	} {
-		cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Fields(prompts)...)...)
+		cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Split(prompts, ",")...)...)
 		cmd.Dir = folder
 		if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != want {
 			t.Errorf("for %q, the copies are %q (%v), want %q", prompts, out, err, want)
