@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -48,7 +49,12 @@ func (r *Registry) judgeMail(s *Record, mail receipts.Mail, m receipts.Moment, m
 	if len(mail) == 0 {
 		return nil
 	}
-	mail = mail.Edit(func(one *receipts.Delivery) { one.Transcript = cmp.Or(one.Transcript, s.Transcript) }) // a waiter may not know it
+	mail = mail.Edit(func(one *receipts.Delivery) {
+		// A waiter may not know the transcript yet, and /cd moves it to another folder.
+		if one.Transcript == "" || filepath.Base(one.Transcript) == filepath.Base(s.Transcript) {
+			one.Transcript = s.Transcript
+		}
+	})
 	mail = mail.After(m, func(printed receipts.Printing) receipts.Evidence { return r.traces.Examine(s, printed) })
 
 	if inTurn := mail.Where(func(one receipts.Delivery) bool { return one.MayFail }); mayHaveFailed && len(inTurn) > 0 {

@@ -386,3 +386,17 @@ func TestAConversationTakesItsJobAndItsLastWakeUpIntoTheBackground(t *testing.T)
 	d.isLeased(1, "app.claude", 1)
 	d.has(moved.fire("SessionStart"), "You still hold job 1")
 }
+
+// Rules: RCPT-1.3
+func TestAnsweredMailIsFoundAfterItsTranscriptHasMoved(t *testing.T) {
+	d := newDesk(t)
+	c := d.talk()
+	d.send("app.claude", "letter")
+	c.log("attachment", c.begin())
+	c.log("assistant", "")
+
+	moved := filepath.Join(c.hook.Input.Folder, "transcript.jsonl")
+	d.must(os.Rename(c.hook.Input.Transcript, moved))
+	c.hook.Input.Transcript = moved
+	d.is(c.begin(), "")
+}
