@@ -255,7 +255,7 @@ func (r *Registry) withFreeName(last *Record) *Record {
 // session that is still open with it, or else its last record as lastRecord does. Both are nil if there is none.
 func (r *Registry) predecessor(h *Hook, set *rules.KnownSessions) (open, last *Record) {
 	continuesIn := h.Host.Sessions.ContinuesIn
-	mayBeCopy := h.Input.Source == "fork" || h.Input.Event == "" // a waiter is not told how its conversation began
+	mayBeCopy := h.Input.Source == "fork" || h.Input.Source == "" && h.Input.Event == "" // a waiter may have no input
 	if continuesIn == nil || !mayBeCopy || h.Input.Conversation == "" {
 		return nil, nil
 	}

@@ -28,16 +28,16 @@ func (r *Registry) leftConversations(name string, open, known []*Record) (left [
 	return left
 }
 
-// judgeLeft is judgeMail for a conversation that no open session shows.
-func (r *Registry) judgeLeft(left *Record, mail receipts.Mail) receipts.Mail {
-	return r.judgeMail(left, mail, receipts.Moment{Occasion: receipts.AfterLeaving, Now: time.Now()}, true)
+// leavingMoment describes a conversation that no open session shows, for the rules of receipts.
+func leavingMoment() receipts.Moment {
+	return receipts.Moment{Occasion: receipts.AfterLeaving, Now: time.Now()}
 }
 
 // leftItems counts, by name, the items that wait for the next conversation. The arguments are those of leftConversations.
 func (r *Registry) leftItems(open, known []*Record) map[string]int64 {
 	counts := map[string]int64{}
 	for _, left := range r.leftConversations("", open, known) {
-		if count := r.judgeLeft(left, r.Records.SavedMail(left)).ForNextConversation().Count(); count > 0 {
+		if count := r.judgeMail(left, r.Records.SavedMail(left), leavingMoment(), true).ForNextConversation().Count(); count > 0 {
 			counts[left.Name] += count
 		}
 	}
@@ -46,8 +46,9 @@ func (r *Registry) leftItems(open, known []*Record) map[string]int64 {
 
 // carrySavedMail gives a conversation that has just entered the mail that earlier ones of its name have lost, because a
 // user often begins a new conversation after Esc or an expired login (RCPT-4.1). before is the record that its session
-// had until now, and is empty for a new session. It runs under the store's lock.
-func (r *Registry) carrySavedMail(ctx context.Context, h *Hook, set *rules.KnownSessions, before, s *Record) {
+// had until now, and is empty for a new session. movedFrom is the record of its predecessor, or nil. It runs under the
+// store's lock.
+func (r *Registry) carrySavedMail(ctx context.Context, h *Hook, set *rules.KnownSessions, before, movedFrom, s *Record) {
 	if !savesMail(s) {
 		return
 	}
@@ -58,9 +59,13 @@ func (r *Registry) carrySavedMail(ctx context.Context, h *Hook, set *rules.Known
 	}
 
 	for _, left := range r.leftConversations(s.Name, open, known) {
+		m := leavingMoment()
+		m.IsMoved = movedFrom != nil && left.Conversation == movedFrom.Conversation
+		m.IsCopied = m.IsMoved || left == before && h.Input.Source == "fork"
+
 		var carried receipts.Mail
 		r.editSavedMail(ctx, left, func(mail receipts.Mail) receipts.Mail {
-			mail = r.judgeLeft(left, mail)
+			mail = r.judgeMail(left, mail, m, true)
 			if left == before {
 				mail = mail.AfterSwitch(switchTo(h.Host, s))
 			}

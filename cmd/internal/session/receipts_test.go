@@ -400,3 +400,21 @@ func TestAnsweredMailIsFoundAfterItsTranscriptHasMoved(t *testing.T) {
 	c.hook.Input.Transcript = moved
 	d.is(c.begin(), "")
 }
+
+// Rules: RCPT-3.1
+func TestACopyOfAConversationHasTheMailThatItHasKept(t *testing.T) {
+	for source, copies := range map[string]int{"fork": 0, "clear": 1} {
+		d := newDesk(t)
+		c := d.talk()
+		d.send("app.claude", "letter")
+		c.log("attachment", c.begin())
+		c.log("user", "interrupted")
+
+		c.show("next")
+		c.hook.Input.Source = source
+		c.hook.Input.Transcript += ".next"
+		if printed := c.fire("SessionStart") + c.begin(); strings.Count(printed, "letter") != copies {
+			t.Errorf("after %s, it gets %q", source, printed)
+		}
+	}
+}

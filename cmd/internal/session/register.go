@@ -67,8 +67,10 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	}
 	set.Elsewhere = append(set.Elsewhere, r.Siblings(a.Key)...)
 	a.Last = r.lastRecord(h, &a.Session)
+	var movedFrom *Record
 	if known == nil && a.Last == nil {
 		a.Continued, a.Last = r.predecessor(h, set)
+		movedFrom = cmp.Or(a.Continued, a.Last)
 	}
 	if a.Name == "" && set.NeedsName(&a) {
 		user, err := r.User(ctx, in)
@@ -81,7 +83,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	}
 	// Enter changes known in place, so left keeps its earlier state.
 	s := set.Enter(a)
-	r.carrySavedMail(ctx, h, set, &left, s)
+	r.carrySavedMail(ctx, h, set, &left, movedFrom, s)
 	if s == known && s.Conversation != left.Conversation {
 		left.Pushes = rules.Pushes{} // the pushes stay with the session, not with its old conversation
 		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s), workers.Release(ctx, in, r.Records, &left))

@@ -108,6 +108,9 @@ func (f *wakeFlags) wakeHook(env *cli.Env, agentHost host.Host) *session.WakeHoo
 			hook.Input = host.Read(&boundedInput{file: env.Stdin, until: time.Now().Add(wakeInputTime)})
 		}
 	}
+	if agentHost.Sessions.WakesByStderr && !cli.IsTerminal(env.Stdin) { // it may be the first to see a new conversation
+		hook.Input.Source = host.Read(&boundedInput{file: env.Stdin, until: time.Now().Add(hookInputTime)}).Source
+	}
 	hook.Waits = waitsIn(env)
 	return &session.WakeHook{
 		Hook: hook, Only: f.only, Program: env.MailCommand(agentHost, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,

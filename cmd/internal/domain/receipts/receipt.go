@@ -23,6 +23,10 @@ type Moment struct {
 	Transcript string    // of the conversation as it is now; Codex begins a new one when the user rewinds
 	LastHookAt time.Time // for AtRest: when a hook of the session was last seen to run
 
+	// These say, for AfterLeaving, that the next conversation begins with the messages of this one.
+	IsCopied bool
+	IsMoved  bool // the host has also passed on a turn that was under way
+
 	// These describe a hook at a prompt or within a turn.
 	Turn      string // the host's id of the turn; empty if this version of the host names none
 	IsNewTurn bool   // the prompt begins a turn, although Turn is UnnamedTurn as before
@@ -176,6 +180,8 @@ func (d Delivery) afterBeingCutShort(m Moment, e Evidence) Delivery {
 	isPresent := m.Occasion != AfterLeaving && m.Transcript == d.Transcript
 	isKept := isPresent && (e.IsKept || e.IsOnLastBranch && m.Occasion == AtResume)
 	switch {
+	case m.IsCopied && e.IsKept, m.IsMoved && e.IsOnLastBranch:
+		return d.received()
 	case !isKept && d.AwaitsTurn && e.IsAbsent:
 		return d.lost(NoTurn)
 	case m.Occasion == AtRest && (isKept || d.AwaitsTurn):

@@ -77,6 +77,10 @@ func TestMailOfATurnThatWasCutShortIsLostUnlessItWasKept(t *testing.T) {
 	check("the user has rewound to a new transcript", lost, func(h *hearing) { h.e.IsKept, h.m.Transcript = true, "new" })
 	check("the user has left the conversation", lost, func(h *hearing) { h.at(AfterLeaving); h.e.IsKept = true })
 	check("the user has left after an answer", received, func(h *hearing) { h.at(AfterLeaving); h.e.IsAnswered = true })
+	check("the user goes on in a copy", received, func(h *hearing) { h.at(AfterLeaving); h.m.IsCopied, h.e.IsKept = true, true })
+	check("the copy lacks a prompt that was taken back", lost, func(h *hearing) { h.at(AfterLeaving); h.m.IsCopied, h.e.IsOnLastBranch = true, true })
+	check("its turn has moved to the background", received, func(h *hearing) { h.at(AfterLeaving); h.m.IsMoved, h.e.IsOnLastBranch = true, true })
+	check("the conversation has moved without it", lost, func(h *hearing) { h.at(AfterLeaving); h.m.IsMoved = true })
 	check("the conversation is resumed", lost, func(h *hearing) { h.at(AtResume) })
 	check("it is resumed, and ends with the mail", unconfirmed, func(h *hearing) { h.at(AtResume); h.e.IsOnLastBranch = true })
 
