@@ -71,7 +71,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	}
 
 	d.origin = mail.origin(r.Turns)
-	r.recordDelivery(d, s, items, "")
+	r.recordDelivery(s, items, d.occasion(), "")
 	return pulled, nil
 }
 

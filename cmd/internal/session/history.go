@@ -89,31 +89,35 @@ func errorEvent(name, part string, err error) history.Event {
 	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
 }
 
-// recordDelivery records the items that a hook has printed. cause is empty for new mail.
-func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64, cause receipts.Cause) {
-	occasion := history.InTurn
+// occasion returns the reason with which the history records what a hook has printed.
+func (d *Delivery) occasion() string {
 	switch {
 	case d.Input.Notice:
-		occasion = history.WithNotice
+		return history.WithNotice
 	case d.isSessionStart():
-		occasion = history.AtStart
+		return history.AtStart
 	case d.Input.Typed:
-		occasion = history.WithPrompt
+		return history.WithPrompt
 	case d.Event.Continues:
-		occasion = history.AtTurnEnd
+		return history.AtTurnEnd
 	}
+	return history.InTurn
+}
+
+// recordDelivery records the items that were printed at an occasion. cause is empty for new mail.
+func (r *Registry) recordDelivery(s *Record, items []int64, occasion string, cause receipts.Cause) {
 	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion, Cause: string(cause)})
 }
 
-// recordRepeat records the saved mail that a hook has printed again, with an event for each cause.
-func (r *Registry) recordRepeat(d *Delivery, s *Record, mail receipts.Mail) {
+// recordRepeat records the saved mail that was printed again, with an event for each cause.
+func (r *Registry) recordRepeat(s *Record, mail receipts.Mail, occasion string) {
 	for len(mail) > 0 {
 		cause := mail[0].Cause
-		items := mail.Where(func(saved receipts.Delivery) bool { return saved.Cause == cause }).Items()
-		if isWakeUpRecorded := d.Input.Notice && len(items) == 0; !isWakeUpRecorded {
-			r.recordDelivery(d, s, items, cause)
+		items := mail.Where(func(one receipts.Delivery) bool { return one.Cause == cause }).Items()
+		if isWakeUpRecorded := occasion == history.WithNotice && len(items) == 0; !isWakeUpRecorded {
+			r.recordDelivery(s, items, occasion, cause)
 		}
-		mail = mail.Where(func(saved receipts.Delivery) bool { return saved.Cause != cause })
+		mail = mail.Where(func(one receipts.Delivery) bool { return one.Cause != cause })
 	}
 }
 

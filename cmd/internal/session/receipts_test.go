@@ -418,3 +418,34 @@ func TestACopyOfAConversationHasTheMailThatItHasKept(t *testing.T) {
 		}
 	}
 }
+
+// Rules: RCPT-4.1
+func TestLostMailPrecedesTheNewMailOfAWakeUp(t *testing.T) {
+	d := newDesk(t)
+	c := d.talk()
+	d.send("app.claude", "mistake")
+	d.has(c.begin(), "mistake")
+	d.send("app.claude", "correction")
+
+	before, _, _ := strings.Cut(c.woken(), "correction")
+	d.has(before, "mistake")
+	d.is(d.causes(), "delivered interrupted")
+}
+
+// Rules: RCPT-4.1
+func TestOnlyOneOfSeveralHooksPrintsARepeat(t *testing.T) {
+	d := newDesk(t)
+	c := d.talk()
+	d.send("app.claude", "letter")
+	c.begin()
+
+	s := d.Records.Sessions()[0]
+	due := d.settle(t.Context(), d.inbox, &c.hook, s, restMoment(s, time.Now().Add(time.Minute)), false)
+	again := d.newRepeat(s, due, "tundish", host.MaxTextBytes)
+	claim := func() repeat { return d.claimRepeat(t.Context(), s, again, newPrinting(c.hook.Host, s)) }
+	first := claim()
+	d.has(first.text+claim().text, "letter")
+
+	d.releaseRepeat(t.Context(), s, first)
+	d.has(c.begin(), "letter")
+}

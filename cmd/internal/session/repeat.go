@@ -5,6 +5,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
@@ -17,8 +20,9 @@ import (
 
 // repeat is saved mail as one hook or wake-up prints it again, whatever the cause. The zero value is none.
 type repeat struct {
-	mail receipts.Mail
-	text string
+	mail      receipts.Mail
+	text      string
+	printedAt time.Time // set by claimRepeat
 }
 
 // newRepeat takes as much of the due mail as fits into maxBytes, the oldest first. The rest waits for the next hook.
@@ -76,39 +80,66 @@ func (r *Registry) noteOnJobs(s *Record, mail receipts.Mail, program string) str
 	return jobNote{worker: worker, occasion: jobs.AfterBreak, name: s.Name, program: program}.text()
 }
 
-// saveRepeat records that a repeat was printed. Its mail stays saved, because the host may lose it again.
-func (r *Registry) saveRepeat(ctx context.Context, s *Record, again repeat, printing receipts.Printing) {
+// claimRepeat records that a repeat is about to be printed. Its mail stays saved, because the host may lose it again. It
+// returns the zero value if another hook of the session has been faster. If the repeat is not printed after all, the
+// caller must call releaseRepeat.
+func (r *Registry) claimRepeat(ctx context.Context, s *Record, again repeat, printing receipts.Printing) (claimed repeat) {
+	if len(again.mail) == 0 {
+		return repeat{}
+	}
 	printing.Beginning = host.BeginningOf(again.text)
+	again.printedAt = printing.At
+
+	claimed = again // also if it cannot be recorded
 	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
+		if len(again.mail.Where(mail.Has)) < len(again.mail) {
+			claimed = repeat{}
+			return mail
+		}
 		return mail.Edit(func(one *receipts.Delivery) {
 			if again.mail.Has(*one) {
 				*one = one.Repeated(printing)
 			}
 		})
 	})
+	return claimed
 }
 
-// pullAfterRepeat prints the mail that is due to be repeated, in a hook. New mail follows if there is room, and
-// otherwise waits for the next hook.
+// releaseRepeat makes the mail of a claimed repeat due again.
+func (r *Registry) releaseRepeat(ctx context.Context, s *Record, claimed repeat) {
+	if len(claimed.mail) == 0 {
+		return
+	}
+	r.editSavedMail(context.WithoutCancel(ctx), s, func(mail receipts.Mail) receipts.Mail {
+		others := mail.Where(func(one receipts.Delivery) bool { return !one.At.Equal(claimed.printedAt) })
+		return slices.Concat(claimed.mail, others)
+	})
+}
+
+// leavesRoom reports whether new mail may follow the repeat in an output of maxBytes. Otherwise it waits for the next hook.
+func (again repeat) leavesRoom(maxBytes int) bool { return len(again.text) <= maxBytes/2 }
+
+// pullAfterRepeat prints the mail that is due to be repeated, and then new mail, in a hook.
 func (r *Registry) pullAfterRepeat(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
 	room := d.Pull.MaxBytes - len(d.jobNote.text())
 	if first := r.newRepeat(s, d.due[:1], d.Pull.Program, room); len(greeting+first.text) > room {
 		return pulled, d.writeText(greeting, "") // the next hook has no greeting
 	}
 
-	again, printing := r.newRepeat(s, d.due, d.Pull.Program, room-len(greeting)), d.printing(s)
-	if len(greeting+again.text) > d.Pull.MaxBytes/2 {
-		err = d.writeText(greeting, again.text)
-	} else {
+	room -= len(greeting)
+	again := r.claimRepeat(ctx, s, r.newRepeat(s, d.due, d.Pull.Program, room), d.printing(s))
+	if again.leavesRoom(room) {
 		pulled, err = r.pull(ctx, in, d, s, greeting+again.text)
+	} else {
+		err = d.writeText(greeting, again.text)
 	}
 	if err != nil {
+		r.releaseRepeat(ctx, s, again)
 		return pulled, err
 	}
 
-	d.hasRepeated = true
-	r.saveRepeat(ctx, s, again, printing)
-	r.recordRepeat(d, s, again.mail)
+	d.hasRepeated = again.text != ""
+	r.recordRepeat(s, again.mail, d.occasion())
 	return pulled, nil
 }
 
@@ -128,9 +159,8 @@ func (r *Registry) giveUpExhausted(ctx context.Context, in *app.Inbox, h *Hook, 
 // for another try.
 func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record, lost receipts.Delivery) {
 	if person := cmp.Or(h.NotifiedName, r.Person()); person != "" && !lost.IsAboutJobs { // a job's lease runs out by itself
-		text := fmt.Sprintf("%s has not received this mail, although it was given to %s %d times. Please pass it on yourself.\n\n%s",
-			s.Name, h.Host.Title, 1+lost.Losses, lost.Text)
-		if err := TellUser(ctx, in, person, text); err != nil {
+		id := "lost " + strconv.FormatInt(lost.At.UnixNano(), 10) + " " + domain.Truncate(fmt.Sprint(lost.Items), 40) // a hook and the waiter may both be here
+		if err := tellUser(ctx, in, person, textOfLoss(h.Host, s, lost), id); err != nil {
 			r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
 			return
 		}
@@ -145,9 +175,16 @@ func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record
 	}
 }
 
-// TellUser sends a person a message, which status shows and the notifier announces. The message has no sender, because
-// nobody would read a reply.
-func TellUser(ctx context.Context, in *app.Inbox, person, text string) error {
+// textOfLoss returns the message that passes lost mail to the user. Listings show its beginning, so the first line of the
+// mail, which is always the same, is left out.
+func textOfLoss(agentHost host.Host, s *Record, lost receipts.Delivery) string {
+	_, items, _ := strings.Cut(lost.Text, "\n")
+	return fmt.Sprintf("Please pass this on to %s, which has not received it:\n\n%s\n%s has lost it %d times.", s.Name, items, agentHost.Title, 1+lost.Losses)
+}
+
+// tellUser sends a person a message, once for each id. status shows it, and the notifier announces it. The message has no
+// sender, because nobody would read a reply.
+func tellUser(ctx context.Context, in *app.Inbox, person, text, id string) error {
 	mailbox, err := inbox.Mailbox(person)
 	if err != nil {
 		return err
@@ -155,6 +192,6 @@ func TellUser(ctx context.Context, in *app.Inbox, person, text string) error {
 	if err := in.OpenMailbox(ctx, person); err != nil { // otherwise the user could not ack the message
 		return err
 	}
-	_, err = in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text))})
+	_, err = in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text)), Dedupe: id})
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
@@ -99,15 +100,18 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail unreadMail, cause
 	}
 
 	defer release()
-	var again repeat
-	if len(mail.due) > 0 {
-		again = w.newRepeat(ctx, in)
-	}
+	again := w.claimRepeat(ctx, in)
 	if printed, err := w.print(ctx, in, again); err != nil || !printed {
+		w.registry.releaseRepeat(ctx, w.session, again)
 		return app.Rest, err
 	}
 	_ = w.SaveWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
-	w.recordWakeUp(time.Now(), w.written, again.mail)
+	if len(w.written) > 0 {
+		w.recordWakeUp(time.Now(), w.written, nil)
+		w.registry.recordRepeat(w.session, again.mail, history.WithWakeUp)
+	} else {
+		w.recordWakeUp(time.Now(), nil, again.mail)
+	}
 	w.Printed = true
 	return app.Done, nil
 }
@@ -134,33 +138,33 @@ func (w *Waiter) wakeByNotice(ctx context.Context, in *app.Inbox, mailKey string
 	return app.Rest, errors.Join(err, w.SaveNotices(sent))
 }
 
-// newRepeat returns the saved mail with which to wake the session, if there still is any.
-func (w *Waiter) newRepeat(ctx context.Context, in *app.Inbox) repeat {
-	due := w.registry.settle(ctx, in, &w.hook.Hook, w.session, w.moment(), true)
-	if !due.Wakes(w.Only) {
+// claimRepeat returns the saved mail with which a wake-up begins. Mail that wakes nobody by itself still precedes newer
+// mail, which may correct it.
+func (w *Waiter) claimRepeat(ctx context.Context, in *app.Inbox) repeat {
+	r, s := w.registry, w.session
+	if len(r.dueMailAt(s, w.moment())) == 0 {
 		return repeat{}
 	}
-	return w.registry.newRepeat(w.session, due, w.hook.Program, w.hook.Host.MaxBytes-len(w.jobNote().text()))
+	due := r.settle(ctx, in, &w.hook.Hook, s, w.moment(), true)
+	return r.claimRepeat(ctx, s, r.newRepeat(s, due, w.hook.Program, w.hook.Host.MaxBytes-len(w.jobNote().text())), w.printing())
 }
 
 func (w *Waiter) jobNote() jobNote {
 	return jobNote{worker: w.worker, occasion: jobs.InTurn, name: w.session.Name, program: w.hook.Program}
 }
 
-// print writes a repeat or else the session's new mail to the host, after any note about its jobs. It reports false if
-// another session has taken the mail.
+// print writes any note about the session's jobs to the host, then the repeat, and then new mail. If one of the first two
+// is the reason for the wake-up, new mail is left to the hook of its prompt. It reports false if another session has
+// taken the mail.
 func (w *Waiter) print(ctx context.Context, in *app.Inbox, again repeat) (printed bool, err error) {
 	r, s, note := w.registry, w.session, w.jobNote()
-	if again.text == "" && !w.worker.Has(jobs.NeedsNudge) {
-		return w.printNewMail(ctx, in, note)
+	isForNewMail := !again.mail.Wakes(w.Only) && !w.worker.Has(jobs.NeedsNudge)
+	if isForNewMail && again.leavesRoom(w.hook.Host.MaxBytes) {
+		return w.printNewMail(ctx, in, note, again.text)
 	}
 
-	printing := w.printing()
 	if _, err := io.WriteString(w.hook.Out, note.text()+again.text); err != nil {
 		return false, err
-	}
-	if again.text != "" {
-		r.saveRepeat(ctx, s, again, printing)
 	}
 	if note.text() != "" {
 		r.saveJobNote(ctx, s, note, w.printing())
@@ -169,8 +173,8 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox, again repeat) (printe
 	return true, nil
 }
 
-// printNewMail pulls the session's mail, and writes it after note.
-func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote) (printed bool, _ error) {
+// printNewMail pulls the session's mail, and writes it after note and the text of a repeat.
+func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote, repeated string) (printed bool, _ error) {
 	r, s := w.registry, w.session
 	p, mail := wakingPull(s, w.wants), deliveryText{session: s, records: r.Records}
 	p.Program, p.Whole = w.hook.Program, mail.noteItem
@@ -178,11 +182,11 @@ func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote) 
 		if anyNew := w.written.add(plan); !anyNew {
 			return nil, nil
 		}
-		return []byte(note.before(plan) + text), nil
+		return []byte(note.before(plan) + repeated + text), nil
 	}
 
 	pulled, err := r.pullAndSave(ctx, in, &mail, outputPull{
-		Pull: p, maxBytes: w.hook.Host.MaxBytes - len(note.text()), out: w.hook.Out, form: form, note: note, printing: w.printing,
+		Pull: p, maxBytes: w.hook.Host.MaxBytes - len(note.text()+repeated), out: w.hook.Out, form: form, note: note, printing: w.printing,
 	})
 	if err != nil || pulled.Delivered == 0 {
 		return false, err

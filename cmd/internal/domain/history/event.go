@@ -47,6 +47,7 @@ const (
 	InTurn     = "turn"
 	AtTurnEnd  = "end of turn" // the delivery makes the turn continue
 	WithNotice = "notice"      // a waiter sent the notice, so the delivery belongs to a wake-up
+	WithWakeUp = "wake-up"     // a waiter has repeated the mail before the new mail of its wake-up
 )
 
 // ForJob is the reason of Woken if the agent was told to ack or nack a job.

@@ -95,7 +95,7 @@ func (e Entry) causeWords() string {
 func occasions() map[string]string {
 	return map[string]string{
 		AtStart: "at its start", WithPrompt: "with a prompt", InTurn: "during its turn", AtTurnEnd: "at the end of its turn, and went on",
-		WithNotice: "with a wake-up",
+		WithNotice: "with a wake-up", WithWakeUp: "with a wake-up",
 	}
 }
 
