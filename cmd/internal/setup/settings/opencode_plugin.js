@@ -10,6 +10,8 @@ const timeout = 5000 // milliseconds
 
 const maxRepeats = 5
 const repeatNote = "This mail may not have reached you, so here it is again.\n"
+// A job is never repeated, because it may be done or with another agent by then.
+const aboutJobs = /^Mail from the tundish inbox of .*(Apart from jobs|about your jobs)/m
 
 // end kills the command with all that it started: it leads a process group.
 function end(child) {
@@ -73,7 +75,7 @@ export const TundishPlugin = async ({ client, directory }) => {
       const known = await client.session.get({ path: { id: session } })
       if (known.data?.parentID) event.agent_id = session
       const text = await mail(directory, event)
-      if (text !== "") unconfirmed.push({ session, text, repeats: 0 })
+      if (text !== "" && !aboutJobs.test(text)) unconfirmed.push({ session, text, repeats: 0 })
       return text
     } catch {
       return ""

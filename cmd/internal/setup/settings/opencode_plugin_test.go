@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/cmd/internal/host"
 )
 
 // opencodeDriver plays opencode for the plugin. Each argument is a prompt, which is stored or refused, and the driver
@@ -19,7 +21,7 @@ import { writeFileSync } from "node:fs"
 const hooks = await TundishPlugin({ client: { session: { get: async () => ({ data: {} }) } }, directory: process.cwd() })
 const copies = []
 for (const [i, fate] of process.argv.slice(2).entries()) {
-  writeFileSync("output", ["greeting", "letter"][i] ?? "")
+  writeFileSync("output", ["greeting", process.env.MAIL][i] ?? "")
   const output = { message: { id: "msg_" + i }, parts: [{ type: "text", text: "Go on." }] }
   await hooks["chat.message"]({ sessionID: "ses_1" }, output)
   copies.push(JSON.stringify(output.parts).split("letter").length - 1)
@@ -42,16 +44,20 @@ func TestThePluginOfOpencodeRepeatsWhatWasNotStored(t *testing.T) {
 		}
 	}
 
-	for prompts, want := range map[string]string{
-		"stored,stored,stored":                   "0 1 0",
-		"stored,refused,stored,stored":           "0 1 1 0",
-		"stored" + strings.Repeat(",refused", 7): "0 1 1 1 1 1 1 0",
-		"unreported,unreported,unreported":       "0 1 0",
+	message := host.MessageLead("fixer") + "letter"
+	for _, c := range []struct{ mail, prompts, want string }{
+		{message, "stored,stored,stored", "0 1 0"},
+		{message, "stored,refused,stored,stored", "0 1 1 0"},
+		{message, "stored" + strings.Repeat(",refused", 7), "0 1 1 1 1 1 1 0"},
+		{message, "unreported,unreported,unreported", "0 1 0"},
+		{host.JobLead("fixer", []string{"todo"}) + "letter", "stored,refused,stored", "0 1 0"},
+		{host.JobNoteLead("fixer") + "letter", "stored,refused,stored", "0 1 0"},
 	} {
-		cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Split(prompts, ",")...)...)
+		cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Split(c.prompts, ",")...)...)
 		cmd.Dir = folder
-		if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != want {
-			t.Errorf("for %q, the copies are %q (%v), want %q", prompts, out, err, want)
+		cmd.Env = append(os.Environ(), "MAIL="+c.mail)
+		if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != c.want {
+			t.Errorf("for %q and %q, the copies are %q (%v), want %q", c.mail, c.prompts, out, err, c.want)
 		}
 	}
 }
