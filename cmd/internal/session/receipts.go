@@ -131,6 +131,14 @@ func (w *Waiter) moment() receipts.Moment {
 	return m
 }
 
+// isAboutToFindLoss reports whether some mail will count as lost as soon as the session has rested. A wake-up waits for
+// that, so that it has the older mail first.
+func (w *Waiter) isAboutToFindLoss() bool {
+	now, rested := w.moment(), w.moment()
+	rested.Now = now.Now.Add(receipts.RestTime)
+	return len(w.registry.dueMailAt(w.session, rested)) > len(w.registry.dueMailAt(w.session, now))
+}
+
 // dueMail returns the mail that an open session must get again. It stores nothing.
 func (r *Registry) dueMail(s *Record, now time.Time) receipts.Mail {
 	return r.dueMailAt(s, restMoment(s, now))

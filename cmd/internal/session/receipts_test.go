@@ -427,6 +427,8 @@ func TestLostMailPrecedesTheNewMailOfAWakeUp(t *testing.T) {
 	d.has(c.begin(), "mistake")
 	d.send("app.claude", "correction")
 
+	d.clock.now = time.Now().Add(-4 * time.Second) // woken lets these pass, so it looks just after Esc
+	d.is(c.woken(), "")
 	before, _, _ := strings.Cut(c.woken(), "correction")
 	d.has(before, "mistake")
 	d.is(d.causes(), "delivered interrupted")

@@ -91,6 +91,9 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 // host accepts no notices. cause is what the history records as the cause of a notice: the id of the first item that is
 // due, or nothing for a repeat and for a note about jobs.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail unreadMail, cause []int64) (app.Step, error) {
+	if w.hook.Host.Sessions.Notify == nil && w.isAboutToFindLoss() {
+		return app.Soon, nil
+	}
 	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mail.key)
 	if !reserved {
 		return app.Rest, nil

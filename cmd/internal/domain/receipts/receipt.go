@@ -68,9 +68,9 @@ type Evidence struct {
 const (
 	// wakeUpTime is how long a host may take to submit the prompt of a wake-up.
 	wakeUpTime = 5 * time.Second
-	// restTime is how long a session must have neither run a hook nor written its transcript to count as at rest. A host
+	// RestTime is how long a session must have neither run a hook nor written its transcript to count as at rest. A host
 	// seems idle while it takes up a queued prompt.
-	restTime = 2 * time.Second
+	RestTime = 2 * time.Second
 )
 
 // After returns the delivery as it stands at a moment: received, lost with a Cause, or still unconfirmed (RCPT-2,
@@ -134,7 +134,7 @@ func (d Delivery) hasGoneOn(e Evidence) bool {
 
 // isTurnOver reports whether the host will add nothing more to the delivery's turn.
 func (d Delivery) isTurnOver(m Moment, e Evidence) bool {
-	isLongAgo := func(at time.Time) bool { return m.Now.Sub(at).Abs() >= restTime }
+	isLongAgo := func(at time.Time) bool { return m.Now.Sub(at).Abs() >= RestTime }
 	hasRested := m.Occasion == AtRest && isLongAgo(e.ChangedAt) && isLongAgo(m.LastHookAt)
 	switch {
 	case m.Occasion == AfterLeaving:
