@@ -114,7 +114,7 @@ func (l *deliveryText) toSave(text string, note jobNote, printing receipts.Print
 		renderer := *l // render changes it
 		one := receipts.Delivery{Printing: printing, Content: receipts.Content{
 			Text: renderer.render(plain), Items: itemsOf(plain), Count: plain.Delivered(),
-			Subscriptions: subscriptionsWithItems(plain), IsQuiet: !l.anyWakes(),
+			Subscriptions: subscriptionsWithItems(plain), IsQuiet: !l.anyWakes(), ExpiresAt: l.lastExpiry(plain),
 		}}
 		one.Uncommitted = receipts.Offer{Subscription: one.Subscriptions[0], Item: one.Items[0]}
 		saved = append(saved, one)
@@ -125,6 +125,21 @@ func (l *deliveryText) toSave(text string, note jobNote, printing receipts.Print
 		}})
 	}
 	return saved
+}
+
+// lastExpiry returns the Unix second at which all items of a plan have expired, or 0 if one of them never does.
+func (l *deliveryText) lastExpiry(plan inbox.Plan) (last int64) {
+	delivered := itemsOf(plan)
+	for _, item := range l.items {
+		if !slices.Contains(delivered, item.ID) {
+			continue
+		}
+		if item.ExpiresAt == 0 {
+			return 0
+		}
+		last = max(last, item.ExpiresAt)
+	}
+	return last
 }
 
 // pullWithin runs p, whose whole text may have maxBytes.

@@ -21,6 +21,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -450,4 +451,25 @@ func TestOnlyOneOfSeveralHooksPrintsARepeat(t *testing.T) {
 
 	d.releaseRepeat(t.Context(), s, first)
 	d.has(c.begin(), "letter")
+}
+
+// Rules: RCPT-4.7
+func TestLostMailIsDroppedOnceAllOfItHasExpired(t *testing.T) {
+	for _, hasLastingMail := range []bool{false, true} {
+		d := newDesk(t)
+		c := d.talk()
+		_, err := d.inbox.Send(t.Context(), app.Send{From: "ann", To: "app.claude", Text: "letter", Expires: inbox.When{At: d.clock.Now().Unix() + 600}})
+		d.must(err)
+		if hasLastingMail {
+			d.send("app.claude", "another")
+		}
+		d.has(c.begin(), "letter")
+
+		d.clock.sleep(time.Minute)
+		before := d.agent("app.claude").DueItems
+		d.clock.sleep(time.Hour)
+		if after := d.agent("app.claude").DueItems; before == 0 || (after > 0) != hasLastingMail {
+			t.Errorf("with lasting mail %v, %d items are due, and later %d", hasLastingMail, before, after)
+		}
+	}
 }

@@ -33,6 +33,7 @@ type Content struct {
 	Count         int64    `json:"count,omitempty"`
 	Subscriptions []string `json:"subscriptions,omitempty"` // those that have delivered it
 	IsQuiet       bool     `json:"quiet,omitempty"`         // it must not wake an idle session
+	ExpiresAt     int64    `json:"expires_at,omitempty"`    // the Unix second at which the last of its items expires; 0 for never
 
 	IsAboutJobs bool           `json:"jobs,omitempty"`
 	GoneJobs    []jobs.GoneJob `json:"gone,omitempty"` // the jobs of which it has said that they are no longer held

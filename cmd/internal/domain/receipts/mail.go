@@ -11,9 +11,10 @@ import (
 type Mail []Delivery
 
 // After applies [Delivery.After] to each delivery. A typed prompt also proves that the conversation is on the screen,
-// and a hook at the end of a turn that the turn has not failed.
+// and a hook at the end of a turn that the turn has not failed. Mail that has expired is dropped (RCPT-4.7).
 func (mail Mail) After(m Moment, examine func(Printing) Evidence) Mail {
-	return mail.Edit(func(d *Delivery) {
+	isLive := func(d Delivery) bool { return d.ExpiresAt == 0 || m.Now.Unix() < d.ExpiresAt }
+	return mail.Where(isLive).Edit(func(d *Delivery) {
 		*d = d.After(m, examine)
 		d.MayBeUnseen = d.MayBeUnseen && !m.IsTyped
 		d.MayFail = d.MayFail && m.Occasion != AtTurnEnd
