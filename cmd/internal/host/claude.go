@@ -43,8 +43,9 @@ func ClaudeCode() Host {
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}, readMember: readClaudeMember},
 		errorFormats: []errorFormat{
-			{pattern: `API Error: (.*)`, isOfAPI: true},
-			{pattern: `((?:You.ve (?:hit|reached) your|You.re out of|[\w -]+ limit reached.* resets|Request timed out).*)`},
+			{pattern: `API Error: (.*)`, isOfAPI: true, place: atEitherEnd},
+			{pattern: `((?:You.ve (?:hit|reached) your .*limit(?: for this \w+)?|You.re out of [\w ]*(?:usage|credits)|Request timed out)(?:$|\.| ·).*)`, place: atEitherEnd},
+			{pattern: `([\w -]+ limit reached.* resets.*)`, place: atEitherEnd},
 		},
 		readEvidence:       readClaudeEvidence,
 		watchConversations: watchClaudeConversations,

@@ -46,7 +46,7 @@ func Codex() Host {
 			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, IsSideThread: codexIsSideThread, Notify: notifyCodex,
 		},
 		dialect:            dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
-		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`}},
+		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`, log: logFormat{banner: `^OpenAI Codex v\d`, speech: "codex", footer: "tokens used"}}},
 		readEvidence:       readCodexEvidence,
 		watchConversations: watchCodexConversations,
 	}

@@ -18,6 +18,9 @@ func Gemini() Host {
 		},
 		readEvidence: readGeminiEvidence,
 		dialect:      dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
-		errorFormats: []errorFormat{{pattern: `\[API Error: (.*)`, isOfAPI: true}, {pattern: `An unexpected critical error occurred: (.*)`}},
+		errorFormats: []errorFormat{
+			{pattern: `\[API Error: (.*)`, isOfAPI: true, place: anywhere},
+			{pattern: `An unexpected critical error occurred: (.*)`, place: anywhere},
+		},
 	}
 }

@@ -15,7 +15,7 @@ func Opencode() Host {
 		},
 		Sessions:     Sessions{ShortName: "opencode", ProcessVariable: "OPENCODE_PID", BatchArgs: []string{"run"}, ServerArgs: []string{"serve", "web", "acp"}},
 		dialect:      dialect{readMember: readOpencodeMember},
-		errorFormats: []errorFormat{{pattern: `Error: (.*)`, banner: `^> \S+ · `}},
+		errorFormats: []errorFormat{{pattern: `Error: (.*)`, log: logFormat{banner: `^> \S+ · `, reach: 2}}},
 	}
 }
 

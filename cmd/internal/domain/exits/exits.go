@@ -35,6 +35,8 @@ type Exit struct {
 	Code   int // -1 if a signal has ended the program
 	Stop   Stop
 	Outage Outage // what its output reports
+
+	EndsWithOutage bool // that report is the last thing that it has printed
 }
 
 // Outcome is what an exit means for the job.
@@ -51,8 +53,9 @@ const (
 )
 
 // Outcome judges the exit. The code of a stopped program means nothing, because agents exit 0 when they are
-// interrupted.
+// interrupted. A pipe can hide the code of an agent at its usage limit (WORK-3.6).
 func (e Exit) Outcome() Outcome {
+	endsAtLimit := e.Outage == UsageLimit && e.EndsWithOutage
 	switch {
 	case e.Stop == ByShutdown:
 		return Interrupted
@@ -62,7 +65,7 @@ func (e Exit) Outcome() Outcome {
 		return Unserved
 	case e.Stop == ByTimeout:
 		return Failed
-	case e.Code == 0:
+	case e.Code == 0 && !endsAtLimit:
 		return Done
 	case e.Code == CodeUnavailable, e.Outage == UsageLimit:
 		return Postponed

@@ -9,13 +9,15 @@ import (
 	"github.com/tundish-go/tundish/internal/test/table"
 )
 
-// Rules: WORK-3.1, WORK-3.2, WORK-3.3
+// Rules: WORK-3.1, WORK-3.2, WORK-3.3, WORK-3.6
 func TestOutcomeOfAnExit(t *testing.T) {
 	row := table.Of(t, Exit{Code: 1}, Exit.Outcome)
 	row("an error", Failed, nil)
 	row("a signal from elsewhere", Failed, func(e *Exit) { e.Code = -1 })
 	row("success", Done, func(e *Exit) { e.Code = 0 })
 	row("a success that quotes a limit", Done, func(e *Exit) { e.Code, e.Outage = 0, UsageLimit })
+	row("a limit behind a pipe", Postponed, func(e *Exit) { *e = Exit{Outage: UsageLimit, EndsWithOutage: true} })
+	row("a success that ends with another error", Done, func(e *Exit) { *e = Exit{Outage: ServerError, EndsWithOutage: true} })
 	row("the code for a pause", Postponed, func(e *Exit) { e.Code = 75 })
 	row("a usage limit", Postponed, func(e *Exit) { e.Outage = UsageLimit })
 	row("a server error", Unserved, func(e *Exit) { e.Outage = ServerError })
@@ -26,7 +28,8 @@ func TestOutcomeOfAnExit(t *testing.T) {
 func TestOnlyTheReasonCountsForAStoppedProgram(t *testing.T) {
 	for stop, want := range map[Stop]Outcome{ByShutdown: Interrupted, ByTimeout: Failed, ByLoss: Lost} {
 		for code := -1; code < 256; code++ {
-			for _, exit := range []Exit{{code, stop, NoOutage}, {code, stop, UsageLimit}, {code, stop, ServerError}} {
+			for _, outage := range []Outage{NoOutage, UsageLimit, ServerError} {
+				exit := Exit{Code: code, Stop: stop, Outage: outage, EndsWithOutage: true}
 				if got := exit.Outcome(); got != want {
 					t.Fatalf("%+v: got %v, want %v", exit, got, want)
 				}

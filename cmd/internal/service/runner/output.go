@@ -3,8 +3,10 @@ package runner
 import (
 	"strings"
 
+	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/capture"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // searchedBytes is how much of each end of an output is searched for a host's messages. A gateway's error page or a
@@ -25,6 +27,13 @@ func (o *output) Write(p []byte) (int, error) {
 		o.end = append(o.end[:0], o.end[len(o.end)-searchedBytes:]...)
 	}
 	return o.Tail.Write(p)
+}
+
+func (o *output) ends() host.Output { return host.Output{Head: linesOf(o.head), End: linesOf(o.end)} }
+
+// excerpt returns the last lines, which explain a failure.
+func (o *output) excerpt() string {
+	return o.Censor(humanize.Ending(strings.Join(o.LastLines(lastLineCount), "\n"), excerptBytes))
 }
 
 func linesOf(text []byte) []string {

@@ -79,10 +79,16 @@ func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result program
 	if cause := context.Cause(ctx); exit.WasStopped {
 		result.Stop, result.state = stopFor(cause), cause.Error()
 	}
+
+	report := host.FindOutage(inputOf(d), stdout.ends(), stderr.ends())
+	result.Outage, result.EndsWithOutage = report.Outage, report.IsLast
+	if report.Outage != exits.NoOutage {
+		result.outage = stdout.Censor(stderr.Censor(report.Words))
+	}
 	if result.Outcome() == exits.Done {
 		result.note = stdout.Censor(humanize.Ending(stdout.Text(), excerptBytes))
 	} else {
-		result = result.withLastLines(stdout).withLastLines(stderr)
+		result.lastLines = strings.TrimSpace(stdout.excerpt() + "\n" + stderr.excerpt())
 	}
 	result.conversation = findConversation(slices.Concat(linesOf(stdout.head), linesOf(stderr.head)))
 	return result, nil
@@ -97,17 +103,6 @@ func cancelAfterRunning(ctx context.Context, limit time.Duration, cancel context
 		}
 	}
 	cancel(errTimeout)
-}
-
-// withLastLines adds what the end of an output says about a failure.
-func (p programResult) withLastLines(output *output) programResult {
-	lines := output.LastLines(lastLineCount)
-	if outage, message := host.FindOutage(linesOf(output.end)); outage != exits.NoOutage && p.Outage == exits.NoOutage {
-		p.Outage, p.outage = outage, output.Censor(message)
-	}
-	excerpt := output.Censor(humanize.Ending(strings.Join(lines, "\n"), excerptBytes))
-	p.lastLines = strings.TrimSpace(p.lastLines + "\n" + excerpt)
-	return p
 }
 
 func stopFor(cause error) exits.Stop {
