@@ -23,9 +23,10 @@ type label struct {
 type checklistReader struct {
 	tasks       []Task
 	openTasks   int
-	strayBoxes  int
+	strayBoxes  []int // their lines
 	hasCheckbox bool
 
+	lineNumber        int     // from 1
 	headings, bullets []label // those above the present line
 	paragraph         string  // the previous line, if it was prose outside of a task
 	isAfterBlank      bool
@@ -37,6 +38,7 @@ type checklistReader struct {
 	fence       string // of the present code block
 	fenceIndent int
 	isInComment bool
+	hiddenBoxes []int // the lines of the empty ones in the present comment or code block, which may never be closed
 }
 
 // parseChecklist returns the checkboxes of a text.
@@ -47,16 +49,19 @@ func parseChecklist(text string) List {
 			break
 		}
 	}
+
 	r.endTask()
-	return List{r.tasks, r.hasCheckbox, r.strayBoxes}
+	return List{Tasks: r.tasks, IsChecklist: r.hasCheckbox, StrayBoxes: slices.Concat(r.strayBoxes, r.hiddenBoxes)}
 }
 
 func (r *checklistReader) read(line string) {
+	r.lineNumber++
 	indent, text := cutIndent(line)
 	switch {
 	case r.isInComment:
 		r.isInComment = !strings.Contains(text, "-->") || opensComment(text)
 		r.noteCheckbox(text)
+		r.hiddenBoxes = append(r.hiddenBoxes, r.emptyBoxesIn(text)...)
 	case text == "":
 		r.paragraph = ""
 		r.addDetail("")
@@ -65,16 +70,32 @@ func (r *checklistReader) read(line string) {
 			r.fence = ""
 		}
 		r.addDetail(line)
+		r.hiddenBoxes = append(r.hiddenBoxes, r.emptyBoxesIn(text)...)
 	case strings.HasPrefix(text, "<!--"):
 		r.isInComment = opensComment(text)
 		r.noteCheckbox(strings.TrimSpace(strings.TrimPrefix(text, "<!--")))
 	case r.isIndentedCode(indent):
 		r.noteCheckbox(text)
+		r.skipBoxesIn(text)
 		return // its next line is code too
 	default:
+		r.hiddenBoxes = nil
 		r.readContent(line, indent, text)
 	}
+
+	if r.fence == "" && !r.isInComment {
+		r.hiddenBoxes = nil
+	}
 	r.isAfterBlank = text == ""
+}
+
+// emptyBoxesIn returns the present line's number once for each of its empty checkboxes.
+func (r *checklistReader) emptyBoxesIn(text string) []int {
+	return slices.Repeat([]int{r.lineNumber}, countEmptyBoxes(text))
+}
+
+func (r *checklistReader) skipBoxesIn(text string) {
+	r.strayBoxes = append(r.strayBoxes, r.emptyBoxesIn(text)...)
 }
 
 // endsUnclosedFence reports whether a line begins the next task, although the present one has left a code block open.
@@ -111,14 +132,18 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	}
 	mark, title, isTask := cutTask(text)
 	if r.continuesTask(indent, text, isItem || isTask) {
-		if isTask && mark == Open && r.task.Mark != Open {
-			r.strayBoxes++
+		if r.task.Mark != Open {
+			r.skipBoxesIn(text)
 		}
 		r.addDetail(line)
 		return
 	}
 
 	r.endTask()
+	if !isTask {
+		r.skipBoxesIn(text)
+	}
+
 	r.bullets = above(r.bullets, indent)
 	previous := r.paragraph
 	r.paragraph = ""
@@ -129,7 +154,6 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	case isItem:
 		r.bullets = append(r.bullets, label{indent, content})
 	case level > 0:
-		r.strayBoxes += countEmptyBoxes(heading)
 		r.headings = append(above(r.headings, level), label{level, heading})
 	case previous != "" && underlineLevel(text) > 0:
 		r.headings = append(above(r.headings, underlineLevel(text)), label{underlineLevel(text), previous})
@@ -138,8 +162,16 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	}
 }
 
-// countEmptyBoxes leaves out the boxes in code spans, such as those of a legend.
+// countEmptyBoxes counts the checkbox with which a line begins, after any bullets and signs of quotation. In a heading
+// or a row of a table, it counts all, except those in code spans, which belong to a legend.
 func countEmptyBoxes(text string) (count int) {
+	if level, _ := cutHeading(text); level == 0 && !strings.HasPrefix(text, "|") {
+		if mark, _, isTask := cutTask(fromLastMarker(text)); isTask && mark == Open {
+			return 1
+		}
+		return 0
+	}
+
 	for i, part := range strings.Split(text, "`") {
 		if isCode := i%2 == 1; !isCode {
 			count += strings.Count(part, "[ ]")

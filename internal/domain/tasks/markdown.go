@@ -40,6 +40,19 @@ func cutBullet(text string) (content string, isItem bool) {
 	return strings.TrimSpace(content), true
 }
 
+// fromLastMarker returns a line such as "> 1. - text" from its innermost list item on, and without signs of quotation.
+func fromLastMarker(text string) string {
+	for {
+		text = strings.TrimLeft(text, "> \t")
+		content, isItem := cutBullet(text)
+		_, hasInnerItem := cutBullet(content)
+		if !isItem || !hasInnerItem && !strings.HasPrefix(content, ">") {
+			return text
+		}
+		text = content
+	}
+}
+
 // beginsWithSpace is also true at the end of a line.
 func beginsWithSpace(text string) bool {
 	first, _ := utf8.DecodeRuneInString(text)

@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"fmt"
+	"path"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -24,16 +25,20 @@ func Parse(name string, content []byte) (list List, _ error) {
 	text = strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")
 
 	list = parseChecklist(text)
-	lowerName := strings.ToLower(name)
+	extension := strings.ToLower(path.Ext(name))
+	isMarkdown := extension == ".md" || extension == ".markdown"
 	switch {
 	case list.IsChecklist:
-	case strings.HasSuffix(lowerName, ".md"), strings.HasSuffix(lowerName, ".markdown"):
+	case isMarkdown && len(list.StrayBoxes) > 0:
+		list.IsChecklist = true
+	case isMarkdown:
 		return list, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("the file %q has no checkbox", name),
 			Remedy: `write each task as "- [ ] Fix the login", or put one task on each line of a .txt file`,
 		}
 	default:
-		list.Tasks = parseLines(text)
+		list = List{Tasks: parseLines(text)}
+		list.LooksStructured = looksStructured(extension, list.Tasks)
 	}
 
 	occurrences := map[string]int{}

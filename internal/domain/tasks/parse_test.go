@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -82,7 +83,22 @@ func TestKeysStayAsTheyWereStored(t *testing.T) {
 
 // Rules: TASK-1.1
 func TestEmptyBoxesThatNoJobGetsAreCounted(t *testing.T) {
-	if got := parse(t, "# Tasks (`[ ]` is open)\n## [ ] a\n- [x] b\n  - [ ] c\n  - [x] d\n- [ ] e\n  - [ ] f").StrayBoxes; got != 2 {
-		t.Errorf("got %d", got)
+	for name, c := range map[string]struct {
+		text string
+		want []int
+	}{
+		"in headings":             {"# Tasks (`[ ]` is open)\n## [ ] a", []int{2}},
+		"below other boxes":       {"- [x] b\n  - [ ] c\n  - [x] d\n- [ ] e\n  - [ ] f", []int{2}},
+		"after several markers":   {"1. - [ ] a\n- - [x] b\n- > - [ ] c", []int{1, 3}},
+		"in a quotation":          {"> - [ ] a\n>> [ ] b\n> a [ ] c", []int{1, 2}},
+		"in a table":              {"| [ ] a | [x] b | [ ] c |", []int{1, 1}},
+		"indented like code":      {"Plan\n\n\t- [ ] a\n\t- [ ] b", []int{3, 4}},
+		"after an unclosed fence": {"```\n- [ ] a\n```\n```\n- [ ] b", []int{5}},
+		"in an unclosed comment":  {"<!--\n- [ ] a\n-->\n<!--\n- [ ] b", []int{5}},
+		"a task's own fence":      {"- [ ] a\n  ```\n  - [ ] b\n- [ ] ```", nil},
+	} {
+		if list, err := Parse("TODO.md", []byte(c.text)); err != nil || !list.IsChecklist || !slices.Equal(list.StrayBoxes, c.want) {
+			t.Errorf("%s: got %+v (%v)", name, list, err)
+		}
 	}
 }

@@ -33,7 +33,11 @@ type Task struct {
 type List struct {
 	Tasks       []Task
 	IsChecklist bool
-	StrayBoxes  int // empty checkboxes that no job will get: those in headings, and below closed tasks
+	// StrayBoxes has the line number of each empty checkbox that will not run, although it is no example in a comment or
+	// a fenced code block.
+	StrayBoxes []int
+	// LooksStructured says that the lines of a plain file seem to be parts of one document.
+	LooksStructured bool
 }
 
 // Count returns how many tasks have a mark.

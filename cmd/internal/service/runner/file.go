@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
 )
@@ -75,9 +76,18 @@ func (f *File) reread() (hasChanged bool, _ error) {
 	}
 	hasChanged = f.info == nil || !bytes.Equal(content, f.content)
 	if f.content, f.info, f.readAt = content, info, now; hasChanged {
-		f.List, err = tasks.Parse(f.name, content)
+		f.List, err = f.parse()
 	}
 	return hasChanged, err
+}
+
+func (f *File) parse() (tasks.List, error) {
+	if filter, isDocument := tasks.SplitJSONFilter(f.content); isDocument {
+		lines := shell.Quote(f.name + ".lines")
+		return tasks.List{}, newRefusal(fmt.Sprintf("the file %q is one JSON document, so its lines are no tasks", f.name),
+			fmt.Sprintf("put each open task on a line of a new file, as in jq -c %s <%s >%s", shell.Quote(filter), shell.Quote(f.name), lines))
+	}
+	return tasks.Parse(f.name, f.content)
 }
 
 func (f *File) isUpToDate(info fs.FileInfo) bool {

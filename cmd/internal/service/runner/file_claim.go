@@ -68,6 +68,27 @@ func (o Options) claimTo(queue tasks.Queue, claimant tasks.Owner) tasks.Claim {
 
 // checkNoCopyHasQueue returns an error if a new queue would repeat tasks that the file has under another name or path.
 func (o Options) checkNoCopyHasQueue(ctx context.Context, in *app.Inbox, claimant tasks.Owner) error {
+	name, claim, err := o.findQueueOfCopy(ctx, in, claimant)
+	if name != "" {
+		return o.newCopyError(name, claim)
+	}
+	return err
+}
+
+// noteEarlierQueue warns if a new name repeats the tasks of another queue. That is no error, because a list may be meant
+// to run twice (TASK-2.5).
+func (o Options) noteEarlierQueue(ctx context.Context, in *app.Inbox, claim tasks.Claim) {
+	if !o.IsNamed || len(claim.Queue.Jobs) > 0 {
+		return
+	}
+	if name, earlier, _ := o.findQueueOfCopy(ctx, in, claim.Claimant); name != "" { // after an error, the run goes on without a warning
+		o.Note("the new queue %q repeats the tasks of the queue %q, even those that are done", o.Subscription, name)
+		o.Note("to go on with that queue instead, use %s", o.workLineFor(name, earlier))
+	}
+}
+
+// findQueueOfCopy returns another queue that has tasks of the claimant's file. Its name is empty if there is none.
+func (o Options) findQueueOfCopy(ctx context.Context, in *app.Inbox, claimant tasks.Owner) (name string, _ tasks.Claim, _ error) {
 	owners, err := private.InboxOf(in).TaskOwners(ctx)
 	delete(owners, o.Subscription) // another runner may just have created it
 	for _, name := range slices.Sorted(maps.Keys(owners)) {
@@ -77,13 +98,13 @@ func (o Options) checkNoCopyHasQueue(ctx context.Context, in *app.Inbox, claiman
 		}
 		queue, err := private.InboxOf(in).TaskQueue(ctx, name)
 		if err != nil {
-			return err
+			return "", claim, err
 		}
 		if tasks.ShareAny(o.File.Tasks, queue.Jobs) {
-			return o.newCopyError(name, claim)
+			return name, claim, nil
 		}
 	}
-	return err
+	return "", tasks.Claim{}, err
 }
 
 // checkProject returns an error if a runner without a file would do a file's tasks in another project.
@@ -101,6 +122,12 @@ func describeProject(owner tasks.Owner) string {
 }
 
 func (o Options) newCopyError(name string, claim tasks.Claim) error {
+	return newRefusal(fmt.Sprintf("tasks of %s are already in the queue %q, from %s", o.File.name, name, claim.Queue.Owner.Path),
+		"so that none runs twice, use "+o.workLineFor(name, claim))
+}
+
+// workLineFor spells the present command for the queue of the file's copy.
+func (o Options) workLineFor(name string, claim tasks.Claim) string {
 	path := claim.Queue.Owner.Path
 	words := []string{name, "--file", path}
 	if claim.IsFileGone {
@@ -108,8 +135,7 @@ func (o Options) newCopyError(name string, claim tasks.Claim) error {
 	} else if name == tasks.QueueName(filepath.ToSlash(path)) && !o.IsOnServer {
 		words = words[1:]
 	}
-	return newRefusal(fmt.Sprintf("tasks of %s are already in the queue %q, from %s", o.File.name, name, path),
-		"so that none runs twice, use "+o.workLine(words...))
+	return o.workLine(words...)
 }
 
 func (o Options) newTooManyTasksError() error {

@@ -24,6 +24,7 @@ func DryRun(ctx context.Context, in *app.Inbox, options Options) (tasks.Plan, er
 	}
 	plan := tasks.Compare(options.File.Tasks, claim.Queue.Jobs)
 	options.noteOverview(plan, claim.Claimant)
+	options.noteEarlierQueue(ctx, in, claim)
 	for i, step := range plan {
 		if step.Status != tasks.Removed {
 			continue
@@ -52,6 +53,7 @@ func (r *runner) syncFile(ctx context.Context) error {
 		if err == nil {
 			r.tasksAtStart = r.File.Tasks
 			r.noteOverview(plan, claim.Claimant)
+			r.noteEarlierQueue(ctx, r.service.Inbox, claim)
 			r.notePlan(plan)
 		}
 		return err
@@ -64,8 +66,12 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	if unknown := o.File.Count(tasks.Unknown); unknown > 0 {
 		o.Note("skipping %s with a mark other than [ ] or [x]", humanize.Count(int64(unknown), "task"))
 	}
-	if stray := o.File.StrayBoxes; stray > 0 {
-		o.Note("skipping %s in headings or below ticked tasks", humanize.Count(int64(stray), "open item"))
+	if stray := o.File.StrayBoxes; len(stray) > 0 {
+		o.Note("skipping %s outside of any open task, from line %d on", humanize.Count(int64(len(stray)), "open item"), stray[0])
+		o.Note(`a task begins its line with "- [ ]", and is neither in a code block nor below a ticked task`)
+	}
+	if o.File.LooksStructured {
+		o.Note(`%s looks like one document, but each of its lines is a task; to run only some, write them as "- [ ] Fix the login"`, o.File.name)
 	}
 	if _, isInRepository := git.RepositoryOf(owner.Repository); isInRepository && owner.Repository != owner.Project.Folder {
 		o.Note("the file belongs to the repository in %s, but its tasks run in %s", owner.Repository, currentFolder())
