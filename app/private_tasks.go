@@ -72,16 +72,23 @@ func readTaskQueue(r txn.Reader, name string, now int64) (queue tasks.Queue, _ e
 	queue.Version, queue.IsInUse = state.Version, exists || len(readers) > 0
 
 	var items []inbox.Item
+	var numbers []string
 	err = r.Scan(storage.Scan{Queue: name}, func(item inbox.Item) (bool, error) {
 		queue.IsInUse = true
 		if _, isTask := tasks.KeyOf(item.Key); isTask {
+			numbers = append(numbers, tasks.NumberOfJob(item.Payload))
 			item.Payload = nil
 			items = append(items, item)
 		}
 		return true, nil
 	})
-	if err == nil {
-		queue.Jobs, err = readTaskJobs(r, sub, items, now)
+	if err != nil {
+		return queue, err
+	}
+
+	queue.Jobs, err = readTaskJobs(r, sub, items, now)
+	for i := range queue.Jobs {
+		queue.Jobs[i].Number = numbers[i]
 	}
 	return queue, err
 }

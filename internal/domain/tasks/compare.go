@@ -9,9 +9,10 @@ import (
 
 // Job is an item that has come from a file, with its state in that file's subscription.
 type Job struct {
-	ID    int64
-	Key   Key
-	State tracking.State
+	ID     int64
+	Key    Key
+	Number string // see [NumberOfJob]
+	State  tracking.State
 }
 
 // Status says what a start does about a task, or about a job whose task is gone. A dry run prints these words.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
@@ -22,7 +23,8 @@ func (q *queue) sync(list List) Plan {
 		q.jobs = slices.DeleteFunc(q.jobs, func(job Job) bool { return step.Status.Cancels() && job.ID == step.Job })
 		if step.Status.Publishes() {
 			q.lastID++
-			q.jobs = append(q.jobs, Job{q.lastID, step.Task.Key, tracking.Waiting})
+			payload := []byte(domain.JSON(list.JobText(step.Task, "TODO.md")))
+			q.jobs = append(q.jobs, Job{ID: q.lastID, Key: step.Task.Key, Number: NumberOfJob(payload), State: tracking.Waiting})
 		}
 	}
 	return plan
@@ -42,12 +44,19 @@ func TestPlanAfterAnEdit(t *testing.T) {
 		"a new section":            {"# A\n[ ] a", "done", "# B\n[ ] a\n# A\n[x] a", "new:0"},
 		"a renamed one":            {"# A\n[x] a\n# B\n[ ] a", "done", "# C\n[x] a\n# D\n[ ] a", "done:1"},
 		"asked for again":          {"[ ] a", "done", "[x] a\n  note\n[ ] a", "new:0"},
-		"other details":            {"[ ] a\n  one", "done", "[ ] a\n  two\n[ ] a\n  one", "new:0 done:1"},
+		"other details":            {"[ ] a\n  one", "done", "[ ] a\n  two\n[ ] a\n  one", "done:1 new:0"},
 		"a duplicate goes":         {"[ ] a\n[ ] a", "done waiting", "[ ] a", "done:1 removed:2"},
-		"ticks under new headings": {"# A\n[ ] a\n# B\n[ ] a\n# C\n[ ] a", strings.Repeat("done ", 2) + "waiting", "# D\n[x] a\n# E\n[ ] a\n# F\n[x] a", "done:2 ticked:3"},
+		"ticks under new headings": {"# A\n[ ] a\n# B\n[ ] a\n# C\n[ ] a", strings.Repeat("done ", 2) + "waiting", "# D\n[x] a\n# E\n[ ] a\n# F\n[x] a", "new:0 ticked:3"},
 		"a dead one is ticked":     {"# A\n[ ] a\n# B\n[ ] a", "dead done", "# C\n[x] a\n# D\n[ ] a\n  note", "done:2 ticked:1"},
 		"a similar task is added":  {"[ ] a\n[ ] a", "done waiting", "[ ] a: b\n[x] a\n[ ] a", "new:0 waiting:2"},
 		"a tick only below":        {"[ ] a\n[ ] a\n[ ] a", "done waiting done", "[ ] a\n[x] a (no need)", "done:1 removed:2"},
+		"a new plan":               {"# A\n[ ] a\n# B\n[ ] a", strings.Repeat("done ", 2), "# C\n[ ] a", "new:0"},
+		"one job for two sections": {"# A\n[ ] a\n[ ] b", "done waiting", "# B\n[ ] a\n[ ] b\n# C\n[ ] a", "new:0 waiting:2 new:0"},
+		"a twin of an old tick":    {"[x] a\n[ ] a", "done", "[x] a\n[ ] a\n  note", "done:1"},
+		"twins have shifted":       {"[x] a\n[x] a\n[ ] a", "done", "[x] a\n[ ] a", "done:1"},
+		"twins keep their order":   {"[ ] a\n[ ] a", "done waiting", "[x] a\n  one\n[ ] a\n  two", "edited:2"},
+		"a later number":           {"[ ] 2. a\n[ ] 4. a", strings.Repeat("done ", 2), "[ ] 4. a\n[ ] 6. a", "done:2 new:0"},
+		"a renumbered plain file":  {"1. a", "done", "2. a", "done:1"},
 		"a section goes":           {"# A\n[ ] a\n# B\n[ ] a", "done waiting", "# B\n[ ] a", "waiting:2"},
 	} {
 		var q queue
@@ -87,6 +96,35 @@ func TestSecondStartOnTheSameFileChangesNothing(t *testing.T) {
 			if plan := q.sync(list); plan.Count(Waiting, Done) != len(plan) || len(plan) != list.Count(Open) {
 				t.Fatalf("seed %d: %q gives %+v", seed, lines, []Step(plan))
 			}
+		}
+	}
+}
+
+// Rules: TASK-3.6
+func TestAmbiguousTitles(t *testing.T) {
+	for name, c := range map[string]struct {
+		done, file string
+		want       []string
+	}{
+		"each title once":      {"", "[ ] a\n[ ] b\n[ ] a\n[ ] c\n[ ] b\n[ ] a", []string{"a", "b"}},
+		"above a ticked one":   {"[ ] a", "[ ] a\n[x] a", []string{"a"}},
+		"below a ticked one":   {"[ ] a", "[x] a\n[ ] a", []string{"a"}},
+		"beside a done one":    {"[ ] a", "[ ] a\n[ ] a", []string{"a"}},
+		"with other details":   {"", "[ ] a\n  one\n[ ] a\n  two", []string{"a"}},
+		"all done":             {"[ ] a\n[ ] a", "[ ] a\n[ ] a", nil},
+		"all ticked":           {"", "[x] a\n[x] a", nil},
+		"under other headings": {"", "# A\n[ ] a\n# B\n[ ] a", nil},
+		"with other numbers":   {"", "[ ] 1. a\n[ ] 2. a", nil},
+		"in a plain file":      {"", "a\na", nil},
+	} {
+		var q queue
+		q.sync(parse(t, c.done))
+		for i := range q.jobs {
+			q.jobs[i].State = tracking.Done
+		}
+		list := parse(t, c.file)
+		if got := AmbiguousTitles(list, q.sync(list)); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

@@ -46,6 +46,9 @@ func Parse(name string, content []byte) (list List, _ error) {
 		title := titleDigest(task.Title)
 		list.Tasks[i].Key = Key{title, digestOfWords(task.Section), digestOfWords(task.Details), occurrences[title]}
 		occurrences[title]++
+		if list.IsChecklist {
+			list.Tasks[i].Number = numberOf(task.Title)
+		}
 	}
 	return list, nil
 }
@@ -66,5 +69,16 @@ func titleDigest(title string) string {
 	}
 	return digestOfWords(title)
 }
+
+// numberOf returns the digits that titleDigest leaves out.
+func numberOf(title string) string {
+	title = strings.TrimSpace(title)
+	if content, isItem := cutBullet(title); !isItem || content == "" {
+		return ""
+	}
+	return strings.TrimSuffix(title, strings.TrimLeft(title, "0123456789"))
+}
+
+func isDigit(character byte) bool { return '0' <= character && character <= '9' }
 
 func isBlank(text string) bool { return plaintext.IsBlank([]byte(text)) }

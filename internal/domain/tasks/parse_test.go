@@ -74,6 +74,9 @@ func TestKeysStayAsTheyWereStored(t *testing.T) {
 	if decoded, isTask := KeyOf(new(stored)); key.String() != stored || !isTask || decoded != key {
 		t.Errorf("got %v and %v", key, decoded)
 	}
+	if numbered := parse(t, "# b\n- [x] a\n- [ ] 12. a\n  c").Tasks[1]; numbered.Key != key || numbered.Number != "12" {
+		t.Errorf("with a number, got %+v", numbered)
+	}
 	for _, other := range []*string{nil, new("task/7"), new("task/a/b/c/1"), new(stored + "x")} {
 		if key, isTask := KeyOf(other); isTask {
 			t.Errorf("a user's key is taken for %v", key)

@@ -5,6 +5,7 @@ package tasks
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
@@ -26,6 +27,7 @@ type Task struct {
 	Title   string // its first line, without the checkbox
 	Details string // the lines that belong to it
 	Section string // the headings and plain bullets above it
+	Number  string // with which a checklist's title begins, as in "2. Checkpoint"; Key leaves it out
 	Key     Key
 }
 
@@ -61,6 +63,20 @@ func (l List) JobText(task Task, path string) string {
 	}
 	return strings.TrimSpace(task.Title+"\n"+task.Details) + "\n\n" + origin + "\n" +
 		"That file may have instructions that apply to it. Do only this task, and leave the file's other tasks alone."
+}
+
+// NumberOfJob returns the Number of the task whose job has a payload. Only the job of a checklist has several lines.
+func NumberOfJob(payload []byte) string {
+	var text string
+	mayHaveNumber := len(payload) > 1 && isDigit(payload[1])
+	if !mayHaveNumber || json.Unmarshal(payload, &text) != nil {
+		return ""
+	}
+	title, _, isOfChecklist := strings.Cut(text, "\n")
+	if !isOfChecklist {
+		return ""
+	}
+	return numberOf(title)
 }
 
 // Key is how a job remembers its task. It is stored as the item's key, so that it stays with the job in exports.

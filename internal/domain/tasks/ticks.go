@@ -8,22 +8,25 @@ import (
 
 // Ticks says which jobs have been ticked in a file during a run (TASK-3.4).
 type Ticks struct {
-	markOf map[int64]Mark // by job, if it has a task
+	markOf map[int64]Mark // by job, if it has a task or an open twin
 
 	newOpen, newTicked []string // the words of the titles that have appeared since the start
 }
 
 // NewTicks matches the jobs to the present tasks. atStart has the tasks with which the run began.
 func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
-	addedCopies := map[string]int{} // by title
+	addedCopies := map[identity]int{} // by first line
+	isOpenAt := map[identity]bool{}   // by place
 	for _, task := range tasks {
-		addedCopies[task.Key.Title]++
+		addedCopies[identityOfTask(task).line()]++
+		if task.Mark == Open {
+			isOpenAt[identityOfTask(task).place()] = true
+		}
 	}
 	for _, task := range atStart {
-		addedCopies[task.Key.Title]--
+		addedCopies[identityOfTask(task).line()]--
 	}
 
-	tasks = withoutOldTicks(atStart, tasks, jobs)
 	ticks := &Ticks{markOf: map[int64]Mark{}}
 	jobOfTask, _ := match(tasks, jobs)
 	for i, task := range tasks {
@@ -32,35 +35,22 @@ func NewTicks(atStart, tasks []Task, jobs []Job) *Ticks {
 			ticks.markOf[job.ID] = task.Mark
 		case task.Mark == Open:
 			ticks.newOpen = append(ticks.newOpen, wordsOf(task.Title))
-		case addedCopies[task.Key.Title] > 0:
+		case addedCopies[identityOfTask(task).line()] > 0:
 			ticks.newTicked = append(ticks.newTicked, wordsOf(task.Title))
 		}
 	}
-	return ticks
-}
 
-// withoutOldTicks leaves out the ticks that were in their sections at the start, since they say nothing about the jobs of
-// other titles. Those whose own title has a job stay.
-func withoutOldTicks(atStart, tasks []Task, jobs []Job) (rest []Task) {
-	hasJob := map[string]bool{} // by title
+	// A twin that was ticked and also moved or reworded has left its place to the next one, which must keep its job.
+	isInPlace := map[int64]bool{}
+	for i, job := range jobOfTask {
+		isInPlace[job.ID] = job.Key.Section == tasks[i].Key.Section
+	}
 	for _, job := range jobs {
-		hasJob[job.Key.Title] = true
-	}
-	placeOf := func(task Task) Key { return Key{Title: task.Key.Title, Section: task.Key.Section} }
-	oldTicks := map[Key]int{}
-	for _, task := range atStart {
-		if task.Mark != Open && !hasJob[task.Key.Title] {
-			oldTicks[placeOf(task)]++
+		if !isInPlace[job.ID] && isOpenAt[identityOfJob(job).place()] {
+			ticks.markOf[job.ID] = Open
 		}
 	}
-	for _, task := range tasks {
-		if task.Mark != Open && oldTicks[placeOf(task)] > 0 {
-			oldTicks[placeOf(task)]--
-			continue
-		}
-		rest = append(rest, task)
-	}
-	return rest
+	return ticks
 }
 
 // Has reports whether a job's checkbox is no longer empty. Whoever has ticked it may also have struck its

@@ -1,6 +1,10 @@
 package tasks
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/domain/tracking"
+)
 
 // Rules: TASK-3.4
 func TestTicksDuringARun(t *testing.T) {
@@ -34,6 +38,26 @@ func TestTicksDuringARun(t *testing.T) {
 		q.sync(atStart)
 		if got := NewTicks(atStart.Tasks, parse(t, c.now).Tasks, q.jobs).Has(1, atStart.Tasks[0].Title); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+// Of two twins, the first is done and the second waits.
+// Rules: TASK-3.4
+func TestTickOfADoneTaskSparesItsTwinDuringARun(t *testing.T) {
+	for now, want := range map[string]bool{
+		"[x] a\n[ ] a":           false,
+		"[x] a (12 pass)\n[ ] a": false,
+		"[ ] a\n# Done\n[x] a":   false,
+		"[ ] a\n[x] a":           true,
+		"[x] a\n[x] a (no need)": true,
+	} {
+		var q queue
+		atStart := parse(t, "[ ] a\n[ ] a")
+		q.sync(atStart)
+		q.jobs[0].State = tracking.Done
+		if got := NewTicks(atStart.Tasks, parse(t, now).Tasks, q.jobs).Has(2, "a"); got != want {
+			t.Errorf("%q: got %t, want %t", now, got, want)
 		}
 	}
 }
