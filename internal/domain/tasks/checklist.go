@@ -26,6 +26,10 @@ type checklistReader struct {
 	strayBoxes  []int // their lines
 	hasCheckbox bool
 
+	sections           []section // one for each heading so far
+	boxesAboveSections []int     // the lines of the empty ones above the first heading
+	hasTaskHeadings    bool
+
 	lineNumber        int     // from 1
 	headings, bullets []label // those above the present line
 	paragraph         string  // the previous line, if it was prose outside of a task
@@ -51,7 +55,7 @@ func parseChecklist(text string) List {
 	}
 
 	r.endTask()
-	return List{Tasks: r.tasks, IsChecklist: r.hasCheckbox, StrayBoxes: slices.Concat(r.strayBoxes, r.hiddenBoxes)}
+	return List{Tasks: r.tasks, IsChecklist: r.hasCheckbox, HasTaskHeadings: r.hasTaskHeadings, StrayBoxes: slices.Concat(r.strayBoxes, r.hiddenBoxes)}
 }
 
 func (r *checklistReader) read(line string) {
@@ -95,7 +99,11 @@ func (r *checklistReader) emptyBoxesIn(text string) []int {
 }
 
 func (r *checklistReader) skipBoxesIn(text string) {
-	r.strayBoxes = append(r.strayBoxes, r.emptyBoxesIn(text)...)
+	boxes := r.emptyBoxesIn(text)
+	r.strayBoxes = append(r.strayBoxes, boxes...)
+	if len(boxes) > 0 {
+		r.addToSection(Open)
+	}
 }
 
 // endsUnclosedFence reports whether a line begins the next task, although the present one has left a code block open.
@@ -131,6 +139,9 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 		text = strings.TrimSpace(strings.TrimSuffix(text, "<!--"))
 	}
 	mark, title, isTask := cutTask(text)
+	if isTask && title != "" {
+		r.addToSection(mark)
+	}
 	if r.continuesTask(indent, text, isItem || isTask) {
 		if r.task.Mark != Open {
 			r.skipBoxesIn(text)
@@ -140,10 +151,6 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	}
 
 	r.endTask()
-	if !isTask {
-		r.skipBoxesIn(text)
-	}
-
 	r.bullets = above(r.bullets, indent)
 	previous := r.paragraph
 	r.paragraph = ""
@@ -151,15 +158,18 @@ func (r *checklistReader) readContent(line string, indent int, text string) {
 	case isTask:
 		r.hasCheckbox = true
 		r.task, r.taskIndent = &Task{Mark: mark, Title: title, Section: r.section()}, indent
+		r.hasTaskHeadings = r.hasTaskHeadings || mark == Open && len(r.headings) > 0 && namesATask(r.headings[len(r.headings)-1].text)
+		return
 	case isItem:
 		r.bullets = append(r.bullets, label{indent, content})
 	case level > 0:
-		r.headings = append(above(r.headings, level), label{level, heading})
+		r.beginSection(label{level, heading}, r.lineNumber)
 	case previous != "" && underlineLevel(text) > 0:
-		r.headings = append(above(r.headings, underlineLevel(text)), label{underlineLevel(text), previous})
+		r.beginSection(label{underlineLevel(text), previous}, r.lineNumber-1)
 	default:
 		r.paragraph = text
 	}
+	r.skipBoxesIn(text)
 }
 
 // countEmptyBoxes counts the checkbox with which a line begins, after any bullets and signs of quotation. In a heading

@@ -86,6 +86,12 @@ type Queue struct {
 	IsInUse bool  // a subscription or a queue has the name
 }
 
+// IsReadOtherwise reports whether the queue has jobs for headings while the list has tasks for checkboxes, or the
+// other way round. No task would then find its job (TASK-5.2).
+func (q Queue) IsReadOtherwise(list List) bool {
+	return slices.ContainsFunc(q.Jobs, func(job Job) bool { return job.Key.IsSection != list.IsBySections })
+}
+
 // Claim has the facts that decide whether a runner may use a queue.
 type Claim struct {
 	Queue      Queue

@@ -18,11 +18,10 @@ const (
 // Parse returns the tasks in the content of the file with the given name (TASK-1). It stops reading when it has found
 // more than MaxTasks open ones.
 func Parse(name string, content []byte) (list List, _ error) {
-	if err := plaintext.Check(fmt.Sprintf("the file %q", name), content); err != nil {
+	text, err := textOf(name, content)
+	if err != nil {
 		return list, err
 	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(content))
-	text = strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")
 
 	list = parseChecklist(text)
 	extension := strings.ToLower(path.Ext(name))
@@ -41,16 +40,37 @@ func Parse(name string, content []byte) (list List, _ error) {
 		list.LooksStructured = looksStructured(extension, list.Tasks)
 	}
 
+	list.addKeys()
+	return list, nil
+}
+
+// textOf checks a file's content, and unifies its line ends.
+func textOf(name string, content []byte) (string, error) {
+	if err := plaintext.Check(fmt.Sprintf("the file %q", name), content); err != nil {
+		return "", err
+	}
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(content))
+	return strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n"), nil
+}
+
+func (l List) addKeys() {
 	occurrences := map[string]int{}
-	for i, task := range list.Tasks {
-		title := titleDigest(task.Title)
-		list.Tasks[i].Key = Key{title, digestOfWords(task.Section), digestOfWords(task.Details), occurrences[title]}
+	for i := range l.Tasks {
+		task := &l.Tasks[i]
+		title, details := titleDigest(task.Title), task.Details
+		if l.IsBySections {
+			details = withoutTicks(details)
+		}
+
+		task.Key = Key{
+			Title: title, Section: digestOfWords(task.Section), Details: digestOfWords(details),
+			Occurrence: occurrences[title], IsSection: l.IsBySections,
+		}
 		occurrences[title]++
-		if list.IsChecklist {
-			list.Tasks[i].Number = numberOf(task.Title)
+		if l.IsChecklist {
+			task.Number = numberOf(task.Title)
 		}
 	}
-	return list, nil
 }
 
 func parseLines(text string) (tasks []Task) {

@@ -21,7 +21,7 @@ const (
 	Unknown             // another mark, such as [-]
 )
 
-// Task is an outermost checkbox of a checklist, or a line of a plain file.
+// Task is an outermost checkbox of a checklist, a heading with the checkboxes below it, or a line of a plain file.
 type Task struct {
 	Mark    Mark
 	Title   string // its first line, without the checkbox
@@ -35,6 +35,8 @@ type Task struct {
 type List struct {
 	Tasks       []Task
 	IsChecklist bool
+	// IsBySections says that the tasks are headings. HasTaskHeadings says that they are not, but probably should be.
+	IsBySections, HasTaskHeadings bool
 	// StrayBoxes has the line number of each empty checkbox that will not run, although it is no example in a comment or
 	// a fenced code block.
 	StrayBoxes []int
@@ -83,28 +85,39 @@ func NumberOfJob(payload []byte) string {
 type Key struct {
 	Title, Section, Details string // digests, which ignore white space; empty for an empty text
 	Occurrence              int    // how many earlier tasks of the file had the same title
+	IsSection               bool   // the task is a heading
 }
 
 const (
-	keyPrefix   = "task/"
+	taskKind    = "task"
+	sectionKind = "section"
 	digestBytes = 8
 )
 
 func (k Key) String() string {
-	return fmt.Sprintf("%s%s/%s/%s/%d", keyPrefix, k.Title, k.Section, k.Details, k.Occurrence)
+	kind := taskKind
+	if k.IsSection {
+		kind = sectionKind
+	}
+	return fmt.Sprintf("%s/%s/%s/%s/%d", kind, k.Title, k.Section, k.Details, k.Occurrence)
 }
 
 // KeyOf decodes an item's key, which may be nil. isTask is false unless the item has come from a file.
 func KeyOf(itemKey *string) (_ Key, isTask bool) {
-	if itemKey == nil || !strings.HasPrefix(*itemKey, keyPrefix) {
+	if itemKey == nil {
 		return Key{}, false
 	}
-	parts := strings.Split(strings.TrimPrefix(*itemKey, keyPrefix), "/")
+	kind, rest, _ := strings.Cut(*itemKey, "/")
+	if kind != taskKind && kind != sectionKind {
+		return Key{}, false
+	}
+
+	parts := strings.Split(rest, "/")
 	if len(parts) != 4 || len(parts[0]) != hex.EncodedLen(digestBytes) {
 		return Key{}, false
 	}
 	occurrence, err := strconv.Atoi(parts[3])
-	return Key{parts[0], parts[1], parts[2], occurrence}, err == nil
+	return Key{Title: parts[0], Section: parts[1], Details: parts[2], Occurrence: occurrence, IsSection: kind == sectionKind}, err == nil
 }
 
 func digestOfWords(text string) string { return digest(strings.Join(strings.Fields(text), " ")) }

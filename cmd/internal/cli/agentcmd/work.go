@@ -25,8 +25,9 @@ NAME, one at a time, until none is left. To work in parallel, start this command
 in several worktrees.
 
 With --file, each empty Markdown checkbox is a task; in a file without any, each
-line is. Running the command again does only the tasks that are not done yet.
-The file gets a queue of its own, which is called NAME if you give one.
+line is. With --sections, each heading with an empty checkbox below it is a task.
+Running the command again does only the tasks that are not done yet. The file is
+never written. It gets a queue of its own, which is called NAME if you give one.
 
 The program reads the job on standard input: a string as its text, and anything
 else as JSON. TUNDISH_ITEM and TUNDISH_ATTEMPT hold the job's id and attempt.
@@ -46,8 +47,8 @@ The guide is "tundish docs jobs".`
 // workFlags has the flags of work.
 type workFlags struct {
 	runner.Options
-	file, timeout string
-	isDryRun      bool
+	file, timeout        string
+	isDryRun, bySections bool
 }
 
 // Work returns the command tundish work.
@@ -69,6 +70,7 @@ func Work(env *cli.Env) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&flags.file, "file", "", "do the tasks in this `FILE` that are not done yet")
+	cmd.Flags().BoolVar(&flags.bySections, "sections", false, "make each heading of the file one task, with its checkboxes as steps")
 	cmd.Flags().BoolVar(&flags.isDryRun, "dry-run", false, "only list the file's tasks with their states")
 	cmd.Flags().StringVar(&flags.Queue, "queue", "", "create the subscription for this `QUEUE` if it is missing")
 	cmd.Flags().StringVar(&flags.Subscriber, "as", runner.DefaultSubscriber, "hold the jobs as the subscriber `WHO`")
@@ -95,7 +97,7 @@ func (f *workFlags) complete(cmd *cobra.Command, args []string) (err error) {
 	f.Timeout, err = cli.DurationFlag("timeout", f.timeout)
 	switch {
 	case cmd.Flags().Changed("file"):
-		err = cmp.Or(err, addFile(&f.Options, f.file))
+		err = cmp.Or(err, addFile(&f.Options, f.file, f.bySections))
 	case cmd.Flags().Changed("queue"):
 		err = cmp.Or(err, inbox.CheckQueue(f.Queue))
 	}
@@ -119,6 +121,8 @@ func workOperands(cmd *cobra.Command, args []string) error {
 		return checkFileOperands(cmd, args)
 	case cmd.Flags().Changed("dry-run"):
 		return cli.Usage("add --file FILE, or see a queue's jobs with tundish list QUEUE", "--dry-run lists only the tasks of a file")
+	case cmd.Flags().Changed("sections"):
+		return cli.Usage("add --file FILE, or leave out --sections", "--sections says how to read a file of tasks")
 	case dashes == 0:
 		args = nil
 	case dashes != 1 && len(args) > 1:

@@ -33,8 +33,8 @@ func checkFileOperands(cmd *cobra.Command, args []string) error {
 }
 
 // addFile reads the file of tasks, and gives the options its queue.
-func addFile(options *runner.Options, name string) (err error) {
-	if options.File, err = runner.ReadFile(name); err != nil {
+func addFile(options *runner.Options, name string, bySections bool) (err error) {
+	if options.File, err = runner.ReadFile(name, bySections); err != nil {
 		return err
 	}
 	if !options.IsNamed {

@@ -24,21 +24,22 @@ const timeGranularity = 2 * time.Second
 // File is a file of tasks, as it was last read.
 type File struct {
 	tasks.List
-	name string // as the user has typed it
-	path string // the real one
+	name       string // as the user has typed it
+	path       string // the real one
+	bySections bool
 
 	content []byte
 	info    fs.FileInfo
 	readAt  time.Time
 }
 
-// ReadFile reads the tasks of a file.
-func ReadFile(name string) (*File, error) {
+// ReadFile reads the tasks of a file. With bySections, those are its headings.
+func ReadFile(name string, bySections bool) (*File, error) {
 	path, err := filepath.Abs(name)
 	if err != nil {
 		return nil, err
 	}
-	f := &File{name: name, path: path}
+	f := &File{name: name, path: path, bySections: bySections}
 	if isStream := name == "-" || path == "/dev/stdin" || strings.HasPrefix(path, "/dev/fd/"); isStream {
 		return nil, f.newNotRegularError()
 	}
@@ -86,6 +87,9 @@ func (f *File) parse() (tasks.List, error) {
 		lines := shell.Quote(f.name + ".lines")
 		return tasks.List{}, newRefusal(fmt.Sprintf("the file %q is one JSON document, so its lines are no tasks", f.name),
 			fmt.Sprintf("put each open task on a line of a new file, as in jq -c %s <%s >%s", shell.Quote(filter), shell.Quote(f.name), lines))
+	}
+	if f.bySections {
+		return tasks.ParseSections(f.name, f.content)
 	}
 	return tasks.Parse(f.name, f.content)
 }

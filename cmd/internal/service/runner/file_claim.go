@@ -29,6 +29,10 @@ func (o Options) checkFile(ctx context.Context, in *app.Inbox) (claim tasks.Clai
 		return claim, cmp.Or(o.checkNoCopyHasQueue(ctx, in, claim.Claimant), refusal)
 	}
 
+	if queue.IsReadOtherwise(o.File.List) {
+		return claim, o.newOtherReadingError()
+	}
+
 	sub, exists, err := in.Subscription(ctx, o.Subscription)
 	switch {
 	case err != nil:
@@ -100,7 +104,7 @@ func (o Options) findQueueOfCopy(ctx context.Context, in *app.Inbox, claimant ta
 		if err != nil {
 			return "", claim, err
 		}
-		if tasks.ShareAny(o.File.Tasks, queue.Jobs) {
+		if queue.IsReadOtherwise(o.File.List) || tasks.ShareAny(o.File.Tasks, queue.Jobs) {
 			return name, claim, nil
 		}
 	}
@@ -136,6 +140,15 @@ func (o Options) workLineFor(name string, claim tasks.Claim) string {
 		words = words[1:]
 	}
 	return o.workLine(words...)
+}
+
+func (o Options) newOtherReadingError() error {
+	earlier, remedy := "with", "add --sections"
+	if o.File.IsBySections {
+		earlier, remedy = "without", "leave out --sections"
+	}
+	return newRefusal(fmt.Sprintf("the queue of %s was filled %s --sections, so this run would repeat its work", o.File.name, earlier),
+		remedy+", or tick what is finished and start afresh after "+o.CommandLine("purge", o.Queue, "--yes"))
 }
 
 func (o Options) newTooManyTasksError() error {

@@ -68,7 +68,9 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	}
 	if stray := o.File.StrayBoxes; len(stray) > 0 {
 		o.Note("skipping %s outside of any open task, from line %d on", humanize.Count(int64(len(stray)), "open item"), stray[0])
-		o.Note(`a task begins its line with "- [ ]", and is neither in a code block nor below a ticked task`)
+	}
+	if o.File.HasTaskHeadings {
+		o.Note("each checkbox is a task of its own; to make each heading one task, add --sections")
 	}
 	if o.File.LooksStructured {
 		o.Note(`%s looks like one document, but each of its lines is a task; to run only some, write them as "- [ ] Fix the login"`, o.File.name)
