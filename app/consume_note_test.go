@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -25,5 +26,25 @@ func TestHandlerGivesBackAtOnceAndAcksWithANote(t *testing.T) {
 		job, err := h.Job(context.Background(), id)
 		h.must(err)
 		h.equal("the note", job.Acks[0].Note, "resized")
+	})
+}
+
+// Rules: WORK-8.6
+func TestAttemptsWithinOneLeaseCount(t *testing.T) {
+	inBubble(t, func(h *house, _ *slowStore) {
+		h.publish("q", "1")
+		results := []error{
+			&trouble.RetriedError{Retries: 1, Result: trouble.ErrGivenBack},
+			&trouble.RetriedError{Retries: 1, Result: errors.New("broken")},
+			&trouble.RetriedError{Retries: 1, Result: errors.New("still broken")},
+		}
+		var attempts []int
+		stop := h.consume(app.Consumer{MaxAttempts: 5}, func(_ context.Context, d app.Delivery) error {
+			attempts = append(attempts, d.Attempt)
+			return results[min(len(attempts), len(results))-1]
+		})
+		elapse(time.Hour)
+		h.must(stop())
+		h.equal("attempts", attempts, []int{1, 2, 4})
 	})
 }

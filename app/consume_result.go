@@ -52,6 +52,7 @@ type handlerResult struct {
 	reason      string
 	note        string // for the ack
 	delay       int64  // seconds until the next attempt
+	retries     int64  // the attempts that the handler has made after the one that was leased
 	neverBegan  bool   // the handler was not called
 	hasCrashed  bool   // the handler ran in another program, which has died
 }
@@ -68,6 +69,10 @@ func resultOf(err, cause error) handlerResult {
 		return handlerResult{note: done.Note}
 	}
 	r := handlerResult{disposition: failed, reason: fmt.Sprint(err), hasCrashed: errors.Is(err, trouble.ErrHandlerGone)}
+	if retried, ok := errors.AsType[*trouble.RetriedError](err); ok {
+		r.retries = int64(retried.Retries)
+	}
+
 	var retry retryError
 	shuttingDown := cause != nil && !errors.Is(cause, ErrLeaseLost)
 	switch {

@@ -3,6 +3,7 @@
 package main_test
 
 import (
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -30,5 +31,32 @@ func TestRunnerStoresItsNotesInOptimisticTurns(t *testing.T) {
 		if time.Now().After(end) { // the server publishes its statistics with a delay
 			t.Fatal("most turns were usual ones")
 		}
+	}
+}
+
+// Rules: WORK-8.3, WORK-8.6
+func TestServerCountsTheAttemptsOfACommittingRunner(t *testing.T) {
+	short.Skip(t)
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	f := front{T: t, b: builds[0], dir: t.TempDir(), flags: []string{"--db=postgres:///?schema=night"}}
+	f.b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))
+	shop := t.TempDir()
+	setUp := "git init -q && git config user.name dev && git config user.email dev@example.com && git commit -q --allow-empty -m Start"
+	if output, err := exec.Command("sh", "-c", `cd "$0" && `+setUp, shop).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, output)
+	}
+
+	for _, job := range []string{"touch one", "touch broken", "touch two"} {
+		f.run("publish", "jobs", "--raw", job)
+	}
+	runner := command(t, f.b, f.dir, f.flags[0], "work", "night", "--queue", "jobs", "--commit", "--check", "! test -e broken", "--", "sh", "-c", "head -n 1 | sh")
+	runner.Dir = shop
+	output, _ := runner.CombinedOutput()
+
+	got := f.run("list", "jobs", "--jq", `.deliveries[0] | if .state == "dead" then .attempts else .state end`)
+	if got != "done\n3\ndone\n" {
+		t.Errorf("the jobs are\n%s%s", got, output)
 	}
 }

@@ -30,6 +30,16 @@ type DoneError struct{ Note string }
 
 func (DoneError) Error() string { return "the item is done" }
 
+// RetriedError is the result of a consumer's handler that has made further attempts within its lease. They count like
+// those of other leases. Result is what the handler would otherwise return, and is not nil.
+type RetriedError struct {
+	Retries int
+	Result  error
+}
+
+func (e *RetriedError) Error() string { return e.Result.Error() }
+func (e *RetriedError) Unwrap() error { return e.Result }
+
 // Warning is a store's warning for a person. All fields but Text are optional.
 type Warning struct {
 	Text, Remedy     string

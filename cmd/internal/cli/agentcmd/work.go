@@ -41,6 +41,11 @@ an outage, the job goes back to the queue, and this command pauses. Any other
 failure uses one of the job's attempts. Ctrl-C stops the program and gives its
 job back.
 
+With --commit, a job is done only if it has changed something, --check passes,
+and git accepts the commit. After a failed check, the next attempt repairs the
+work. Work that stays unfinished goes to a branch below unfinished/. The check
+and git's hooks run what the agent has written, outside its sandbox.
+
 Exits 1 if dead letters remain, or after three jobs in a row have failed.
 The guide is "tundish docs jobs".`
 
@@ -60,6 +65,7 @@ func Work(env *cli.Env) *cobra.Command {
 		Long:  workHelp,
 		Example: `  tundish work --file TODO.md --dry-run
   ` + workFileExample + `
+  tundish work --file TODO.md --commit --check 'make test' -- ./agent.sh
   tundish work thumbnails --queue uploads --follow --timeout 5m -- ./resize.sh`,
 		Args: workOperands,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -77,6 +83,8 @@ func Work(env *cli.Env) *cobra.Command {
 	cmd.Flags().StringVar(&flags.timeout, "timeout", "2h", "fail a job after this `DURATION`")
 	cmd.Flags().BoolVar(&flags.Follows, "follow", false, "wait for new jobs when none is left")
 	cmd.Flags().BoolVar(&flags.KeepsGoing, "keep-going", false, "do not stop after three jobs in a row have failed")
+	cmd.Flags().BoolVar(&flags.Commits, "commit", false, "make a git commit of each job, and move failed work to a branch")
+	cmd.Flags().StringVar(&flags.Check, "check", "", "commit a job only if this shell `COMMAND` succeeds")
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		operands := cmd.Flags().Args()
 		if hasProgram := len(operands) > 1 || len(operands) == 1 && flags.file != "" && checkProgram(operands[0]) == nil; hasProgram {
@@ -93,6 +101,13 @@ func (f *workFlags) complete(cmd *cobra.Command, args []string) (err error) {
 	if names, f.Command = splitAtDashes(cmd, args); len(names) > 0 {
 		f.Subscription, f.IsNamed = names[0], true
 	}
+	switch hasCheck := cmd.Flags().Changed("check"); {
+	case hasCheck && !f.Commits:
+		return cli.Usage("add --commit, which undoes the work that fails it", "--check needs --commit")
+	case hasCheck && strings.TrimSpace(f.Check) == "":
+		return cli.Usage("give it a command, as in --check 'make test', or leave it out", "--check is empty")
+	}
+
 	f.OtherFlags = otherFlags(cmd)
 	f.Timeout, err = cli.DurationFlag("timeout", f.timeout)
 	switch {
@@ -165,6 +180,9 @@ func work(ctx context.Context, env *cli.Env, options runner.Options, isDryRun bo
 		return err
 	}
 	options.KeepAwake, options.IsOnServer = settings.Watch.AwakeLimit(), address.Is(database)
+	if !options.IsOnServer {
+		options.Database = database
+	}
 	options.Stdout, options.Stderr, options.Note, options.CommandLine = env.Stdout, env.Stderr, env.Note, env.CommandLine
 	if isDryRun {
 		return listTasks(ctx, env, options)

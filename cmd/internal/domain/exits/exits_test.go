@@ -61,6 +61,24 @@ func TestStreakAfterAnAttempt(t *testing.T) {
 	}
 }
 
+// Rules: WORK-4.2, WORK-8.4
+func TestWhichFailuresCountTowardGivingUp(t *testing.T) {
+	type facts struct {
+		Try
+		done int
+	}
+	row := table.Of(t, facts{Try: Try{Outcome: Failed, Attempt: 1}, done: 1}, func(f facts) int {
+		run := Run{Done: f.done}
+		run.Record(f.Try, time.Minute)
+		return run.Failures
+	})
+	row("a first attempt", 1, nil)
+	row("a later one", 0, func(f *facts) { f.Attempt = 3 })
+	row("the last of several in a row", 1, func(f *facts) { f.Attempt, f.IsAfterRetries = 3, true })
+	row("no change after a commit", 0, func(f *facts) { f.ChangedNothing = true })
+	row("no change before any", 1, func(f *facts) { f.ChangedNothing, f.done = true, 0 })
+}
+
 // Rules: WORK-4.2
 func TestBrokenProgramHarmsExactlyThreeJobsInAnyOrder(t *testing.T) {
 	property := func(picks []uint8) bool {

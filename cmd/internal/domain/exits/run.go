@@ -20,6 +20,9 @@ type Try struct {
 	Attempt int // from 1
 	Outcome Outcome
 	Took    time.Duration
+
+	IsAfterRetries bool // the runner has kept the job through its earlier attempts, which it has not recorded
+	ChangedNothing bool // that is why it has failed
 }
 
 // Verdict is what the runner does after a try.
@@ -75,9 +78,12 @@ func (r *Run) recordSuccess(job int64) {
 	*r = Run{Done: r.Done + 1, overtaken: r.overtaken}
 }
 
-// countFailure counts only first attempts, because a job that fails again says nothing about the program.
+// countFailure counts each job once, because a job that fails again says nothing about the program. Neither does one
+// that changes nothing, once the program has shown that it can work (WORK-8.4).
 func (r *Run) countFailure(try Try) {
-	if try.Attempt == 1 {
+	isFirstFailure := try.Attempt == 1 || try.IsAfterRetries
+	isAnswer := try.ChangedNothing && r.Done > 0
+	if isFirstFailure && !isAnswer {
 		r.Failures++
 	}
 }

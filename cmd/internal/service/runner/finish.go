@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -56,6 +58,9 @@ func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) e
 
 func (r *runner) noteResults() {
 	r.Note("this run has done %s", humanize.Count(int64(r.tries.Done), "job"))
+	if r.Commits && r.tries.Done > 0 {
+		r.Note("to review the commits, run git log -p %s", shell.Quote(commits.Short(r.worktree.FirstCommit)+".."+r.worktree.Branch()))
+	}
 	for _, line := range r.deaths.lines {
 		r.Note("%s", line)
 	}

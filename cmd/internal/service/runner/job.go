@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/service"
@@ -36,17 +37,42 @@ func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()
 	}
 	defer r.endJob()
 
-	r.noteStart(d)
-	result, err := r.runProgram(job, d)
-	if err != nil {
-		r.end(err)
-		return trouble.ErrGivenBack
+	if !r.Commits {
+		result, err := r.try(ctx, job, d, "")
+		return r.conclude(ctx, d, result, err, pause)
 	}
-	if result.Stop == exits.NotStopped && endsWithin(ctx, exits.ShutdownWait(result.took)) {
+
+	committed := &committedJob{runner: r, Delivery: d}
+	result, err := committed.runAndCommit(ctx, job)
+	return &trouble.RetriedError{Retries: committed.Attempt - d.Attempt, Result: r.conclude(ctx, committed.Delivery, result, err, pause)}
+}
+
+// try runs the program once. run is the context of the run, and ctx that of the job. The program reads addition after
+// its job.
+func (r *runner) try(run, ctx context.Context, d app.Delivery, addition string) (programResult, error) {
+	r.noteStart(d)
+	result, err := r.runProgram(ctx, d, inputOf(d)+addition)
+	if err != nil {
+		return result, err
+	}
+
+	if result.Stop == exits.NotStopped && endsWithin(run, exits.ShutdownWait(result.took)) {
 		result.Stop = exits.ByShutdown
 	}
-	r.storeConversation(context.WithoutCancel(ctx), d, result)
-	return r.settle(ctx, d, result, pause)
+	r.storeConversation(context.WithoutCancel(run), d, result)
+	return result, nil
+}
+
+// conclude returns the result for Consume. An error ends the run, and uses no attempt.
+func (r *runner) conclude(ctx context.Context, d app.Delivery, result programResult, err error, pause func()) error {
+	if err == nil {
+		return r.settle(ctx, d, result, pause)
+	}
+	if hasOtherCause := ctx.Err() != nil; hasOtherCause {
+		r.Note("%v", err)
+	}
+	r.end(err)
+	return trouble.ErrGivenBack
 }
 
 // admit returns the result for Consume if a leased job must not run now.
@@ -54,6 +80,9 @@ func (r *runner) admit(ctx context.Context, d app.Delivery) error {
 	if d.Queue != r.Queue {
 		r.end(r.newMovedError(d.Queue))
 		return trouble.ErrGivenBack
+	}
+	if r.Commits { // jobs keep their order, and an agent's tick is no evidence (WORK-8.6, WORK-8.7)
+		return nil
 	}
 	if delay := r.tries.Yield(d.ID); delay > 0 {
 		return app.RetryAfter(delay)
@@ -88,7 +117,10 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 	if result.Outcome() != exits.Done {
 		r.rereadRules(ctx)
 	}
-	verdict := r.tries.Record(exits.Try{Job: d.ID, Attempt: d.Attempt, Outcome: result.Outcome(), Took: result.took}, r.leaseLength())
+	verdict := r.tries.Record(exits.Try{
+		Job: d.ID, Attempt: d.Attempt, Outcome: result.Outcome(), Took: result.took,
+		IsAfterRetries: r.Commits, ChangedNothing: result.fault == commits.ChangedNothing,
+	}, r.leaseLength())
 	if verdict.Pause > 0 {
 		r.pause = verdict.Pause
 		pause()
@@ -100,7 +132,7 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 	delete(r.postponed, d.ID)
 	switch verdict.Outcome {
 	case exits.Done:
-		r.Note("job %d is done after %s", d.ID, humanize.Span(int64(result.took.Seconds())))
+		r.noteDone(d, result)
 		return trouble.DoneError{Note: result.note}
 	case exits.Failed:
 		return r.fail(d, result)
@@ -153,10 +185,23 @@ func (r *runner) noteStart(d app.Delivery) {
 	r.Note("%s%s", start, humanize.OneLine(titleOf(d), lineBytes-len(start)))
 }
 
+func (r *runner) noteDone(d app.Delivery, result programResult) {
+	took := humanize.Span(int64(result.took.Seconds()))
+	switch {
+	case result.commit == "":
+		r.Note("job %d is done after %s", d.ID, took)
+	case result.took == 0:
+		r.Note("job %d is done, because an earlier run has made its commit %s", d.ID, commits.Short(result.commit))
+	default:
+		r.Note("job %d is done after %s, as commit %s", d.ID, took, commits.Short(result.commit))
+	}
+}
+
 // fail reports a failed attempt, and returns the job's error. It ends the run if the program seems broken.
 func (r *runner) fail(d app.Delivery, result programResult) error {
 	sequel := "it returns in " + humanize.Span(r.rules.Lease)
-	if int64(d.Attempt) >= r.rules.MaxAttempts {
+	changedNothing := result.fault == commits.ChangedNothing
+	if changedNothing || int64(d.Attempt) >= r.rules.MaxAttempts {
 		sequel = "it is now a dead letter"
 		r.deaths.add(d.ID, titleOf(d), result.describe())
 		r.record(history.Event{Kind: history.JobDied, Items: []int64{d.ID}, Detail: result.state})
@@ -165,6 +210,9 @@ func (r *runner) fail(d app.Delivery, result programResult) error {
 	if r.tries.GivesUp() && !r.KeepsGoing {
 		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
 			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
+	}
+	if changedNothing {
+		return app.Park(errors.New(result.describe()))
 	}
 	return errors.New(result.describe())
 }

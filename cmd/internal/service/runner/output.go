@@ -36,6 +36,19 @@ func (o *output) excerpt() string {
 	return o.Censor(humanize.Ending(strings.Join(o.LastLines(lastLineCount), "\n"), excerptBytes))
 }
 
+// longExcerpt returns enough of the end for an agent to repair what has failed.
+func (o *output) longExcerpt() string {
+	const maxBytes = 6000
+	lines := linesOf(o.end)
+	first := len(lines) - 1
+	for size := len(lines[first]); first > 0 && size+len(lines[first-1]) < maxBytes; first-- {
+		size += len(lines[first-1]) + 1
+	}
+
+	text := o.Censor(strings.Join(lines[first:], "\n"))
+	return strings.ToValidUTF8(text[max(0, len(text)-maxBytes):], "") // one line may be longer
+}
+
 func linesOf(text []byte) []string {
 	return strings.Split(strings.TrimSpace(inbox.Strip(strings.ReplaceAll(string(text), "\r", "\n"))), "\n")
 }

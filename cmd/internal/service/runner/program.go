@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/domain"
@@ -45,18 +46,41 @@ type programResult struct {
 
 	took         time.Duration
 	conversation host.Conversation // zero if it is not known
+
+	// These are set only if the runner commits.
+	commit   string
+	fault    commits.Fault
+	branches []string // those that keep the work of the last attempt
 }
 
-func (p programResult) describe() string { return strings.TrimSuffix(p.state+": "+p.lastLines, ": ") }
+// Outcome judges the try. A fault in the work overrules the program's success.
+func (p programResult) Outcome() exits.Outcome {
+	if p.fault != commits.NoFault {
+		return exits.Failed
+	}
+	return p.Exit.Outcome()
+}
+
+func (p programResult) describe() string {
+	state := p.state
+	if len(p.branches) > 0 {
+		state += " (see the branch " + p.branches[0] + ")"
+	}
+	return strings.TrimSuffix(state+": "+p.lastLines, ": ")
+}
+
+func (p programResult) stoppedBy(cause error) programResult {
+	p.Stop, p.state, p.fault = stopFor(cause), cause.Error(), commits.NoFault
+	return p
+}
 
 // runProgram runs the program until it exits, its time is up or ctx ends (WORK-2). It returns an error only if the
 // program cannot be started.
-func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result programResult, _ error) {
+func (r *runner) runProgram(ctx context.Context, d app.Delivery, input string) (result programResult, _ error) {
 	home, _ := os.UserHomeDir() // without one, no conversation is found
-	findConversation := host.HeadlessRun{Folder: currentFolder(), Input: inputOf(d), Home: home, Getenv: os.Getenv}.WatchConversations()
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	go cancelAfterRunning(ctx, r.Timeout, cancel)
+	findConversation := host.HeadlessRun{Folder: currentFolder(), Input: input, Home: home, Getenv: os.Getenv}.WatchConversations()
+	ctx, stop := withTimeLimit(ctx, r.Timeout)
+	defer stop()
 
 	stdout, stderr, began := newOutput(), newOutput(), time.Now()
 	process, err := child.Start(ctx, child.Options{
@@ -66,7 +90,7 @@ func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result program
 	exit := child.Exit{WasStopped: true}
 	switch {
 	case err == nil:
-		process.WriteInput([]byte(inputOf(d) + "\n"))
+		process.WriteInput([]byte(input + "\n"))
 		exit = process.Wait()
 	case ctx.Err() == nil:
 		return result, newStartError(r.Command[0], err)
@@ -76,22 +100,26 @@ func (r *runner) runProgram(ctx context.Context, d app.Delivery) (result program
 	}
 
 	result.Code, result.state, result.took = exit.Code, exit.State, time.Since(began)
-	if cause := context.Cause(ctx); exit.WasStopped {
-		result.Stop, result.state = stopFor(cause), cause.Error()
+	if exit.WasStopped {
+		result = result.stoppedBy(context.Cause(ctx))
 	}
 
-	report := host.FindOutage(inputOf(d), stdout.ends(), stderr.ends())
+	report := host.FindOutage(input, stdout.ends(), stderr.ends())
 	result.Outage, result.EndsWithOutage = report.Outage, report.IsLast
 	if report.Outage != exits.NoOutage {
 		result.outage = stdout.Censor(stderr.Censor(report.Words))
 	}
-	if result.Outcome() == exits.Done {
-		result.note = stdout.Censor(humanize.Ending(stdout.Text(), excerptBytes))
-	} else {
-		result.lastLines = strings.TrimSpace(stdout.excerpt() + "\n" + stderr.excerpt())
-	}
+	result.note = stdout.Censor(humanize.Ending(stdout.Text(), excerptBytes))
+	result.lastLines = strings.TrimSpace(stdout.excerpt() + "\n" + stderr.excerpt())
 	result.conversation = findConversation(slices.Concat(linesOf(stdout.head), linesOf(stderr.head)))
 	return result, nil
+}
+
+// withTimeLimit returns a context that ends with errTimeout. The caller must call stop.
+func withTimeLimit(ctx context.Context, limit time.Duration) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go cancelAfterRunning(ctx, limit, cancel)
+	return ctx, func() { cancel(nil) }
 }
 
 // cancelAfterRunning cancels ctx when this process has run for the given time. It waits in short steps, so that a
@@ -133,10 +161,13 @@ func titleOf(d app.Delivery) string {
 	return text
 }
 
-// environmentOf returns the program's environment. It has no agent's name, under which its hooks would pull.
+// environment returns this process's without the agent's name, under which a program's hooks would pull.
+func environment() []string {
+	return slices.DeleteFunc(os.Environ(), func(setting string) bool { return strings.HasPrefix(setting, host.NameVariable+"=") })
+}
+
 func environmentOf(d app.Delivery) []string {
-	env := slices.DeleteFunc(os.Environ(), func(setting string) bool { return strings.HasPrefix(setting, host.NameVariable+"=") })
-	return append(env, fmt.Sprint("TUNDISH_ITEM=", d.ID), fmt.Sprint("TUNDISH_ATTEMPT=", d.Attempt))
+	return append(environment(), fmt.Sprint("TUNDISH_ITEM=", d.ID), fmt.Sprint("TUNDISH_ATTEMPT=", d.Attempt))
 }
 
 func newStartError(program string, cause error) error {

@@ -1,8 +1,8 @@
 // Package runner runs a program for each job of a subscription, as tundish work does. [app.Inbox.Consume] leases
 // the jobs and stores their results, and package exits judges how a program has ended.
 //
-// Begin at [Run]. file_sync.go fills the queue from a file, job.go runs one program, and watch.go notices the end of
-// the queue.
+// Begin at [Run]. file_sync.go fills the queue from a file, job.go runs one program, commit.go checks and commits its
+// work, and watch.go notices the end of the queue.
 package runner
 
 import (
@@ -17,6 +17,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/cmd/internal/service/runner/worktree"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/child"
@@ -43,12 +44,15 @@ type Options struct {
 	Timeout                  time.Duration // for one job
 	Follows                  bool          // the runner waits for new jobs instead of ending
 	KeepsGoing               bool          // failures in a row do not end the run
+	Commits                  bool          // each job must end in a commit
+	Check                    string        // a shell command that the work must pass first; empty for none
 	KeepAwake                time.Duration // the length of one hold on the machine's sleep; 0 for none
 
 	// File has the tasks for Queue, which is then the same as Subscription. It is nil if others fill the queue.
 	File       *File
 	IsNamed    bool // the user has chosen Subscription
 	IsOnServer bool
+	Database   string   // its path; empty if it is no file
 	OtherFlags []string // those of the command line that advice must repeat
 
 	Stdout, Stderr io.Writer // get the program's output
@@ -67,6 +71,7 @@ type runner struct {
 	Options
 	service  *service.Service
 	guard    *child.Guard
+	worktree *worktree.Worktree      // nil unless it commits
 	end      context.CancelCauseFunc // ends the run
 	jobEnded chan struct{}           // wakes the watcher
 
@@ -78,7 +83,8 @@ type runner struct {
 	tasksAtStart []tasks.Task   // the file may have changed since
 	ticks        *tasks.Ticks   // nil after a change of the file
 	deaths       deaths
-	pauseMessage int64 // the id of the message about the present pause; 0 for none
+	notedExposed []string // the files of which the user knows that they are no longer ignored
+	pauseMessage int64    // the id of the message about the present pause; 0 for none
 
 	mu       sync.Mutex // guards activity
 	activity activity
@@ -96,13 +102,25 @@ type activity struct {
 // dead letters remain or it has given up. If ctx ends first, the error is its cause. s must be in the mode Server.
 func Run(ctx context.Context, s *service.Service, options Options) (err error) {
 	r := &runner{Options: options, service: s, jobEnded: make(chan struct{}, 1), postponed: map[int64]bool{}}
-	if err := r.subscribe(ctx); err != nil {
-		return err
-	}
 	if r.guard, err = child.NewGuard(ctx, killAfter); err != nil {
 		return err
 	}
 	defer r.guard.Close()
+	if r.Commits {
+		if err := r.openWorktree(ctx); err != nil {
+			return err
+		}
+		defer r.worktree.Close()
+	}
+
+	if err := r.subscribe(ctx); err != nil {
+		return err
+	}
+	if r.Commits {
+		if err := r.prepareCommits(ctx); err != nil {
+			return err
+		}
+	}
 	r.record(history.Event{Kind: history.RunStarted, Folder: currentFolder()})
 
 	running, end := context.WithCancelCause(ctx)

@@ -24,7 +24,7 @@ const (
 	backlogJobs    = 12
 )
 
-// backlog is a project whose jobs two runners do, with the script and the commands of the guide.
+// backlog is a project whose jobs two runners do, with the script that the guide of 0.9.0 had.
 type backlog struct {
 	*run
 	line    string           // starts a runner
@@ -66,9 +66,11 @@ func newBacklog(t *testing.T, h agent, program string) *backlog {
 	b.write(filepath.Join(b.work, "Makefile"), "test:\n\t@[ ! -e slow ] || sleep 900$$TUNDISH_ITEM\n")
 	b.command(b.env, "sh", "-c", "git switch -qC main && git add Makefile && git commit -qm 'Add tests'")
 
-	guide := strings.ReplaceAll(b.read("../../../../docs/guides/jobs.md"), "\\\n", "")
-	b.write(filepath.Join(b.home, "job.sh"), regexp.MustCompile("#!/bin/sh\n[^`]*").FindString(guide))
-	b.line = regexp.MustCompile(`tundish work .*job\.sh ` + program + ` .*`).FindString(guide)
+	b.write(filepath.Join(b.home, "job.sh"), b.read("testdata/job.sh"))
+	b.line = "tundish work --file ../app/TODO.md -- sh ../job.sh " + map[string]string{
+		"claude": "claude -p 'Do this job:' --permission-mode acceptEdits --allowedTools 'Bash(make test)'",
+		"codex":  "codex exec --sandbox workspace-write 'Do this job:'",
+	}[program]
 	return b
 }
 
@@ -174,5 +176,60 @@ func (b *backlog) checkMorning() {
 	}
 	if strings.Count(notified, "is pausing") != 1 || strings.Count(notified, "10 done, 1 dead") != 1 {
 		b.t.Error("the user was not told once of the limit, and once of the end")
+	}
+}
+
+// The tasks break the tests once, ask a question, meet a usage limit and are interrupted.
+// Rules: WORK-8.2, WORK-8.3, WORK-8.4, WORK-8.5
+func TestTheGuidesCommandMakesACommitOfEachTask(t *testing.T) {
+	t.Parallel()
+	for program, h := range map[string]agent{"claude": claude{}, "codex": codex{}} {
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			b := newBacklog(t, h, program)
+			b.line = regexp.MustCompile(`tundish work --file \S+ --commit .* -- ` + program + ` .*`).FindString(b.read("../../../../docs/guides/jobs.md"))
+			b.write(filepath.Join(b.work, "Makefile"), "test:\n\t@[ ! -e broken ] || { echo The cart is broken; false; }\n")
+			b.write(filepath.Join(b.work, ".gitignore"), ".env\n")
+			b.write(filepath.Join(b.work, ".env"), "mine")
+			b.command(b.env, "sh", "-c", "git add Makefile .gitignore && git commit -qm 'Add a check' && git switch -qc night")
+
+			runs := func(command string) step { return step{calls: []call{h.shell(command)}} }
+			thinking := step{reached: make(chan struct{}), after: make(chan struct{})}
+			var tasks strings.Builder
+			for i, steps := range [][]step{
+				{runs("touch broken result-1"), {}, runs("rm broken")},
+				{},
+				{runs("touch half"), {reset: time.Now().Add(time.Hour)}, runs("touch result-3")},
+				{runs("touch quarter"), thinking, runs("touch result-4")},
+			} {
+				key, m := b.model.guest()
+				m.steps = steps
+				fmt.Fprintf(&tasks, "- [ ] Write file %d\n  It is for %s.\n", i+1, key) // later requests have the subjects of commits
+			}
+			list := filepath.Join(b.work, strings.Fields(b.line)[3])
+			b.write(list, tasks.String())
+
+			b.startRunner("app")
+			select {
+			case <-thinking.reached:
+			case <-time.After(3 * patience): // the limit causes a pause of a minute
+				t.Fatal("the last task does not begin")
+			}
+			syscall.Kill(-b.runners["app"].cmd.Process.Pid, syscall.SIGINT)
+			b.awaitExit("app", 130)
+			b.startRunner("app")
+			b.awaitExit("app", 1) // the question remains
+
+			changes := func(commits string) string {
+				return strings.Join(strings.Fields(b.command(b.env, "sh", "-c", "git log --format=tformat:: --name-only "+commits+" | sort")), " ")
+			}
+			if done, unfinished := changes("main..night"), changes("--branches=unfinished ^night"); done != ": : : result-1 result-3 result-4" || unfinished != ": : half quarter" {
+				t.Errorf("the commits change %q, and the unfinished ones %q", done, unfinished)
+			}
+			b.contains(b.tundish("show", "2", "--json"), `"state":"dead"`, "nothing was changed", reply)
+			if b.read(list) != tasks.String() || b.read(filepath.Join(b.work, ".env")) != "mine" {
+				t.Error("the user's files have changed")
+			}
+		})
 	}
 }

@@ -1,0 +1,120 @@
+// Package commits has the pure rules of tundish work --commit: which files are a job's work, what stops the runner, and
+// how a commit names its job (WORK-8). Begin at [Baseline].
+package commits
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+const (
+	// UnfinishedFolder and a slash begin the names of the branches that keep the work of failed jobs.
+	UnfinishedFolder = "unfinished"
+	// LargeFileBytes is the size above which a job's note names a new file.
+	LargeFileBytes = 10_000_000
+
+	maxSubjectBytes = 200
+)
+
+// Job is what a commit says about its job.
+type Job struct {
+	Queue     string
+	ID        int64
+	Text      string
+	CreatedAt int64 // Unix seconds
+	Attempt   int   // from 1
+}
+
+// Subject returns the job's first line that is not blank.
+func (j Job) Subject() string {
+	isSeparator := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }
+	for line := range strings.Lines(j.Text) {
+		if words := strings.FieldsFunc(line, isSeparator); len(words) > 0 {
+			return domain.Truncate(strings.Join(words, " "), maxSubjectBytes)
+		}
+	}
+	return fmt.Sprintf("Do job %d", j.ID)
+}
+
+// Trailer returns the line by which the job finds its commit again.
+func (j Job) Trailer() string { return fmt.Sprintf("Tundish-Job: %s %d", j.Queue, j.ID) }
+
+// Message returns that of the commit that finishes the job.
+func (j Job) Message() string { return j.Subject() + "\n\n" + j.Trailer() + "\n" }
+
+// UnfinishedMessage returns that of a commit that only keeps the job's work. It has no trailer, so merging it finishes
+// nothing.
+func (j Job) UnfinishedMessage() string { return "Unfinished: " + j.Subject() + "\n" }
+
+// UnfinishedBranch returns the name of the branch for such a commit.
+func (j Job) UnfinishedBranch(commit string) string {
+	return fmt.Sprintf("%s/%d-%s", UnfinishedFolder, j.ID, Short(commit))
+}
+
+// Commit is one in the history of the runner's branch.
+type Commit struct {
+	ID, Message string
+	AuthoredAt  int64 // Unix seconds; a rebase leaves it alone
+}
+
+// IsFinishedBy reports whether an earlier runner has made a commit for the job (WORK-8.11). A new database gives ids
+// again, so the commit must be newer than the job. Within one second, only a job that has begun before can have one.
+func (j Job) IsFinishedBy(commit Commit) bool {
+	hasTrailer := strings.Contains(commit.Message+"\n", "\n"+j.Trailer()+"\n")
+	isNewer := commit.AuthoredAt > j.CreatedAt || commit.AuthoredAt == j.CreatedAt && j.Attempt > 1
+	return hasTrailer && isNewer
+}
+
+// Short abbreviates the id of a commit.
+func Short(commit string) string {
+	const digits = 10
+	return commit[:min(len(commit), digits)]
+}
+
+// Fault says why a try has given no commit, although the runner can go on.
+type Fault uint8
+
+// The values of Fault.
+const (
+	NoFault       Fault = iota // there is a commit, or the try was interrupted or postponed
+	ProgramFailed              // it has also exceeded its time
+	CheckFailed                // or a hook has rejected the commit
+	ChangedNothing
+)
+
+// Sequel is what follows a try.
+type Sequel uint8
+
+// The values of Sequel.
+const (
+	End     Sequel = iota // the job leaves the runner's hands
+	Repair                // the next attempt begins at once, on the same files
+	Restart               // the work is set aside, and the next attempt begins after a lease's length
+)
+
+// SequelOf decides how a job goes on (WORK-8.3 to WORK-8.6). The runner keeps a job through its attempts, so that no
+// later one overtakes it.
+func SequelOf(fault Fault, attempt int, maxAttempts int64) Sequel {
+	switch {
+	case int64(attempt) >= maxAttempts:
+		return End
+	case fault == CheckFailed:
+		return Repair
+	case fault == ProgramFailed:
+		return Restart
+	}
+	return End
+}
+
+// RepairRequest returns what the next attempt reads after its job. step is the check or git commit, and state says how that
+// has ended.
+func RepairRequest(step, state, output string) string {
+	request := fmt.Sprintf("\n\nThe changes of an earlier attempt are still in the folder, but %s has failed (%s). Repair them.", step, state)
+	if output == "" {
+		return request
+	}
+	return request + " Its output ends with:\n\n" + output
+}

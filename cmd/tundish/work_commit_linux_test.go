@@ -1,0 +1,196 @@
+package main_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
+)
+
+// killingGit counts its calls, and kills the runner before or after the one that KILL_AT names.
+const killingGit = `#!/bin/sh
+echo >>"$TOP/calls"
+call=$(wc -l <"$TOP/calls")
+[ "before $call" != "$KILL_AT" ] || { kill -9 $PPID; exit 1; }
+"$REAL_GIT" "$@"
+code=$?
+[ "after $call" != "$KILL_AT" ] || kill -9 $PPID
+exit $code
+`
+
+// gitShop is a repository in which a runner commits. The user has an ignored file in it, an untracked database, and a
+// checklist that was edited after it was staged. Each task is a shell command.
+type gitShop struct {
+	jobQueue
+	env []string
+}
+
+func newGitShop(t *testing.T, tasks ...string) gitShop {
+	realGit, err := exec.LookPath("git")
+	if err != nil {
+		t.Skip("git is not installed")
+	}
+	s := gitShop{jobQueue: jobQueue{front{T: t, b: builds[0], dir: t.TempDir()}}}
+	s.env = []string{"TOP=" + s.dir, "REAL_GIT=" + realGit, "TUNDISH=" + s.b.path, "HOME=" + s.dir, "GIT_CONFIG_GLOBAL=" + filepath.Join(s.dir, ".gitconfig")}
+	s.write("bin/git", killingGit)
+	s.write(".gitconfig", "[user]\nname = dev\nemail = dev@example.com\n")
+	s.write("shop/.gitignore", ".env\n")
+	s.write("shop/.env", "secret\n")
+	s.write("shop/cart", "empty\n")
+	s.sh(`git init -qb night && git add . && git commit -qm Start && echo '- [x] staged' >TODO.md && git add TODO.md
+		"$TUNDISH" --db t.db work night --file TODO.md -- true
+		"$TUNDISH" --db t.db subscribe night --as worker --lease 3s --max-attempts 2`)
+	s.write("shop/TODO.md", "- [ ] "+strings.Join(tasks, "\n- [ ] ")+"\n")
+	return s
+}
+
+func (s gitShop) write(name, text string) {
+	path := filepath.Join(s.dir, name)
+	os.MkdirAll(filepath.Dir(path), 0o700)
+	if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
+		s.Fatal(err)
+	}
+}
+
+func (s gitShop) shell(script string) *exec.Cmd {
+	cmd := exec.Command("sh", "-ec", script)
+	cmd.Dir = filepath.Join(s.dir, "shop")
+	cmd.Env = append(append(os.Environ(), s.b.env...), s.env...)
+	return cmd
+}
+
+func (s gitShop) sh(script string) string {
+	s.Helper()
+	output, err := s.shell(script).CombinedOutput()
+	if err != nil {
+		s.Fatalf("%s: %v\n%s\n%s", script, err, output, s.read("log"))
+	}
+	return strings.TrimSpace(string(output))
+}
+
+func (s gitShop) startRunner(killAt string) *exec.Cmd {
+	return s.launch(s.shell(`export KILL_AT='` + killAt + `' PATH="$TOP/bin:$PATH"
+		exec "$TUNDISH" --db t.db work night --file TODO.md --commit --check '! test -e broken' -- sh -c 'head -n 1 | sh' >>../log 2>&1`))
+}
+
+func (s gitShop) wantUsersFiles(checklist string) {
+	s.Helper()
+	if got := s.sh("cat .env; git show :TODO.md; cat TODO.md; ls t.db"); got != "secret\n- [x] staged\n"+checklist+"\nt.db" {
+		s.Errorf("the user's files are now:\n%s", got)
+	}
+	if names := s.sh("git log --all --format= --name-only -- .env TODO.md 't.db*'"); names != "" {
+		s.Errorf("git has got these:\n%s", names)
+	}
+}
+
+// randomTasks returns two tasks that pass the check and one that fails it. Each notes in ../written which file it has
+// made.
+func randomTasks(random *rand.Rand) (tasks []string) {
+	for _, name := range []string{"one", "two", "broken"} {
+		steps := []string{fmt.Sprintf("echo %[1]s >%[1]s; echo %[1]s >>../written", name)}
+		for _, step := range []string{`"$REAL_GIT" add ` + name, "echo " + name + " >>cart"} {
+			if random.IntN(2) == 0 {
+				steps = append(steps, step)
+			}
+		}
+		if name == "broken" {
+			steps = append(steps, `echo >.gitignore; "$REAL_GIT" add .env`)
+		}
+		tasks = append(tasks, strings.Join(steps, "; "))
+	}
+	random.Shuffle(len(tasks), func(i, j int) { tasks[i], tasks[j] = tasks[j], tasks[i] })
+	return tasks
+}
+
+// Rules: WORK-8.1, WORK-8.5, WORK-8.7, WORK-8.11
+func TestKillAtAnyCallOfGitLosesNoFileAndRepeatsNoCommit(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	for seed, moment := range []string{"before", "after"} {
+		t.Run(moment, func(t *testing.T) {
+			t.Parallel()
+			tasks := randomTasks(rand.New(rand.NewPCG(uint64(seed), 0)))
+			call := 1
+			for killAndGoOn(newGitShop(t, tasks...), fmt.Sprint(moment, " ", call)) {
+				if t.Failed() {
+					t.Fatalf("the kill came %s call %d, with the tasks %q", moment, call, tasks)
+				}
+				call++
+			}
+			if t.Logf("%d calls", call-1); call < 40 {
+				t.Errorf("the runner was killed only %d times", call-1)
+			}
+		})
+	}
+}
+
+// killAndGoOn kills a runner, and finishes its list as a user would. It returns false if the runner has ended first.
+func killAndGoOn(s gitShop, killAt string) (wasKilled bool) {
+	checklist := s.read("shop/TODO.md")
+	runner := s.startRunner(killAt)
+	runner.Wait()
+	wasKilled = runner.ProcessState.ExitCode() == -1
+
+	s.wantUsersFiles(checklist)
+	for name := range strings.FieldsSeq(s.read("written")) {
+		if s.read("shop/"+name) != name && s.sh("git log --branches --format=%h -- "+name) == "" {
+			s.Errorf("the file %s is neither in the folder nor on a branch", name)
+		}
+	}
+
+	s.sh(`for job in $("$TUNDISH" --db t.db list night --jq 'select(.deliveries[0].state == "running").id'); do
+		"$TUNDISH" --db t.db nack $job --as worker || [ $? = 2 ]; done`) // this saves waiting for the lease, unless that has just ended
+	if s.sh("git status --porcelain -- . ':!TODO.md' ':!t.db*'") != "" {
+		s.wantExit(s.startRunner(""), 2)
+		s.sh("git reset -q -- . ':!TODO.md'; rm -f one two broken; git checkout -q -- . ':!TODO.md'")
+	}
+	s.wantExit(s.startRunner(""), 1)
+
+	s.wantUsersFiles(checklist)
+	if got := s.sh("git log --format=%s | cut -d' ' -f2 | sort; git ls-tree --name-only HEAD"); got != "Start\none\ntwo\n.gitignore\ncart\none\ntwo" {
+		s.Errorf("the branch has these commits and files:\n%s", got)
+	}
+	if got := s.sh(`"$TUNDISH" --db t.db list night --jq '.deliveries[0].state' | sort | uniq -c | xargs`); got != "1 dead 2 done" {
+		s.Errorf("the jobs are:\n%s\n%s", got, s.read("log"))
+	}
+	return wasKilled
+}
+
+// Rules: WORK-8.5, WORK-8.6
+func TestInterruptedJobLeavesItsWorkOnABranchAndGoesFirstAgain(t *testing.T) {
+	t.Parallel()
+	s := newGitShop(t, `echo $TUNDISH_ATTEMPT >one; [ -e ../events ] || { touch half; echo ready >../events; sleep 600; }`, "touch two")
+	runner := s.startRunner("")
+	s.await("events", "ready")
+	runner.Process.Signal(syscall.SIGTERM)
+	s.wantExit(runner, 143)
+	if got := s.sh(`git ls-tree --name-only $(git branch --list 'unfinished/*') half one; ls half one 2>/dev/null || true`); got != "half\none" {
+		t.Errorf("the branch and the folder have:\n%s", got)
+	}
+
+	s.wantExit(s.startRunner(""), 0)
+	if got := s.sh("git log -2 --format= --name-only; cat one"); got != "two\none\n1" {
+		t.Errorf("the commits and the attempt are:\n%s", got)
+	}
+}
+
+// Rules: WORK-8.8
+func TestEditBetweenJobsStopsTheRunner(t *testing.T) {
+	t.Parallel()
+	s := newGitShop(t, `touch one; "$TUNDISH" --db t.db pause --subscription night`, "touch two")
+	runner := s.startRunner("")
+	s.await("log", "job 1 is done")
+	s.sh(`echo mine >cart; "$TUNDISH" --db t.db pause --subscription night --lift`)
+	s.wantExit(runner, 2)
+
+	s.await("log", `job 2 cannot begin, because these changes are not committed: "cart"`)
+	if got := s.sh("cat cart; git branch --format='%(refname:short)'"); got != "mine\nnight" {
+		t.Errorf("the file and the branches are:\n%s", got)
+	}
+}
