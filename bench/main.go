@@ -26,6 +26,7 @@ type options struct {
 	piles      string
 	tasks      int
 	work       int
+	commits    int
 	server     string
 	load       bool
 	fleet      int
@@ -53,6 +54,7 @@ func main() {
 	flag.StringVar(&o.scale, "scale", "", "compare databases of so many items, as in 1000,1000000")
 	flag.StringVar(&o.piles, "piles", "", "compare queues with so many dead letters, postponed jobs or ended leases, as in 15000,150000; also with -server")
 	flag.IntVar(&o.tasks, "tasks", 0, "run and then skip a checklist of so many tasks with tundish work --file, beside one of a tenth as many")
+	flag.IntVar(&o.commits, "commits", 0, "count the calls of git and the processor time for a job of tundish work --commit, also in a repository of so many files")
 	flag.IntVar(&o.work, "work", 0, "run so many jobs with tundish work, beside xargs, and measure its memory while a job prints a gigabyte")
 	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
@@ -133,6 +135,8 @@ func measurePrograms(ctx context.Context, dir string, programs []program, o opti
 		return scale(ctx, &yard{dir: dir, programs: programs, runs: o.runs, only: o.only}, small, large)
 	case o.tasks > 0:
 		return taskFiles(dir, programs, o.tasks)
+	case o.commits > 0:
+		return commitJobs(ctx, dir, programs, o.commits)
 	case o.work > 0:
 		return work(dir, programs, o.work)
 	case o.server != "":
