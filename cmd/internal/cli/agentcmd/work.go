@@ -18,7 +18,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-const workFileExample = "tundish work --file TODO.md -- claude -p 'Do this job:'"
+const (
+	workFileExample  = "tundish work --file TODO.md -- claude -p 'Do this job:'"
+	workQueueExample = "tundish work shop --queue shop -- ./agent.sh"
+)
 
 const workHelp = `Run PROGRAM once for each task of a file, or for each job of the subscription
 NAME, one at a time, until none is left. To work in parallel, start this command
@@ -142,16 +145,18 @@ func workOperands(cmd *cobra.Command, args []string) error {
 		args = nil
 	case dashes != 1 && len(args) > 1:
 		return newMissingDashesError(cmd, args[1])
+	case len(args) == 1:
+		return cli.Usage("write it after --, as in "+workQueueExample, "PROGRAM is missing: it gets each job on standard input")
 	}
 	return cli.Operands("NAME", "PROGRAM")(cmd, args[:min(2, len(args))])
 }
 
 func newMissingDashesError(cmd *cobra.Command, word string) error {
-	example := "tundish work shop --queue shop -- ./job.sh"
+	example := workQueueExample
 	if cmd.Flags().Changed("file") {
 		example = workFileExample
 	}
-	return cli.Usage("write -- before the program, as in "+example, "unexpected argument %q", word)
+	return cli.Usage("write -- before the program, which gets each job on standard input, as in "+example, "unexpected argument %q", word)
 }
 
 // checkProgram returns an error unless a word names a program that can be run.
@@ -184,6 +189,7 @@ func work(ctx context.Context, env *cli.Env, options runner.Options, isDryRun bo
 		options.Database = database
 	}
 	options.Stdout, options.Stderr, options.Note, options.CommandLine = env.Stdout, env.Stderr, env.Note, env.CommandLine
+	options.IsOnTerminal = cli.IsTerminal(env.Stderr)
 	if isDryRun {
 		return listTasks(ctx, env, options)
 	}

@@ -27,7 +27,8 @@ func checkFileOperands(cmd *cobra.Command, args []string) error {
 	case len(names) > 1:
 		return newMissingDashesError(cmd, names[1])
 	case program == nil && !isDryRun:
-		return cli.Usage("write it after --, as in "+workFileExample+", or add --dry-run to see the tasks", "PROGRAM is missing")
+		return cli.Usage("write it after --, as in "+workFileExample+", or add --dry-run to see the tasks",
+			"PROGRAM is missing: it gets each job on standard input, and the file is never written")
 	}
 	return nil
 }

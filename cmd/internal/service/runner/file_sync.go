@@ -144,7 +144,7 @@ func (r *runner) notePlan(plan tasks.Plan) {
 			r.Note("job %d is cancelled, because its task has left the file", step.Job)
 		}
 	}
-	if plan.Count(tasks.Done) > 0 {
+	if hasWork := plan.Count(tasks.New, tasks.Edited, tasks.Waiting, tasks.Running) > 0; plan.Count(tasks.Done) > 0 && !hasWork {
 		r.Note("done tasks are skipped; to repeat one, reword its first line")
 		r.Note("to repeat all, first run %s", r.CommandLine("purge", r.Queue, "--yes"))
 	}

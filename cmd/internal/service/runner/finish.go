@@ -42,8 +42,10 @@ func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) e
 	}
 	r.record(ended)
 
-	r.noteResults()
 	counts, err := r.service.JobCounts(ctx, r.Subscription)
+	if r.activity.started > 0 {
+		r.noteResults(counts.Done)
+	}
 	if err == nil {
 		r.Note("%s: %s", r.Subscription, counts)
 	}
@@ -56,8 +58,11 @@ func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) e
 	return err
 }
 
-func (r *runner) noteResults() {
-	r.Note("this run has done %s", humanize.Count(int64(r.tries.Done), "job"))
+// noteResults says what this run has done. allDone is the number in the counts that follow.
+func (r *runner) noteResults(allDone int64) {
+	if done := int64(r.tries.Done); done != allDone {
+		r.Note("this run has done %s", humanize.Count(done, "job"))
+	}
 	if r.Commits && r.tries.Done > 0 {
 		r.Note("to review the commits, run git log -p %s", shell.Quote(commits.Short(r.worktree.FirstCommit)+".."+r.worktree.Branch()))
 	}

@@ -56,6 +56,7 @@ type Options struct {
 	OtherFlags []string // those of the command line that advice must repeat
 
 	Stdout, Stderr io.Writer // get the program's output
+	IsOnTerminal   bool      // a person reads the notes
 	// Note prints a line for the user. It must be safe for concurrent use, like the functions below.
 	Note func(format string, args ...any)
 	// CommandLine spells a command of tundish as the user must type it.
@@ -121,6 +122,7 @@ func Run(ctx context.Context, s *service.Service, options Options) (err error) {
 			return err
 		}
 	}
+	r.noteHowJobsTravel(ctx)
 	r.record(history.Event{Kind: history.RunStarted, Folder: currentFolder()})
 
 	running, end := context.WithCancelCause(ctx)
@@ -133,6 +135,25 @@ func Run(ctx context.Context, s *service.Service, options Options) (err error) {
 	cause := context.Cause(running)
 	wasInterrupted := errors.Is(cause, context.Cause(ctx))
 	return r.finish(context.WithoutCancel(ctx), cause, wasInterrupted)
+}
+
+// noteHowJobsTravel tells a newcomer what the program gets (WORK-2.4).
+func (r *runner) noteHowJobsTravel(ctx context.Context) {
+	if exits.ExpectsJobInArguments(r.Command) {
+		r.Note("{} is not replaced: the program gets each job on standard input; to pass it as an argument, put xargs -I{} before the program")
+	}
+	if !r.IsOnTerminal {
+		return
+	}
+
+	counts, err := r.service.JobCounts(ctx, r.Subscription)
+	isFirstRun := err == nil && counts.Done+counts.Dead+counts.Running == 0 && (counts.Waiting > 0 || r.Follows)
+	switch {
+	case isFirstRun && r.File != nil:
+		r.Note("each job comes on standard input; %s is never written", r.File.name)
+	case isFirstRun:
+		r.Note("each job comes on the program's standard input")
+	}
 }
 
 // consume calls Consume until ctx ends. Between two calls the runner pauses, and holds no job.
