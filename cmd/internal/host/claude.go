@@ -49,6 +49,7 @@ func ClaudeCode() Host {
 		},
 		readEvidence:       readClaudeEvidence,
 		watchConversations: watchClaudeConversations,
+		stateVariable:      claudeStateVariable,
 	}
 }
 

@@ -13,12 +13,14 @@ import (
 	"unicode/utf16"
 )
 
+const claudeStateVariable = "CLAUDE_CONFIG_DIR"
+
 // maxTranscriptStart is how much of a transcript is searched for its first prompt, in bytes.
 const maxTranscriptStart = 4 << 20
 
 // watchClaudeConversations compares the folder's transcripts before and after a run, because claude -p prints no id.
 func watchClaudeConversations(run HeadlessRun) conversationFinder {
-	transcripts := os.DirFS(filepath.Join(run.stateFolder("CLAUDE_CONFIG_DIR", ".claude"), "projects", claudeProjectName(run.Folder)))
+	transcripts := os.DirFS(filepath.Join(run.stateFolder(claudeStateVariable, ".claude"), "projects", claudeProjectName(run.Folder)))
 	before, _ := fs.Glob(transcripts, "*.jsonl") // only a malformed pattern is an error
 	return func([]string) (ids []string) {
 		after, _ := fs.Glob(transcripts, "*.jsonl")

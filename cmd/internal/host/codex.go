@@ -49,6 +49,7 @@ func Codex() Host {
 		errorFormats:       []errorFormat{{pattern: `ERROR: (.*)`, log: logFormat{banner: `^OpenAI Codex v\d`, speech: "codex", footer: "tokens used"}}},
 		readEvidence:       readCodexEvidence,
 		watchConversations: watchCodexConversations,
+		stateVariable:      codexStateVariable,
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 )
 
+const codexStateVariable = "CODEX_HOME"
+
 // watchCodexConversations reads the id that codex exec prints first, as text or as JSON. The conversation must also
 // have been saved, which it is not under --ephemeral.
 func watchCodexConversations(run HeadlessRun) conversationFinder {
@@ -16,7 +18,7 @@ func watchCodexConversations(run HeadlessRun) conversationFinder {
 			if !isUUID(id) || strings.Contains(run.Input, id) { // Codex prints its input too
 				continue
 			}
-			if saved, _ := fs.Glob(os.DirFS(run.stateFolder("CODEX_HOME", ".codex")), "sessions/*/*/*/*"+id+"*"); saved != nil {
+			if saved, _ := fs.Glob(os.DirFS(run.stateFolder(codexStateVariable, ".codex")), "sessions/*/*/*/*"+id+"*"); saved != nil {
 				ids = append(ids, id)
 			}
 		}

@@ -10,6 +10,18 @@ type Conversation struct {
 	Host   string `json:"host"`
 	ID     string `json:"id"`
 	Folder string `json:"folder"`
+	// StateFolder is the absolute path to which a variable had moved the host's own folder; empty if none had.
+	StateFolder string `json:"state_folder,omitempty"`
+}
+
+// StateVariable returns the name of the variable that moves its host's own folder, or "".
+func (c Conversation) StateVariable() string {
+	for _, h := range All() {
+		if h.Name == c.Host {
+			return h.stateVariable
+		}
+	}
+	return ""
 }
 
 // ResumeCommand returns the command that opens the conversation in its folder, or "" if its host or id is not valid.
@@ -51,13 +63,19 @@ func (run HeadlessRun) WatchConversations() func(firstLines []string) Conversati
 		var found []Conversation
 		for name, find := range finders {
 			for _, id := range find(firstLines) {
-				found = append(found, Conversation{name, id, run.Folder})
+				found = append(found, Conversation{Host: name, ID: id, Folder: run.Folder})
 			}
 		}
 		if len(found) != 1 || !isUUID(found[0].ID) {
 			return Conversation{}
 		}
-		return found[0]
+
+		conversation := found[0]
+		conversation.StateFolder = run.Getenv(conversation.StateVariable())
+		if conversation.StateFolder != "" && !filepath.IsAbs(conversation.StateFolder) {
+			conversation.StateFolder = filepath.Join(run.Folder, conversation.StateFolder)
+		}
+		return conversation
 	}
 }
 

@@ -61,6 +61,7 @@ type Host struct {
 	readEvidence func(transcriptLines) receipts.Evidence
 	// watchConversations is called before a headless run. It is nil if the host's conversation cannot be found.
 	watchConversations func(HeadlessRun) conversationFinder
+	stateVariable      string // moves the folder that has those conversations
 }
 
 // knownHost is an entry in the list of hosts.

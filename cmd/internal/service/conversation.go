@@ -41,5 +41,9 @@ func resumeCommandOf(ctx context.Context, in *app.Inbox, subscription string, jo
 	if resume == "" || !filepath.IsAbs(conversation.Folder) {
 		return ""
 	}
+
+	if variable := conversation.StateVariable(); variable != "" && filepath.IsAbs(conversation.StateFolder) {
+		resume = variable + "=" + shell.Quote(conversation.StateFolder) + " " + resume
+	}
 	return "cd " + shell.Quote(conversation.Folder) + " && " + resume
 }
