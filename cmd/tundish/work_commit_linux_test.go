@@ -180,6 +180,26 @@ func TestInterruptedJobLeavesItsWorkOnABranchAndGoesFirstAgain(t *testing.T) {
 	}
 }
 
+// Rules: WORK-8.7, WORK-8.9
+func TestStoppedHookTakesNoEditOfTheChecklistWithIt(t *testing.T) {
+	t.Parallel()
+	s := newGitShop(t, "touch one")
+	s.sh("git commit -qm Checklist")
+	checklist := s.read("shop/TODO.md")
+	s.write("shop/.git/hooks/pre-commit", "#!/bin/sh\ngit checkout -- .\necho ready >../events\nsleep 600\n") // as pre-commit begins
+	runner := s.startRunner("")
+	s.await("events", "ready")
+	runner.Process.Signal(syscall.SIGTERM)
+	s.wantExit(runner, 143)
+
+	if got := s.read("shop/TODO.md"); got != checklist {
+		t.Errorf("the checklist is now:\n%s", got)
+	}
+	if got := s.sh("git ls-files -v TODO.md"); got != "H TODO.md" {
+		t.Errorf("the user's index has %q", got)
+	}
+}
+
 // Rules: WORK-8.8
 func TestEditBetweenJobsStopsTheRunner(t *testing.T) {
 	t.Parallel()

@@ -116,6 +116,12 @@ func (b Baseline) Stage(now Status) (staging Staging) {
 	return staging
 }
 
+// SparedEdits returns the spared files that a commit has, and that differ from it (WORK-8.9).
+func (b Baseline) SparedEdits(now Status) []string {
+	_, spared := b.Split(now.Changes)
+	return pathsOf(spared, func(change Change) bool { return change.Old != Entry{} })
+}
+
 // Exposed returns the files that were ignored when the job began, and no longer are.
 func (b Baseline) Exposed(now Status) []string {
 	return pathsOf(now.Changes, func(change Change) bool { return !change.IsUsers && b.isHidden(change) })

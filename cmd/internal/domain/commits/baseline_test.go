@@ -47,6 +47,17 @@ func TestObstaclesToAStart(t *testing.T) {
 	}
 }
 
+// Rules: WORK-8.9
+func TestSparedEdits(t *testing.T) {
+	committed := Entry{Mode: "100644", Object: "abc"}
+	row := table.Of(t, Change{Path: "TODO.md", Old: committed, IsUsers: true}, func(change Change) string {
+		return strings.Join(firstBaseline().SparedEdits(Status{Changes: []Change{change}}), " ")
+	})
+	row("an edited checklist", "TODO.md", nil)
+	row("no commit has it", "", func(c *Change) { c.Old = Entry{} })
+	row("it is the job's work", "", func(c *Change) { c.IsUsers = false })
+}
+
 // Rules: WORK-8.5, WORK-8.8
 func TestObstaclesToStaging(t *testing.T) {
 	row := table.Of(t, cleanStatus(), func(s Status) string { return describe(firstBaseline().ObstacleToStaging(s, nil)) })

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
@@ -49,6 +50,7 @@ func (w *Worktree) Stage(ctx context.Context) (work Work, _ error) {
 	}
 
 	w.head = status.Head
+	w.edited = w.baseline.SparedEdits(status)
 	if err := w.updateIndex(ctx, "", w.baseline.Stage(status)); err != nil {
 		return work, err
 	}
@@ -104,6 +106,9 @@ func (w *Worktree) Commit(ctx context.Context, message string, acceptsRewrite bo
 	if err != nil {
 		return result, err
 	}
+	if err := w.hideSparedEdits(ctx, index); err != nil {
+		return result, err
+	}
 	args := []string{"commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--cleanup=whitespace", "--file=-"} // the agent may have committed all
 	if _, err := w.run(ctx, call{args: args, input: message, index: index}, stdout, stderr, time.Second); err != nil && ctx.Err() == nil {
 		return result, err
@@ -128,6 +133,17 @@ func (w *Worktree) Commit(ctx context.Context, message string, acceptsRewrite bo
 		return result, nil
 	}
 	return w.afterRewrite(ctx, status, acceptsRewrite)
+}
+
+// hideSparedEdits tells git to skip those files in a copy of the index. Hooks such as pre-commit take unstaged changes out
+// of the folder while they run, and do not put them back if they are stopped.
+func (w *Worktree) hideSparedEdits(ctx context.Context, index string) error {
+	if len(w.edited) == 0 {
+		return nil
+	}
+	names := strings.Join(w.edited, "\x00") + "\x00"
+	_, err := w.output(ctx, call{args: []string{"update-index", "--skip-worktree", "-z", "--stdin"}, input: names, index: index})
+	return err
 }
 
 // takeSparedFilesOut replaces a new commit into which a hook has put spared files, as git add --all does. index is the

@@ -44,6 +44,7 @@ type Worktree struct {
 	skipped  []string         // the files that git was told to skip when that began
 	ignored  filesByTime      // those that it was told to ignore
 	head     string           // the commit on which the index was last staged
+	edited   []string         // the spared files that then differed from it
 }
 
 // ObstacleError says why the runner leaves the folder as it is.
