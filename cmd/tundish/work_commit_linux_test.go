@@ -201,6 +201,22 @@ func TestStoppedHookTakesNoEditOfTheChecklistWithIt(t *testing.T) {
 }
 
 // Rules: WORK-8.8
+func TestRunnerWaitsForALockedIndexButNotForever(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	s := newGitShop(t, "touch one .git/index.lock", "touch two .git/index.lock")
+	s.write("bin/git", `#!/bin/sh
+"$REAL_GIT" "$@" && exit
+[ -e two ] || rm -f .git/index.lock # the first lock is gone once it has made git fail
+exit 128
+`)
+	s.wantExit(s.startRunner(""), 1)
+
+	s.await("log", "job 1 is done")
+	s.await("log", "the work of job 2 stays in the folder, because git update-index has failed")
+}
+
+// Rules: WORK-8.8
 func TestEditBetweenJobsStopsTheRunner(t *testing.T) {
 	t.Parallel()
 	s := newGitShop(t, `touch one; "$TUNDISH" --db t.db pause --subscription night`, "touch two")

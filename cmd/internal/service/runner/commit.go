@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,7 +52,7 @@ func (j *committedJob) runAndCommit(run, ctx context.Context) (result programRes
 
 	for {
 		if result, err = j.try(run, ctx); err != nil || result.commit != "" {
-			return result, j.explainLeftovers(err)
+			return result, err
 		}
 		j.rereadRules(ctx)
 		sequel := commits.SequelOf(result.fault, j.Attempt, j.rules.MaxAttempts)
@@ -82,7 +83,11 @@ func (j *committedJob) begin(ctx context.Context) error {
 }
 
 func (j *committedJob) explainLeftovers(err error) error {
-	return j.explain(err, fmt.Sprintf("the work of job %d stays in the folder", j.ID))
+	consequence := fmt.Sprintf("the work of job %d stays in the folder", j.ID)
+	if _, isObstacle := errors.AsType[*worktree.ObstacleError](err); isObstacle || err == nil {
+		return j.explain(err, consequence)
+	}
+	return fmt.Errorf("%s, because %w", consequence, err)
 }
 
 // try runs the program once. If that succeeds, it checks and commits the work.
@@ -112,7 +117,7 @@ func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
 		result.state = "nothing was changed"
 		result.lastLines = cmp.Or(result.note, result.lastLines)
 	}
-	return result, err
+	return result, j.explainLeftovers(err)
 }
 
 // commitOutcome has either a commit or a failure. It has neither if the job has changed nothing.

@@ -21,6 +21,10 @@ const (
 	// maxErrorBytes limits git's words in an error.
 	maxErrorBytes = 400
 
+	// An editor or a shell's prompt can hold the lock of the index for a moment. It gets five seconds.
+	maxLockWaits = 20
+	lockWait     = 250 * time.Millisecond
+
 	absentMode    = "000000"
 	submoduleMode = "160000"
 )
@@ -52,16 +56,23 @@ func (w *Worktree) run(ctx context.Context, c call, stdout, stderr io.Writer, dr
 }
 
 // output runs a command without hooks, and returns what it prints. It goes on after the end of ctx, because an
-// interrupted runner must still put the folder in order.
+// interrupted runner must still put the folder in order. It waits for a locked index (WORK-8.8).
 func (w *Worktree) output(ctx context.Context, c call) (string, error) {
 	command := c.args[0]
 	c.args = append([]string{"-c", "core.hooksPath=" + os.DevNull}, c.args...)
-	var stdout, stderr bytes.Buffer
-	exit, err := w.run(context.WithoutCancel(ctx), c, &stdout, &stderr, time.Minute) // a part of the output would mislead
-	if err == nil && exit.Code != 0 {
-		err = &gitError{command: command, words: cmp.Or(humanize.OneLine(stderr.String(), maxErrorBytes), exit.State)}
+	for waits := 0; ; waits++ {
+		var stdout, stderr bytes.Buffer
+		exit, err := w.run(context.WithoutCancel(ctx), c, &stdout, &stderr, time.Minute) // a part of the output would mislead
+		if err != nil || exit.Code == 0 {
+			return strings.TrimSuffix(stdout.String(), "\n"), err
+		}
+
+		isLocked := strings.Contains(stderr.String(), "index.lock") // git names the file in every language
+		if !isLocked || waits == maxLockWaits {
+			return "", &gitError{command: command, words: cmp.Or(humanize.OneLine(stderr.String(), maxErrorBytes), exit.State)}
+		}
+		time.Sleep(lockWait) // git has no way to wait for this lock
 	}
-	return strings.TrimSuffix(stdout.String(), "\n"), err
 }
 
 func (w *Worktree) git(ctx context.Context, args ...string) (string, error) {
