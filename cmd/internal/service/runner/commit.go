@@ -171,10 +171,15 @@ func (j *committedJob) stageAndCheck(ctx context.Context) (outcome commitOutcome
 
 func (j *committedJob) stage(ctx context.Context) (worktree.Work, error) {
 	work, err := j.worktree.Stage(ctx)
-	if work.DroppedCommits {
-		j.Note("the commits of job %d become one, because they rewrite earlier ones or contain ignored files", j.ID)
-	}
+	j.noteDropped(work.DroppedCommit)
 	return work, err
+}
+
+// noteDropped names a commit that no branch has any longer, because it may be the user's. commit is empty for none.
+func (j *committedJob) noteDropped(commit string) {
+	if commit != "" {
+		j.Note("the commits of job %d become one, because they rewrite earlier ones or contain ignored files; the last was %s", j.ID, commits.Short(commit))
+	}
 }
 
 // runCheck returns nil if the check passes. Its output never means an outage (WORK-8.3).
@@ -231,9 +236,13 @@ func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
 }
 
 func (j *committedJob) setAside(ctx context.Context) (branches []string, _ error) {
-	branches, err := j.worktree.SetAside(ctx, j.facts())
-	for _, branch := range branches {
+	unfinished, err := j.worktree.SetAside(ctx, j.facts())
+	j.noteDropped(unfinished.DroppedCommit)
+	for _, branch := range unfinished.Branches {
 		j.Note("unfinished work of job %d is on the branch %s", j.ID, branch)
 	}
-	return branches, j.explainLeftovers(err)
+	if unfinished.HasCommits {
+		j.Note("the commits that were made during job %d, also any of yours, have moved from %s to %s", j.ID, j.worktree.Branch(), unfinished.Branches[0])
+	}
+	return unfinished.Branches, j.explainLeftovers(err)
 }

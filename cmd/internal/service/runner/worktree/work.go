@@ -1,6 +1,7 @@
 package worktree
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -19,9 +20,9 @@ const maxRestorings = 10
 
 // Work is what a job has changed since it began.
 type Work struct {
-	Changes        []commits.Change
-	Exposed        []string // the files that the job has taken out of .gitignore, and that stay out of git
-	DroppedCommits bool     // the agent's own commits have just been undone, and their result is staged
+	Changes       []commits.Change
+	Exposed       []string // the files that the job has taken out of .gitignore, and that stay out of git
+	DroppedCommit string   // the last of the job's own commits, if those have just been undone and their result is staged
 
 	ignored []string
 }
@@ -37,7 +38,8 @@ func (w *Worktree) Stage(ctx context.Context) (work Work, _ error) {
 		return work, err
 	}
 
-	if work.DroppedCommits = !keepsCommits; work.DroppedCommits {
+	if !keepsCommits {
+		work.DroppedCommit = status.Head
 		if err := w.moveHead(ctx, status.Head, w.baseline.Head); err != nil {
 			return work, err
 		}
@@ -189,38 +191,48 @@ func (w *Worktree) afterRewrite(ctx context.Context, status commits.Status, acce
 	return rewritten, w.moveHead(ctx, status.Head, w.head)
 }
 
+// Unfinished says where the work of a job has gone.
+type Unfinished struct {
+	Branches      []string
+	HasCommits    bool   // the first branch has commits that were made on the runner's branch during the job
+	DroppedCommit string // see Work
+}
+
 // SetAside moves the job's work and its agent's commits to a new branch, and restores the folder (WORK-8.5). Files that
-// only the job's own .gitignore has hidden then appear, and get a further branch. It returns the branches, also after
-// an error.
-func (w *Worktree) SetAside(ctx context.Context, job commits.Job) (branches []string, _ error) {
+// only the job's own .gitignore has hidden then appear, and get a further branch. The result is also valid after an
+// error.
+func (w *Worktree) SetAside(ctx context.Context, job commits.Job) (unfinished Unfinished, _ error) {
 	for range maxRestorings {
 		work, err := w.Stage(ctx)
+		unfinished.DroppedCommit = cmp.Or(unfinished.DroppedCommit, work.DroppedCommit)
 		if isRestored := len(work.Changes) == 0 && w.head == w.baseline.Head; isRestored || err != nil {
-			return branches, err
+			return unfinished, err
 		}
 		if err := w.stageIgnoredSuccessors(ctx, work); err != nil {
-			return branches, err
+			return unfinished, err
 		}
 
 		index, err := w.indexWithOnlyWork(ctx, w.baseline.Head)
 		if err != nil {
-			return branches, err
+			return unfinished, err
 		}
 		commit, err := w.commitIndex(ctx, index, job.UnfinishedMessage())
 		if err != nil {
-			return branches, err
+			return unfinished, err
 		}
 		branch := job.UnfinishedBranch(commit)
 		if _, err := w.git(ctx, "update-ref", "refs/heads/"+branch, commit); err != nil {
-			return branches, err
+			return unfinished, err
 		}
-		branches = append(branches, branch)
+		unfinished.Branches = append(unfinished.Branches, branch)
 
+		hasCommits := w.head != w.baseline.Head
 		if err := w.restore(ctx, commit); err != nil {
-			return branches, err
+			return unfinished, err
 		}
+		unfinished.HasCommits = unfinished.HasCommits || hasCommits
 	}
-	return branches, nil
+	return unfinished, nil
 }
 
 // stageIgnoredSuccessors stages the files that the job has taken out of git and then ignored, because restoring their old
