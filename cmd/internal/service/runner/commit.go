@@ -244,5 +244,8 @@ func (j *committedJob) setAside(ctx context.Context) (branches []string, _ error
 	if unfinished.HasCommits {
 		j.Note("the commits that were made during job %d, also any of yours, have moved from %s to %s", j.ID, j.worktree.Branch(), unfinished.Branches[0])
 	}
+	if missing := j.worktree.MissingIgnored(); len(missing) > 0 {
+		j.Note("job %d has moved or removed ignored files, which the runner does not put back: %s", j.ID, listOf(missing))
+	}
 	return unfinished.Branches, j.explainLeftovers(err)
 }

@@ -41,6 +41,16 @@ func (w *Worktree) identify(names []string) filesByTime {
 	return files
 }
 
+// MissingIgnored returns the ignored files and folders that have left their places since the job began.
+func (w *Worktree) MissingIgnored() (names []string) {
+	for _, name := range w.ignoredNames {
+		if _, err := os.Lstat(w.pathOf(name)); err != nil {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 func isAmong(file fs.FileInfo, others []fs.FileInfo) bool {
 	return slices.ContainsFunc(others, func(other fs.FileInfo) bool { return os.SameFile(file, other) })
 }

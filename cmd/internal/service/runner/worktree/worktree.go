@@ -40,11 +40,12 @@ type Worktree struct {
 	top, gitFolder string
 	lock           *os.File // it is not empty while a runner has it
 
-	baseline commits.Baseline // of the present job
-	skipped  []string         // the files that git was told to skip when that began
-	ignored  filesByTime      // those that it was told to ignore
-	head     string           // the commit on which the index was last staged
-	edited   []string         // the spared files that then differed from it
+	baseline     commits.Baseline // of the present job
+	skipped      []string         // the files that git was told to skip when that began
+	ignored      filesByTime      // those that it was told to ignore
+	ignoredNames []string         // the paths that those had
+	head         string           // the commit on which the index was last staged
+	edited       []string         // the spared files that then differed from it
 }
 
 // ObstacleError says why the runner leaves the folder as it is.
@@ -151,6 +152,7 @@ func (w *Worktree) Begin(ctx context.Context) (err error) {
 
 	w.baseline = w.baseline.Next(status)
 	w.ignored = w.identify(status.Ignored)
+	w.ignoredNames = status.Ignored
 	w.head = status.Head
 	return nil
 }
