@@ -62,7 +62,7 @@ func TestAnExpiredLoginKeepsTheMailAndNotifiesOnce(t *testing.T) {
 		}
 
 		log := r.tundish("log", "--since", "1h")
-		r.contains(log, "because its login had expired or was refused", "you were notified", "got the mail of its failed turn with a prompt")
+		r.contains(log, "because its login had expired or was refused", "you were notified", "(mail 1) again with a prompt, because an error had ended its turn")
 		if strings.Count(log, "was woken by a message from") != 2 || strings.Contains(log, "with a wake-up") {
 			t.Errorf("the log should have two wake-ups, on one line each:\n%s", log)
 		}
