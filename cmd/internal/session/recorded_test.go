@@ -13,6 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 const recordings = "testdata/receipts"
@@ -256,6 +257,7 @@ func (p *player) goOn(turns int) {
 
 // Rules: RCPT-6.3, RCPT-4.3
 func TestAChangedFormatRepeatsNoMailWithoutEnd(t *testing.T) {
+	short.Skip(t)
 	for change, garble := range garbles {
 		for situation := range recordedOutcomes {
 			t.Run(change+"/"+situation, func(t *testing.T) {

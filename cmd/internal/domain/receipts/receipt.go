@@ -80,7 +80,9 @@ func (d Delivery) After(m Moment, examine func(Printing) Evidence) Delivery {
 	if !d.IsUnconfirmed() {
 		return d
 	}
-	if hasNoTurnIDs := m.isInTurn() && m.Turn == ""; hasNoTurnIDs {
+	namesNoTurns := m.isInTurn() && m.Turn == ""
+	hasNamedNothing := m.Occasion == AfterLeaving && d.Turn == "" && d.Transcript == ""
+	if namesNoTurns || hasNamedNothing {
 		return d.received()
 	}
 

@@ -130,6 +130,8 @@ func TestAWakeUpIsLostIfItBeginsNoTurn(t *testing.T) {
 	check("it rests, and nothing proves the loss", unconfirmed, func(h *hearing) { h.at(AtRest); h.e.IsAbsent = false })
 	check("the host resumes in the same process", unconfirmed, func(h *hearing) { h.at(AtResume) })
 	check("the host has ended", string(NoTurn), func(h *hearing) { h.at(AfterLeaving); h.m.Now = printedAt })
+	check("it has never named a transcript", received, func(h *hearing) { h.at(AfterLeaving); h.d.Transcript = "" })
+	check("it has named a turn", string(Dropped), func(h *hearing) { h.at(AfterLeaving); h.d.Transcript, h.d.Turn, h.d.WentOn = "", "first", true })
 	check("a turn ends without a prompt's hook", received, func(h *hearing) { h.m.Occasion, h.e.IsAbsent = AtTurnEnd, false })
 
 	wakes := table.Of(t, wakeUp, func(h hearing) bool { return h.after().Wakes(nil) })
