@@ -160,7 +160,7 @@ func (r *Registry) giveUpExhausted(ctx context.Context, in *app.Inbox, h *Hook, 
 func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record, lost receipts.Delivery) {
 	if person := cmp.Or(h.NotifiedName, r.Person()); person != "" && !lost.IsAboutJobs { // a job's lease runs out by itself
 		id := "lost " + strconv.FormatInt(lost.At.UnixNano(), 10) + " " + domain.Truncate(fmt.Sprint(lost.Items), 40) // a hook and the waiter may both be here
-		if err := tellUser(ctx, in, person, textOfLoss(h.Host, s, lost), id); err != nil {
+		if _, err := TellUser(ctx, in, person, textOfLoss(h.Host, s, lost), id); err != nil {
 			r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
 			return
 		}
@@ -182,16 +182,15 @@ func textOfLoss(agentHost host.Host, s *Record, lost receipts.Delivery) string {
 	return fmt.Sprintf("Please pass this on to %s, which has not received it:\n\n%s\n%s has lost it %d times.", s.Name, items, agentHost.Title, 1+lost.Losses)
 }
 
-// tellUser sends a person a message, once for each id. status shows it, and the notifier announces it. The message has no
-// sender, because nobody would read a reply.
-func tellUser(ctx context.Context, in *app.Inbox, person, text, id string) error {
+// TellUser sends a person a message, which status shows and the notifier announces. It has no sender, because nobody
+// would read a reply. dedupe is as in [app.Message].
+func TellUser(ctx context.Context, in *app.Inbox, person, text, dedupe string) (app.Published, error) {
 	mailbox, err := inbox.Mailbox(person)
 	if err != nil {
-		return err
+		return app.Published{}, err
 	}
 	if err := in.OpenMailbox(ctx, person); err != nil { // otherwise the user could not ack the message
-		return err
+		return app.Published{}, err
 	}
-	_, err = in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text)), Dedupe: id})
-	return err
+	return in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text)), Dedupe: dedupe})
 }

@@ -2,42 +2,26 @@ package runner
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"strings"
 
-	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // tellUser sends the user a message, which status shows and the notifier announces. It returns the message's
-// id, or 0 if it could not be sent. The message has no sender, because nobody would read a reply.
+// id, or 0 if it could not be sent.
 func (r *runner) tellUser(ctx context.Context, text string) int64 {
 	if r.Person == "" {
 		return 0
 	}
-	sent, err := r.publishToUser(ctx, text)
+	sent, err := session.TellUser(ctx, r.service.Inbox, r.Person, text, "")
 	if err != nil {
 		r.Note("%s could not be notified: %v", r.Person, err)
 		return 0
 	}
 	r.StartNotifier(ctx)
 	return sent.ID
-}
-
-func (r *runner) publishToUser(ctx context.Context, text string) (app.Published, error) {
-	mailbox, err := inbox.Mailbox(r.Person)
-	if err != nil {
-		return app.Published{}, err
-	}
-	payload, err := json.Marshal(text)
-	if err != nil {
-		return app.Published{}, err
-	}
-	if err := r.service.Inbox.OpenMailbox(ctx, r.Person); err != nil { // otherwise the user could not ack the message
-		return app.Published{}, err
-	}
-	return r.service.Inbox.Publish(ctx, app.Message{Queue: mailbox, Payload: payload})
 }
 
 // withdrawPauseMessage takes back the message about a pause that is over, so that it does not wait for the user
