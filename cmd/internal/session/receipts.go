@@ -43,8 +43,8 @@ func (d *Delivery) moment(s *Record) receipts.Moment {
 	return m
 }
 
-// judgeMail returns the saved mail of a conversation as it stands at a moment. If mayHaveFailed is true, it also looks for
-// an error that has ended the last turn.
+// judgeMail decides which of a conversation's saved mail is received, and which must be repeated. If mayHaveFailed is
+// true, it also looks for an error that has ended the last turn.
 func (r *Registry) judgeMail(s *Record, mail receipts.Mail, m receipts.Moment, mayHaveFailed bool) receipts.Mail {
 	if len(mail) == 0 {
 		return nil

@@ -73,8 +73,8 @@ const (
 	RestTime = 2 * time.Second
 )
 
-// After returns the delivery as it stands at a moment: received, lost with a Cause, or still unconfirmed (RCPT-2,
-// RCPT-3). It calls examine at most once, and only if the transcript matters.
+// After decides whether the delivery is received, lost with a Cause, or still unconfirmed at a moment, and returns it with
+// that result (RCPT-2, RCPT-3). It calls examine at most once, and only if the transcript matters.
 func (d Delivery) After(m Moment, examine func(Printing) Evidence) Delivery {
 	d = d.follow(m)
 	if !d.IsUnconfirmed() {
