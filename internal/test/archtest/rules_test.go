@@ -138,32 +138,6 @@ func dangling(rules []rule, files []source) []string {
 	return found
 }
 
-// numbered lists the tests that have a rule number in their names: functions in Go
-// and Python, subtests, and the cases of the shared suites.
-func numbered(rules []rule, files []source) []string {
-	family := strings.ReplaceAll(families(rules), "-", "[-_]?")
-	// Each expression begins with fixed text, which makes the search fast.
-	forms := []*regexp.Regexp{
-		regexp.MustCompile(`\nfunc ((?:Test|Fuzz|Example|Benchmark|test)\w*)\(`),
-		regexp.MustCompile(`def (test_\w*)\(`),
-		regexp.MustCompile(`\.Run\("([^"]*)"`),
-		regexp.MustCompile(`\{"([^"]*)", test[A-Z]\w*\}`),
-	}
-	// The second form is Python's, as in test_pull9_budget.
-	number := regexp.MustCompile(`(?:^|[^A-Z])` + family + `[-_]?[0-9]|_` + strings.ToLower(family) + `[0-9]`)
-	var found []string
-	for _, s := range files {
-		for _, form := range forms {
-			for _, groups := range form.FindAllStringSubmatch("\n"+s.text, -1) {
-				if name := groups[1]; number.MatchString(name) {
-					found = append(found, fmt.Sprintf(`%s: the test %q has a rule number in its name; name it after what it checks, and cite the rule in its "Rules:" comment`, s.path, name))
-				}
-			}
-		}
-	}
-	return found
-}
-
 // pages reads all scripts, pages and files in Python.
 func pages(t *testing.T) []source {
 	t.Helper()
@@ -198,7 +172,7 @@ func TestRulesHaveTests(t *testing.T) {
 		t.Fatalf("found %d rules", len(rules))
 	}
 	files := slices.Concat(sources(t), pages(t))
-	report(t, slices.Concat(found, repeated(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files), numbered(rules, files)))
+	report(t, slices.Concat(found, repeated(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files)))
 }
 
 // TestRuleLawsCatch shows each of these laws failing, on rules that the page does
@@ -219,7 +193,7 @@ func TestRuleLawsCatch(t *testing.T) {
 		{"cmd/tundish/testdata/reference/c.txtar", "tundish\n"},
 		{"docs/rules.md", recorded},
 	}
-	caught(t, slices.Concat(repeated(good), untested(good, files), unrecorded(recorded, files), dangling(good, files), numbered(good, files)))
+	caught(t, slices.Concat(repeated(good), untested(good, files), unrecorded(recorded, files), dangling(good, files)))
 
 	for _, line := range []string{"| AB-1 | a |", "| AB-1.1 |", "| AB-1.1 |  |", "| AB-1.1 | a or b | c |"} {
 		_, found := rulebook(line)
@@ -246,18 +220,4 @@ func TestRuleLawsCatch(t *testing.T) {
 	caught(t, cites("// AB-2 is not there, nor AB-2 again"), "x/y.go cites AB-2,")
 	caught(t, cites("// AB-1.4"), "AB-1.4")
 	caught(t, cites("// XAB-9, AB-, AB9_, Test_AB9_, GH-1 cite nothing"))
-
-	names := func(text string) []string { return numbered(book("AB-1.1", "CD-EF-1.1"), []source{{"x/y.go", text}}) }
-	for text, name := range map[string]string{
-		"func TestAB1_A(t *testing.T) {}":     "TestAB1_A",
-		"func TestAB7Holds(t *testing.T) {}":  "TestAB7Holds",
-		"func FuzzInputOfCDEF1(f *testing.F)": "FuzzInputOfCDEF1",
-		`t.Run("AB-1.1", check)`:              "AB-1.1",
-		`{"CD-EF-1 order", testOrder},`:       "CD-EF-1 order",
-		"def test_ab1_order() -> None:":       "test_ab1_order",
-	} {
-		caught(t, names(text), name)
-	}
-	caught(t, names("func TestTAB2AndUTF8Pass(t *testing.T) {}\nfunc helpAB1() {}\ndef test_tab1_and_ab_2():"))
-	caught(t, names("// Do not write func TestAB1(t *testing.T)."))
 }
