@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
-	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
 // maxQuote is how many bytes of a response are quoted in an error.
@@ -33,14 +33,7 @@ func (r response) err() error {
 		return err
 	}
 	if text := cmp.Or(body.Data.Message, body.Message); text != "" && !containsSecret(text, r.secrets) {
-		err = fmt.Errorf("%w: %s", err, clip(text))
+		err = fmt.Errorf("%w: %s", err, quote.Shorten(text, maxQuote))
 	}
 	return err
-}
-
-func clip(text string) string {
-	if len(text) <= maxQuote {
-		return text
-	}
-	return domain.Truncate(text, maxQuote) + "…"
 }

@@ -67,6 +67,15 @@ func Phrase(text string) string {
 	return phrase
 }
 
+// Shorten returns a text of at most size bytes unchanged. It cuts a longer one to that size, at the
+// end of a character, and adds an ellipsis.
+func Shorten(text string, size int) string {
+	if len(text) <= size {
+		return text
+	}
+	return domain.Truncate(text, size) + "…"
+}
+
 // isOrdinary reports whether a name is safe without quotes: it is printable, has no quotation
 // marks, begins like a word, and has no word that ends in punctuation such as a period or a colon.
 func isOrdinary(name string) bool {

@@ -22,7 +22,7 @@ func (e Entry) newsWords() string {
 	}
 
 	headline, rest, _ := strings.Cut(m.Text, "\n")
-	text := fmt.Sprintf("%s (mail %d)", shorten(strings.TrimRight(headline, ".: "), maxNewsBytes), m.ID)
+	text := fmt.Sprintf("%s (mail %d)", quote.Shorten(strings.TrimRight(headline, ".: "), maxNewsBytes), m.ID)
 	if e.Reason == Answer {
 		return "tundish ci answered: " + text
 	}

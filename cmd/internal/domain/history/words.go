@@ -242,13 +242,6 @@ func gist(text string) string {
 	return quote.Phrase(text)
 }
 
-func shorten(text string, size int) string {
-	if len(text) <= size {
-		return text
-	}
-	return domain.Truncate(text, size) + "…"
-}
-
 func prefixed(prefix, text string) string {
 	if text == "" {
 		return ""

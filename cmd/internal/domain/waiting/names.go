@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
 	"github.com/tundish-go/tundish/internal/domain/quote"
@@ -77,7 +76,7 @@ func (f Facts) clock(at int64) string {
 func listOf(names []string) string {
 	var shown []string
 	for _, name := range names[:min(len(names), maxNames)] {
-		shown = append(shown, quote.Name(shorten(name, maxNameBytes)))
+		shown = append(shown, quote.Name(quote.Shorten(name, maxNameBytes)))
 	}
 	if len(names) > maxNames {
 		shown = append(shown, "…")
@@ -94,11 +93,4 @@ func (f Facts) belowName() string {
 		return "its base"
 	}
 	return f.forge().Number(f.Open.Below.Pull)
-}
-
-func shorten(text string, size int) string {
-	if len(text) <= size {
-		return text
-	}
-	return domain.Truncate(text, size) + "…"
 }
