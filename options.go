@@ -3,7 +3,6 @@ package tundish
 import (
 	"cmp"
 	"database/sql"
-	"fmt"
 	"log/slog"
 	"math"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // Options select the inbox to open. The zero value selects the one that the tundish command uses.
@@ -65,9 +65,9 @@ type RetentionLimits struct {
 func (o Options) check() error {
 	switch {
 	case o.NoConfig && o.Config != "":
-		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("Options.NoConfig is set, but Config is %q", o.Config), Remedy: "set only one of them"}
+		return invalid.Errorf("set only one of them", "Options.NoConfig is set, but Config is %q", o.Config)
 	case o.NoConfig && o.Database == "":
-		return &domain.Error{Code: domain.Invalid, Text: "Options.NoConfig is set, but Database is empty", Remedy: "name the inbox's file or server"}
+		return invalid.Errorf("name the inbox's file or server", "Options.NoConfig is set, but Database is empty")
 	case o.Retention == nil:
 		return nil
 	}
@@ -76,10 +76,10 @@ func (o Options) check() error {
 			return &domain.Error{Code: domain.Invalid, Text: "Options.Retention cannot be used", Err: err}
 		}
 		if limits.MaxItems < 0 || limits.MaxAge < 0 {
-			return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the queue %q has a negative limit: %+v", queue, limits), Remedy: "use 0 for no limit"}
+			return invalid.Errorf("use 0 for no limit", "the queue %q has a negative limit: %+v", queue, limits)
 		}
 		if limits.MaxAge > 0 && limits.MaxAge < time.Second { // probably a number of seconds, which would empty the queue
-			return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("the queue %q has a MaxAge of %s", queue, limits.MaxAge), Remedy: "use a second or more"}
+			return invalid.Errorf("use a second or more", "the queue %q has a MaxAge of %s", queue, limits.MaxAge)
 		}
 	}
 	return nil

@@ -1,5 +1,7 @@
 package inbox
 
+import "github.com/tundish-go/tundish/internal/domain/invalid"
+
 // Expired reports whether the item has expired at now, so that nobody gets it any more
 // (TIME-6).
 func (i Item) Expired(now int64) bool { return expired(i.ExpiresAt, now) }
@@ -12,9 +14,9 @@ func expired(expiresAt, now int64) bool { return expiresAt != 0 && expiresAt <= 
 func CheckExpiry(expiresAt, release, now int64) error {
 	switch {
 	case expired(expiresAt, now):
-		return invalid("name a later time, or a duration", "the item has already expired: it expires at @%d, and it is @%d now", expiresAt, now)
+		return invalid.Errorf("name a later time, or a duration", "the item has already expired: it expires at @%d, and it is @%d now", expiresAt, now)
 	case expired(expiresAt, release):
-		return invalid("let it expire after its release; a duration counts from the publish",
+		return invalid.Errorf("let it expire after its release; a duration counts from the publish",
 			"the message is released at @%d and expires at @%d", release, expiresAt)
 	}
 	return nil

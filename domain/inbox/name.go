@@ -1,10 +1,10 @@
 package inbox
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // MaxNameBytes is the longest name of a subscription or a subscriber (OBJ-5).
@@ -21,13 +21,13 @@ func checkName(what, name string) error {
 	const remedy = "use 1 to 64 of A-Z a-z 0-9 . _ : -"
 	switch {
 	case name == "":
-		return invalid(remedy, "the %s name is empty", what)
+		return invalid.Errorf(remedy, "the %s name is empty", what)
 	case len(name) > MaxNameBytes:
-		return invalid(remedy, "the %s name %q is %d bytes long", what, domain.Shorten(name), len(name))
+		return invalid.Errorf(remedy, "the %s name %q is %d bytes long", what, domain.Shorten(name), len(name))
 	}
 	for _, r := range name {
 		if !isNameRune(r) {
-			return invalid(remedy, "the %s name %q contains %q", what, name, r)
+			return invalid.Errorf(remedy, "the %s name %q contains %q", what, name, r)
 		}
 	}
 	return nil
@@ -57,7 +57,7 @@ func isNameRune(r rune) bool {
 // CheckQueue returns an error if name is not a valid name of a queue (OBJ-5).
 func CheckQueue(name string) error {
 	if strings.Contains(name, "]") {
-		return invalid("leave it out, since tags end with it", "the queue name %q contains ]", domain.Shorten(name))
+		return invalid.Errorf("leave it out, since tags end with it", "the queue name %q contains ]", domain.Shorten(name))
 	}
 	return domain.CheckLabel("queue name", name)
 }
@@ -65,7 +65,3 @@ func CheckQueue(name string) error {
 // CheckKey returns an error if key is not a valid key of an item (OBJ-5). A key may
 // contain ].
 func CheckKey(key string) error { return domain.CheckLabel("key", key) }
-
-func invalid(remedy, format string, args ...any) error {
-	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
-}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // Select says which unread items a pull takes (PULL-4).
@@ -104,27 +105,27 @@ func (r Rules) checkValues() error {
 	const secondsRemedy = "give a number of seconds, from 1 second to 36500 days"
 	switch {
 	case r.Select != SinceLastRead && r.Select != Latest && r.Select != LatestPerKey:
-		return invalid("use since_last_read, latest or latest_per_key", "select %q is unknown", domain.Shorten(string(r.Select)))
+		return invalid.Errorf("use since_last_read, latest or latest_per_key", "select %q is unknown", domain.Shorten(string(r.Select)))
 	case r.Consume != OnRead && r.Consume != OnAck:
-		return invalid("use on_read or on_ack", "consume %q is unknown", domain.Shorten(string(r.Consume)))
+		return invalid.Errorf("use on_read or on_ack", "consume %q is unknown", domain.Shorten(string(r.Consume)))
 	case r.Share != All && r.Share != One:
-		return invalid("use all or one", "share %q is unknown", domain.Shorten(string(r.Share)))
+		return invalid.Errorf("use all or one", "share %q is unknown", domain.Shorten(string(r.Share)))
 	case r.Start != StartAll && r.Start != StartNew:
-		return invalid("use all or new", "start %q is unknown", domain.Shorten(string(r.Start)))
+		return invalid.Errorf("use all or new", "start %q is unknown", domain.Shorten(string(r.Start)))
 	case r.Limit < 0:
-		return invalid("use 1 or more, or leave it out", "limit %d is below 1", r.Limit)
+		return invalid.Errorf("use 1 or more, or leave it out", "limit %d is below 1", r.Limit)
 	case r.Every < 0 || r.Every > MaxDuration:
-		return invalid(secondsRemedy, "every %d is out of range", r.Every)
+		return invalid.Errorf(secondsRemedy, "every %d is out of range", r.Every)
 	case r.Lease < 1 || r.Lease > MaxDuration:
-		return invalid(secondsRemedy, "lease %d is out of range", r.Lease)
+		return invalid.Errorf(secondsRemedy, "lease %d is out of range", r.Lease)
 	case r.MaxAttempts < 1:
-		return invalid("use 1 or more", "max_attempts %d is below 1", r.MaxAttempts)
+		return invalid.Errorf("use 1 or more", "max_attempts %d is below 1", r.MaxAttempts)
 	case r.OrderByKey && !r.grantsLeases():
-		return invalid("use share one and consume on_ack", "order by key needs a subscription that leases its items")
+		return invalid.Errorf("use share one and consume on_ack", "order by key needs a subscription that leases its items")
 	case r.Select == Latest && r.Limit == 0:
-		return invalid("give one of 1 or more", "select latest needs a limit")
+		return invalid.Errorf("give one of 1 or more", "select latest needs a limit")
 	case r.Select != SinceLastRead && r.Share == One:
-		return invalid("use share all, or the default select",
+		return invalid.Errorf("use share all, or the default select",
 			"select %s cannot be combined with share one", strings.ReplaceAll(string(r.Select), "_", "-"))
 	}
 	return nil

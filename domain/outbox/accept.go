@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // The size limits of a prompt's text and model (OUT-1).
@@ -47,21 +48,17 @@ func (a Acceptance) Check() error {
 	}
 	switch {
 	case a.Text == "":
-		return invalidError("write at least one character", "the text is empty")
+		return invalid.Errorf("write at least one character", "the text is empty")
 	case len(a.Text) > MaxTextBytes:
-		return invalidError(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
+		return invalid.Errorf(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
 	case !utf8.ValidString(a.Text):
 		return domain.CheckUTF8("the text", []byte(a.Text))
 	case len(a.Model) > MaxModelBytes:
-		return invalidError(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
+		return invalid.Errorf(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
 	case len(a.Model) > 0 && !(json.Valid(a.Model) && utf8.Valid(a.Model)):
-		return invalidError("give one JSON value", "the model %q is not JSON", domain.Shorten(string(a.Model)))
+		return invalid.Errorf("give one JSON value", "the model %q is not JSON", domain.Shorten(string(a.Model)))
 	}
 	return nil
-}
-
-func invalidError(remedy, format string, args ...any) error {
-	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }
 
 // Digest returns a hash of the text and the model. It shows whether a duplicate has the same

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // Operands returns a validator for a command's positional arguments. A name in brackets is
@@ -34,7 +35,7 @@ func Operands(names ...string) cobra.PositionalArgs {
 
 // Usage returns the error for an invalid command line, which exits with code 2 (CMD-4).
 func Usage(remedy, format string, args ...any) error {
-	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
+	return invalid.Errorf(remedy, format, args...)
 }
 
 // Missing returns the usage error for a command line that lacks something required.

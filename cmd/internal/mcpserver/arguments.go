@@ -16,6 +16,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // These are the JSON Schema types that arguments can have.
@@ -56,7 +57,7 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 		given = json.RawMessage(domain.JSON(texts))
 	}
 	if err := json.Unmarshal(given, input); err != nil {
-		return invalid("check their types", "the arguments cannot be decoded: %v", err)
+		return invalid.Errorf("check their types", "the arguments cannot be decoded: %v", err)
 	}
 	return nil
 }
@@ -70,7 +71,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 		property := schema.Properties[name]
 		switch {
 		case property == nil:
-			return false, invalid("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
+			return false, invalid.Errorf("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
 		case property.Type == "": // any value is allowed, even one that Go cannot represent
 			continue
 		case string(texts[name]) == "null":
@@ -79,7 +80,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 		}
 		normalized, problem := checkValue(property.Type, texts[name])
 		if problem != "" {
-			return false, invalid(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
+			return false, invalid.Errorf(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
 		}
 		if normalized != "" {
 			texts[name], rewritten = json.RawMessage(normalized), true
@@ -87,7 +88,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 	}
 	for _, name := range schema.Required {
 		if texts[name] == nil {
-			return false, invalid(remedyFor(schema.Properties[name]), "%s is missing", name)
+			return false, invalid.Errorf(remedyFor(schema.Properties[name]), "%s is missing", name)
 		}
 	}
 	return rewritten, nil

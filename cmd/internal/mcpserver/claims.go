@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type ackInput struct {
@@ -101,11 +102,11 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 func (s *server) checkClaim(ctx context.Context, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
-		return session.Caller{}, invalid(remedy, "ids [] is empty")
+		return session.Caller{}, invalid.Errorf(remedy, "ids [] is empty")
 	}
 	for _, id := range ids {
 		if id < 1 {
-			return session.Caller{}, invalid(remedy, "%d is not an item's id", id)
+			return session.Caller{}, invalid.Errorf(remedy, "%d is not an item's id", id)
 		}
 	}
 	return s.identifyReader(ctx, as)

@@ -6,6 +6,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/private"
 )
@@ -29,9 +30,9 @@ func (s *methodServer) job(ctx context.Context, input jobInput) (jobStatesRow, e
 	byKey := input.Queue != "" || input.Key != ""
 	switch {
 	case byKey && input.ID != 0:
-		return jobStatesRow{}, invalid("give one of them", "an id and a key exclude each other")
+		return jobStatesRow{}, invalid.Errorf("give one of them", "an id and a key exclude each other")
 	case !byKey && input.ID < 1:
-		return jobStatesRow{}, invalid("a scheduled message has none yet, so find it by its queue and key", "%d is not an item's id", input.ID)
+		return jobStatesRow{}, invalid.Errorf("a scheduled message has none yet, so find it by its queue and key", "%d is not an item's id", input.ID)
 	}
 	var job app.Job
 	err := s.withService(ctx, func(svc *service.Service) (err error) {

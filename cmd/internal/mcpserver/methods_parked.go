@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type deadLettersInput struct {
@@ -53,7 +54,7 @@ type unparkRow struct {
 
 func (s *methodServer) unpark(ctx context.Context, input unparkInput) ([]unparkRow, error) {
 	if input.All && len(input.IDs) > 0 {
-		return nil, invalid("give one of them", "ids and all exclude each other")
+		return nil, invalid.Errorf("give one of them", "ids and all exclude each other")
 	}
 	var done []int64
 	err := s.withService(ctx, func(svc *service.Service) (err error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 type pullInput struct {
@@ -57,7 +58,7 @@ func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, er
 	}
 	if input.MaxBytes != 0 {
 		if input.MaxBytes < inbox.MinMaxBytes {
-			return request, invalid("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
+			return request, invalid.Errorf("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 		}
 		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
 
 // parseTimes parses the arguments delay, at and expires as tundish publish does (TIME-1, TIME-6).
@@ -18,7 +19,7 @@ func (s *server) parseTimes(ctx context.Context, delay, at, expires string) (rel
 	times := localtime.Parser{Zone: time.Local, Now: func() (int64, error) { return s.deps.Service.Inbox.Now(ctx) }}
 	switch {
 	case delay != "" && at != "":
-		return release, expiry, invalid("give one of them", "delay and at were both given")
+		return release, expiry, invalid.Errorf("give one of them", "delay and at were both given")
 	case delay != "":
 		release.In, err = inbox.ParseDuration(delay)
 		err = argumentError("delay", err)
@@ -124,7 +125,7 @@ func (s *server) addUnschedule(to *sdk.Server) {
 
 func (s *server) unschedule(ctx context.Context, input unscheduleInput) (unscheduleOutput, error) {
 	if input.Number < 1 {
-		return unscheduleOutput{}, invalid("list_scheduled shows the numbers", "%d is not the number of a scheduled item", input.Number)
+		return unscheduleOutput{}, invalid.Errorf("list_scheduled shows the numbers", "%d is not the number of a scheduled item", input.Number)
 	}
 	err := s.withService(ctx, func(svc *service.Service) error { return svc.Unschedule(ctx, input.Number) })
 	return unscheduleOutput{Unscheduled: input.Number}, err

@@ -3,7 +3,6 @@ package mcpserver
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"reflect"
 
 	"github.com/google/jsonschema-go/jsonschema"
@@ -70,9 +69,4 @@ func argumentError(name string, err error) error {
 		return nil
 	}
 	return &domain.Error{Code: domain.CodeOf(err), Text: name, Err: err}
-}
-
-// invalid returns the error for a bad argument.
-func invalid(remedy, format string, args ...any) error {
-	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }

@@ -7,7 +7,6 @@ package setup
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -17,9 +16,9 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/domain/invalid"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -119,7 +118,7 @@ func Hosts(r Request) ([]settings.Settings, error) {
 		return h.Path(r.Place) == "" || !h.Installed(r.Place)
 	})
 	if len(installed) == 0 {
-		return nil, invalid("install one, or name one of "+strings.Join(settings.Names(), ", "), "no host is on the PATH, or has settings in %s", r.Place.Home)
+		return nil, invalid.Errorf("install one, or name one of "+strings.Join(settings.Names(), ", "), "no host is on the PATH, or has settings in %s", r.Place.Home)
 	}
 	return installed, nil
 }
@@ -144,9 +143,9 @@ func namedHost(r Request) (settings.Settings, error) {
 	case err != nil, r.Wake != settings.On:
 		return h, err
 	case !h.CanWake():
-		return h, invalid("leave out --wake, or use "+strings.Join(host.WakeableNames(), ", "), "tundish cannot wake an idle session of %s", h.Title)
+		return h, invalid.Errorf("leave out --wake, or use "+strings.Join(host.WakeableNames(), ", "), "tundish cannot wake an idle session of %s", h.Title)
 	case !h.CanWakeAt(r.Place):
-		return h, invalid("leave --project out", "waking %s needs files in the user's folder, and cannot be set up for one project", h.Title)
+		return h, invalid.Errorf("leave --project out", "waking %s needs files in the user's folder, and cannot be set up for one project", h.Title)
 	}
 	return h, nil
 }
@@ -159,12 +158,7 @@ func FindHost(name string) (settings.Settings, error) {
 		h, ok = settings.FindByCommand(name)
 	}
 	if !ok {
-		return h, invalid("use one of "+strings.Join(settings.Names(), ", "), "there is no host %q", name)
+		return h, invalid.Errorf("use one of "+strings.Join(settings.Names(), ", "), "there is no host %q", name)
 	}
 	return h, nil
-}
-
-// invalid returns the error for a request that cannot be carried out as it is.
-func invalid(remedy, format string, args ...any) error {
-	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }
