@@ -26,6 +26,7 @@ func instrument(q *gojq.Query) (*gojq.Query, error) {
 			needed[signature(f.Name, len(f.Args))] = true
 		}
 	}
+	makeValueParametersCallable(q)
 	walk(q, nil, g.guardNode)
 	walk(q, nil, noteCall)
 
@@ -118,7 +119,7 @@ func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 		}
 	case t.Type == gojq.TermTypeRecurse:
 		q = pipe(call("__walk"), q)
-	case t.Type == gojq.TermTypeFormat && t.Str == nil:
+	case t.Type == gojq.TermTypeFormat:
 		q = withSizeGuard(pipe(call("__print"), q))
 	case t.Str != nil && t.Str.Queries != nil:
 		q = withSizeGuard(q)

@@ -57,12 +57,20 @@ func checkNode(node any, defined []string) (token, reason, hint string) {
 			return node.Name, patternProblem, "the syntax is RE2: no look-around, no back references"
 		}
 	case *gojq.Term:
-		const formats = " @text @json @html @uri @urid @csv @tsv @sh @base64 @base64d"
-		if node.Type == gojq.TermTypeFormat && !strings.Contains(formats+" ", " "+node.Format+" ") {
-			return node.Format, "unknown format " + node.Format, "known are" + formats
-		}
+		return checkFormat(node.Format)
+	case *gojq.String:
+		return checkFormat(node.Format)
 	}
 	return "", "", ""
+}
+
+// checkFormat is checkNode for the name of a format, which is empty if the node has none.
+func checkFormat(format string) (token, reason, hint string) {
+	const formats = " @text @json @html @uri @urid @csv @tsv @sh @base64 @base64d"
+	if format == "" || strings.Contains(formats+" ", " "+format+" ") {
+		return "", "", ""
+	}
+	return format, "unknown format " + format, "known are" + formats
 }
 
 // checkLiteralPattern returns the error message for a call of a regular expression function with an

@@ -35,6 +35,37 @@ func TestReleasedExpressionsKeepTheirResults(t *testing.T) {
 }
 
 // Rules: PULL-15.1
+func TestValueParametersCanBeCalledAsFilters(t *testing.T) {
+	renders(t, `{"a":1}`, map[string]string{
+		`def f($a): [$a, a]; f(1, 2)`:               "[1,1,2]\n[2,1,2]",
+		`def f($a; $b): [$a, $b, b]; f(1, 2; 3, 4)`: "[1,3,3,4]\n[1,4,3,4]\n[2,3,3,4]\n[2,4,3,4]",
+		`def f($a; a): [$a, a]; f(1; 2)`:            "[1,2]",
+		`def f($a): def g: a; g; f(1)`:              "1",
+		`def f($env): env; f(1)`:                    "1",
+		`def f($length): length; f(9)`:              "9",
+		`def f($a): .[a]; .payload | f("a") = 2`:    `{"a":2}`,
+	})
+}
+
+// Rules: PULL-15.1
+func TestFormatsEscapeWhatIsInterpolated(t *testing.T) {
+	renders(t, `"a b; <c>"`, map[string]string{
+		`@sh "echo \(.payload)"`:       "echo 'a b; <c>'",
+		`@html "<b>\(.payload)</b>"`:   "<b>a b; &lt;c&gt;</b>",
+		`(@uri "?q=\(.payload)")`:      "?q=a%20b%3B%20%3Cc%3E",
+		`"<\(@json "\(.payload)")>"`:   `<"a b; <c>">`,
+		`{@html "<\(.payload)": 1}`:    `{"<a b; &lt;c&gt;":1}`,
+		`{"'7'": 1} | .[@sh "\("7")"]`: "1",
+		`@html "<b>"`:                  "<b>",
+	})
+	for _, text := range []string{`@base32`, `@base32 "\(.id)"`, `{@base32 "\(.id)": 1}`} {
+		if _, err := New().Template(text); err == nil || !strings.Contains(err.Error(), "unknown format @base32") {
+			t.Errorf("%s: got %v, want an unknown format", text, err)
+		}
+	}
+}
+
+// Rules: PULL-15.1
 func TestRegexFlagsAndReservedNamesWork(t *testing.T) {
 	renders(t, `"a ab a"`, map[string]string{
 		`.payload | [scan("a|ab"; "l")]`:            `["a","ab","a"]`,

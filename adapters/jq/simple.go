@@ -59,7 +59,9 @@ func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 	expr := &simpleExpr{}
 	q = stripParens(q)
 	parts := []*gojq.Query{q}
-	if t := bareTerm(q); t != nil && t.Type == gojq.TermTypeString && t.Str.Queries != nil { // "a\(.b)"
+	t := bareTerm(q)
+	isString := t != nil && t.Type == gojq.TermTypeString
+	if isString && t.Str.Queries != nil && t.Str.Format == "" { // "a\(.b)"
 		parts = t.Str.Queries
 	}
 	for _, part := range parts {

@@ -121,10 +121,13 @@ func fieldNameOf(i *gojq.Index) (string, bool) {
 	case i.Name != "":
 		return i.Name, true
 	case i.Str != nil:
-		return i.Str.Str, i.Str.Queries == nil
+		return i.Str.Str, isPlainText(i.Str)
 	}
 	return literalString(i.Start)
 }
+
+// isPlainText reports whether s has neither an interpolation nor a format such as @sh.
+func isPlainText(s *gojq.String) bool { return s.Queries == nil && s.Format == "" }
 
 // isCall reports whether q is nothing but a call of the function with that name and number of
 // arguments.
@@ -158,7 +161,7 @@ func literalOf(q *gojq.Query) (v any, ok bool) {
 	case gojq.TermTypeNumber:
 		return parseNumber(t.Number), true
 	case gojq.TermTypeString:
-		return t.Str.Str, t.Str.Queries == nil
+		return t.Str.Str, isPlainText(t.Str)
 	case gojq.TermTypeUnary:
 		inner := t.Unary.Term
 		isBareNumber := inner.Type == gojq.TermTypeNumber && len(inner.SuffixList) == 0
