@@ -41,7 +41,7 @@ func guardCosts() map[string]func(m *meter, v, arg any) int {
 			return 512 + cappedProduct(32, m.deepCost(v)) + cappedProduct(512, m.shallowCost(arg))
 		},
 		"pairs": pairwiseCost,
-		"places": func(m *meter, v, arg any) int { // searching for a substring, which gojq compares at each position
+		"places": func(m *meter, v, arg any) int { // searching for a substring, which may have to be compared at each position
 			s, _ := v.(string)
 			needle, _ := arg.(string)
 			return pairwiseCost(m, v, arg) + cappedProduct(4*len(s), 1+len(needle))

@@ -8,6 +8,8 @@
 // An evaluation has a budget of instructions and of work, but no time limit, so an expression fails
 // either on every machine or on none. instrument.go inserts calls of guard functions into the
 // syntax tree, cost.go estimates what each operation costs, and meter.go keeps the budget.
+//
+// unknown.go finds the syntax that a later gojq has added, so that none of this misreads it.
 package jq
 
 import (

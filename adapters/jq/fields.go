@@ -2,6 +2,7 @@ package jq
 
 import (
 	"strings"
+	"unicode"
 
 	"github.com/itchyny/gojq"
 )
@@ -11,8 +12,15 @@ import (
 // as b in .a.b and .a as $a | $a.b, or key in to_entries[] | .key.
 func (p *program) InputFields() map[string]bool {
 	t := inputTracer{fields: map[string]bool{}, names: map[string]origin{}}
-	if q, err := gojq.Parse(p.text); err == nil {
+	if q := parseKnown(p.text); q != nil {
 		t.trace(q, wholeInput)
+		return t.fields
+	}
+
+	// With syntax of a later gojq, any word may be a field.
+	isSeparator := func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	for word := range strings.FieldsFuncSeq(p.text, isSeparator) {
+		t.fields[word] = true
 	}
 	return t.fields
 }

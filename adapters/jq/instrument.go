@@ -13,11 +13,11 @@ import (
 // take longer than one gojq instruction, it inserts a call of a guard: a function that charges the
 // operation's cost to the meter and returns its input unchanged (cost.go). It also prepends the
 // definitions from the prelude that the tree uses.
-func instrument(q *gojq.Query) (*gojq.Query, error) {
+func instrument(q *gojq.Query, unknown unknownSyntax) (*gojq.Query, error) {
 	definitions := strings.Split(strings.TrimSpace(prelude), "\n")
-	g := instrumenter{}
+	g := instrumenter{inPrelude: map[string]bool{}, unknownTerms: unknown.terms}
 	for _, definition := range definitions {
-		g[signatureOfDefinition(definition)] = true
+		g.inPrelude[signatureOfDefinition(definition)] = true
 	}
 
 	needed := map[string]bool{}
@@ -52,9 +52,13 @@ func instrument(q *gojq.Query) (*gojq.Query, error) {
 // signature returns the name of a function with its number of arguments, as jq writes it: split/2.
 func signature(name string, args int) string { return name + "/" + strconv.Itoa(args) }
 
-// instrumenter inserts guards into a syntax tree. The map is the set of the signatures that the
-// prelude defines.
-type instrumenter map[string]bool
+// instrumenter inserts guards into a syntax tree. It changes or copies nodes, and never builds them
+// again from their fields, so that they keep any that a later gojq adds. isTakenApart names the
+// exceptions.
+type instrumenter struct {
+	inPrelude    map[string]bool     // the signatures that the prelude defines
+	unknownTerms map[*gojq.Term]bool // those with syntax of a later gojq
+}
 
 // guardNode inserts the guards for one node, whose children already have theirs. Defined lists the
 // signatures of the expression's own functions that are in scope.
@@ -65,6 +69,9 @@ func (g instrumenter) guardNode(node any, defined []string) {
 	case *gojq.Term:
 		g.guardTerm(node, defined)
 		guardSuffixes(node)
+		if g.unknownTerms[node] {
+			guardUnknownTerm(node)
+		}
 	case *gojq.String:
 		for i, q := range node.Queries {
 			if _, literal := literalString(q); !literal {
@@ -100,7 +107,7 @@ func (g instrumenter) guardOperator(q *gojq.Query) {
 		}
 	}
 
-	if name := "__" + strings.TrimPrefix(q.Op.GoString(), "gojq."); g[name+"/2"] {
+	if name := "__" + strings.TrimPrefix(q.Op.GoString(), "gojq."); g.inPrelude[name+"/2"] {
 		guarded := call(name, q.Left, q.Right)
 		guarded.FuncDefs, guarded.Meta = q.FuncDefs, q.Meta
 		*q = *guarded
@@ -124,13 +131,23 @@ func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 	case t.Str != nil && t.Str.Queries != nil:
 		q = withSizeGuard(q)
 	case t.Type == gojq.TermTypeUnary:
-		bare.Unary = &gojq.Unary{Op: t.Unary.Op, Term: parenthesize(withSizeGuard(&gojq.Query{Term: t.Unary.Term})).Term}
+		t.Unary.Term = parenthesize(withSizeGuard(&gojq.Query{Term: t.Unary.Term})).Term
 	case t.Type == gojq.TermTypeTry:
-		bare.Try = guardedTry(t.Try.Body, t.Try.Catch)
+		t.Try.Catch = guardedCatch(t.Try.Catch)
 	default:
 		return
 	}
 	*t = gojq.Term{Type: gojq.TermTypeQuery, Query: q, SuffixList: t.SuffixList}
+}
+
+// guardUnknownTerm charges t for all of its input, and for the size of its outputs. A constant string
+// stays as it is: in "a\(.b)", gojq would otherwise apply the format to the a as well.
+func guardUnknownTerm(t *gojq.Term) {
+	if t.Type == gojq.TermTypeString && t.Str.Queries == nil {
+		return
+	}
+	inner := *t
+	*t = *parenthesize(withSizeGuard(pipe(call("__walk"), &gojq.Query{Term: &inner}))).Term
 }
 
 // guardCall returns the function call q with a guard before it for its input, and one after it for
@@ -139,7 +156,7 @@ func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	f := q.Term.Func
 	sig := signature(f.Name, len(f.Args))
 	guard, countsArgument := guardOf(sig)
-	hasGuardsInside := g[sig] || slices.Contains(defined, sig)
+	hasGuardsInside := g.inPrelude[sig] || slices.Contains(defined, sig)
 	isVariableOrGuard := strings.HasPrefix(sig, "$") || strings.HasPrefix(sig, "__")
 	if guard == "__none" || hasGuardsInside || isVariableOrGuard {
 		return nil
@@ -160,11 +177,11 @@ func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	return q
 }
 
-// guardedTry returns "try body catch handler" with a guard that charges for the caught error. gojq
+// guardedCatch returns the handler of a try with a guard that charges for the caught error. gojq
 // builds the error's message even if nothing reads it, and may sort the keys of a large object to
 // do so. A nil catch discards the error.
-func guardedTry(body, catch *gojq.Query) *gojq.Try {
-	return &gojq.Try{Body: body, Catch: pipe(call("__caught"), cmp.Or(catch, call("empty")))}
+func guardedCatch(catch *gojq.Query) *gojq.Query {
+	return pipe(call("__caught"), cmp.Or(catch, call("empty")))
 }
 
 // guardSuffixes inserts guards between the suffixes of t, such as [], [i] and ?. They are needed
@@ -199,9 +216,7 @@ func guardSuffixes(t *gojq.Term) {
 			front = *parenthesize(withSizeGuard(q)).Term
 		case !named:
 			front = *parenthesize(pipe(q, call("__letters"))).Term
-			s = &gojq.Suffix{Index: &gojq.Index{
-				Str: s.Index.Str, Start: withIndexGuard(s.Index.Start), End: withIndexGuard(s.Index.End), IsSlice: s.Index.IsSlice,
-			}}
+			s.Index.Start, s.Index.End = withIndexGuard(s.Index.Start), withIndexGuard(s.Index.End)
 		}
 		front.SuffixList = append(front.SuffixList, s)
 		lastStep.SuffixList = nil
@@ -214,7 +229,8 @@ func guardSuffixes(t *gojq.Term) {
 
 // optional returns the guarded equivalent of "t?".
 func optional(t gojq.Term) *gojq.Query {
-	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeTry, Try: guardedTry(&gojq.Query{Term: &t}, nil)}}
+	try := &gojq.Try{Body: &gojq.Query{Term: &t}, Catch: guardedCatch(nil)}
+	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeTry, Try: try}}
 }
 
 // withIndexGuard returns the index expression q followed by a guard. A short literal needs none.

@@ -120,7 +120,9 @@ func (s *meteredText) matchResult(names []string, indexes []int, function string
 		}
 		if name != "" {
 			group["name"] = name
-			named[name] = group["string"]
+			if group["string"] != nil || named[name] == nil { // of several groups with one name, the last that matched
+				named[name] = group["string"]
+			}
 		}
 		texts = append(texts, group["string"])
 		groups = append(groups, group)

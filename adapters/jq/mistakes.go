@@ -9,16 +9,16 @@ import (
 // Assigns implements ports.Expressions (CMD-3). It reports whether text is an assignment with =,
 // which in a filter is probably a mistyped ==.
 func (e *Engine) Assigns(text string) bool {
-	q, err := gojq.Parse(text)
-	return err == nil && q.Op == gojq.OpAssign
+	q := parseKnown(text)
+	return q != nil && q.Op == gojq.OpAssign
 }
 
 // Stray implements ports.Expressions (CMD-3). It returns the first field that text reads from the
 // item although items have no such field, or "". It inspects only those parts of the expression
 // whose input is certainly the item.
 func (e *Engine) Stray(text string) (name string) {
-	q, err := gojq.Parse(text)
-	if err != nil {
+	q := parseKnown(text)
+	if q == nil {
 		return ""
 	}
 

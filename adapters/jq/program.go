@@ -29,7 +29,10 @@ type program struct {
 }
 
 // compile compiles a jq expression, and rejects one that uses more than its item (CMD-3, PULL-15).
-func compile(text string) (*program, error) {
+func compile(text string) (*program, error) { return knownSyntax.compile(text) }
+
+// compile relies only on the parts of the syntax tree that the vocabulary has.
+func (known vocabulary) compile(text string) (*program, error) {
 	if len(text) > maxText {
 		return nil, errorAtToken(text[:100], "", "the expression is longer than 32 KiB", "")
 	}
@@ -48,16 +51,23 @@ func compile(text string) (*program, error) {
 	if err != nil {
 		return nil, err
 	}
+	unknown := known.findUnknown(q)
+	if unknown.isUnbounded {
+		return nil, errorAtToken(text, "", "the expression has syntax of a later gojq, whose cost cannot be limited",
+			"update tundish, or build with the version of gojq in its go.mod")
+	}
 
 	p := &program{
-		text:           text,
-		simpleFilter:   parseSimpleFilter(q),
-		simpleTemplate: parseSimpleTemplate(q),
-		simpleQuery:    parseSimpleTemplate(q, "payload"),
-		stepLimit:      maxSteps,
-		guardedTree:    sync.OnceValues(func() (*gojq.Query, error) { return instrument(q) }),
+		text:        text,
+		stepLimit:   maxSteps,
+		guardedTree: sync.OnceValues(func() (*gojq.Query, error) { return instrument(q, unknown) }),
 	}
-	p.key, p.hasKey = requiredKey(q)
+	if !unknown.isPresent {
+		p.simpleFilter = parseSimpleFilter(q)
+		p.simpleTemplate = parseSimpleTemplate(q)
+		p.simpleQuery = parseSimpleTemplate(q, "payload")
+		p.key, p.hasKey = requiredKey(q)
+	}
 	if definesFunctions {
 		p.stepLimit = maxSteps / 4 // gojq needs longer to find a variable when there are functions
 	}

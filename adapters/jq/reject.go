@@ -14,6 +14,8 @@ const itemFields = " id queue key payload created_at "
 // spaces (PULL-15).
 const forbiddenNames = " env $ENV input inputs input_filename input_line_number halt halt_error get_search_list modulemeta "
 
+func isForbidden(name string) bool { return strings.Contains(forbiddenNames, " "+name+" ") }
+
 // checkAllowed returns an error if q, the syntax tree of text, reaches outside the item or has a
 // part that would fail for every input. It also reports whether the expression defines functions.
 func checkAllowed(text string, q *gojq.Query) (definesFunctions bool, err error) {
@@ -49,7 +51,7 @@ func checkNode(node any, defined []string) (token, reason, hint string) {
 		sig, patternProblem := signature(node.Name, len(node.Args)), checkLiteralPattern(node)
 		switch {
 		case slices.Contains(defined, sig):
-		case strings.Contains(forbiddenNames, " "+node.Name+" "):
+		case isForbidden(node.Name):
 			return node.Name, node.Name + " is not allowed", "expressions see only their item: no environment, no further input, no process"
 		case strings.HasPrefix(node.Name, "_"): // internal to gojq or to the prelude
 			return node.Name, "unknown function " + sig, ""

@@ -70,6 +70,7 @@ func TestRegexFlagsAndReservedNamesWork(t *testing.T) {
 	renders(t, `"a ab a"`, map[string]string{
 		`.payload | [scan("a|ab"; "l")]`:            `["a","ab","a"]`,
 		`.payload | test("^ [[:alpha:] ]+ $"; "x")`: "true",
+		`.payload | capture("(?<x>a)|(?<x>z)").x`:   "a",
 		`1 as $__loc__ | $__loc__`:                  "1",
 	})
 	if _, err := New().Filter(`test("\\Qa")`); err == nil || !strings.Contains(err.Error(), `\Q without \E`) {

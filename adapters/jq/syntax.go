@@ -12,39 +12,64 @@ import (
 // skips the node if enter returns false. It calls leave after the children, with the signatures of
 // the expression's own functions that are in scope. Either function may be nil.
 func walk(node any, enter func(node any) bool, leave func(node any, defined []string)) {
-	var defined []string
-	var visit func(v reflect.Value)
-	visit = func(v reflect.Value) {
-		switch v.Kind() {
-		case reflect.Pointer:
-			if v.IsNil() || enter != nil && !enter(v.Interface()) {
-				return
-			}
-			before := defined
-			f, isFunction := v.Interface().(*gojq.FuncDef)
-			if isFunction {
-				defined = append(defined, signaturesInScope(f)...)
-			}
-			visit(v.Elem())
-			if leave != nil {
-				leave(v.Interface(), defined)
-			}
-			if _, isQuery := v.Interface().(*gojq.Query); isQuery {
-				defined = before
-			} else if isFunction {
-				defined = append(before, signaturesInScope(f)[0])
-			}
-		case reflect.Struct:
-			for i := range v.NumField() {
-				visit(v.Field(i))
-			}
-		case reflect.Slice:
-			for i := range v.Len() {
-				visit(v.Index(i))
-			}
+	w := walker{enter: enter, leave: leave}
+	w.visit(reflect.ValueOf(node))
+}
+
+// walker is the state of one walk.
+type walker struct {
+	enter   func(node any) bool
+	leave   func(node any, defined []string)
+	defined []string
+}
+
+// visit finds the nodes in v, also in kinds of fields that gojq does not use yet.
+func (w *walker) visit(v reflect.Value) {
+	if !v.IsValid() || !v.CanInterface() {
+		return
+	}
+	switch v.Kind() {
+	case reflect.Pointer:
+		if !v.IsNil() {
+			w.visitNode(v.Interface(), v.Elem())
+		}
+	case reflect.Interface:
+		w.visit(v.Elem())
+	case reflect.Struct:
+		for i := range v.NumField() {
+			w.visit(v.Field(i))
+		}
+	case reflect.Slice, reflect.Array:
+		for i := range v.Len() {
+			w.visit(v.Index(i))
+		}
+	case reflect.Map:
+		for _, key := range v.MapKeys() {
+			w.visit(v.MapIndex(key))
 		}
 	}
-	visit(reflect.ValueOf(node))
+}
+
+func (w *walker) visitNode(node any, fields reflect.Value) {
+	if w.enter != nil && !w.enter(node) {
+		return
+	}
+	before := w.defined
+	f, isFunction := node.(*gojq.FuncDef)
+	if isFunction {
+		w.defined = append(w.defined, signaturesInScope(f)...)
+	}
+
+	w.visit(fields)
+	if w.leave != nil {
+		w.leave(node, w.defined)
+	}
+
+	if _, isQuery := node.(*gojq.Query); isQuery {
+		w.defined = before
+	} else if isFunction {
+		w.defined = append(before, signaturesInScope(f)[0])
+	}
 }
 
 // signaturesInScope returns the signatures that a definition adds for its own body: first its own,

@@ -94,7 +94,7 @@ func TestOperatorsHaveGuards(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if q, err = instrument(q); err != nil || (q.Op == 0) == free {
+		if q, err = instrument(q, unknownSyntax{}); err != nil || (q.Op == 0) == free {
 			t.Errorf("%s is guarded: %v, %v", op, q.Op == 0, err)
 		}
 	}
