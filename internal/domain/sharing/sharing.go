@@ -9,7 +9,7 @@ const (
 	slowCommit = 2 * time.Millisecond
 
 	// longCall is the time from which so many writers wait that sharing pays on any disk.
-	longCall = 20 * time.Millisecond
+	longCall = 5 * time.Millisecond
 
 	// A History stays between zero and allQuick, which limits how long it takes to follow a change.
 	turningPoint = 16

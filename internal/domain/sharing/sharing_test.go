@@ -19,7 +19,7 @@ func after(history sharing.History, calls int, total, commit time.Duration) shar
 
 // Rules: PG-6.22
 func TestShares(t *testing.T) {
-	quick := after(0, 200, 19*ms, ms)
+	quick := after(0, 200, 4*ms, ms)
 	for _, c := range []struct {
 		name    string
 		history sharing.History
@@ -30,7 +30,7 @@ func TestShares(t *testing.T) {
 		{"many quick commits", quick, false},
 		{"one stall", after(quick, 1, time.Hour, time.Hour), false},
 		{"a disk that has become slow", after(quick, 16, 3*ms, 2*ms), true},
-		{"a long queue on a fast disk", after(quick, 16, 20*ms, ms), true},
+		{"a long queue on a fast disk", after(quick, 16, 5*ms, ms), true},
 		{"quick calls that others have committed", after(0, 200, ms, 0), true},
 		{"a clock that is set back", after(0, 200, -time.Hour, -time.Hour), true},
 	} {
