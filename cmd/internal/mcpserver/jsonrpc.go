@@ -74,7 +74,8 @@ func splitFirstMessage(line []byte) (first []byte, id json.RawMessage, rest []by
 
 // leadingID returns the id of a truncated message, or nil if its first bytes contain none (IN-2).
 func leadingID(start []byte) json.RawMessage {
-	reader := json.NewDecoder(bytes.NewReader(start[:min(len(start), 64<<10)]))
+	start = start[:min(len(start), 64<<10)]
+	reader := json.NewDecoder(bytes.NewReader(start))
 	if first, err := reader.Token(); err != nil || first != json.Delim('{') {
 		return nil
 	}
@@ -84,13 +85,18 @@ func leadingID(start []byte) json.RawMessage {
 		if err != nil {
 			return nil
 		}
-		err = reader.Decode(&value)
-		if err != nil || !reader.More() { // if nothing follows, the value may be a truncated number
+		if reader.Decode(&value) != nil {
 			return nil
 		}
-		if name == "id" {
-			return value
+		if name != "id" {
+			continue
 		}
+
+		rest := bytes.TrimSpace(start[reader.InputOffset():])
+		if !bytes.HasPrefix(rest, []byte(",")) { // the value may be a truncated number
+			return nil
+		}
+		return value
 	}
 }
 

@@ -114,6 +114,16 @@ func TestLongCallIsRefusedUnderItsID(t *testing.T) {
 	}
 }
 
+func TestLeadingIDNeedsTheCommaAfterIt(t *testing.T) {
+	for start, want := range map[string]string{
+		`{"id":23`: "", `{"id":23,`: "23", `{"id": 23 ,"met`: "23", `{"a":{"id":1},"id":"x",`: `"x"`, `{"a":1`: "",
+	} {
+		if got := leadingID([]byte(start)); string(got) != want {
+			t.Errorf("%s has the id %q, want %q", start, got, want)
+		}
+	}
+}
+
 // Wherever a message is cut, its id is right or unknown.
 func FuzzLeadingID(f *testing.F) {
 	const message = `{"params":{"id":1},"id":234,"method":"ping"}`
