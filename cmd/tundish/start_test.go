@@ -6,8 +6,39 @@ import (
 	"os/exec"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 )
+
+// preparedBytes returns how many bytes each package of a program allocates before main, and their sum. It leaves
+// out the standard library, whose share changes with each version of Go.
+func preparedBytes(t *testing.T, program string) (byPackage map[string]int, all int) {
+	t.Helper()
+	cmd := exec.Command(program, "--version")
+	cmd.Env = append(cmd.Environ(), "GODEBUG=inittrace=1")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+
+	byPackage = map[string]int{}
+	for _, init := range regexp.MustCompile(`(?m)^init (\S+) @.* (\d+) bytes, `).FindAllStringSubmatch(string(out), -1) {
+		name := init[1]
+		bytes, err := strconv.Atoi(init[2])
+		if err != nil {
+			t.Fatal(err)
+		}
+		host, _, _ := strings.Cut(name, "/")
+		if isOurs := strings.Contains(host, ".") || name == "main"; isOurs {
+			byPackage[name] = bytes
+			all += bytes
+		}
+	}
+	if len(byPackage) < 5 {
+		t.Fatalf("found only %d packages in\n%s", len(byPackage), out)
+	}
+	return byPackage, all
+}
 
 // A hook's process starts before every prompt of an agent: what packages prepare
 // before main is paid each time, whether it is needed or not. yaml's regular
@@ -15,37 +46,24 @@ import (
 // that (decision 0014).
 // Rules: OUT-16.7
 func TestLittleIsPreparedBeforeMain(t *testing.T) {
-	const packageBytes, yamlBytes, allBytes = 24 << 10, 28 << 10, 80 << 10
-	line := regexp.MustCompile(`(?m)^init (\S+) @.* (\d+) bytes, `)
+	const packageBytes, yamlBytes, allBytes = 24 << 10, 28 << 10, 56 << 10
 	for _, b := range builds {
 		if b.driver == "turns" {
 			continue
 		}
 		t.Run(b.driver, func(t *testing.T) {
-			cmd := exec.Command(b.path, "--version")
-			cmd.Env = append(cmd.Environ(), "GODEBUG=inittrace=1")
-			out, err := cmd.CombinedOutput()
-			if err != nil {
-				t.Fatal(err)
-			}
-			all := 0
-			inits := line.FindAllSubmatch(out, -1)
-			for _, init := range inits {
-				bytes, err := strconv.Atoi(string(init[2]))
-				if err != nil {
-					t.Fatal(err)
-				}
-				all += bytes
+			byPackage, all := preparedBytes(t, b.path)
+			for name, bytes := range byPackage {
 				bound := packageBytes
-				if string(init[1]) == "go.yaml.in/yaml/v3" {
+				if name == "go.yaml.in/yaml/v3" {
 					bound = yamlBytes
 				}
 				if bytes > bound {
-					t.Errorf("%s prepares %d bytes before main, more than %d", init[1], bytes, bound)
+					t.Errorf("%s prepares %d bytes before main, more than %d", name, bytes, bound)
 				}
 			}
-			if len(inits) < 5 || all > allBytes {
-				t.Errorf("%d packages prepare %d bytes before main, more than %d, in\n%s", len(inits), all, allBytes, out)
+			if all > allBytes {
+				t.Errorf("packages prepare %d bytes before main, more than %d: %v", all, allBytes, byPackage)
 			}
 		})
 	}
@@ -53,16 +71,8 @@ func TestLittleIsPreparedBeforeMain(t *testing.T) {
 
 // Hooks for a PostgreSQL inbox start tundish-net. Without its patch, goldmark alone prepares 500 KB.
 func TestLittleIsPreparedBeforeMainOfNet(t *testing.T) {
-	const most = 400 << 10
-	cmd := exec.Command(builds[0].path+"-net", "--version")
-	cmd.Env = append(cmd.Environ(), "GODEBUG=inittrace=1")
-	out, err := cmd.CombinedOutput()
-	all := 0
-	for _, init := range regexp.MustCompile(`(\d+) bytes, `).FindAllSubmatch(out, -1) {
-		bytes, _ := strconv.Atoi(string(init[1]))
-		all += bytes
-	}
-	if err != nil || all == 0 || all > most {
-		t.Errorf("packages prepare %d bytes before main, want at most %d (%v):\n%s", all, most, err, out)
+	const most = 280 << 10
+	if byPackage, all := preparedBytes(t, builds[0].path+"-net"); all > most {
+		t.Errorf("packages prepare %d bytes before main, more than %d: %v", all, most, byPackage)
 	}
 }
