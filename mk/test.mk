@@ -1,7 +1,7 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
 .PHONY: skip-log check-build check-builds check-tests check-other-tests check-python python test-root test-windows
-.PHONY: check-fleet-test check-postgres-race check-process-tests check-package-tests check-script-tests test-386
+.PHONY: check-fleet-test check-postgres-race check-process-tests check-package-tests check-script-tests test-386 test-newest
 
 # TIMEOUT is how long the tests of one package may take. The three longest packages get it twice: Go reads 10m10m as a sum.
 TIMEOUT       ?= 10m
@@ -184,3 +184,16 @@ test-386: export TMPDIR ?= $(MEMORY)
 test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64; SHORT=-short leaves out the long tests
 	GOARCH=386 CGO_ENABLED=0 GOGC=400 $(TEST) $(SHORT) $(PORTABLE)
 	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish
+
+# What a service links, and the tests of the whole. The programs are left out: their patches fit only the versions in go.mod.
+LIBRARY = . ./adapters/... ./app/... ./domain/... ./ports/... ./tundishtest/... ./internal/test/librarytest \
+	$(addsuffix ...,$(filter-out ./internal/test/,$(wildcard ./internal/*/)))
+
+# go get changes go.mod, so it gets a copy of the tree.
+test-newest: export TMPDIR ?= $(MEMORY)
+test-newest: ## run the library's short tests in a temporary copy, with the newest versions of its modules
+	@copy=$$(mktemp -d) && trap 'rm -rf "$$copy"' EXIT && \
+	tar -c -f - --exclude ./.git --exclude ./$(BIN) . | tar -x -f - -C "$$copy" && cd "$$copy" && \
+	$(GO) get -u -t $(LIBRARY) && $(GO) version && \
+	GOGC=400 $(TEST) -short $(LIBRARY)
+	@echo "make test-newest: passed"

@@ -131,6 +131,7 @@ jobs:
           - peers python
           - gitlab GITLAB_OPENAPI=/tmp/gitlab.yaml
           - dist-tools dist dist-test
+          - test-newest
     runs-on: ubuntu-latest
     timeout-minutes: 360
     container:
@@ -151,8 +152,14 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-go@v6
+        if: matrix.make != 'test-newest'
         with:
           go-version-file: go.mod
+      - uses: actions/setup-go@v6
+        if: matrix.make == 'test-newest'
+        with:
+          go-version: stable
+          check-latest: true
       - uses: mamba-org/setup-micromamba@v2
       - name: Download GitLab's OpenAPI description
         if: startsWith(matrix.make, 'gitlab')
