@@ -43,12 +43,17 @@ func (c *Change) updateBuilds(old State, look Look) {
 		b.Pushed = look.Time
 		b.Reported = nil
 	}
+
 	listed := look.Checks
-	look.Checks = slices.DeleteFunc(slices.Clone(listed), func(check Check) bool { return look.drops(check) || look.restatesFailure(check, b.Reported) })
+	look.Checks = slices.DeleteFunc(slices.Clone(listed), func(check Check) bool {
+		return look.drops(check) || look.restatesFailure(check, b.Reported)
+	})
 	b.Unrefuted = stillUnrefuted(old.Builds.Unrefuted, look)
 	standing := look.withUnrefuted(b.Unrefuted)
 	b.Reported = stillRed(b.Reported, standing.Checks)
-	isHandedOver := pushed && old.Head == look.Details.SessionCommit && look.Head != "" && !look.speaksForEarlier(len(look.Checks) > 0)
+
+	leavesSessionCommit := pushed && old.Head == look.Details.SessionCommit && look.Head != ""
+	isHandedOver := leavesSessionCommit && !look.speaksForEarlier(len(look.Checks) > 0)
 	isStale := look.Details.IsOvertaken && look.speaksForEarlier(look.Details.HeadHasChecks)
 	switch {
 	case isHandedOver: // to the polls of the overtaken commit
@@ -58,7 +63,9 @@ func (c *Change) updateBuilds(old State, look Look) {
 	default:
 		c.withdrawFixed(old.Builds.Open, b.Reported)
 	}
-	if look.Details.IsBesideEarlierRelease && !pushed {
+
+	sharesHeadWithEarlierRelease := look.Details.IsBesideEarlierRelease && !pushed
+	if sharesHeadWithEarlierRelease {
 		maps.Copy(b.Reported, old.Builds.Reported)
 	}
 
@@ -78,7 +85,7 @@ func (c *Change) updateBuilds(old State, look Look) {
 	b.Wakes = longestStreak(b.Streaks)
 
 	look.Checks = listed
-	mayBeReported := storedByEarlierRelease || look.Details.IsBesideEarlierRelease && !pushed
+	mayBeReported := storedByEarlierRelease || sharesHeadWithEarlierRelease
 	c.updateApprovals(look, pushed, mayBeReported || look.Details.IsOvertaken)
 }
 

@@ -50,6 +50,7 @@ func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust 
 		if !strings.HasSuffix(r.Author, "[bot]") || !isTrusted(trust, r.Author) {
 			continue
 		}
+
 		text := visibleText(r.Body)
 		sum := fmt.Sprintf("%.6x", sha256.Sum256([]byte(text)))
 		if !known {
@@ -57,6 +58,7 @@ func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust 
 		}
 		edit, hasLasted := edit.observe(sum, look.Time, editDebounceSeconds)
 		trackers[r.ID] = edit
+
 		if hasLasted && text != "" {
 			r.Verdict = "edited its comment on"
 			c.Mail = append(c.Mail, post{Remark: r, kind: "comment"}.mail(look, p, trust)...)

@@ -111,12 +111,14 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 	text = withUsualMarker(text)
 	switch {
 	case strings.HasPrefix(text, logStepMark):
-		s.inRunGroup, s.sawSettings = true, false
+		s.inRunGroup = true
+		s.sawSettings = false
 		s.headerStamp = stamp
 		s.beforeHeader = s.step
 	case text == logGroupEnd:
 		isEmptyGroup := s.step.count == s.beforeHeader.count
-		wasHeader := s.inRunGroup && (s.sawSettings || isEmptyGroup)
+		looksLikeHeader := s.sawSettings || isEmptyGroup
+		wasHeader := s.inRunGroup && looksLikeHeader
 		if wasHeader {
 			s.step = s.beforeHeader
 			s.endStep(s.headerStamp)

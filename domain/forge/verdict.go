@@ -18,8 +18,14 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 	if look.Head == "" {
 		return verdict.Verdict{}
 	}
-	facts := verdict.Facts{Forge: look.Details.Forge, Hidden: look.Details.Hidden, Unreported: look.Details.Unreported, NoPull: look.lacksPull()}
-	facts.Unread = look.Details.Lacks(verdict.OfChecks, verdict.OfPulls)
+
+	facts := verdict.Facts{
+		Forge:      look.Details.Forge,
+		Hidden:     look.Details.Hidden,
+		Unreported: look.Details.Unreported,
+		NoPull:     look.lacksPull(),
+		Unread:     look.Details.Lacks(verdict.OfChecks, verdict.OfPulls),
+	}
 	for _, p := range look.Pulls {
 		conflict := p.hasConflict(pulls[p.ID])
 		isTesting := !p.Closed && p.Mergeable == Undecided && !conflict
@@ -30,25 +36,39 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 	for _, check := range look.Checks {
 		shared := b.Shared[check.id()]
 		if shared.isProven() && check.Result == Red {
-			facts.Base, facts.BaseCommit = shared.Base, shared.Commit
+			facts.Base = shared.Base
+			facts.BaseCommit = shared.Commit
 			facts.BaseIsRepaired = facts.BaseIsRepaired || shared.IsRepaired
 			facts.BaseRelapse = cmp.Or(shared.Relapse, facts.BaseRelapse)
 		}
-		outcome := check.outcome()
-		if outcome == verdict.WasSkipped && check.Details.Tolerated {
-			outcome = verdict.WasTolerated
-		} else if check.Details.AwaitsStack {
-			outcome = verdict.AwaitsStack
-		}
-		facts.Checks = append(facts.Checks, verdict.Check{
-			Group: check.Group, IsJob: check.Key != "", Name: check.Name, Outcome: outcome, OnBase: shared.isProven(),
-			Says: check.Details.Says, IsVoid: check.Key != "" && check.Step == "",
-		})
+		facts.Checks = append(facts.Checks, check.forVerdict(shared.isProven()))
 	}
 
 	b.addAbsentChecks(&facts, look)
-	facts.AbsentMayStart = facts.MergeUnknown || look.Time-b.Pushed < cmp.Or(look.Details.StartSeconds, defaultStartSeconds)
+	isRecentPush := look.Time-b.Pushed < cmp.Or(look.Details.StartSeconds, defaultStartSeconds)
+	facts.AbsentMayStart = facts.MergeUnknown || isRecentPush
 	return verdict.Of(facts)
+}
+
+// forVerdict returns what the verdict needs to know of a check. onBase says that the base branch has its failure too.
+func (c Check) forVerdict(onBase bool) verdict.Check {
+	outcome := c.outcome()
+	if outcome == verdict.WasSkipped && c.Details.Tolerated {
+		outcome = verdict.WasTolerated
+	} else if c.Details.AwaitsStack {
+		outcome = verdict.AwaitsStack
+	}
+
+	isJob := c.Key != ""
+	return verdict.Check{
+		Group:   c.Group,
+		IsJob:   isJob,
+		Name:    c.Name,
+		Outcome: outcome,
+		OnBase:  onBase,
+		Says:    c.Details.Says,
+		IsVoid:  isJob && c.Step == "",
+	}
 }
 
 // addAbsentChecks adds to facts the checks that earlier commits had, but the head has not run. If the
@@ -76,12 +96,15 @@ func (b *buildState) addAbsentChecks(facts *verdict.Facts, look Look) {
 	for id, failure := range b.Unrefuted {
 		if group, _, _ := strings.Cut(id, "\n"); failure.Head != look.Head {
 			facts.FailedBefore = append(facts.FailedBefore, failure.Name)
-			facts.AwaitsAbsent = facts.AwaitsAbsent || !listed[group] && len(b.Broken) > 0
+			hasYetToRerun := !listed[group] && len(b.Broken) > 0
+			facts.AwaitsAbsent = facts.AwaitsAbsent || hasYetToRerun
 		}
 	}
+
 	slices.Sort(facts.Absent)
 	slices.Sort(facts.FailedBefore)
-	facts.Absent, facts.FailedBefore = slices.Compact(facts.Absent), slices.Compact(facts.FailedBefore)
+	facts.Absent = slices.Compact(facts.Absent)
+	facts.FailedBefore = slices.Compact(facts.FailedBefore)
 }
 
 func (c Check) outcome() verdict.Outcome {

@@ -49,31 +49,44 @@ func Counting(runs []Origin, commit Authorship) []bool {
 	counts := make([]bool, len(runs))
 	var counted []Origin
 	for i, run := range runs {
-		isByAuthor := run.Actor != "" && slices.ContainsFunc(commit.Logins, func(login string) bool { return strings.EqualFold(login, run.Actor) })
-		switch run.Trigger {
-		case Push:
-			counts[i] = true
-		case Publishing: // an app publishes a commit because it was pushed, unless it does so much later
-			isPrompt := len(counted) == 0 || slices.ContainsFunc(counted, func(earlier Origin) bool { return earlier.runsAt(run.Created, publishingSeconds) })
-			counts[i] = isByAuthor || run.IsByApp && isPrompt
-		case Request:
-			counts[i] = isByAuthor || run.IsByApp && !commit.IsDefaultHead
-		case FollowUp:
-			counts[i] = slices.ContainsFunc(counted, run.follows)
-		case Unrelated:
-		}
-		if counts[i] = counts[i] || run.IsRequired; counts[i] {
+		counts[i] = run.IsRequired || run.isPromptedBy(commit, counted)
+		if counts[i] {
 			counted = append(counted, run)
 		}
 	}
 	return counts
 }
 
+// isPromptedBy reports whether the push of a commit or its author has started the run. counted has the
+// earlier runs that count.
+func (o Origin) isPromptedBy(commit Authorship, counted []Origin) bool {
+	isActor := func(login string) bool { return strings.EqualFold(login, o.Actor) }
+	isByAuthor := o.Actor != "" && slices.ContainsFunc(commit.Logins, isActor)
+
+	switch o.Trigger {
+	case Push:
+		return true
+	case Publishing: // an app publishes a commit because it was pushed, unless it does so much later
+		ranShortlyBefore := func(earlier Origin) bool { return earlier.runsAt(o.Created, publishingSeconds) }
+		isSoon := len(counted) == 0 || slices.ContainsFunc(counted, ranShortlyBefore)
+		isSoonByApp := o.IsByApp && isSoon
+		return isByAuthor || isSoonByApp
+	case Request:
+		isByAppOnBranch := o.IsByApp && !commit.IsDefaultHead
+		return isByAuthor || isByAppOnBranch
+	case FollowUp:
+		return slices.ContainsFunc(counted, o.follows)
+	case Unrelated:
+	}
+	return false
+}
+
 // follows reports whether a follow-up has the actor of an earlier run, and was created when that began
 // or ended. After a rerun, the end of the first attempt is not known.
 func (o Origin) follows(earlier Origin) bool {
 	isNear := func(moment int64) bool { return max(o.Created-moment, moment-o.Created) <= followUpSeconds }
-	return o.Actor == earlier.Actor && (isNear(earlier.Created) || isNear(earlier.Ended) || earlier.WasRerun && earlier.runsAt(o.Created, 0))
+	mayFollowFirstAttempt := earlier.WasRerun && earlier.runsAt(o.Created, 0)
+	return o.Actor == earlier.Actor && (isNear(earlier.Created) || isNear(earlier.Ended) || mayFollowFirstAttempt)
 }
 
 // runsAt reports whether a moment is within the run, or at most some seconds after its end.

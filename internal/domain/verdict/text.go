@@ -82,12 +82,14 @@ func (v Verdict) Doubts() string {
 	case v.MergeUnknown:
 		text += " " + forge.Title + " has not said yet whether the " + forge.Pull + " can be merged."
 	}
+
 	text += sentence("Required, but not reported", v.Unreported) +
 		sentence("Failed, but allowed to", v.Tolerated) +
 		sentence("Waiting for the "+forge.Pull+" below", v.AwaitsStack) +
 		sentence("Skipped", v.Skipped) +
 		sentence("Not started, unlike on an earlier commit", v.Absent) +
 		sentence("Not run here, and red when it last ran", v.FailedBefore)
+
 	if v.NoPull {
 		text += " There is no " + forge.Pull + ", so any checks that need one have not run."
 	}

@@ -10,9 +10,14 @@ import (
 
 // cause returns what holds the branch up, since when, and who would have to act, whether or not they know.
 func (f Facts) cause() Wait {
-	own, open := f.Session, f.Open
-	isUnfinished := !f.IsFinalFor(own.Pushed, own.PushedAt) && !(f.HasOpenPull() && f.hasSettled())
-	switch work, hasWork := f.workForAgent(); {
+	own := f.Session
+	open := f.Open
+	isSettledPull := f.HasOpenPull() && f.hasSettled()
+	isUnfinished := !f.IsFinalFor(own.Pushed, own.PushedAt) && !isSettledPull
+	dependsOnBase := !f.mayMergeRed() || f.Verdict.BaseIsRepaired
+	work, hasWork := f.workForAgent()
+
+	switch {
 	case !f.Polled || f.Predates(own.Pushed, own.PushedAt):
 		return Wait{For: Unknown, Reason: ChecksUnseen, Since: own.PushedAt}
 	case f.IsOver():
@@ -27,7 +32,7 @@ func (f Facts) cause() Wait {
 		return Wait{For: User, Reason: NeedsApproval, Since: f.Since}
 	case f.IsRed() && !f.FailsOnlyAsBase():
 		return Wait{For: User, Reason: Muted, Since: f.Since}
-	case f.IsRed() && (!f.mayMergeRed() || f.Verdict.BaseIsRepaired):
+	case f.IsRed() && dependsOnBase:
 		return f.waitForRedBase()
 	case isUnfinished && f.isLastChance() && !f.isStuck():
 		return Wait{For: Unknown, Reason: ChecksUnseen, Since: f.Since}
@@ -83,9 +88,12 @@ func (f Facts) waitForRedBase() Wait {
 
 // causeAfterChecks continues cause for an open pull request on which no check runs, and no red one is in the way.
 func (f Facts) causeAfterChecks() Wait {
-	open, isApproved := f.Open, len(f.approvers()) > 0 && len(f.objectors()) == 0
+	open := f.Open
+	isApproved := len(f.approvers()) > 0 && len(f.objectors()) == 0
+	needsMoreApproval := !isApproved || open.Obstacle == verdict.Rules
 	since := f.StillSince()
 	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
+
 	switch {
 	case open.Draft:
 		return wait(Author, Draft)
@@ -97,7 +105,7 @@ func (f Facts) causeAfterChecks() Wait {
 		return wait(Unknown, ReviewsUnseen)
 	case open.Below.IsClosed:
 		return wait(User, BaseEnded)
-	case len(open.Requested) > 0 && (!isApproved || open.Obstacle == verdict.Rules):
+	case len(open.Requested) > 0 && needsMoreApproval:
 		return wait(Reviewer, ReviewRequested)
 	case len(f.objectors()) > 0:
 		return wait(Reviewer, NotAskedAgain)
@@ -109,19 +117,22 @@ func (f Facts) causeAfterChecks() Wait {
 
 // causeAtMerge continues causeAfterChecks for a pull request that waits for no requested review and no other pull request.
 func (f Facts) causeAtMerge(isApproved bool) Wait {
-	open, since := f.Open, f.StillSince()
+	open := f.Open
+	since := f.StillSince()
+	isMeantToMerge := isApproved || open.AutoMerge
 	hasStood := f.KnownAt-since >= polls.StartSeconds || f.isLastChance()
 	wait := func(party Party, reason Reason) Wait { return Wait{For: party, Reason: reason, Since: since} }
+
 	switch {
 	case open.Untested:
 		return wait(Unknown, MergeUntested)
-	case open.Obstacle == verdict.Rules && (isApproved || open.AutoMerge) && !hasStood: // the server may still be catching up, or about to merge
+	case open.Obstacle == verdict.Rules && isMeantToMerge && !hasStood: // the server may still be catching up, or about to merge
 		return wait(Unknown, Blocked)
 	case open.Obstacle == verdict.Rules && isApproved: // by an open thread, or a second approval that nobody was asked for
 		return wait(User, Blocked)
 	case open.Obstacle == verdict.Rules:
 		return wait(Reviewer, Blocked)
-	case open.Obstacle == verdict.Behind && (isApproved || open.AutoMerge): // auto-merge does not update a branch
+	case open.Obstacle == verdict.Behind && isMeantToMerge: // auto-merge does not update a branch
 		return f.waitForUpdate(Behind, since)
 	case open.AutoMerge:
 		return wait(MergeQueue, AutoMerge)

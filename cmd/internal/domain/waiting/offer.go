@@ -14,24 +14,28 @@ const wakeSeconds = 20
 // rules, the required checks, the reviews and the queue.
 func (f Facts) offer() Wait {
 	w := f.cause()
-	isAllowed := w.Reason == Ready || w.Reason == Approved || w.Reason == NoReviewer && f.Open.Obstacle == ""
+	needsNoReview := w.Reason == NoReviewer && f.Open.Obstacle == ""
+	isAllowed := w.Reason == Ready || w.Reason == Approved || needsNoReview
 	if !isAllowed || f.isForeign(w.Reason) || f.isAttended(w) {
 		return w
 	}
 
 	checksMayStart := f.KnownAt-w.Since < polls.StartSeconds && !f.isLastChance()
 	hasHiddenObstacle := f.Open.IsUnstable && !f.IsRed()
+	isInDoubt := hasHiddenObstacle || f.Open.HasOldChecks
 	switch {
 	case f.worker() != "":
 		w.For, w.Reason = Agent, Working
 	case f.Local.Unpushed != "":
-		w.For, w.Reason, w.Commit = User, Unpushed, f.Local.Unpushed
-	case (hasHiddenObstacle || f.Open.HasOldChecks) && checksMayStart:
+		w.For, w.Reason = User, Unpushed
+		w.Commit = f.Local.Unpushed
+	case isInDoubt && checksMayStart:
 		w.For, w.Reason = Checks, Running
 	case hasHiddenObstacle:
 		w.For, w.Reason = User, HiddenCheck
 	case f.Open.HasOldChecks:
-		w.For, w.Reason, w.OffersMerge = User, BaseChanged, true
+		w.For, w.Reason = User, BaseChanged
+		w.OffersMerge = true
 	default:
 		w.OffersMerge = true
 	}
@@ -44,14 +48,19 @@ func (f Facts) worker() string {
 	if own.IsClosed || own.isAsking {
 		return f.Local.Coworker
 	}
-	isAboutToWake := (own.MayGoOn || own.AwaitsReminder) && !f.hasRested(f.StillSince())
-	if own.IsOnBranch && own.AwaitsOnlyApproval { // the offer stands, and its notification waits for the agent's rest
-		isAboutToWake = false
-	}
-	goesOn := own.IsOnBranch && (own.IsBusy || isAboutToWake) || own.AwaitsNews && isAboutToWake
+
+	// With only an approval to read, the offer stands, and its notification waits for the agent's rest.
+	readsOnlyApproval := own.IsOnBranch && own.AwaitsOnlyApproval
+	mayWake := own.MayGoOn || own.AwaitsReminder
+	isAboutToWake := mayWake && !readsOnlyApproval && !f.hasRested(f.StillSince())
+	worksOnBranch := own.IsOnBranch && (own.IsBusy || isAboutToWake)
+	wakesForNews := own.AwaitsNews && isAboutToWake
+
 	isReviewFresh := len(f.Told.Reviewers) > 0 && f.Now.Unix()-f.Open.Since < wakeSeconds
-	hasYetToAnswer := isReviewFresh && !own.CannotWake && (own.IsBusy || own.ActiveAt < f.Open.Since)
-	if goesOn || hasYetToAnswer {
+	hasNotFinishedSince := own.IsBusy || own.ActiveAt < f.Open.Since
+	hasYetToAnswer := isReviewFresh && !own.CannotWake && hasNotFinishedSince
+
+	if worksOnBranch || wakesForNews || hasYetToAnswer {
 		return own.Name
 	}
 	return f.Local.Coworker

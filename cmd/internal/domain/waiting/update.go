@@ -27,23 +27,32 @@ type UpdateNews struct {
 func UpdateAfter(last, s polls.Summary, look forge.Look) UpdateNews {
 	news := UpdateNews{Record: s.Told.Update}
 	record := &news.Record
-	if isOutdated := record.Head != s.Head || s.IsOver(); isOutdated && record.Item != 0 {
-		news.Withdraw, record.Item = []int64{record.Item}, 0
+	isOutdated := record.Head != s.Head || s.IsOver()
+	if isOutdated && record.Item != 0 {
+		news.Withdraw = []int64{record.Item}
+		record.Item = 0
 	}
 
 	f := Facts{Summary: s, KnownAt: look.Time, IsWatched: true}
 	reason := f.cause().Reason
-	if reason != Behind && reason != BaseRepaired || record.Head == s.Head {
+	needsUpdate := reason == Behind || reason == BaseRepaired
+	isRecorded := record.Head == s.Head
+	if !needsUpdate || isRecorded {
 		return news
 	}
+
+	isUpgrade := last.Head == s.Head && !last.LastComplete().RecordsMail // it would wake all agents at once
+	isTeamBranch := !s.HasOpenPull() && polls.IsLongLived(look)
+	isOthersWork := s.Open.IsForeign || isTeamBranch
+
 	if look.Time-record.At >= updateRestSeconds {
 		record.Count = 0
 	}
-	isUpgrade := last.Head == s.Head && !last.LastComplete().RecordsMail // it would wake all agents at once
-	isOthersWork := s.Open.IsForeign || !s.HasOpenPull() && polls.IsLongLived(look)
-	record.Head, record.Woke = s.Head, !isUpgrade && !isOthersWork && record.Count < maxUpdates
+	record.Head = s.Head
+	record.Woke = !isUpgrade && !isOthersWork && record.Count < maxUpdates
 	if record.Woke {
-		record.Count, record.At = record.Count+1, look.Time
+		record.Count++
+		record.At = look.Time
 		news.Mail = []forge.Mail{f.updateMail(reason, look)}
 	}
 	return news

@@ -168,16 +168,22 @@ func For(f Facts) Wait {
 		return merge
 	}
 	w.Commit = cmp.Or(w.Commit, f.Head)
-	isLeftAlone, isForeign := f.isLeftAlone(w.Since), f.isForeign(w.Reason)
+
+	isLeftAlone := f.isLeftAlone(w.Since)
+	isForeign := f.isForeign(w.Reason)
+	isForAgentOrUser := w.For == Agent || w.For == User
 	switch {
 	case f.Session.IsClosed && f.Session.Folder == "" && !f.HasOpenPull(): // the user has cleared the work away
 		w = Wait{For: Nothing}
 	case w.Reason == Failed && len(f.redLandings(f.Branch)) > 0 && !f.Woke: // it is listed as a red base
 		w.For, w.Reason = User, BrokeBase
 	case isForeign && w.Reason == BaseFails:
-		w.For, w.IsListed = Checks, isLeftAlone
-	case isForeign && (w.For == Agent || w.For == User):
-		w.For, w.IsListed = Author, w.Reason == NeedsApproval || w.Reason == Failed && isLeftAlone
+		w.For = Checks
+		w.IsListed = isLeftAlone
+	case isForeign && isForAgentOrUser:
+		isLeftRed := w.Reason == Failed && isLeftAlone
+		w.For = Author
+		w.IsListed = w.Reason == NeedsApproval || isLeftRed
 	case w.Reason == Working: // the offer follows once the agent rests
 	case w.Reason == Muted: // the alert about that check is the notification
 	case w.Reason == ChecksUnseen:
@@ -188,6 +194,7 @@ func For(f Facts) Wait {
 	case w.Reason == Blocked:
 		w.IsListed = w.For == Unknown && len(f.approvers()) > 0
 	}
+
 	w.IsUnderWay = f.isUnderWay(w)
 	return f.describe(w)
 }

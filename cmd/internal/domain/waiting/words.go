@@ -30,7 +30,9 @@ func (f Facts) describe(w Wait) Wait {
 
 // words returns the Label and the Why for a reason.
 func (f Facts) words(reason Reason) (label, why string) {
-	label, below := f.plainLabel(), f.belowName()
+	label = f.plainLabel()
+	below := f.belowName()
+
 	switch reason {
 	case Conflict:
 		return "conflict", "it has a conflict"
