@@ -89,12 +89,15 @@ func readAlerts(ctx context.Context, in *app.Inbox, now time.Time, maxAge time.D
 		if now.Sub(time.Unix(alert.Confirmed, 0)) >= maxAge {
 			continue
 		}
+
 		if alert.Code == "" && slices.Contains(alert.Do, inbox.WatchQueue) {
 			alert.Code = WatchMuted
 		}
+
 		server, repo, _ := strings.Cut(words[0], "/")
 		alert.branch = session.Upstream{Server: server, RealServer: server, Repo: repo, Branch: words[1]}
 		alert.isOwn = len(words) == 3 && words[2] == ownUser()
+
 		alerts = append(alerts, alert)
 	}
 	return alerts, err

@@ -39,11 +39,15 @@ type Finding struct {
 // Report returns the watched branches with what each waits for. Its findings say why a forge cannot be
 // polled, and which branches the user should know of (SEE-4).
 func (b *Builds) Report(ctx context.Context) (_ []BranchStatus, _ []Finding, err error) {
-	in, sessions, now := b.Inbox, b.Sessions, b.Now().Local()
+	in := b.Inbox
+	sessions := b.Sessions
+	now := b.Now().Local()
+
 	facts := buildFacts{now: now, folderExists: folderExists}
 	facts.observe = func(s *session.Record) session.Availability { return sessions.Availability(ctx, in, s, now) }
 	open := sync.OnceValue(sessions.Living)
 	facts.readLocal = func(branch WatchedBranch) waiting.Local { return readLocal(branch, open(), facts.observe) }
+
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, nil, err
 	}
@@ -53,12 +57,15 @@ func (b *Builds) Report(ctx context.Context) (_ []BranchStatus, _ []Finding, err
 	if facts.landings, err = b.readLandings(ctx, facts.branches); err != nil {
 		return nil, nil, err
 	}
+
 	if len(facts.branches)+len(facts.alerts) > 0 {
 		facts.servers = b.Servers()
 	}
 	if len(facts.branches) > 0 && sessions.PollerPID() == 0 {
-		facts.pollerIsDown, facts.pollerError = true, sessions.PollerError()
+		facts.pollerIsDown = true
+		facts.pollerError = sessions.PollerError()
 	}
+
 	statuses := facts.statuses()
 	aboutTrust, err := b.trustFindings(ctx)
 	return statuses, append(facts.findingsWith(statuses), aboutTrust...), err
@@ -178,10 +185,12 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 		if alert.Text == "" || isAboutServer || f.isAboutEndedWatch(alert) {
 			continue
 		}
+
 		worded := NewWatchAlert(alert.Code, alert.branch)
 		if alert.IsPartial {
 			worded.Text = alert.branch.Branch + " of " + alert.branch.Repo + " can be read only in part"
 		}
+
 		finding := Finding{Key: alert.name, Text: worded.Text, Command: worded.Do}
 		if alert.Code == WatchMuted {
 			finding.Branch = alert.branch
@@ -195,6 +204,7 @@ func (f buildFacts) alertFindings() (findings []Finding) {
 			// session quits. That must not cause another notification.
 			finding.Flickers = !f.isAboutSessionBranch(alert)
 		}
+
 		findings = append(findings, finding)
 	}
 	return findings

@@ -27,26 +27,22 @@ type BranchStatus struct {
 
 // statuses returns what each branch waits for (SEE-4).
 func (f buildFacts) statuses() []BranchStatus {
-	all, upstreams := make([]BranchStatus, len(f.branches)), UpstreamsOf(f.branches)
+	all := make([]BranchStatus, len(f.branches))
+	upstreams := UpstreamsOf(f.branches)
 	for i, b := range f.branches {
-		name := b.Branch + b.OnServer(upstreams)
 		facts := f.waitFacts(b, upstreams)
 		wait := waiting.For(facts)
 		if b.Session != nil && wait.MayDependOnRest() {
 			// Only now does it matter what the session is doing, which takes several files to find out.
-			state := f.observe(b.Session)
-			facts.Session.IsBusy, facts.Session.CannotWake = state.IsBusy, state.CannotWake
-			isAboutBranch := func(item inbox.Item) bool { return stops.IsAbout(item, b.Repo, b.Branch) }
-			facts.Session.AwaitsNews = b.AwaitsVerdict && facts.IsWatched || slices.ContainsFunc(state.Mail, isAboutBranch)
-			facts.Session.MayGoOn, facts.Session.AwaitsReminder = state.MayGoOn || facts.Session.AwaitsNews, state.AwaitsReminder
-			givesWork := func(item inbox.Item) bool { return !stops.IsBareApproval(item) }
-			facts.Session.AwaitsOnlyApproval = len(state.Mail) > 0 && !slices.ContainsFunc(state.Mail, givesWork) && !b.AwaitsVerdict && !state.AwaitsReminder
+			facts.Session = b.withAvailability(facts, f.observe(b.Session))
 			wait = waiting.For(facts)
 		}
 		if wait.MayDependOnLocal() {
 			facts.Local = f.readLocal(b)
 			wait = waiting.For(facts)
 		}
+
+		name := b.Branch + b.OnServer(upstreams)
 		all[i] = BranchStatus{WatchedBranch: b, Wait: wait, Name: name, SeenAt: facts.KnownAt}
 		if !b.IsOver() {
 			all[i].earlierMerge = waiting.ForMerge(facts)
@@ -55,34 +51,72 @@ func (f buildFacts) statuses() []BranchStatus {
 	return all
 }
 
+// withAvailability returns facts.Session, completed with what the open session is doing.
+func (b WatchedBranch) withAvailability(facts waiting.Facts, state session.Availability) waiting.Session {
+	isAboutBranch := func(item inbox.Item) bool { return stops.IsAbout(item, b.Repo, b.Branch) }
+	givesWork := func(item inbox.Item) bool { return !stops.IsBareApproval(item) }
+	expectsVerdict := b.AwaitsVerdict && facts.IsWatched
+	hasOnlyApprovals := len(state.Mail) > 0 && !slices.ContainsFunc(state.Mail, givesWork)
+
+	s := facts.Session
+	s.IsBusy = state.IsBusy
+	s.CannotWake = state.CannotWake
+	s.AwaitsReminder = state.AwaitsReminder
+	s.AwaitsNews = expectsVerdict || slices.ContainsFunc(state.Mail, isAboutBranch)
+	s.MayGoOn = state.MayGoOn || s.AwaitsNews
+	s.AwaitsOnlyApproval = hasOnlyApprovals && !b.AwaitsVerdict && !state.AwaitsReminder
+	return s
+}
+
 // waitFacts returns the facts about a branch. An open session counts as busy.
 func (f buildFacts) waitFacts(b WatchedBranch, all []session.Upstream) waiting.Facts {
 	facts := WaitFacts(serverOf(f.servers, b.Upstream, b.Verdict.Forge), b.Upstream, b.BranchSummary, f.now)
 	facts.Place += b.OnServer(all)
-	facts.IsMuted = slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
-	facts.IsWatched = !f.pollerIsDown && (b.Session != nil || b.Closed.State == rules.Watching || b.Closed.HasOpenPull)
+	facts.Session = f.sessionOf(b)
 	facts.Landings = f.landingsIn(b.Upstream)
 	facts.HasOutlastedWatch = b.Closed.HasOutlastedWatch()
+
+	isMute := func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) }
+	facts.IsMuted = slices.ContainsFunc(f.alerts, isMute)
+
+	isWanted := b.Session != nil || b.Closed.State == rules.Watching || b.Closed.HasOpenPull
+	facts.IsWatched = isWanted && !f.pollerIsDown
+
 	below := b.Upstream
 	below.Branch = b.Open.Base
 	facts.IsBelowUnwatched = b.Open.Below.IsOpen() && !slices.ContainsFunc(all, below.Same)
 
-	isFailing := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && a.Code != WatchMuted && a.branch.Same(b.Upstream) })
-	if isCurrent := b.Session != nil && facts.IsWatched && b.Polled && !isFailing; !isCurrent {
+	isFailedPoll := func(a storedAlert) bool { return a.isOwn && a.Code != WatchMuted && a.branch.Same(b.Upstream) }
+	isCurrent := b.Session != nil && facts.IsWatched && b.Polled && !slices.ContainsFunc(f.alerts, isFailedPoll)
+	if !isCurrent {
 		facts.KnownAt = max(b.Closed.PolledAt, b.Since, b.Open.Since, b.LastedUntil)
 	}
-
-	own := waiting.Session{Name: b.Agent(), IsClosed: b.Session == nil, IsBusy: b.Session != nil}
-	own.Pushed, own.PushedAt = b.LastPush()
-	own.ActiveAt = max(b.Closed.WorkedAt, b.Closed.PushedAt)
-	if s := b.Session; s != nil {
-		own.IsOnBranch, own.Host, own.HasNoHooks = b.Same(s.Upstream), s.Host, s.HooksRemoved
-		own.Terminal, own.ActiveAt = s.Terminal(), time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix()
-	} else if f.folderExists(b.Closed.Folder) {
-		own.Host, own.Folder, own.ResumeCommand = b.Closed.AgentHost, b.Closed.Folder, session.ResumeCommand(b.Closed)
-	}
-	facts.Session = own
 	return facts
+}
+
+// sessionOf returns what the records say about the session of a branch, whether it is open or closed.
+func (f buildFacts) sessionOf(b WatchedBranch) waiting.Session {
+	own := waiting.Session{Name: b.Agent()}
+	own.Pushed, own.PushedAt = b.LastPush()
+
+	if s := b.Session; s != nil {
+		own.IsBusy = true
+		own.IsOnBranch = b.Same(s.Upstream)
+		own.Host = s.Host
+		own.HasNoHooks = s.HooksRemoved
+		own.Terminal = s.Terminal()
+		own.ActiveAt = time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix()
+		return own
+	}
+
+	own.IsClosed = true
+	own.ActiveAt = max(b.Closed.WorkedAt, b.Closed.PushedAt)
+	if f.folderExists(b.Closed.Folder) {
+		own.Host = b.Closed.AgentHost
+		own.Folder = b.Closed.Folder
+		own.ResumeCommand = session.ResumeCommand(b.Closed)
+	}
+	return own
 }
 
 // WaitFacts returns the facts about a branch that has just been polled, apart from those of its session.

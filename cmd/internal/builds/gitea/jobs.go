@@ -101,11 +101,13 @@ func (poll *branchPoll) findHeldRuns(ctx context.Context, repo string, statuses 
 	if len(held) == 0 {
 		return held
 	}
+
 	newest, err := get[runList](ctx, poll.Client, poll.FirstPage(repoPath(repo, "/actions/tasks")))
 	if poll.look.Details.Miss(verdict.OfChecks, rest.IgnoreUnavailable(err)) {
 		return nil
 	}
 	poll.Mention(err)
+
 	for _, task := range newest.Runs {
 		delete(held, inActions(task.RunURL))
 	}

@@ -13,18 +13,22 @@ import (
 func (poll *branchPoll) findRequired() {
 	details := &poll.look.Details
 	details.KnowsRequired = !details.Lacks(verdict.OfChecks, verdict.OfPulls)
+
 	for _, t := range poll.targets {
 		for _, pattern := range t.requiredPatterns() {
 			matcher, err := compileGlob(pattern)
 			if err != nil { // Gitea ignores it too
 				continue
 			}
+
 			hasReported := false
 			for i, check := range poll.look.Checks {
 				if check.Group == poll.groupOf(t.repo, check.Name) && matcher.MatchString(check.Name) {
-					hasReported, poll.look.Checks[i].Details.Required = true, true
+					hasReported = true
+					poll.look.Checks[i].Details.Required = true
 				}
 			}
+
 			if !hasReported && details.KnowsRequired && !slices.Contains(details.Unreported, pattern) {
 				details.Unreported = append(details.Unreported, pattern)
 			}
@@ -66,6 +70,7 @@ func compileGlob(pattern string) (*regexp.Regexp, error) {
 		}
 		return regexp.QuoteMeta(token)
 	}
+
 	tokens := regexp.MustCompile(`\[[^\]]*\]?|\\?.`)
 	return regexp.Compile("^(" + tokens.ReplaceAllStringFunc(pattern, translate) + ")$")
 }

@@ -46,6 +46,7 @@ func runOf(r *gh.WorkflowRun) (run, bool) {
 		Branch:     r.GetHeadBranch(),
 		From:       repositoryOf(r.HeadRepository),
 	}
+
 	if facts.Conclusion != "" {
 		facts.Ended = unixSeconds(r.UpdatedAt)
 	}
@@ -87,18 +88,22 @@ func runEntries(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }
 // reports its check runs.
 func (poll *branchPoll) addRuns(ctx context.Context, repo string, all []run, reports []checkReport) {
 	counting, others := poll.splitRuns(ctx, repo, all, reports)
+
 	byGroup := map[string][]run{}
 	for _, r := range counting {
-		if r.isTimed = r.Conclusion == statusWaiting && poll.waitsOnlyForTimer(ctx, repo, r); r.isTimed {
+		r.isTimed = r.Conclusion == statusWaiting && poll.waitsOnlyForTimer(ctx, repo, r)
+		if r.isTimed {
 			r.Conclusion = ""
 		}
 		byGroup[r.group()] = append(byGroup[r.group()], r)
 	}
+
 	runID := func(r run) int64 { return r.ID }
 	for _, newest := range newestOfEach(counting, run.group, runID) {
 		poll.addWorkflow(ctx, repo, byGroup[newest.group()], reports)
 	}
 	poll.refuteAcrossEvents()
+
 	for _, r := range newestOfEach(others, run.group, runID) {
 		if byGroup[r.group()] == nil {
 			check := poll.runCheck(repo, r)
@@ -117,15 +122,19 @@ func (poll *branchPoll) refuteAcrossEvents() {
 		if red.Result != forge.Red || failed.Ended == 0 {
 			continue
 		}
+
 		newest := failed.Ended
 		for _, check := range listed {
 			later := poll.runOfCheck[idOf(check)]
 			isSameJob := later.repo == failed.repo && later.Workflow == failed.Workflow && check.Key == red.Key
-			if !isSameJob || later.Created <= newest || check.Result == forge.Skipped || check.Stopped {
+			wasLeftUndone := check.Result == forge.Skipped || check.Stopped
+			if !isSameJob || later.Created <= newest || wasLeftUndone {
 				continue
 			}
-			newest, poll.look.Checks[i].Result = later.Created, check.Result
+			newest = later.Created
+			poll.look.Checks[i].Result = check.Result
 		}
+
 		if poll.look.Checks[i].Result != forge.Red {
 			poll.leaveOut(red.Name, "failure", verdict.Replaced)
 		}

@@ -43,6 +43,7 @@ func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 			Conclusion: conclusionOf(c.GetStatus(), c.GetConclusion()),
 		}, true
 	}
+
 	r := checkReport{
 		ID:         c.GetID(),
 		Started:    unixSeconds(c.StartedAt),
@@ -50,11 +51,13 @@ func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 		Name:       c.GetName(),
 		Conclusion: c.GetConclusion(),
 	}
+
 	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red || needsApproval(r.Conclusion) {
 		r.URL = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL())
 		r.Summary = domain.Truncate(joinLines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
 	} else if r.Conclusion == "" && verdict.WaitsForPerson(out.GetTitle()) {
-		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(out.GetTitle(), 200)
+		r.URL = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL())
+		r.Summary = domain.Truncate(out.GetTitle(), 200)
 	}
 	return r, c.ID != nil
 }
@@ -123,24 +126,34 @@ func (poll *branchPoll) addReports(ctx context.Context, repoIndex int, repo stri
 	group := func(r checkReport) string { return fmt.Sprintf("%d %s %q", repoIndex, r.App, r.Name) }
 	for _, r := range newestOfEach(reports, group, func(r checkReport) int64 { return r.ID }) {
 		check := forge.Check{
-			Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL, Unprompted: poll.isPostedByOther(r),
-			Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
-			Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion),
-			Cause: func(limit int) string { return poll.reportCause(ctx, repo, r, limit) },
+			Group:      group(r),
+			Attempt:    fmt.Sprint(r.ID, r.Started),
+			Name:       r.Name,
+			URL:        r.URL,
+			Unprompted: poll.isPostedByOther(r),
+			Result:     resultOf(r.Conclusion),
+			TimedOut:   r.Conclusion == "timed_out",
+			Stopped:    isStopped(r.Conclusion),
+			Held:       needsApproval(r.Conclusion),
+			Cause:      func(limit int) string { return poll.reportCause(ctx, repo, r, limit) },
 		}
+
 		switch {
 		case r.Conclusion == "action_required": // an app asks for a change, such as a sign-off, and gh calls that a failure
 			check.Result = forge.Red
 		case outcomeOf(r.Conclusion) == verdict.Running && verdict.WaitsForStack(r.Name) && poll.isStacked():
-			check.Result, check.Details.AwaitsStack = forge.Skipped, true
+			check.Result = forge.Skipped
+			check.Details.AwaitsStack = true
 		case outcomeOf(r.Conclusion) == verdict.Running:
 			check.Held = verdict.WaitsForPerson(r.Summary)
 			check.Stopped = check.Held
 			check.Details.Says = r.Summary
 		}
+
 		if check.Unprompted {
 			poll.leaveOut(r.Name, r.Conclusion, "a run that does not count has posted it")
 		}
+
 		check.Details.Evidence = func(int) string { return poll.reportAnnotations(ctx, repo, r) }
 		poll.look.Checks = append(poll.look.Checks, check)
 	}

@@ -43,11 +43,16 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 	if resultOf(facts.Conclusion) != forge.Red && facts.Conclusion != "cancelled" {
 		return facts, j.ID != nil
 	}
+
 	checkRun, _ := strconv.ParseInt(path.Base(j.GetCheckRunURL()), 10, 64)
-	facts.URL, facts.Ended, facts.CheckRun = j.GetHTMLURL(), unixSeconds(j.CompletedAt), cmp.Or(checkRun, facts.ID)
+	facts.URL = j.GetHTMLURL()
+	facts.Ended = unixSeconds(j.CompletedAt)
+	facts.CheckRun = cmp.Or(checkRun, facts.ID)
+
 	for _, step := range j.Steps {
 		if resultOf(step.GetConclusion()) == forge.Red || step.GetConclusion() == "cancelled" {
-			facts.Step, facts.StepStarted = step.GetName(), unixSeconds(step.StartedAt)
+			facts.Step = step.GetName()
+			facts.StepStarted = unixSeconds(step.StartedAt)
 			break
 		}
 	}

@@ -25,18 +25,24 @@ const (
 // openFactsOf returns the facts that the response about an open pull request has itself.
 func openFactsOf(p *gh.PullRequest) verdict.Pull {
 	facts := verdict.Pull{
-		Title: domain.Truncate(p.GetTitle(), maxTitleBytes), UpdatedAt: unixSeconds(p.UpdatedAt),
-		Draft: p.GetDraft(), AutoMerge: p.AutoMerge != nil, IsInStack: p.Stack != nil,
+		Title:     domain.Truncate(p.GetTitle(), maxTitleBytes),
+		UpdatedAt: unixSeconds(p.UpdatedAt),
+		Draft:     p.GetDraft(),
+		AutoMerge: p.AutoMerge != nil,
+		IsInStack: p.Stack != nil,
 	}
+
 	for _, user := range p.RequestedReviewers {
 		facts.Requested = append(facts.Requested, user.GetLogin())
 	}
 	for _, team := range p.RequestedTeams {
 		facts.Requested = append(facts.Requested, team.GetSlug())
 	}
+
 	switch p.GetMergeableState() {
 	case "behind":
-		facts.Obstacle, facts.NeedsRebase = verdict.Behind, facts.IsInStack
+		facts.Obstacle = verdict.Behind
+		facts.NeedsRebase = facts.IsInStack
 	case "unstable":
 		facts.IsUnstable = true
 	case "blocked":
@@ -95,18 +101,22 @@ func (poll *branchPoll) findMergeFacts(ctx context.Context, repo, base string, f
 // be seen, a request for changes counts, and an approval does not. Those of apps are returned separately.
 func (poll *branchPoll) standingReviews(ctx context.Context, repo string) (reviews, appApprovals []verdict.Review, err error) {
 	slices.SortStableFunc(poll.stances, func(a, b stance) int { return cmp.Compare(a.At, b.At) })
+
 	for i, s := range poll.stances {
 		isReplaced := slices.ContainsFunc(poll.stances[i+1:], func(later stance) bool { return later.By == s.By })
 		if isReplaced || s.Dismissed {
 			continue
 		}
+
 		access := verdict.Allowed
 		if !s.Member {
 			if access, err = poll.writeAccess(ctx, repo, s.By); err != nil {
 				return nil, nil, err
 			}
 		}
-		if access == verdict.Allowed || access == "" && !s.Approves {
+
+		objectsWithUnknownAccess := access == "" && !s.Approves
+		if access == verdict.Allowed || objectsWithUnknownAccess {
 			reviews = append(reviews, s.Review)
 		} else if strings.HasSuffix(s.By, "[bot]") {
 			appApprovals = append(appApprovals, s.Review)

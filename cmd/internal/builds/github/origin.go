@@ -85,10 +85,12 @@ func (poll *branchPoll) triggerOf(repo string, r run) verdict.Trigger {
 	case "workflow_run":
 		return verdict.FollowUp
 	case dynamicEvent: // only the path tells a code scan from Dependabot's updates and Copilot's work
+		isOnPull := poll.isOnPull(repo, r)
+		isDependabotsWork := r.Actor == "dependabot[bot]" && !isOnPull
 		switch {
-		case r.Actor == "dependabot[bot]" && !poll.isOnPull(repo, r), strings.Contains(r.Path, "dependabot"), strings.Contains(r.Path, "copilot"):
+		case isDependabotsWork, strings.Contains(r.Path, "dependabot"), strings.Contains(r.Path, "copilot"):
 			return verdict.Unrelated
-		case poll.isOnPull(repo, r):
+		case isOnPull:
 			return verdict.Push
 		}
 		return verdict.Request
@@ -129,21 +131,31 @@ func (poll *branchPoll) isOnPull(repo string, r run) bool {
 // that begin at it.
 func (poll *branchPoll) isRunOfTag(ctx context.Context, r run, all []run) (bool, error) {
 	mayBeOfTag := slices.Contains([]string{"push", "create", "release", "workflow_dispatch", "deployment", "deployment_status"}, r.Event)
-	isTagOfDefault := !poll.look.Default && slices.ContainsFunc(all, func(other run) bool { return other.Branch == poll.repo.Default })
+	hasRunOnDefault := slices.ContainsFunc(all, func(other run) bool { return other.Branch == poll.repo.Default })
+	isTagOfDefault := hasRunOnDefault && !poll.look.Default
 	if !mayBeOfTag || isTagOfDefault || poll.isBase || !poll.repo.isSame(r.From) {
 		return false, nil
 	}
 
 	pages := poll.WithMaxAge(rareCheckInterval)
-	isTag, err := rest.Get(ctx, pages, repoPath(poll.repo.Name, "/git/matching-refs/tags/%s", rest.EscapePath(r.Branch)), func(refs []*gh.Reference) (bool, bool) {
-		return slices.ContainsFunc(refs, func(ref *gh.Reference) bool { return ref.GetRef() == "refs/tags/"+r.Branch }), true
-	})
-	if err == nil || rest.IgnoreUnavailable(err) != nil {
+	isTag, err := hasTag(ctx, pages, poll.repo.Name, r.Branch)
+	isUnavailable := err != nil && rest.IgnoreUnavailable(err) == nil
+	if !isUnavailable {
 		return isTag, err
 	}
+
 	// Without the list of tags, a name that no branch has counts as one.
 	head, err := branchHead(ctx, pages, poll.repo.Name, r.Branch)
 	return head == "" && err == nil, rest.IgnoreUnavailable(err)
+}
+
+// hasTag reports whether a repository has a tag with exactly this name.
+func hasTag(ctx context.Context, pages rest.Cache, repo, name string) (bool, error) {
+	path := repoPath(repo, "/git/matching-refs/tags/%s", rest.EscapePath(name))
+	isExact := func(ref *gh.Reference) bool { return ref.GetRef() == "refs/tags/"+name }
+	return rest.Get(ctx, pages, path, func(refs []*gh.Reference) (found, valid bool) {
+		return slices.ContainsFunc(refs, isExact), true
+	})
 }
 
 // hasRequiredJob reports whether an open pull request of the branch requires one of a run's jobs.

@@ -104,15 +104,18 @@ func (c *Client) pollBranch(ctx context.Context, repo, branch string, old forge.
 		URL:    "https://" + c.Server.Name + "/" + rest.EscapePath(repo),
 	}
 	poll.look.Details = verdict.Details{Rerun: poll.rerunCommand, PullsStartChecks: true}
+
 	for _, step := range []func(context.Context) error{poll.findUser, poll.findHead} {
 		if err := step(ctx); err != nil {
 			return poll.look, nil, err
 		}
 	}
+
 	poll.findPulls(ctx)
 	poll.findChecks(ctx)
 	poll.findUnreported(ctx)
 	poll.rememberOutcome()
+
 	poll.look.Pusher = poll.AsUser(poll.look.Pusher, poll.look.User)
 	memory, err := poll.Save(poll.look)
 	return poll.look, memory, err
@@ -126,6 +129,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 		URL: "https://" + c.Server.Name + "/" + rest.EscapePath(head.Repo) + "/commit/" + rest.EscapePath(commit),
 	}
 	poll.look.Details.Rerun = poll.rerunCommand
+
 	if err := c.WithAccountFor(head.Repo, func() error { return poll.findRepository(ctx) }); err != nil {
 		return poll.look, err
 	}
@@ -137,6 +141,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 			poll.pullNumbers[repo] = append(poll.pullNumbers[repo], pull.Number)
 		}
 	}
+
 	poll.findChecks(ctx)
 	return poll.look, c.Interruption(poll.look)
 }

@@ -72,16 +72,19 @@ func (poll *branchPoll) pullCache(ctx context.Context, repo string) (rest.Cache,
 func (poll *branchPoll) pullsFingerprint(ctx context.Context, repo string, pulls []pull) (string, error) {
 	fingerprint := poll.look.Head + string(poll.Previous[outcomeKey].Facts)
 	open := slices.DeleteFunc(slices.Clone(pulls), func(p pull) bool { return p.Closed })
+
 	if len(open) == 0 {
 		opened, err := rest.List(ctx, poll.Cache, poll.pullListPath(repo, "open"), rest.PlainList, pullOf)
 		if err != nil {
 			return "", err
 		}
+
 		// Include the base's head, because a pull request may be opened and merged between two
 		// polls.
 		base, err := branchHead(ctx, poll.SharedCache(), repo, pulls[0].Base)
 		return fmt.Sprint(fingerprint, " ", len(opened), " ", base), err
 	}
+
 	for _, p := range open {
 		issue, err := rest.Get(ctx, poll.Cache, repoPath(repo, "/issues/%d", p.Number), func(i *gh.Issue) (string, bool) {
 			return fmt.Sprint(i.GetState(), " ", unixSeconds(i.UpdatedAt), i.GetComments()), i.State != nil

@@ -46,13 +46,16 @@ func pullOf(p *gh.PullRequest) (pull, bool) {
 		Closed: p.GetState() == "closed",
 	}
 	facts.Activity = fmt.Sprint(unixSeconds(p.UpdatedAt), p.GetComments(), p.GetReviewComments())
+
 	facts.Merged = facts.Closed && (p.GetMerged() || p.MergedAt != nil)
 	if facts.Merged { // until then, it is the commit of a trial merge
 		facts.MergeCommit = p.GetMergeCommitSHA()
 	}
 	if !facts.Closed {
-		facts.Open, facts.StackBase = openFactsOf(p), p.GetStack().GetBase().GetRef()
+		facts.Open = openFactsOf(p)
+		facts.StackBase = p.GetStack().GetBase().GetRef()
 	}
+
 	if p.GetMergeable() {
 		facts.Mergeable = forge.Green
 	} else if p.Mergeable != nil {
@@ -102,25 +105,31 @@ func (poll *branchPoll) pullListPath(repo, state string) string {
 func (poll *branchPoll) findPullsIn(ctx context.Context, repo string) {
 	pages, err := poll.pullCache(ctx, repo)
 	poll.Mention(err)
+
 	pulls, err := rest.List(ctx, pages, poll.pullListPath(repo, "all"), rest.PlainList, pullOf)
 	if isTurnedOff := rest.HasStatus(err, http.StatusNotFound) && !poll.hasPullsTurnedOn(ctx, repo); !isTurnedOff {
 		poll.look.Details.Miss(verdict.OfPulls, err)
 	}
+
 	for _, p := range slices.Backward(pulls) {
 		isFromBranch := poll.repo.isSame(p.From) && p.Branch == poll.look.Branch
 		isDuplicate := slices.ContainsFunc(poll.look.Pulls, func(other forge.Pull) bool { return other.ID == p.ID })
 		if !isFromBranch || isDuplicate {
 			continue
 		}
+
 		found := p.toForge()
 		if poll.state.Follows(found) {
 			p = poll.fetchPull(ctx, pages, repo, p)
 			found = poll.withDetails(ctx, repo, p)
 		}
-		found.Details.Author, found.Details.BaseRepo = poll.AsUser(p.Author, poll.look.User), repo
+
+		found.Details.Author = poll.AsUser(p.Author, poll.look.User)
+		found.Details.BaseRepo = repo
 		if open := found.Details.Open; open != nil && found.Details.Author != p.Author && open.MayMerge == verdict.Forbidden {
 			open.MayMerge = "" // another account of the user's has opened it, whose rights this one cannot see
 		}
+
 		poll.look.Pulls = append(poll.look.Pulls, found)
 		poll.pullNumbers[repo] = append(poll.pullNumbers[repo], found.Number)
 		if !found.Closed {

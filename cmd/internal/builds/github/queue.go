@@ -39,6 +39,7 @@ func (poll *branchPoll) findQueueEvents(ctx context.Context, repo string, p *for
 		poll.Current[path] = refusal
 		return false, nil
 	}
+
 	events, err := rest.List(ctx, poll.Cache, path, rest.PlainList, queueEventOf)
 	if rest.IgnoreUnavailable(err) != nil {
 		return false, err
@@ -47,14 +48,18 @@ func (poll *branchPoll) findQueueEvents(ctx context.Context, repo string, p *for
 		poll.Current[path] = rest.Page{FetchedAt: poll.look.Time, Facts: json.RawMessage("null")}
 		return false, nil
 	}
+
 	// Only the last merge queue event counts. Dequeued ends up as 0 unless that event is a removal
 	// by the queue itself.
 	var queued int64
 	for _, e := range events {
 		if e != (queueEvent{}) {
-			queued, p.Dequeued, isQueued = max(queued, e.Queued), e.Removal, e.Queued != 0
+			queued = max(queued, e.Queued)
+			p.Dequeued = e.Removal
+			isQueued = e.Queued != 0
 		}
 	}
+
 	branch := fmt.Sprintf("gh-readonly-queue/%s/pr-%d-", p.Base, p.Number)
 	p.QueueChecks = func() []forge.Check { return poll.queueChecks(ctx, repo, branch, queued) }
 	return isQueued, nil

@@ -165,24 +165,28 @@ func (poll *branchPoll) pushRight(ctx context.Context, repo, login string) verdi
 	if strings.HasSuffix(login, "[bot]") { // an app may repeat what strangers wrote, so it is never trusted this way
 		return verdict.Forbidden
 	}
+
 	path := repoPath(repo, "/collaborators/%s/permission", url.PathEscape(login))
 	right, wasAsked := poll.pushRights[path]
 	if wasAsked {
 		return right
 	}
+
 	may, err := rest.Get(ctx, poll.Uncached(), path, grantsPush)
 	isRefused := rest.HasStatus(err, http.StatusForbidden)
 	mayAsk := repo == poll.repo.Name && poll.repo.MayMerge != verdict.Forbidden // GitHub tells only those who may push
+	isSurelyDenied := isRefused && !mayAsk
 	switch {
 	case may:
 		right = verdict.Allowed
-	case err == nil, rest.HasStatus(err, http.StatusNotFound), isRefused && !mayAsk:
+	case err == nil, rest.HasStatus(err, http.StatusNotFound), isSurelyDenied:
 		right = verdict.Forbidden
 	case isRefused: // that can last, and a stranger's comment must not make the wait unknown for good
 		poll.Mention(err)
 	default:
 		poll.look.Details.Miss(verdict.OfReviews, err)
 	}
+
 	poll.pushRights[path] = right
 	return right
 }

@@ -42,21 +42,25 @@ func (poll *branchPoll) findUnreported(ctx context.Context) {
 		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
 	})
 	hasFailed := slices.ContainsFunc(poll.look.Checks, func(c forge.Check) bool { return c.Result == forge.Red })
-	if poll.look.Head == "" || stillRuns && !hasFailed { // the mail about a failure may say whether it is required
+	isTooEarly := stillRuns && !hasFailed // the mail about a failure may say whether it is required
+	if poll.look.Head == "" || isTooEarly {
 		return
 	}
+
 	details := &poll.look.Details
 	details.KnowsRequired = len(poll.targets) > 0
 	for _, t := range poll.targets {
 		required := poll.requiredChecks(ctx, t)
 		details.KnowsRequired = details.KnowsRequired && !poll.wasRefused(t.protectionKey()) && !details.Lacks(verdict.OfChecks)
+
 		inTarget := poll.checksIn[t.repo] // a check of a fork does not count for its parent
 		checks := poll.look.Checks[inTarget.first:inTarget.end]
 		for _, name := range required {
 			hasReported := inTarget.runNames[name]
 			for i, c := range checks {
 				if isCalled(c, name) {
-					hasReported, checks[i].Details.Required = true, true
+					hasReported = true
+					checks[i].Details.Required = true
 				}
 			}
 			if !hasReported && !stillRuns && !details.Lacks(verdict.OfChecks) {
@@ -64,6 +68,7 @@ func (poll *branchPoll) findUnreported(ctx context.Context) {
 			}
 		}
 	}
+
 	slices.Sort(details.Unreported)
 	details.Unreported = slices.Compact(details.Unreported)
 }
@@ -78,37 +83,60 @@ func (poll *branchPoll) allRequired(ctx context.Context) (names []string) {
 }
 
 // requiredChecks returns the names of the checks that a branch's protection or its rulesets
-// require. It fetches them once per round. A private repository on the free plan can have neither,
-// and refuses the request for rulesets. So a refusal is a gap only while some rule blocks a pull request.
+// require. It fetches them once per round.
 func (poll *branchPoll) requiredChecks(ctx context.Context, t targetBranch) []string {
 	required, isKnown := poll.adapter.required[t]
 	if isKnown {
 		return required
 	}
-	isBlocked := slices.ContainsFunc(poll.look.Pulls, func(p forge.Pull) bool { return p.Details.Open != nil && p.Details.Open.Obstacle == verdict.Rules })
-	read := func(key string, ask func() error) (isRead bool) {
-		if isBlocked {
-			return !poll.look.Details.Miss(verdict.OfChecks, ask())
-		}
-		return !poll.look.Details.Miss(verdict.OfChecks, poll.unlessRefused(key, func() error { return poll.mentionRefusal(ask()) }))
-	}
-	hasProtection := read(t.protectionKey(), func() error {
+
+	hasProtection := poll.readRequirement(t.protectionKey(), func() error {
 		facts, err := poll.fetchTarget(ctx, t)
 		required = facts.Required
 		return err
 	})
-	hasRules := read("rules of "+t.repo+" "+t.branch, func() error {
-		lists, err := rest.List(ctx, poll.SharedCache(), repoPath(t.repo, "/rules/branches/%s", rest.EscapePath(t.branch)), rest.PlainList, requiredChecksOf)
-		required = append(required, slices.Concat(lists...)...)
-		if mayPredateRulesets := poll.Server.Name != forges.PublicGitHub; isBlocked && mayPredateRulesets && rest.HasStatus(err, http.StatusNotFound) {
-			return nil
-		}
+	hasRules := poll.readRequirement("rules of "+t.repo+" "+t.branch, func() error {
+		names, err := poll.fetchRulesetChecks(ctx, t)
+		required = append(required, names...)
 		return err
 	})
+
 	if hasProtection && hasRules {
 		poll.adapter.required[t] = required
 	}
 	return required
+}
+
+// fetchRulesetChecks returns the names of the checks that a branch's rulesets require.
+func (poll *branchPoll) fetchRulesetChecks(ctx context.Context, t targetBranch) ([]string, error) {
+	path := repoPath(t.repo, "/rules/branches/%s", rest.EscapePath(t.branch))
+	lists, err := rest.List(ctx, poll.SharedCache(), path, rest.PlainList, requiredChecksOf)
+
+	predatesRulesets := poll.Server.Name != forges.PublicGitHub && rest.HasStatus(err, http.StatusNotFound)
+	if predatesRulesets && poll.isBlockedByRules() {
+		err = nil
+	}
+	return slices.Concat(lists...), err
+}
+
+// readRequirement calls ask, and records its failure as a gap. A private repository on the free plan can
+// have neither protection nor rulesets, and refuses the request for rulesets. So a refusal is a gap only
+// while a rule blocks a pull request.
+func (poll *branchPoll) readRequirement(key string, ask func() error) (isRead bool) {
+	var err error
+	if poll.isBlockedByRules() {
+		err = ask()
+	} else {
+		err = poll.unlessRefused(key, func() error { return poll.mentionRefusal(ask()) })
+	}
+	return !poll.look.Details.Miss(verdict.OfChecks, err)
+}
+
+// isBlockedByRules reports whether a rule blocks one of the branch's open pull requests.
+func (poll *branchPoll) isBlockedByRules() bool {
+	return slices.ContainsFunc(poll.look.Pulls, func(p forge.Pull) bool {
+		return p.Details.Open != nil && p.Details.Open.Obstacle == verdict.Rules
+	})
 }
 
 // mentionRefusal returns err, and mentions it if it is a refusal other than that of the free plan.

@@ -65,23 +65,29 @@ func idOf(c forge.Check) verdict.CheckID { return verdict.CheckID{Group: c.Group
 func (poll *branchPoll) addCheck(ctx context.Context, id verdict.CheckID, r result) {
 	check := forge.Check{Group: id.Group, Key: id.Key, Attempt: strconv.FormatInt(r.ID, 10), Name: r.Name, URL: r.URL}
 	check.Details.Definition = definitionOf(id)
+
 	switch r.outcome {
 	case verdict.Succeeded:
 		check.Result = forge.Green
 	case verdict.WasSkipped:
 		check.Result = forge.Skipped
 	case verdict.WasTolerated:
-		check.Result, check.Details.Tolerated = forge.Skipped, true
+		check.Result = forge.Skipped
+		check.Details.Tolerated = true
 	case verdict.WasCancelled:
 		check.Stopped = true
 	case verdict.AwaitsApproval, verdict.Running:
 		check.Held = r.outcome == verdict.AwaitsApproval
-		check.Stopped, check.Details.Says = check.Held, r.Description
+		check.Stopped = check.Held
+		check.Details.Says = r.Description
 	case verdict.HasFailed:
-		check.Result, check.TimedOut = forge.Red, r.Reason == "job_execution_timeout" || r.Reason == "server_timeout_running"
+		check.Result = forge.Red
+		check.TimedOut = r.Reason == "job_execution_timeout" || r.Reason == "server_timeout_running"
 		poll.explain(ctx, r, &check)
 	}
-	poll.look.Checks = append(slices.DeleteFunc(poll.look.Checks, func(older forge.Check) bool { return idOf(older) == id }), check)
+
+	others := slices.DeleteFunc(poll.look.Checks, func(older forge.Check) bool { return idOf(older) == id })
+	poll.look.Checks = append(others, check)
 }
 
 // explain gives a red check its cause and its commands.

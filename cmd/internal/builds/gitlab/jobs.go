@@ -192,14 +192,17 @@ func (poll *branchPoll) fetchStatuses(ctx context.Context, p pipeline, jobNames 
 		maxAge = briefly
 	}
 	statuses, err := poll.listJobs(ctx, p, path, maxAge, isForeign)
+
 	for _, status := range newestOfEach(slices.DeleteFunc(statuses, func(j job) bool { return !isForeign(j) })) {
 		r := resultOf(status, false)
 		r.URL = cmp.Or(status.TargetURL, p.URL)
 		if r.outcome == verdict.Running && verdict.WaitsForPerson(status.Description) {
-			r.Status, r.outcome = "manual", verdict.AwaitsApproval
+			r.Status = "manual"
+			r.outcome = verdict.AwaitsApproval
 		}
 		results = append(results, r)
 	}
+
 	if isGone(err) && p.SHA != poll.look.Head { // the temporary commit of a merged result was deleted
 		return nil, nil
 	}

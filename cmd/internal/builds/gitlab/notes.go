@@ -68,22 +68,32 @@ type note struct {
 }
 
 func notesOf(d *discussion) (notes []note, valid bool) {
-	verdicts := map[string]string{approvedNote: "approved", changesNote: "requested changes on"}
 	for i, n := range d.Notes {
 		found := note{ID: n.ID, Time: unixSeconds(n.CreatedAt), IsEvent: n.System, hasText: true}
-		if !n.System {
+		switch {
+		case !n.System:
+			found.Author = n.Author
+			found.body = n.Body
+			found.isReply = i > 0
+
 			at := n.Position
-			found.Author, found.body, found.isReply = n.Author, n.Body, i > 0
-			found.place, found.commit = cmp.Or(at.NewPath, at.OldPath), at.Head
+			found.commit = at.Head
+			found.place = cmp.Or(at.NewPath, at.OldPath)
 			found.IsLine = found.place != ""
 			if line := cmp.Or(at.NewLine, at.OldLine); line != 0 {
 				found.place += fmt.Sprint(":", line)
 			}
-		} else if words, isVerdict := verdicts[n.Body]; isVerdict {
-			found.Author, found.Verdict = n.Author, words
-		} else if n.Body == unapprovedNote {
-			found.Author, found.Revokes = n.Author, true
-		} else if found.EndsDrop = strings.Contains(n.Body, trainNote) || strings.Contains(n.Body, commitsNote); found.EndsDrop {
+		case n.Body == approvedNote:
+			found.Author = n.Author
+			found.Verdict = "approved"
+		case n.Body == changesNote:
+			found.Author = n.Author
+			found.Verdict = "requested changes on"
+		case n.Body == unapprovedNote:
+			found.Author = n.Author
+			found.Revokes = true
+		case strings.Contains(n.Body, trainNote), strings.Contains(n.Body, commitsNote):
+			found.EndsDrop = true
 			found.Drops = strings.Contains(n.Body, droppedNote) && !strings.Contains(n.Body, pushedNote)
 		}
 		notes = append(notes, found)
@@ -224,11 +234,13 @@ func (poll *branchPoll) printCommand(request mergeRequest, notes ...note) string
 			ids = append(ids, strconv.FormatInt(n.ID, 10))
 		}
 	}
+
 	serverFlag := poll.Fill("--hostname {login}")
 	if strings.Contains(serverFlag, ":") { // glab api refuses a port there
 		serverFlag = poll.repoFlag(poll.project)
 	}
 	command := "glab api " + serverFlag + " " + request.path("/notes/")
+
 	switch {
 	case len(ids) == 0, len(ids) > maxNotesInCommand:
 		return ""
@@ -258,10 +270,13 @@ func (poll *branchPoll) standingOf(ctx context.Context, project int64, author ac
 	if author.ID == 0 || strings.EqualFold(author.Username, poll.look.User) {
 		return verdict.Forbidden // the user needs no role to be quoted
 	}
+
 	found, err := get[member](ctx, poll.Uncached(), projectPath(project, "/members/all/%d", author.ID))
-	if isGone(err) || err == nil && found.Level < developerLevel {
+	hasLowRole := err == nil && found.Level < developerLevel
+	if isGone(err) || hasLowRole {
 		return verdict.Forbidden
 	}
+
 	var user profile
 	if err == nil {
 		user, err = get[profile](ctx, poll.SharedCache().WithMaxAge(rest.PageLifetime), fmt.Sprint("users/", author.ID))

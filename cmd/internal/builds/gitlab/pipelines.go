@@ -100,11 +100,13 @@ func (poll *branchPoll) fetchPipelineOf(ctx context.Context, request mergeReques
 			return own[:min(len(own), maxEarlierPipelines)], true
 		})
 	}
+
 	for _, p := range candidates {
 		if matches, err := poll.testsHead(ctx, p); matches || err != nil {
 			return p, err
 		}
 	}
+
 	if mayLackPipelines := poll.project.Pipelines == disabled || request.Target != poll.project.ID; mayLackPipelines {
 		err = rest.IgnoreUnavailable(err)
 	}

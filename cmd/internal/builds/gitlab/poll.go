@@ -86,6 +86,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 	if err := poll.findProject(ctx); err != nil {
 		return poll.look, err
 	}
+
 	for _, pull := range head.Pulls {
 		if pull.Closed {
 			continue
@@ -96,6 +97,7 @@ func (c *Client) LookAt(ctx context.Context, head forge.Look, commit string) (fo
 		}
 		poll.requests = append(poll.requests, request)
 	}
+
 	poll.findChecks(ctx)
 	return poll.look, c.Interruption(poll.look)
 }

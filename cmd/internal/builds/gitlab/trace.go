@@ -70,18 +70,25 @@ func (t *traceReader) scan(line string) {
 			break
 		}
 		t.keep(line[:at[0]])
-		isStart, name := line[at[2]:at[3]] == "start", line[at[4]:at[5]]
+
+		isStart := line[at[2]:at[3]] == "start"
+		name := line[at[4]:at[5]]
+		mayBegin := t.section == "" || isWindingUp(name) // a section that was interrupted has no end
 		switch {
-		case isStart && (t.section == "" || isWindingUp(name)): // a section that was interrupted has no end
-			t.section, t.hasSections, t.isTitle = name, true, true
+		case isStart && mayBegin:
+			t.section = name
+			t.hasSections = true
+			t.isTitle = true
 			if !isWindingUp(name) {
 				t.kept = t.kept[:0]
 			}
 		case !isStart && name == t.section:
-			t.section, t.isTitle = "", false
+			t.section = ""
+			t.isTitle = false
 		}
 		line = line[at[1]:]
 	}
+
 	t.keep(line)
 	t.isTitle = false
 }

@@ -75,8 +75,10 @@ func storedLogins(forge forges.Forge, getenv func(string) string) (logins []tool
 	if forge.Logins.Folder == "" {
 		return nil
 	}
+
 	var file struct{ Hosts yaml.Node }
 	_ = yaml.Unmarshal(readToolConfiguration(forge.Logins, getenv), &file) // the tool could not read it either
+
 	for i := 0; i+1 < len(file.Hosts.Content); i += 2 {
 		var host struct {
 			APIHost   string `yaml:"api_host"`
@@ -86,6 +88,7 @@ func storedLogins(forge forges.Forge, getenv func(string) string) (logins []tool
 		}
 		name := file.Hosts.Content[i].Value
 		_ = file.Hosts.Content[i+1].Decode(&host) // the defaults apply
+
 		base := cmp.Or(host.Protocol, "https") + "://" + cmp.Or(host.APIHost, name) + "/" + strings.Trim(host.Subfolder, "/")
 		logins = append(logins, toolLogin{name, base, host.SSHHost})
 	}

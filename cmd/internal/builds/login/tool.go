@@ -28,12 +28,14 @@ const (
 func askTool(ctx context.Context, server forges.Server, getenv func(string) string) (_ Token, failure error) {
 	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
 	defer cancel()
+
 	for _, name := range server.LoginNames() {
 		reply := query(ctx, server, server.Token.Query, name, getenv)
 		mayBeOlder := reply.token == "" && !reply.isJSON && server.Token.OlderQuery.Arguments != nil
 		if mayBeOlder {
 			reply = query(ctx, server, server.Token.OlderQuery, name, getenv)
 		}
+
 		switch {
 		case reply.token != "":
 			return Token{Value: reply.token, Login: name, IsUnrenewed: mayBeOlder && reply.isByBrowser}, nil

@@ -47,6 +47,7 @@ func (p *poller) awaited(ctx context.Context) (all polls.Awaited) {
 			all.Commits = append(all.Commits, polls.AwaitedCommit{Commit: commit, Since: since, Branch: summary})
 		}
 	}
+
 	for _, s := range p.sessions.Living() {
 		if !s.Polled() {
 			continue
@@ -58,12 +59,14 @@ func (p *poller) awaited(ctx context.Context) (all polls.Awaited) {
 			all.LastHooks = append(all.LastHooks, at.Unix())
 		}
 	}
+
 	requests, _ := p.loadRequests(ctx)
 	for _, r := range requests {
 		if r.AnswerKey == "" {
 			add(r.upstream, r.Commit, r.AskedAt)
 		}
 	}
+
 	if overview, err := p.inbox.FilteredOverview(ctx); err == nil {
 		all.WakeUps = p.sessions.DueWakeUps(ctx, overview, now)
 	}

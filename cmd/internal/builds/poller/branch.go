@@ -61,12 +61,16 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 		return err
 	}
 	p.completeBase(ctx, source, u, &look, old.value.State.Head)
+
 	change := forge.Next(old.value.State, look, p.Trust)
 	summary := p.summarize(ctx, source, u, old.value.BranchSummary, look, &change)
-	if len(change.Mail) > 0 && source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
+
+	hasMail := len(change.Mail) > 0
+	isNewHead := look.Head != old.value.State.Head
+	if hasMail && source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
 		return errHeadMoved
 	}
-	if len(change.Mail) > 0 && look.Head != old.value.State.Head { // a push during this round may give the mail to another session
+	if hasMail && isNewHead { // a push during this round may give the mail to another session
 		p.sessions.FindPushes(ctx, p.inbox)
 	}
 	if ctx.Err() != nil { // the cancellation may have cut short the reading of logs
@@ -83,18 +87,25 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 		state = change.State(ids)
 		return branchState{summary.WithItems(change.Mail, ids), state, memory, history}
 	})
-	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // the state is too large, which must not stop other branches
+	code := domain.CodeOf(err)
+	isTooLarge := code == domain.Invalid || code == domain.Payload
+	if isTooLarge { // that must not stop other branches
 		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
 
 	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
 	p.summaries[builds.BranchKey(u)] = summary
-	overtaken, err := p.pollOvertaken(ctx, source, u, look, old.value)
-	if err = errors.Join(err, p.saveReported(ctx, u, look, change.Mail), p.recordUnquotedApps(ctx, change.Mail)); err != nil {
+
+	overtaken, overtakenErr := p.pollOvertaken(ctx, source, u, look, old.value)
+	reportedErr := p.saveReported(ctx, u, look, change.Mail)
+	appsErr := p.recordUnquotedApps(ctx, change.Mail)
+	if err := errors.Join(overtakenErr, reportedErr, appsErr); err != nil {
 		return err
 	}
+
 	p.roundFacts[builds.BranchKey(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted(), Overtaken: overtaken}
 	if p.Polled != nil {
 		p.Polled(builds.Outcome{Branch: u, Summary: summary, LeftOut: look.Details.LeftOut, IsMuted: state.Muted()})
@@ -105,12 +116,18 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 // completeDetails adds to a poll what the forge cannot know. history includes that poll.
 func (p *poller) completeDetails(ctx context.Context, u session.Upstream, look *forge.Look, history ci.History) error {
 	details := &look.Details
-	details.Forge, details.Trust, details.DropsUnprompted = p.Servers[u.Server].Kind, p.Trust, true
-	details.PreviousGroups, details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
-	details.SessionCommit, details.Compared = p.usage[builds.BranchKey(u)].commit, p.compared
-	if details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time); !details.IsBesideEarlierRelease {
+	details.Forge = p.Servers[u.Server].Kind
+	details.Trust = p.Trust
+	details.DropsUnprompted = true
+	details.PreviousGroups = history.PreviousGroups()
+	details.StartSeconds = ci.PeriodsAwaitingChecks * p.quietSeconds()
+	details.SessionCommit = p.usage[builds.BranchKey(u)].commit
+	details.Compared = p.compared
+	details.IsBesideEarlierRelease = history.IsBesideEarlierRelease(look.Time)
+	if !details.IsBesideEarlierRelease {
 		return nil
 	}
+
 	reported, err := p.loadReported(ctx, u)
 	details.Reported = reported.value
 	return err

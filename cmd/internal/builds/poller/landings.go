@@ -54,21 +54,27 @@ func (p *poller) keepWatching(ctx context.Context, u session.Upstream) {
 // new, that branch may not have been polled since, so it first polls those whose pull requests go into u.
 func (p *poller) isFailedMerge(ctx context.Context, source builds.Forge, u session.Upstream, look forge.Look, isNewHead bool) bool {
 	isRed := slices.ContainsFunc(look.Checks, func(check forge.Check) bool { return check.Result == forge.Red })
-	if isUsualBase := look.Default || polls.IsLongLived(look); !isRed || !isUsualBase {
+	isUsualBase := look.Default || polls.IsLongLived(look)
+	if !isRed || !isUsualBase {
 		return false
 	}
+
 	branches, _ := p.Builds.Branches(ctx) // after an error, it counts as a push
 	mayBeUsers := strings.EqualFold(look.Pusher, look.User) && look.Head != p.usage[builds.BranchKey(u)].commit
 	maySearch := isNewHead && mayBeUsers && p.compared == nil && len(p.Only) == 0
+
 	for _, branch := range branches {
 		from := p.resolve(ctx, branch.Upstream)
 		key := builds.BranchKey(from)
-		goesThere := branch.HasOpenPull() && branch.Open.Base == u.Branch && from.Server == u.Server && strings.EqualFold(from.Repo, u.Repo)
-		if _, isPolled := p.summaries[key]; maySearch && goesThere && !isPolled && !p.bases.searched[key] {
+		isSameRepo := from.Server == u.Server && strings.EqualFold(from.Repo, u.Repo)
+		goesThere := branch.HasOpenPull() && branch.Open.Base == u.Branch && isSameRepo
+		_, isPolled := p.summaries[key]
+		if maySearch && goesThere && !isPolled && !p.bases.searched[key] {
 			p.bases.searched[key] = true
 			_ = p.pollBranch(ctx, source, from) // the poll of u meets the same error
 			branch.Merge = p.summaries[key].Merge
 		}
+
 		if branch.Merge.Commit == look.Head {
 			return true
 		}
@@ -87,6 +93,7 @@ func (p *poller) pollOwnPushes(ctx context.Context, source builds.Forge, server 
 		if err != nil {
 			return err
 		}
+
 		pushes := old.value.With(base.Branch, p.loggedPushes(base), p.usage[builds.BranchKey(base)].commit, p.Now().Unix())
 		if len(pushes.Watched)+len(old.value.Watched) == 0 {
 			continue
@@ -95,7 +102,10 @@ func (p *poller) pollOwnPushes(ctx context.Context, source builds.Forge, server 
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		err = old.commit(ctx, report{}, func([]int64) builds.OwnPushes { return builds.OwnPushes{OwnPushes: pushes, Branch: base, User: p.User} })
+
+		err = old.commit(ctx, report{}, func([]int64) builds.OwnPushes {
+			return builds.OwnPushes{OwnPushes: pushes, Branch: base, User: p.User}
+		})
 		if err != nil && !errors.Is(err, app.ErrStateChanged) { // another poller has done the same
 			return err
 		}

@@ -119,15 +119,20 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]branchUsage {
 	note := func(branch session.Upstream, folder, commit string, pushedAt int64, checkedOut, isAwaited bool, seenAt int64) {
 		branch = p.resolve(ctx, branch)
 		name := builds.BranchKey(branch)
+
 		used := usage[name]
-		used.branch, used.folder = branch, cmp.Or(used.folder, folder)
+		used.branch = branch
+		used.folder = cmp.Or(used.folder, folder)
 		if pushedAt > used.PushedAt {
-			used.commit, used.PushedAt = commit, pushedAt
+			used.commit = commit
+			used.PushedAt = pushedAt
 		}
-		used.CheckedOut, used.isAwaited = used.CheckedOut || checkedOut, used.isAwaited || isAwaited
+		used.CheckedOut = used.CheckedOut || checkedOut
+		used.isAwaited = used.isAwaited || isAwaited
 		used.seenAt = seenAt
 		usage[name] = used
 	}
+
 	for _, s := range p.sessions.Living() {
 		if !s.Polled() {
 			continue
@@ -139,6 +144,7 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]branchUsage {
 			note(push.Upstream, s.Folder, push.Commit, push.At, false, true, 0)
 		}
 	}
+
 	for _, push := range p.sessions.ClosedPushes() {
 		note(push.Upstream, push.Folder, push.Commit, push.PushedAt, false, push.State == rules.Watching, push.PolledAt)
 	}

@@ -130,15 +130,18 @@ func (p *poller) run(ctx context.Context) error {
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	defer p.hold.Release()
+
 	for {
 		problems, err := p.round(ctx)
 		p.RoundEnded()
+
+		isFatal := err != nil && (p.Once || !trouble.Temporary(err))
 		switch {
 		case p.Once && ctx.Err() != nil:
 			return context.Cause(ctx)
 		case ctx.Err() != nil:
 			return nil
-		case err != nil && (p.Once || !trouble.Temporary(err)):
+		case isFatal:
 			return err
 		case err != nil:
 			problems = append(problems, err.Error())
@@ -149,10 +152,12 @@ func (p *poller) run(ctx context.Context) error {
 		case p.Once:
 			return nil
 		}
+
 		p.noteNewProblems(append(problems, p.keepAwake(ctx)...))
 		lacking := p.Builds.ServersWithoutLogin(ctx)
 		p.sessions.NoteRound(err, len(lacking) > 0, p.tokenVariablesExcept(lacking))
 		p.sessions.NoteStep(p.Every)
+
 		select {
 		case <-ctx.Done():
 			return nil

@@ -47,10 +47,12 @@ type report struct {
 // receives the ids of the published items. commit writes nothing if nothing has changed. If another
 // poller has stored the state since it was loaded, commit returns [app.ErrStateChanged] (WATCH-5).
 func (r record[T]) commit(ctx context.Context, news report, newValue func(ids []int64) T) error {
-	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > stateLifetime-24*time.Hour
-	if len(news.mail)+len(news.withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
+	hasNews := len(news.mail)+len(news.withdraw) > 0
+	isFresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > stateLifetime-24*time.Hour
+	if !hasNews && isFresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
 		return nil
 	}
+
 	change := app.StateChange{
 		Name: r.stored.Name, Version: r.stored.Version, Keep: stateLifetime, Queue: mailQueue, Withdraw: news.withdraw,
 		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(newValue(ids))), nil },
@@ -58,11 +60,13 @@ func (r record[T]) commit(ctx context.Context, news report, newValue func(ids []
 	for _, m := range news.mail {
 		change.Publish = append(change.Publish, messageOf(news.branch.Server, m))
 	}
+
 	began := time.Now() // taken first, because a waiter may log its wake-up before CommitState returns
 	done, err := r.p.states.CommitState(ctx, change)
 	if err != nil {
 		return err
 	}
+
 	for i, id := range done.IDs {
 		r.p.Published(id, news.mail[i].Text)
 		r.p.recordMail(began, id, news.branch, news.mail[i])

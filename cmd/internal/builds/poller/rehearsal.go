@@ -100,28 +100,34 @@ func (p *poller) recordRound(ctx context.Context) (problems []string, err error)
 		return []string{cmp.Or(strings.Join(unwatched, "; "), noBranchText)}, nil
 	}
 	p.noteNewProblems(unwatched)
+
 	usage := p.usageOfBranches(ctx)
 	read := func(ctx context.Context, name string) ([]byte, error) {
 		state, err := p.inbox.State(ctx, name)
 		return state.Data, err
 	}
+
 	for _, branches := range branchesByServer {
 		memory, err := read(ctx, p.serverStateName(branches[0].Server)) // it has the rate limit
 		for _, u := range branches {
-			push, entry := usage[builds.BranchKey(u)], p.Servers[u.Server]
+			push := usage[builds.BranchKey(u)]
+			entry := p.Servers[u.Server]
 			r := rehearsal{read: read, serverMemory: memory}
 			r.Start = recording.Start{
 				Version: p.Version, Time: p.Now().UTC().Truncate(time.Second), Forge: entry.Kind, Server: u.Server, API: entry.API,
 				Repo: u.Repo, Branch: u.Branch, Every: p.Every, Trust: p.Trust, Pushed: push.commit, PushedAt: push.PushedAt,
 			}
+
 			if err == nil {
 				err = r.play(ctx, newPoller(p.Watch, p.adapters))
 			}
 			if err != nil {
 				return nil, err
 			}
+
 			p.Recorded(r.Poll)
-			if memory = r.serverMemory; r.failure != nil {
+			memory = r.serverMemory
+			if r.failure != nil {
 				problems = append(problems, forges.TextForPerson(r.failure))
 			}
 		}

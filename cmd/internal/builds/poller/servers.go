@@ -27,6 +27,7 @@ func (p *poller) groupByServer(ctx context.Context, all []session.Upstream) (gro
 			unwatched = append(unwatched, p.notWatchedText(u.Server))
 		}
 	}
+
 	slices.SortFunc(watched, func(a, b session.Upstream) int { return strings.Compare(builds.BranchKey(a), builds.BranchKey(b)) })
 	watched = slices.Compact(watched)
 	for i, u := range watched {
@@ -35,6 +36,7 @@ func (p *poller) groupByServer(ctx context.Context, all []session.Upstream) (gro
 		}
 		groups[len(groups)-1] = append(groups[len(groups)-1], u)
 	}
+
 	slices.Sort(unwatched)
 	return groups, slices.Compact(unwatched)
 }

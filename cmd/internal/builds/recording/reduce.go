@@ -46,10 +46,11 @@ func (f Fields) reduce(key string, value any) any {
 		known := strings.Fields(strings.Join([]string{f.Kept, f.Nameless, f.Links, f.Texts, commentKey}, " "))
 		isNameless := lists(f.Nameless, key) || value["login"] != nil || value["username"] != nil
 		for name, field := range value {
+			isName := name == "name" || name == "full_name"
 			switch {
 			case !slices.Contains(known, name):
 				delete(value, name)
-			case isNameless && (name == "name" || name == "full_name"):
+			case isNameless && isName:
 				value[name] = Placeholder
 			default:
 				value[name] = f.reduce(name, field)
@@ -72,6 +73,7 @@ func (f Fields) reduceText(key, text string) string {
 	case key == commentKey:
 		return Placeholder
 	}
+
 	for _, phrase := range append(slices.Clip(f.Phrases), verdict.PhrasesOfWaiting()...) {
 		if strings.HasPrefix(text, phrase) {
 			return phrase + " " + Placeholder

@@ -75,6 +75,7 @@ func (c *Client) WithAccountFor(repo string, read func() error) error {
 			return err
 		}
 	}
+
 	c.actAs(activeAccount)
 	refusal := read()
 	if refusal == nil {
@@ -83,6 +84,7 @@ func (c *Client) WithAccountFor(repo string, read func() error) error {
 	if isFromTool := c.token.Login != ""; !isFromTool || domain.CodeOf(refusal) != domain.Denied {
 		return refusal
 	}
+
 	for _, name := range login.OtherAccounts(c.Server, c.Getenv) {
 		if name == c.readers[repo] { // it was tried first
 			continue
@@ -97,6 +99,7 @@ func (c *Client) WithAccountFor(repo string, read func() error) error {
 			return err
 		}
 	}
+
 	c.actAs(activeAccount)
 	return refusal
 }
@@ -109,10 +112,12 @@ func (c *Client) PreferAccount(repo string, mayPush func() bool) {
 		return
 	}
 	c.preferredAt[repo] = c.Now().Unix()
+
 	others := login.OtherAccounts(c.Server, c.Getenv)
 	if len(others) == 0 {
 		return
 	}
+
 	c.actAs(activeAccount)
 	if mayPush() {
 		delete(c.readers, repo)
@@ -121,13 +126,16 @@ func (c *Client) PreferAccount(repo string, mayPush func() bool) {
 	if isFromTool := c.token.Login != ""; !isFromTool {
 		return
 	}
+
 	for _, name := range others {
-		if c.actAs(name); mayPush() {
+		c.actAs(name)
+		if mayPush() {
 			c.readers[repo] = name
 			c.noteOnce("the active account of " + c.Server.Tool + " cannot push to " + repo + ", so tundish uses " + name)
 			return
 		}
 	}
+
 	if c.roundErr != nil { // nothing was found out
 		delete(c.preferredAt, repo)
 	}

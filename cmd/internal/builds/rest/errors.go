@@ -126,6 +126,7 @@ func (c *Client) noResponseError(err error) error {
 				"; add a private authority to the system's trust store, or on Linux start your agents with its file in SSL_CERT_FILE",
 		}
 	}
+
 	if e, ok := errors.AsType[*net.DNSError](err); ok {
 		err = errors.New("the name " + e.Name + " cannot be resolved")
 	} else if errors.Is(err, context.DeadlineExceeded) {

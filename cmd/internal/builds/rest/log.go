@@ -85,6 +85,7 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 	if err != nil {
 		return nil, err
 	}
+
 	for hops := 0; resp.StatusCode != http.StatusOK; hops++ {
 		_ = resp.Body.Close()
 		to, err := from.Parse(resp.Header.Get("Location"))
@@ -92,6 +93,7 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 		if !isRedirect || hops == maxRedirects || !isSafeRedirect(from, to) {
 			return nil, statusError(resp.StatusCode)
 		}
+
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, to.String(), nil)
 		if err != nil {
 			return nil, err
