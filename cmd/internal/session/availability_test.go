@@ -26,7 +26,7 @@ func TestAFailedReadDoesNotHideUnreadMailFromTheNextOne(t *testing.T) {
 	w := d.transcribed("claude-code")
 	w.typed()
 	w.rest()
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.send("app.claude", "letter")
 	for step, hasFailed := int64(0), true; hasFailed; step++ { // each read of the inbox fails in turn
 		d.coming.Clear()

@@ -51,7 +51,7 @@ func TestMailWaitsOutAUsageLimit(t *testing.T) {
 	reset := d.clock.Now().Add(3 * time.Hour).Truncate(time.Second)
 	w.limit(reset)
 	d.send("app.claude", "letter")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	if a, err := d.Agent("app.claude", d.clock.Now()); err != nil || !a.Sessions[0].LimitedUntil.Equal(reset) {
 		t.Errorf("it is listed as %+v, %v", a, err)
 	}
@@ -74,7 +74,7 @@ func TestAWakeUpThatMetTheLimitIsRepeatedAfterAResume(t *testing.T) {
 	d.send("app.claude", "letter")
 	d.has(w.woken(), "letter")
 	w.limit(d.clock.Now().Add(time.Hour))
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	w.kill()
 	closed := w
 	w = closed.resume(closed.hook.Input.Folder)
@@ -86,7 +86,7 @@ func TestAWakeUpThatMetTheLimitIsRepeatedAfterAResume(t *testing.T) {
 	d.has(again, "[mail:")
 	w.fire("Stop")
 	d.clock.sleep(2 * time.Hour)
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 }
 
 // Rules: WAKE-10.2
@@ -100,7 +100,7 @@ func TestANoticeBringsTheMailThatMetTheLimit(t *testing.T) {
 	w.limit(d.clock.Now().Add(time.Hour))
 	d.clock.sleep(2 * time.Hour)
 	d.has(w.woken()+w.woken()+w.fire("UserPromptSubmit"), "letter")
-	if d.has(w.woken()+w.fire("UserPromptSubmit"), ""); notices != 2 {
+	if d.isEmpty(w.woken() + w.fire("UserPromptSubmit")); notices != 2 {
 		t.Errorf("there were %d notices", notices)
 	}
 }
@@ -112,7 +112,7 @@ func TestTheWaiterAndStatusAskOneFunction(t *testing.T) {
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	d.send("app.claude", "letter")
 	d.blockerFor = func(rules.Facts, inbox.Subscription) rules.WakeBlocker { return rules.WakeBlocker{Reason: "full moon"} }
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.is(d.reasons(), "app.claude: full moon")
 
 	w.fire("UserPromptSubmit")

@@ -59,7 +59,7 @@ func TestAConversationResumedInARestartedContainerIsWoken(t *testing.T) {
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	before := d.moveOut()
 	d.LockAsWaiter(before.Name, reconcile.LockFileID(before), true)(false)
-	d.has(w.woken(), "") // the waiter's hook comes first
+	d.isEmpty(w.woken()) // the waiter's hook comes first
 	d.has(w.fire("SessionStart"), "You are app.claude ")
 	d.send("app.claude", "letter")
 	d.has(w.woken(), "letter")

@@ -89,10 +89,20 @@ func (d desk) fail(branch string) {
 	d.must(err)
 }
 
-// has demands a part exactly once in a text. An empty part demands an empty text.
+// isEmpty demands an empty text.
+func (d desk) isEmpty(text string) {
+	d.Helper()
+	if text != "" {
+		d.Fatalf("want no output, got %q", text)
+	}
+}
+
+// has demands a part exactly once in a text. An empty part, as in the row of a table, demands an empty text.
 func (d desk) has(text, part string) {
 	d.Helper()
-	if strings.Count(text, part) != 1 {
+	if part == "" {
+		d.isEmpty(text)
+	} else if strings.Count(text, part) != 1 {
 		d.Fatalf("want %q once in %q", part, text)
 	}
 }

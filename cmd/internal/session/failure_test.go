@@ -64,7 +64,7 @@ func TestMailOfFailedTurnsComesThreeTimesMoreAndThenWithAPrompt(t *testing.T) {
 	}
 	d.send("app.claude", "another")
 	d.clock.sleep(day)
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.is(d.stopped(), "app.claude: API error")
 	d.is(d.reasons(), "app.claude: API error")
 	if a, logged := d.agent("app.claude"), d.reasonsIn(history.TurnFailed); a.DueItems != 1 || !slices.Equal(logged, slices.Repeat([]string{"API error"}, 4)) {
@@ -74,7 +74,7 @@ func TestMailOfFailedTurnsComesThreeTimesMoreAndThenWithAPrompt(t *testing.T) {
 	prompt := w.typed()
 	d.has(prompt, "letter")
 	d.has(prompt, "another")
-	d.has(w.fire("Stop")+w.woken()+w.typed()+d.stopped(), "")
+	d.isEmpty(w.fire("Stop") + w.woken() + w.typed() + d.stopped())
 }
 
 // Rules: WAKE-10.3, WAKE-10.4
@@ -109,7 +109,7 @@ func TestMailOutlastsARefusedLogin(t *testing.T) {
 			d.has(w.woken(), "letter")
 			w.failTurn("authentication_failed", 0)
 			d.clock.sleep(day)
-			d.has(w.woken(), "")
+			d.isEmpty(w.woken())
 			d.is(d.stopped(), "app.claude: login refused")
 			d.has(goOn(w), "letter")
 			if d.is(d.stopped(), ""); d.agent("app.claude").DueItems != 0 {
@@ -123,14 +123,14 @@ func TestMailOutlastsARefusedLogin(t *testing.T) {
 func TestAPauseStopsWakeUpsButNotPrompts(t *testing.T) {
 	d := newDesk(t)
 	w := d.transcribed("claude-code")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.pause("", time.Hour)
 	d.send("app.claude", "letter")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.is(d.reasons(), "app.claude: paused")
 	d.has(w.typed(), "letter")
 	d.send("app.claude", "another")
-	d.has(w.fire("Stop")+w.woken(), "")
+	d.isEmpty(w.fire("Stop") + w.woken())
 	d.clock.sleep(time.Hour)
 	d.has(w.woken(), "another")
 }
@@ -144,7 +144,7 @@ func TestAPauseOfOneSessionSparesOthersAndCanBeLifted(t *testing.T) {
 	d.pause("app.claude", time.Second) // changes nothing
 	d.send("app.claude", "letter")
 	d.send("app.claude-2", "another")
-	d.has(first.woken(), "")
+	d.isEmpty(first.woken())
 	d.has(second.woken(), "another")
 	_, err := d.LiftPause(t.Context(), "app.claude", d.clock.Now())
 	d.must(err)
@@ -159,10 +159,10 @@ func TestWakingIsSwitchedAtOnceForAnOpenSession(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	everyone := func(*Record) bool { return true }
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.must(d.SwitchWaking(t.Context(), false, everyone))
 	d.send("app.claude", "letter")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.is(d.reasons(), "app.claude: waking off")
 	d.must(d.SwitchWaking(t.Context(), true, everyone))
 	d.has(w.woken(), "letter")

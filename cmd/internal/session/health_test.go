@@ -84,11 +84,11 @@ func TestANoticeWithoutEffectIsRepeatedTwice(t *testing.T) {
 func TestAWaiterRestoresALostRecordButNotAClosedOne(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	path := filepath.Join(d.Records.Folder(), "open", w.record().Key)
 	for _, damage := range []func() error{func() error { return os.Truncate(path, 0) }, func() error { return os.Remove(path) }} {
 		d.must(damage())
-		d.has(w.woken(), "")
+		d.isEmpty(w.woken())
 		d.is(w.record().Name, "app.claude")
 	}
 	d.must(d.End(t.Context(), d.inbox, &w.hook))

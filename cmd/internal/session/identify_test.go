@@ -26,7 +26,7 @@ func TestANameStaysWithItsSession(t *testing.T) {
 	second.show("cleared")
 	second.hook.Input.Folder = d.Home
 	d.has(second.fire("SessionStart"), "You are app.claude-2 ")
-	d.has(second.fire("Stop"), "")
+	d.isEmpty(second.fire("Stop"))
 	d.has(d.claude(folder, "app.claude ").fire("Stop"), "for the first")
 
 	second.hook.Input.Source = "prompt_input_exit"
@@ -52,7 +52,7 @@ func TestTheHostsRoleIsShared(t *testing.T) {
 	first, second := d.claude(folder, "app.claude "), d.claude(folder, "app.claude-2 ")
 	d.send("claude-code", "for any")
 	d.has(second.woken(), "for any")
-	d.has(first.woken(), "")
+	d.isEmpty(first.woken())
 	for _, call := range []Call{{Getenv: second.hook.Getenv}, {Getenv: first.hook.Getenv, Session: second.hook.Input.Conversation}} {
 		want := Caller{Host: "claude-code", Key: d.Records.ByConversation("claude-code", second.hook.Input.Conversation).Key, Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
 		if diff := cmp.Diff(want, d.Caller(call)); diff != "" {
@@ -72,9 +72,9 @@ func TestCodexExecLeavesTheMailOfItsParent(t *testing.T) {
 	run := d.start("codex", d.Home)
 	run.hook.Input.Transcript = filepath.Join(d.Home, "rollout.jsonl")
 	d.write(run.hook.Input.Transcript, `{"payload":{"source":"exec"}}`)
-	d.has(run.fire("SessionStart"), "")
+	d.isEmpty(run.fire("SessionStart"))
 	run.env = parent.env
-	d.has(run.fire("SessionStart"), "")
+	d.isEmpty(run.fire("SessionStart"))
 	run.env = map[string]string{"TUNDISH_AS": "fixer"}
 	d.has(run.fire("SessionStart"), "letter")
 }
@@ -98,10 +98,10 @@ func TestMailOffTheScreenComesAgain(t *testing.T) {
 	again := w.fire("SessionStart")
 	d.has(again, "letter 2")
 	d.has(again, "letter")
-	d.has(w.fire("Stop"), "")
+	d.isEmpty(w.fire("Stop"))
 	d.send("app.sleep", "letter 3")
 	w.show("old")
-	d.has(w.fire("Stop"), "")
+	d.isEmpty(w.fire("Stop"))
 	w.show("new")
 	d.has(w.fire("Stop"), "letter 3")
 }
@@ -120,7 +120,7 @@ func TestAHookLeavesMailUnreadWhileTheScreenIsUncertain(t *testing.T) {
 	d.send("app.sleep", "letter")
 
 	isOpening = true
-	d.has(w.fire("Stop"), "")
+	d.isEmpty(w.fire("Stop"))
 	isOpening = false
 	d.has(w.fire("Stop"), "letter")
 }
@@ -149,7 +149,7 @@ func TestSessionStateFollowsItsHost(t *testing.T) {
 	w.status(`{"status":"waiting","waitingFor":"permission prompt"}`)
 	is(Waiting, "permission prompt")
 	d.send("app.claude", "letter")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	w.status(`{"status":"idle"}`) // Esc, at which no hook runs
 	is(Idle, "")
 	d.has(w.woken(), "letter")
@@ -209,7 +209,7 @@ func TestAMissedGreetingComesWithThePrompt(t *testing.T) {
 	w := d.start("claude-code", d.clone("app", "me/app", "main"))
 	w.hook.Input.Typed = true
 	d.has(w.fire("UserPromptSubmit"), "You are app.claude ")
-	d.has(w.fire("UserPromptSubmit"), "")
+	d.isEmpty(w.fire("UserPromptSubmit"))
 }
 
 // Rules: SES-4.1
@@ -226,7 +226,7 @@ func TestSoleReadersAreRolesWithOneOpenSession(t *testing.T) {
 	folder := d.clone("app", "me/app", "main")
 	first := d.claude(folder, "app.claude")
 	d.claude(folder, "app.claude-2")
-	d.has(d.SoleReaders()["claude-code"], "")
+	d.isEmpty(d.SoleReaders()["claude-code"])
 	first.kill()
 	d.has(d.SoleReaders()["claude-code"], "app.claude-2")
 }

@@ -74,7 +74,7 @@ func TestAWaiterObservesOnlyThoseWhoShareItsMail(t *testing.T) {
 	first.fire("Stop")
 	second.fire("Stop")
 	observed := func() string {
-		d.has(first.woken(), "")
+		d.isEmpty(first.woken())
 		var names []string
 		for _, s := range first.waiter.sharers.Open {
 			names = append(names, s.Name)
@@ -93,13 +93,13 @@ func TestNewsOfAnotherBranchNeedsNoLockAndIsSavedByAHook(t *testing.T) {
 	d := newDesk(t)
 	w := d.listening(d.served("app"))
 	w.run(pushing("pay") + " && git switch main")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.news("other", "other has failed", true)
 	lock, err := os.Open(filepath.Join(d.Records.Folder(), "lock"))
 	if d.must(err); !filelock.Try(lock) {
 		t.Fatal("the records are locked")
 	}
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.must(lock.Close())
 	if seen := w.record().Pushes.Seen[inbox.WatchQueue]; seen != 0 {
 		t.Errorf("the waiter has saved that it saw the item %d", seen)
@@ -136,7 +136,7 @@ func TestAChangeOfGitsSettingsReconcilesOnlyIfTheBranchChanges(t *testing.T) {
 	w := d.claude(folder, "app.claude ")
 	d.claude(d.clone("blog", "me/blog", "main"), "blog.claude ").kill()
 	d.git(folder, "config branch.other.remote origin")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	if open := len(d.Records.Sessions()); open != 2 || reconcile.MayHaveMoved(w.record()) {
 		t.Errorf("%d sessions are open, and the record is %+v", open, w.record())
 	}

@@ -84,14 +84,14 @@ func withJob(t *testing.T, count int) *window {
 // rest ends the turn, and demands that the hook lets it end.
 func (w *window) rest() {
 	w.Helper()
-	w.has(w.fire("Stop"), "")
+	w.isEmpty(w.fire("Stop"))
 	w.status(`{"status":"idle"}`)
 }
 
 // Rules: JOB-1.1, JOB-1.2, JOB-1.3
 func TestASessionGetsItsNextJobAfterAnAck(t *testing.T) {
 	w := withJob(t, 2)
-	w.has(w.fire("PostToolBatch")+w.woken(), "")
+	w.isEmpty(w.fire("PostToolBatch") + w.woken())
 	w.is(w.reasons(), "app.claude: holds jobs")
 	w.ack(1, "app.claude")
 	w.has(w.fire("PostToolBatch"), "[todo#2]")
@@ -134,14 +134,14 @@ func TestASessionKeepsItsJobWhileItsWorkGoesOn(t *testing.T) {
 	for name, begin := range map[string]func(*window){
 		"a long tool call":    func(*window) {},
 		"a permission prompt": func(w *window) { w.status(`{"status":"waiting","waitingFor":"permission prompt"}`) },
-		"a subagent":          func(w *window) { w.has(w.fireWith("Stop", `"background_tasks":[{"type":"subagent"}]`), "") },
+		"a subagent":          func(w *window) { w.isEmpty(w.fireWith("Stop", `"background_tasks":[{"type":"subagent"}]`)) },
 		"its checks":          func(w *window) { waitsFor(w, Waits{GoesOn: true}) },
 		"its reminder":        func(w *window) { waitsFor(w, Waits{ReminderAt: w.clock.Now().Add(50 * time.Minute).Unix()}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := withJob(t, 1)
 			begin(w)
-			w.has(w.idles(25*time.Minute), "")
+			w.isEmpty(w.idles(25 * time.Minute))
 			w.isLeased(1, "app.claude", 1)
 		})
 	}
@@ -149,11 +149,11 @@ func TestASessionKeepsItsJobWhileItsWorkGoesOn(t *testing.T) {
 	t.Run("a wait that ends without mail", func(t *testing.T) {
 		w := withJob(t, 1)
 		waitsFor(w, Waits{GoesOn: true})
-		w.has(w.idles(time.Minute), "")
+		w.isEmpty(w.idles(time.Minute))
 		waitsFor(w, Waits{GoesOn: true})
 		w.waiter.hook.Waits = nil
 		w.has(w.idles(2*time.Minute), "still hold job 1 of work")
-		w.has(w.woken(), "")
+		w.isEmpty(w.woken())
 		w.is(w.story(history.Woken), "app.claude woken 1; app.claude woken job")
 	})
 }
@@ -168,13 +168,13 @@ func TestHooksRenewWithoutAWaiter(t *testing.T) {
 	subagent.Input.Subagent = true
 	for range 3 {
 		d.clock.sleep(6 * time.Minute)
-		d.has(w.fire("PostToolBatch"), "")
+		d.isEmpty(w.fire("PostToolBatch"))
 		d.clock.sleep(6 * time.Minute)
 		d.isLeased(1, "app.claude", 1)
 		d.must(d.RecordSubagentWork(t.Context(), &subagent))
 		d.clock.sleep(6 * time.Minute)
 		d.isLeased(1, "app.claude", 1)
-		d.has(w.fire("PostToolBatch"), "")
+		d.isEmpty(w.fire("PostToolBatch"))
 	}
 }
 
@@ -183,7 +183,7 @@ func TestAnAgentThatStopsWithoutAnAckIsToldOnce(t *testing.T) {
 	w := withJob(t, 1)
 	w.has(w.fire("Stop"), "You have stopped, but still hold job 1 of work")
 	w.rest()
-	w.has(w.idles(19*time.Minute), "")
+	w.isEmpty(w.idles(19 * time.Minute))
 	again := w.idles(3 * time.Minute)
 	if w.has(again, "[todo#1]"); strings.Contains(again, "no longer hold") {
 		t.Errorf("the wake-up contradicts itself: %s", again)
@@ -192,7 +192,7 @@ func TestAnAgentThatStopsWithoutAnAckIsToldOnce(t *testing.T) {
 
 	w.fire("UserPromptSubmit")
 	w.status(`{"status":"idle"}`) // the user presses Esc
-	w.has(w.idles(9*time.Minute), "")
+	w.isEmpty(w.idles(9 * time.Minute))
 }
 
 // Rules: JOB-3.2, JOB-3.6
@@ -266,7 +266,7 @@ func TestAnAgentThatNacksEverythingWaitsForItsUser(t *testing.T) {
 	w.has(w.fire("PostToolBatch"), "[todo#3]")
 	w.nack(3, "app.claude")
 	w.rest()
-	w.has(w.idles(15*time.Minute), "")
+	w.isEmpty(w.idles(15 * time.Minute))
 	w.is(w.stopped(), "app.claude: jobs failed")
 	w.has(w.reasons(), "app.claude: jobs failed")
 

@@ -24,14 +24,14 @@ func TestLastWordsLastUntilTheUserTypes(t *testing.T) {
 		t.Errorf("%d bytes are kept", len(said()))
 	}
 	w.fireWith("UserPromptSubmit", `"prompt":"Yes."`)
-	d.has(said(), "")
+	d.isEmpty(said())
 
 	w.fireWith("Stop", `"last_assistant_message":"I kept it."`)
 	w.kill()
 	d.Sweep(t.Context(), d.inbox)
 	d.has(said(), "I kept it.")
 	d.claude(folder, "app.claude")
-	d.has(said(), "")
+	d.isEmpty(said())
 }
 
 // Rules: SEE-6.1, SEE-6.5

@@ -49,7 +49,7 @@ func TestWhatTheUserCommitsAndPushesIsForTheSessionOnThatBranch(t *testing.T) {
 	d.round()
 	d.is(pusher.pushed()+", "+onMain.pushed(), "pay, ")
 	d.news("main", "RED", true)
-	d.has(pusher.woken(), "")
+	d.isEmpty(pusher.woken())
 	d.has(onMain.woken(), "RED")
 }
 

@@ -160,9 +160,9 @@ func TestEachWayOfPushingWakesTheSessionThatPushedAndNoOther(t *testing.T) {
 			d.is(w.pushed(), cmp.Or(c.want, "pay"))
 			other.run("git status # no push")
 			d.news("pay", "RED", true)
-			d.has(other.woken()+other.fire("Stop"), "")
+			d.isEmpty(other.woken() + other.fire("Stop"))
 			d.has(w.woken(), "RED")
-			d.has(w.woken()+w.fire("Stop"), "")
+			d.isEmpty(w.woken() + w.fire("Stop"))
 			if !slices.Contains(d.BranchesToPoll(), Upstream{Server: "example.com", Repo: "me/app", Branch: "pay"}) {
 				t.Errorf("the poller watches %v", d.BranchesToPoll())
 			}
@@ -181,7 +181,7 @@ func TestABranchPassesOnWithAPushAndWhenItsSessionCloses(t *testing.T) {
 	second.run(commit + " && git push -f origin HEAD:pay")
 	d.is(first.pushed(), "")
 	d.news("pay", "SECOND", true)
-	d.has(first.woken()+first.fire("Stop"), "")
+	d.isEmpty(first.woken() + first.fire("Stop"))
 	d.has(second.woken(), "SECOND")
 
 	d.news("pay", "THIRD", true)
@@ -196,7 +196,7 @@ func TestABranchPassesOnWithAPushAndWhenItsSessionCloses(t *testing.T) {
 	resumed.show(second.hook.Input.Conversation)
 	resumed.fire("SessionStart")
 	d.news("pay", "FOURTH", true)
-	d.has(first.woken(), "")
+	d.isEmpty(first.woken())
 	d.has(resumed.woken(), "FOURTH")
 }
 
@@ -281,7 +281,7 @@ func TestABranchIsDroppedAfterItsMergeWasReadOrAfterAMonth(t *testing.T) {
 		Queue: inbox.WatchQueue, Payload: []byte(`{"kind":"closed","repo":"Me/App","branch":"pay","text":"MERGED","finished":true,"wake":false}`),
 	})
 	d.must(err)
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.is(w.pushed(), "old pay")
 	d.has(w.fire("UserPromptSubmit"), "MERGED")
 	w.fire("Stop")

@@ -107,9 +107,9 @@ func TestAProgramIsNamedAndWokenFromItsSecondPrompt(t *testing.T) {
 	}
 	w := sdk(d.start("claude-code", folder, "claude", "--input-format", "stream-json"))
 	d.send("app.claude", "letter")
-	d.has(w.fire("SessionStart")+w.prompt(), "")
+	d.isEmpty(w.fire("SessionStart") + w.prompt())
 	w.run(pushing("pay") + " && git switch main")
-	d.has(w.fire("UserPromptSubmit"), "") // a task has ended
+	d.isEmpty(w.fire("UserPromptSubmit")) // a task has ended
 	d.has(w.woken(), "no waiter")
 	d.has(w.prompt(), "letter")
 	w.fire("Stop")
@@ -123,7 +123,7 @@ func TestAProgramIsNamedAndWokenFromItsSecondPrompt(t *testing.T) {
 	d.has(w.woken(), "no waiter")
 
 	once := sdk(d.start("claude-code", folder, "claude", "-p"))
-	d.has(once.prompt()+once.fire("Stop")+once.prompt(), "")
+	d.isEmpty(once.prompt() + once.fire("Stop") + once.prompt())
 }
 
 // Rules: HOOK-1.5, WAKE-5.1
@@ -152,7 +152,7 @@ func TestEachConversationOfAnAppIsASession(t *testing.T) {
 	d.has(one.fire("SessionStart"), "You are app.codex ")
 	d.has(two.fire("SessionStart"), "You are app.codex-2 ")
 	d.send("app.codex-2", "letter")
-	d.has(one.woken()+two.woken()+one.fire("Stop"), "")
+	d.isEmpty(one.woken() + two.woken() + one.fire("Stop"))
 	d.is(strings.Join(notified, " "), "two")
 	d.has(two.fire("UserPromptSubmit"), "letter")
 	d.is(d.Caller(Call{Getenv: one.hook.Getenv, Session: "two"}).Name, "app.codex-2")

@@ -20,7 +20,7 @@ func TestAFixedBuildWakesNoSession(t *testing.T) {
 	}
 	build("1", "failure")
 	build("2", "success")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	build("3", "failure")
 	got := w.woken()
 	d.has(got, "test failed")

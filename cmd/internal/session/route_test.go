@@ -57,12 +57,12 @@ func TestNewsFindsItsSessionThroughARandomDay(t *testing.T) {
 		}
 		for i, w := range slices.Backward(open) {
 			if slices.ContainsFunc(open[:i], func(later *window) bool { return on[later.hook.Input.Folder] == on[w.hook.Input.Folder] }) {
-				d.has(w.woken(), "")
+				d.isEmpty(w.woken())
 			} else {
 				got(w, w.woken())
 			}
 		}
-		d.has(blog.woken(), "")
+		d.isEmpty(blog.woken())
 	}
 }
 
@@ -121,12 +121,12 @@ func TestOneItemCausesOneNotice(t *testing.T) {
 			notices++
 			return nil
 		}
-		d.has(w.woken()+w.woken(), "")
+		d.isEmpty(w.woken() + w.woken())
 	}
 	if notices != 1 {
 		t.Errorf("there were %d notices", notices)
 	}
-	d.has(all[1].fire("Stop"), "")
+	d.isEmpty(all[1].fire("Stop"))
 	d.has(all[0].fire("UserPromptSubmit"), "letter")
 }
 
@@ -154,7 +154,7 @@ func TestOtherBranchesDoNotStayUnread(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	d.fail("other")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	agents, err := d.inbox.Agents(t.Context())
 	if d.must(err); agents[0].Name != "app.claude" || agents[0].Unread != 0 {
 		t.Errorf("the idle session is %+v", agents[0])

@@ -45,12 +45,12 @@ func TestNewsFollowsTheRealNameOfAnAlias(t *testing.T) {
 	d.resolve(rules.RealServers{"home": "github.com", "work": "ghe.test"})
 	d.newsFrom("github.com", "fix", "PUBLIC")
 	d.has(work.woken(), "EARLY")
-	d.has(work.fire("Stop"), "")
+	d.isEmpty(work.fire("Stop"))
 	d.has(home.woken(), "PUBLIC")
 
 	d.resolve(rules.RealServers{"work": "new.test"})
 	d.newsFrom("ghe.test", "fix", "FORMER")
-	d.has(work.fire("Stop")+home.fire("Stop"), "")
+	d.isEmpty(work.fire("Stop") + home.fire("Stop"))
 	d.newsFrom("new.test", "fix", "MOVED")
 	d.has(work.fire("Stop"), "MOVED")
 }
@@ -86,10 +86,10 @@ func TestTheFirstSessionOnAServerLeavesTheUnreadNewsOfItsNamesake(t *testing.T) 
 	d.newsFrom("github.com", "fix", "PUBLIC")
 	company := d.watchingOn("a", "ghe.test")
 	d.AfterRound(t.Context(), d.inbox, []Upstream{{Server: "github.com", Repo: "me/app", Branch: "fix"}}) // it began earlier
-	d.has(company.fire("Stop"), "")
+	d.isEmpty(company.fire("Stop"))
 
 	d.resolve(rules.RealServers{"ghe.test": "ghe.test"})
-	d.has(company.fire("Stop"), "")
+	d.isEmpty(company.fire("Stop"))
 	public := d.start("claude-code", d.clone("b", "me/app", "fix"))
 	public.hook.Recipes = []string{recipes.Watch}
 	d.git(public.hook.Input.Folder, "remote set-url origin git@github.com:me/app.git")
@@ -110,7 +110,7 @@ func TestASessionOfAnEarlierReleaseGetsAFilterForItsServer(t *testing.T) {
 
 	d.resolve(rules.RealServers{"ghe.test": "ghe.test"})
 	d.newsFrom("ghe.test", "fix", "COMPANY")
-	d.has(public.fire("Stop"), "")
+	d.isEmpty(public.fire("Stop"))
 	d.newsFrom("github.com", "fix", "PUBLIC")
 	d.has(public.fire("Stop"), "PUBLIC")
 }

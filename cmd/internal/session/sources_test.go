@@ -100,7 +100,7 @@ func TestSourcesLeaveHalfOfTheWakeUpsToOtherMail(t *testing.T) {
 	d := newDesk(t)
 	d.clock.now = time.Now()
 	w := d.claude(d.clone("app", "me/app", "fix"), "app.claude")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	wasWoken := func(times int) {
 		for range times {
 			d.must(w.waiter.SaveWakeUp(d.clock.Now()))
@@ -116,7 +116,7 @@ func TestSourcesLeaveHalfOfTheWakeUpsToOtherMail(t *testing.T) {
 	d.has(w.woken(), "First.")
 	w.fire("Stop")
 	report("Second.")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 
 	overview, err := d.inbox.FilteredOverview(t.Context())
 	d.must(err)
@@ -137,7 +137,7 @@ func TestSourcesLeaveHalfOfTheWakeUpsToOtherMail(t *testing.T) {
 	d.has(mail, "Second.")
 	w.fire("Stop")
 	report("Third.")
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.clock.sleep(time.Hour)
 	d.has(w.woken(), "Third.")
 }

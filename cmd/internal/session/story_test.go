@@ -121,7 +121,7 @@ func TestTheHistoryShowsThatAPromptHasBroughtTheMailOfAFailedTurn(t *testing.T) 
 	d.has(w.woken(), "letter")
 	w.failTurn("authentication_failed", 0)
 	d.clock.sleep(time.Hour)
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	d.has(w.typed(), "letter")
 	d.is(d.story(history.Woken, history.TurnFailed, history.Delivered), "app.claude woken 1; app.claude turn_failed login refused; app.claude delivered prompt 1")
 }

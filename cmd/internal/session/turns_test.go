@@ -197,7 +197,7 @@ func TestTheNinthMailInARowIsLeftToTheWaiter(t *testing.T) {
 			d.has(w.fireWith("Stop", fmt.Sprint(`"stop_hook_active":`, i > 0)), "pineapple")
 		}
 		d.send("app.claude", "mango")
-		d.has(w.fireWith("Stop", `"stop_hook_active":true`), "")
+		d.isEmpty(w.fireWith("Stop", `"stop_hook_active":true`))
 		d.has(w.woken(), "mango")
 		w.waiter.Close()
 		w.waiter = nil
@@ -226,7 +226,7 @@ func TestOnlyTheAgentsOwnToolCallRestartsTheCountOfContinuations(t *testing.T) {
 				d.has(w.fireWith("Stop", `"stop_hook_active":true`), "pineapple")
 			}
 			d.send("app.claude", "mango")
-			d.has(w.fireWith("Stop", `"stop_hook_active":true`), "")
+			d.isEmpty(w.fireWith("Stop", `"stop_hook_active":true`))
 		})
 	}
 }
@@ -281,7 +281,7 @@ func TestASessionMayGoOnFromTheArrivalOfMailUntilItsTurn(t *testing.T) {
 			t.Errorf("%s, it is %+v", when, got)
 		}
 	}
-	d.has(w.woken(), "")
+	d.isEmpty(w.woken())
 	mayGoOn("without mail", false)
 	d.send("app.claude", "letter")
 	mayGoOn("with unread mail", true)
