@@ -229,23 +229,24 @@ func TestDedupeIDHoldsForADay(t *testing.T) {
 	}
 	day := int64(inbox.DedupeTTL)
 	steps := []struct {
+		name      string
 		at        int64
 		queue, id string
 		want      app.Published
 	}{
-		{1000, "q", "a", app.Published{ID: 1}},
-		{1000, "q", "a", app.Published{ID: 1, Duplicate: true}},
-		{1000, "r", "a", app.Published{ID: 2}},
-		{1000, "q", "b", app.Published{ID: 3}}, // removes item 1
-		{999 + day, "q", "a", app.Published{ID: 1, Duplicate: true}},
-		{1000 + day, "q", "a", app.Published{ID: 4}}, // a duplicate does not renew the day
-		{9 * day, "q", "c", app.Published{ID: 5}},
-		{2 * day, "q", "c", app.Published{ID: 6}}, // the clock was wrong: better twice than never
+		{"a new id", 1000, "q", "a", app.Published{ID: 1}},
+		{"the same id again", 1000, "q", "a", app.Published{ID: 1, Duplicate: true}},
+		{"the same id in another queue", 1000, "r", "a", app.Published{ID: 2}},
+		{"another id", 1000, "q", "b", app.Published{ID: 3}}, // removes item 1
+		{"the last second of the day", 999 + day, "q", "a", app.Published{ID: 1, Duplicate: true}},
+		{"a day later", 1000 + day, "q", "a", app.Published{ID: 4}}, // a duplicate does not renew the day
+		{"the clock is far ahead", 9 * day, "q", "c", app.Published{ID: 5}},
+		{"the clock is set back", 2 * day, "q", "c", app.Published{ID: 6}}, // the clock was wrong: better twice than never
 	}
-	for i, step := range steps {
+	for _, step := range steps {
 		h.at(step.at)
 		if got := send(step.queue, step.id); got != step.want {
-			t.Fatalf("step %d: got %+v, want %+v", i, got, step.want)
+			t.Fatalf("%s: got %+v, want %+v", step.name, got, step.want)
 		}
 	}
 }

@@ -19,20 +19,21 @@ func failingAsBase(head, baseCommit string) Look {
 
 // Rules: SEE-4.11
 func TestASharedFailureSaysWhetherItBlocksTheMerge(t *testing.T) {
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name   string
 		change func(*Look)
 		says   string
 	}{
-		{func(*Look) {}, "It is unknown whether the failure blocks the merge."},
-		{func(l *Look) { l.Details.KnowsRequired = true }, "The failure does not block the merge."},
-		{func(l *Look) { l.Checks[0].Details.Required = true }, "The failure blocks the merge."},
-		{func(l *Look) { l.Pulls = nil }, ""},
-		{func(l *Look) { l.Details.OnBase = nil }, ""},
+		{"the required checks are unknown", func(*Look) {}, "It is unknown whether the failure blocks the merge."},
+		{"the check is optional", func(l *Look) { l.Details.KnowsRequired = true }, "The failure does not block the merge."},
+		{"the check is required", func(l *Look) { l.Checks[0].Details.Required = true }, "The failure blocks the merge."},
+		{"there is no pull request", func(l *Look) { l.Pulls = nil }, ""},
+		{"the base does not share the failure", func(l *Look) { l.Details.OnBase = nil }, ""},
 	} {
 		look := failingAsBase("a", "m")
 		c.change(&look)
 		if text := Next(State{}, look, nil).Mail[0].Text; !strings.Contains(text, c.says) || strings.Contains(text, "block") != (c.says != "") {
-			t.Errorf("case %d: got %q", i, text)
+			t.Errorf("%s: got %q", c.name, text)
 		}
 	}
 }
@@ -40,22 +41,23 @@ func TestASharedFailureSaysWhetherItBlocksTheMerge(t *testing.T) {
 // Rules: SEE-4.11
 func TestARedBaseIsReadUntilItPasses(t *testing.T) {
 	var state State
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name                string
 		head, base          string
 		change              func(*Look)
 		passes              bool
 		isRead, isRepaired  bool
 		baseCommit, relapse string
 	}{
-		{head: "a", base: "m", baseCommit: "m"},
-		{head: "b", base: "n", change: func(l *Look) { l.Checks[0].Result = Undecided }},
-		{head: "b", base: "n", isRead: true, baseCommit: "m"},
-		{head: "b", change: func(l *Look) { l.Pulls = nil }, isRead: true, baseCommit: "m"},
-		{head: "b", relapse: "r", isRead: true, baseCommit: "m"},
-		{head: "b", passes: true, isRead: true, isRepaired: true, baseCommit: "m"},
-		{head: "b", isRepaired: true, baseCommit: "m"},
-		{head: "c", base: "o", baseCommit: "o"},
-		{head: "c", change: func(l *Look) { l.Pulls[0].Closed = true }, baseCommit: "o"},
+		{name: "the first shared failure", head: "a", base: "m", baseCommit: "m"},
+		{name: "a new head runs the check", head: "b", base: "n", change: func(l *Look) { l.Checks[0].Result = Undecided }},
+		{name: "it fails again", head: "b", base: "n", isRead: true, baseCommit: "m"},
+		{name: "no pull request is listed", head: "b", change: func(l *Look) { l.Pulls = nil }, isRead: true, baseCommit: "m"},
+		{name: "the base has passed, and failed again", head: "b", relapse: "r", isRead: true, baseCommit: "m"},
+		{name: "the base passes", head: "b", passes: true, isRead: true, isRepaired: true, baseCommit: "m"},
+		{name: "the repair is remembered", head: "b", isRepaired: true, baseCommit: "m"},
+		{name: "a new head fails as a newer base does", head: "c", base: "o", baseCommit: "o"},
+		{name: "the pull request is closed", head: "c", change: func(l *Look) { l.Pulls[0].Closed = true }, baseCommit: "o"},
 	} {
 		look, isRead := failingAsBase(c.head, c.base), false
 		look.Details.CourseOnBase = func(verdict.CheckID, string) verdict.Course {
@@ -67,7 +69,7 @@ func TestARedBaseIsReadUntilItPasses(t *testing.T) {
 		}
 		change := Next(state, look, nil)
 		if v := change.Verdict; isRead != c.isRead || v.BaseIsRepaired != c.isRepaired || v.BaseCommit != c.baseCommit || !strings.HasPrefix(v.BaseRelapse, c.relapse) {
-			t.Errorf("poll %d: the base was read: %v; the verdict is %+v", i, isRead, v)
+			t.Errorf("%s: the base was read: %v; the verdict is %+v", c.name, isRead, v)
 		}
 		state = change.State([]int64{1})
 	}

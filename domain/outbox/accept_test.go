@@ -48,29 +48,49 @@ func TestCheckAcceptsValidPrompts(t *testing.T) {
 // Rules: OUT-1.1
 func TestCheckNamesWhatItRefuses(t *testing.T) {
 	long := strings.Repeat("n", 256)
-	for want, changes := range map[string][]func(*Acceptance){
+	for want, changes := range map[string]map[string]func(*Acceptance){
 		"the workspace": {
-			func(a *Acceptance) { a.Lane.Workspace = "" }, func(a *Acceptance) { a.Lane.Workspace = long },
-			func(a *Acceptance) { a.Lane.Workspace = "a\nb" },
+			"empty":     func(a *Acceptance) { a.Lane.Workspace = "" },
+			"too long":  func(a *Acceptance) { a.Lane.Workspace = long },
+			"a newline": func(a *Acceptance) { a.Lane.Workspace = "a\nb" },
 		},
 		"the session": {
-			func(a *Acceptance) { a.Lane.Session = "" }, func(a *Acceptance) { a.Lane.Session = long }, func(a *Acceptance) { a.Lane.Session = "\xff" },
+			"empty":     func(a *Acceptance) { a.Lane.Session = "" },
+			"too long":  func(a *Acceptance) { a.Lane.Session = long },
+			"not UTF-8": func(a *Acceptance) { a.Lane.Session = "\xff" },
 		},
-		"the user":              {func(a *Acceptance) { a.UserID = long }, func(a *Acceptance) { a.UserID = "a\u202e" }},
-		"the client message id": {func(a *Acceptance) { a.ClientMessageID = long }, func(a *Acceptance) { a.ClientMessageID = "\t" }},
-		"the text is empty":     {func(a *Acceptance) { a.Text = "" }},
-		"the text is 102401 bytes long; shorten it to 102400 bytes": {func(a *Acceptance) { a.Text = strings.Repeat("x", 100<<10+1) }},
-		"the text is not valid UTF-8":                               {func(a *Acceptance) { a.Text = "a\xff" }, func(a *Acceptance) { a.Text = "\xed\xa0\x80" }},
-		"the model is 16385 bytes long":                             {func(a *Acceptance) { a.Model = []byte(`"` + strings.Repeat("m", 16<<10-1) + `"`) }},
+		"the user": {
+			"too long":           func(a *Acceptance) { a.UserID = long },
+			"a hidden character": func(a *Acceptance) { a.UserID = "a\u202e" },
+		},
+		"the client message id": {
+			"too long": func(a *Acceptance) { a.ClientMessageID = long },
+			"a tab":    func(a *Acceptance) { a.ClientMessageID = "\t" },
+		},
+		"the text is empty": {
+			"empty": func(a *Acceptance) { a.Text = "" },
+		},
+		"the text is 102401 bytes long; shorten it to 102400 bytes": {
+			"a byte too long": func(a *Acceptance) { a.Text = strings.Repeat("x", 100<<10+1) },
+		},
+		"the text is not valid UTF-8": {
+			"a stray byte": func(a *Acceptance) { a.Text = "a\xff" },
+			"a surrogate":  func(a *Acceptance) { a.Text = "\xed\xa0\x80" },
+		},
+		"the model is 16385 bytes long": {
+			"a byte too long": func(a *Acceptance) { a.Model = []byte(`"` + strings.Repeat("m", 16<<10-1) + `"`) },
+		},
 		"is not JSON": {
-			func(a *Acceptance) { a.Model = []byte("{") }, func(a *Acceptance) { a.Model = []byte(" ") },
-			func(a *Acceptance) { a.Model = []byte("{}{}") }, func(a *Acceptance) { a.Model = []byte("\"\xff\"") },
+			"unfinished": func(a *Acceptance) { a.Model = []byte("{") },
+			"blank":      func(a *Acceptance) { a.Model = []byte(" ") },
+			"two values": func(a *Acceptance) { a.Model = []byte("{}{}") },
+			"not UTF-8":  func(a *Acceptance) { a.Model = []byte("\"\xff\"") },
 		},
 	} {
-		for i, change := range changes {
+		for name, change := range changes {
 			err := acceptance(change).Check()
 			if domain.CodeOf(err) != domain.Invalid || !strings.Contains(err.Error(), want) {
-				t.Errorf("%s, %d: %v", want, i, err)
+				t.Errorf("%s, %s: %v", want, name, err)
 			}
 		}
 	}
@@ -79,25 +99,32 @@ func TestCheckNamesWhatItRefuses(t *testing.T) {
 // Equal bodies have equal digests, and others others.
 // Rules: OUT-1.2
 func TestDigestDependsOnlyOnTheBody(t *testing.T) {
-	same := []Acceptance{
-		acceptance(), acceptance(func(a *Acceptance) { a.Model = []byte("{ \"a\"\n: 1 }") }),
-		acceptance(func(a *Acceptance) { a.ID, a.Lane, a.UserID, a.ClientMessageID = "x", Lane{"y", "z"}, "", "d" }),
-	}
-	for i, a := range same {
-		if a.Digest() != same[0].Digest() {
-			t.Errorf("%d differs", i)
-		}
-	}
-	seen := map[string]int{}
-	for i, a := range []Acceptance{
-		acceptance(), acceptance(func(a *Acceptance) { a.Text = "ho" }), acceptance(func(a *Acceptance) { a.Model = []byte(`{"a":2}`) }),
-		acceptance(func(a *Acceptance) { a.Model = nil }), {Text: `hi{"a":1}`}, {Text: "h", Model: []byte("1")}, {Text: "h1"},
+	for name, a := range map[string]Acceptance{
+		"the same acceptance":        acceptance(),
+		"white space in the model":   acceptance(func(a *Acceptance) { a.Model = []byte("{ \"a\"\n: 1 }") }),
+		"other ids, in another lane": acceptance(func(a *Acceptance) { a.ID, a.Lane, a.UserID, a.ClientMessageID = "x", Lane{"y", "z"}, "", "d" }),
 	} {
-		if before, ok := seen[a.Digest()]; ok {
-			t.Errorf("%d is %d", i, before)
+		if a.Digest() != acceptance().Digest() {
+			t.Errorf("%s: the digest differs", name)
 		}
-		seen[a.Digest()] = i
 	}
+
+	seen := map[string]string{}
+	for name, a := range map[string]Acceptance{
+		"the usual body":              acceptance(),
+		"another text":                acceptance(func(a *Acceptance) { a.Text = "ho" }),
+		"another model":               acceptance(func(a *Acceptance) { a.Model = []byte(`{"a":2}`) }),
+		"no model":                    acceptance(func(a *Acceptance) { a.Model = nil }),
+		"the model within the text":   {Text: `hi{"a":1}`},
+		"a number as the model":       {Text: "h", Model: []byte("1")},
+		"that number within the text": {Text: "h1"},
+	} {
+		if other, ok := seen[a.Digest()]; ok {
+			t.Errorf("%q has the digest of %q", name, other)
+		}
+		seen[a.Digest()] = name
+	}
+
 	// The digest is stored: it must not change from version to version.
 	if got, want := acceptance().Digest(), "6e67dc316fa93d6da3e3686d3543e901183de916ec6006163649560443d06865"; got != want {
 		t.Errorf("the digest is %s", got)

@@ -86,20 +86,27 @@ func TestCheckRefusesInconsistentEntries(t *testing.T) {
 	if err := sending(failedNo(2)).Check(); err != nil {
 		t.Errorf("failed at once: %v", err)
 	}
-	for want, bad := range map[string][]Entry{
-		`unknown status "sent"`:       {pending(status("sent"))},
-		`unknown status ""`:           {pending(status(""))},
-		`unknown status "unreadable"`: {pending(status(StatusUnreadable))},
-		"parked from unknown status":  {aside(pending(), from("")), aside(pending(), from(StatusParked))},
-		"impossible counts": {
-			pending(attempts(-1)), pending(passes(-1)), pending(transients(-1)), pending(failedNo(-1)), pending(failedNo(1)),
-			pending(func(e *Entry) { e.AttemptNo = -1 }),
+	for want, bad := range map[string]map[string]Entry{
+		`unknown status "sent"`:       {"a made-up status": pending(status("sent"))},
+		`unknown status ""`:           {"no status": pending(status(""))},
+		`unknown status "unreadable"`: {"a status that is never stored": pending(status(StatusUnreadable))},
+		"parked from unknown status": {
+			"from no status": aside(pending(), from("")),
+			"from parked":    aside(pending(), from(StatusParked)),
 		},
-		"the model is not JSON": {pending(func(e *Entry) { e.Model = []byte("{") })},
+		"impossible counts": {
+			"negative attempts":             pending(attempts(-1)),
+			"negative passes":               pending(passes(-1)),
+			"negative transient failures":   pending(transients(-1)),
+			"the failed send is negative":   pending(failedNo(-1)),
+			"the failed send was not made":  pending(failedNo(1)),
+			"the send's number is negative": pending(func(e *Entry) { e.AttemptNo = -1 }),
+		},
+		"the model is not JSON": {"an unfinished object": pending(func(e *Entry) { e.Model = []byte("{") })},
 	} {
-		for i, e := range bad {
+		for name, e := range bad {
 			if err := e.Check(); err == nil || !strings.Contains(err.Error(), want) {
-				t.Errorf("%s, %d: %v", want, i, err)
+				t.Errorf("%s, %s: %v", want, name, err)
 			}
 		}
 	}
@@ -108,26 +115,27 @@ func TestCheckRefusesInconsistentEntries(t *testing.T) {
 // OUT-13: what an entry is up to.
 func TestEachEntryReportsItsStage(t *testing.T) {
 	tests := []struct {
+		name           string
 		entry          Entry
 		stage          string
 		sending, waits bool
 	}{
-		{pending(), StatusPending, false, true},
-		{sending(), StatusDelivering, true, false},
-		{waiting(), StatusDelivering, false, true},
-		{verifying(), StatusVerifying, false, true},
-		{sending(status(StatusVerifying)), StatusVerifying, true, false},
-		{errored(), StatusError, false, false},
-		{doubted(), StatusError, false, false},
-		{aside(pending()), StatusPending, false, false},
-		{aside(sending()), StatusDelivering, true, false},
-		{aside(waiting()), StatusDelivering, false, false},
-		{aside(verifying()), StatusVerifying, false, false},
-		{pending(status(StatusUnreadable)), StatusUnreadable, false, false},
+		{name: "pending", entry: pending(), stage: StatusPending, waits: true},
+		{name: "being sent", entry: sending(), stage: StatusDelivering, sending: true},
+		{name: "between two sends", entry: waiting(), stage: StatusDelivering, waits: true},
+		{name: "to be verified", entry: verifying(), stage: StatusVerifying, waits: true},
+		{name: "being sent while verifying", entry: sending(status(StatusVerifying)), stage: StatusVerifying, sending: true},
+		{name: "failed", entry: errored(), stage: StatusError},
+		{name: "in doubt", entry: doubted(), stage: StatusError},
+		{name: "parked while pending", entry: aside(pending()), stage: StatusPending},
+		{name: "parked while being sent", entry: aside(sending()), stage: StatusDelivering, sending: true},
+		{name: "parked between two sends", entry: aside(waiting()), stage: StatusDelivering},
+		{name: "parked while verifying", entry: aside(verifying()), stage: StatusVerifying},
+		{name: "unreadable", entry: pending(status(StatusUnreadable)), stage: StatusUnreadable},
 	}
-	for i, tt := range tests {
+	for _, tt := range tests {
 		if e := tt.entry; e.Stage() != tt.stage || e.Sending() != tt.sending || e.Waits() != tt.waits {
-			t.Errorf("%d: %s, sending %t, waits %t", i, e.Stage(), e.Sending(), e.Waits())
+			t.Errorf("%s: %s, sending %t, waits %t", tt.name, e.Stage(), e.Sending(), e.Waits())
 		}
 	}
 	if got := pending().Lane(); got != (Lane{"w", "s"}) {

@@ -58,7 +58,7 @@ func testSnapshot(t *testing.T, f Factory) {
 			same(t, "at first", dump(r, "new", "q"), before)
 			committed := make(chan error)
 			go func() {
-				committed <- writer.Update(t.Context(), func(w storage.Writer) error { return trying(w, change) })
+				committed <- writer.Update(t.Context(), func(w storage.Writer) error { return trying(w, change.apply) })
 			}()
 			if err := <-committed; err != nil {
 				t.Errorf("Update beside View: %v", err)
@@ -67,7 +67,7 @@ func testSnapshot(t *testing.T, f Factory) {
 		})
 		s.view(func(r storage.Reader) {
 			if dump(r, "new", "q") == before {
-				t.Errorf("change %d does not show to the next View", i)
+				t.Errorf("%s does not show to the next View", change.name)
 			}
 		})
 	}

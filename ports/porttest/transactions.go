@@ -100,42 +100,47 @@ func furnish(w storage.Writer) {
 	one(w.NextPull("w", noon))
 }
 
+type namedChange struct {
+	name  string
+	apply func(storage.Writer)
+}
+
 // changes returns one change of every kind after furnish.
-func changes() []func(storage.Writer) {
-	return []func(storage.Writer){
-		func(w storage.Writer) { insert(w, letter("new", "1", noon)) },
-		func(w storage.Writer) { done(w.Remove("q", []int64{1, 2, 3})) },
-		func(w storage.Writer) { join(w, "t", "q", "w") },
-		func(w storage.Writer) {
+func changes() []namedChange {
+	return []namedChange{
+		{"Insert", func(w storage.Writer) { insert(w, letter("new", "1", noon)) }},
+		{"Remove", func(w storage.Writer) { done(w.Remove("q", []int64{1, 2, 3})) }},
+		{"a new subscription", func(w storage.Writer) { join(w, "t", "q", "w") }},
+		{"PutProgress", func(w storage.Writer) {
 			sub := view("s", "q")
 			sub.Scan, sub.LastError = 99, "changed"
 			done(w.PutProgress(sub))
-		},
-		func(w storage.Writer) {
+		}},
+		{"PutBinding", func(w storage.Writer) {
 			done(w.PutBinding(inbox.Binding{Subscription: "s", Subscriber: "w", Position: 99}))
-		},
-		func(w storage.Writer) { done(w.RemoveBinding("s", "v")) },
-		func(w storage.Writer) { done(w.PutAck(ack("s", 4, "w"))) },
-		func(w storage.Writer) { done(w.MarkShown("s", "w", []int64{4})) },
-		func(w storage.Writer) { done(w.PutLease(lease("s", 3, "v"))) },
-		func(w storage.Writer) { one(w.Park("s", storage.LeaseQuery{})) },
-		func(w storage.Writer) { done(w.RemoveLeases("s", storage.LeaseQuery{})) },
-		func(w storage.Writer) { done(w.ResetClaims("s")) },
-		func(w storage.Writer) { done(w.PutDedupe(inbox.Dedupe{Queue: "q", ID: "e", Item: 2, At: noon})) },
-		func(w storage.Writer) { done(w.ForgetDedupes(noon+1, 9)) },
+		}},
+		{"RemoveBinding", func(w storage.Writer) { done(w.RemoveBinding("s", "v")) }},
+		{"PutAck", func(w storage.Writer) { done(w.PutAck(ack("s", 4, "w"))) }},
+		{"MarkShown", func(w storage.Writer) { done(w.MarkShown("s", "w", []int64{4})) }},
+		{"PutLease", func(w storage.Writer) { done(w.PutLease(lease("s", 3, "v"))) }},
+		{"Park", func(w storage.Writer) { one(w.Park("s", storage.LeaseQuery{})) }},
+		{"RemoveLeases", func(w storage.Writer) { done(w.RemoveLeases("s", storage.LeaseQuery{})) }},
+		{"ResetClaims", func(w storage.Writer) { done(w.ResetClaims("s")) }},
+		{"PutDedupe", func(w storage.Writer) { done(w.PutDedupe(inbox.Dedupe{Queue: "q", ID: "e", Item: 2, At: noon})) }},
+		{"ForgetDedupes", func(w storage.Writer) { done(w.ForgetDedupes(noon+1, 9)) }},
 	}
 }
 
 // testOwnWrites checks that each change looks the same in its Update as after the
 // commit.
 func testOwnWrites(t *testing.T, f Factory) {
-	for i, change := range changes() {
+	for _, change := range changes() {
 		s := newSite(t, f)
 		var before, inside string
 		s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
-		s.update(func(w storage.Writer) { change(w); inside = dump(w, "new", "q") })
+		s.update(func(w storage.Writer) { change.apply(w); inside = dump(w, "new", "q") })
 		if before == inside {
-			t.Errorf("change %d does not show inside Update", i)
+			t.Errorf("%s does not show inside Update", change.name)
 		}
 		s.view(func(r storage.Reader) { same(t, "after the commit", dump(r, "new", "q"), inside) })
 	}
@@ -151,7 +156,7 @@ func unchanged(t *testing.T, f Factory, undo func(*site, func(storage.Writer))) 
 	s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
 	for _, change := range changes() {
 		undo(s, func(w storage.Writer) {
-			if err := trying(w, change); err != nil {
+			if err := trying(w, change.apply); err != nil {
 				t.Error(err)
 			}
 			one(w.NextPull("w", noon))

@@ -41,13 +41,18 @@ func TestMessagesStayUntilAnsweredOrDone(t *testing.T) {
 // Rules: MSG-6.1, WEB-1.1, WEB-3.5
 func TestPersonAtThePageIsAKnownReader(t *testing.T) {
 	r := newRig(t)
-	for i, action := range []func(){
-		func() { r.get("/") },
-		func() { r.post("send", "to", "fixer", "text", "fix the login") },
+	for _, step := range []struct {
+		name      string
+		action    func()
+		isUnknown bool
+	}{
+		{name: "after a look at the page", action: func() { r.get("/") }, isUnknown: true},
+		{name: "after a message from it", action: func() { r.post("send", "to", "fixer", "text", "fix the login") }},
 	} {
-		action()
-		if sent, err := r.inbox.Send(t.Context(), app.Send{From: "fixer", To: "ann", Text: "which one?"}); err != nil || sent.Unknown != (i == 0) {
-			t.Errorf("%d: %+v, %v", i, sent, err)
+		step.action()
+		sent, err := r.inbox.Send(t.Context(), app.Send{From: "fixer", To: "ann", Text: "which one?"})
+		if err != nil || sent.Unknown != step.isUnknown {
+			t.Errorf("%s: %+v, %v", step.name, sent, err)
 		}
 	}
 }

@@ -175,12 +175,17 @@ func TestClientsReadTheState(t *testing.T) {
 
 func TestETagChangesExactlyWithTheBody(t *testing.T) {
 	s := newScene()
-	for i, change := range []func(){
-		func() { s.repo.Push("other", Login) },
-		func() { s.repo.Associate("reviewer", "NONE") },
-		func() { s.pull.SetMergeable(Computing) },
-		s.run.Rerun, s.pull.Close, s.pull.Reopen,
-		func() { s.repo.Rename("team/app") },
+	for _, step := range []struct {
+		name   string
+		change func()
+	}{
+		{"a push", func() { s.repo.Push("other", Login) }},
+		{"a reviewer's association", func() { s.repo.Associate("reviewer", "NONE") }},
+		{"a new trial merge", func() { s.pull.SetMergeable(Computing) }},
+		{"a rerun", s.run.Rerun},
+		{"closing", s.pull.Close},
+		{"reopening", s.pull.Reopen},
+		{"a rename", func() { s.repo.Rename("team/app") }},
 	} {
 		etags, bodies := map[string]string{}, map[string]string{}
 		for _, fact := range facts {
@@ -188,11 +193,11 @@ func TestETagChangesExactlyWithTheBody(t *testing.T) {
 			etags[fact.path], bodies[fact.path] = header.Get("Etag"), body
 		}
 		s.clock = s.clock.Add(time.Second)
-		change()
+		step.change()
 		for path, etag := range etags {
 			status, _, _ := s.get(t, path, "If-None-Match", etag)
 			if _, _, body := s.get(t, path); (body == bodies[path]) != (status == http.StatusNotModified) {
-				t.Errorf("change %d, %s: got %d; same body: %t", i, path, status, body == bodies[path])
+				t.Errorf("%s, %s: got %d; same body: %t", step.name, path, status, body == bodies[path])
 			}
 		}
 	}

@@ -9,15 +9,16 @@ import (
 // Rules: WATCH-19.10
 func TestOnlyATrainsOwnRemovalIsADrop(t *testing.T) {
 	const removed = "removed this merge request from the merge train"
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name      string
 		events    []string
 		isDropped bool
 	}{
-		{[]string{"started a merge train", removed + " because the pipeline did not succeed", "added 1 label"}, true},
-		{[]string{removed}, false},
-		{[]string{removed + " because it has a conflict", "added 1 commit [Compare with previous version](/diffs)"}, false},
-		{[]string{removed + " because source branch was updated"}, false},
-		{[]string{removed + " because the pipeline did not succeed", "added this merge request to the merge train at position 2"}, false},
+		{"the train's pipeline has failed", []string{"started a merge train", removed + " because the pipeline did not succeed", "added 1 label"}, true},
+		{"a person has removed it", []string{removed}, false},
+		{"a push follows the drop", []string{removed + " because it has a conflict", "added 1 commit [Compare with previous version](/diffs)"}, false},
+		{"a push has caused the removal", []string{removed + " because source branch was updated"}, false},
+		{"it is back on the train", []string{removed + " because the pipeline did not succeed", "added this merge request to the merge train at position 2"}, false},
 	} {
 		var all []note
 		for _, body := range c.events {
@@ -29,7 +30,7 @@ func TestOnlyATrainsOwnRemovalIsADrop(t *testing.T) {
 			all = append(all, notes...)
 		}
 		if at := droppedAt(all); (at != 0) != c.isDropped {
-			t.Errorf("case %d: got %d", i, at)
+			t.Errorf("%s: got %d", c.name, at)
 		}
 	}
 }

@@ -42,15 +42,22 @@ func TestUsageLimitIsWaitedOutForDaysInOrder(t *testing.T) {
 // Rules: WORK-4.4
 func TestServerErrorUsesAnAttemptOnlyWhileOtherJobsGetThrough(t *testing.T) {
 	var run Run
-	for i, step := range []struct {
+	for _, step := range []struct {
+		name          string
 		job           int64
 		outcome, want Outcome
 	}{
-		{1, Unserved, Postponed}, {2, Failed, Failed}, {1, Unserved, Postponed}, {3, Done, Done},
-		{1, Unserved, Failed}, {1, Unserved, Failed}, {4, Unserved, Postponed}, {1, Unserved, Postponed},
+		{"the first server error", 1, Unserved, Postponed},
+		{"another job fails", 2, Failed, Failed},
+		{"the error after that failure", 1, Unserved, Postponed},
+		{"another job succeeds", 3, Done, Done},
+		{"the error after that success", 1, Unserved, Failed},
+		{"the same job's next error", 1, Unserved, Failed},
+		{"another job has the error too", 4, Unserved, Postponed},
+		{"the first job's error after that", 1, Unserved, Postponed},
 	} {
 		if got := run.try(step.job, step.outcome); got.Outcome != step.want {
-			t.Errorf("step %d: got %+v", i, got)
+			t.Errorf("%s: got %+v", step.name, got)
 		}
 	}
 	if run.Failures != 0 {

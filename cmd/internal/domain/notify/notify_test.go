@@ -23,19 +23,20 @@ func TestEachEntryIsToldOnce(t *testing.T) {
 	dialog, note, old := Entry{Key: "d", Text: "-dialog"}, Entry{Key: "n", Text: "note", Sent: noon}, Entry{Key: "o", Text: "old", Sent: noon - newsSeconds}
 	var m Memory
 	for i, step := range []struct {
+		name    string
 		entries []Entry
 		want    string
 	}{
-		{[]Entry{dialog, dialog, old}, "tundish: -dialog"},
-		{[]Entry{note, dialog, old}, "tundish: note"},
-		{nil, ""},
-		{[]Entry{note, dialog}, "tundish: -dialog"}, // another dialog, but the same message after an undo
-		{[]Entry{{Key: "o", Text: "blocks"}}, "tundish: blocks"},
-		{[]Entry{old}, ""},
+		{"a dialog twice, and an old message", []Entry{dialog, dialog, old}, "tundish: -dialog"},
+		{"a new message", []Entry{note, dialog, old}, "tundish: note"},
+		{"all entries are gone", nil, ""},
+		{"they come back", []Entry{note, dialog}, "tundish: -dialog"}, // another dialog, but the same message after an undo
+		{"the old message begins to block", []Entry{{Key: "o", Text: "blocks"}}, "tundish: blocks"},
+		{"it is only an old message again", []Entry{old}, ""},
 	} {
 		var texts []string
 		if m, texts = nextTexts(m, step.entries, noon+int64(i)); strings.Join(texts, ",") != step.want {
-			t.Errorf("step %d: %q, want %q", i, texts, step.want)
+			t.Errorf("%s: %q, want %q", step.name, texts, step.want)
 		}
 	}
 	if m, _ = m.Next(nil, noon+newsSeconds); len(m.Notified) != 0 {

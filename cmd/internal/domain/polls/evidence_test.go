@@ -11,20 +11,20 @@ import (
 // Rules: SEE-9.4
 func TestOnlyMergesOnTopOfAHeadAreUpdatesOfIt(t *testing.T) {
 	var s Summary
-	for i, c := range []struct{ head, parent, want string }{
-		{"a", "", "[] 0 [ann]"},
-		{"b", "a", "[a] 1 [ann]"},
-		{"b", "", "[a] 1 [ann]"},
-		{"c", "b", "[a b] 1 [ann]"},
-		{"e", "d", "[d] 0 []"},
-		{"f", "", "[] 0 []"},
+	for i, c := range []struct{ name, head, parent, want string }{
+		{"the first head", "a", "", "[] 0 [ann]"},
+		{"a merge on top of it", "b", "a", "[a] 1 [ann]"},
+		{"the same head again", "b", "", "[a] 1 [ann]"},
+		{"a second merge", "c", "b", "[a b] 1 [ann]"},
+		{"a merge on top of an unseen commit", "e", "d", "[d] 0 []"},
+		{"an ordinary commit", "f", "", "[] 0 []"},
 	} {
 		s = s.AfterPoll(forge.Look{Head: c.head, Time: int64(i + 1), Details: verdict.Details{UpdatedFrom: c.parent}}, verdict.Verdict{}, true)
 		if i == 0 {
 			s.Told.Reviewers = []string{"ann"}
 		}
 		if got := fmt.Sprint(s.UpdatedFrom, " ", s.WorkSince, " ", s.Told.Reviewers); got != c.want {
-			t.Errorf("poll %d: got %q, want %q", i, got, c.want)
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/test/table"
 )
 
 // pollOfPull returns a poll of the commit abc with a pull request that has no conflict.
@@ -21,26 +22,27 @@ func TestOnlyAShortLivedBranchIsTheBottomOfAStack(t *testing.T) {
 	open, merged := forge.Pull{Number: 2, Head: "abc"}, forge.Pull{Number: 1, Head: "abc", Closed: true, Merged: true}
 	closed, movedOn := forge.Pull{Number: 3, Closed: true}, forge.Pull{Number: 1, Closed: true, Merged: true}
 	anns := func(p forge.Pull) forge.Pull { p.Details.Author = "ann"; return p }
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name   string
 		branch string
 		pulls  []forge.Pull
 		want   int
 	}{
-		{"schema", nil, 0},
-		{"schema", []forge.Pull{open}, 2},
-		{"schema", []forge.Pull{open, closed}, 2},
-		{"schema", []forge.Pull{movedOn}, 1},
-		{"schema", []forge.Pull{anns(merged)}, 1},
-		{"schema", []forge.Pull{anns(movedOn)}, 0},
-		{"schema", []forge.Pull{anns(open)}, 0},
-		{"schema", []forge.Pull{merged, open}, 0},
-		{"dev", []forge.Pull{merged}, 0},
-		{"release/2", []forge.Pull{open}, 0},
-		{"protected", []forge.Pull{open}, 0},
+		{"no pull request", "schema", nil, 0},
+		{"an open pull request", "schema", []forge.Pull{open}, 2},
+		{"an open one goes before a closed one", "schema", []forge.Pull{open, closed}, 2},
+		{"merged, and the branch has moved on", "schema", []forge.Pull{movedOn}, 1},
+		{"another's is merged at the head", "schema", []forge.Pull{anns(merged)}, 1},
+		{"another's is merged, and the branch has moved on", "schema", []forge.Pull{anns(movedOn)}, 0},
+		{"another's is open", "schema", []forge.Pull{anns(open)}, 0},
+		{"a new one follows a merged one", "schema", []forge.Pull{merged, open}, 0},
+		{"a branch called dev", "dev", []forge.Pull{merged}, 0},
+		{"a release branch", "release/2", []forge.Pull{open}, 0},
+		{"a protected branch", "protected", []forge.Pull{open}, 0},
 	} {
 		base := forge.Look{Branch: c.branch, Head: "abc", User: "me", Pulls: c.pulls, Details: verdict.Details{Protected: c.branch == "protected"}}
 		if got := BelowOf(base); got.Pull != c.want || got.IsOpen() != (c.want == 2) {
-			t.Errorf("case %d: got %+v, want %d", i, got, c.want)
+			t.Errorf("%s: got %+v, want %d", c.name, got, c.want)
 		}
 	}
 }
@@ -62,33 +64,43 @@ func TestABaseThatCannotBeReadKeepsItsLastResult(t *testing.T) {
 
 // Rules: SEE-4.6
 func TestATrustedAppsApprovalCountsWhileTheMergeIsAllowed(t *testing.T) {
-	for i, c := range []struct {
-		by, commit string
-		obstacle   verdict.Obstacle
-		mergeable  forge.Result
-		want       int
-	}{
-		{"app[bot]", "abc", "", forge.Green, 1},
-		{"other[bot]", "abc", "", forge.Green, 0},
-		{"app[bot]", "old", "", forge.Green, 0},
-		{"app[bot]", "abc", verdict.Rules, forge.Green, 0},
-		{"app[bot]", "abc", "", forge.Undecided, 0},
-	} {
-		look := pollOfPull(1, verdict.Pull{Obstacle: c.obstacle, AppApprovals: []verdict.Review{{By: c.by, Commit: c.commit, Approves: true}}})
-		look.Pulls[0].Mergeable = c.mergeable
-		if got := (Summary{}).AfterPoll(look, verdict.Verdict{}, true).Open.Reviews; len(got) != c.want {
-			t.Errorf("case %d: got %+v", i, got)
-		}
+	type facts struct {
+		approval  verdict.Review
+		obstacle  verdict.Obstacle
+		mergeable forge.Result
 	}
+	countReviews := func(f facts) int {
+		look := pollOfPull(1, verdict.Pull{Obstacle: f.obstacle, AppApprovals: []verdict.Review{f.approval}})
+		look.Pulls[0].Mergeable = f.mergeable
+		return len(Summary{}.AfterPoll(look, verdict.Verdict{}, true).Open.Reviews)
+	}
+	approval := verdict.Review{By: "app[bot]", Commit: "abc", Approves: true}
+
+	check := table.Of(t, facts{approval: approval, mergeable: forge.Green}, countReviews)
+	check("a trusted app approves the head", 1, nil)
+	check("the app is not trusted", 0, func(f *facts) { f.approval.By = "other[bot]" })
+	check("it approves an older commit", 0, func(f *facts) { f.approval.Commit = "old" })
+	check("a rule blocks the merge", 0, func(f *facts) { f.obstacle = verdict.Rules })
+	check("the merge is untested", 0, func(f *facts) { f.mergeable = forge.Undecided })
 }
 
 // Rules: SEE-4.8
 func TestTheEndOfTheLastRequestForAReviewIsRecorded(t *testing.T) {
 	var s Summary
-	for i, requested := range [][]string{nil, {"ann", "bob"}, {"bob"}, nil, nil} {
-		s = s.AfterPoll(pollOfPull(int64(i+1), verdict.Pull{Requested: requested}), verdict.Verdict{}, true)
-		if want := []int64{0, 0, 0, 4, 4}[i]; s.Open.AnsweredAt != want {
-			t.Errorf("poll %d: got %d, want %d", i+1, s.Open.AnsweredAt, want)
+	for i, poll := range []struct {
+		name      string
+		requested []string
+		want      int64
+	}{
+		{name: "nobody is asked yet"},
+		{name: "two are asked", requested: []string{"ann", "bob"}},
+		{name: "one has answered", requested: []string{"bob"}},
+		{name: "the last has answered", want: 4},
+		{name: "a later poll", want: 4},
+	} {
+		s = s.AfterPoll(pollOfPull(int64(i+1), verdict.Pull{Requested: poll.requested}), verdict.Verdict{}, true)
+		if s.Open.AnsweredAt != poll.want {
+			t.Errorf("%s: got %d, want %d", poll.name, s.Open.AnsweredAt, poll.want)
 		}
 	}
 }
@@ -130,18 +142,21 @@ func TestOnlyWakingMailAboutTheHeadCountsAsTold(t *testing.T) {
 	})
 	earlier := Summary{Head: "abc", Since: 1, Verdict: conflict}
 	upgraded := earlier.AfterPoll(forge.Look{Head: "abc", Time: 2}, conflict, true)
-	for i, c := range [][2]Told{
-		{untold.Told, {}},
-		{told.AfterPoll(forge.Look{Head: "abc"}, verdict.Verdict{}, true).Told, {Dequeued: true, Reviewers: []string{"ann"}}},
-		{told.AfterPoll(forge.Look{Head: "def"}, conflict, true).Told, {Conflict: true}},
-		{Summary{Open: OpenPull{Unread: true}}.withEarlierMail(told).Told, {Conflict: true}},
-		{upgraded.Told, {Conflict: true}},
-		{Summary{PullState: "conflict"}.MailSoFar(), {Conflict: true}},
-		{untold.WithItems([]forge.Mail{ann, {Kind: "behind"}}, []int64{4, 5}).Told, {Update: Update{Item: 5}}},
-		{untold.WithItems([]forge.Mail{{Kind: "repaired"}}, []int64{4}).Told, {Update: Update{Item: 4}}},
+	for _, c := range []struct {
+		name      string
+		got, want Told
+	}{
+		{"no mail", untold.Told, Told{}},
+		{"the conflict has ended", told.AfterPoll(forge.Look{Head: "abc"}, verdict.Verdict{}, true).Told, Told{Dequeued: true, Reviewers: []string{"ann"}}},
+		{"a new head keeps the conflict", told.AfterPoll(forge.Look{Head: "def"}, conflict, true).Told, Told{Conflict: true}},
+		{"the pull request cannot be read", Summary{Open: OpenPull{Unread: true}}.withEarlierMail(told).Told, Told{Conflict: true}},
+		{"the first poll after an upgrade", upgraded.Told, Told{Conflict: true}},
+		{"an earlier release has stored a conflict", Summary{PullState: "conflict"}.MailSoFar(), Told{Conflict: true}},
+		{"mail about being behind", untold.WithItems([]forge.Mail{ann, {Kind: "behind"}}, []int64{4, 5}).Told, Told{Update: Update{Item: 5}}},
+		{"mail about a repaired base", untold.WithItems([]forge.Mail{{Kind: "repaired"}}, []int64{4}).Told, Told{Update: Update{Item: 4}}},
 	} {
-		if !reflect.DeepEqual(c[0], c[1]) {
-			t.Errorf("case %d: got %+v, want %+v", i, c[0], c[1])
+		if !reflect.DeepEqual(c.got, c.want) {
+			t.Errorf("%s: got %+v, want %+v", c.name, c.got, c.want)
 		}
 	}
 	if !earlier.IsInherited(1) || !upgraded.IsInherited(1) || upgraded.IsInherited(2) || untold.IsInherited(1) {
@@ -173,20 +188,21 @@ func TestAPushOrARerunBetweenTwoPollsIsProgress(t *testing.T) {
 // A user may poll with watch --once alone, and then nothing else says how old the summary is.
 // Rules: SEE-4.6
 func TestAPollRecordsThatAnObstacleHasLasted(t *testing.T) {
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name     string
 		checks   verdict.Verdict
 		obstacle verdict.Obstacle
 		at, want int64
 	}{
-		{checks: verdict.Verdict{Cancelled: []string{"test"}}, at: 900, want: 301},
-		{obstacle: verdict.Rules, at: 301, want: 301},
-		{obstacle: verdict.Rules, at: 300},
-		{at: 900},
+		{name: "a check stays cancelled", checks: verdict.Verdict{Cancelled: []string{"test"}}, at: 900, want: 301},
+		{name: "a rule has blocked it for five minutes", obstacle: verdict.Rules, at: 301, want: 301},
+		{name: "a second too early", obstacle: verdict.Rules, at: 300},
+		{name: "no obstacle", at: 900},
 	} {
 		pull := verdict.Pull{Obstacle: c.obstacle}
 		s := Summary{}.AfterPoll(pollOfPull(1, pull), c.checks, true).AfterPoll(pollOfPull(c.at, pull), c.checks, true)
 		if s.LastedUntil != c.want {
-			t.Errorf("case %d: got %d, want %d", i, s.LastedUntil, c.want)
+			t.Errorf("%s: got %d, want %d", c.name, s.LastedUntil, c.want)
 		}
 	}
 }

@@ -84,20 +84,21 @@ func TestAClosedSessionLeavesItsRecentUnfinishedPushes(t *testing.T) {
 // Rules: SEE-4.9
 func TestAClosedPushSaysWhenItsAgentLastWorkedOnItsBranch(t *testing.T) {
 	var pushes ClosedPushes
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name           string
 		session        *Session
 		listensTo      Upstream
 		workedAt, want int64
 	}{
-		{pusherOf("first", Push{Upstream: branch(0), At: pushTime}), branch(1), pushTime + 1, pushTime + 1},
-		{pusherOf("first"), branch(1), pushTime + 2, pushTime + 1},
-		{pusherOf("second"), branch(0), pushTime + 3, pushTime + 1},
-		{pusherOf("first"), branch(0), pushTime + 4, pushTime + 4},
-		{pusherOf("first"), branch(0), 0, pushTime + 4},
+		{"the session that has pushed", pusherOf("first", Push{Upstream: branch(0), At: pushTime}), branch(1), pushTime + 1, pushTime + 1},
+		{"its later work on another branch", pusherOf("first"), branch(1), pushTime + 2, pushTime + 1},
+		{"another agent's work on the branch", pusherOf("second"), branch(0), pushTime + 3, pushTime + 1},
+		{"its later work on the branch", pusherOf("first"), branch(0), pushTime + 4, pushTime + 4},
+		{"a session of it that has not worked", pusherOf("first"), branch(0), 0, pushTime + 4},
 	} {
 		c.session.Upstream, c.session.WorkedAt = c.listensTo, time.Unix(c.workedAt, 0).UnixMicro()
 		if pushes = pushes.With(c.session, pushTime+60); pushes[0].WorkedAt != c.want {
-			t.Errorf("session %d: got %d, want %d", i, pushes[0].WorkedAt, c.want)
+			t.Errorf("%s: got %d, want %d", c.name, pushes[0].WorkedAt, c.want)
 		}
 	}
 }

@@ -244,27 +244,28 @@ func TestMailHasTheOriginOfItsSender(t *testing.T) {
 		return inbox.Item{Queue: "mail:app", Payload: []byte(domain.JSON("me/app: " + verdict.Of(facts).Text("on v1.2 at abc")))}
 	}
 	news := func(payload string) inbox.Item { return inbox.Item{Queue: inbox.WatchQueue, Payload: []byte(payload)} }
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name         string
 		item         inbox.Item
 		isBranchNews bool
 		want         Origin
 	}{
-		{message(inbox.Message{From: "ann"}), false, User},
-		{message(inbox.Message{From: "cron"}), false, Others},
-		{message(inbox.Message{From: "blog", Re: 3}), false, Sequel},
-		{message(inbox.Message{From: "app"}), false, OwnNote},
-		{message(inbox.Message{From: "app", SentAt: 1, DueAt: 2}), false, Reminder},
-		{answer(verdict.Succeeded), false, Pass},
-		{answer(), false, Pass},
-		{answer(verdict.HasFailed), false, Sequel},
-		{answer(verdict.AwaitsApproval), false, Sequel},
-		{news(`{"kind":"answer","wake":true,"text":"me/app: no check has run on fix at abc."}`), true, Pass},
-		{news(`{"kind":"failed","wake":true}`), true, Sequel},
-		{news(`{"kind":"passed","wake":false}`), true, Nobody},
-		{inbox.Item{Queue: "jobs", Payload: []byte(`"Resize it."`)}, false, Others},
+		{"the user's message", message(inbox.Message{From: "ann"}), false, User},
+		{"a program's message", message(inbox.Message{From: "cron"}), false, Others},
+		{"a reply", message(inbox.Message{From: "blog", Re: 3}), false, Sequel},
+		{"a note to itself", message(inbox.Message{From: "app"}), false, OwnNote},
+		{"a scheduled note to itself", message(inbox.Message{From: "app", SentAt: 1, DueAt: 2}), false, Reminder},
+		{"the answer that checks have passed", answer(verdict.Succeeded), false, Pass},
+		{"the answer that no check has run", answer(), false, Pass},
+		{"the answer that a check has failed", answer(verdict.HasFailed), false, Sequel},
+		{"the answer that a check needs approval", answer(verdict.AwaitsApproval), false, Sequel},
+		{"branch news that no check has run", news(`{"kind":"answer","wake":true,"text":"me/app: no check has run on fix at abc."}`), true, Pass},
+		{"branch news of a failure", news(`{"kind":"failed","wake":true}`), true, Sequel},
+		{"branch news that wakes nobody", news(`{"kind":"passed","wake":false}`), true, Nobody},
+		{"a job", inbox.Item{Queue: "jobs", Payload: []byte(`"Resize it."`)}, false, Others},
 	} {
 		if got := OriginOf(c.item, c.isBranchNews, func(m inbox.Message) bool { return m.From == "ann" }); got != c.want {
-			t.Errorf("case %d: got %d, want %d", i, got, c.want)
+			t.Errorf("%s: got %d, want %d", c.name, got, c.want)
 		}
 	}
 }

@@ -101,70 +101,71 @@ func after(changes ...change) Facts {
 // Rules: SEE-4.1, SEE-4.2, SEE-4.6, SEE-4.7, SEE-4.8
 func TestEachSituationHasItsPartyAndItsNextStep(t *testing.T) {
 	running, held, cancelled := withCheck(verdict.Running), withCheck(verdict.AwaitsApproval), withCheck(verdict.WasCancelled)
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name  string
 		facts Facts
 		want  string
 	}{
-		{after(approved), "user ready! merge fix"},
-		{after(approved, requested), "user ready! merge fix"},
-		{after(approved, withVerdict(verdict.Facts{})), "user ready! merge fix"},
-		{after(approved, func(f *Facts) { f.MergeCommand = "" }), "user ready! https://link"},
-		{after(approved, closed, folderGone, unwatched), "user ready! merge fix"},
-		{after(held), "user needs approval! https://link"},
-		{after(held, noPull), "user needs approval! https://link"},
+		{"approved and green", after(approved), "user ready! merge fix"},
+		{"approved, and another review is requested", after(approved, requested), "user ready! merge fix"},
+		{"approved without checks", after(approved, withVerdict(verdict.Facts{})), "user ready! merge fix"},
+		{"approved, and no command can merge it", after(approved, func(f *Facts) { f.MergeCommand = "" }), "user ready! https://link"},
+		{"approved, and the session and its folder are gone", after(approved, closed, folderGone, unwatched), "user ready! merge fix"},
+		{"a check needs approval", after(held), "user needs approval! https://link"},
+		{"a check needs approval, without a pull request", after(held, noPull), "user needs approval! https://link"},
 
-		{after(failed), "agent failed"},
-		{after(failed, justRested), "agent failed"},
-		{after(failed, idle, justWorked), "user failed!"},
-		{after(failed, idle), "user failed!"},
-		{after(failed, idle, justWorked, asleep), "user failed!"},
-		{after(failed, closed, justChanged), "user failed! resume it"},
-		{after(failed, closed, folderGone), "user failed! https://link"},
-		{after(failed, closed, folderGone, noPull), "nothing"},
-		{after(failed, idle, muted), "user failed!"},
-		{after(failed, idle, muted, wokeNobody), "user muted"},
-		{after(conflict, closed), "user conflict! resume it"},
-		{after(approved, rejected), "agent changes requested"},
-		{after(failed, rejected, closed), "user changes requested! resume it"},
-		{after(approved, dequeued, idle), "user dequeued!"},
-		{after(approved, autoMerge, blockedBy(verdict.Behind)), "agent behind"},
-		{after(autoMerge, blockedBy(verdict.Behind), closed), "user behind! resume it"},
-		{after(cancelled, closed), "user stalled! https://link"},
+		{"red while the agent works", after(failed), "agent failed"},
+		{"red, and the agent has only just stopped", after(failed, justRested), "agent failed"},
+		{"red, and the agent has rested for a minute", after(failed, idle, justWorked), "user failed!"},
+		{"red, and the agent has rested for an hour", after(failed, idle), "user failed!"},
+		{"red, and the agent cannot be woken", after(failed, idle, justWorked, asleep), "user failed!"},
+		{"just turned red, and the session is closed", after(failed, closed, justChanged), "user failed! resume it"},
+		{"red, and the folder is gone", after(failed, closed, folderGone), "user failed! https://link"},
+		{"red, the folder is gone, and there is no pull request", after(failed, closed, folderGone, noPull), "nothing"},
+		{"red and muted, after mail that woke the agent", after(failed, idle, muted), "user failed!"},
+		{"red and muted, and nobody was woken", after(failed, idle, muted, wokeNobody), "user muted"},
+		{"a conflict, and the session is closed", after(conflict, closed), "user conflict! resume it"},
+		{"one approves, and another requests changes", after(approved, rejected), "agent changes requested"},
+		{"requested changes go before a failure", after(failed, rejected, closed), "user changes requested! resume it"},
+		{"removed from the queue, and the agent is idle", after(approved, dequeued, idle), "user dequeued!"},
+		{"behind its base", after(approved, autoMerge, blockedBy(verdict.Behind)), "agent behind"},
+		{"behind its base, and the session is closed", after(autoMerge, blockedBy(verdict.Behind), closed), "user behind! resume it"},
+		{"cancelled, and the session is closed", after(cancelled, closed), "user stalled! https://link"},
 
-		{after(), "user no reviewer merge fix"},
-		{after(forbidden), "reviewer no reviewer"},
-		{after(blockedBy(verdict.Behind)), "user no reviewer https://link"},
-		{after(requested, closed), "reviewer review requested"},
-		{after(rejected, requested, closed), "reviewer review requested"},
-		{after(approved, review("bob", false, "old"), closed), "user not asked again! https://link"},
-		{after(blockedBy(verdict.Rules)), "user blocked https://link"},
-		{after(approved, forbidden), "reviewer may not merge"},
-		{after(approved, draft, closed), "author draft"},
-		{after(approved, colleagues), "author ready"},
-		{after(rejected, colleagues, idle), "author changes requested"},
+		{"green, and nobody is asked to review", after(), "user no reviewer merge fix"},
+		{"no reviewer, and the user may not merge", after(forbidden), "reviewer no reviewer"},
+		{"no reviewer, and behind its base", after(blockedBy(verdict.Behind)), "user no reviewer https://link"},
+		{"a review is requested", after(requested, closed), "reviewer review requested"},
+		{"the objector is asked again", after(rejected, requested, closed), "reviewer review requested"},
+		{"the objector is not asked again", after(approved, review("bob", false, "old"), closed), "user not asked again! https://link"},
+		{"a rule blocks it before any review", after(blockedBy(verdict.Rules)), "user blocked https://link"},
+		{"approved, but the user may not merge", after(approved, forbidden), "reviewer may not merge"},
+		{"a draft", after(approved, draft, closed), "author draft"},
+		{"a colleague's work is approved", after(approved, colleagues), "author ready"},
+		{"a colleague's work needs changes", after(rejected, colleagues, idle), "author changes requested"},
 
-		{after(approved, running), "checks running"},
-		{after(cancelled, closed, justChanged), "checks running"},
-		{after(approved, withVerdict(verdict.Facts{}), justChanged), "checks running"},
-		{after(baseFails, closed), "user base fails!"},
-		{after(approved, autoMerge), "merge queue auto-merge"},
-		{after(approved, dequeued, queued), "merge queue queued"},
+		{"a check runs", after(approved, running), "checks running"},
+		{"a cancelled check may start again", after(cancelled, closed, justChanged), "checks running"},
+		{"the first check may yet start", after(approved, withVerdict(verdict.Facts{}), justChanged), "checks running"},
+		{"the base fails too", after(baseFails, closed), "user base fails!"},
+		{"it will merge by itself", after(approved, autoMerge), "merge queue auto-merge"},
+		{"back in the merge queue", after(approved, dequeued, queued), "merge queue queued"},
 
-		{after(approved, blockedBy(verdict.Rules)), "user blocked! https://link"},
-		{after(approved, blockedBy(verdict.Rules), closed), "user blocked! https://link"},
-		{after(approved, blockedBy(verdict.Rules), forbidden), "user blocked! https://link"}, // its author can resolve a thread
-		{after(approved, blockedBy(verdict.Rules), justChanged), "unknown blocked? https://link"},
-		{after(approved, blockedBy(verdict.Rules), requested), "reviewer review requested"},
-		{after(approved, blockedBy(verdict.Rules), colleagues), "author blocked https://link"},
-		{after(approved, untested), "unknown merge untested"},
-		{after(func(f *Facts) { f.Open = polls.OpenPull{} }), "unknown reviews unseen"},
-		{after(running, closed, unwatched), "unknown checks unseen?"},
-		{after(approved, func(f *Facts) { f.Session.Pushed, f.Session.PushedAt = "def", now }), "unknown checks unseen"},
-		{after(noPull), "nothing"},
-		{after(failed, func(f *Facts) { f.PullState = "merged" }), "nothing"},
+		{"approved, but blocked", after(approved, blockedBy(verdict.Rules)), "user blocked! https://link"},
+		{"approved but blocked, and the session is closed", after(approved, blockedBy(verdict.Rules), closed), "user blocked! https://link"},
+		{"approved but blocked, and the user may not merge", after(approved, blockedBy(verdict.Rules), forbidden), "user blocked! https://link"}, // its author can resolve a thread
+		{"approved, and the block may be out of date", after(approved, blockedBy(verdict.Rules), justChanged), "unknown blocked? https://link"},
+		{"approved but blocked, and another review is requested", after(approved, blockedBy(verdict.Rules), requested), "reviewer review requested"},
+		{"a colleague's work is approved but blocked", after(approved, blockedBy(verdict.Rules), colleagues), "author blocked https://link"},
+		{"the merge is untested", after(approved, untested), "unknown merge untested"},
+		{"the reviews were never read", after(func(f *Facts) { f.Open = polls.OpenPull{} }), "unknown reviews unseen"},
+		{"a check runs, and nobody watches any more", after(running, closed, unwatched), "unknown checks unseen?"},
+		{"the last push has not been polled", after(approved, func(f *Facts) { f.Session.Pushed, f.Session.PushedAt = "def", now }), "unknown checks unseen"},
+		{"green without a pull request", after(noPull), "nothing"},
+		{"red, but merged", after(failed, func(f *Facts) { f.PullState = "merged" }), "nothing"},
 	} {
 		if got := outline(For(c.facts)); got != c.want {
-			t.Errorf("case %d: got %q, want %q", i, got, c.want)
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }
@@ -200,20 +201,21 @@ func TestAWaitMentionsACommentThatItsClosedAgentHasNotRead(t *testing.T) {
 		return func(f *Facts) { f.Open.LastComment = polls.Comment{By: "bob", At: at} }
 	}
 	commented := commentedAt(hourAgo + 1)
-	for i, c := range []struct {
+	for _, c := range []struct {
+		name  string
 		facts Facts
 		want  string
 	}{
-		{after(commented, closed, approved), "to merge it: merge fix"},
-		{after(commented, closed), "to merge it as it is: merge fix"},
-		{after(commented, closed, requested), "bob has commented since app.claude last worked; to read that: https://link"},
-		{after(commented, closed, failed), "resume it, and type a prompt: resume it"},
-		{after(commented, closed, requested, colleagues), ""},
-		{after(commented, idle), "to merge it as it is: merge fix"},
-		{after(commentedAt(hourAgo-1), closed), "to merge it as it is: merge fix"},
+		{"approved", after(commented, closed, approved), "to merge it: merge fix"},
+		{"no reviewer", after(commented, closed), "to merge it as it is: merge fix"},
+		{"a review is requested", after(commented, closed, requested), "bob has commented since app.claude last worked; to read that: https://link"},
+		{"a check has failed", after(commented, closed, failed), "resume it, and type a prompt: resume it"},
+		{"a colleague's work", after(commented, closed, requested, colleagues), ""},
+		{"the session is open", after(commented, idle), "to merge it as it is: merge fix"},
+		{"the comment is older than the agent's last work", after(commentedAt(hourAgo-1), closed), "to merge it as it is: merge fix"},
 	} {
 		if got := For(c.facts).Remedy(); got != c.want {
-			t.Errorf("case %d: got %q, want %q", i, got, c.want)
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 	const notified = `#7 "Fix it" (fix): approved and green; bob has commented since app.claude last worked`
