@@ -39,7 +39,8 @@ func stillUnrefuted(old map[string]lastFailure, look Look) map[string]lastFailur
 		}
 	}
 	maps.DeleteFunc(unrefuted, func(_ string, failure lastFailure) bool {
-		isOver := failure.Name != "" && succeeded[failure.Name] || failure.OneOff || look.Time-failure.At > unrefutedSeconds
+		hasPassedByName := failure.Name != "" && succeeded[failure.Name]
+		isOver := hasPassedByName || failure.OneOff || look.Time-failure.At > unrefutedSeconds
 		return failure.Head != look.Head && isOver
 	})
 	return unrefuted

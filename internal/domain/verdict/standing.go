@@ -68,7 +68,8 @@ func replaces(newer, older Outcome) bool {
 // isVoid reports whether a job says nothing about the commit: it was skipped, or was cancelled before it
 // was known whether it would run.
 func (j Job) isVoid() bool {
-	return j.Outcome == WasSkipped || j.Outcome == WasCancelled && !j.HasBegun
+	wasCancelledEarly := j.Outcome == WasCancelled && !j.HasBegun
+	return j.Outcome == WasSkipped || wasCancelledEarly
 }
 
 // skips reports whether a run has skipped a job. A skipped matrix is listed without its values, and a

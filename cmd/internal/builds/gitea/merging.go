@@ -116,7 +116,12 @@ func (poll *branchPoll) isMergeScheduled(ctx context.Context, repo string, p pul
 			return isScheduled, err
 		}
 		for _, e := range events {
-			isScheduled = e.Type == "pull_scheduled_merge" || isScheduled && e.Type != "pull_cancel_scheduled_merge"
+			switch e.Type {
+			case "pull_scheduled_merge":
+				isScheduled = true
+			case "pull_cancel_scheduled_merge":
+				isScheduled = false
+			}
 		}
 	}
 	return isScheduled, nil

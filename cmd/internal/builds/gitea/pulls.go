@@ -86,7 +86,8 @@ func (poll *branchPoll) pullNumbers(ctx context.Context, repo string) (numbers [
 		var err error
 		candidates, err = get[list[pull]](ctx, poll.Client, poll.FirstPage(repoPath(repo, "/pulls?state=all&sort=recentupdate")))
 		mustHaveList := repo == poll.repo.Name && poll.repo.HasPulls && poll.look.Head != "" // an empty repository has none
-		if rest.HasStatus(err, http.StatusNotFound) && !mustHaveList || !poll.look.Details.Miss(verdict.OfPulls, err) {
+		hasNoList := rest.HasStatus(err, http.StatusNotFound) && !mustHaveList
+		if hasNoList || !poll.look.Details.Miss(verdict.OfPulls, err) {
 			poll.recentPulls[repo] = candidates
 		}
 	}

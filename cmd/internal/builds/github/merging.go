@@ -72,7 +72,8 @@ type stance struct {
 // stanceOf returns the stance of a review, or nil if it has none.
 func stanceOf(v *gh.PullRequestReview, isMember bool) *stance {
 	state := v.GetState()
-	if state != "APPROVED" && state != "CHANGES_REQUESTED" && state != "DISMISSED" || v.GetUser().GetLogin() == "" {
+	takesStance := state == "APPROVED" || state == "CHANGES_REQUESTED" || state == "DISMISSED"
+	if !takesStance || v.GetUser().GetLogin() == "" {
 		return nil
 	}
 	review := verdict.Review{By: v.GetUser().GetLogin(), Approves: state == "APPROVED", Commit: v.GetCommitID(), At: unixSeconds(v.SubmittedAt)}

@@ -141,7 +141,8 @@ func (poll *branchPoll) fetchResults(ctx context.Context, p pipeline, isOptional
 // for a blocked child calls itself running.
 func isBlocked(p pipeline, results []result) bool {
 	isActive := func(r result) bool { return r.isActive() }
-	return p.Status == "manual" || hasOutcome(results, verdict.AwaitsApproval) && !slices.ContainsFunc(results, isActive)
+	waitsOnlyForApproval := hasOutcome(results, verdict.AwaitsApproval) && !slices.ContainsFunc(results, isActive)
+	return p.Status == "manual" || waitsOnlyForApproval
 }
 
 // fetchTriggered returns the results that stand for a trigger job. By default that passes as soon as it has created

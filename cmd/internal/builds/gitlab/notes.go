@@ -196,10 +196,16 @@ func addRemark(pull *forge.Pull, n note, remark forge.Remark) {
 // there is a verdict or a line comment among them. The user's replies make no review, because the agent may have
 // written them (WATCH-19.5).
 func (poll *branchPoll) addNewNotes(request mergeRequest, pull *forge.Pull, notes []note, standing verdict.Permission) {
-	isMember, details := standing == verdict.Allowed, verdict.RemarkDetails{IsAccessUnknown: standing == ""}
+	isMember := standing == verdict.Allowed
+	details := verdict.RemarkDetails{IsAccessUnknown: standing == ""}
 	first := notes[0].toForge(request)
 	isOwn := strings.EqualFold(first.Author, poll.look.User)
-	isReview := slices.ContainsFunc(notes, func(n note) bool { return n.IsEvent || n.IsLine && (!isOwn || !n.isReply) })
+	isReview := slices.ContainsFunc(notes, func(n note) bool {
+		isOwnReply := isOwn && n.isReply
+		isLineRemark := n.IsLine && !isOwnReply
+		return n.IsEvent || isLineRemark
+	})
+
 	review := forge.Remark{
 		ID: "r" + first.ID, Author: first.Author, Member: isMember, Time: first.Time, URL: first.URL, Command: poll.printCommand(request, notes...),
 		Details: details,

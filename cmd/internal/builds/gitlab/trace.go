@@ -98,7 +98,8 @@ func (t *traceReader) scan(line string) {
 func (t *traceReader) keep(text string) {
 	isLastWord := strings.Contains(text, "ERROR: Job failed") && !t.ending.MatchString(text)
 	isInSection := t.section != "" && !t.isTitle && !isWindingUp(t.section)
-	if text == "" || t.hasSections && !isInSection && !isLastWord {
+	belongs := isInSection || isLastWord || !t.hasSections
+	if text == "" || !belongs {
 		return
 	}
 	if len(t.kept) > maxSectionBytes {

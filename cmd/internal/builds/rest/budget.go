@@ -30,7 +30,8 @@ func (c *Client) HasSpareRequests() bool {
 // the limit before it resets.
 func (b *budget) charge(limits Limits, resp *http.Response, now time.Time) {
 	limit, _ := limits.header(resp, "Limit")
-	if limit <= 0 || resp.StatusCode == http.StatusNotModified && limits.IsUnchangedFree {
+	isFree := resp.StatusCode == http.StatusNotModified && limits.IsUnchangedFree
+	if limit <= 0 || isFree {
 		return
 	}
 	remaining, _ := limits.header(resp, "Remaining")

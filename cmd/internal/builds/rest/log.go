@@ -108,5 +108,6 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 
 // isSafeRedirect reports whether a redirect uses HTTPS, or stays on this machine.
 func isSafeRedirect(from, to *url.URL) bool {
-	return to.Scheme == "https" || loopback.IsLocalHost(from.Host) && loopback.IsLocalHost(to.Host)
+	staysLocal := loopback.IsLocalHost(from.Host) && loopback.IsLocalHost(to.Host)
+	return to.Scheme == "https" || staysLocal
 }

@@ -96,7 +96,8 @@ func (h History) follow(isSame func(forge.Check) bool, redAt string) (course ver
 		} else if isKnown && check.Result == forge.Green {
 			greenAt = commit
 		}
-		isAtStart = commit == redAt || redAt == "" && len(reds) > 0
+		standsInForStart := redAt == "" && len(reds) > 0
+		isAtStart = commit == redAt || standsInForStart
 		return isKnown && greenAt == "" && !isAtStart
 	})
 

@@ -84,7 +84,8 @@ func (s Summary) Predates(commit string, pushedAt int64) bool {
 // IsFinalFor reports whether the summary is no older than a push, and shows that no check is running
 // or has yet to start (WATCH-14.8).
 func (s Summary) IsFinalFor(commit string, pushedAt int64) bool {
-	hasNoResult := s.Checks == string(verdict.None) || s.Verdict.State == verdict.Incomplete && !s.Verdict.HasResult()
+	isIncompleteWithoutResult := s.Verdict.State == verdict.Incomplete && !s.Verdict.HasResult()
+	hasNoResult := s.Checks == string(verdict.None) || isIncompleteWithoutResult
 	mayPrecedeChecks := hasNoResult && !s.GetsNoChecks
 	return s.Polled && !s.IsRunning() && !s.Verdict.Unread && !mayPrecedeChecks && !s.Predates(commit, pushedAt)
 }

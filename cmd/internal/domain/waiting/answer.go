@@ -16,7 +16,8 @@ func ForAgent(f Facts) string {
 	f.Session.IsBusy, f.Session.isAsking = true, true
 	w := For(f)
 	isUpdate := w.Reason == Behind || w.Reason == BaseRepaired
-	if w.hasPassedToUser() && !isUpdate || w.Reason == Unpushed { // this answer tells it, but does not lift the cap on updates
+	returnsToAgent := w.hasPassedToUser() && !isUpdate // this answer tells it, but does not lift the cap on updates
+	if returnsToAgent || w.Reason == Unpushed {
 		w.For = Agent
 	}
 

@@ -41,5 +41,6 @@ func (f Facts) noticeOf(w Wait, awaitsRest bool) Notice {
 
 // isUnasked reports whether a reason says that the work is finished, and that nobody was asked to look at it.
 func (f Facts) isUnasked(reason Reason) bool {
-	return reason == NoReviewer || reason == NotAskedAgain || reason == Blocked && len(f.approvers()) == 0
+	lacksApproval := reason == Blocked && len(f.approvers()) == 0
+	return reason == NoReviewer || reason == NotAskedAgain || lacksApproval
 }

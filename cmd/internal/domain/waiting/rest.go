@@ -16,7 +16,10 @@ const (
 
 // HasRested reports whether an agent that has been idle for some time has come to rest (SEE-4.16).
 func HasRested(idle time.Duration, mayBeWoken bool) bool {
-	return idle >= Patience || idle >= Rest && !mayBeWoken
+	if mayBeWoken {
+		return idle >= Patience
+	}
+	return idle >= Rest
 }
 
 // hasRested reports whether the agent has come to rest after something that has waited since a time.

@@ -201,7 +201,9 @@ func For(f Facts) Wait {
 
 // MayDependOnRest reports whether a wait that was found for a busy agent can be another for one that rests.
 func (w Wait) MayDependOnRest() bool {
-	return w.For == User || !w.IsListed && (w.For == Agent || w.For == Author || w.Reason == BaseFails)
+	isListable := w.For == Agent || w.For == Author || w.Reason == BaseFails
+	mayBecomeListed := isListable && !w.IsListed
+	return w.For == User || mayBecomeListed
 }
 
 // MayDependOnLocal reports whether a wait that was found without Facts.Local can be another with it.
@@ -253,7 +255,10 @@ func (f Facts) wasTold(reason Reason) bool {
 }
 
 // isStuck reports whether a machine has used up its time, or still ran when the last poll was made.
-func (f Facts) isStuck() bool { return f.IsStuck || f.isGivenUp() && len(f.Verdict.Running) > 0 }
+func (f Facts) isStuck() bool {
+	ranAtLastPoll := f.isGivenUp() && len(f.Verdict.Running) > 0
+	return f.IsStuck || ranAtLastPoll
+}
 
 // isGivenUp reports whether the checks of a closed session have outlasted their watch, so that nobody will see them end.
 func (f Facts) isGivenUp() bool { return f.HasOutlastedWatch && !f.IsWatched }
@@ -271,6 +276,7 @@ func (f Facts) isForeign(reason Reason) bool {
 	case f.HasOpenPull():
 		return f.Open.IsForeign && own.PushedAt == 0
 	}
-	mayBeOwnCommit := own.Pushed == f.Head || own.Pushed == "" && own.PushedAt != 0 // an earlier release has recorded no commit
+	pushedUnknownCommit := own.Pushed == "" && own.PushedAt != 0 // an earlier release has recorded no commit
+	mayBeOwnCommit := own.Pushed == f.Head || pushedUnknownCommit
 	return !mayBeOwnCommit
 }
