@@ -22,3 +22,11 @@ func TestAnAppLacksItsSuffixIfOnlyItsNameIsTrusted(t *testing.T) {
 		}
 	}
 }
+
+func TestShortenCutsAtTheEndOfACharacter(t *testing.T) {
+	for text, want := range map[string]string{"": "", "abc": "abc", "abcd": "abc…", "abé": "ab…"} {
+		if got := Shorten(text, 3); got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
