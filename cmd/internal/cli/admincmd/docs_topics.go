@@ -24,6 +24,8 @@ func chapters() []chapter {
 			{"what-is-tundish", "When you need it, and what its terms mean"},
 			{"install", "Install and uninstall; systems and builds"},
 			{"getting-started", "Connect your agents: a build, a review, the morning"},
+			{"queues", "Publish and subscribe; retries, dead letters and replay"},
+			{"outbox", "Push prompts to agents' sessions reliably"},
 		}},
 		{"Agents", append([]guide{
 			{"ci", "Builds and reviews on GitHub, GitLab and Gitea"},
@@ -40,12 +42,10 @@ func chapters() []chapter {
 		{"Jobs", []guide{
 			{"jobs", "Let agents work through a list of tasks or a queue"},
 			{"open-sessions", "Give jobs to agents that are already running"},
-			{"queues", "Publish and subscribe; retries, dead letters and replay"},
 			{"go", "Publish and consume from Go"},
 			{"transactions", "Publish from Go in your own database transaction"},
 			{"python", "Publish and consume from Python"},
 			{"workers", "Run workers in production: settings, order and deploys"},
-			{"outbox", "Push prompts to agents' sessions reliably"},
 		}},
 		{"Operate", []guide{
 			{"postgres", "Share an inbox between machines with PostgreSQL"},
