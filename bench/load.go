@@ -26,7 +26,7 @@ func loadRows() []loadRow {
 	return []loadRow{
 		{"publishes, 1 goroutine", "publish", "publish", 1, "1", "700"},
 		{"the same through a wrapped store", "wrapped", "", 1, "1", "700"},
-		{"16 goroutines", "publish", "publish", 1, "16", "700"},
+		{"publishes, 16 goroutines", "publish", "publish", 1, "16", "700"},
 		{"64 goroutines", "publish", "publish", 1, "64", "700"},
 		{"64, eight queues", "queues", "queues", 1, "64", "700"},
 		{"64, dedupe ids", "dedupe", "", 1, "64", "700"},

@@ -70,7 +70,7 @@ func main() {
 	flag.StringVar(&o.history, "history", "", "time tundish log and the first page with so many events, as in 1000,100000")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
 	flag.StringVar(&o.idle, "idle", "", "measure 1, 10 and 50 idle sessions beside the builds of an earlier release in this folder; also with -server")
-	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")
+	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes, also without the queue for the lock")
 	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
 	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -load, -piles and -fleet also take embedded-cgo, embedded-wasm, replica and river from it")
