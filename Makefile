@@ -29,7 +29,7 @@ install: build ## build, and copy the programs to PREFIX/bin (~/.local/bin), and
 	@sh dist/completions.sh "$(PREFIX)"
 	@case ":$$PATH:" in *":$(PREFIX)/bin:"*) ;; *) echo "Add $(PREFIX)/bin to the PATH in your shell's profile." ;; esac
 
-demo: ## show a lease, a prompt of the outbox, and how a failed build wakes an agent
+demo: ## show how mail wakes an agent, a prompt of the outbox, and a checklist
 	@echo "Compiling tundish and SQLite. This happens once, and takes one to three minutes."
 	@$(MAKE) -s demo-tundish
 	@sh demo/run.sh $(BIN)/demo/tundish $(MAKE) -s demo-tundish-net

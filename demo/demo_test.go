@@ -56,8 +56,8 @@ func install(t *testing.T) string {
 	return filepath.Join(folder, ".local", "bin", "tundish")
 }
 
-// TestReadmeCommandsWork runs what the README shows: installing, the demo, the commands and the
-// worker.
+// TestReadmeCommandsWork runs what the README shows: installing, the demo, the commands of the
+// inbox and the outbox, and the worker.
 func TestReadmeCommandsWork(t *testing.T) {
 	short.Skip(t)
 	t.Setenv("PREFIX", t.TempDir()) // must be ignored
@@ -66,11 +66,12 @@ func TestReadmeCommandsWork(t *testing.T) {
 	t.Run("make demo", tryMakeDemo)
 	database := filepath.Join(t.TempDir(), "tour.db")
 	t.Run("commands", func(t *testing.T) { tryCommands(t, binary, database) })
-	t.Run("worker", func(t *testing.T) { tryWorker(t, database) })
+	t.Run("outbox", func(t *testing.T) { tryOutbox(t, binary, database) })
+	t.Run("worker", tryWorker)
 }
 
-// tryDemo demands that the demo's tour, its prompt, its story and its log each fit on a screen, and that the
-// guide shows exactly that log, apart from the times.
+// tryDemo demands that the demo's scenes come in order and each fit on a screen, and that the
+// guide shows exactly the demo's log, apart from the times.
 func tryDemo(t *testing.T, binary string) {
 	linked := filepath.Join(t.TempDir(), "var") // as on a Mac
 	if err := os.Symlink(t.TempDir(), linked); err != nil {
@@ -85,24 +86,26 @@ func tryDemo(t *testing.T, binary string) {
 	const erasedLine = `[^\n]*\r\x1b\[K` // as when publish has shown its progress
 	screen := regexp.MustCompile(erasedLine+`|\r|\x1b\[\dm`).ReplaceAllString(string(out), "")
 	screen = regexp.MustCompile(`"/\S*/app"`).ReplaceAllString(screen, `"/home/ann/app"`)
-	tour, rest, _ := strings.Cut(strings.TrimSuffix(screen, "\n"), "\n\n")
-	prompt, rest, _ := strings.Cut(rest, "\n\n")
-	fitsOnAScreen(t, prompt)
-	if !regexp.MustCompile(`(?s)sent 1 verified 0 delivered 0.*sent 0 verified 1 delivered 1.*received\n +1$`).MatchString(prompt) {
-		t.Errorf("the demo's prompt was not verified, or did not arrive once:\n%s", prompt)
+	scenes := strings.Split(strings.TrimSuffix(screen, "\n"), "\n\n")
+
+	wanted := []struct{ name, pattern string }{
+		{"mail that wakes an agent", `tundish subscribe .*tundish publish .*\nfixer +\[ci#2\] \{"repo":"web","ok":false\}$`},
+		{"a build that fails and then passes", `> --- FAIL: TestLogin.*finished and passed`},
+		{"the log", `\$ tundish log`},
+		{"a prompt that arrives once", `sent 1 verified 0 delivered 0.*sent 0 verified 1 delivered 1.*received\n +1$`},
+		{"two runs of a checklist", `I fixed two links\..*shop-TODO\.md-\w+: 2 done.*done\s+2\s+Fix the links.*new\s+-\s+Add a coupon`},
 	}
-	story, morning, _ := strings.Cut(rest, "\n\n")
-	fitsOnAScreen(t, tour)
-	if !regexp.MustCompile(`(?s)I fixed two links\..*shop-TODO\.md-\w+: 2 done.*done\s+2\s+Fix the links.*new\s+-\s+Add a coupon`).MatchString(tour) {
-		t.Errorf("the demo lacks a job's output, the counts or the second run's tasks:\n%s", tour)
+	if len(scenes) != len(wanted) {
+		t.Fatalf("the demo has %d scenes, want %d:\n%s", len(scenes), len(wanted), screen)
 	}
-	fitsOnAScreen(t, story)
-	fitsOnAScreen(t, morning)
-	if !strings.Contains(story, "> --- FAIL: TestLogin") || !strings.Contains(story, "finished and passed") {
-		t.Errorf("the demo lacks the mail about the failure or the pass:\n%s", story)
+	for i, want := range wanted {
+		fitsOnAScreen(t, scenes[i])
+		if !regexp.MustCompile(`(?s)` + want.pattern).MatchString(scenes[i]) {
+			t.Errorf("scene %d does not show %s:\n%s", i+1, want.name, scenes[i])
+		}
 	}
 
-	shown, printed := events(blocks(t, "../docs/guides/web.md", "```text\n")[0]), events(morning)
+	shown, printed := events(blocks(t, "../docs/guides/web.md", "```text\n")[0]), events(screen)
 	if len(shown) == 0 || !slices.Equal(shown, printed) {
 		t.Errorf("the guide shows the log\n%s\nbut the demo prints\n%s", strings.Join(shown, "\n"), strings.Join(printed, "\n"))
 	}
@@ -114,7 +117,7 @@ func tryMakeDemo(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "make", "-C", "..", "demo", "BIN="+t.TempDir())
 	cmd.Env = append(os.Environ(), "MAKEFLAGS=")
 	out, err := cmd.CombinedOutput()
-	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*shop-TODO\.md-\w+: 2 done.*Compiling tundish-net .*Now restart the server.*finished and passed`)
+	inOrder := regexp.MustCompile(`(?s)Compiling tundish and .*\[ci#2\].*Compiling tundish-net .*finished and passed.*Now restart the server.*: 2 done`)
 	if err != nil || !inOrder.Match(out) {
 		t.Errorf("%v\n%s", err, out)
 	}
@@ -154,14 +157,14 @@ func events(text string) []string {
 	return found
 }
 
-// TestReadmeIsShort keeps the README readable: at most 100 lines, none of them long.
+// TestReadmeIsShort keeps the README readable: at most 115 lines, none of them long.
 func TestReadmeIsShort(t *testing.T) {
 	text, err := os.ReadFile("../README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
-	if len(lines) > 100 {
+	if len(lines) > 115 {
 		t.Errorf("the README has %d lines", len(lines))
 	}
 	for i, line := range lines {
@@ -171,6 +174,9 @@ func TestReadmeIsShort(t *testing.T) {
 	}
 }
 
+// tundishFunction makes a script's commands use the program under test, and the database in its folder.
+const tundishFunction = `tundish() { "$BINARY" --config none.yml --db tour.db "$@"; }` + "\n"
+
 // tryCommands runs the commands of the README in turn and compares what they print.
 func tryCommands(t *testing.T, binary, database string) {
 	folder := filepath.Dir(database)
@@ -178,12 +184,11 @@ func tryCommands(t *testing.T, binary, database string) {
 	if len(steps) < 3 {
 		t.Fatalf("found %d commands in the README", len(steps))
 	}
-	script := `tundish() { "$BINARY" --config none.yml --db tour.db "$@"; }` + "\n"
 	if err := os.WriteFile(filepath.Join(folder, "none.yml"), []byte("format: 1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range steps {
-		run := script + s.command + "\ncode=$?; [ $code -eq 0 ] || echo \"(exit $code)\"\n"
+		run := tundishFunction + s.command + "\ncode=$?; [ $code -eq 0 ] || echo \"(exit $code)\"\n"
 		cmd := onATerminal(t, run)
 		cmd.Dir, cmd.Env = folder, append(os.Environ(), "BINARY="+binary, "SHELL=/bin/sh")
 		out, err := cmd.CombinedOutput()
@@ -193,6 +198,18 @@ func tryCommands(t *testing.T, binary, database string) {
 		if got, want := strings.ReplaceAll(string(out), "\r\n", "\n"), s.output; got != want {
 			t.Errorf("$ %s\nprints\n%s\nand not\n%s", s.command, got, want)
 		}
+	}
+}
+
+// tryOutbox runs the README's commands of the outbox, whose prompt must reach the agent of tryCommands.
+func tryOutbox(t *testing.T, binary, database string) {
+	cmd := exec.CommandContext(t.Context(), "sh", "-euc", tundishFunction+blocks(t, "../README.md", "```sh\n")[1])
+	cmd.Dir = filepath.Dir(database)
+	cmd.Env = append(os.Environ(), "BINARY="+binary)
+
+	out, err := cmd.CombinedOutput()
+	if err != nil || !strings.HasSuffix(string(out), "\nRun the tests again.\n") {
+		t.Errorf("the agent did not get the prompt: %v\n%s", err, out)
 	}
 }
 
@@ -212,9 +229,9 @@ func work(ctx context.Context) error {
 %s}
 `
 
-// tryWorker runs the README's Go code, which must print the item that its commands have published.
-func tryWorker(t *testing.T, database string) {
-	code := strings.Replace(blocks(t, "../README.md", "```go\n")[0], "Options{}", fmt.Sprintf("Options{Database: %q}", database), 1)
+// tryWorker runs the README's Go code, which must print the item that it has published.
+func tryWorker(t *testing.T) {
+	code := blocks(t, "../README.md", "```go\n")[0]
 	source, program := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "worker")
 	if err := os.WriteFile(source, fmt.Appendf(nil, workerProgram, code), 0o600); err != nil {
 		t.Fatal(err)
@@ -225,6 +242,7 @@ func tryWorker(t *testing.T, database string) {
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	cmd := exec.CommandContext(ctx, program)
+	cmd.Dir = t.TempDir() // for its database
 	cmd.Stderr = t.Output()
 	out, err := cmd.StdoutPipe()
 	if err := cmp.Or(err, cmd.Start()); err != nil {
@@ -233,12 +251,12 @@ func tryWorker(t *testing.T, database string) {
 	got, _ := bufio.NewReader(out).ReadString('\n')
 	stop()
 	_ = cmd.Wait() // it was killed
-	if want := `{"repo":"web","ok":false}` + "\n"; got != want {
+	if want := `{"to":"ann"}` + "\n"; got != want {
 		t.Errorf("the worker prints %q, want %q", got, want)
 	}
 }
 
-// TestModuleCanBeRequiredAsDocumented lets a module require this one as docs/guides/go.md says.
+// TestModuleCanBeRequiredAsDocumented lets a module require this one as docs/guides/go.md and the README say.
 func TestModuleCanBeRequiredAsDocumented(t *testing.T) {
 	here, err := filepath.Abs("..")
 	if err != nil {
@@ -258,6 +276,9 @@ func TestModuleCanBeRequiredAsDocumented(t *testing.T) {
 	edit := regexp.MustCompile(`(?m)^    (go mod edit .*)$`).FindSubmatch(page)
 	if edit == nil {
 		t.Fatal("docs/guides/go.md does not say how to require the module")
+	}
+	if !strings.Contains(strings.Join(blocks(t, "../README.md", "```sh\n"), ""), string(edit[1])+"\n") {
+		t.Errorf("the README lacks the guide's command %s", edit[1])
 	}
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "go mod init example.com/mail && "+string(edit[1])+" && go list -m -f '{{.Replace}}' github.com/tundish-go/tundish")
 	cmd.Dir, cmd.Env = filepath.Join(folder, "mail"), append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=mod", "GOPROXY=off")

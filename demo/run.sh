@@ -1,8 +1,8 @@
 #!/bin/sh
-# run.sh BINARY [COMMAND...]: a runner does a list of jobs, and the outbox survives a broken send. Then a build
-# fails, two agents get it green, and tundish log tells the story. The commands and their output are
-# real. A test server plays GitHub, and functions play the agents, in a temporary folder.
-# COMMAND compiles tundish-net. It runs after the first scene, which does not need that program.
+# run.sh BINARY [COMMAND...]: an item of the inbox wakes an agent. Then a build fails, two agents get it green, and
+# tundish log tells the story. The outbox survives a broken send, and last a runner does a checklist.
+# The commands and their output are real. A test server plays GitHub, and functions play the agents, in a
+# temporary folder. COMMAND compiles tundish-net. It runs after the first scene, which does not need that program.
 set -eu
 
 if [ $# -lt 1 ]; then
@@ -59,59 +59,8 @@ types() {
 # runs is types, and shows the output without the status lines of pulls.
 runs() {
 	types "$1"
-	shows "$(printf '%s\n' "$out" | sed '/^tundish: /d; s| --config [^ ]*/tour.yml||')"
+	shows "$(printf '%s\n' "$out" | sed '/^tundish: /d; s| --config [^ ]*/config.yml||')"
 }
-
-# enter_tour gives a subshell the database of the first two scenes.
-enter_tour() {
-	isolate
-	printf 'format: 1\ndatabase: tour.db\n' >tour.yml
-	tundish() { "$binary" --config "$folder/tour.yml" "$@"; }
-	export TUNDISH_AS=program
-}
-
-# show_backlog puts a script in the place of Claude Code.
-show_backlog() (
-	enter_tour
-	mkdir shop && cd shop
-	printf '%s\n' '- [x] Show the total.' '- [ ] Add tests for the cart.' '- [ ] Fix the links in the README.' >TODO.md
-	mkdir stand-in
-	cat >stand-in/claude <<-'EOF'
-		#!/bin/sh
-		sleep 1
-		case $(cat) in
-		*cart*) echo 'I added four tests.' ;;
-		*) echo 'I fixed two links.' ;;
-		esac
-	EOF
-	chmod +x stand-in/claude
-	PATH=$PWD/stand-in:$PATH
-	scene you 'Each empty checkbox becomes a job for a fresh agent, which a script plays here:'
-	runs 'cat TODO.md'
-	work="tundish work --file TODO.md -- claude -p 'Do this job:' --permission-mode acceptEdits"
-	shows "\$ $work"
-	eval "$work" 2>&1 | while read -r line; do shows "$(echo "$line" | sed 's/ --config .* list/ list/')"; done
-	scene you 'tundish remembers what is done, so the next run does only new tasks:'
-	types "echo '- [ ] Add a coupon field.' >>TODO.md"
-	runs 'tundish work --file TODO.md --dry-run' 2>>../setup
-)
-
-show_outbox() (
-	enter_tour
-	echo 'cat >>received; kill -9 $$' >send.sh
-	echo 'grep -q "$TUNDISH_ENTRY" received && echo delivered || echo absent' >has.sh
-	echo "outbox: {verify_delay: 1s, routes: [{deliver: 'exec:sh send.sh', verify: 'exec:sh has.sh'}]}" >>tour.yml
-	echo
-	scene program 'The outbox sends a prompt. Its receiver stores it, but dies before it answers:'
-	types "tundish outbox accept web deployer 'Now restart the server.'"
-	runs 'tundish outbox run --once 2>>log'
-	sleep 1
-	scene program 'The worker does not send it again. It asks a verifier, which finds the prompt:'
-	runs 'tundish outbox run --once 2>>log'
-	scene deployer 'The agent has got it once:'
-	runs "grep -c 'Now restart the server.' received"
-	echo
-)
 
 # idle waits for mail as the hook of an idle session does. The text of a hook begins with
 # two lines about the mail as a whole, which are left out here. So is --config in commands:
@@ -121,6 +70,32 @@ idle() {
 	wait $! || [ $? -eq 10 ]
 	out=$(sed '1d; /^tundish: /d; s| --config [^ ]*/config.yml||' "$folder/mail-$TUNDISH_AS")
 }
+
+# enter_scene NAME gives a subshell a folder and a database of its own.
+enter_scene() {
+	folder=$folder/$1
+	mkdir "$folder"
+	isolate
+	printf 'format: 1\ndatabase: demo.db\n' >config.yml
+	export TUNDISH_AS=program
+}
+
+show_inbox() (
+	enter_scene inbox
+	scene fixer 'An agent subscribes to the failures in the queue ci, and becomes idle:'
+	types "tundish subscribe failures --as fixer --queue ci \\
+  --filter '.payload.ok == false'"
+	scene program 'A program publishes the results of two builds:'
+	types "tundish publish ci '{\"repo\":\"api\",\"ok\":true}'"
+	types "tundish publish ci '{\"repo\":\"web\",\"ok\":false}'"
+
+	TUNDISH_AS=fixer
+	: >event-fixer
+	idle
+	scene fixer "The agent's hook pulls only the failure, and wakes the agent with it:"
+	shows "$out"
+	echo
+)
 
 reviewer() {
 	export TUNDISH_AS=reviewer
@@ -172,13 +147,55 @@ morning() {
 	return "$code"
 }
 
-show_backlog
+show_outbox() (
+	enter_scene outbox
+	echo 'cat >>received; kill -9 $$' >send.sh
+	echo 'grep -q "$TUNDISH_ENTRY" received && echo delivered || echo absent' >has.sh
+	echo "outbox: {verify_delay: 1s, routes: [{deliver: 'exec:sh send.sh', verify: 'exec:sh has.sh'}]}" >>config.yml
+	echo
+	scene program 'The outbox sends a prompt. Its receiver stores it, but dies before it answers:'
+	types "tundish outbox accept web deployer 'Now restart the server.'"
+	runs 'tundish outbox run --once 2>>log'
+	sleep 1
+	scene program 'The worker does not send it again. It asks a verifier, which finds the prompt:'
+	runs 'tundish outbox run --once 2>>log'
+	scene deployer 'The agent has got it once:'
+	runs "grep -c 'Now restart the server.' received"
+)
+
+# show_checklist puts a script in the place of Claude Code.
+show_checklist() (
+	enter_scene checklist
+	mkdir shop && cd shop
+	printf '%s\n' '- [x] Show the total.' '- [ ] Add tests for the cart.' '- [ ] Fix the links in the README.' >TODO.md
+	mkdir stand-in
+	cat >stand-in/claude <<-'EOF'
+		#!/bin/sh
+		sleep 1
+		case $(cat) in
+		*cart*) echo 'I added four tests.' ;;
+		*) echo 'I fixed two links.' ;;
+		esac
+	EOF
+	chmod +x stand-in/claude
+	PATH=$PWD/stand-in:$PATH
+	echo
+	scene you 'Each empty checkbox becomes a job for a fresh agent, which a script plays here:'
+	runs 'cat TODO.md'
+	work="tundish work --file TODO.md -- claude -p 'Do this job:' --permission-mode acceptEdits"
+	shows "\$ $work"
+	eval "$work" 2>&1 | while read -r line; do shows "$(echo "$line" | sed 's/ --config .* list/ list/')"; done
+	scene you 'tundish remembers what is done, so the next run does only new tasks:'
+	types "echo '- [ ] Add a coupon field.' >>TODO.md"
+	runs 'tundish work --file TODO.md --dry-run' 2>>../setup
+)
+
+show_inbox
 if [ $# -gt 0 ]; then
-	printf '\n%s\n\n' 'Compiling tundish-net for the other scenes. That too happens only once.'
+	printf '%s\n\n' 'Compiling tundish-net for the other scenes. That too happens only once.'
 	"$@"
 fi
 CGO_ENABLED=0 "${GO:-go}" build -C "$(dirname "$0")" -o "$folder/github" ./github
-show_outbox
 isolate
 
 # git's command for ssh leads to the folder me/app.git.
@@ -198,4 +215,6 @@ reviewer & reviewer=$!
 played="$played $reviewer"
 fixer
 morning
+show_outbox
+show_checklist
 echo 'The commands and their output are real. demo/run.sh plays GitHub and the agents.'
