@@ -1,7 +1,12 @@
 package cli
 
 // overview is printed when tundish is run on a terminal without a command.
-const overview = `tundish: local mail for coding agents
+const overview = `tundish: an inbox and an outbox for coding agents
+
+  tundish publish QUEUE     put an event into the inbox
+  tundish subscribe NAME    choose the events that an agent gets
+  tundish pull NAME         fetch them, as an agent's hooks do
+  tundish outbox            send prompts to agents, and see that they arrive
 
   tundish init              connect Claude Code, Codex and your other hosts
   tundish status            see what needs you, and what your agents are doing

@@ -20,11 +20,12 @@ var errVersion = errors.New("version asked for")
 func (env *Env) Root() *cobra.Command {
 	root := ReadOnly(&cobra.Command{
 		Use:   "tundish COMMAND",
-		Short: "Local mail for coding agents",
-		Long: `Local mail for coding agents.
+		Short: "An inbox and an outbox for coding agents",
+		Long: `An inbox and an outbox for coding agents.
 
-Deliver failed builds, reviews and other events to your agents' sessions, and
-let agents message each other and you. Mail lives in one SQLite file, or on
+Programs publish events, such as failed builds. Agents subscribe to them, and
+their hooks pull them into the conversation. The outbox sends prompts to agents,
+and keeps each until it has arrived. Both live in one SQLite file, or on
 PostgreSQL. New here? Run "tundish docs getting-started".`,
 		Example: `  tundish init --watch --wake
   tundish send app.claude 'What are you working on?'
