@@ -65,13 +65,13 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 	change := forge.Next(old.value.State, look, p.Trust)
 	summary := p.summarize(ctx, source, u, old.value.BranchSummary, look, &change)
 
-	hasMail := len(change.Mail) > 0
-	isNewHead := look.Head != old.value.State.Head
-	if hasMail && source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
-		return errHeadMoved
-	}
-	if hasMail && isNewHead { // a push during this round may give the mail to another session
-		p.sessions.FindPushes(ctx, p.inbox)
+	if len(change.Mail) > 0 {
+		if source.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
+			return errHeadMoved
+		}
+		if look.Head != old.value.State.Head { // a push during this round may give the mail to another session
+			p.sessions.FindPushes(ctx, p.inbox)
+		}
 	}
 	if ctx.Err() != nil { // the cancellation may have cut short the reading of logs
 		return ctx.Err()
@@ -96,21 +96,43 @@ func (p *poller) poll(ctx context.Context, source builds.Forge, u session.Upstre
 		return err
 	}
 
-	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
-	p.summaries[builds.BranchKey(u)] = summary
+	stored := storedPoll{old: old.value, look: look, change: change, summary: summary, history: history, isMuted: state.Muted()}
+	if err := p.followUp(ctx, source, u, stored); err != nil {
+		return err
+	}
+	return p.recordStoredPoll(ctx, u, look, storedAlert, stored.isMuted)
+}
 
-	overtaken, overtakenErr := p.pollOvertaken(ctx, source, u, look, old.value)
-	reportedErr := p.saveReported(ctx, u, look, change.Mail)
-	appsErr := p.recordUnquotedApps(ctx, change.Mail)
+// storedPoll is a poll whose state is stored, and whose mail is published.
+type storedPoll struct {
+	old     branchState // before the poll
+	look    forge.Look
+	change  forge.Change
+	summary builds.BranchSummary
+	history ci.History
+	isMuted bool
+}
+
+// followUp records the verdict and the mail of a stored poll, and polls the commits that its head has
+// overtaken. It leaves the results for the rest of the round.
+func (p *poller) followUp(ctx context.Context, source builds.Forge, u session.Upstream, poll storedPoll) error {
+	p.recordVerdict(u, commitVerdict{poll.old.State.Head, verdict.State(poll.old.Checks)}, poll.look.Head, poll.change)
+	p.summaries[builds.BranchKey(u)] = poll.summary
+
+	overtaken, overtakenErr := p.pollOvertaken(ctx, source, u, poll.look, poll.old)
+	reportedErr := p.saveReported(ctx, u, poll.look, poll.change.Mail)
+	appsErr := p.recordUnquotedApps(ctx, poll.change.Mail)
 	if err := errors.Join(overtakenErr, reportedErr, appsErr); err != nil {
 		return err
 	}
 
-	p.roundFacts[builds.BranchKey(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted(), Overtaken: overtaken}
-	if p.Polled != nil {
-		p.Polled(builds.Outcome{Branch: u, Summary: summary, LeftOut: look.Details.LeftOut, IsMuted: state.Muted()})
+	p.roundFacts[builds.BranchKey(u)] = ci.Facts{
+		Look: &poll.look, Verdict: poll.change.Verdict, History: poll.history, Muted: poll.isMuted, Overtaken: overtaken,
 	}
-	return p.recordStoredPoll(ctx, u, look, storedAlert, state.Muted())
+	if p.Polled != nil {
+		p.Polled(builds.Outcome{Branch: u, Summary: poll.summary, LeftOut: poll.look.Details.LeftOut, IsMuted: poll.isMuted})
+	}
+	return nil
 }
 
 // completeDetails adds to a poll what the forge cannot know. history includes that poll.
