@@ -84,7 +84,7 @@ func (env *Env) SubscriberOrPerson(cmd *cobra.Command, as string) string {
 	if as != "" || cmd.Flags().Changed("as") {
 		return as
 	}
-	if IsTerminal(env.Stdout) && env.Caller().Host == "" {
+	if env.IsScreen(env.Stdout) && env.Caller().Host == "" {
 		return Person("")
 	}
 	return ""

@@ -15,11 +15,15 @@ var errDeclined = errors.New("nothing was changed")
 
 // Confirm asks the person at the terminal, and returns an error unless they answer yes. It returns
 // nil without asking if yes is set or there is no terminal. Before a change that cannot be undone,
-// the caller must therefore also check CanAsk.
+// the caller must therefore also check IsInteractive.
 func (env *Env) Confirm(yes bool, format string, args ...any) error {
-	if yes || !env.CanAsk() {
+	if yes || !env.IsInteractive() {
 		return nil
 	}
+	if !env.CanAsk() { // a flag that chooses the form of the output must not stand for a yes
+		return Usage("leave out --human, or add --yes", "nothing was changed, because --human asks no questions")
+	}
+
 	if answer, _ := env.Ask(fmt.Sprintf(format, args...) + " [y/N] "); answer == "y" || answer == "yes" {
 		return nil
 	}
@@ -41,9 +45,6 @@ func (env *Env) Ask(prompt string) (answer string, ok bool) {
 
 // Declined returns the error with which a command ends when the person has cancelled it.
 func Declined() error { return errDeclined }
-
-// CanAsk reports whether a person is at the terminal.
-func (env *Env) CanAsk() bool { return IsTerminal(env.Stdin) && IsTerminal(env.Stderr) }
 
 // IsInAgent reports whether the command runs in the shell of an agent. That shell may be a sandbox, and
 // may have a terminal at which nobody sits.

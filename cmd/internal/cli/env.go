@@ -27,7 +27,7 @@ type Env struct {
 	// (decision 3).
 	KeepLog bool
 
-	global  struct{ database, config, now string }
+	global  globalFlags
 	text    *bufio.Writer          // writes to Out; flushed at the end of the run
 	home    func() (string, error) // home.Folder, read only once
 	jq      jqFlag
@@ -44,6 +44,12 @@ type Env struct {
 		database string
 		err      error
 	}
+}
+
+// globalFlags holds the values of the flags that every command has.
+type globalFlags struct {
+	database, config, now string
+	human                 bool
 }
 
 // NewEnv returns the Env for one run of a program.

@@ -83,6 +83,8 @@ func (env *Env) checkGlobals(cmd *cobra.Command) error {
 		return Usage("name a file", "%s is empty", databaseLabel)
 	case flags.Changed("config") && env.global.config == "":
 		return Usage("name a file", "%s is empty", configLabel)
+	case env.global.human && (env.JSON || flags.Changed("jq") || flags.Changed("hook")):
+		return Usage("leave it out", "--human does not go with --json, --jq or --hook")
 	}
 	if err := checkDatabase(databaseLabel, env.global.database); err != nil {
 		return err

@@ -99,7 +99,7 @@ func (env *Env) JSONLines(value []byte) ([]byte, error) {
 
 // escapeText is like EscapeJSON, but keeps newlines and tabs.
 func (env *Env) escapeText(text string) string {
-	if domain.Plain(text) || !IsTerminal(env.Stdout) {
+	if domain.Plain(text) || !env.IsScreen(env.Stdout) {
 		return text
 	}
 	var b strings.Builder

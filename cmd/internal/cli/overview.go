@@ -20,7 +20,7 @@ const overview = `tundish: an inbox and an outbox for coding agents
 // overview in place of the error's text (CMD-0).
 func (env *Env) missingCommand() error {
 	err := Usage("tundish --help lists the commands, and tundish docs getting-started explains the first steps", "a command is missing")
-	if !IsTerminal(env.Stdout) {
+	if !env.IsScreen(env.Stdout) {
 		return err
 	}
 	env.Print("%s", overview)

@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/term"
-
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -59,7 +57,7 @@ func Quoted(text string) string {
 // publisher cannot break the line or move the cursor. On a terminal, a long note continues on indented lines.
 func (env *Env) Note(format string, args ...any) {
 	text := domain.Escape(env.humanizeTimes(env.Stderr, fmt.Sprintf(format, args...)))
-	fmt.Fprintf(env.Stderr, "%s", sizeOf(env.Stderr).WrapAdvice("tundish: ", "  ", text))
+	fmt.Fprintf(env.Stderr, "%s", env.sizeOf(env.Stderr).WrapAdvice("tundish: ", "  ", text))
 }
 
 // Notes writes each line as a note.
@@ -69,10 +67,10 @@ func (env *Env) Notes(lines []string) {
 	}
 }
 
-// humanizeTimes rewrites Unix times in a text if to is a terminal, so that "until 1765970000"
+// humanizeTimes rewrites Unix times in a text if to is a screen, so that "until 1765970000"
 // becomes "until 10:52" (SEE-2).
 func (env *Env) humanizeTimes(to *os.File, text string) string {
-	if !IsTerminal(to) {
+	if !env.IsScreen(to) {
 		return text
 	}
 	unix := regexp.MustCompile(`\b(until |at |since )@?([0-9]{9,11})\b`)
@@ -92,16 +90,16 @@ func (env *Env) Warn(line string) { env.Note("%s", line) }
 // Print writes to buffered standard output, through EscapeForTerminal. Any error is returned by
 // Flush.
 func (env *Env) Print(format string, args ...any) {
-	_, _ = env.text.WriteString(EscapeForTerminal(env.Stdout, fmt.Sprintf(format, args...)))
+	_, _ = env.text.WriteString(env.EscapeForTerminal(env.Stdout, fmt.Sprintf(format, args...)))
 }
 
 // ClearScreen clears the terminal, and moves the cursor to the top.
 func (env *Env) ClearScreen() { _, _ = env.text.WriteString("\x1b[H\x1b[2J") }
 
 // EscapeForTerminal escapes the characters that could control a terminal, except for the sequences
-// of Bold (SEE-2). If to is not a terminal, it returns text unchanged.
-func EscapeForTerminal(to *os.File, text string) string {
-	if !strings.ContainsFunc(text, domain.Hidden) || !IsTerminal(to) {
+// of Bold (SEE-2). If to is not a screen, it returns text unchanged.
+func (env *Env) EscapeForTerminal(to *os.File, text string) string {
+	if !strings.ContainsFunc(text, domain.Hidden) || !env.IsScreen(to) {
 		return text
 	}
 	return regexp.MustCompile(`\x1b\[[01]m|[^\t\n -~]`).ReplaceAllStringFunc(text, func(part string) string {
@@ -137,13 +135,10 @@ func (env *Env) FlushStored(stored, verb string) error {
 	}
 }
 
-// IsTerminal reports whether a file is a terminal.
-func IsTerminal(file *os.File) bool { return term.IsTerminal(int(file.Fd())) }
-
-// EscapeJSON escapes the characters that could control a terminal, if standard output is one (CMD-5).
+// EscapeJSON escapes the characters that could control a terminal, if standard output is a screen (CMD-5).
 // text must be compact JSON, and the result is JSON with the same value.
 func (env *Env) EscapeJSON(text []byte) []byte {
-	if domain.Plain(string(text)) || !IsTerminal(env.Stdout) {
+	if domain.Plain(string(text)) || !env.IsScreen(env.Stdout) {
 		return text
 	}
 	return []byte(domain.Escape(string(text)))

@@ -3,12 +3,9 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"golang.org/x/term"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -16,17 +13,6 @@ import (
 
 // Size is the size of a terminal in characters. Each is 0 if it is unknown, which means no limit.
 type Size struct{ Columns, Rows int }
-
-// ScreenSize returns the size of the terminal that standard output is.
-func (env *Env) ScreenSize() Size { return sizeOf(env.Stdout) }
-
-func sizeOf(terminal *os.File) Size {
-	columns, rows, err := term.GetSize(int(terminal.Fd()))
-	if err != nil {
-		return Size{}
-	}
-	return Size{max(0, columns), max(0, rows)}
-}
 
 // Section is a part of a report that must fit on one screen. All its texts are whole lines, escaped.
 type Section struct {

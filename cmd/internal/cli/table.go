@@ -26,9 +26,6 @@ const (
 // minColumnsInRow is how many columns stay in their row, even if the terminal must then break it.
 const minColumnsInRow = 2
 
-// Tabular reports whether lists should be printed as tables, because a person reads them.
-func (env *Env) Tabular() bool { return !env.JSON && IsTerminal(env.Stdout) }
-
 // PrintTable prints a table, or nothing if it has no rows. The caller must have escaped its texts.
 func (env *Env) PrintTable(t Table) { env.Print("%s", env.TableText(t)) }
 
@@ -92,12 +89,6 @@ func (env *Env) Bold(text string) string {
 		return text
 	}
 	return boldOn + text + boldOff
-}
-
-// Colours reports whether the environment allows escape sequences for styles.
-func (env *Env) Colours() bool {
-	kind := env.Getenv("TERM")
-	return env.Getenv("NO_COLOR") == "" && kind != "" && kind != "dumb"
 }
 
 // fitTo returns the widths of as many of the leading columns as fit into maxWidth. A table without

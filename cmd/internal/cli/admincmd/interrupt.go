@@ -9,7 +9,7 @@ import (
 // confirmLoss asks the user to confirm a change that cannot be undone. Unlike Env.Confirm, it
 // returns an error if there is no terminal and --yes was not given (CARE-1).
 func confirmLoss(env *cli.Env, yes bool, format string, args ...any) error {
-	if !yes && !env.CanAsk() {
+	if !yes && !env.IsInteractive() {
 		return cli.Usage("nothing was changed", "--yes is missing, and there is no terminal to ask on")
 	}
 	return env.Confirm(yes, format, args...)

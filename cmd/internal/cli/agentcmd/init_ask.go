@@ -195,7 +195,7 @@ func (c *initCall) askAbout(q setup.Questions, f setup.Feature, byDefault bool) 
 
 // say writes the explanation of a question to standard error, where the question is printed too.
 func (c *initCall) say(text string) {
-	_, _ = io.WriteString(c.env.Stderr, cli.EscapeForTerminal(c.env.Stderr, text))
+	_, _ = io.WriteString(c.env.Stderr, c.env.EscapeForTerminal(c.env.Stderr, text))
 }
 
 // wrap breaks a line at spaces so that it fits 80 columns, and ends it with a newline. Further lines begin with

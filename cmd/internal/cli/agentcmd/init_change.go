@@ -37,7 +37,7 @@ func (c *initCall) preview(plan *setup.Plan) error {
 // previewChange prints the new file to standard output, and the diff to standard error. On a terminal it
 // prints only the diff.
 func previewChange(env *cli.Env, change *settings.Change) error {
-	screen := cli.IsTerminal(env.Stdout)
+	screen := env.IsScreen(env.Stdout)
 	switch {
 	case !screen:
 		env.Print("%s", change.Text())
@@ -48,7 +48,7 @@ func previewChange(env *cli.Env, change *settings.Change) error {
 		return err
 	}
 	if !screen {
-		_, _ = io.WriteString(env.Stderr, cli.EscapeForTerminal(env.Stderr, change.Diff()))
+		_, _ = io.WriteString(env.Stderr, env.EscapeForTerminal(env.Stderr, change.Diff()))
 	}
 	if change.IsEmpty() {
 		env.Note("%s needs no change", change.Path)

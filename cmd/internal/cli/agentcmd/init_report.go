@@ -191,7 +191,7 @@ func (c *initCall) githubInit() []string {
 // home folder.
 func (c *initCall) printLine(line string) {
 	line = domain.Escape(line)
-	if !cli.IsTerminal(c.env.Stdout) {
+	if !c.env.IsScreen(c.env.Stdout) {
 		c.env.Print("%s\n", line)
 		return
 	}

@@ -189,7 +189,7 @@ func work(ctx context.Context, env *cli.Env, options runner.Options, isDryRun bo
 		options.Database = database
 	}
 	options.Stdout, options.Stderr, options.Note, options.CommandLine = env.Stdout, env.Stderr, env.Note, env.CommandLine
-	options.IsOnTerminal = cli.IsTerminal(env.Stderr)
+	options.IsOnTerminal = env.IsScreen(env.Stderr)
 	if isDryRun {
 		return listTasks(ctx, env, options)
 	}

@@ -100,7 +100,7 @@ func reportClaimed(env *cli.Env, err error, items int, result claimJSON) error {
 	result.Item, result.Owner = claimed.Item, claimed.Owner
 	result.At, result.Until = claimed.At, claimed.Until
 	outcome := claimed.Outcome()
-	if cli.IsTerminal(env.Stdout) {
+	if env.IsScreen(env.Stdout) {
 		outcome = claimed.Error() // with the item
 	}
 	env.PrintResult(result, "%s\n", outcome)

@@ -45,7 +45,7 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 	if err != nil {
 		return err
 	}
-	list := &itemList{env: env, in: in, isTable: env.Tabular() && !env.IsInAgent()}
+	list := &itemList{env: env, in: in, isTable: env.IsSurelyForPerson()}
 	foundAny, isCut := false, false
 	for _, each := range requests {
 		oldest, count, err := list.add(ctx, each)
@@ -53,7 +53,7 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 			return err
 		}
 		foundAny = foundAny || count > 0
-		isCut = isCut || count > 0 && count == each.Limit && cli.IsTerminal(env.Stderr) && hasOlder(ctx, in, each, oldest)
+		isCut = isCut || count > 0 && count == each.Limit && env.IsScreen(env.Stderr) && hasOlder(ctx, in, each, oldest)
 	}
 
 	env.PrintTable(list.table.table(request.Queue == "" && request.Subscription == ""))
@@ -195,7 +195,7 @@ func stateWord(state tracking.State) string { return strings.ReplaceAll(string(s
 
 // noteIfMoreScheduled tells a person that --limit has left out scheduled items.
 func noteIfMoreScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) {
-	if request.Limit <= 0 || !cli.IsTerminal(env.Stderr) {
+	if request.Limit <= 0 || !env.IsScreen(env.Stderr) {
 		return
 	}
 	if waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit+1); err == nil && int64(len(waiting)) > request.Limit {

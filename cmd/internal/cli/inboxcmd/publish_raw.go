@@ -25,7 +25,7 @@ func readTextPayload(env *cli.Env) ([]byte, error) {
 // noteIfFileName tells a person that a text is the name of a file, which jq would have read. Scripts get no note,
 // because they often publish a job for each file.
 func noteIfFileName(env *cli.Env, text string) {
-	if cli.IsTerminal(env.Stdout) && isRegularFile(text) {
+	if env.IsScreen(env.Stdout) && isRegularFile(text) {
 		env.Note("the item is only the file's name; to publish its text, write <%s", shell.Quote(text))
 	}
 }

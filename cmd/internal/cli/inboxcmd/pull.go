@@ -72,7 +72,7 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	} else {
 		f.as = env.SubscriberOrPerson(cmd, f.as)
 		if !f.due && len(args) == 0 { // a bare pull by an agent or a person means all of their mail
-			f.due = env.Caller().Host != "" || cli.IsTerminal(env.Stdout)
+			f.due = env.Caller().Host != "" || env.IsScreen(env.Stdout)
 		}
 	}
 	request, err := f.buildRequest(env, cmd, args)

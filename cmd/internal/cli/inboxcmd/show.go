@@ -90,7 +90,7 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Inbox, item app.Job) (e
 			Code: domain.Corrupt, Text: fmt.Sprintf("the payload of item %d is not JSON", item.ID),
 			Remedy: "tundish check finds other damage",
 		}
-	case !env.Tabular() || env.IsInAgent():
+	case !env.IsSurelyForPerson():
 		env.PrintIndented(env.EscapeJSON(object))
 		return nil
 	case mail != "":

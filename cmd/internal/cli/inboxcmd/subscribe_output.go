@@ -19,7 +19,7 @@ func reportSubscribed(env *cli.Env, request app.Subscribe, done service.Subscrib
 		printRules(env, done.Rules, usesRecipe)
 	}
 	env.Notes(done.Notes)
-	if !env.JSON && cli.IsTerminal(env.Stdout) {
+	if !env.JSON && env.IsScreen(env.Stdout) {
 		env.Notes(done.Hints)
 	}
 }
@@ -31,7 +31,7 @@ func PrintSubscribed(env *cli.Env, name, who string, done app.Subscribed) {
 		env.Print("created %s\n", name)
 	case done.MovedFrom != "":
 		env.Print("moved %s from %s; its positions, acks, and leases were reset\n", name, domain.Escape(done.MovedFrom))
-	case done.Same && cli.IsTerminal(env.Stdout): // programs always get "replaced the rules" (CMD-0)
+	case done.Same && env.IsScreen(env.Stdout): // programs always get "replaced the rules" (CMD-0)
 		if !done.Bound {
 			env.Print("nothing has changed\n")
 		}
@@ -46,7 +46,7 @@ func PrintSubscribed(env *cli.Env, name, who string, done app.Subscribed) {
 // printRules prints the rules as JSON for a program, and in words for a person (CMD-0.6).
 func printRules(env *cli.Env, rules inbox.Rules, usesRecipe bool) {
 	switch {
-	case !cli.IsTerminal(env.Stdout):
+	case !env.IsScreen(env.Stdout):
 		env.Print("rules: %s\n", rules.JSON())
 	case !usesRecipe: // the rules of a recipe fill a screen
 		var fields cli.Fields

@@ -14,7 +14,7 @@ import (
 
 // explainWatch carries out a watch. If a person has asked for one round, it then explains each branch (WATCH-2.5).
 func explainWatch(ctx context.Context, env *cli.Env, watch builds.Watch) error {
-	if !watch.Once || watch.IsLook || !cli.IsTerminal(env.Stdout) {
+	if !watch.Once || watch.IsLook || !env.IsScreen(env.Stdout) {
 		return env.Net.Watch(ctx, watch)
 	}
 	var outcomes []builds.Outcome

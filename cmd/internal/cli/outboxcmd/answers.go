@@ -55,7 +55,7 @@ func refuse(env *cli.Env, code domain.Code, text string, prompt service.Prompt) 
 	if len(steps) == 0 {
 		steps = []prompts.Step{{Text: prompt.Explain()}}
 	}
-	if env.Tabular() && cli.IsTerminal(env.Stderr) {
+	if env.Tabular() && env.IsScreen(env.Stderr) {
 		env.Note("%s", text)
 		fmt.Fprintf(env.Stderr, "%s", stepsText(env, "", steps))
 		return cli.Silent(&domain.Error{Code: code, Text: text})

@@ -37,7 +37,7 @@ first.`,
 // cleanWorkspace asks a person before it deletes undelivered prompts (OUT-22.8).
 func cleanWorkspace(ctx context.Context, env *cli.Env, box openedOutbox, workspace string, yes bool) (rows int, sentence string, err error) {
 	data := "all data of " + workspace
-	if cli.IsTerminal(env.Stdout) {
+	if env.IsScreen(env.Stdout) {
 		survey, err := box.view.Survey(ctx, workspace)
 		if err != nil {
 			return 0, "", err
