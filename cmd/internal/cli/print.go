@@ -57,8 +57,11 @@ func Quoted(text string) string {
 // publisher cannot break the line or move the cursor. On a terminal, a long note continues on indented lines.
 func (env *Env) Note(format string, args ...any) {
 	text := domain.Escape(env.humanizeTimes(env.Stderr, fmt.Sprintf(format, args...)))
-	fmt.Fprintf(env.Stderr, "%s", env.sizeOf(env.Stderr).WrapAdvice("tundish: ", "  ", text))
+	fmt.Fprintf(env.Stderr, "%s", env.sizeOf(env.Stderr).NoteText(text))
 }
+
+// NoteText returns the lines in which a screen shows a note. The caller must have escaped the text.
+func (size Size) NoteText(text string) string { return size.WrapAdvice("tundish: ", "  ", text) }
 
 // Notes writes each line as a note.
 func (env *Env) Notes(lines []string) {

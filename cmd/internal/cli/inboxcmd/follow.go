@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -52,6 +53,11 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	request, noteLosses := withPullForm(env, request)
 	notedSkips := skipNotes{}
+	noteWaiting := sync.OnceFunc(func() {
+		if env.Tabular() {
+			env.Note("waiting for new items; Ctrl-C stops")
+		}
+	})
 	out := &slowOutput{file: env.Stdout}
 	healthy := false // a pull has succeeded since the start, or since the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
@@ -74,6 +80,9 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			}
 			wasHealthy := healthy
 			healthy = err == nil
+			if healthy && pulled.Delivered == 0 {
+				noteWaiting()
+			}
 			if err != nil || pulled.Delivered == 0 {
 				return app.Rest, err
 			}

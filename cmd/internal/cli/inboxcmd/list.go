@@ -70,6 +70,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 	})
 	cmd.Flags().BoolVar(&flags.unacked, "unacked", false, "only items that no subscription has acked")
 	cmd.Flags().BoolVar(&flags.parked, "parked", false, "only dead letters, which have failed on every attempt")
+	cmd.Flags().BoolVar(&flags.parked, "dead", false, "the same as --parked")
 	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "look only at the subscription `NAME`; QUEUE is then optional")
 	cmd.Flags().StringVar(&flags.key, "key", "", "only items with this `KEY`")
 	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a time")

@@ -37,7 +37,10 @@ agent's shell, it prints that session's mail.
 
 Items count as delivered once all output is written, even if a reader such as
 head discards some. A pull that fails or times out marks nothing. The shorter of
---timeout and GAFF_TIMEOUT_MS applies. If a status line has more=1, pull again.
+--timeout and GAFF_TIMEOUT_MS applies.
+
+A pipe gets a status line with counters before each subscription's items. If it
+has more=1, pull again. A terminal gets the same facts as sentences.
 
 With --json, each status line and each item is an object, and --max-bytes limits
 the text inside them. A --jq that names payload, key or created_at gets that
@@ -98,7 +101,12 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	if f.peek {
 		do, env.MayWrite = peek, false
 	}
-	return explainNotFound(cmd, env, request, do(env, cmd, request, limit))
+
+	pulled, err := do(env, cmd, request, limit)
+	if err == nil && pulled.Delivered == 0 && env.Tabular() {
+		env.Print("%s", env.ScreenSize().NoteText(nothingToDeliver(request)))
+	}
+	return explainNotFound(cmd, env, request, err)
 }
 
 func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
@@ -160,7 +168,7 @@ func checkOutputOpen(env *cli.Env) error {
 	return &domain.Error{Code: domain.Output, Text: text, Remedy: "nothing was delivered; run the pull with an output"}
 }
 
-func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
+func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (app.Pulled, error) {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		request, noteLosses := withPullForm(env, request)
 		pulled, err := in.Pull(ctx, request, env.Out)
@@ -169,7 +177,7 @@ func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) e
 	})
 }
 
-func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
+func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (app.Pulled, error) {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return in.Peek(ctx, withPeekForm(ctx, env, in, request), cmd.OutOrStdout())
 	})
@@ -177,23 +185,27 @@ func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) e
 
 // withTimeLimit opens the inbox, and calls do with a context that ends at the time limit. It prints
 // a note for each subscription that the pull has skipped.
-func withTimeLimit(env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(context.Context, *app.Inbox) (app.Pulled, error)) error {
+func withTimeLimit(
+	env *cli.Env, cmd *cobra.Command, limit timeLimit, do func(context.Context, *app.Inbox) (app.Pulled, error),
+) (pulled app.Pulled, err error) {
 	if err := checkOutputOpen(env); err != nil {
-		return err
+		return pulled, err
 	}
 	if err := limit.checkExpired(env.Begun); err != nil {
-		return err
+		return pulled, err
 	}
+
 	ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
 	defer cancel()
 	env.KeepLog = limit.isSet
-	return env.WithInbox(ctx, func(in *app.Inbox) error {
-		pulled, err := do(ctx, in)
+	err = env.WithInbox(ctx, func(in *app.Inbox) (err error) {
+		pulled, err = do(ctx, in)
 		for _, skip := range pulled.Skipped {
 			noteSkip(env, skip)
 		}
 		return err
 	})
+	return pulled, err
 }
 
 func noteSkip(env *cli.Env, skip app.Skip) {

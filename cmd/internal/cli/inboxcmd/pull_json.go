@@ -36,12 +36,16 @@ type jsonForm struct {
 	item  func(id int64) (inbox.Item, error)
 }
 
-// withPullForm returns a request that prints JSON if the flags ask for that. Call noteLosses with the error of each
-// pull. The form cannot print those notes, because it runs under the lock, and may run again.
+// withPullForm returns a request that prints JSON or a screen, if its reader needs that. Call noteLosses with the error
+// of each pull. The form cannot print those notes, because it runs under the lock, and may run again.
 func withPullForm(env *cli.Env, request app.Pull) (_ app.Pull, noteLosses func(error)) {
+	if env.Tabular() {
+		request.Form = newScreenForm(env, false).render
+	}
 	if !env.JSON {
 		return request, func(error) {}
 	}
+
 	var losses []string
 	items := map[int64]inbox.Item{}
 	form := jsonForm{env, env.JQFields(), func(id int64) (inbox.Item, error) { return items[id], nil }}
@@ -63,6 +67,9 @@ func withPullForm(env *cli.Env, request app.Pull) (_ app.Pull, noteLosses func(e
 
 // withPeekForm is withPullForm for a peek, which hands over no items.
 func withPeekForm(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pull) app.Pull {
+	if env.Tabular() {
+		request.Form = newScreenForm(env, true).render
+	}
 	if env.JSON {
 		request.Form = jsonForm{env, env.JQFields(), func(id int64) (inbox.Item, error) {
 			view, err := in.Item(ctx, id)
