@@ -19,6 +19,9 @@ type Batch struct {
 	Items   []int64 // the items of Texts
 	Printed bool    // the output has the status line and the texts
 
+	// Truncated has those of Items whose texts were shortened to fit into the output (PULL-9).
+	Truncated []int64
+
 	Subscription        Subscription // the new state
 	SubscriptionChanged bool
 	Binding             Binding // the new state, except LastPull
@@ -179,7 +182,7 @@ func (p *Planner) status(w Window, s selection) Status {
 // batch returns the output of a selection and the state after the commit.
 func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batch {
 	b := Batch{
-		Status: status, Texts: s.texts, Items: s.ids(), Printed: printed, Park: w.Parked > 0,
+		Status: status, Texts: s.texts, Items: s.ids(), Truncated: s.cut, Printed: printed, Park: w.Parked > 0,
 		Subscription: w.Bound.Subscription, Binding: w.Bound.Binding, ExpiredRetries: w.ExpiredRetries, Lapsed: w.ExpiredRetries,
 	}
 	skipped := w.skipped(s)

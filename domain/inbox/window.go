@@ -96,11 +96,12 @@ type selection struct {
 	retries  []Retry
 	items    []ScannedItem
 	texts    []string
-	bytes    int   // length of the texts with their newlines
-	stopped  bool  // a further matching item exceeded the limit or the space
-	position int64 // position of the binding afterwards
-	checked  Span  // the new value of Binding.Judged
-	errors   int64 // the number of passed items on which the filter failed
+	cut      []int64 // the items whose texts were shortened
+	bytes    int     // length of the texts with their newlines
+	stopped  bool    // a further matching item exceeded the limit or the space
+	position int64   // position of the binding afterwards
+	checked  Span    // the new value of Binding.Judged
+	errors   int64   // the number of passed items on which the filter failed
 	lastErr  string
 	dropped  int64 // the number of passed items that have expired
 }
@@ -134,6 +135,8 @@ func (space *outputSpace) admit(s *selection, text string, id int64) bool {
 	if space.maxItems > 0 && int64(len(s.texts)) == space.maxItems {
 		return false
 	}
+
+	wholeLength := len(text)
 	if space.first && len(s.texts) == 0 {
 		show := space.showCommand(id, text)
 		if len(" … "+show) >= space.bytesLeft {
@@ -143,6 +146,10 @@ func (space *outputSpace) admit(s *selection, text string, id int64) bool {
 	}
 	if len(text)+1 > space.bytesLeft {
 		return false
+	}
+
+	if len(text) < wholeLength {
+		s.cut = append(s.cut, id)
 	}
 	space.bytesLeft -= len(text) + 1
 	s.bytes += len(text) + 1

@@ -15,8 +15,9 @@ class _Mail:
     """An item that was delivered.
 
     payload is the JSON value that was published; one that is nested more than 64 deep, or has a
-    number beyond a float, is its JSON text. text is what an agent would read. attempt counts the
-    leases on the item from 1, and is 0 if the subscription does not lease.
+    number beyond a float, is its JSON text. text is what an agent would read, and truncated says
+    that it was shortened; payload is always whole. attempt counts the leases on the item from 1,
+    and is 0 if the subscription does not lease.
     """
 
     id: int
@@ -26,6 +27,7 @@ class _Mail:
     text: str
     _of: tuple[Core, str, str | None] = field(repr=False, compare=False)
     attempt: int = field(default=0, compare=False)
+    truncated: bool = field(default=False, repr=False, compare=False)
 
     def _claim(self, core: Core, method: str, again: bool, **more: Duration | None) -> Steps[Any]:
         _, subscription, subscriber = self._of
@@ -71,4 +73,5 @@ class AsyncMail(_Mail):
 
 def _fields(core: Core, subscription: str, subscriber: str | None, row: dict[str, Any]) -> tuple[Any, ...]:
     of = core, subscription, subscriber
-    return row["item"], row["queue"], row["key"], row["payload"], row["text"], of, row.get("attempt", 0)
+    attempt, truncated = row.get("attempt", 0), row.get("truncated", False)
+    return row["item"], row["queue"], row["key"], row["payload"], row["text"], of, attempt, truncated

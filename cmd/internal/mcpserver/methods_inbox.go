@@ -3,6 +3,7 @@ package mcpserver
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
@@ -183,6 +184,7 @@ type itemRow struct {
 	Queue        string   `json:"queue"`
 	Subscription string   `json:"subscription"`
 	Text         string   `json:"text"`
+	Truncated    bool     `json:"truncated,omitempty"` // Text was shortened; Payload never is
 	Key          *string  `json:"key"`
 	Payload      document `json:"payload"`
 	Attempt      int64    `json:"attempt,omitempty"` // of a leased item
@@ -206,7 +208,8 @@ func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
 			item := items[i]
 			rows = append(rows, itemRow{
 				Item: item.ID, Queue: status.Queue, Subscription: status.Subscription,
-				Text: text, Key: item.Key, Payload: item.Payload, Attempt: attempts[item.ID],
+				Text: text, Truncated: slices.Contains(b.Truncated, item.ID),
+				Key: item.Key, Payload: item.Payload, Attempt: attempts[item.ID],
 			})
 		}
 	}

@@ -64,8 +64,9 @@ func (s *server) scheduledRows(ctx context.Context, input listScheduledInput) ([
 
 type scheduledOutput struct {
 	scheduledRow
-	Due     string `json:"due" jsonschema:"the same time as at, in the user's time zone"`
-	CutFrom int    `json:"cut_from,omitempty" jsonschema:"the size in bytes of a payload that is too long for a list: payload is then the beginning of its JSON text"`
+	Due       string `json:"due" jsonschema:"the same time as at, in the user's time zone"`
+	Truncated bool   `json:"truncated,omitempty" jsonschema:"the payload was shortened"`
+	CutFrom   int    `json:"cut_from,omitempty" jsonschema:"the size in bytes of a payload that is too long for a list: payload is then the beginning of its JSON text"`
 }
 
 type listScheduledOutput struct {
@@ -94,7 +95,9 @@ func (s *server) listScheduled(ctx context.Context, input listScheduledInput) (l
 	for _, row := range rows {
 		item := scheduledOutput{scheduledRow: row, Due: time.Unix(row.At, 0).Format(time.RFC3339)}
 		if len(row.Payload) > maxListBytes {
-			item.CutFrom, item.Payload = len(row.Payload), document(domain.JSON(domain.Truncate(string(row.Payload), maxListBytes)))
+			item.Truncated = true
+			item.CutFrom = len(row.Payload)
+			item.Payload = document(domain.JSON(domain.Truncate(string(row.Payload), maxListBytes)))
 		}
 		if size += len(item.Payload); size > maxListBytes && len(out.Items) > 0 {
 			break

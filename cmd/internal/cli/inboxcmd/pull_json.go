@@ -21,6 +21,7 @@ type pullItemJSON struct {
 	Queue        string `json:"queue"`
 	Subscription string `json:"subscription"`
 	Text         string `json:"text"`
+	Truncated    bool   `json:"truncated,omitempty"` // Text was shortened to fit into --max-bytes
 
 	// These are set only if --jq names them.
 	Key       *string         `json:"key,omitempty"`
@@ -120,7 +121,10 @@ func (f jsonForm) render(plan inbox.Plan) (out []byte, err error) {
 			values = append(values, app.RowOf(b))
 		}
 		for i, text := range b.Texts {
-			row := pullItemJSON{Item: b.Items[i], Queue: b.Subscription.Rules.Queue, Subscription: b.Status.Subscription, Text: text}
+			row := pullItemJSON{
+				Item: b.Items[i], Queue: b.Subscription.Rules.Queue, Subscription: b.Status.Subscription,
+				Text: text, Truncated: slices.Contains(b.Truncated, b.Items[i]),
+			}
 			if err := f.addNamedFields(&row); err != nil {
 				return nil, err
 			}
@@ -159,7 +163,7 @@ func (f jsonForm) addNamedFields(row *pullItemJSON) error {
 // noteStrayFields tells a user whose --jq reads fields that no line of a pull has, and so probably prints null.
 func noteStrayFields(env *cli.Env) {
 	form := jsonForm{named: env.JQFields()}
-	readsKnownField := form.needsItems() || form.readsStatus() || form.namesAny("item", "queue", "subscription", "text")
+	readsKnownField := form.needsItems() || form.readsStatus() || form.namesAny("item", "queue", "subscription", "text", "truncated")
 	if len(form.named) > 0 && !readsKnownField || form.named["id"] && !form.named["item"] {
 		env.Note("--jq reads a field that a pull does not have; an item's id is in .item, and what was published is in .payload")
 	}
