@@ -147,8 +147,9 @@ func Quote(word string) string {
 	if !win.Is {
 		plain += "@%,"
 	}
+	endsClause := strings.HasSuffix(word, ",") // in a message, that would mark the end of the command
 	switch {
-	case word != "" && strings.TrimLeft(word, plain) == "":
+	case word != "" && strings.TrimLeft(word, plain) == "" && !endsClause:
 		return word
 	case win.Is:
 		return quoteForWindows(word)

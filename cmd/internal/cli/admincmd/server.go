@@ -36,7 +36,7 @@ func requireFileDatabase(env *cli.Env) error {
 	restore := shell.Join("psql", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-c", "DROP SCHEMA IF EXISTS "+pattern+" CASCADE", "-f", "FILE", place)
 	return &domain.Error{
 		Code: domain.Unsupported, Text: "the database is on a server, where tundish makes and restores no backups",
-		Remedy: "to back it up, as its owner: " + shell.Join("pg_dump", "-n", pattern, "-f", "FILE", place) +
-			"; to restore it, as an administrator of PostgreSQL: " + restore + ", and then " + env.CommandLine("doctor", "--restored"),
+		Remedy: "to back it up, as its owner, run " + shell.Join("pg_dump", "-n", pattern, "-f", "FILE", place) +
+			"; to restore it, as an administrator of PostgreSQL, run " + restore + ", and then " + env.CommandLine("doctor", "--restored"),
 	}
 }

@@ -144,7 +144,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if mayBeginTurnOrSession(h, event, hook.Input) {
 		env.PutOnShellPath(h)
 	}
-	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+	_, err = withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		hook.NotifiedName = settings.Notify.As
 		return env.Sessions().Deliver(ctx, in, &session.Delivery{
@@ -152,6 +152,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 			NoLastWords: settings.NoLastWords,
 		})
 	})
+	return err
 }
 
 func mayBeginTurnOrSession(h host.Host, event host.Event, in host.Input) bool {

@@ -194,7 +194,7 @@ func (s screen) remedyLines(finding service.Finding) string {
 	case finding.Wait.Command != "":
 		return s.commandLines(finding.Wait.Advice+": ", finding.Wait.Command)
 	case finding.Remedy != "":
-		return s.size.Wrap("    ", domain.Escape(finding.Remedy))
+		return s.size.WrapAdvice("    ", "    ", domain.Escape(finding.Remedy))
 	case finding.OtherCommand != nil:
 		return s.commandLines("", s.env.CommandLine(finding.Command...)+", or "+s.env.CommandLine(finding.OtherCommand...))
 	}

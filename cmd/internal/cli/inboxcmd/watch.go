@@ -44,7 +44,7 @@ you. See "tundish docs ci".`,
   tundish watch --once --repo gitlab.com/group/team/app --branch main`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				const remedy = "watch polls builds; tundish follow NAME --as WHO prints a subscription's items as they arrive"
+				const remedy = "watch polls builds; to print a subscription's items as they arrive, run tundish follow NAME --as WHO"
 				return cli.Usage(remedy, "unexpected argument %q", domain.Shorten(args[0]))
 			}
 			return cli.Operands()(cmd, args)

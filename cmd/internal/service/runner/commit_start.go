@@ -134,7 +134,7 @@ func (r *runner) explain(err error, consequence string) error {
 	case commits.Merging:
 		cause, remedy = "a merge or a rebase is unfinished", "finish or abort it, as git status explains"
 	case commits.Detached:
-		cause, remedy = "the folder is on no branch", "create one, as in git switch -c night"
+		cause, remedy = "the folder is on no branch", "to create one, run git switch -c night"
 	case commits.OtherBranch:
 		cause, remedy = "the folder has left the runner's branch", "choose a branch, and start the runner again"
 		if r.worktree != nil {

@@ -94,7 +94,7 @@ func (w *Worktree) takeLock() (err error) {
 	}
 	if !filelock.Try(w.lock) {
 		_ = w.lock.Close() // nothing was written
-		return newRefusal("another runner commits in "+w.top, nil, "wait for its end, or give this one a folder of its own with git worktree add")
+		return newRefusal("another runner commits in "+w.top, nil, "wait for its end, or to give this one a folder of its own, run git worktree add")
 	}
 
 	mark, err := w.lock.Stat()
@@ -114,7 +114,7 @@ func (w *Worktree) checkSetUp(ctx context.Context) (err error) {
 	for _, role := range []string{"GIT_AUTHOR_IDENT", "GIT_COMMITTER_IDENT"} {
 		if _, err := w.git(ctx, "var", role); err != nil {
 			return newRefusal("git does not know your name and address, which --commit needs", nil,
-				"set them with git config --global user.name NAME and git config --global user.email ADDRESS")
+				"run git config --global user.name NAME, and then run git config --global user.email ADDRESS")
 		}
 	}
 	if _, err := w.git(ctx, "show-ref", "--verify", "refs/heads/"+commits.UnfinishedFolder); err == nil {
