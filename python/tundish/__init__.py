@@ -15,11 +15,12 @@ from __future__ import annotations
 
 import os
 from datetime import datetime
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._async_box import AsyncBox
 from ._box import Box
 from ._errors import Error, Invalid, Leased, NotFound, TooLate
+from ._guesses import unknown_in_module
 from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._job import Job
 from ._mail import AsyncMail, Mail
@@ -37,6 +38,11 @@ for _public in (
     Scheduled, TooLate,
 ):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
+
+if not TYPE_CHECKING:  # or a type checker would accept every name
+
+    def __getattr__(name: str) -> object:
+        raise unknown_in_module(name)
 
 
 def open(

@@ -10,7 +10,21 @@ _ADVICE = {
     "enqueue put push": "call publish(queue, payload)",
     "dequeue get pop receive": "call subscribe and then pull, or give consume a handler",
     "retry": "call unpark(subscription)",
+    "task": "write a plain function, and call consume(subscription, function, queue=queue)",
 }
+
+_MAIN_CALLS = (
+    "a box's main calls are publish(queue, payload), consume(subscription, handler, queue=queue), "
+    "subscribe(subscription, queue=queue), pull(subscription) and send(to, text)"
+)
+
+
+def unknown_in_module(name: str) -> AttributeError:
+    """Return the error for a name that the module tundish lacks."""
+    text = f"module 'tundish' has no attribute {name!r}"
+    if name.startswith("_"):
+        return AttributeError(text)
+    return AttributeError(f"{text}; tundish.open() returns a box, and {_MAIN_CALLS}")
 
 
 class AdvisesOnMethods:
@@ -19,8 +33,11 @@ class AdvisesOnMethods:
     if not TYPE_CHECKING:  # or a type checker would accept every name
 
         def __getattr__(self, name: str) -> object:
+            if name.startswith("_"):
+                return object.__getattribute__(self, name)  # raises the usual error
+
             text = f"{type(self).__name__!r} object has no attribute {name!r}"
             for names, remedy in _ADVICE.items():
                 if name in names.split():
-                    raise AttributeError(f"{text}; {remedy}")
-            return object.__getattribute__(self, name)  # raises the usual error
+                    raise AttributeError(f"{text}; {remedy}", name=None, obj=self)  # so Python adds no guess of its own
+            raise AttributeError(f"{text}; {_MAIN_CALLS}")

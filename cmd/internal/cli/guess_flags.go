@@ -36,14 +36,18 @@ func flagMeanings(cmd *cobra.Command) []meaning {
 			{"limit n count", pullsNoLimit}, {"dry-run", "did you mean --peek?"}, {"queue subscription", "name the subscription first: tundish pull NAME --as WHO"},
 			{"wait block follow watch f w", "tundish wait NAME --as WHO waits for an item, and tundish follow NAME --as WHO prints each as it arrives"},
 		},
-		"work":          {{"concurrency workers parallel jobs j P", "a runner does one job at a time; for parallel work, start several with the same command"}},
+		"send": {{"all", "the recipient @all stands for every agent: tundish send @all TEXT"}},
+		"work": {
+			{"concurrency workers parallel jobs j P", "a runner does one job at a time; for parallel work, start several with the same command"},
+			{"retries max-retries attempts max-attempts", "attempts are a rule of the subscription; to set them, run tundish subscribe NAME --as worker --max-attempts N"},
+		},
 		"retention":     {{"max-age max-items ttl set", limitsAdvice}},
 		"subscriptions": {{"queue all", "without a NAME it lists all subscriptions, each with its queue"}},
 		"list": {
 			{"queue", "name the queue first: tundish list QUEUE"}, {"subscriptions", "tundish subscriptions lists them"},
-			{"dead failed dlq errors", "did you mean --parked?"}, {"all a", "--limit -1 lists all items"},
+			{"failed dlq errors", "did you mean --dead?"}, {"all a", "--limit -1 lists all items"},
 			{"filter", "--jq 'select(…)' filters the listed items, and tundish subscribe --dry-run tries a filter"},
-			{"state status", "--parked lists the dead letters, and --unacked the items that are not done"},
+			{"state status", "--dead lists the dead letters, and --unacked the items that are not done"},
 		},
 	}[strings.TrimPrefix(cmd.CommandPath(), "tundish ")]
 	for flag, words := range map[string]string{
@@ -65,25 +69,11 @@ func (env *Env) flagError(cmd *cobra.Command, err error) error {
 	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.parentOfSubcommand(env.Args[at]) != "" {
 		return env.unknownCommand(cmd, env.Args[at])
 	}
-	remedy := cmd.CommandPath() + " --help lists the flags"
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		name, short := unknown.GetSpecifiedName(), unknown.GetSpecifiedShortnames()
-		advice, near := adviceFor(name, flagMeanings(cmd)), nearFlags(cmd, name)
-		switch {
-		case len(short) > 1 && cmd.Flag(short) == nil:
-			remedy += "; a name that begins with a dash goes last, after --"
-		case advice != "" && len(short) <= 1:
-			remedy = advice
-		case len(near) > 0 && short == "":
-			remedy = "did you mean " + strings.Join(near, " or ") + "?"
-		default:
-			remedy = flagList(cmd)
-		}
-		if short != "" {
-			return Usage(remedy, "there is no flag -%s", name)
-		}
-		return Usage(remedy, "there is no flag --%s", name)
+		return env.unknownFlag(cmd, unknown.GetSpecifiedName(), unknown.GetSpecifiedShortnames())
 	}
+
+	remedy := cmd.CommandPath() + " --help lists the flags"
 	if repeated, ok := errors.AsType[*pflag.InvalidValueError](err); ok && errors.Is(err, errGivenTwice) {
 		remedy = "give it only once"
 		if repeated.GetFlag().Name == "queue" && (cmd.Name() == "subscribe" || cmd.Name() == "work") {
@@ -95,6 +85,43 @@ func (env *Env) flagError(cmd *cobra.Command, err error) error {
 		text += " needs a value"
 	}
 	return Usage(remedy, "%s", text)
+}
+
+// unknownFlag returns the error for a flag that a command lacks. shorts has the letters after a single dash. If there
+// is no advice, a screen gets the command's examples, which show its operands too (SURE-4.4).
+func (env *Env) unknownFlag(cmd *cobra.Command, name, shorts string) error {
+	flag := "--" + name
+	if shorts != "" {
+		flag = "-" + name
+	}
+	refuse := func(remedy string) error { return Usage(remedy, "there is no flag %s", flag) }
+
+	if len(shorts) > 1 && cmd.Flag(shorts) == nil {
+		return refuse(cmd.CommandPath() + " --help lists the flags; a name that begins with a dash goes last, after --")
+	}
+	if advice := adviceFor(name, flagMeanings(cmd)); advice != "" && len(shorts) <= 1 {
+		return refuse(advice)
+	}
+	if advice := env.adviceForLongFlag(cmd, name); advice != "" && shorts == "" {
+		return refuse(advice)
+	}
+
+	if cmd.Example == "" {
+		return refuse(flagList(cmd))
+	}
+	return errorWithHelp{refuse(flagList(cmd)), "\nExamples:\n" + cmd.Example + "\n"}
+}
+
+// adviceForLongFlag suggests a similar flag, or says that the flag's value is one of the command's operands.
+func (env *Env) adviceForLongFlag(cmd *cobra.Command, name string) string {
+	value := valueAfterFlag(env.Args, name)
+	given, near := tellingOperand([]string{value}), nearFlags(cmd, name)
+	isOperand := given.placeholder != "" && given.fits(cmd.Use)
+	mayBeValueOfNearFlag := len(near) > 0 && !isJSONDocument(value)
+	if isOperand && !mayBeValueOfNearFlag {
+		return "give the " + given.placeholder + " without a flag: " + cmd.UseLine()
+	}
+	return didYouMean(near)
 }
 
 func flagNames(cmd *cobra.Command) (names []string) {

@@ -40,7 +40,7 @@ func subjects() []subject {
 			{pauseVerbs, "tundish pause --subscription NAME holds back the jobs of a subscription, until you add --lift"},
 		}},
 		{"item items job jobs message messages msg", []meaning{
-			{listVerbs, "tundish list QUEUE shows the items of a queue, and tundish list --parked those that have failed"},
+			{listVerbs, "tundish list QUEUE shows the items of a queue, and tundish list --dead those that have failed"},
 			{showVerbs, "tundish show ID explains an item, and tundish list QUEUE shows all those of a queue"},
 			{createVerbs, "tundish publish QUEUE JSON stores an item"},
 			{deleteVerbs, "tundish cancel ID removes an unfinished job, tundish unschedule NUMBER cancels a scheduled item, and tundish purge QUEUE deletes items"},
@@ -55,7 +55,7 @@ func subjects() []subject {
 		{"dlq dead parked failed failures deadletters dead-letters", []meaning{
 			{retryVerbs, "tundish unpark --all --subscription NAME retries the dead letters"},
 			{deleteVerbs, "tundish cancel ID removes a dead letter"},
-			{listVerbs + " " + showVerbs, "tundish list --parked shows the items that have failed on every attempt"},
+			{listVerbs + " " + showVerbs, "tundish list --dead shows the items that have failed on every attempt"},
 		}},
 	}
 }

@@ -26,6 +26,10 @@ func adviceFor(word string, meanings []meaning) string {
 func commandMeanings() []meaning {
 	return []meaning{
 		{"ask", "to ask and wait for the answer, run tundish send WHO TEXT --wait 10m"},
+		{"setup", "tundish init connects your agents"},
+		{"uninstall", "tundish init --remove disconnects your agents"},
+		{"mail", "tundish pull prints your mail, and tundish send NAME TEXT writes to an agent"},
+		{"ps", "tundish agents lists the agents and their sessions"},
 		{"resume unpause", "tundish pause --lift ends a pause, and tundish status shows how to resume an agent that has work left"},
 		{"completion completions", "tundish gen-completions SHELL prints the completions for bash, zsh or fish"},
 		{"queue queues topic topics stream streams ls", "tundish list names the queues, tundish list QUEUE shows the items of one, and tundish purge QUEUE deletes those"},
@@ -40,10 +44,10 @@ func commandMeanings() []meaning {
 		{"workers worker leases running", "tundish subscriptions names the workers, and tundish list QUEUE shows which job each has"},
 		{"get why explain describe inspect info view trace item",
 			"tundish show ID explains an item, tundish subscriptions NAME a subscription, and tundish outbox show ID a prompt"},
-		{"dead dlq parked failed failures errors deadletter deadletters dead-letter dead-letters", "tundish list --parked shows the items that have failed on every attempt"},
+		{"dead dlq parked failed failures errors deadletter deadletters dead-letter dead-letters", "tundish list --dead shows the items that have failed on every attempt"},
 		{"retry requeue redrive redeliver", "tundish unpark ID --subscription NAME retries a dead letter, and tundish outbox retry ID a prompt"},
-		{"replay rewind reset skip offset cursor", "tundish seek NAME --as WHO --to all|new|ID|TIME moves a reader back or forward"},
-		{"filter template test try preview dry-run", "tundish subscribe --queue QUEUE --filter EXPRESSION --dry-run tries a filter or a template on the newest items"},
+		{"replay rewind reset skip offset cursor", "to move a reader back or forward, run tundish seek NAME --as WHO --to all|new|ID|TIME"},
+		{"filter template test try preview dry-run", "to try a filter or a template on the newest items, run tundish subscribe --queue QUEUE --filter EXPRESSION --dry-run"},
 		{"config configuration settings", "tundish check checks ~/.config/tundish/config.yml, tundish retention QUEUE shows its limits, and tundish docs configuration explains it"},
 		{"limits limit ttl", "tundish retention QUEUE shows how long a queue keeps its items"},
 		{"rm remove del drop clear flush truncate empty", "tundish purge QUEUE deletes the items of a queue, tundish cancel ID one job, and tundish delete NAME a subscription"},
@@ -73,23 +77,87 @@ func outboxMeanings() []meaning {
 	}
 }
 
+// unknownCommand returns the error for a command that parent lacks. If there is no advice that fits the rest of the
+// line, a screen gets the main commands (SURE-4).
 func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
-	meanings, owner := outboxMeanings(), ""
-	if !parent.HasParent() {
-		meanings, owner = commandMeanings(), env.parentOfSubcommand(name)
+	refuse := func(remedy string) error { return Usage(remedy, "there is no command %q", domain.Shorten(name)) }
+	if advice := env.adviceForCommand(parent, name); advice != "" {
+		return refuse(advice)
 	}
-	parent.SuggestionsMinimumDistance = 2
-	remedy := parent.CommandPath() + " --help lists the commands"
-	advice := adviceFor(name, meanings)
-	if !parent.HasParent() {
-		advice = cmp.Or(adviceForPhrase(env.Args, name), advice)
+
+	var commands strings.Builder
+	if parent.HasParent() {
+		writeCommands(&commands, "Commands", parent, "")
+	} else {
+		commands.WriteString("\nThe main commands:\n" + mainCommands)
 	}
-	if advice != "" {
-		remedy = advice
-	} else if owner != "" {
-		remedy = "did you mean tundish " + owner + " " + name + "?"
-	} else if near := parent.SuggestionsFor(name); len(near) > 0 {
-		remedy = "did you mean " + strings.Join(near, " or ") + "?"
-	}
-	return Usage(remedy, "there is no command %q", domain.Shorten(name))
+	return errorWithHelp{refuse(parent.CommandPath() + " --help lists the commands"), commands.String()}
 }
+
+func (env *Env) adviceForCommand(parent *cobra.Command, name string) string {
+	near := NearWords(commandNames(parent), name)
+	if parent.HasParent() {
+		return cmp.Or(adviceFor(name, outboxMeanings()), didYouMean(near))
+	}
+	if advice := adviceForPhrase(env.Args, name); advice != "" {
+		return advice
+	}
+
+	rest := wordsAfter(env.Args, name)
+	given := tellingOperand(rest)
+	known := adviceFor(name, commandMeanings())
+	if known != "" && given.fits(known) {
+		return known
+	}
+	if owner := env.parentOfSubcommand(name); owner != "" && (given.placeholder == "" || given.fits(owner)) {
+		return "did you mean tundish " + owner + " " + name + "?"
+	}
+
+	near = slices.DeleteFunc(near, func(candidate string) bool {
+		cmd, _, _ := parent.Find([]string{candidate}) // it is one of parent's commands
+		takesAnything := strings.Contains(cmd.Use, "[TEXT]") || strings.Contains(cmd.Use, "[JSON]")
+		return !given.fits(cmd.Use) && !takesAnything
+	})
+	return cmp.Or(didYouMean(near), given.advice, adviceForGuide(name, rest))
+}
+
+// adviceForGuide leads to the guide that an unknown command or its first operand names, or returns "".
+func adviceForGuide(name string, rest []string) string {
+	for _, topic := range slices.Concat(rest[:min(len(rest), 1)], []string{name}) {
+		if isGuide(topic) {
+			return "to read the guide of that name, run tundish docs " + topic
+		}
+	}
+	return ""
+}
+
+func didYouMean(words []string) string {
+	if len(words) == 0 {
+		return ""
+	}
+	return "did you mean " + strings.Join(words, " or ") + "?"
+}
+
+// NearWords returns suggestions for a mistyped word: the elements of words that begin with it, or else those that
+// are spelled similarly. A word of up to four letters may have one mistake, and a longer one two (SURE-4.6).
+func NearWords(words []string, word string) []string {
+	if completions := slices.DeleteFunc(slices.Clone(words), func(w string) bool { return !strings.HasPrefix(w, word) }); len(completions) > 0 {
+		return completions
+	}
+
+	// cobra measures distances only between commands, and counts two swapped letters as two mistakes.
+	all := &cobra.Command{SuggestionsMinimumDistance: 2}
+	if len(word) <= shortWordLetters {
+		all.SuggestionsMinimumDistance = min(1, len(word)/2)
+	}
+	for _, w := range words {
+		all.AddCommand(&cobra.Command{Use: w, Run: func(*cobra.Command, []string) {}})
+	}
+	near := all.SuggestionsFor(word)
+	if similar := domain.Similar(word, words); len(near) == 0 && similar != "" {
+		return []string{similar}
+	}
+	return near
+}
+
+const shortWordLetters = 4

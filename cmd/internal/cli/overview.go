@@ -1,9 +1,11 @@
 package cli
 
 // overview is printed when tundish is run on a terminal without a command.
-const overview = `tundish: an inbox and an outbox for coding agents
+const overview = "tundish: an inbox and an outbox for coding agents\n\n" + mainCommands + `
+"tundish --help" lists all commands. New here? "tundish docs getting-started"
+`
 
-  tundish publish QUEUE     put an event into the inbox
+const mainCommands = `  tundish publish QUEUE     put an event into the inbox
   tundish subscribe NAME    choose the events that an agent gets
   tundish pull NAME         fetch them, as an agent's hooks do
   tundish outbox            send prompts to agents, and see that they arrive
@@ -12,8 +14,6 @@ const overview = `tundish: an inbox and an outbox for coding agents
   tundish status            see what needs you, and what your agents are doing
   tundish send NAME TEXT    write to an agent
   tundish doctor            find out why mail does not arrive
-
-"tundish --help" lists all commands. New here? "tundish docs getting-started"
 `
 
 // missingCommand returns the usage error for a call without a command. On a terminal, it prints an

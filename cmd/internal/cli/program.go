@@ -184,8 +184,20 @@ func (env *Env) reportError(err error) {
 	if readerHasGone := win.Errno(err) == syscall.EPIPE; readerHasGone && !env.MayWrite {
 		return
 	}
+
 	env.Note("%v", env.ExplainSandbox(err))
+	if helped, ok := errors.AsType[errorWithHelp](err); ok && env.IsScreen(env.Stderr) {
+		fmt.Fprintf(env.Stderr, "%s", env.sizeOf(env.Stderr).Reflow(helped.help))
+	}
 }
+
+// errorWithHelp is an error that a screen shows together with a part of the help. A program gets only its line.
+type errorWithHelp struct {
+	error
+	help string
+}
+
+func (e errorWithHelp) Unwrap() error { return e.error }
 
 // printVersion prints the version without loading SQLite.
 func (env *Env) printVersion() error {

@@ -213,6 +213,13 @@ func (env *Env) rejectUnknownCommand(cmd *cobra.Command, args []string) error {
 	return env.rejectMissingCommand(cmd, args)
 }
 
+// HasCommand reports whether there is a command with this name.
+func (env *Env) HasCommand(name string) bool {
+	return slices.ContainsFunc(env.Commands, func(group Group) bool {
+		return slices.ContainsFunc(group.Commands, func(c Command) bool { return c.Name == name })
+	})
+}
+
 // parentOfSubcommand returns the name of the last command that has a subcommand with this name, or "".
 func (env *Env) parentOfSubcommand(name string) string {
 	for _, group := range slices.Backward(env.Commands) {
@@ -244,23 +251,6 @@ func nearFlags(cmd *cobra.Command, name string) []string {
 		near[i] = "--" + near[i]
 	}
 	return near
-}
-
-// NearWords returns suggestions for a mistyped word: the elements of words that begin with it, or
-// else those that are spelled similarly. It wraps each element in a command, because cobra computes
-// suggestions only for commands.
-func NearWords(words []string, word string) (near []string) {
-	all := &cobra.Command{SuggestionsMinimumDistance: min(2, len(word)/2)}
-	for _, w := range words {
-		if strings.HasPrefix(w, word) {
-			near = append(near, w)
-		}
-		all.AddCommand(&cobra.Command{Use: w, Run: func(*cobra.Command, []string) {}})
-	}
-	if len(near) > 0 {
-		return near
-	}
-	return all.SuggestionsFor(word)
 }
 
 // readOnlyAnnotation is the cobra annotation that ReadOnly sets.

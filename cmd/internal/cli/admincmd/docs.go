@@ -94,11 +94,11 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 			return nil
 		}
 	}
-	return unknownGuideError(topic)
+	return unknownGuideError(env, topic)
 }
 
 // unknownGuideError returns the error for an unknown topic, and suggests similar ones (CMD-4).
-func unknownGuideError(topic string) error {
+func unknownGuideError(env *cli.Env, topic string) error {
 	words := []string{"list", "search"}
 	for _, g := range topics() {
 		words = append(words, g.topic)
@@ -110,6 +110,9 @@ func unknownGuideError(topic string) error {
 	}
 	if len(near) > 0 {
 		remedy = "did you mean tundish docs " + strings.Join(near, " or ") + "?"
+	}
+	if env.HasCommand(topic) {
+		remedy = "tundish " + topic + " --help explains that command; " + remedy
 	}
 	return &domain.Error{Text: "there is no guide \"" + domain.Shorten(topic) + "\"", Remedy: remedy}
 }

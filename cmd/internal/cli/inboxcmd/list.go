@@ -55,16 +55,20 @@ to unschedule, and "at" is the time in Unix seconds.`,
 			if err != nil {
 				return err
 			}
+
+			notesCut := !cmd.Flags().Changed("limit") && env.IsScreen(env.Stderr)
 			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
 				if flags.scheduled {
-					defer noteIfMoreScheduled(cmd.Context(), env, in, request)
+					if notesCut {
+						defer noteIfMoreScheduled(cmd.Context(), env, in, request)
+					}
 					return listScheduled(cmd.Context(), env, in, request)
 				}
 				if len(args) == 0 && !flags.selectsItems() {
 					noteIdleFlags(env, cmd)
 					return listQueues(cmd.Context(), env, in)
 				}
-				return listItems(cmd.Context(), env, in, request)
+				return listItems(cmd.Context(), env, in, request, notesCut)
 			})
 		},
 	})

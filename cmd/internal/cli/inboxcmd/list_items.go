@@ -36,8 +36,9 @@ const (
 	maxPendingBytes = 4 << 20
 )
 
-// listItems lists the items that a request selects. It infers a missing queue or subscription (ASK-4).
-func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) error {
+// listItems lists the items that a request selects. It infers a missing queue or subscription (ASK-4). If notesCut
+// is set, a note says when the limit has left out items.
+func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List, notesCut bool) error {
 	requests, err := service.CompleteList(ctx, in, request)
 	if errors.Is(err, service.ErrNoSubscription) {
 		err = newNoSubscriptionError(ctx, env, in, request.Subscription)
@@ -53,7 +54,8 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 			return err
 		}
 		foundAny = foundAny || count > 0
-		isCut = isCut || count > 0 && count == each.Limit && env.IsScreen(env.Stderr) && hasOlder(ctx, in, each, oldest)
+		mayBeCut := notesCut && count == each.Limit
+		isCut = isCut || mayBeCut && hasOlder(ctx, in, each, oldest)
 	}
 
 	env.PrintTable(list.table.table(request.Queue == "" && request.Subscription == ""))
@@ -82,7 +84,7 @@ func noteScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, queue strin
 	}
 }
 
-// noteCutList says that --limit has left out items (SURE-2). which is "newest" or "next".
+// noteCutList says that the default of --limit has left out items (SURE-2). which is "newest" or "next".
 func noteCutList(env *cli.Env, which string, limit int64) {
 	_ = env.Flush() // so that the note follows the list; the command's last flush reports an error
 	env.Note("this covers only the %s %s; --limit -1 covers all", which, humanize.Count(limit, "item"))
@@ -195,9 +197,6 @@ func stateWord(state tracking.State) string { return strings.ReplaceAll(string(s
 
 // noteIfMoreScheduled tells a person that --limit has left out scheduled items.
 func noteIfMoreScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) {
-	if request.Limit <= 0 || !env.IsScreen(env.Stderr) {
-		return
-	}
 	if waiting, err := in.ListScheduled(ctx, request.Queue, request.Limit+1); err == nil && int64(len(waiting)) > request.Limit {
 		noteCutList(env, "next", request.Limit)
 	}

@@ -109,11 +109,16 @@ func parsePosition(text string, now int64) (inbox.Place, error) {
 		at, err := parseTag(text)
 		return inbox.Place{Item: at.item}, err
 	}
+
 	since, err := localtime.Past(text, now, time.Local)
-	if err != nil {
-		return inbox.Place{}, cli.Usage(forms+localtime.FormsAdvice, "--to %q is not a position in a queue", domain.Shorten(text))
+	if err == nil {
+		return inbox.Place{Since: since}, nil
 	}
-	return inbox.Place{Since: since}, nil
+	remedy := forms + localtime.FormsAdvice
+	if mayBeTime := strings.ContainsAny(text, "0123456789"); !mayBeTime {
+		remedy = "use all, new, an item's id, or a time such as 2h"
+	}
+	return inbox.Place{}, cli.Usage(remedy, "--to %q is not a position in a queue", domain.Shorten(text))
 }
 
 // seekJSON is the result of a seek.

@@ -36,13 +36,22 @@ func noteUnknownWorkspace(ctx context.Context, env *cli.Env, box openedOutbox, w
 	if err != nil || slices.Contains(own.Workspaces(), workspace) {
 		return false
 	}
-	all, err := box.view.Survey(ctx, "")
+
+	workspaceOfSession := ""
+	all, err := box.view.Walk(ctx, storage.EntryQuery{HeadsOnly: true}, func(p service.DiagnosedPrompt) {
+		if p.SessionID == workspace {
+			workspaceOfSession = p.WorkspaceID
+		}
+	})
 	if err != nil {
 		return false
 	}
-	guess := domain.Similar(workspace, all.Workspaces())
-	if guess != "" {
-		guess = "; did you mean " + guess + "?"
+
+	guess := ""
+	if workspaceOfSession != "" {
+		guess = fmt.Sprintf("; that is a session of the workspace %q", workspaceOfSession)
+	} else if similar := domain.Similar(workspace, all.Workspaces()); similar != "" {
+		guess = "; did you mean " + similar + "?"
 	}
 	env.Note("workspace %q has no prompts%s", workspace, guess)
 	return true

@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/cmd/internal/shell"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// operand is a word of a refused command line whose form shows what the user wants (SURE-4.5).
+type operand struct {
+	placeholder string // what stands for it in a usage line, or in advice
+	advice      string // what can be done with it
+}
+
+// fits reports whether a usage line or some advice has a place for the operand. All advice fits the zero value.
+func (o operand) fits(text string) bool { return strings.Contains(text, o.placeholder) }
+
+// tellingOperand finds a program, JSON or an id among the words that follow a command. It returns the zero value
+// if there is none.
+func tellingOperand(words []string) operand {
+	dashes := slices.Index(words, "--")
+	switch {
+	case dashes >= 0 && dashes < len(words)-1, slices.ContainsFunc(words, isPathOfProgram):
+		return operand{"PROGRAM", "to start a program for each job, run tundish work NAME --queue QUEUE -- PROGRAM"}
+	case slices.ContainsFunc(words, isJSONDocument):
+		return operand{"JSON", "to store JSON as a new item, run tundish publish QUEUE JSON; a stored item cannot be changed"}
+	case len(words) == 0:
+		return operand{}
+	case isItemID(words[0]):
+		return operand{"ID", "that cannot be done with an item; to see it, run " + shell.Call(nil, "show", words[0]) +
+			"; ack, nack, extend, unpark and cancel take its id too"}
+	case strings.HasPrefix(words[0], promptPrefix):
+		return operand{"outbox", "that cannot be done with a prompt; to see it, run " + shell.Call(nil, "outbox", "show", domain.Shorten(words[0])) +
+			"; outbox retry and outbox dismiss take its id too"}
+	}
+	return operand{}
+}
+
+func isPathOfProgram(word string) bool {
+	return regexp.MustCompile(`^\./[^.]+$|\.(sh|py)$`).MatchString(word)
+}
+
+func isJSONDocument(word string) bool {
+	return (strings.HasPrefix(word, "{") || strings.HasPrefix(word, "[")) && json.Valid([]byte(word))
+}
+
+func isItemID(word string) bool { return regexp.MustCompile(`^[1-9][0-9]{0,17}$`).MatchString(word) }
+
+// wordsAfter returns the arguments after the first one that equals word.
+func wordsAfter(args []string, word string) []string {
+	if i := slices.Index(args, word); i >= 0 {
+		return args[i+1:]
+	}
+	return nil
+}
+
+// valueAfterFlag returns what would have been the value of a long flag, or "".
+func valueAfterFlag(args []string, name string) string {
+	for i, word := range args {
+		if value, isJoined := strings.CutPrefix(word, "--"+name+"="); isJoined {
+			return value
+		}
+		if word == "--"+name && i+1 < len(args) {
+			return args[i+1]
+		}
+	}
+	return ""
+}
