@@ -78,8 +78,8 @@ func (env *Env) NoDatabase() error {
 	}
 }
 
-// ReadInbox is WithInbox for commands that only read. Before it calls do, it prints a note if --db
-// names a database that does not exist.
+// ReadInbox is WithInbox for commands that only read. Before it calls do, it prints a note if there is
+// no database.
 func (env *Env) ReadInbox(ctx context.Context, do func(*app.Inbox) error) error {
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
 		if err := env.NoteAbsent(ctx); err != nil {
@@ -89,12 +89,9 @@ func (env *Env) ReadInbox(ctx context.Context, do func(*app.Inbox) error) error 
 	})
 }
 
-// NoteAbsent prints a note if --db names a database that does not exist, since the path may be
-// mistyped. The command continues, and sees an empty database (CMD-5).
+// NoteAbsent prints a note if the database does not exist, since its path may be mistyped or its volume
+// missing. The command continues, and sees an empty database (CMD-5.9).
 func (env *Env) NoteAbsent(ctx context.Context) error {
-	if env.global.database == "" {
-		return nil
-	}
 	exists, err := env.Exists(ctx)
 	if err == nil && !exists {
 		env.Note("there is no database at %s yet", Label(env.Database))

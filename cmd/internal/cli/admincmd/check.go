@@ -22,7 +22,8 @@ database. Prints ok, or lists the problems on standard error and exits 1.
 
 Warnings also go to standard error, but do not affect the exit code. They cover
 a duration without a unit, a missing database, and loose permissions, except on
-shared folders such as /tmp.`,
+shared folders such as /tmp. For a health check, use "tundish doctor", which
+fails without a database.`,
 		Example: "  tundish check\n  tundish check --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -53,8 +54,14 @@ shared folders such as /tmp.`,
 				if err != nil {
 					return err
 				}
-				if env.Absent(cmd.Context()) { // the path may be mistyped
+
+				isAbsent := env.Absent(cmd.Context())
+				if isAbsent { // the path may be mistyped
 					warn(fmt.Sprintf("there is no database at %s yet; the first publish or subscribe creates it", cli.Label(path)))
+				}
+				if isAbsent && env.Tabular() {
+					env.PrintParagraph("", "The configuration is valid. The database and its rules could not be checked.")
+					return nil
 				}
 				return printFindings(env, findings, warnings)
 			})

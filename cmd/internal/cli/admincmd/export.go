@@ -4,12 +4,16 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 type exportFlags struct {
@@ -32,7 +36,7 @@ it complete. Payloads are copied exactly. To include the outbox, use
 "tundish backup".
 
 The file is readable only by its owner. Replacing an existing file requires
---force.`,
+--force, and is refused if there is no database.`,
 		Example: "  tundish export inbox.ndjson\n  tundish export --queue ci | gzip >ci.ndjson.gz",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -66,18 +70,23 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 	case flags.force:
 		return cli.Usage("leave it out, or name a file", "--force is for a file")
 	}
-	return env.ReadInbox(ctx, func(in *app.Inbox) error {
+	return env.WithService(ctx, service.Command, func(s *service.Service) error {
+		if err := env.NoteAbsent(ctx); err != nil {
+			return err
+		}
+
 		var done app.Exported
 		err := writeViaTempFile(env, out, func(w io.Writer) (err error) {
-			done, err = in.Export(ctx, app.Export{Queue: flags.queue}, w)
+			done, err = s.Inbox.Export(ctx, app.Export{Queue: flags.queue}, w)
 			return err
 		})
 		if failed := env.Flush(); failed != nil {
 			return failed
 		}
+
 		noteSkipped(env, done)
 		if err == nil {
-			noteUnknownQueue(ctx, env, in, flags.queue, done)
+			noteOmissions(ctx, env, s, flags.queue, done)
 		}
 		return err
 	})
@@ -85,12 +94,16 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 
 func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
 	env.MayWrite = true // unlike an export to standard output, this writes a file
-	return env.ReadInbox(ctx, func(in *app.Inbox) error {
+	return env.WithService(ctx, service.Command, func(s *service.Service) error {
+		if err := keepEarlierExport(ctx, env, path); err != nil {
+			return err
+		}
+
 		var done app.Exported
 		err := cancelOnSignal(ctx, env, func(ctx context.Context) error {
 			return writeFile(env, path, flags.force, func(w io.Writer) (err error) {
 				buffer := bufio.NewWriterSize(w, 64<<10)
-				if done, err = in.Export(ctx, app.Export{Queue: flags.queue}, buffer); err != nil {
+				if done, err = s.Inbox.Export(ctx, app.Export{Queue: flags.queue}, buffer); err != nil {
 					return err
 				}
 				return buffer.Flush()
@@ -99,12 +112,27 @@ func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path str
 		if err != nil {
 			return err
 		}
+
 		noteSkipped(env, done)
-		noteUnknownQueue(ctx, env, in, flags.queue, done)
+		noteOmissions(ctx, env, s, flags.queue, done)
 		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, int64(len(done.Skipped))},
 			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduledSuffix(done.Scheduled), path)
 		return nil
 	})
+}
+
+// keepEarlierExport refuses to replace a file with the empty export of a database that does not exist. If there is no
+// such file, it only prints a note (CMD-5.11).
+func keepEarlierExport(ctx context.Context, env *cli.Env, path string) error {
+	if _, err := os.Lstat(path); err != nil {
+		return env.NoteAbsent(ctx)
+	}
+
+	exists, err := env.Exists(ctx)
+	if err != nil || exists {
+		return err
+	}
+	return &domain.Error{Code: domain.NotFound, Text: win.Quote(path) + " was left as it is", Err: env.NoDatabase()}
 }
 
 type exportedJSON struct {
@@ -121,10 +149,24 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 	}
 }
 
-// noteUnknownQueue prints a note if an export is empty because its queue does not exist.
-func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
+// noteOmissions says if an export lacks what its user may expect: prompts of the outbox, or a queue that does not exist.
+func noteOmissions(ctx context.Context, env *cli.Env, s *service.Service, queue string, done app.Exported) {
 	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
-	if queue != "" && isEmpty {
-		env.NoteIfQueueMissing(ctx, in, queue)
+	switch {
+	case queue == "":
+		notePrompts(ctx, env, s)
+	case isEmpty && !env.Absent(ctx):
+		env.NoteIfQueueMissing(ctx, s.Inbox, queue)
+	}
+}
+
+func notePrompts(ctx context.Context, env *cli.Env, s *service.Service) {
+	survey, err := s.OutboxView().Survey(ctx, "")
+	switch {
+	case err != nil:
+		env.Note("left out: the outbox, which cannot be read: %v", err)
+	case survey.Total > 0:
+		env.Note("left out: %s of the outbox, which only a backup keeps; to list them, run %s",
+			humanize.Count(survey.Total, "undelivered prompt"), env.CommandLine("outbox", "list"))
 	}
 }

@@ -33,7 +33,7 @@ can interrupt the command, and run it again. On SQLite, it does nothing.`,
 				prepare := private.StoreOf(store).Prepare
 				if prepare == nil {
 					env.PrintResult(newPrepareJSON(private.Preparation{}), "%s is an SQLite file, which needs no preparation\n", cli.Label(path))
-					return nil
+					return env.NoteAbsent(cmd.Context())
 				}
 				done, err := prepare(cmd.Context(), func(index string) { env.Note("building %s", index) })
 				if err == nil {

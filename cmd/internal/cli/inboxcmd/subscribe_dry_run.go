@@ -41,6 +41,8 @@ func (f *subscribeFlags) rehearse(ctx context.Context, env *cli.Env, name string
 		if err != nil {
 			return f.withExpressionFlag(err)
 		}
+
+		_ = env.NoteAbsent(ctx) // the rehearsal has just reached the database
 		printTrials(env, done)
 		if err := env.Flush(); err != nil { // so that the notes follow the items
 			return err

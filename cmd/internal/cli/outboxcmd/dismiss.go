@@ -19,7 +19,7 @@ used. If the prompt is being sent or verified, it is kept and the command exits
 		Args:              promptOperands,
 		ValidArgsFunction: completeEntries(env, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return withOutbox(cmd.Context(), env, func(box openedOutbox) error {
+			return withExistingOutbox(cmd.Context(), env, func(box openedOutbox) error {
 				prompt, err := locatePrompt(cmd.Context(), box, args)
 				if err != nil {
 					return err

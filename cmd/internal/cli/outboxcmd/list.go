@@ -37,10 +37,7 @@ the text.
 					return cli.Usage("leave it out to list all", "the %s is empty", []string{"workspace", "session"}[i])
 				}
 			}
-			return withOutbox(cmd.Context(), env, func(box openedOutbox) error {
-				if err := env.NoteAbsent(cmd.Context()); err != nil {
-					return err
-				}
+			return withExistingOutbox(cmd.Context(), env, func(box openedOutbox) error {
 				if env.Tabular() {
 					return printListScreen(cmd.Context(), env, box, names[0], names[1])
 				}

@@ -72,6 +72,16 @@ func withOutbox(ctx context.Context, env *cli.Env, do func(openedOutbox) error) 
 	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(box openedOutbox, _ []outbox.Route) error { return do(box) })
 }
 
+// withExistingOutbox is withOutbox for the commands that add no prompt. It prints a note if there is no database.
+func withExistingOutbox(ctx context.Context, env *cli.Env, do func(openedOutbox) error) error {
+	return withOutbox(ctx, env, func(box openedOutbox) error {
+		if err := env.NoteAbsent(ctx); err != nil {
+			return err
+		}
+		return do(box)
+	})
+}
+
 // withReceivers calls do with an outbox that can contact the receivers of prompts, and with that
 // outbox's routes. It is for the commands that deliver or verify, which run in tundish-net.
 func withReceivers(ctx context.Context, env *cli.Env, o workerOptions, do func(openedOutbox, []outbox.Route) error) error {

@@ -58,7 +58,7 @@ or they may arrive twice.`,
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if inDoubt {
-				return withOutbox(cmd.Context(), env, func(box openedOutbox) error { return unparkInDoubt(cmd.Context(), env, box) })
+				return withExistingOutbox(cmd.Context(), env, func(box openedOutbox) error { return unparkInDoubt(cmd.Context(), env, box) })
 			}
 			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, box openedOutbox) (int, string, error) {
 				n, err := box.UnparkWorkspace(ctx, args[0])
@@ -112,7 +112,7 @@ func changeWorkspace(ctx context.Context, env *cli.Env, workspace string, change
 	if err := domain.CheckLabel("workspace", workspace); err != nil {
 		return err
 	}
-	return withOutbox(ctx, env, func(box openedOutbox) error {
+	return withExistingOutbox(ctx, env, func(box openedOutbox) error {
 		noteUnknownWorkspace(ctx, env, box, workspace)
 		n, sentence, err := change(ctx, box)
 		if err != nil {

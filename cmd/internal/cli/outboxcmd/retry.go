@@ -81,7 +81,7 @@ func retryOne(ctx context.Context, env *cli.Env, box openedOutbox, args []string
 
 // retryAll retries the prompts of a workspace that have certainly not arrived, and says how many it has left.
 func retryAll(ctx context.Context, env *cli.Env, workspace string) error {
-	return withOutbox(ctx, env, func(box openedOutbox) error {
+	return withExistingOutbox(ctx, env, func(box openedOutbox) error {
 		retried, unknown, err := private.Of[private.RetryFailed](box.Service)(ctx, workspace)
 		if err != nil {
 			return err

@@ -69,6 +69,9 @@ signal twice.`,
 				return cli.Usage("leave one of them out", "--metrics was given with --once")
 			}
 			return withReceivers(cmd.Context(), env, options, func(box openedOutbox, _ []outbox.Route) error {
+				if flags.once {
+					_ = env.NoteAbsent(cmd.Context()) // the round reports a server that cannot be reached
+				}
 				return withMetrics(cmd.Context(), env, box.Service, flags.metrics, func() error {
 					return runOutbox(cmd.Context(), env, box.Service, flags.once)
 				})

@@ -30,10 +30,7 @@ with an active worker. "outbox show ID" explains one prompt.`,
 		Args:              cli.Operands(),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return withOutbox(cmd.Context(), env, func(box openedOutbox) error {
-				if err := env.NoteAbsent(cmd.Context()); err != nil {
-					return err
-				}
+			return withExistingOutbox(cmd.Context(), env, func(box openedOutbox) error {
 				if env.Tabular() || all && !env.JSON {
 					return printStatusScreen(cmd.Context(), env, box, all)
 				}

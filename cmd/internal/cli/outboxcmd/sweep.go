@@ -30,6 +30,9 @@ ledger or verifier to ask.`,
 				return err
 			}
 			return withReceivers(cmd.Context(), env, workerOptions{}, func(box openedOutbox, all []outbox.Route) error {
+				if err := env.NoteAbsent(cmd.Context()); err != nil {
+					return err
+				}
 				noteUnknownWorkspace(cmd.Context(), env, box, args[0])
 				done, err := box.SweepWorkspace(cmd.Context(), args[0])
 				if err != nil {
