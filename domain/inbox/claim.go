@@ -91,7 +91,7 @@ func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 	case l == nil:
 		return missing("has no lease in %s", sub.Name)
 	case l.IsParked(sub.Rules, now):
-		return missing("is parked in %s", sub.Name)
+		return missing("is dead in %s", sub.Name)
 	case !l.Live(now):
 		return missing("has no lease in %s any more: it ended at %d", sub.Name, l.Until)
 	case l.Owner == "":
@@ -112,7 +112,7 @@ func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease,
 			"item %d cannot be unparked in %s, which gives every subscriber each item", item, sub.Name)
 	case lease == nil || !lease.IsParked(sub.Rules, now):
 		return Lease{}, &domain.Error{
-			Code: domain.NotFound, Text: fmt.Sprintf("item %d is not parked in %s", item, sub.Name),
+			Code: domain.NotFound, Text: fmt.Sprintf("item %d is not dead in %s", item, sub.Name),
 			Remedy: "name only its dead letters",
 		}
 	}

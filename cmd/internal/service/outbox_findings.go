@@ -60,7 +60,7 @@ func troubleFinding(survey *prompts.Survey, first prompts.Group, count, workspac
 	case prompts.SessionFull:
 		f.Text = "the outbox refuses new prompts for " + humanize.Count(count, "full session") + " of " + place
 	case prompts.Parked:
-		f.Text = "the outbox holds back " + humanize.Count(count, "parked prompt") + " for " + place
+		f.Text = "the outbox is paused for " + place + ", and holds back " + humanize.Count(count, "prompt") + " until outbox unpark"
 	case prompts.ParkedInDoubt:
 		f.Text = "prompts of " + humanize.Count(workspaces, "workspace") + " may have been sent before a failover or a restore"
 		if isFailover := first.Urgency == prompts.Stuck; isFailover {
@@ -110,5 +110,5 @@ func GroupTitle(g prompts.Group) string {
 	if g.State == prompts.SessionFull {
 		unit = "session"
 	}
-	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State, humanize.Count(g.Count, unit))
+	return fmt.Sprintf("%s: %s (%s)", g.Example.WorkspaceID, g.State.Word(), humanize.Count(g.Count, unit))
 }

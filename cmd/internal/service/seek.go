@@ -60,7 +60,7 @@ func SeekNotes(ctx context.Context, in *app.Inbox, seek app.Seek, done app.Sough
 	}
 	switch sub, _, _ := in.Subscription(ctx, seek.Subscription); {
 	case done.Position < done.From && tracking.GrantsLeases(sub.Rules):
-		return []string{"acked items stay done, and dead letters stay parked; to run finished jobs again, publish them again or read them in a new subscription"}
+		return []string{"acked items stay done, and dead letters stay dead; to run finished jobs again, publish them again or read them in a new subscription"}
 	case sub.Rules.OrderByKey:
 		return []string{"any jobs that already wait for their keys will still run; to skip those, ack or cancel them"}
 	}

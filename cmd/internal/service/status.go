@@ -220,6 +220,20 @@ func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 	}
 }
 
+// DeadLetterFindings reports the dead letters of a subscriber's subscriptions, or of all if subscriber is empty.
+func (s *Service) DeadLetterFindings(ctx context.Context, subscriber string) ([]Finding, error) {
+	all, err := s.Inbox.Overview(ctx)
+
+	var status Status
+	for _, sub := range all.Subscriptions {
+		isBound := slices.ContainsFunc(sub.Subscribers, func(lag app.Lag) bool { return lag.Subscriber == subscriber })
+		if subscriber == "" || isBound {
+			status.addDeadLetters(sub)
+		}
+	}
+	return status.NeedsUser, err
+}
+
 // addRuleError reports a subscription whose filter or template fails.
 func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 	fault := sub.Broken

@@ -243,7 +243,7 @@ func (s *server) resume(ctx context.Context, f form) error {
 		return err
 	}
 	if survey.HasParkedInDoubt(f.Get("workspace")) && f.Get("sure") == "" {
-		return confirmation{"Some of its prompts may have been sent before a restore or a failover. Delete those that have arrived first, or they may arrive twice.", "Unpark it", "sure"}
+		return confirmation{"Some of its prompts may have been sent before a restore or a failover. Delete those that have arrived first, or they may arrive twice.", "Resume it", "sure"}
 	}
 	defer s.ForgetSurvey()
 	_, err = s.Outbox.UnparkWorkspace(ctx, f.Get("workspace"))

@@ -18,7 +18,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 		"send": "Your message was sent.", "reply": "Your answer was sent.", "ack": "Done: it is acked.", "undo": "Open again.",
 		"closed": "Sent, but that session is closed. The next one of its name gets your message.",
 		"nack":   "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
-		"dismiss": "The prompt was deleted.", "park": "The workspace is parked.", "resume": "The workspace is not parked any more.",
+		"dismiss": "The prompt was deleted.", "park": "The workspace is paused.", "resume": "The workspace is not paused any more.",
 		"aside": "Set aside until it changes.", "relist": "It is listed again.", "cancel": "The job was cancelled.",
 		"pause": "Paused. Running jobs finish, and the others wait.", "unpause": "Resumed. Workers get its jobs again.",
 	}[action]

@@ -70,7 +70,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 		{Status: outbox.StatusDelivering, Title: "Sent, without a result yet"},
 		{Status: outbox.StatusVerifying, Title: "To be verified"},
 		{Status: outbox.StatusPending, Title: "Waiting"},
-		{Status: outbox.StatusParked, Title: "Parked"},
+		{Status: outbox.StatusParked, Title: "Paused"},
 	} {
 		g.Count = status.Entries[g.Status]
 		isSelected := only == "" || only == g.Status

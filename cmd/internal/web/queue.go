@@ -214,7 +214,7 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 		tries := humanize.Count(l.Attempts, "attempt")
 		switch {
 		case l.Parked:
-			all = append(all, event{At: l.Until, Text: "parked in " + l.Subscription + " after " + tries + ", as a dead letter", Lease: &l})
+			all = append(all, event{At: l.Until, Text: "dead in " + l.Subscription + " after " + tries, Lease: &l})
 		case l.Held(now.Unix()):
 			all = append(all, event{At: l.Granted, Text: "leased to " + l.Owner + " in " + l.Subscription + " (" + tries + "), until " + humanize.Clock(l.Until, now), Lease: &l})
 		default:

@@ -30,7 +30,7 @@ func (f Facts) explainState(d Delivery) string {
 	case Done:
 		return d.Owner + " has acked it."
 	case Dead:
-		return fmt.Sprintf("It is parked, because attempt %d was its last.", d.Attempts)
+		return fmt.Sprintf("It is dead, because attempt %d was its last.", d.Attempts)
 	case Running:
 		return d.Owner + " has leased it, for attempt " + attempt + "."
 	case Retrying:

@@ -4,6 +4,8 @@
 package tracking
 
 import (
+	"strings"
+
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/lines"
 )
@@ -25,6 +27,14 @@ const (
 	Expired     State = "expired"
 	Broken      State = "broken" // the subscription's rules cannot be used
 )
+
+// Word returns the state as screens show it. "Passed" would be read as the result of a build.
+func (s State) Word() string {
+	if s == Passed {
+		return "moved past"
+	}
+	return strings.ReplaceAll(string(s), "_", " ")
+}
 
 // FilterOutcome is what the present filter makes of an item. The zero value is a match.
 type FilterOutcome struct {
@@ -172,6 +182,8 @@ type Trial struct {
 	Text    string `json:"text,omitempty"`  // what a pull would print
 	Error   string `json:"error,omitempty"` // of the filter or the template
 	Payload []byte `json:"-"`
+
+	Truncated bool `json:"truncated,omitempty"` // Text has only the beginning of the payload
 }
 
 // The results of a Trial whose item a pull would deliver.

@@ -26,7 +26,7 @@ Positions, acks and leases revert to the backup, so items delivered since then
 are redelivered. Items published since then are only in the saved file. Ids are
 not reused: if the last ones are unknown, as on a new disk, they skip ahead.
 
-Outbox workspaces with waiting prompts are parked, because those prompts may
+Outbox workspaces with waiting prompts are paused, because those prompts may
 have been sent since the backup. Review them with "tundish outbox list", then
 run "tundish outbox unpark WORKSPACE". A route with a verifier first checks
 whether they arrived.`,
@@ -57,7 +57,7 @@ whether they arrived.`,
 					env.Note("the old content is kept in %q", done.Kept)
 				}
 				if done.Held > 0 {
-					env.Note("%s of the outbox parked, because prompts may have been sent after the backup; see tundish outbox list",
+					env.Note("%s of the outbox paused until outbox unpark, because prompts may have been sent after the backup; see tundish outbox list",
 						humanize.Count(done.Held, "workspace"))
 				}
 				return nil

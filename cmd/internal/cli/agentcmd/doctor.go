@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/builds"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/cli/admincmd"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/setup"
 	"github.com/tundish-go/tundish/cmd/internal/setup/doctor"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
@@ -29,7 +30,7 @@ func Doctor(env *cli.Env) *cobra.Command {
 		Long: `Find out why mail does not arrive, and what to do about it.
 
 doctor checks the configuration, database, disk and clock; stalled subscribers;
-parked and dropped items; failing or slow expressions; logins at servers; red
+dead and dropped items; failing or slow expressions; logins at servers; red
 branches; user and project hooks; and permissions or sandboxes that would block
 an agent's reply. Each line starts with ok, note, wrong or unknown. On a
 terminal, problems come first, and one line sums up the checks that passed. With
@@ -121,7 +122,7 @@ func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
 	for _, f := range result.ProblemsFirst() {
 		count[f.State]++
 		if all || f.State != settings.Good {
-			printFinding(env, f.About, f.Finding)
+			printFinding(env, subjectOnScreen(f.About), f.Finding)
 			gap = "\n"
 		}
 	}
@@ -138,6 +139,14 @@ func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
 		gap += "The database is healthy.\n"
 	}
 	env.Print("%s%s.\n", gap, summary)
+}
+
+// subjectOnScreen returns a finding's subject in the words of all other screens. Pipes and JSON keep its name.
+func subjectOnScreen(about string) string {
+	if about == service.AboutDeadLetters {
+		return "dead letters"
+	}
+	return about
 }
 
 // printFinding prints the state, what was checked, and the remedy. Outside a terminal, that is one line.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/cli/inboxcmd"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/setup"

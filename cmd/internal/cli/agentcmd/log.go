@@ -36,7 +36,8 @@ func Log(env *cli.Env) *cobra.Command {
 		Long: `Show what has happened, event by event and with the oldest first: sessions,
 pushes, results of checks, reviews, messages, each wake-up with its cause, mail
 that had to wait and why, and errors of hooks and waiters. Notes at the end say
-what still needs you. Events within the same second may be out of order.
+what still needs you, such as dead jobs. Events within the same second may be
+out of order.
 
 WHO selects one agent, even if its session is closed. Without --since, the last
 50 events are shown. Where a line says "mail 17", "tundish show 17" prints that
@@ -68,16 +69,7 @@ separated by tabs.`,
 				if follow {
 					return followHistory(cmd.Context(), env, s, query)
 				}
-				page, err := s.History(cmd.Context(), query)
-				if err != nil {
-					return err
-				}
-				printHistory(env, query, page, &logLayout{})
-				if env.JSON {
-					return nil
-				}
-				noteIfQueue(cmd.Context(), env, s, query.Agent, page)
-				return noteAgenda(cmd.Context(), env, s, query.Agent)
+				return showHistory(cmd.Context(), env, s, query)
 			})
 		},
 	})
@@ -87,14 +79,38 @@ separated by tabs.`,
 	return cmd
 }
 
-// noteIfQueue leads to the items of a queue whose name was given for an agent's (SURE-5).
-func noteIfQueue(ctx context.Context, env *cli.Env, s *service.Service, name string, page service.History) {
-	if name == "" || len(page.Entries) > 0 {
-		return
+// showHistory prints the events, and then notes on what they do not show.
+func showHistory(ctx context.Context, env *cli.Env, s *service.Service, query service.HistoryQuery) error {
+	page, err := s.History(ctx, query)
+	if err != nil {
+		return err
 	}
-	if all, err := service.ReadDirectory(ctx, s.Inbox); err == nil && slices.Contains(all.QueueNames(), name) {
-		env.Note("%s", env.KindAdvice(all, name))
+	printHistory(env, query, page, &logLayout{})
+	if env.JSON {
+		return nil
 	}
+
+	deadLetters, err := s.DeadLetterFindings(ctx, query.Agent)
+	if err != nil {
+		return err
+	}
+	if len(page.Entries) == 0 && page.Older.IsZero() && len(deadLetters) == 0 {
+		env.Note("%s", cmp.Or(explainOtherKind(ctx, env, s, query.Agent), emptyHistoryText(query)))
+	}
+	return noteAgenda(ctx, env, s, query.Agent, deadLetters)
+}
+
+// explainOtherKind leads to the right command if the name of a queue, a subscription or an item was given for an
+// agent's. Otherwise it returns "" (SURE-5).
+func explainOtherKind(ctx context.Context, env *cli.Env, s *service.Service, name string) string {
+	all, err := service.ReadDirectory(ctx, s.Inbox)
+	if err != nil || slices.Contains(all.SubscribersOf(""), name) {
+		return ""
+	}
+	if advice := env.KindAdvice(all, name); advice != "" {
+		return "log shows only what has happened to agents; " + advice
+	}
+	return ""
 }
 
 // followHistory prints the history, and then each new event, until a signal arrives (LOG-1.8).
@@ -124,9 +140,7 @@ func printHistory(env *cli.Env, query service.HistoryQuery, page service.History
 	case env.JSON:
 	case !page.Older.IsZero():
 		env.Note("there are older events; --since 7d shows a week")
-	case len(page.Entries) == 0:
-		env.Note("%s", emptyHistoryText(query))
-	case query.Agent != "" && onlyPausesOfAll(page.Entries):
+	case query.Agent != "" && len(page.Entries) > 0 && onlyPausesOfAll(page.Entries):
 		env.Note("apart from pauses of all sessions, %s", emptyHistoryText(query))
 	}
 
@@ -182,10 +196,10 @@ func onlyPausesOfAll(entries []history.Entry) bool {
 	return true
 }
 
-// noteAgenda prints the open messages and problems that still need the user's attention, because
+// noteAgenda prints the open messages, problems and dead letters that still need the user's attention, because
 // the events do not show whether a problem has been solved. name selects one agent, or all agents
 // if it is empty (LOG-1.5).
-func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
+func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name string, deadLetters []service.Finding) error {
 	person := cmp.Or(env.Notifications().As, s.Sessions.Person())
 	agenda, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: maxAgendaMessages})
 	if err != nil {
@@ -199,6 +213,9 @@ func noteAgenda(ctx context.Context, env *cli.Env, s *service.Service, name stri
 		if name == "" || name == finding.Agent || name == finding.Message.From {
 			env.Note("still needs you: %s; %s", finding.Text, cmp.Or(finding.Remedy, "run "+env.CommandLine(finding.Command...)))
 		}
+	}
+	for _, finding := range deadLetters {
+		env.Note("still needs you: %s; to see the dead jobs, run %s", finding.Text, env.CommandLine(finding.Command...))
 	}
 	if more := agenda.OpenMessages - len(agenda.Messages); more > 0 && name == "" {
 		env.Note("still needs you: %s; run %s", humanize.Count(int64(more), "more message"), env.CommandLine("web", "--open"))

@@ -125,7 +125,7 @@ func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) 
 // noteAcked prints a note for each fact about an ack that may surprise the subscriber.
 func noteAcked(env *cli.Env, done app.Acked) {
 	if done.WasParked {
-		env.Note("item %d had been parked in %s as a dead letter", done.Item, done.Subscription)
+		env.Note("item %d was a dead letter of %s", done.Item, done.Subscription)
 	}
 	if done.NeverPulled && inbox.MailboxOwner(done.Subscription) == "" { // people read messages without a pull
 		env.Note("item %d had not been pulled in %s yet", done.Item, done.Subscription)

@@ -33,7 +33,7 @@ are waiting, running, done or dead, and a pipe gets JSON lines. With --json or
 --jq, each line also has that as "deliveries". --jq sees only the items within
 --limit.
 
---parked lists dead letters: items whose last attempt failed. It looks at all
+--dead lists dead letters: items whose last attempt failed. It looks at all
 subscriptions unless you name one, or a queue; --limit then counts for each.
 unpark makes them deliverable again.
 
@@ -43,7 +43,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds
-  tundish list --parked
+  tundish list --dead
   tundish list ci --key ci:web --since 2h --text '"ok":false'
   tundish list --scheduled`,
 		Args: cli.Operands("[QUEUE]"),

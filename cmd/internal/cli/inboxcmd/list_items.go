@@ -65,7 +65,7 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 	case foundAny, request.Limit == 0, env.Absent(ctx):
 	case request.Queue != "" && env.NoteIfQueueMissing(ctx, in, request.Queue):
 	case list.isTable && request.Parked:
-		env.Note("no item is parked")
+		env.Note("there are no dead letters")
 	case list.isTable:
 		env.Note("there are no such items")
 	}
@@ -165,7 +165,7 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 		if d.Error != "" {
 			notes = append(notes, "error: "+cli.Excerpt(d.Error))
 		}
-		t.rows = append(t.rows, []string{number(job.ID), published, d.Subscription, stateWord(d.State), d.Owner, key, payload})
+		t.rows = append(t.rows, []string{number(job.ID), published, d.Subscription, d.State.Word(), d.Owner, key, payload})
 		t.notes = append(t.notes, notes)
 		if !slices.Contains(t.subscriptions, d.Subscription) {
 			t.subscriptions = append(t.subscriptions, d.Subscription)
@@ -192,8 +192,6 @@ func (t *jobTable) table(namesSubscription bool) cli.Table {
 	}
 	return table
 }
-
-func stateWord(state tracking.State) string { return strings.ReplaceAll(string(state), "_", " ") }
 
 // noteIfMoreScheduled tells a person that --limit has left out scheduled items.
 func noteIfMoreScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app.List) {

@@ -19,7 +19,7 @@ func Nack(env *cli.Env) *cobra.Command {
 postpones redelivery, though anyone may ack them in the meantime. Either all the
 items are released or none is.
 
-A nack counts as an attempt, and after the last attempt the item is parked. list
+A nack counts as an attempt, and after the last attempt the item is dead. list
 and show print the latest --reason until the item is acked or unparked.
 
 Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
@@ -44,7 +44,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 				}
 				for _, one := range done {
 					if one.Parked {
-						env.Note("item %d is parked in %s: attempt %d was its last", one.Item, one.Subscription, one.Attempts)
+						env.Note("item %d is dead in %s: attempt %d was its last", one.Item, one.Subscription, one.Attempts)
 					}
 					env.PrintResult(one.Row(), "nacked %d\n", one.Item)
 				}

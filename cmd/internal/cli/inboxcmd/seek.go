@@ -36,7 +36,7 @@ that position is delivered again.
 
 Seeking backward redelivers items, including acked ones. Items skipped by
 seeking forward do not count as dropped. With --share one, all subscribers share
-the position, and acked, leased or parked items are not redelivered. Acks,
+the position, and acked, leased or dead items are not redelivered. Acks,
 leases and counters are unchanged.`,
 		Example: `  tundish seek builds --as reviewer --to 17
   tundish seek builds new --as reviewer

@@ -55,7 +55,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbo
 				continue
 			}
 		}
-		env.Print("\n%s\n", env.Bold(d.Subscription+": "+stateWord(d.State)))
+		env.Print("\n%s\n", env.Bold(d.Subscription+": "+d.State.Word()))
 		env.PrintParagraph("  ", d.Explanation)
 		env.PrintFields("  ", deliveryFields(env, d))
 		if d.Resume != "" {

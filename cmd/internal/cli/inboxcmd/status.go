@@ -27,11 +27,11 @@ leases.
 
 When piped, or with --json, print one line per subscriber and subscription: its
 position, unread items (before filtering), next due time, unreported counts,
-parked items and last filter error.
+dead letters and last filter error.
 
 In that format, --all starts with what needs attention, each with a suggested
 command. It adds lines for subscriptions (with the lag of the slowest subscriber
-in items and seconds), leases (up to 1,000 per subscription), parked items (up
+in items and seconds), leases (up to 1,000 per subscription), dead letters (up
 to 100 per subscription) and queues (with their scheduled items). With --json,
 lines of the kind "branch" say what each watched branch waits for.`,
 		Example: "  tundish status\n  tundish status --watch\n  tundish status --all\n  tundish status --json",
@@ -60,7 +60,7 @@ lines of the kind "branch" say what each watched branch waits for.`,
 		},
 	})
 	cmd.Flags().BoolVar(&watch, "watch", false, "on a terminal: refresh whenever something changes; q quits")
-	cmd.Flags().BoolVar(&all, "all", false, "also print subscriptions, leases, parked items and queues")
+	cmd.Flags().BoolVar(&all, "all", false, "also print subscriptions, leases, dead letters and queues")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
 	return cmd
 }

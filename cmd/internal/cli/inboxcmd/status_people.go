@@ -155,7 +155,7 @@ func subscriptionTable(bindings []app.BindingStatus, all app.Overview, bounds se
 		}
 	}
 	t := cli.Table{
-		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "POSITION", "UNREAD", "DUE", "PARKED", "DROPPED", "ERRORS", "LAST ERROR"},
+		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "POSITION", "UNREAD", "DUE", "DEAD", "DROPPED", "ERRORS", "LAST ERROR"},
 		Prose: []int{9},
 	}
 	for _, b := range bindings {
@@ -185,9 +185,9 @@ func leaseTable(subs []app.SubscriptionStatus, now time.Time) cli.Table {
 		}
 		more(sub, sub.Leased, len(sub.Leases), "leases")
 		for _, l := range sub.ParkedItems {
-			add(l, "", "failed "+humanize.Distance(l.Until, now.Unix()))
+			add(l, "", "dead since "+humanize.Clock(l.Until, now))
 		}
-		more(sub, sub.Parked, len(sub.ParkedItems), "failed")
+		more(sub, sub.Parked, len(sub.ParkedItems), "dead")
 	}
 	return t
 }

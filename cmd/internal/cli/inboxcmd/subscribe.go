@@ -144,7 +144,7 @@ func (f *subscribeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.every, "every", "", "with pull --due: deliver at most once in this `DURATION`, such as 90s, 10m or 1h")
 	flags.StringVar(&f.template, "template", "", "a jq `EXPRESSION` that returns the text to print")
 	flags.StringVar(&f.lease, "lease", "600s", "with --share one --consume on-ack: a pull leases its items for this `DURATION`")
-	flags.StringVar(&f.attempts, "max-attempts", "3", "park an item after `N` leases without an ack")
+	flags.StringVar(&f.attempts, "max-attempts", "3", "an item is dead after `N` leases without an ack")
 	flags.StringVar(&f.start, "start", "all", "`WHERE` to begin: all to include existing items, new to skip them")
 	flags.BoolVar(&f.orderByKey, "order-by-key", false,
 		"lease an item only after all earlier ones with its key are done; this locks releases before 0.8.0 out of the database, so deploy first and turn it on afterward")

@@ -17,7 +17,7 @@ func Unpark(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unpark ID... --subscription NAME",
 		Short: "Make parked items deliverable again",
-		Long: `Make parked items (dead letters) deliverable again and reset their attempts.
+		Long: `Make dead letters deliverable again and reset their attempts.
 Either all the items are unparked or none is. --all works in batches, and
 prints what it has unparked even if it then fails.
 
@@ -56,8 +56,8 @@ prints what it has unparked even if it then fails.
 			})
 		},
 	}
-	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` in which they are parked")
-	cmd.Flags().BoolVar(&all, "all", false, "unpark every parked item, instead of those given by ID")
+	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` in which they are dead")
+	cmd.Flags().BoolVar(&all, "all", false, "unpark every dead letter, instead of those given by ID")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 	return cmd
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	rules "github.com/tundish-go/tundish/domain/outbox"
@@ -69,7 +70,7 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 	var duplicate *outbox.Duplicate
 	switch {
 	case errors.As(err, &duplicate):
-		differs, sentence := "", fmt.Sprintf("stored nothing, because this is a duplicate of %s (%s)", duplicate.AcceptedID, duplicate.State)
+		differs, sentence := "", fmt.Sprintf("stored nothing, because this is a duplicate of %s (%s)", duplicate.AcceptedID, prompts.State(duplicate.State).Word())
 		if duplicate.BodyDiffers {
 			differs, sentence = " body differs", sentence+", although their contents differ"
 		}
@@ -99,7 +100,7 @@ func noteParked(ctx context.Context, env *cli.Env, box openedOutbox, entry outbo
 	if err != nil || survey.HasParkedInDoubt(entry.WorkspaceID) {
 		warning = ", but older ones may then arrive twice, so first see " + env.CommandLine("outbox", "status", "--all")
 	}
-	env.Note("workspace %q is parked%s; its prompts wait for %s%s", entry.WorkspaceID, because, shell.Call(nil, "outbox", "unpark", entry.WorkspaceID), warning)
+	env.Note("workspace %q is paused%s; its prompts wait for %s%s", entry.WorkspaceID, because, shell.Call(nil, "outbox", "unpark", entry.WorkspaceID), warning)
 }
 
 // invalidPromptError wraps an error about the prompt, so that its exit code differs from that of a

@@ -18,7 +18,7 @@ import (
 // printAnswer prints a sentence on a terminal. Otherwise it is [cli.Env.PrintResult] (OUT-22.7).
 func printAnswer(env *cli.Env, sentence string, value any, format string, args ...any) {
 	if env.Tabular() {
-		env.PrintParagraph("", sentence)
+		env.Print("%s", env.ScreenSize().WrapAdvice("", "  ", domain.Escape(sentence)))
 	} else {
 		env.PrintResult(value, format, args...)
 	}

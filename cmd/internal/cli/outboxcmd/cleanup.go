@@ -15,7 +15,7 @@ func cleanup(env *cli.Env) *cobra.Command {
 		Use:   "cleanup WORKSPACE",
 		Short: "Delete all of a workspace's data",
 		Long: `Delete all of a workspace's data and print the number of rows: prompts, client
-ids, delivery records and its parked state. The result of a send in progress is
+ids, delivery records and its pause. The result of a send in progress is
 discarded. The command is safe to repeat.
 
 If undelivered prompts remain, and both input and output are terminals, it asks

@@ -19,7 +19,7 @@ func printListScreen(ctx context.Context, env *cli.Env, box openedOutbox, worksp
 	isShown, hasTrouble := map[workspaceCause]bool{}, false
 	_, err := box.view.Walk(ctx, storage.EntryQuery{Workspace: workspace, Session: session}, func(p service.DiagnosedPrompt) {
 		table.Rows = append(table.Rows, []string{
-			domain.Escape(prompts.ShortID(p.ID)), domain.Escape(p.WorkspaceID), domain.Escape(p.SessionID), string(p.State),
+			domain.Escape(prompts.ShortID(p.ID)), domain.Escape(p.WorkspaceID), domain.Escape(p.SessionID), p.State.Word(),
 			humanize.Short(max(0, env.Clock.Now().Unix()-p.AcceptedAt.Unix())), strings.Clone(cli.Excerpt(p.Text)),
 		})
 		var notes []string

@@ -19,14 +19,14 @@ func park(env *cli.Env) *cobra.Command {
 		Long: `Hold a workspace's prompts, including new ones, until "tundish outbox unpark",
 and print their number. A send in progress is allowed to finish.
 
-This is unrelated to the inbox's parked items, which are dead letters.`,
+Screens call such a workspace paused. Pipes and JSON call it parked.`,
 		Example:           "  tundish outbox park web --reason 'moving to another host'",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, box openedOutbox) (int, string, error) {
 				n, err := box.ParkWorkspace(ctx, args[0], reason)
-				return n, "parked " + args[0] + " with " + countPrompts(n), err
+				return n, "paused " + args[0] + " with " + countPrompts(n) + "; to resume it, run " + env.CommandLine("outbox", "unpark", args[0]), err
 			})
 		},
 	}
@@ -39,9 +39,9 @@ func unpark(env *cli.Env) *cobra.Command {
 	var inDoubt bool
 	cmd := &cobra.Command{
 		Use:   "unpark WORKSPACE",
-		Short: "Resume delivery to a parked workspace",
-		Long: `Release a parked workspace's prompts and print their number. If one was being
-sent when it was parked, the worker first checks whether it arrived.
+		Short: "Resume delivery to a paused workspace",
+		Long: `Release a paused workspace's prompts and print their number. If one was being
+sent when it was paused, the worker first checks whether it arrived.
 
 With --in-doubt, name no workspace. Dismiss the prompts that have arrived first,
 or they may arrive twice.`,
@@ -63,13 +63,13 @@ or they may arrive twice.`,
 			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, box openedOutbox) (int, string, error) {
 				n, err := box.UnparkWorkspace(ctx, args[0])
 				if n == 0 { // a restore parks a workspace without changing its prompts, so some may still have been released
-					return 0, args[0] + " is not parked now", err
+					return 0, args[0] + " is not paused now", err
 				}
-				return n, "unparked " + args[0] + " with " + countPrompts(n), err
+				return n, "resumed " + args[0] + " with " + countPrompts(n), err
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&inDoubt, "in-doubt", false, "release all prompts that a failover has parked")
+	cmd.Flags().BoolVar(&inDoubt, "in-doubt", false, "release all prompts that a failover has paused")
 	env.AddJSON(cmd)
 	return cmd
 }
@@ -97,7 +97,7 @@ func unparkInDoubt(ctx context.Context, env *cli.Env, box openedOutbox) error {
 		}
 		total += n
 	}
-	printAnswer(env, "unparked "+countPrompts(total), countedJSON{Count: total}, "%d\n", total)
+	printAnswer(env, "released "+countPrompts(total), countedJSON{Count: total}, "%d\n", total)
 	return nil
 }
 

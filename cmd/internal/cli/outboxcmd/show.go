@@ -125,9 +125,9 @@ func (s promptStory) print(env *cli.Env) {
 	case !showsSteps:
 		fields.Add("Status", e.Status+". "+s.Explain())
 	case strings.HasPrefix(string(diagnosis.State), e.Status):
-		fields.Add("Status", string(diagnosis.State))
+		fields.Add("Status", diagnosis.State.Word())
 	default:
-		fields.Add("Status", fmt.Sprintf("%s (%s)", e.Status, diagnosis.State))
+		fields.Add("Status", fmt.Sprintf("%s (%s)", prompts.State(e.Status).Word(), diagnosis.State.Word()))
 	}
 	addTime("Accepted", e.AcceptedAt)
 	addTime("Delivered", s.DeliveredAt)

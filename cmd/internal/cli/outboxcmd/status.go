@@ -24,7 +24,7 @@ workspace with their cause and the next command. Those under WAITING need nobody
 yet. The list ends after two screens, unless you give --all.
 
 When piped, or with --json, print a summary: prompts by status, the oldest
-prompt, sweep totals, when a worker last polled, parked workspaces, and sessions
+prompt, sweep totals, when a worker last polled, paused workspaces, and sessions
 with an active worker. "outbox show ID" explains one prompt.`,
 		Example:           "  tundish outbox status\n  tundish outbox status --json",
 		Args:              cli.Operands(),

@@ -3,6 +3,7 @@
 package prompts
 
 import (
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -37,6 +38,10 @@ const (
 	Unreadable     State = "unreadable"
 	SessionFull    State = "session full" // only of a [Group]
 )
+
+// Word returns the state as screens show it. They call a parked workspace "paused", so that nobody takes its prompts
+// for dead letters.
+func (s State) Word() string { return strings.Replace(string(s), string(Parked), "paused", 1) }
 
 // Urgency says whether somebody has to act.
 type Urgency uint8

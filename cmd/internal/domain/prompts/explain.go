@@ -19,7 +19,7 @@ func (s *Survey) Explain(e outbox.Entry) string {
 	case WorkerLost:
 		return "Its worker has died or stalled. It waits for the next one, which outbox run starts."
 	case Parked, ParkedInDoubt:
-		text := "Its workspace is parked, so it waits for outbox unpark."
+		text := "Its workspace is paused, so it waits for outbox unpark."
 		if s.HasParkedInDoubt(e.WorkspaceID) {
 			text += " First dismiss the prompts that arrived before the restore or failover, or they may arrive twice."
 		}

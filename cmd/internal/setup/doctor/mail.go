@@ -67,7 +67,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 		}
 		d.checkExpressions(ctx, in, b)
 	}
-	d.goodIfNoneSince(since, "parked", "no items are parked")
+	d.goodIfNoneSince(since, "parked", "there are no dead letters")
 	d.goodIfNoneSince(since, "dropped", "no unread item was lost")
 	d.goodIfNoneSince(since, "expressions", "filters and templates work, and are quick")
 	return d.checkRememberedLimits(ctx, in, limits)

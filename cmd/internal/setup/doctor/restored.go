@@ -29,7 +29,7 @@ func (d *diagnosis) prepareAfterRestore(ctx context.Context, store service.Store
 	}
 	d.good("restored", "new ids are higher than all that were given after the backup")
 	if held > 0 {
-		d.add("restored", settings.Note, humanize.Count(held, "workspace")+" of the outbox parked, because prompts may have been sent after the backup", "see "+d.commandLine("outbox", "list"))
+		d.add("restored", settings.Note, humanize.Count(held, "workspace")+" of the outbox paused until outbox unpark, because prompts may have been sent after the backup", "see "+d.commandLine("outbox", "list"))
 	}
 	if address.Is(d.path) {
 		return nil // its sessions may run on other machines
