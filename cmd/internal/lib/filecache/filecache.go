@@ -3,6 +3,7 @@
 package filecache
 
 import (
+	"errors"
 	"io/fs"
 	"math"
 	"os"
@@ -40,9 +41,23 @@ type entry[V any] struct {
 // modification time and the value's lifetime is not over. Otherwise it calls read and caches the
 // result. Read should return a lifetime of zero after an error.
 func (c *Cache[V]) Get(key Key, read func() (value V, lifetime time.Duration)) V {
+	file, _ := os.Stat(key.Path) // before read, so that a write meanwhile is noticed next time
+	return c.get(key, file, read)
+}
+
+// GetIfExists is like Get, but returns the zero value for a file that does not exist, without calling read.
+func (c *Cache[V]) GetIfExists(key Key, read func() (value V, lifetime time.Duration)) (value V) {
+	file, err := os.Stat(key.Path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return value
+	}
+	return c.get(key, file, read)
+}
+
+// get does the work of Get. file is nil if it could not be examined.
+func (c *Cache[V]) get(key Key, file fs.FileInfo, read func() (V, time.Duration)) V {
 	now := time.Now()
-	file, err := os.Stat(key.Path) // before read, so that a write meanwhile is noticed next time
-	if err != nil || now.Sub(file.ModTime()) < timestampResolution(file.ModTime()) {
+	if file == nil || now.Sub(file.ModTime()) < timestampResolution(file.ModTime()) {
 		value, _ := read()
 		return value
 	}

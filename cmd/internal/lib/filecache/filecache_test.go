@@ -109,3 +109,18 @@ func TestQuestionsHaveTheirOwnValuesInBoundedMemory(t *testing.T) {
 		t.Errorf("%d reads left %d entries", c.reads, len(c.cache.entries))
 	}
 }
+
+func TestAMissingFileNeedsNoRead(t *testing.T) {
+	c := newCounted(t)
+	get := func() string {
+		return c.cache.GetIfExists(Key{Path: c.path}, func() (string, time.Duration) { return "read", Forever })
+	}
+	if got := get(); got != "" {
+		t.Errorf("without the file: got %q, want nothing", got)
+	}
+
+	c.must(os.WriteFile(c.path, nil, 0o600))
+	if got := get(); got != "read" {
+		t.Errorf("with the file: got %q, want the result of read", got)
+	}
+}

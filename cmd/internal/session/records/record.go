@@ -54,7 +54,7 @@ func readRecord(path string) *session.Session { return parse(readText(path)) }
 
 // cachedText is like readText, but reads a file again only if it has changed.
 func (r *Store) cachedText(path string) string {
-	return r.texts.Get(filecache.Key{Path: path}, func() (string, time.Duration) {
+	return r.texts.GetIfExists(filecache.Key{Path: path}, func() (string, time.Duration) {
 		if text := readText(path); text != "" {
 			return text, filecache.Forever
 		}
