@@ -28,6 +28,9 @@ func TestRoomForItemsIsTheBudgetLessTheStatusLine(t *testing.T) {
 		w := Window{Bound: named(boundWith(rulesWith(nil), 0), tt.sub, tt.who), Items: []ScannedItem{match(1, text), match(2, "x")}, Through: 2}
 		plan := planOf(tt.budget, w)
 		wantOutput(t, plan, line(tt.sub+"/"+tt.who, "1 1 0 0 0 0 0"), tt.want)
+		if isMarked := len(plan.Batches[0].Truncated) > 0; isMarked != (tt.want != text) {
+			t.Errorf("with %d bytes, the truncated items are %v", tt.budget, plan.Batches[0].Truncated)
+		}
 		if len(plan.Output()) > tt.budget {
 			t.Errorf("%d bytes of %d", len(plan.Output()), tt.budget)
 		}

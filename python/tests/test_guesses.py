@@ -67,9 +67,32 @@ def test_wait_can_be_text_and_a_filter_must_be(path: pathlib.Path, command: Comm
 
 def test_a_missing_method_names_the_one_to_call(path: pathlib.Path) -> None:
     for box in tundish.open(path), tundish.open_async(path):
-        for name, want in ("ack", "pull yields"), ("enqueue", "call publish"), ("other", "no attribute 'other'$"):
+        for name, want in (
+            ("ack", "pull yields"),
+            ("enqueue", "call publish"),
+            ("task", "call consume"),
+            ("other", "no attribute 'other'; a box's main calls are publish"),
+            ("_other", "no attribute '_other'$"),
+        ):
             with pytest.raises(AttributeError, match=want):
                 getattr(box, name)
+
+
+def test_a_missing_function_leads_to_open() -> None:
+    with pytest.raises(AttributeError, match=r"no attribute 'connect'; tundish.open\(\) returns a box"):
+        tundish.connect()
+    assert not hasattr(tundish, "__wrapped__")
+
+
+# Rules: VIEW-2.4
+def test_mail_says_whether_its_text_is_truncated(path: pathlib.Path) -> None:
+    with tundish.open(path, name="w") as box:
+        box.subscribe("s", queue="q")
+        box.publish("q", "x" * 100_000)
+        box.publish("q", "y")
+        large, small = box.pull("s")
+    assert (large.truncated, small.truncated) == (True, False)
+    assert len(large.payload) == 100_000
 
 
 # Rules: SURE-7.1

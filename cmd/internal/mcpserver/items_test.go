@@ -79,7 +79,7 @@ func TestAnswersFitTheHost(t *testing.T) {
 	r.publish(`"` + strings.Repeat("<", 2<<20) + `"`)
 	for _, call := range []string{`"show","arguments":{"id":2}`, `"list","arguments":{"queue":"q"}`} {
 		r.send(`{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":` + call + `}}`)
-		if got := r.line(); len(got) > maxResponseBytes || !strings.Contains(got, `"cut_from":2097154`) {
+		if got := r.line(); len(got) > maxResponseBytes || !strings.Contains(got, `"truncated":true,"cut_from":2097154`) {
 			t.Errorf("%s gives %d bytes: %.200s", call, len(got), got)
 		}
 	}

@@ -47,7 +47,7 @@ func TestTheListOfScheduledItemsIsShort(t *testing.T) {
 		h.good("publish", args{"queue": "q", "payload": strings.Repeat("x", size), "delay": "1h"})
 	}
 	out := h.listScheduled(args{})
-	if len(out.Items) != 1 || out.LeftOut != 2 || out.Items[0].CutFrom != 2*maxListBytes+2 || len(out.Items[0].Payload) > maxListBytes+10 {
+	if len(out.Items) != 1 || out.LeftOut != 2 || !out.Items[0].Truncated || out.Items[0].CutFrom != 2*maxListBytes+2 || len(out.Items[0].Payload) > maxListBytes+10 {
 		t.Errorf("%d items are listed, and %d left out", len(out.Items), out.LeftOut)
 	}
 }

@@ -56,9 +56,20 @@ func (f screenForm) heading(status inbox.Status) string {
 	case f.isPeek:
 		return heading + ", left for the next pull"
 	case status.Lease > 0:
-		return heading + ", leased for " + humanize.Span(status.Lease)
+		return heading + ", leased for " + exactSpan(status.Lease)
 	}
 	return heading
+}
+
+// exactSpan is [humanize.Span] without rounding.
+func exactSpan(seconds int64) string {
+	switch {
+	case seconds%3600 == 0:
+		return humanize.Count(seconds/3600, "hour")
+	case seconds%60 == 0:
+		return humanize.Count(seconds/60, "minute")
+	}
+	return humanize.Count(seconds, "second")
 }
 
 func retrySentences(batch inbox.Batch) (sentences []string) {
