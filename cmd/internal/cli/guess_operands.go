@@ -31,11 +31,11 @@ func tellingOperand(words []string) operand {
 	case len(words) == 0:
 		return operand{}
 	case isItemID(words[0]):
-		return operand{"ID", "that cannot be done with an item; to see it, run " + shell.Call(nil, "show", words[0]) +
-			"; ack, nack, extend, unpark and cancel take its id too"}
+		return operand{"ID", "to see that item, run " + shell.Call(nil, "show", words[0]) +
+			"; nothing else can be done with it but ack, nack, extend, unpark, cancel, reply and unsend"}
 	case strings.HasPrefix(words[0], promptPrefix):
-		return operand{"outbox", "that cannot be done with a prompt; to see it, run " + shell.Call(nil, "outbox", "show", domain.Shorten(words[0])) +
-			"; outbox retry and outbox dismiss take its id too"}
+		return operand{"outbox", "to see that prompt, run " + shell.Call(nil, "outbox", "show", domain.Shorten(words[0])) +
+			"; nothing else can be done with it but outbox retry and outbox dismiss"}
 	}
 	return operand{}
 }

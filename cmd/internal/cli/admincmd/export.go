@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 type exportFlags struct {
@@ -63,6 +64,26 @@ The file is readable only by its owner. Replacing an existing file requires
 	return cmd
 }
 
+// exportSource is a database that is being exported. Its outbox is only counted.
+type exportSource struct {
+	inbox  *app.Inbox
+	outbox service.OutboxView
+}
+
+func withExportSource(ctx context.Context, env *cli.Env, do func(exportSource) error) error {
+	settings, path, err := env.Configuration()
+	if err != nil {
+		return err
+	}
+	return env.WithStore(ctx, path, env.Warn, func(store cli.Store) error {
+		in, err := env.Inbox(store, settings)
+		if err != nil {
+			return err
+		}
+		return do(exportSource{in, service.OutboxView{Store: store, Settings: routes.WithoutReceivers(settings.Outbox), Now: env.Clock.Now}})
+	})
+}
+
 func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags exportFlags) error {
 	switch {
 	case env.JSON:
@@ -70,14 +91,14 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 	case flags.force:
 		return cli.Usage("leave it out, or name a file", "--force is for a file")
 	}
-	return env.WithService(ctx, service.Command, func(s *service.Service) error {
+	return withExportSource(ctx, env, func(source exportSource) error {
 		if err := env.NoteAbsent(ctx); err != nil {
 			return err
 		}
 
 		var done app.Exported
 		err := writeViaTempFile(env, out, func(w io.Writer) (err error) {
-			done, err = s.Inbox.Export(ctx, app.Export{Queue: flags.queue}, w)
+			done, err = source.inbox.Export(ctx, app.Export{Queue: flags.queue}, w)
 			return err
 		})
 		if failed := env.Flush(); failed != nil {
@@ -86,7 +107,7 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 
 		noteSkipped(env, done)
 		if err == nil {
-			noteOmissions(ctx, env, s, flags.queue, done)
+			noteOmissions(ctx, env, source, flags.queue, done)
 		}
 		return err
 	})
@@ -94,7 +115,7 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 
 func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
 	env.MayWrite = true // unlike an export to standard output, this writes a file
-	return env.WithService(ctx, service.Command, func(s *service.Service) error {
+	return withExportSource(ctx, env, func(source exportSource) error {
 		if err := keepEarlierExport(ctx, env, path); err != nil {
 			return err
 		}
@@ -103,7 +124,7 @@ func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path str
 		err := cancelOnSignal(ctx, env, func(ctx context.Context) error {
 			return writeFile(env, path, flags.force, func(w io.Writer) (err error) {
 				buffer := bufio.NewWriterSize(w, 64<<10)
-				if done, err = s.Inbox.Export(ctx, app.Export{Queue: flags.queue}, buffer); err != nil {
+				if done, err = source.inbox.Export(ctx, app.Export{Queue: flags.queue}, buffer); err != nil {
 					return err
 				}
 				return buffer.Flush()
@@ -114,7 +135,7 @@ func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path str
 		}
 
 		noteSkipped(env, done)
-		noteOmissions(ctx, env, s, flags.queue, done)
+		noteOmissions(ctx, env, source, flags.queue, done)
 		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, int64(len(done.Skipped))},
 			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduledSuffix(done.Scheduled), path)
 		return nil
@@ -150,18 +171,18 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 }
 
 // noteOmissions says if an export lacks what its user may expect: prompts of the outbox, or a queue that does not exist.
-func noteOmissions(ctx context.Context, env *cli.Env, s *service.Service, queue string, done app.Exported) {
+func noteOmissions(ctx context.Context, env *cli.Env, source exportSource, queue string, done app.Exported) {
 	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
 	switch {
 	case queue == "":
-		notePrompts(ctx, env, s)
+		notePrompts(ctx, env, source.outbox)
 	case isEmpty && !env.Absent(ctx):
-		env.NoteIfQueueMissing(ctx, s.Inbox, queue)
+		env.NoteIfQueueMissing(ctx, source.inbox, queue)
 	}
 }
 
-func notePrompts(ctx context.Context, env *cli.Env, s *service.Service) {
-	survey, err := s.OutboxView().Survey(ctx, "")
+func notePrompts(ctx context.Context, env *cli.Env, outbox service.OutboxView) {
+	survey, err := outbox.Survey(ctx, "")
 	switch {
 	case err != nil:
 		env.Note("left out: the outbox, which cannot be read: %v", err)

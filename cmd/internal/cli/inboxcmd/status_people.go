@@ -149,7 +149,9 @@ func queueTable(queues []service.Queue, now int64) cli.Table {
 
 func subscriptionTable(bindings []app.BindingStatus, all app.Overview, bounds service.Bounds, now int64) cli.Table {
 	unread := map[[2]string]int64{} // counted after filtering, unlike a binding's Unread
+	dead := map[string]int64{}      // all of them, whereas a binding counts those that no pull has reported
 	for _, sub := range all.Subscriptions {
+		dead[sub.Subscription] = sub.Parked
 		for _, lag := range sub.Subscribers {
 			unread[[2]string{sub.Subscription, lag.Subscriber}] = lag.Unread
 		}
@@ -162,7 +164,7 @@ func subscriptionTable(bindings []app.BindingStatus, all app.Overview, bounds se
 		figure := bounds.Of(b.Subscription, b.Subscriber).Figure(unread[[2]string{b.Subscription, b.Subscriber}])
 		t.Rows = append(t.Rows, []string{
 			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), figure, humanize.Distance(max(b.NextAt, now), now),
-			number(b.Counts.Parked), number(b.Counts.Dropped), number(b.Counts.Errors), statusError(b),
+			number(dead[b.Subscription]), number(b.Counts.Dropped), number(b.Counts.Errors), statusError(b),
 		})
 	}
 	return t
