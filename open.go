@@ -54,7 +54,7 @@ func (o opener) open(ctx context.Context) (*Inbox, error) {
 		return nil, err
 	}
 
-	in := &Inbox{store: store, outbox: &settings.Outbox, log: o.Log, periodicCalls: new(periodicCalls)}
+	in := &Inbox{ownStore: store, outbox: &settings.Outbox, periodicCalls: new(periodicCalls)}
 	in.Inbox, err = app.New(o.withRetention(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Log: o.Log}, settings))
 	if err == nil {
 		_, err = in.Version(ctx)

@@ -2,7 +2,6 @@ package tundish
 
 import (
 	"cmp"
-	"log/slog"
 	"os"
 	"reflect"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/receivers"
 	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -24,7 +24,8 @@ import (
 // The zero value of o is valid. Drain and each field of Config override the configuration unless
 // they are zero, and Routes take precedence over the configured routes. Log defaults to
 // the inbox's. Store must be nil. For an invalid setting, or a token that cannot be read, the
-// error has code [domain.Invalid].
+// error has code [domain.Invalid]. If you have chosen a store that is no [storage.Outbox], it has code
+// [domain.Unsupported].
 func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	if o.Store != nil {
 		return nil, &domain.Error{
@@ -32,22 +33,32 @@ func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 			Remedy: "leave it nil, or call outbox.New",
 		}
 	}
-	if err := routes.CheckConfig(*in.outbox); err != nil {
+	store, hasOutbox := private.InboxOf(in.Inbox).Store().(storage.Outbox)
+	if !hasOutbox {
+		return nil, &domain.Error{
+			Code: domain.Unsupported, Text: "the store has no outbox",
+			Remedy: "implement storage.Outbox, or let your wrapper forward it",
+		}
+	}
+
+	settings := cmp.Or(in.outbox, new(config.Outbox))
+	if err := routes.CheckConfig(*settings); err != nil {
 		return nil, err
 	}
-	o.Log = cmp.Or(o.Log, in.log, slog.Default())
+	o.Log = cmp.Or(o.Log, private.InboxOf(in.Inbox).Log())
 	builder := routes.Builder{Receivers: receivers.New(routes.Local{Inbox: in.Inbox, Sender: defaultSender()})}
-	configured, err := builder.Routes(nil, *in.outbox)
+	configured, err := builder.Routes(nil, *settings)
 	if err != nil {
 		return nil, err
 	}
 	if err := builder.CheckReady(func(warning string) { o.Log.Warn("tundish: " + warning) }); err != nil {
 		return nil, err
 	}
-	o.Store, _ = in.store.(storage.Outbox) // all stores that Open creates implement it
+
+	o.Store = store
 	o.Routes = slices.Concat(o.Routes, configured)
-	o.Config = withDefaults(o.Config, in.outbox.Config)
-	o.Drain = cmp.Or(o.Drain, in.outbox.Drain)
+	o.Config = withDefaults(o.Config, settings.Config)
+	o.Drain = cmp.Or(o.Drain, settings.Drain)
 	return outbox.New(o)
 }
 

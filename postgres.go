@@ -53,9 +53,9 @@ func (in *Inbox) publishOnServer(ctx context.Context, tx *sql.Tx, m Message) (Pu
 // publishIn stores m as a scheduled message through queryRow, which runs in the caller's
 // transaction.
 func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, string, ...any) pgx.Row, m Message) (Published, error) {
-	server, ok := in.store.(*postgres.Store)
+	server, ok := private.InboxOf(in.Inbox).Store().(*postgres.Store)
 	if !ok {
-		return Published{}, errNoAppDB
+		return Published{}, in.newNoTransactionError()
 	}
 	draft, err := in.Prepare(ctx, m)
 	if err != nil {

@@ -19,6 +19,6 @@ func (opener) openServer(string, config.Config) (storage.Store, error) {
 	}
 }
 
-func (*Inbox) publishOnServer(context.Context, *sql.Tx, Message) (Published, error) {
-	return Published{}, errNoAppDB
+func (in *Inbox) publishOnServer(context.Context, *sql.Tx, Message) (Published, error) {
+	return Published{}, in.newNoTransactionError()
 }

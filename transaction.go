@@ -26,9 +26,18 @@ func (in *Inbox) PublishSQLTx(ctx context.Context, tx *sql.Tx, m Message) (Publi
 	return in.publishOnServer(ctx, tx, m)
 }
 
-var errNoAppDB error = &domain.Error{
-	Code: domain.Unsupported, Text: "an inbox in a file cannot publish in your transaction",
-	Remedy: "set Options.AppDB to your SQLite database, and call PublishSQLTx",
+// newNoTransactionError explains why an inbox without a server or an AppDB cannot publish in a transaction.
+func (in *Inbox) newNoTransactionError() error {
+	if in.ownStore == nil {
+		return &domain.Error{
+			Code: domain.Unsupported, Text: "the store that you have chosen cannot publish in your transaction",
+			Remedy: "choose a *postgres.Store without a wrapper, or use Open with Options.AppDB",
+		}
+	}
+	return &domain.Error{
+		Code: domain.Unsupported, Text: "an inbox in a file cannot publish in your transaction",
+		Remedy: "set Options.AppDB to your SQLite database, and call PublishSQLTx",
+	}
 }
 
 // lastMoveTime limits how long Relay goes on after its context has ended.

@@ -69,7 +69,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"log/slog"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -110,24 +109,31 @@ func RetryAfter(d time.Duration) error { return app.RetryAfter(d) }
 // Inbox is an open inbox, with all methods of [app.Inbox]. It is safe for concurrent use. Open one
 // for the whole program: its concurrent calls share commits.
 //
+// If you have chosen a store with [app.New], write &tundish.Inbox{Inbox: chosen} to get the methods of this type,
+// such as Cancel, PublishEvery and Outbox. Such an Inbox reads no configuration, and has no AppDB. It can publish in
+// your transaction only if its store is a *postgres.Store. You must still close that store yourself.
+//
 //nolint:recvcheck // some methods stay in the method set of the value, like the embedded methods
 type Inbox struct {
 	*app.Inbox
-	store  storage.Store
-	outbox *config.Outbox
-	relay  *relay.Relay // nil without Options.AppDB
-	log    *slog.Logger // nil for the default
 
-	periodicCalls *periodicCalls // nil unless Open has made the Inbox
+	// These fields are nil unless Open has made the Inbox.
+	ownStore      storage.Store
+	outbox        *config.Outbox
+	relay         *relay.Relay // also nil without Options.AppDB
+	periodicCalls *periodicCalls
 }
 
-// Close closes the inbox's database, but not Options.AppDB. All other calls, including Consume, must
-// have returned.
+// Close closes the database that [Open] has opened. It closes neither Options.AppDB nor a store that you have
+// chosen yourself. All other calls, including Consume, must have returned.
 func (in *Inbox) Close() error {
 	if in.relay != nil {
 		in.relay.Close()
 	}
-	return in.store.Close()
+	if in.ownStore == nil {
+		return nil
+	}
+	return in.ownStore.Close()
 }
 
 // Publish stores a message, and returns when it is on disk. A [Message] needs a Queue and a JSON

@@ -10,7 +10,7 @@ type Scheduled struct {
 	Payload   []byte  // canonical JSON
 	Dedupe    string  // the publisher's id; empty for none
 	At        int64   // Unix seconds; due from then on
-	MadeAt    int64   // Unix seconds of its publish; only used if Delayed
+	MadeAt    int64   // Unix seconds of its publish; may be 0 unless Delayed
 	Delayed   bool    // At is MadeAt plus a delay; otherwise the publisher named the time
 	ExpiresAt int64   // Unix seconds; 0 means never
 }

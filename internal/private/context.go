@@ -13,6 +13,7 @@ import (
 type (
 	urgentKey    struct{}
 	statesKey    struct{}
+	innerKey     struct{}
 	warningsKey  struct{}
 	cutKey       struct{}
 	notesKey     struct{}
@@ -50,6 +51,20 @@ func ShareStates(ctx context.Context, tx storage.StateWriter, fn func() error) e
 		defer func() { *states = nil }()
 	}
 	return fn()
+}
+
+// WithInnerStore returns a context for a store's View. If the call reaches one of our stores, that sets *inner to
+// itself before it runs fn. So the caller can tell a wrapper around our store from a user's own store, whatever
+// ports the wrapper hides (CARE-4.4, LIB-11.4).
+func WithInnerStore(ctx context.Context, inner *storage.Store) context.Context {
+	return context.WithValue(ctx, innerKey{}, inner)
+}
+
+// RevealStore hands store to the caller of [WithInnerStore], if there is one.
+func RevealStore(ctx context.Context, store storage.Store) {
+	if inner, ok := ctx.Value(innerKey{}).(*storage.Store); ok {
+		*inner = store
+	}
 }
 
 // WithWarningHandler makes a store that is opened with the returned context pass its warnings to

@@ -3,18 +3,27 @@ package private
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
 	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Inbox is what an app.Inbox offers to our other packages. The type parameters stand for the types
 // of the same names in package app, which imports this one.
 type Inbox[StateChange, Job, Subscribed any] interface {
 	Subscriptions[Subscribed]
+
+	// Store returns the store that was given to app.New.
+	Store() storage.Store
+	// Log returns the logger that was given to app.New, or else the default.
+	Log() *slog.Logger
+	// Time reads the inbox's clock. That of a server returns the zero time before the first transaction.
+	Time() time.Time
 
 	// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
 	NewestMail(ctx context.Context, names []string) (int64, error)

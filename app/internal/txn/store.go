@@ -1,7 +1,10 @@
 package txn
 
 import (
+	"cmp"
 	"context"
+	"log/slog"
+	"sync"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/advice"
@@ -18,12 +21,14 @@ type Store struct {
 	IsWrapped     bool          // see [private.Wraps]
 	Caller        advice.Caller // see [Reader]
 
-	base storage.Store
+	base           storage.Store
+	log            *slog.Logger // nil for the default
+	warnedOfStates sync.Once
 }
 
-// NewStore finds the optional ports of base. It does not use the store yet.
-func NewStore(base storage.Store) *Store {
-	s := &Store{Store: private.StoreOf(base), IsWrapped: private.Wraps(base), base: base}
+// NewStore finds the optional ports of base. It does not use the store yet. log may be nil.
+func NewStore(base storage.Store, log *slog.Logger) *Store {
+	s := &Store{Store: private.StoreOf(base), IsWrapped: private.Wraps(base), base: base, log: log}
 	s.Outbox, _ = base.(storage.Outbox)
 	s.Watched, _ = base.(storage.Watched)
 	_, s.IsOnServer = base.(storage.Operated)
@@ -35,45 +40,94 @@ func NewStore(base storage.Store) *Store {
 
 // View is that of [storage.Store].
 func (s *Store) View(ctx context.Context, fn func(Reader) error) error {
-	return s.base.View(ctx, func(r storage.Reader) error { return fn(newReader(r, s.Caller)) })
+	var inner storage.Store
+	return s.base.View(private.WithInnerStore(ctx, &inner), func(r storage.Reader) error {
+		return fn(newReader(r, inner, s.Caller))
+	})
 }
 
 // Update is that of [storage.Store].
 func (s *Store) Update(ctx context.Context, fn func(Writer) error) error {
-	var unwrapped storage.StateWriter
-	return s.base.Update(private.WithStates(ctx, &unwrapped), func(w storage.Writer) error {
-		return fn(newWriter(w, statesOr(w, nil), unwrapped, s.Caller))
-	})
+	return s.update(ctx, false, fn)
 }
 
 // UpdateWithStates is Update for a publish, which must respect the remembered limits of other owners
 // even if a user's wrapper hides the states (RET-5).
 func (s *Store) UpdateWithStates(ctx context.Context, fn func(Writer) error) error {
-	var unwrapped storage.StateWriter
-	return s.base.Update(private.WithStates(ctx, &unwrapped), func(w storage.Writer) error {
-		return fn(newWriter(w, statesOr(w, unwrapped), unwrapped, s.Caller))
-	})
+	return s.update(ctx, true, fn)
 }
 
-// DropRequests is that of [private.Store]. It does nothing if the store keeps no requests.
-func (s *Store) DropRequests(ctx context.Context) error {
-	if s.Store.DropRequests == nil {
-		return nil
+func (s *Store) update(ctx context.Context, usesHiddenStates bool, fn func(Writer) error) error {
+	var unwrapped storage.StateWriter
+	var hasDroppedState bool
+	err := s.base.Update(private.WithStates(ctx, &unwrapped), func(w storage.Writer) error {
+		var fallback storage.StateWriter = noStates{&hasDroppedState}
+		if usesHiddenStates && unwrapped != nil {
+			fallback = unwrapped
+		}
+		return fn(newWriter(w, statesOr(w, fallback), unwrapped, s.Caller))
+	})
+
+	if err == nil && hasDroppedState {
+		s.warnedOfStates.Do(func() { cmp.Or(s.log, slog.Default()).WarnContext(ctx, noStatesWarning) })
 	}
-	return s.Store.DropRequests(ctx)
+	return err
 }
+
+const noStatesWarning = "tundish: the store keeps no states, so the errors of failed jobs and the retention limits of " +
+	"other publishers may be lost; " + statesRemedy
+
+// unwrap returns the one of our stores that is or lies behind the user's store, or nil if there is none.
+func (s *Store) unwrap(ctx context.Context) (inner storage.Store, err error) {
+	err = s.base.View(private.WithInnerStore(ctx, &inner), func(storage.Reader) error { return nil })
+	return inner, err
+}
+
+// DropRequests is that of [private.Store], also behind a wrapper. It does nothing if the store keeps no requests.
+func (s *Store) DropRequests(ctx context.Context) error {
+	if s.Store.DropRequests != nil {
+		return s.Store.DropRequests(ctx)
+	}
+	inner, err := s.unwrap(ctx)
+	if drop := private.StoreOf(inner).DropRequests; err == nil && drop != nil {
+		return drop(ctx)
+	}
+	return err
+}
+
+// EraseDeleted vacuums the store, so that deleted data cannot be read in its file. It does so even if a
+// wrapper hides [storage.Maintenance], and does nothing if the store has no file (CARE-4).
+func (s *Store) EraseDeleted(ctx context.Context) error {
+	maintenance, hasFile := s.base.(storage.Maintenance)
+	if !hasFile {
+		inner, err := s.unwrap(ctx)
+		if maintenance, hasFile = inner.(storage.Maintenance); err != nil || !hasFile {
+			return err
+		}
+	}
+	_, err := maintenance.Vacuum(ctx)
+	return err
+}
+
+// Base returns the store that was given to [NewStore].
+func (s *Store) Base() storage.Store { return s.base }
 
 // Check is that of [storage.Store].
 func (s *Store) Check(ctx context.Context) ([]string, error) { return s.base.Check(ctx) }
 
 // Maintenance returns code Unsupported if the store lacks the port.
 func (s *Store) Maintenance() (storage.Maintenance, error) {
-	return requirePort[storage.Maintenance](s.base, "the store has no file", "use a store on SQLite")
+	if s.IsOnServer {
+		return requirePort[storage.Maintenance](s.base, "the store has no file", "use a store on SQLite")
+	}
+	return requirePort[storage.Maintenance](s.base, "the store does not implement storage.Maintenance",
+		"use a store on SQLite, and let any wrapper embed its type or forward that port")
 }
 
 // Archive returns code Unsupported if the store lacks the port.
 func (s *Store) Archive() (storage.Archive, error) {
-	return requirePort[storage.Archive](s.base, "the store can neither be exported nor imported", "")
+	return requirePort[storage.Archive](s.base, "the store can neither be exported nor imported",
+		"implement storage.Archive, or let your wrapper forward it")
 }
 
 // requirePort returns v as a Port, or an error with code Unsupported.

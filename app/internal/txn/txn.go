@@ -35,6 +35,8 @@ type Reader interface {
 	ActiveLeases() storage.LeaseQuery
 	// IsRemote reports whether each query costs a round trip.
 	IsRemote() bool
+	// MarksOvertaken reports whether the store is one of ours, wrapped or not, in which Overtake has an effect.
+	MarksOvertaken() bool
 
 	// BoundByEach returns the bindings of different subscribers, in any order.
 	BoundByEach(subscribers []string) ([]inbox.BoundSubscription, error)
@@ -71,6 +73,6 @@ type Writer interface {
 	RemoveStates(names []string) error
 	RemoveStatesUnder(prefix string) error
 
-	// Overtake is that of [private.Schedule]. It marks nothing in a store that is not one of ours.
+	// Overtake is that of [private.Schedule]. It does nothing unless MarksOvertaken is true.
 	Overtake(queue string, selected []private.Earlier) error
 }

@@ -55,6 +55,15 @@ func (d *database) withAllPorts() Store {
 	return serverDatabase{d, server, private.New(offer)}
 }
 
+// View keeps the inbox from finding the store behind the database. Otherwise each Delete of an unused mailbox
+// would vacuum the whole file (CARE-4.4).
+func (d *database) View(ctx context.Context, fn func(storage.Reader) error) error {
+	return d.Store.View(ctx, func(r storage.Reader) error {
+		private.RevealStore(ctx, d)
+		return fn(r)
+	})
+}
+
 // Update lets a long-lived process warn of an unprepared schema (PG-16.4). That waits for the first write, so
 // that the process can start while the server is down.
 func (d serverDatabase) Update(ctx context.Context, fn func(storage.Writer) error) error {

@@ -4,7 +4,11 @@ import (
 	"context"
 	"testing"
 
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/memory"
+	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -37,5 +41,43 @@ func TestInboxAndOutboxSeeAllPortsOfAServer(t *testing.T) {
 		if !isOnServer || !isWatched || !hasFastPath {
 			t.Errorf("the store of the %s: on a server %t, watched %t, fast path %t", name, isOnServer, isWatched, hasFastPath)
 		}
+	}
+}
+
+// vacuumCounter stands for the store of a file.
+type vacuumCounter struct {
+	*memory.Store
+	storage.Maintenance
+	vacuums int
+}
+
+func (*vacuumCounter) Leave() error     { return nil }
+func (*vacuumCounter) TrimLog()         {}
+func (*vacuumCounter) Maintained() bool { return false }
+
+func (s *vacuumCounter) View(ctx context.Context, fn func(storage.Reader) error) error {
+	return s.Store.View(ctx, func(r storage.Reader) error {
+		private.RevealStore(ctx, s)
+		return fn(r)
+	})
+}
+
+func (s *vacuumCounter) Vacuum(context.Context) (storage.Vacuumed, error) {
+	s.vacuums++
+	return storage.Vacuumed{}, nil
+}
+
+func TestDeleteThroughTheServiceDoesNotVacuum(t *testing.T) {
+	file := &vacuumCounter{Store: memory.New().Open()}
+	in, err := app.New(app.Options{Store: &database{Store: file}, Expressions: jq.New(), Payloads: payload.New()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := in.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "w", Rules: &inbox.Rules{Queue: "q"}}); err != nil {
+		t.Fatal(err)
+	}
+
+	if _, err := in.Delete(t.Context(), "s"); err != nil || file.vacuums != 0 {
+		t.Errorf("Delete returned %v after %d vacuums, want none", err, file.vacuums)
 	}
 }
