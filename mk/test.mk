@@ -37,7 +37,7 @@ check-builds: check-build
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
 # in which goroutines of ours share memory, and not the long tests of theirs that repeat what others do.
 # The driver without cgo runs the same tests as the one with it.
-RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|bench|internal/(cli|cli/outboxcmd|lib/(awake|child|loopback|monitor|stdio|walwatch)|mcpserver|relay|service.*|session|session/(notifier|process)|test/(ordertest|shoptest|skips)|web|webhooks))$$
+RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|bench|ports/porttest|internal/(cli|cli/outboxcmd|lib/(awake|child|loopback|monitor|stdio|walwatch)|mcpserver|relay|service.*|session|session/(notifier|process)|test/(ordertest|shoptest|skips)|web|webhooks))$$
 NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows|TestOptimisticTransactionsStoreWhatUsualOnesDo|TestIDsStayExactInJavaScriptAfterHundredsOfRestores
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a

@@ -1,24 +1,35 @@
 // Package porttest has the tests that every implementation of ports/storage must pass.
-// It imports no adapter. Run also compares the store with a reference, which the caller
-// passes in.
+// It imports no adapter. [Run] also compares the store with an oracle, which is a store that is known
+// to be correct. Use package adapters/memory for that.
 //
-// An adapter calls it from a test file:
+// Call the suite from a test file of your store, which is called mystore here:
 //
-//	type place struct{ path string }
+//	// file is a place for a database of the store under test.
+//	type file struct{ path string }
 //
-//	func (p place) Open(t testing.TB) storage.Store {
-//		store, err := sqlite.Open(p.path)
+//	func (f file) Open(t testing.TB) storage.Store {
+//		store, err := mystore.Open(f.path)
 //		if err != nil {
 //			t.Fatal(err)
 //		}
 //		return store
 //	}
 //
-//	func (p place) Exists(testing.TB) bool { _, err := os.Stat(p.path); return err == nil }
+//	// inMemory is a place for a database of the oracle.
+//	type inMemory struct{ *memory.Database }
+//
+//	func (m inMemory) Open(testing.TB) storage.Store { return m.Database.Open() }
 //
 //	func TestStorage(t *testing.T) {
-//		porttest.Run(t, fresh, oracle)
+//		subject := func(t testing.TB) porttest.Place { return file{filepath.Join(t.TempDir(), "db")} }
+//		oracle := func(testing.TB) porttest.Place { return inMemory{memory.New()} }
+//		porttest.Run(t, subject, oracle)
 //	}
+//
+// For [RunOutbox], give both places a method OpenOutbox that does the same.
+//
+// A pass does not mean that the store has every feature. The tests of an optional port are skipped if the store
+// lacks it, and go test -v lists them. The overview of package [storage] says what each missing port costs.
 //
 // The tests check some details that the comments in ports/storage do not mention:
 //

@@ -11,32 +11,32 @@ import (
 )
 
 // dump returns everything that a reader knows about some queues, the subscriptions, and
-// their acks and leases, as lines. It calls every method.
+// their acks and leases, as lines. It calls every method, and begins each line with its name.
 func dump(r storage.Reader, queues ...string) string {
 	d := &dumper{r: r}
-	d.line("queues", list(one(r.Queues())))
+	d.line("Queues", list(one(r.Queues())))
 	for _, queue := range queues {
 		d.queue(queue)
 	}
-	d.line("scheduled", list(scheduled(r, storage.ScheduleQuery{})))
-	d.line("scheduled by queue", list(one(r.ScheduledCounts())))
-	d.line("subscriptions", list(one(r.Subscriptions())))
+	d.line("Scheduled", list(scheduled(r, storage.ScheduleQuery{})))
+	d.line("ScheduledCounts", list(one(r.ScheduledCounts())))
+	d.line("Subscriptions", list(one(r.Subscriptions())))
 	subscribers := map[string]bool{}
 	for _, sub := range one(r.Subscriptions()) {
 		d.subscription(sub.Name)
 		for _, binding := range one(r.Bindings(sub.Name)) {
 			if !subscribers[binding.Subscriber] {
 				subscribers[binding.Subscriber] = true
-				d.line("last delivery", one(r.LastDelivery(binding.Subscriber)))
-				d.line("bound by "+binding.Subscriber, list(one(r.BoundBy(binding.Subscriber))))
+				d.line("LastDelivery "+binding.Subscriber, one(r.LastDelivery(binding.Subscriber)))
+				d.line("BoundBy "+binding.Subscriber, list(one(r.BoundBy(binding.Subscriber))))
 			}
 		}
 	}
-	d.line("all bindings", list(one(r.AllBindings())))
-	d.line("last deliveries", one(r.LastDeliveries()))
-	d.line("claims", one(r.Claims()))
-	d.line("acks", list(one(r.Acks(d.items))))
-	d.line("leases", list(one(r.LeasesOn(d.items))))
+	d.line("AllBindings", list(one(r.AllBindings())))
+	d.line("LastDeliveries", one(r.LastDeliveries()))
+	d.line("Claims", one(r.Claims()))
+	d.line("Acks", list(one(r.Acks(d.items))))
+	d.line("LeasesOn", list(one(r.LeasesOn(d.items))))
 	return strings.Join(d.lines, "\n")
 }
 
@@ -52,41 +52,47 @@ func (d *dumper) line(what string, answer any) {
 
 func (d *dumper) queue(queue string) {
 	r := d.r
-	for _, item := range all(r, storage.Scan{Queue: queue}) {
-		d.line("item", written(found(r.Item(item.ID)))+" in "+item.Queue)
+	items := all(r, storage.Scan{Queue: queue})
+	d.line("Scan "+queue, joined(items, func(item inbox.Item) string { return itemLine(item) + " in " + item.Queue }))
+	for _, item := range items {
+		d.line("Item", found(r.Item(item.ID)))
 		d.items = append(d.items, item.ID)
 	}
-	d.line("count of "+queue, one(r.Count(queue)))
-	d.line("newest", one(r.Newest(queue)))
-	d.line("expired", list(one(r.Expired(queue, math.MaxInt32, math.MaxInt32))))
-	d.line("older", list(one(r.Older(queue, math.MaxInt32, math.MaxInt32))))
-	d.line("subscriptions on it", list(one(r.SubscriptionsOn(queue))))
+	d.line("Count "+queue, one(r.Count(queue)))
+	d.line("Newest "+queue, one(r.Newest(queue)))
+	d.line("Expired "+queue, list(one(r.Expired(queue, math.MaxInt32, math.MaxInt32))))
+	d.line("Older "+queue, list(one(r.Older(queue, math.MaxInt32, math.MaxInt32))))
+	d.line("SubscriptionsOn "+queue, list(one(r.SubscriptionsOn(queue))))
 	for _, id := range ids() {
-		d.line("dedupe "+id, found(r.Dedupe(queue, id)))
+		d.line("Dedupe "+id, found(r.Dedupe(queue, id)))
 	}
 	positions := []storage.QueuePosition{{Queue: queue}, {Queue: "absent"}}
-	for _, id := range idsOf(r, storage.Scan{Queue: queue, HeadsOnly: true, Descending: true}) {
-		d.line(fmt.Sprintf("beyond %d", id), one(r.NextAfter(queue, id)))
+	newestFirst := idsOf(r, storage.Scan{Queue: queue, HeadsOnly: true, Descending: true})
+	d.line("Scan of heads in "+queue, list(newestFirst))
+	for _, id := range newestFirst {
+		d.line(fmt.Sprintf("NextAfter %d", id), one(r.NextAfter(queue, id)))
 		positions = append(positions, storage.QueuePosition{Queue: queue, After: id})
 	}
-	d.line("backlogs", one(r.Backlogs(positions)))
+	d.line("Backlogs", one(r.Backlogs(positions)))
 }
 
 func (d *dumper) subscription(name string) {
 	r := d.r
-	d.line(name, found(r.Subscription(name)))
-	for _, binding := range one(r.Bindings(name)) {
-		d.line("binding", found(r.Bound(name, binding.Subscriber)))
-		d.line("shown", one(r.CountShown(name, binding.Subscriber)))
-		d.line("which", list(one(r.ShownTo(name, binding.Subscriber, math.MaxInt64))))
+	d.line("Subscription "+name, found(r.Subscription(name)))
+	bindings := one(r.Bindings(name))
+	d.line("Bindings "+name, list(bindings))
+	for _, binding := range bindings {
+		d.line("Bound", found(r.Bound(name, binding.Subscriber)))
+		d.line("CountShown", one(r.CountShown(name, binding.Subscriber)))
+		d.line("ShownTo", list(one(r.ShownTo(name, binding.Subscriber, math.MaxInt64))))
 	}
-	d.line("leases", list(one(r.Leases(name, storage.LeaseQuery{}))))
-	d.line("number of leases", one(r.CountLeases(name, storage.LeaseQuery{})))
+	d.line("Leases "+name, list(one(r.Leases(name, storage.LeaseQuery{}))))
+	d.line("CountLeases "+name, one(r.CountLeases(name, storage.LeaseQuery{})))
 	claimed := one(r.Claimed(name, 0, 0))
-	d.line("claimed", list(claimed))
+	d.line("Claimed "+name, list(claimed))
 	for _, item := range claimed {
-		d.line("ack", found(r.Ack(name, item)))
-		d.line("lease", found(r.Lease(name, item)))
+		d.line("Ack", found(r.Ack(name, item)))
+		d.line("Lease", found(r.Lease(name, item)))
 	}
 }
 
@@ -95,6 +101,17 @@ func ids() []string { return []string{"d", "e", "ü"} }
 
 // list returns an empty slice for nil, so that both look the same.
 func list[T any](rows []T) []T { return append([]T{}, rows...) }
+
+// joined returns the rows of one result as one line.
+func joined[T any](rows []T, line func(T) string) string {
+	var lines []string
+	for _, row := range rows {
+		lines = append(lines, line(row))
+	}
+	return "[" + strings.Join(lines, "; ") + "]"
+}
+
+func itemLine(item inbox.Item) string { return written(&item) }
 
 // written returns a value as one line.
 func written(value any) string {

@@ -18,7 +18,7 @@ func testFind(t *testing.T, f Factory) {
 		}
 	})
 	if !offered {
-		t.Skip("the store is no storage.Finder")
+		t.Skip("the store is no storage.Finder, so searches will fail")
 	}
 	s.update(func(w storage.Writer) {
 		for _, queue := range []string{"b", "c", "B", "b", "d", "b"} { // more than a server sends at once
@@ -69,7 +69,7 @@ func testRemoveAck(t *testing.T, f Factory) {
 		done(w.PutAck(ack("s", 2, "w")))
 	})
 	if !offered {
-		t.Skip("the store is no storage.AckRemover")
+		t.Skip("the store is no storage.AckRemover, so Reopen will fail")
 	}
 	s.update(func(w storage.Writer) {
 		for _, name := range []string{"s", "s", "absent"} {

@@ -19,6 +19,7 @@ func itemTopics() []topic {
 		{"batches keep ids and counts right", testBatch},
 		{"odd queue names are kept and sorted bytewise", testOddNames},
 		{"a big payload comes back whole", testBigPayload},
+		{"results outlast their transaction", testKeptResults},
 		{"older items are found by creation time", testOlder},
 		{"the next item after an id is found", testNextAfter},
 		{"removing an item removes its claims", testRemove},

@@ -22,7 +22,7 @@ func newLineSite(t *testing.T, f Factory) *site {
 	s, canOrder := newSite(t, f), false
 	s.view(func(r storage.Reader) { canOrder = private.LinesOf(r) != nil })
 	if !canOrder {
-		t.Skip("the store cannot order jobs by key")
+		t.Skip("the store cannot order jobs by key, so OrderByKey will fail")
 	}
 	return s
 }

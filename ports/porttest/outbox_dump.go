@@ -30,7 +30,7 @@ func (p *outboxSite) dump() string {
 		var answers []string
 		p.lane(lane, func(w storage.LaneWriter) { answers = interior(w) })
 		for _, line := range answers {
-			lines = append(lines, fmt.Sprintf("%q %s", lane, line))
+			lines = append(lines, fmt.Sprintf("%s in %q", line, lane))
 		}
 	}
 	return strings.Join(lines, "\n")
@@ -39,47 +39,48 @@ func (p *outboxSite) dump() string {
 // overview is all that a reader answers.
 func overview(r storage.OutboxReader) []string {
 	d := &outboxDump{}
-	workspaces := map[string]bool{"w": true, "W": true, "x": true}
-	for _, e := range entries(r, storage.EntryQuery{}) {
-		d.note("entry %s", entryLine(e))
-		workspaces[e.WorkspaceID] = true
+	d.note("Entries: %s", joined(entries(r, storage.EntryQuery{}), entryLine))
+	d.note("Leases: %+v", one(r.Leases()))
+	for _, workspace := range workspacesIn(r) {
+		d.note("Holds of %q: %s", workspace, maybe(heldIn(r, workspace)))
 	}
-	for _, l := range one(r.Leases()) {
-		d.note("lease %+v", l)
-	}
-	for _, workspace := range slices.Sorted(maps.Keys(workspaces)) {
-		d.note("hold of %q: %s", workspace, maybe(heldIn(r, workspace)))
-	}
-	for _, record := range hooks(r, moment(1<<40), 1000) {
-		d.note("hook %s", recordLine(record))
-	}
-	for _, line := range dueLines(r, moment(50), moment(1<<40)) {
-		d.note("due lane %s", line)
-	}
+	d.note("DueHooks: %s", joined(hooks(r, moment(1<<40), 1000), recordLine))
+	d.note("DueLanes: %v", dueLines(r, moment(50), moment(1<<40)))
 	for _, ms := range []int64{0, 21, 33, 1 << 40} {
-		d.note("forgettable before %d: %v", ms, one(r.Forgettable(moment(ms))))
+		d.note("Forgettable before %d: %v", ms, one(r.Forgettable(moment(ms))))
 	}
-	d.note("figures %v", figures(r))
+	d.note("Figures: %v", figures(r))
 	return d.lines
+}
+
+// workspacesIn returns the workspaces of the samples and of all entries, sorted.
+func workspacesIn(r storage.OutboxReader) []string {
+	workspaces := []string{"w", "W", "x"}
+	for _, e := range entries(r, storage.EntryQuery{HeadsOnly: true}) {
+		workspaces = append(workspaces, e.WorkspaceID)
+	}
+	slices.Sort(workspaces)
+	return slices.Compact(workspaces)
 }
 
 // interior is all that is to be read of a lane.
 func interior(w storage.LaneReader) []string {
 	d := &outboxDump{}
-	d.note("lease %s", maybe(found(w.Lease())))
-	for _, e := range one(w.Heads()) {
-		d.note("head %s", entryLine(e))
+	d.note("Lease: %s", maybe(found(w.Lease())))
+	heads := one(w.Heads())
+	d.note("Heads: %s", joined(heads, entryLine))
+	for _, e := range heads {
 		if whole := found(w.Entry(e.ID)); whole == nil {
-			d.note("no entry %s", e.ID)
+			d.note("Entry %s: none", e.ID)
 		} else {
-			d.note("whole %s", entryLine(*whole))
+			d.note("Entry %s: %s", e.ID, entryLine(*whole))
 		}
 	}
-	d.note("held %d", one(w.Held()))
+	d.note("Held: %d", one(w.Held()))
 	for _, id := range append(ids(), "ü 'd'", "new") {
-		d.note("dedupe %q %s", id, maybe(found(w.Dedupe(id))))
+		d.note("Dedupe %q: %s", id, maybe(found(w.Dedupe(id))))
 	}
-	d.note("hold %s", maybe(found(w.WorkspaceHold())))
+	d.note("WorkspaceHold: %s", maybe(found(w.WorkspaceHold())))
 	return d.lines
 }
 

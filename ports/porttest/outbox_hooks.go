@@ -48,7 +48,7 @@ func testDelivered(t *testing.T, f OutboxFactory) {
 	})
 	p.must(p.store.SettleHook(t.Context(), "ob_2", "a", false, moment(0))) // has no claim to end
 	p.view(func(r storage.OutboxReader) {
-		same(t, "with one that is done", hooks(r, moment(1000), 9), []storage.DeliveredRecord{record})
+		same(t, "SettleHook must leave a finished hook alone: DueHooks", hooks(r, moment(1000), 9), []storage.DeliveredRecord{record})
 	})
 	p.claims(claimed("ob_2", "a", time.Time{}), "a", 0, nil)
 }
@@ -66,8 +66,11 @@ func (p *outboxSite) claims(seen storage.DeliveredRecord, owner string, until in
 	got, ok, err := p.store.ClaimHook(p.t.Context(), seen, owner, moment(until))
 	p.must(err)
 	got.Entry = bare(got.Entry)
-	what := fmt.Sprintf("claim of %s by %s until %d", seen.Entry.ID, owner, until)
-	same(p.t, what+" went", ok, want != nil)
+	what := fmt.Sprintf("ClaimHook of %s by %s until %d", seen.Entry.ID, owner, until)
+	if seen.HookUntil.Nanosecond()%int(time.Millisecond) != 0 {
+		what += ", which must cut seen.HookUntil to milliseconds"
+	}
+	same(p.t, what+": ok", ok, want != nil)
 	if ok && want != nil {
 		same(p.t, what, got, *want)
 	}
@@ -173,7 +176,9 @@ func testSettleHook(t *testing.T, f OutboxFactory) {
 		same(t, "the other", bare(hooks(r, moment(1000), 1)[0].Entry), everything(home(), "ob_2"))
 	})
 	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(60)))
-	p.view(func(r storage.OutboxReader) { same(t, "done for good", idOf(hooks(r, moment(1000), 1)), "ob_2") })
+	p.view(func(r storage.OutboxReader) {
+		same(t, "SettleHook must leave a finished hook alone: DueHooks", idOf(hooks(r, moment(1000), 1)), "ob_2")
+	})
 	p.forgettable(1)
 	p.forgets(1000, 9, 1)
 }

@@ -1,6 +1,7 @@
 package porttest
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -15,30 +16,30 @@ func (l *ledger) order(t *testing.T, p *outboxSite) {
 	switch l.rng.IntN(12) {
 	case 0:
 		workspace, hold := l.workspace(), outbox.Hold{Reason: l.lastError(), Since: l.moment()}
-		l.note("hold %q %+v", workspace, hold)
+		l.note("Hold %q %+v", workspace, hold)
 		p.must(p.store.Hold(ctx, workspace, hold))
 	case 1:
 		workspace := l.workspace()
-		l.note("release %q", workspace)
+		l.note("Release %q", workspace)
 		p.must(p.store.Release(ctx, workspace))
 	case 2:
 		workspace, now := l.workspace(), l.moment()
-		l.note("clean %q at %v: %d", workspace, now, answer(p.store.Clean(ctx, workspace, now))(t))
+		l.note("Clean %q at %v: %d", workspace, now, answer(p.store.Clean(ctx, workspace, now))(t))
 	case 3, 4:
 		l.renew(t, p)
 	case 5, 6, 7:
 		l.claim(t, p)
 	case 8, 9:
 		id, owner, done, again := l.record(), l.owner(), l.rng.IntN(3) == 0, l.moment()
-		l.note("settle %s by %s: %v %v", id, owner, done, again)
+		l.note("SettleHook %s by %s: %v %v", id, owner, done, again)
 		p.must(p.store.SettleHook(ctx, id, owner, done, again))
 	case 10:
 		before, limit := l.moment(), l.rng.IntN(5)
-		l.note("forget %d before %v: %d", limit, before, answer(p.store.Forget(ctx, before, limit))(t))
+		l.note("Forget %d before %v: %d", limit, before, answer(p.store.Forget(ctx, before, limit))(t))
 	case 11:
 		add := map[string]int64{"sent": l.small(), l.owner(): 1 - l.small()}
 		marks := map[string]int64{"last": l.small()}
-		l.note("count %v %v", add, marks)
+		l.note("Count %v %v", add, marks)
 		p.must(p.store.Count(ctx, add, marks))
 	}
 }
@@ -51,6 +52,7 @@ func (l *ledger) renew(t *testing.T, p *outboxSite) {
 	t.Helper()
 	var leases []storage.LaneLease
 	p.view(func(r storage.OutboxReader) { leases = one(r.Leases()) })
+	l.note("Leases: %+v", leases)
 	for _, lease := range leases {
 		switch l.rng.IntN(4) {
 		case 0:
@@ -59,7 +61,7 @@ func (l *ledger) renew(t *testing.T, p *outboxSite) {
 			lease.Token = l.token()
 		}
 		until := l.moment()
-		l.note("renew %+v until %v: %t", lease, until, answer(p.store.Renew(t.Context(), lease, until))(t))
+		l.note("Renew %+v until %v: %t", lease, until, answer(p.store.Renew(t.Context(), lease, until))(t))
 	}
 }
 
@@ -68,7 +70,9 @@ func (l *ledger) claim(t *testing.T, p *outboxSite) {
 	seen, owner, until := claimed(l.record(), "", time.Time{}), l.owner(), l.moment()
 	if l.rng.IntN(4) > 0 { // usually a record as it is stored
 		p.view(func(r storage.OutboxReader) {
-			if all := hooks(r, moment(1<<40), 1000); len(all) > 0 {
+			all := hooks(r, moment(1<<40), 1000)
+			l.note("DueHooks: %s", joined(all, recordLine))
+			if len(all) > 0 {
 				seen = pick(&l.script, all)
 			}
 		})
@@ -79,7 +83,7 @@ func (l *ledger) claim(t *testing.T, p *outboxSite) {
 	if ok {
 		line = recordLine(record)
 	}
-	l.note("claim %s, %q until %v, by %s until %v: %s", seen.Entry.ID, seen.HookOwner, seen.HookUntil, owner, until, line)
+	l.note("ClaimHook %s, %q until %v, by %s until %v: %s", seen.Entry.ID, seen.HookOwner, seen.HookUntil, owner, until, line)
 }
 
 // question asks a reader one random thing.
@@ -87,18 +91,15 @@ func (l *ledger) question(r storage.OutboxReader) {
 	switch l.rng.IntN(5) {
 	case 0:
 		now, beyond := moment(l.rng.Int64N(40)), moment(40+l.rng.Int64N(1_000_010))
-		l.note("due lanes at %v, beyond %v: %v", now, beyond, dueLines(r, now, beyond))
+		l.note("DueLanes at %v, beyond %v: %v", now, beyond, dueLines(r, now, beyond))
 	case 1, 2:
 		l.list(r)
 	case 3:
 		now, beyond, limit := l.moment(), l.moment(), l.rng.IntN(5)
-		l.note("hooks at %v, beyond %v, up to %d", now, beyond, limit)
-		for _, record := range bareRecords(one(r.DueHooks(now, beyond, limit))) {
-			l.note("  %s", recordLine(record))
-		}
+		l.note("DueHooks at %v, beyond %v, up to %d: %s", now, beyond, limit, joined(one(r.DueHooks(now, beyond, limit)), recordLine))
 	case 4:
 		before := l.moment()
-		l.note("forgettable before %v: %v", before, one(r.Forgettable(before)))
+		l.note("Forgettable before %v: %v", before, one(r.Forgettable(before)))
 	}
 }
 
@@ -112,13 +113,14 @@ func (l *ledger) list(r storage.OutboxReader) {
 		}
 	}
 	query.Status = pick(&l.script, append(statuses(), "", "", "", outbox.StatusUnreadable))
-	l.note("list %+v", query)
-	if all := entries(r, storage.EntryQuery{HeadsOnly: true}); len(all) > 0 && l.rng.IntN(2) == 0 {
+	call := fmt.Sprintf("Entries %+v", query) // without AfterSeq, since stores number their entries differently
+
+	all := entries(r, storage.EntryQuery{HeadsOnly: true})
+	l.note("Entries: %v", idsIn(all))
+	if len(all) > 0 && l.rng.IntN(2) == 0 {
 		after := pick(&l.script, all)
-		l.note("  after %s", after.ID)
+		call += " after " + after.ID
 		query.AfterSeq = after.Seq
 	}
-	for _, e := range entries(r, query) {
-		l.note("  %s", entryLine(e))
-	}
+	l.note("%s: %s", call, joined(entries(r, query), entryLine))
 }

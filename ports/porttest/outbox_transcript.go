@@ -50,7 +50,7 @@ func (l *ledger) step(t *testing.T) {
 	t.Helper()
 	p := l.sites[l.rng.IntN(len(l.sites))]
 	if l.rng.IntN(16) == 0 {
-		l.note("reopen")
+		l.note("OpenOutbox again")
 		p.reopen()
 	}
 	if l.rng.IntN(3) > 0 {
@@ -73,8 +73,8 @@ func (l *ledger) step(t *testing.T) {
 func (l *ledger) unit(t *testing.T, p *outboxSite) {
 	t.Helper()
 	lane, gone := l.lane(), l.gone
-	l.note("unit on %q", lane)
-	committed := l.attempt(t, func(ctx context.Context, end func() error) error {
+	l.note("UpdateLane %q", lane)
+	committed := l.attempt(t, "UpdateLane", func(ctx context.Context, end func() error) error {
 		return p.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
 			for range 1 + l.rng.IntN(7) {
 				l.change(w, lane)
@@ -135,13 +135,14 @@ func (l *ledger) entry(lane outbox.Lane, id string) outbox.Entry {
 // change does one random change that keeps the conditions of the interface.
 func (l *ledger) change(w storage.LaneWriter, lane outbox.Lane) {
 	heads := one(w.Heads())
+	l.note("Heads: %v", idsIn(heads))
 	switch n := l.rng.IntN(12); {
 	case n < 4 || len(heads) == 0:
 		l.insert(w, lane)
 	case n < 7:
 		e := l.entry(lane, pick(&l.script, heads).ID)
-		e.ClientMessageID = found(w.Entry(e.ID)).ClientMessageID
-		l.note("put %s", entryLine(e))
+		e.ClientMessageID = l.stored(w, e.ID).ClientMessageID
+		l.note("Put %s", entryLine(e))
 		done(w.Put(e))
 	case n < 8:
 		l.remove(w, pick(&l.script, heads).ID)
@@ -152,12 +153,19 @@ func (l *ledger) change(w storage.LaneWriter, lane outbox.Lane) {
 			Token: l.token(), Owner: l.owner(), Acquired: l.moment(), Until: l.moment(), Renewals: l.small(), EntryID: heads[0].ID,
 			Length: time.Duration(l.rng.IntN(4000)-999) * time.Millisecond,
 		}
-		l.note("put lease %+v", lease)
+		l.note("PutLease %+v", lease)
 		done(w.PutLease(lease))
 	default:
-		l.note("drop lease")
+		l.note("DropLease")
 		done(w.DropLease())
 	}
+}
+
+// stored reads an entry that exists.
+func (l *ledger) stored(w storage.LaneReader, id string) outbox.Entry {
+	e := *found(w.Entry(id))
+	l.note("Entry %s: %s", id, entryLine(e))
+	return e
 }
 
 func (l *ledger) insert(w storage.LaneWriter, lane outbox.Lane) {
@@ -167,26 +175,26 @@ func (l *ledger) insert(w storage.LaneWriter, lane outbox.Lane) {
 		e.ClientMessageID = pick(&l.script, ids())
 		record := dedupe(lane, e.ClientMessageID, e.ID)
 		record.AcceptedAt = l.fresh()
-		l.note("put dedupe %+v", record)
+		l.note("PutDedupe %+v", record)
 		done(w.PutDedupe(record))
 	}
-	l.note("insert %s", entryLine(e))
+	l.note("Insert %s", entryLine(e))
 	done(w.Insert(e))
 }
 
 func (l *ledger) remove(w storage.LaneWriter, id string) {
 	final := pick(&l.script, []string{outbox.StatusDelivered, outbox.StatusDismissed})
-	l.note("remove %s, %s", id, final)
+	l.note("Remove %s, %s", id, final)
 	done(w.Remove(id, final))
 }
 
 // finish stores a delivered record of an entry.
 func (l *ledger) finish(w storage.LaneWriter, id string) {
-	record := storage.DeliveredRecord{Entry: bare(*found(w.Entry(id))), At: l.fresh(), HookDone: l.rng.IntN(3) == 0}
+	record := storage.DeliveredRecord{Entry: bare(l.stored(w, id)), At: l.fresh(), HookDone: l.rng.IntN(3) == 0}
 	if !record.HookDone && l.rng.IntN(2) == 0 {
 		record.HookOwner, record.HookUntil, record.HookRuns = l.owner(), l.moment(), l.rng.IntN(3)
 	}
-	l.note("delivered %s", recordLine(record))
+	l.note("PutDelivered %s", recordLine(record))
 	l.gone = append(slices.Clip(l.gone), id)
 	done(w.PutDelivered(record))
 	l.remove(w, id)

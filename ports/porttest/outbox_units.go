@@ -13,6 +13,7 @@ import (
 
 func unitTopics() []outboxTopic {
 	return []outboxTopic{
+		{"results outlast their transaction", testKeptOutboxResults},
 		{"reading creates no database", testOutboxMissing},
 		{"a transaction sees its own writes", testLaneOwnWrites},
 		{"an error rolls back", testLaneRollback},

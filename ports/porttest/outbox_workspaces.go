@@ -65,11 +65,11 @@ func testClean(t *testing.T, f OutboxFactory) {
 	p.lane(beside, func(w storage.LaneWriter) { done(w.PutDedupe(dedupe(beside, "e", "ob_n2"))) })
 	p.must(p.store.Hold(ctx, "x", outbox.Hold{Reason: "stays"}))
 
-	same(t, "of an absent workspace", answer(p.store.Clean(ctx, "absent", moment(1000)))(t), 0)
+	same(t, "Clean of an absent workspace", answer(p.store.Clean(ctx, "absent", moment(1000)))(t), 0)
 	// Five entries, two dedupe records, three delivered ones, a hold, two lapsed leases.
-	same(t, "rows", answer(p.store.Clean(ctx, "w", moment(1000)))(t), 13)
+	same(t, "Clean, which deletes only the leases whose Until has come: rows", answer(p.store.Clean(ctx, "w", moment(1000)))(t), 13)
 	after := p.dump()
-	same(t, "again", answer(p.store.Clean(ctx, "w", moment(1000)))(t), 0)
+	same(t, "Clean again", answer(p.store.Clean(ctx, "w", moment(1000)))(t), 0)
 	p.reopen()
 	same(t, "after the second time", p.dump(), after)
 	p.view(func(r storage.OutboxReader) {
@@ -88,7 +88,8 @@ func testClean(t *testing.T, f OutboxFactory) {
 		same(t, "held", one(w.Held()), 0)
 	})
 	p.lane(beside, func(w storage.LaneWriter) { same(t, "dedupe beside", found(w.Dedupe("e")).EntryID, "ob_n2") })
-	same(t, "when the lease has ended", answer(p.store.Clean(ctx, "w", moment(60_000)))(t), 1)
+	same(t, "Clean before Until, even if the lease counts as Expired", answer(p.store.Clean(ctx, "w", moment(0)))(t), 0)
+	same(t, "Clean when Until has come", answer(p.store.Clean(ctx, "w", moment(60_000)))(t), 1)
 }
 
 // testCleanRacers calls Clean while others accept. Each row must be counted once.

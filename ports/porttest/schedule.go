@@ -212,12 +212,12 @@ func (s *script) schedule(w storage.Writer) {
 		done(w.PutDedupe(inbox.Dedupe{Queue: message.Queue, ID: message.Dedupe, Scheduled: 1 + s.small(), At: s.time()}))
 	}
 	message.Number = one(w.Schedule(message))
-	s.note("schedule %s", written(message))
+	s.note("Schedule %s", written(message))
 }
 
 func (s *script) unschedule(w storage.Writer) {
 	numbers := []int64{s.rng.Int64N(20), s.rng.Int64N(20)}
-	s.note("unschedule %v", numbers)
+	s.note("Unschedule %v", numbers)
 	done(w.Unschedule(numbers))
 }
 
@@ -227,15 +227,15 @@ func (s *script) askExtras(r storage.Reader) {
 	switch s.rng.IntN(4) {
 	case 0:
 		ripe := inbox.DueBy{AtMost: s.time(), MadeAfter: s.time()}
-		s.note("ripe in %q %v: %s", queue, ripe, written(list(scheduled(r, storage.ScheduleQuery{Queue: queue, DueBy: &ripe, Limit: int(s.small())}))))
+		s.note("Scheduled and due in %q %v: %s", queue, ripe, written(list(scheduled(r, storage.ScheduleQuery{Queue: queue, DueBy: &ripe, Limit: int(s.small())}))))
 	case 1:
 		query := storage.ScheduleQuery{Number: s.small(), Limit: int(s.small()), HeadsOnly: s.rng.IntN(2) == 0}
-		s.note("waiting %v: %s", query, written(list(scheduled(r, query))))
+		s.note("Scheduled %+v: %s", query, written(list(scheduled(r, query))))
 	case 2:
 		at, limit := s.time(), 1+s.rng.IntN(3)
-		s.note("expired in %q by %d, %d: %v", queue, at, limit, one(r.Expired(queue, at, limit)))
+		s.note("Expired in %q by %d, %d: %v", queue, at, limit, one(r.Expired(queue, at, limit)))
 	case 3:
 		since := s.time()
-		s.note("first in %q since %d: %d", queue, since, one(r.FirstSince(queue, since)))
+		s.note("FirstSince in %q since %d: %d", queue, since, one(r.FirstSince(queue, since)))
 	}
 }

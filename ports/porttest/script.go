@@ -32,7 +32,7 @@ func (s *script) change(w storage.Writer) {
 		{1, s.forget},
 		{4 * s.extras, s.schedule},
 		{2 * s.extras, s.unschedule},
-		{1, func(w storage.Writer) { s.note("next pull: %d", one(w.NextPull("w", noon))) }},
+		{1, func(w storage.Writer) { s.note("NextPull: %d", one(w.NextPull("w", noon))) }},
 	}
 	sum := 0
 	for _, c := range weighted {
@@ -50,7 +50,7 @@ func (s *script) change(w storage.Writer) {
 func (s *script) insert(w storage.Writer) {
 	item := s.letter(s.queue())
 	item.ID = one(w.Insert(item))
-	s.note("insert %s in %q", written(&item), item.Queue)
+	s.note("Insert %s in %q", written(&item), item.Queue)
 }
 
 func (s *script) insertAll(w storage.Writer) {
@@ -61,7 +61,7 @@ func (s *script) insertAll(w storage.Writer) {
 	ids := one(w.InsertAll(items))
 	for i := range items {
 		items[i].ID = ids[i]
-		s.note("insert %s in %q, with others", written(&items[i]), queue)
+		s.note("InsertAll %s in %q", written(&items[i]), queue)
 	}
 }
 
@@ -80,8 +80,9 @@ func (s *script) remove(w storage.Writer) {
 	queue, ids := s.queue(), s.items(w)
 	if s.rng.IntN(12) == 0 {
 		ids = idsOf(w, storage.Scan{Queue: queue})
+		s.note("Scan %q: %v", queue, ids)
 	}
-	s.note("remove %v from %q", ids, queue)
+	s.note("Remove %v from %q", ids, queue)
 	done(w.Remove(queue, ids))
 }
 
@@ -94,13 +95,14 @@ func (s *script) putSubscription(w storage.Writer) {
 	sub := inbox.Subscription{
 		Name: s.subscription(), Rules: rules, Scan: s.item(w), Unreported: s.counts(), LastError: s.lastError(),
 	}
-	s.note("put subscription %s", written(sub))
+	s.note("PutSubscription %s", written(sub))
 	done(w.PutSubscription(sub))
 }
 
 // known returns an existing subscription, if there is one.
 func (s *script) known(w storage.Writer) (inbox.Subscription, bool) {
 	subs := one(w.Subscriptions())
+	s.note("Subscriptions: %s", written(list(subs)))
 	if len(subs) == 0 {
 		return inbox.Subscription{}, false
 	}
@@ -110,7 +112,7 @@ func (s *script) known(w storage.Writer) (inbox.Subscription, bool) {
 func (s *script) putProgress(w storage.Writer) {
 	if sub, ok := s.known(w); ok {
 		sub.Scan, sub.Unreported, sub.LastError = s.item(w), s.counts(), s.lastError()
-		s.note("put progress %s", written(sub))
+		s.note("PutProgress %s", written(sub))
 		done(w.PutProgress(sub))
 	}
 }
@@ -122,14 +124,14 @@ func (s *script) putBinding(w storage.Writer) {
 			LastPull: s.small(), Unreported: s.counts(), LastError: s.lastError(),
 			Judged: inbox.Span{After: s.small(), Through: s.small()},
 		}
-		s.note("put binding %s", written(binding))
+		s.note("PutBinding %s", written(binding))
 		done(w.PutBinding(binding))
 	}
 }
 
 func (s *script) removeBinding(w storage.Writer) {
 	subscription, subscriber := s.subscription(), s.subscriber()
-	s.note("remove binding of %q to %q", subscriber, subscription)
+	s.note("RemoveBinding of %q to %q", subscriber, subscription)
 	done(w.RemoveBinding(subscription, subscriber))
 }
 
@@ -137,33 +139,43 @@ func (s *script) removeBinding(w storage.Writer) {
 func (s *script) target(w storage.Writer) (sub string, item int64, ok bool) {
 	known, ok := s.known(w)
 	id := s.item(w)
-	return known.Name, id, ok && found(w.Item(id)) != nil
+	return known.Name, id, ok && s.hasItem(w, id)
+}
+
+func (s *script) hasItem(r storage.Reader, id int64) bool {
+	return s.exists(found(r.Item(id)) != nil, "Item %d", id)
+}
+
+// exists notes whether a call has found a row, and returns that.
+func (s *script) exists(isFound bool, call string, args ...any) bool {
+	s.note("%s is found: %t", fmt.Sprintf(call, args...), isFound)
+	return isFound
 }
 
 func (s *script) putAck(w storage.Writer) {
-	if sub, item, ok := s.target(w); ok && found(w.Ack(sub, item)) == nil {
+	if sub, item, ok := s.target(w); ok && !s.exists(found(w.Ack(sub, item)) != nil, "Ack %q %d", sub, item) {
 		ack := inbox.Ack{Subscription: sub, Item: item, Owner: s.subscriber(), At: s.time()}
 		if s.extras > 0 && s.rng.IntN(2) == 0 {
 			ack.Note = s.lastError()
 		}
-		s.note("put ack %s", written(ack))
+		s.note("PutAck %s", written(ack))
 		done(w.PutAck(ack))
 	}
 }
 
 func (s *script) markShown(w storage.Writer) {
 	subscription, subscriber := s.subscription(), s.subscriber()
-	if found(w.Bound(subscription, subscriber)) == nil {
+	if !s.exists(found(w.Bound(subscription, subscriber)) != nil, "Bound %q %q", subscription, subscriber) {
 		return
 	}
-	items := slices.DeleteFunc(s.items(w), func(id int64) bool { return found(w.Item(id)) == nil })
-	s.note("mark %v shown to %q in %q", items, subscriber, subscription)
+	items := slices.DeleteFunc(s.items(w), func(id int64) bool { return !s.hasItem(w, id) })
+	s.note("MarkShown %v to %q in %q", items, subscriber, subscription)
 	done(w.MarkShown(subscription, subscriber, items))
 }
 
 func (s *script) unmark(w storage.Writer) {
 	subscription, subscriber, after := s.subscription(), s.subscriber(), s.item(w)
-	s.note("unmark what %q was shown in %q after %d", subscriber, subscription, after)
+	s.note("Unmark what %q was shown in %q after %d", subscriber, subscription, after)
 	done(w.Unmark(subscription, subscriber, after))
 }
 
@@ -176,31 +188,31 @@ func (s *script) putLease(w storage.Writer) {
 		if s.rng.IntN(4) == 0 {
 			lease.Owner = ""
 		}
-		s.note("put lease %s", written(lease))
+		s.note("PutLease %s", written(lease))
 		done(w.PutLease(lease))
 	}
 }
 
 func (s *script) park(w storage.Writer) {
 	subscription, query := s.subscription(), s.query()
-	s.note("park %s in %q: %d", written(query), subscription, one(w.Park(subscription, query)))
+	s.note("Park %s in %q: %d", written(query), subscription, one(w.Park(subscription, query)))
 }
 
 func (s *script) removeLeases(w storage.Writer) {
 	subscription, query := s.subscription(), s.query()
-	s.note("remove leases %s in %q", written(query), subscription)
+	s.note("RemoveLeases %s in %q", written(query), subscription)
 	done(w.RemoveLeases(subscription, query))
 }
 
 func (s *script) resetClaims(w storage.Writer) {
 	subscription := s.subscription()
-	s.note("reset claims of %q", subscription)
+	s.note("ResetClaims of %q", subscription)
 	done(w.ResetClaims(subscription))
 }
 
 func (s *script) putDedupe(w storage.Writer) {
 	record := inbox.Dedupe{Queue: s.queue(), ID: pick(s, ids()), Item: s.item(w), At: s.time()}
-	s.note("put dedupe %s", written(record))
+	s.note("PutDedupe %s", written(record))
 	done(w.PutDedupe(record))
 }
 
@@ -208,7 +220,7 @@ func (s *script) putDedupe(w storage.Writer) {
 // are deleted first.
 func (s *script) forget(w storage.Writer) {
 	before := s.time()
-	s.note("forget dedupes before %d", before)
+	s.note("ForgetDedupes before %d", before)
 	done(w.ForgetDedupes(before, 1000))
 }
 
@@ -224,29 +236,30 @@ func (s *script) ask(r storage.Reader) {
 		s.scan(r)
 	case 1:
 		before, limit := s.time(), 1+s.rng.IntN(5)
-		s.note("older %q %d %d: %s", queue, before, limit, written(list(one(r.Older(queue, before, limit)))))
+		s.note("Older %q %d %d: %s", queue, before, limit, written(list(one(r.Older(queue, before, limit)))))
 	case 2:
-		s.note("beyond %d in %q: %d %d", item, queue, countAfter(r, queue, item), one(r.NextAfter(queue, item)))
+		s.note("Backlogs after %d in %q: %d", item, queue, countAfter(r, queue, item))
+		s.note("NextAfter %d in %q: %d", item, queue, one(r.NextAfter(queue, item)))
 	case 3:
 		subscriber := s.subscriber()
-		s.note("bound by %q: %s", subscriber, written(list(one(r.BoundBy(subscriber)))))
+		s.note("BoundBy %q: %s", subscriber, written(list(one(r.BoundBy(subscriber)))))
 	case 4:
 		through := s.item(r)
-		s.note("claimed %q %d %d: %v", sub, item, through, one(r.Claimed(sub, item, through)))
+		s.note("Claimed %q %d %d: %v", sub, item, through, one(r.Claimed(sub, item, through)))
 	case 5:
 		query := s.query()
-		s.note("leases %q %s: %s", sub, written(query), written(list(one(r.Leases(sub, query)))))
+		s.note("Leases %q %s: %s", sub, written(query), written(list(one(r.Leases(sub, query)))))
 	case 6:
 		query := s.query()
-		s.note("number of leases %q %s: %d", sub, written(query), one(r.CountLeases(sub, query)))
+		s.note("CountLeases %q %s: %d", sub, written(query), one(r.CountLeases(sub, query)))
 	case 7:
 		items := s.items(r)
-		s.note("acks of %v: %s", items, written(list(one(r.Acks(items)))))
+		s.note("Acks %v: %s", items, written(list(one(r.Acks(items)))))
 	case 8:
 		items := s.items(r)
-		s.note("leases on %v: %s", items, written(list(one(r.LeasesOn(items)))))
+		s.note("LeasesOn %v: %s", items, written(list(one(r.LeasesOn(items)))))
 	case 9:
-		s.note("queues: %s", written(list(one(r.Queues()))))
+		s.note("Queues: %s", written(list(one(r.Queues()))))
 	}
 }
 
@@ -258,8 +271,5 @@ func (s *script) scan(r storage.Reader) {
 	if s.rng.IntN(2) == 0 {
 		scan.Through = 0
 	}
-	s.note("scan %s", written(scan))
-	for _, item := range all(r, scan) {
-		s.note("  %s", written(&item))
-	}
+	s.note("Scan %s: %s", written(scan), joined(all(r, scan), itemLine))
 }

@@ -23,7 +23,7 @@ func newStateSite(t *testing.T, f Factory) *site {
 	t.Helper()
 	s := newSite(t, f)
 	if !s.hasStates() {
-		t.Skip("the store has no states")
+		t.Skip("the store has no states, so periodic jobs and pauses will fail, and errors of jobs and limits of other publishers will be lost")
 	}
 	return s
 }
@@ -114,16 +114,16 @@ func (s *script) changeState(w storage.Writer) {
 	}
 	states := w.(storage.StateWriter)
 	state := inbox.State{Name: s.stateName(), Version: 1 + s.small(), Data: []byte(s.queue()), ExpiresAt: pick(s, []int64{0, s.time()})}
-	s.note("state %q: %s", state.Name, written(one(states.State(state.Name))))
+	s.note("State %q: %s", state.Name, written(one(states.State(state.Name))))
 	switch s.rng.IntN(5) {
 	case 0:
-		s.note("remove it")
+		s.note("RemoveState %q", state.Name)
 		done(states.RemoveState(state.Name))
 	case 1:
-		s.note("forget states until %d", state.ExpiresAt)
+		s.note("ForgetStates until %d", state.ExpiresAt)
 		done(states.ForgetStates(state.ExpiresAt))
 	default:
-		s.note("put state %s", written(state))
+		s.note("PutState %s", written(state))
 		done(states.PutState(state))
 	}
 	s.askStates(w)
@@ -134,6 +134,6 @@ func (s *script) askStates(r storage.Reader) {
 		return
 	}
 	states, name, prefix := r.(storage.StateReader), s.stateName(), pick(s, []string{"", s.stateName()})
-	s.note("state %q: %s", name, written(one(states.State(name))))
-	s.note("states of %q: %s", prefix, written(list(one(states.States(prefix)))))
+	s.note("State %q: %s", name, written(one(states.State(name))))
+	s.note("States %q: %s", prefix, written(list(one(states.States(prefix)))))
 }

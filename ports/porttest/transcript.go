@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,14 +25,55 @@ func compare(t *testing.T, seeds uint64, subject, oracle func(t *testing.T, seed
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			want, got := oracle(t, seed), subject(t, seed)
-			for i := range max(len(want), len(got)) {
-				if line(got, i) != line(want, i) {
-					t.Fatalf("after\n%s\nthe oracle has\n%s\nand the subject\n%s",
-						strings.Join(got[max(0, i-12):min(i, len(got))], "\n"), line(want, i), line(got, i))
-				}
+			if report := firstDifference(got, want); report != "" {
+				t.Fatal(report)
 			}
 		})
 	}
+}
+
+// firstDifference describes where the transcript got departs from want, or returns "" if it does not. Each
+// line of a transcript is one call, and begins with the name of its method.
+func firstDifference(got, want []string) string {
+	for i := range max(len(got), len(want)) {
+		gotLine, wantLine := line(got, i), line(want, i)
+		if gotLine == wantLine {
+			continue
+		}
+		method, _, _ := strings.Cut(wantLine, " ")
+		return fmt.Sprintf("%s: %s\nthe subject has\n\t%s\nthe oracle has\n\t%s\nafter these calls\n\t%s",
+			strings.TrimSuffix(method, ":"), difference(gotLine, wantLine), gotLine, wantLine, lastCalls(want[:i]))
+	}
+	return ""
+}
+
+// difference shows two texts around the first byte in which they differ.
+func difference(got, want string) string {
+	const before, after = 24, 32 // bytes
+	at := 0
+	for at < min(len(got), len(want)) && got[at] == want[at] {
+		at++
+	}
+
+	excerpt := func(text string) string {
+		start, end := max(0, at-before), min(len(text), at+after)
+		part := strings.ToValidUTF8(text[start:end], "")
+		if start > 0 {
+			part = "…" + part
+		}
+		if end < len(text) {
+			part += "…"
+		}
+		return part
+	}
+	return fmt.Sprintf("got %#q, want %#q", excerpt(got), excerpt(want))
+}
+
+// lastCalls returns the end of a transcript, without the many calls of Newest that only choose an argument.
+func lastCalls(lines []string) string {
+	const most = 12
+	lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return strings.HasPrefix(line, "Newest ") })
+	return strings.Join(lines[max(0, len(lines)-most):], "\n\t")
 }
 
 func line(lines []string, i int) string {
@@ -71,6 +113,8 @@ type script struct {
 	lines  []string
 }
 
+// note adds the line of a call, which must begin with the method's name. A read on which later arguments
+// depend needs a line too, or else the next method would get the blame for its fault.
 func (s *script) note(format string, args ...any) {
 	s.lines = append(s.lines, fmt.Sprintf(format, args...))
 }
@@ -79,7 +123,7 @@ func (s *script) transaction(t *testing.T) {
 	t.Helper()
 	n := s.rng.IntN(len(s.stores))
 	if s.rng.IntN(8) == 0 {
-		s.note("reopen store %d", n)
+		s.note("Open store %d again", n)
 		s.stores[n].reopen()
 	}
 	s.write(t, s.stores[n].store)
@@ -98,7 +142,7 @@ func (s *script) transaction(t *testing.T) {
 // write does some changes in one Update.
 func (s *script) write(t *testing.T, store storage.Store) {
 	t.Helper()
-	s.attempt(t, func(ctx context.Context, end func() error) error {
+	s.attempt(t, "Update", func(ctx context.Context, end func() error) error {
 		return store.Update(ctx, func(w storage.Writer) error {
 			for range 1 + s.rng.IntN(9) {
 				s.change(w)
@@ -114,11 +158,11 @@ func (s *script) write(t *testing.T, store storage.Store) {
 
 // attempt runs a transaction that must return what end returns. Sometimes end fails, panics
 // or ends the context, and then nothing may be committed.
-func (s *script) attempt(t *testing.T, run func(ctx context.Context, end func() error) error) (committed bool) {
+func (s *script) attempt(t *testing.T, method string, run func(ctx context.Context, end func() error) error) (committed bool) {
 	t.Helper()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
-	before, fate := len(s.lines), s.rng.IntN(12)
+	fate := s.rng.IntN(12)
 	end := func() error {
 		switch fate {
 		case 0:
@@ -133,11 +177,11 @@ func (s *script) attempt(t *testing.T, run func(ctx context.Context, end func() 
 	err := panics(func() error { return run(ctx, end) })
 	switch {
 	case err == nil:
-		s.note("commit")
+		s.note("%s commits", method)
 	case errors.Is(err, errTry):
-		s.note("rollback %d", fate)
+		s.note("%s rolls back", method)
 	default:
-		t.Fatalf("after\n%s\nthe transaction failed: %v", strings.Join(s.lines[max(0, before-12):], "\n"), err)
+		t.Fatalf("%s: %v\nafter these calls\n\t%s", method, err, lastCalls(s.lines))
 	}
 	return err == nil
 }
@@ -186,7 +230,9 @@ func (s *script) key() *string {
 func (s *script) item(r storage.Reader) int64 {
 	newest := int64(1)
 	for _, queue := range queues() {
-		newest = max(newest, one(r.Newest(queue)))
+		id := one(r.Newest(queue))
+		s.note("Newest %q: %d", queue, id)
+		newest = max(newest, id)
 	}
 	return s.rng.Int64N(newest + 2)
 }

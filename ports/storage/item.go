@@ -39,7 +39,7 @@ type ItemReader interface {
 // ItemWriter changes items.
 type ItemWriter interface {
 	// Insert stores an item and returns its id, which is higher than every id that was
-	// ever given, in any queue. It ignores item.ID.
+	// ever given, in any queue. It ignores item.ID. The caller may reuse the payload's memory afterward.
 	Insert(item inbox.Item) (int64, error)
 	// InsertAll stores several items of one queue, and returns their ids in order. It
 	// is faster than several calls of Insert.

@@ -13,7 +13,7 @@ import (
 // database can implement it too (OUT-12).
 //
 // Errors are as in [Store]. Times are UTC and are cut to milliseconds, as durations
-// are. A zero time stays zero.
+// are. A zero time stays zero. Results belong to the caller, as those of a [Reader] do.
 //
 // [OutboxBatcher], [OutboxWatched] and [DueFilter] are optional. A wrapper that does not
 // forward them makes the outbox slower, but no less safe.
@@ -47,7 +47,8 @@ type OutboxWorkspaces interface {
 	Hold(ctx context.Context, workspace string, hold outbox.Hold) error
 	// Release unparks a workspace, if it is parked.
 	Release(ctx context.Context, workspace string) error
-	// Clean deletes all data of a workspace, except the leases that have not expired by now. It
+	// Clean deletes all data of a workspace, except the leases whose Until is after now. Only Until
+	// counts, unlike in [outbox.Lease.Expired], so a lease stays even if the clock has gone back. Clean
 	// returns the number of deleted rows of all kinds (OUT-11).
 	Clean(ctx context.Context, workspace string, now time.Time) (int, error)
 }
@@ -61,11 +62,11 @@ type OutboxUpkeep interface {
 	// until the given time, and increments HookRuns. It is a compare-and-swap: the hook must not be
 	// done, and the stored HookOwner and HookUntil must still be as in seen. If owner already has
 	// the claim, ClaimHook only sets HookUntil, regardless of seen. ok is false if nothing was
-	// changed.
+	// changed. Like a stored time, seen.HookUntil is cut to milliseconds before it is compared.
 	ClaimHook(ctx context.Context, seen DeliveredRecord, owner string, until time.Time) (record DeliveredRecord, ok bool, err error)
 	// SettleHook ends owner's claim on a hook. If done is set, it deletes Text and Model of the
-	// entry. Otherwise again is the time at which the hook is next due. If the record is gone or
-	// has another owner, nothing happens.
+	// entry. Otherwise again is the time at which the hook is next due. If the record is gone, has
+	// another owner, or its hook is done already, nothing happens.
 	SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error
 	// Forget deletes up to limit old records, the oldest first, and returns their number. It
 	// deletes two kinds: delivered records whose hook is done, and dedupe records with Final set. A

@@ -30,7 +30,8 @@ type ScheduleReader interface {
 // ScheduleWriter changes scheduled messages.
 type ScheduleWriter interface {
 	// Schedule stores a message and returns its number, which is higher than every
-	// number that was ever given. It ignores s.Number.
+	// number that was ever given. It ignores s.Number. It may drop MadeAt unless the
+	// message is Delayed, but JobByKey then prefers any item with the key to the message.
 	Schedule(s inbox.Scheduled) (int64, error)
 	// Unschedule deletes messages. It ignores numbers that do not exist.
 	Unschedule(numbers []int64) error

@@ -10,6 +10,60 @@
 // has ended, they wrap its cause. The inbox's times are whole Unix seconds, and the outbox's have
 // milliseconds. Slices have the order that the method's comment describes. If nothing is found, the
 // result is empty, and there is no error.
+//
+// # What a store must hold
+//
+// A store returns each value byte for byte, and compares names bytewise. It must not decode and encode JSON.
+//
+//	value                                                   up to
+//	a payload                                               16 MiB
+//	the name of a queue, a key, a dedupe id                 255 bytes of UTF-8
+//	the name of a subscription or a subscriber              64 bytes
+//	the note of an ack                                      4096 bytes
+//	the name of a state; its data                           1024 bytes; 1 MiB
+//	a workspace, a session, a user, a client's message id   255 bytes of UTF-8
+//	the text of a prompt; its model; its last error         100 KiB; 16 KiB; 1 KiB
+//	a filter, a template, a filter's last error             any length
+//	ids, counts and times                                   64 bits
+//
+// # Which feature needs which port
+//
+// [Store] is enough to publish, schedule, subscribe, pull, consume, retry and cancel. The other ports are optional,
+// and porttest skips the tests of those that a store lacks. They are found by type assertion, either on the store or
+// on the Reader and Writer of its transactions. An error in this table has code Unsupported, and names its remedy.
+//
+//	port            of the        without it
+//	StateReader,    transaction   PublishEvery, SetPaused and CommitState return an error, as does an Import
+//	StateWriter                   of limits or pauses. Failed jobs and dead letters have no errors. A publish
+//	                              ignores the higher retention limits of other publishers, and so removes
+//	                              items that those would keep. The first state that is lost is logged.
+//	Finder          transaction   Search, Conversation, OpenMail and Blocking return an error.
+//	AckRemover      transaction   Reopen returns an error.
+//	Archive         store         Export and Import return an error.
+//	Maintenance     store         Backup, Restore and Vacuum return an error. Purge and Delete remove their
+//	                              rows, but cannot erase them from the files of your own store.
+//	Outbox          store         Inbox.Outbox returns an error, and Overview shows no prompts.
+//	Clocked         store         Each process uses its own clock for leases and schedules.
+//	Operated        store         The store is not treated as a server.
+//	Watched         store         Commands that wait poll the store.
+//	Content()       transaction   A pull does not notice a restore while it runs.
+//	Version()       transaction   Inbox.Version returns nil, and waiting costs more.
+//	not exported    transaction   OrderByKey returns an error. On your own store, JobByKey compares whole
+//	                              seconds, and in doubt prefers an item to a scheduled message.
+//
+// Content and Version are methods that return (any, error). The ports that are not exported exist only in this
+// module's stores. [BulkReader], [BulkWriter], [BindingPairReader], [EndedLeaseReader] and [SubscribedReader] only add
+// speed, as do the optional ports of [Outbox].
+//
+// # Wrapping a store
+//
+// A wrapper that embeds the interface Store hides the store's optional ports, and one that wraps a Reader or a Writer
+// hides those of the transaction. To lose nothing, embed the store's own type, and pass on its transactions
+// unchanged. The example of package sqlite_cgo does that.
+//
+// If View and Update pass on their context, or one derived from it, three things survive any wrapper around one of
+// this module's stores. A publish respects the limits of other publishers (RET-5), JobByKey is exact (LIB-11), and
+// Purge and Delete erase what they have removed (CARE-4).
 package storage
 
 import (
@@ -24,18 +78,9 @@ var ErrClosed error = &domain.Error{Text: "the store is closed"}
 // Store is a database. It is safe for concurrent use. Several stores can use one
 // database, also in different processes, and see each other's commits.
 //
-// Optional ports are found by type assertion, so a wrapper must forward those that it wraps:
-//   - of a store: [Archive], [Clocked], [Maintenance], [Operated], [Outbox] and [Watched];
-//   - of a transaction: [StateReader] and [StateWriter], or else the errors of failed attempts are
-//     lost;
-//   - [Finder] and [AckRemover], or else their use cases return code Unsupported;
-//   - Content() (any, error), or else a pull does not notice a restore while it runs;
-//   - for speed: [BulkReader], [BulkWriter], [BindingPairReader], [EndedLeaseReader],
-//     [SubscribedReader], and Version() (any, error), without which app.Inbox.Version returns nil.
-//
-// If a wrapper hides the states of one of this module's stores, a publish still respects the limits
-// of other owners (RET-5), provided that Update passes on its context or one derived from it. Only then
-// does JobByKey know that a message is newer than a scheduled one with its key (LIB-11.2).
+// A store may also be an [Archive], [Clocked], [Maintenance], [Operated], [Outbox] or [Watched]. Its
+// transactions may be a [StateReader], [StateWriter], [Finder] or [AckRemover]. The table in the package's
+// overview says which features need these ports, so read it before you write or wrap a store.
 type Store interface {
 	// View runs fn on a consistent snapshot. If there is no database yet, fn sees an
 	// empty one, and nothing is created (CMD-5).
@@ -56,6 +101,9 @@ type Store interface {
 }
 
 // Reader reads a snapshot. It can only be used inside fn, by one goroutine.
+//
+// Its results belong to the caller, who uses them after the transaction has ended. So copy a payload or a string that
+// points into memory which the database reuses, as the values of bbolt do. The same holds for the optional ports.
 type Reader interface {
 	ItemReader
 	QueueCounter
