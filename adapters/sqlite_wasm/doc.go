@@ -4,5 +4,7 @@
 //
 // Do not import it into a program that uses github.com/mattn/go-sqlite3. Both drivers register the
 // name "sqlite3", so the program would panic at startup with "Register called twice". Use package
-// sqlitecgo there.
+// sqlitecgo there. If you need both drivers, build with
+//
+//	-ldflags '-X github.com/ncruces/go-sqlite3/driver.driverName='
 package sqlitewasm

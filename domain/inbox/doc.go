@@ -2,12 +2,39 @@
 // or a lease does, what retention removes, and what a pull prints.
 //
 // All functions are pure: none reads a clock, a file or a database. The current time and new ids
-// are arguments, and times are whole Unix seconds. docs/rules.md explains rule numbers such as
-// PULL-9.
+// are arguments, and times are whole Unix seconds. The examples use the rules without any store.
 //
 // Comments name the settings of a subscription as the command line does. For example, "under share
 // one" means that Rules.Share is [One], and "under select latest" that Rules.Select is [Latest].
 //
-// Start with record.go for the stored types and rules.go for the settings of a subscription.
-// window.go and pull.go then show how a pull chooses its items.
+// # What is stored
+//
+// An [Item] is a message in a queue, and a [Scheduled] message is one that will become an item. A [Subscription]
+// reads one queue by its [Rules], and a [Binding] connects a subscriber to it. An [Ack] says who has handled an item,
+// and a [Lease] who is working on it. A [Dedupe] record recognizes a repeated publish, and a [State] is what a
+// publisher remembers. The author of a store needs little more than these types.
+//
+// # The rules of a queue
+//
+//   - To subscribe: [DefaultRules], [NewSubscription] and [NewBinding]; later [Replace] and [Seek].
+//   - To pull: a [Planner] turns a [Window] of items into a [Plan], which says what to print and to store.
+//   - To lease an item: [Grant]. [Lease.Live], [Lease.Retryable] and [Lease.IsParked] say what has become of it.
+//   - To end or change a lease: [DecideAck], [DecideNack], [DecideExtend] and [DecideUnpark].
+//   - For retention: [Retention] has the limits, and [Hold] says how far the readers let them apply. [Losses],
+//     [Drop] and [Advance] account for items that are removed unread.
+//   - For times: [When], [DueAt] and [Item.Expired].
+//   - To validate input: [CheckQueue], [CheckKey] and their like, and [Rules.Check].
+//
+// # What you can skip
+//
+// The other names exist for tundish's own programs. They stay compatible, but a service has no use for them:
+//
+//   - For mail between agents: Message, Mailbox, ConversationKey, Question and Ring.
+//   - For sessions and their wake-ups: SessionName, FolderStems, Reservation, Route and NextWake.
+//   - For the command line: ParseDuration, ParseWhen, Status, Tag, Cut and their like.
+//
+// # Rule codes
+//
+// A code such as PULL-9 in a comment names a group of rules in the repository's docs/rules.md. They
+// specify the behavior in detail, and each has a test. You need not read them to use the package.
 package inbox

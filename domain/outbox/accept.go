@@ -133,6 +133,8 @@ func (d *Duplicate) Error() string {
 // Admit decides whether to accept a prompt that has passed Check, and returns the new entry. The
 // error is a *Duplicate if the client message id is known, and otherwise ErrCapped if the lane is
 // full (OUT-1).
+//
+// c must come from [Config.Complete] or [DefaultConfig]. With a Cap of 0, even an empty lane is full.
 func (c Config) Admit(a Acceptance, facts Facts, now time.Time) (Entry, error) {
 	if d := facts.Dedupe; a.ClientMessageID != "" && d != nil && !c.Expired(*d, now) {
 		state := d.Final

@@ -7,7 +7,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Config holds the limits and timings of an outbox. A zero field means its default.
+// Config holds the limits and timings of an outbox. A zero field means its default, which
+// [Config.Complete] fills in. Package app/outbox calls that for you. All other methods take the fields as they are, so
+// if you use the rules directly, begin with Complete or [DefaultConfig].
 type Config struct {
 	MaxAttempts          int           // failed sends before an entry goes to error
 	Cap                  int           // the most entries in one lane

@@ -1,7 +1,8 @@
 // Package outbox holds the rules of the outbox. An [Entry] is an accepted prompt, and a [Lane] is
 // the session that it is for. Start reading at [Policy.Next] in transition.go, the state machine of
 // an entry. It is a pure function of an entry, an event, the policy and the time. The worker in
-// package app/outbox does the I/O, and feeds the results back as events.
+// package app/outbox does the I/O, and feeds the results back as events. The example takes a prompt
+// from [Config.Admit] to [Finish] without any store.
 //
 // A send can end with an unknown outcome, for example after a timeout. A route may have two ways to
 // resolve that. A verifier checks whether the last send arrived. A ledger is the receiver's own

@@ -10,8 +10,11 @@ type (
 	// StageOut is the start of a send. The entry must be due. Usually it is pending. The send may
 	// also repeat an attempt that the receiver was still deciding about or, if the receiver ignores
 	// duplicates, an attempt with an unknown outcome.
+	//
+	// Token must not be empty, even if there is only one worker, because it is what marks the entry as
+	// being sent. Without it, the send's outcome is refused as [Late], and the prompt is sent again.
 	StageOut struct {
-		Token     string // of the lane's lease
+		Token     string // of the lane's lease; required
 		Deliverer string // kind of the deliverer
 		PeerID    string // identifies this send at the receiver
 	}

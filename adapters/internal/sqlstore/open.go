@@ -56,7 +56,14 @@ type Store struct {
 // privateOffer gives packages app and app/outbox the ports that are not released.
 type privateOffer = private.Offer[private.Store]
 
-var _ storage.Store = (*Store)(nil)
+// The comments of both adapters list these ports, because go doc shows no methods of an alias.
+var (
+	_ storage.Store         = (*Store)(nil)
+	_ storage.Archive       = (*Store)(nil)
+	_ storage.Outbox        = (*Store)(nil)
+	_ storage.OutboxBatcher = (*Store)(nil)
+	_ storage.OutboxWatched = (*Store)(nil)
+)
 
 // maxIdle is the number of idle connections that a store keeps open. Each takes memory and up to
 // four file descriptors, one of which the C driver needs on Linux to sync the log.

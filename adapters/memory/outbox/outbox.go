@@ -1,5 +1,7 @@
 // Package outbox implements [storage.Outbox] for the in-memory store of package memory. Start
 // reading at [State] in outbox.go.
+//
+// You need not import this package: use package memory. It stays exported because it was released.
 package outbox
 
 import (

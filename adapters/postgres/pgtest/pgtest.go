@@ -7,6 +7,8 @@
 //		address := pgtest.Shared(t).Address("schema")
 //
 // Where PostgreSQL is not installed, such tests are skipped. With CI=true, they fail.
+//
+// You need this package only if your own tests should run against a temporary server.
 package pgtest
 
 import (
