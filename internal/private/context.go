@@ -12,7 +12,6 @@ import (
 
 type (
 	urgentKey    struct{}
-	statesKey    struct{}
 	innerKey     struct{}
 	warningsKey  struct{}
 	cutKey       struct{}
@@ -35,35 +34,34 @@ func Urgency(ctx context.Context) (start time.Time, ok bool) {
 	return start, ok
 }
 
-// WithStates returns a context for a store's Update, which sets *states to its own transaction while that
-// runs. A user's wrapper around the store may hide [storage.StateWriter], and always hides [Schedule], but
-// it passes the context on (RET-5, LIB-11.2). *states must be nil.
-func WithStates(ctx context.Context, states *storage.StateWriter) context.Context {
-	return context.WithValue(ctx, statesKey{}, states)
+// Inner is what one of our stores hands to the caller of View or Update. A user's wrapper around the store
+// may hide any optional port, and always hides [Schedule], but it passes the context on (RET-5, CARE-4.4, LIB-11).
+type Inner struct {
+	Store  storage.Store       // set by View, before it calls its function
+	States storage.StateWriter // set by Update to its transaction, while that runs
 }
 
-// ShareStates calls fn. Meanwhile it hands tx to the caller of [WithStates], if there is one and
+// WithInner returns a context for a store's View or Update. inner must be empty, and stays so unless the
+// call reaches one of our stores.
+func WithInner(ctx context.Context, inner *Inner) context.Context {
+	return context.WithValue(ctx, innerKey{}, inner)
+}
+
+// ShareStates calls fn. Meanwhile it hands tx to the caller of [WithInner], if there is one and
 // it has no enclosing transaction. A wrapper may run several transactions with one context, for example
 // to retry, so none stays shared after its end.
 func ShareStates(ctx context.Context, tx storage.StateWriter, fn func() error) error {
-	if states, ok := ctx.Value(statesKey{}).(*storage.StateWriter); ok && *states == nil {
-		*states = tx
-		defer func() { *states = nil }()
+	if inner, ok := ctx.Value(innerKey{}).(*Inner); ok && inner.States == nil {
+		inner.States = tx
+		defer func() { inner.States = nil }()
 	}
 	return fn()
 }
 
-// WithInnerStore returns a context for a store's View. If the call reaches one of our stores, that sets *inner to
-// itself before it runs fn. So the caller can tell a wrapper around our store from a user's own store, whatever
-// ports the wrapper hides (CARE-4.4, LIB-11.4).
-func WithInnerStore(ctx context.Context, inner *storage.Store) context.Context {
-	return context.WithValue(ctx, innerKey{}, inner)
-}
-
-// RevealStore hands store to the caller of [WithInnerStore], if there is one.
-func RevealStore(ctx context.Context, store storage.Store) {
-	if inner, ok := ctx.Value(innerKey{}).(*storage.Store); ok {
-		*inner = store
+// ShareStore hands store to the caller of [WithInner], if there is one.
+func ShareStore(ctx context.Context, store storage.Store) {
+	if inner, ok := ctx.Value(innerKey{}).(*Inner); ok {
+		inner.Store = store
 	}
 }
 

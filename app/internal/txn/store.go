@@ -40,9 +40,9 @@ func NewStore(base storage.Store, log *slog.Logger) *Store {
 
 // View is that of [storage.Store].
 func (s *Store) View(ctx context.Context, fn func(Reader) error) error {
-	var inner storage.Store
-	return s.base.View(private.WithInnerStore(ctx, &inner), func(r storage.Reader) error {
-		return fn(newReader(r, inner, s.Caller))
+	var inner private.Inner
+	return s.base.View(private.WithInner(ctx, &inner), func(r storage.Reader) error {
+		return fn(newReader(r, inner.Store, s.Caller))
 	})
 }
 
@@ -58,14 +58,14 @@ func (s *Store) UpdateWithStates(ctx context.Context, fn func(Writer) error) err
 }
 
 func (s *Store) update(ctx context.Context, usesHiddenStates bool, fn func(Writer) error) error {
-	var unwrapped storage.StateWriter
+	var inner private.Inner
 	var hasDroppedState bool
-	err := s.base.Update(private.WithStates(ctx, &unwrapped), func(w storage.Writer) error {
+	err := s.base.Update(private.WithInner(ctx, &inner), func(w storage.Writer) error {
 		var fallback storage.StateWriter = noStates{&hasDroppedState}
-		if usesHiddenStates && unwrapped != nil {
-			fallback = unwrapped
+		if usesHiddenStates && inner.States != nil {
+			fallback = inner.States
 		}
-		return fn(newWriter(w, statesOr(w, fallback), unwrapped, s.Caller))
+		return fn(newWriter(w, statesOr(w, fallback), inner.States, s.Caller))
 	})
 
 	if err == nil && hasDroppedState {
@@ -78,9 +78,10 @@ const noStatesWarning = "tundish: the store keeps no states, so the errors of fa
 	"other publishers may be lost; " + statesRemedy
 
 // unwrap returns the one of our stores that is or lies behind the user's store, or nil if there is none.
-func (s *Store) unwrap(ctx context.Context) (inner storage.Store, err error) {
-	err = s.base.View(private.WithInnerStore(ctx, &inner), func(storage.Reader) error { return nil })
-	return inner, err
+func (s *Store) unwrap(ctx context.Context) (storage.Store, error) {
+	var inner private.Inner
+	err := s.base.View(private.WithInner(ctx, &inner), func(storage.Reader) error { return nil })
+	return inner.Store, err
 }
 
 // DropRequests is that of [private.Store], also behind a wrapper. It does nothing if the store keeps no requests.
