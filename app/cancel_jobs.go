@@ -21,6 +21,7 @@ func (p privateAPI) CancelJobs(ctx context.Context, items []int64, approve func(
 		if err := c.findTargets(r, slices.Compact(slices.Sorted(slices.Values(items)))); err != nil {
 			return err
 		}
+
 		filterTime, stop := cputime.WithTimeout(ctx, overviewCPUTime, overviewWallTime)
 		defer stop()
 		return c.review(r, approve, func(filter *selection.Evaluator, item inbox.Item) (tracking.FilterOutcome, error) {
@@ -30,6 +31,7 @@ func (p privateAPI) CancelJobs(ctx context.Context, items []int64, approve func(
 	if err != nil {
 		return nil, err
 	}
+
 	err = p.in.store.Update(ctx, func(tx txn.Writer) error {
 		err := c.review(tx, approve, func(filter *selection.Evaluator, item inbox.Item) (tracking.FilterOutcome, error) {
 			return filter.Cached(item.ID), nil

@@ -61,6 +61,7 @@ func (c *consumerRun) readPayloads(ctx context.Context, items []*pendingItem) {
 		for i, item := range items {
 			ids[i] = item.ID
 		}
+
 		c.payloads.slot.Lock()
 		found, err := c.in.store.ReadContents(ctx, ids)
 		c.payloads.slot.Unlock()
@@ -75,12 +76,14 @@ func (c *consumerRun) readPayloads(ctx context.Context, items []*pendingItem) {
 			sleep(ctx, pause)
 			continue
 		}
+
 		for i, content := range found {
 			items[i].Key, items[i].Payload = content.Key, content.Payload
 			close(items[i].settled)
 		}
 		items = items[len(found):]
 	}
+
 	for _, item := range items {
 		close(item.settled)
 	}

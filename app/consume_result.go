@@ -92,6 +92,7 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 	l := *f.Lease
 	now := at.Unix()
 	delay := worker.RoundUpDelay(r.delay, at)
+
 	switch r.disposition {
 	case failedForGood:
 		l.Until, l.Parked = now, true
@@ -118,6 +119,7 @@ func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem,
 		c.returned <- j
 		return
 	}
+
 	d := newDelivery(item.Item, lease)
 	j.handlerResult = handlerResult{disposition: failed, reason: "the handler has ended its goroutine"}
 	defer func() {
@@ -131,6 +133,7 @@ func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem,
 		j.cancel(nil)
 		c.returned <- j
 	}()
+
 	j.handlerResult = c.callHandler(ctx, d)
 }
 

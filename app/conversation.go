@@ -34,6 +34,7 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 	if c.Before == 1 { // no id is lower, and a Through of 0 would mean no limit
 		return t, nil
 	}
+
 	err = in.viewFinder(ctx, func(r finder) error {
 		got, err := c.readDirection(r, c.With, c.Who)
 		if err != nil {
@@ -45,6 +46,7 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 				return err
 			}
 		}
+
 		t = got.merge(sent, c.Limit)
 		return setReadStatus(r, t.Letters)
 	})
@@ -59,6 +61,7 @@ func (c Conversation) readDirection(r finder, from, to string) (t Thread, err er
 	if from == "" && to == "" && c.Limit > 0 { // nearly every item matches, so there is nothing to search
 		query.Limit = min(c.Limit+1, maxSearchedMessages)
 	}
+
 	ids, err := r.ItemIDs(query)
 	if err != nil {
 		return t, err
@@ -66,6 +69,7 @@ func (c Conversation) readDirection(r finder, from, to string) (t Thread, err er
 	if len(ids) == query.Limit {
 		t.Older = ids[len(ids)-1]
 	}
+
 	err = r.ScanItems(ids, senderField(from), func(item inbox.Item) (bool, error) {
 		if l, ok := letterOf(item); ok {
 			t.Letters = append(t.Letters, l)

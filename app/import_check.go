@@ -67,6 +67,7 @@ func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
 	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
+
 	switch {
 	case line.ID < 1 || !inRange(line.ID):
 		return malformed("the id %d is out of range", line.ID)
@@ -76,6 +77,7 @@ func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
 		return malformed("the id %d is above the last one, %d", line.ID, p.maxItemID)
 	}
 	p.lastItemID = line.ID
+
 	var err error
 	if line.Payload, err = p.canonicalPayload(line.Queue, line.Payload); err != nil {
 		return err
@@ -185,6 +187,7 @@ func (p *exportParser) parseScheduled(text []byte) error {
 	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
+
 	switch {
 	case line.Number < 1 || !inRange(line.Number):
 		return malformed("the number %d is out of range", line.Number)
@@ -192,11 +195,13 @@ func (p *exportParser) parseScheduled(text []byte) error {
 		return malformed("the number %d is there twice", line.Number)
 	}
 	p.scheduledNumbers[line.Number] = true
+
 	if line.Dedupe != "" {
 		if err := inbox.CheckDedupe(line.Dedupe); err != nil {
 			return err
 		}
 	}
+
 	waiting := line.scheduled()
 	var err error
 	if waiting.Payload, err = p.canonicalPayload(line.Queue, line.Payload); err != nil {

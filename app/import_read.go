@@ -182,12 +182,14 @@ func (p *exportParser) parseHeader(text []byte) error {
 			Text: fmt.Sprintf("the export has version %d, and this tundish knows %d", line.Version, formatVersion),
 		}
 	}
+
 	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
 	if !inRange(line.LastItem, line.LastPull, line.LastScheduled) {
 		return malformed("a number is out of range")
 	}
+
 	p.maxItemID, p.version = line.LastItem, line.Version
 	return p.sink.header(line)
 }

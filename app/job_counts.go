@@ -141,6 +141,7 @@ func (c *jobCounter) addLeased() error {
 	if len(leases) > c.limit {
 		leases, c.counts.MoreRunning, c.counts.MoreWaiting = leases[:c.limit], true, true
 	}
+
 	ids := make([]int64, len(leases))
 	for i, lease := range leases {
 		ids[i] = lease.Item
@@ -205,6 +206,7 @@ func (c *jobCounter) addDue(ctx context.Context) error {
 			result, _ := c.filter.Filter(ctx, item) // pulls skip an item on which the filter fails
 			isJob, isUntried = result == inbox.Matched, ctx.Err() != nil
 		}
+
 		if seen++; seen > c.limit || isUntried {
 			c.counts.MoreWaiting = true
 			return false, nil
@@ -224,6 +226,7 @@ func (c *jobCounter) claimsBetween(after, through int64) (acked int64, leases []
 	if through <= after {
 		return 0, nil, false, nil
 	}
+
 	if through-after > int64(c.limit) {
 		seen := 0
 		scan := storage.Scan{Queue: c.sub.Rules.Queue, After: after, Through: through, Descending: true, Limit: c.limit + 1, HeadsOnly: true}
@@ -237,6 +240,7 @@ func (c *jobCounter) claimsBetween(after, through int64) (acked int64, leases []
 			return 0, nil, false, err
 		}
 	}
+
 	claimed, err := c.reader.Claimed(c.sub.Name, after, through)
 	if err == nil {
 		leases, err = c.leasesOn(claimed)
@@ -262,6 +266,7 @@ func (c *jobCounter) addLines() error {
 	if err != nil || waiting == 0 {
 		return err
 	}
+
 	dead, err := parking.Leases(c.reader, c.sub, c.now, math.MaxInt32)
 	if err != nil {
 		return err
@@ -270,6 +275,7 @@ func (c *jobCounter) addLines() error {
 	for i, lease := range dead {
 		ids[i] = lease.Item
 	}
+
 	heldUp, err := c.reader.Lines().CountBehind(c.sub.Name, ids)
 	c.counts.HeldUp += heldUp
 	c.counts.Waiting += waiting - heldUp
@@ -285,10 +291,12 @@ func (c *jobCounter) heldUpAmongUnread(count int) (map[int64]bool, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	behind := map[int64][]int64{} // by holder
 	for _, job := range jobs {
 		behind[job.Holder] = append(behind[job.Holder], job.Item)
 	}
+
 	holders, err := c.leasesOn(slices.Sorted(maps.Keys(behind)))
 	isHeldUp := map[int64]bool{}
 	for _, holder := range holders {

@@ -33,6 +33,7 @@ func (in *Inbox) planReport(ctx context.Context, subscription string) (change St
 		if err := c.findOpen(filterTime); err != nil || c.counts.HasOpen() {
 			return err
 		}
+
 		state, err := txn.CurrentState(c.reader, progress.LedgerPrefix+subscription, c.now)
 		if err != nil {
 			return err
@@ -42,6 +43,7 @@ func (in *Inbox) planReport(ctx context.Context, subscription string) (change St
 		if err != nil {
 			return err
 		}
+
 		ledger, outcome = ledger.After(finish)
 		change = StateChange{Name: state.Name, Version: state.Version, Keep: keepLedger}
 		change.Data = func([]int64) ([]byte, error) { return []byte(domain.JSON(ledger)), nil }

@@ -50,12 +50,14 @@ func checkLines(r txn.Reader, sub inbox.Subscription) (findings []string, _ erro
 	if r.Lines() == nil || sub.Rules.Share != inbox.One {
 		return nil, nil
 	}
+
 	count := r.Lines().CountStuck
 	fault, remedy := "no job holds those keys", rebuildLines
 	if !sub.Rules.OrderByKey {
 		count = r.Lines().CountWaiting
 		fault, remedy = "it is not ordered by key", "repeat the subscribe that was interrupted"
 	}
+
 	jobs, lowest, err := count(sub.Name)
 	if err != nil {
 		return nil, err

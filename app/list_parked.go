@@ -30,12 +30,14 @@ func (l *listing) scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) 
 	if !l.Parked {
 		return l.reader.Scan(scan, yield)
 	}
+
 	first, _ := slices.BinarySearch(l.parked, scan.After+1)
 	end, _ := slices.BinarySearch(l.parked, cmp.Or(scan.Through, l.last)+1)
 	ids := slices.Clone(l.parked[first:max(first, end)])
 	if scan.Descending {
 		slices.Reverse(ids)
 	}
+
 	items, yielded := txn.ItemBatch{Reader: l.reader}, 0
 	for i := range ids {
 		item, found, err := items.First(ids[i:])
@@ -46,6 +48,7 @@ func (l *listing) scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) 
 		if !found || !hasKey {
 			continue
 		}
+
 		yielded++
 		if more, err := yield(item); err != nil || !more || yielded == scan.Limit {
 			return err

@@ -23,10 +23,12 @@ func (in *Inbox) SetPaused(ctx context.Context, subscription string, paused bool
 	if err := inbox.CheckSubscription(subscription); err != nil {
 		return err
 	}
+
 	change := txn.RemovePause
 	if paused {
 		change = txn.PutPause
 	}
+
 	err := in.store.Update(ctx, func(tx txn.Writer) error {
 		names, err := pausableSubscriptions(tx, subscription)
 		for i := 0; i < len(names) && err == nil; i++ {
@@ -34,6 +36,7 @@ func (in *Inbox) SetPaused(ctx context.Context, subscription string, paused bool
 		}
 		return err
 	})
+
 	if err == nil && !paused {
 		in.notifier.announceAll()
 	}

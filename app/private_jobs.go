@@ -21,9 +21,11 @@ func (p privateAPI) ReviewJobs(ctx context.Context, held []jobs.Job, review func
 		changed = review(claims, p.in.now())
 		return nil
 	}
+
 	if err := p.in.store.View(ctx, decide); err != nil || len(changed) == 0 {
 		return err
 	}
+
 	return p.in.store.Update(ctx, func(tx txn.Writer) error {
 		if err := decide(tx); err != nil {
 			return err

@@ -28,10 +28,12 @@ func (p privateAPI) CreateSubscription(ctx context.Context, name, subscriber str
 		if isUsed, err := hasUsedQueue(r, old); err != nil || isUsed {
 			return name, cmp.Or(err, errSubscriptionExists)
 		}
+
 		old.Rules.Queue = rules.Queue
 		rules = old.Rules
 		return name, nil
 	})
+
 	switch {
 	case errors.Is(err, errSubscriptionExists):
 		return "", nil

@@ -146,15 +146,18 @@ func (in *Inbox) claimTaskQueue(tx txn.Writer, queue tasks.Queue, sync private.T
 	if queue.Version != sync.Version {
 		return ErrStateChanged
 	}
+
 	name := sync.Rules.Queue
 	if owner := domain.JSON(sync.Owner.After(queue.Owner)); owner != domain.JSON(queue.Owner) {
 		if err := tx.PutState(inbox.State{Name: tasks.OwnerPrefix + name, Version: queue.Version + 1, Data: []byte(owner)}); err != nil {
 			return err
 		}
 	}
+
 	if _, err := in.retainer.SetLimits(tx, name, tasks.LimitOwner, inbox.Retention{}); err != nil {
 		return err
 	}
+
 	if _, exists, err := tx.Subscription(name); exists || err != nil {
 		return err
 	}

@@ -21,11 +21,13 @@ func (p *pullRun) explainDamage(ctx context.Context, err error) error {
 	if domain.CodeOf(err) != domain.Corrupt {
 		return err
 	}
+
 	var bound []inbox.BoundSubscription
 	_ = p.in.store.View(ctx, func(r txn.Reader) (err error) { // without bindings there is nothing to add
 		bound, err = r.BoundBy(p.pull.Subscriber)
 		return err
 	})
+
 	for _, b := range bound {
 		if !p.pull.Due && b.Subscription.Name != p.pull.Subscription {
 			continue
@@ -57,6 +59,7 @@ func (in *Inbox) findDamage(ctx context.Context, b inbox.BoundSubscription) (fou
 			return true, nil
 		})
 	})
+
 	for tries := 0; domain.CodeOf(err) == domain.Corrupt && tries < maxDamageSearch; tries++ {
 		err = in.store.View(ctx, func(r txn.Reader) (err error) {
 			after := id
@@ -67,6 +70,7 @@ func (in *Inbox) findDamage(ctx context.Context, b inbox.BoundSubscription) (fou
 			_, _, err = r.Item(id)
 			return err
 		})
+
 		if id == 0 {
 			break
 		}

@@ -21,6 +21,7 @@ func clearLeases(tx txn.Writer, name string, bindings []inbox.Binding) ([]int64,
 	if err != nil {
 		return nil, err
 	}
+
 	leasedBy := map[string][]int64{}
 	var lost []int64
 	for _, l := range leases {
@@ -34,6 +35,7 @@ func clearLeases(tx txn.Writer, name string, bindings []inbox.Binding) ([]int64,
 		leasedBy[l.Owner] = append(leasedBy[l.Owner], l.Item)
 		lost = append(lost, l.Item)
 	}
+
 	for _, b := range bindings {
 		if items := leasedBy[b.Subscriber]; len(items) > 0 {
 			if err := tx.MarkShown(name, b.Subscriber, items); err != nil {
@@ -41,6 +43,7 @@ func clearLeases(tx txn.Writer, name string, bindings []inbox.Binding) ([]int64,
 			}
 		}
 	}
+
 	if err := parking.ForgetFailures(tx, leases...); err != nil {
 		return nil, err
 	}

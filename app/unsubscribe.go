@@ -17,6 +17,7 @@ func (in *Inbox) Unsubscribe(ctx context.Context, name, subscriber string) error
 	if err := inbox.CheckSubscriber(subscriber); err != nil {
 		return err
 	}
+
 	return in.store.Update(ctx, func(tx txn.Writer) error {
 		b, ok, err := tx.Bound(name, subscriber)
 		if err != nil {
@@ -28,6 +29,7 @@ func (in *Inbox) Unsubscribe(ctx context.Context, name, subscriber string) error
 			}
 			return notBoundError(tx, name, subscriber, tx.Caller().Choose("Status", "tundish status", "status")+" lists the bindings")
 		}
+
 		if _, err := parking.ParkExhausted(tx, b.Subscription, in.now()); err != nil {
 			return err
 		}

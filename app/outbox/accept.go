@@ -169,6 +169,7 @@ func loadAcceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, e
 			}
 		}
 	}
+
 	var err error
 	if facts.Held, err = w.Held(); err != nil {
 		return facts, err

@@ -52,11 +52,13 @@ func (s *Service) runCallback(ctx context.Context, c callback, fn func() error, 
 		}()
 		err = fn()
 	}()
+
 	select {
 	case err := <-result:
 		return err
 	case <-ctx.Done():
 	}
+
 	grace := time.NewTimer(outbox.StopGrace)
 	defer grace.Stop()
 	select {
@@ -64,6 +66,7 @@ func (s *Service) runCallback(ctx context.Context, c callback, fn func() error, 
 		return err
 	case <-grace.C:
 	}
+
 	s.setAbandoned(&c, true)
 	close(abandoned)
 	s.log.Error("a callback still runs after its context ended", "code", c.name, "workspace", c.lane.Workspace, "session", c.lane.Session)

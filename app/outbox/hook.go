@@ -115,12 +115,14 @@ func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) 
 		defer close(stopped)
 		tick := time.NewTicker(s.config.HookLength() * 3 / 10)
 		defer tick.Stop()
+
 		for first := true; ; first = false {
 			select {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
 			}
+
 			if first {
 				s.log.Warn("a delivered hook takes long", "entry", record.Entry.ID)
 			}
@@ -135,6 +137,7 @@ func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) 
 			}
 		}
 	}()
+
 	return func() {
 		cancel()
 		<-stopped
@@ -147,6 +150,7 @@ func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) 
 func (s *Service) recordHookResult(ctx context.Context, record storage.DeliveredRecord, succeeded bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
+
 	retryAt := s.now().Add(outbox.Backoff(s.config.RetryBackoff, s.config.MaxBackoff, record.HookRuns))
 	for pause := firstRetryPause; ; pause *= 2 {
 		err := s.settleHook(ctx, record.Entry, succeeded, retryAt)
@@ -159,6 +163,7 @@ func (s *Service) recordHookResult(ctx context.Context, record storage.Delivered
 			break
 		}
 	}
+
 	if succeeded {
 		s.keepUnsettled(record.Entry.ID)
 	} else {

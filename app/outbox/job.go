@@ -42,18 +42,21 @@ func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 		j.runStagedHook(sendCtx)
 	}
 	j.s.notifyChange(sendCtx, eventResult{entry: j.entry})
+
 	err := j.sendUnlessAdmitted(sendCtx)
 	outcome, after := outbox.OutcomeOf(err)
 	text := ""
 	if err != nil {
 		text = err.Error()
 	}
+
 	switch outcome { // the other outcomes do not say whether the receiver can be reached
 	case outbox.Delivered:
 		j.s.recordContact(j.lane.Workspace, true)
 	case outbox.TransientOutcome, outbox.UnknownOutcome:
 		j.s.recordContact(j.lane.Workspace, false)
 	}
+
 	return j.recordOutcome(ctx, func(ledger *outbox.Ledger) outbox.Event {
 		return outbox.Settled{
 			Token: j.lease.Token, AttemptNo: j.entry.AttemptNo, Outcome: outcome, Err: text, After: after, Ledger: ledger,
@@ -135,6 +138,7 @@ func (j *job) storePeerID(ctx context.Context, peerID string) error {
 		if !ok || lease.Token != j.lease.Token {
 			return ErrLeaseLost
 		}
+
 		entry, ok, err := w.Entry(j.entry.ID)
 		if err != nil {
 			return err
@@ -142,6 +146,7 @@ func (j *job) storePeerID(ctx context.Context, peerID string) error {
 		if !ok || entry.SendToken != j.lease.Token {
 			return ErrLeaseLost
 		}
+
 		entry.PeerID = peerID
 		return w.Put(entry)
 	})
@@ -182,6 +187,7 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	case kindsDiffer(verifier.Kind(), j.entry.Deliverer):
 		return VerdictInconclusive, fmt.Errorf("the last send used a deliverer of kind %q, which a verifier of kind %q cannot check", j.entry.Deliverer, verifier.Kind())
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.VerifyTimeout)
 	defer cancel()
 	var response struct {
@@ -195,6 +201,7 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	if err == nil { // after an error, an abandoned verifier may still write to response
 		verdict, err = response.verdict, response.err
 	}
+
 	if !j.receiverChanged { // a new receiver cannot verify the old one's send, so a contact with it would restart this verification forever
 		j.s.recordContact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
 	}

@@ -24,11 +24,13 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 		defer close(stopped)
 		disarm := j.armExpiry(j.leaseLeft(), onExpired)
 		defer func() { disarm() }()
+
 		started := time.Duration(j.leasedAt.Load())
 		var drainBegins <-chan struct{}
 		if j.slot != nil {
 			drainBegins = j.slot.w.draining
 		}
+
 		for {
 			select {
 			case <-ctx.Done():
@@ -37,6 +39,7 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 			case <-drainBegins:
 				drainBegins = nil
 			}
+
 			started = j.s.clock.Elapsed()
 			renewed, err := j.renewOnce(ctx)
 			switch {
@@ -53,6 +56,7 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 			}
 		}
 	}()
+
 	return func() {
 		cancel()
 		<-stopped
@@ -111,6 +115,7 @@ func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (
 				case <-time.After(step):
 				}
 			}
+
 			if wasRenewed := j.leasedAt.Load() > leasedAt; !wasRenewed {
 				onExpired(errLeaseExpired)
 				return
@@ -118,6 +123,7 @@ func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (
 			leasedAt, left = j.leasedAt.Load(), j.leaseLeft()
 		}
 	})
+
 	return func() {
 		close(disarmed)
 		waiting.Wait()
@@ -130,11 +136,13 @@ func (j *job) checkLease(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return outbox.Transient(context.Cause(ctx))
 	}
+
 	lease, ok, err := j.s.leaseOf(ctx, j.lane)
 	isHeld := ok && lease.Token == j.lease.Token
 	if err == nil && isHeld && j.leaseLeft() <= 0 { // another worker may have taken the lane while the answer was on its way
 		isHeld, err = j.renewOnce(ctx)
 	}
+
 	switch {
 	case err != nil:
 		return outbox.Transient(fmt.Errorf("the lease could not be checked: %w", err))

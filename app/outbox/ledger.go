@@ -56,8 +56,10 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 	if ctx.Err() != nil {
 		return outbox.Answer{Failed: true}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.config.ProbeTimeout)
 	defer cancel()
+
 	var state string
 	err := s.runCallback(ctx, callback{"the ledger", e.Lane()}, func() (err error) {
 		state, err = route.Ledger(ctx, e.WorkspaceID, e.SessionID, e.ID, uint32(attempt))
@@ -67,6 +69,7 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 		s.log.Warn("the ledger could not be asked", "entry", e.ID, "attempt", attempt, "err", err)
 		return outbox.Answer{Failed: true}
 	}
+
 	a.State = state
 	if !a.Known() {
 		s.log.Warn("the ledger returned an unknown state", "entry", e.ID, "attempt", attempt, "state", a.State)

@@ -67,10 +67,12 @@ func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, 
 	if err != nil {
 		return nil, err
 	}
+
 	leaseOf := make(map[outbox.Lane]Lease, len(leases))
 	for _, l := range leases {
 		leaseOf[l.Lane] = l.Lease
 	}
+
 	now := s.now()
 	for i := range entries {
 		e := &entries[i]
@@ -121,6 +123,7 @@ func (s *Service) Status(ctx context.Context) (Status, error) {
 		if err != nil {
 			return err
 		}
+
 		for name, n := range figures {
 			if state, ok := strings.CutPrefix(name, "entries."); ok {
 				status.Entries[state] = n
@@ -131,6 +134,7 @@ func (s *Service) Status(ctx context.Context) (Status, error) {
 		if ms, ok := figures[figureLastLoop]; ok {
 			status.LastLoopAt = time.UnixMilli(ms).UTC()
 		}
+
 		oldest, err := r.Entries(storage.EntryQuery{Limit: 1, HeadsOnly: true})
 		if err != nil {
 			return err
@@ -138,6 +142,7 @@ func (s *Service) Status(ctx context.Context) (Status, error) {
 		if len(oldest) > 0 {
 			status.OldestID, status.OldestAt = oldest[0].ID, oldest[0].AcceptedAt
 		}
+
 		holds, err := r.Holds()
 		if err != nil {
 			return err
@@ -145,6 +150,7 @@ func (s *Service) Status(ctx context.Context) (Status, error) {
 		for _, h := range holds {
 			status.Holds = append(status.Holds, ParkedWorkspace{WorkspaceID: h.Workspace, Reason: h.Reason, For: max(0, now.Sub(h.Since))})
 		}
+
 		leases, err := r.Leases()
 		for _, l := range leases {
 			status.Leases = append(status.Leases, ActiveLane{

@@ -71,6 +71,7 @@ func requireWorkspace(workspaceID string) error {
 func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted func(Entry) bool, event outbox.Event) (int, error) {
 	lanes, err := s.lanesWith(ctx, workspace, wanted)
 	policy := s.policyFor(s.routeOrDefault(workspace))
+
 	total := 0
 	for _, lane := range lanes {
 		changed := 0
@@ -80,6 +81,7 @@ func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted
 			if err != nil {
 				return err
 			}
+
 			for _, e := range heads {
 				next, _, err := policy.Next(e, event, s.now())
 				if err != nil {

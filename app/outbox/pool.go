@@ -58,11 +58,13 @@ func (w *worker) replaceQueue(lanes []outbox.Lane, more bool) {
 func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	slots := w.freeSlots()
 	if slots > 0 {
 		w.queueNotified(slots)
 		load := w.load.Clone()
 		w.moveSlowLanesLast()
+
 		w.queue = slices.DeleteFunc(w.queue, func(lane outbox.Lane) bool {
 			if w.busy[lane] || w.served[lane] || slices.Contains(lanes, lane) {
 				return true
@@ -100,12 +102,14 @@ func (w *worker) moveSlowLanesLast() {
 	if len(w.busy) <= w.s.config.Workers {
 		return
 	}
+
 	workspaces, routes := map[string]int{}, map[string]int{}
 	for lane := range w.busy {
 		workspaces[lane.Workspace]++
 		routes[w.routeKey(lane)]++
 	}
 	delete(routes, "") // a single route is not compared with others
+
 	var others, slow []outbox.Lane
 	for _, lane := range w.queue {
 		if max(workspaces[lane.Workspace], routes[w.routeKey(lane)]) > w.s.config.Workers {
@@ -168,6 +172,7 @@ func (w *worker) startJob(ctx, jobCtx context.Context, lane outbox.Lane) {
 	route, _ := w.s.findRoute(w.routes, lane.Workspace)
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.busy[lane], w.served[lane] = true, true
 	w.load.Add(lane.Workspace, w.routeKey(lane), 1)
 	w.slotsInUse++
@@ -180,6 +185,7 @@ func (w *worker) startJob(ctx, jobCtx context.Context, lane outbox.Lane) {
 				w.finishJob(lane, delivered)
 			})
 		}
+
 		slowTimer := time.AfterFunc(outbox.SlowAfter, func() { poolSlot.update(func() { poolSlot.slow = true }) })
 		defer slowTimer.Stop()
 		poolSlot.release(w.serveLane(ctx, jobCtx, lane, route, poolSlot))
@@ -218,13 +224,16 @@ func (w *worker) serveLane(ctx, jobCtx context.Context, lane outbox.Lane, route 
 	if err != nil && ctx.Err() == nil {
 		w.s.log.Warn("a lane could not be taken", "workspace", lane.Workspace, "session", lane.Session, "err", err)
 	}
+
 	var result eventResult
 	if err == nil && j != nil {
 		j.slot = poolSlot
 		result = j.run(jobCtx)
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.counts.Recovered += recovered
 	switch {
 	case err != nil:
@@ -237,6 +246,7 @@ func (w *worker) serveLane(ctx, jobCtx context.Context, lane outbox.Lane, route 
 	default:
 		w.counts.Verified++
 	}
+
 	if result.delivered {
 		w.counts.Delivered++
 	}

@@ -144,6 +144,7 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 		return eventResult{}, err
 	}
 	holdsLease := ok && lease.Token == j.lease.Token
+
 	result := eventResult{stored: true}
 	switch {
 	case event == nil:
@@ -156,6 +157,7 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 		_, ok, err := w.Entry(j.entry.ID)
 		return eventResult{gone: !ok}, err
 	}
+
 	if holdsLease {
 		return result, w.DropLease()
 	}

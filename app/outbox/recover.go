@@ -80,11 +80,13 @@ func (w *worker) logHeldLanes(ctx context.Context) {
 	if !w.s.log.Enabled(ctx, slog.LevelInfo) {
 		return
 	}
+
 	var leases []storage.LaneLease
 	_ = w.s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) { // the next scan logs a store that fails
 		leases, err = r.Leases()
 		return err
 	})
+
 	held, longest, now := 0, time.Duration(0), w.s.now()
 	for _, l := range leases {
 		if route, _ := w.s.findRoute(w.routes, l.Lane.Workspace); route.Deliverer != nil && l.Owner != w.s.owner {
@@ -92,6 +94,7 @@ func (w *worker) logHeldLanes(ctx context.Context) {
 			longest = max(longest, min(l.Until.Sub(now), l.Length), w.s.config.TakeoverDelay(l.Lease))
 		}
 	}
+
 	if held > 0 {
 		w.s.log.Info("another worker holds some sessions; if it has died, this one takes them over after a wait", "sessions", held, "wait", longest.Round(time.Second))
 	}
@@ -106,12 +109,14 @@ func (s *Service) Recover(ctx context.Context) int {
 	if err := s.awaitTakeoverDelay(ctx, allWorkspaces, includeHooks); err != nil {
 		return 0
 	}
+
 	var lanes []outbox.Lane
 	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
 		leases, err := r.Leases()
 		lanes = s.observeLeases(leases)
 		return err
 	})
+
 	total := 0
 	for _, lane := range lanes {
 		route := s.routeOrDefault(lane.Workspace)
@@ -120,6 +125,7 @@ func (s *Service) Recover(ctx context.Context) int {
 		err = errors.Join(err, takeErr)
 		total += n
 	}
+
 	if err != nil {
 		s.log.Warn("not everything could be recovered", "err", err)
 	}

@@ -54,6 +54,7 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 			result = RetryNotError
 			return nil
 		}
+
 		next, _, err := policy.Next(entry, outbox.Retried{Resend: o.Resend, Ask: o.Ask}, s.now())
 		switch {
 		case errors.Is(err, outbox.NeedsConfirmation):
@@ -62,9 +63,11 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 			result = RetryNotError
 			return nil
 		}
+
 		result = RetryUpdated
 		return w.Put(next)
 	})
+
 	if err == nil && result == RetryUpdated {
 		s.notifyWorkers(lane)
 	}

@@ -23,11 +23,13 @@ func (s *Service) retryFailed(ctx context.Context, workspace string) (retried, u
 		if err != nil || len(page) == 0 {
 			return retried, unknown, err
 		}
+
 		idsByLane := map[outbox.Lane][]string{}
 		for _, e := range page {
 			idsByLane[e.Lane()] = append(idsByLane[e.Lane()], e.ID)
 			query.AfterSeq = e.Seq
 		}
+
 		for lane, ids := range idsByLane {
 			laneRetried, laneUnknown, err := s.retryFailedInLane(ctx, lane, ids)
 			if err != nil {
@@ -49,6 +51,7 @@ func (s *Service) retryFailedInLane(ctx context.Context, lane outbox.Lane, ids [
 			if err != nil {
 				return err
 			}
+
 			next, _, refusal := policy.Next(entry, outbox.Retried{}, s.now())
 			if isStillInError := ok && !busy && refusal == nil; !isStillInError {
 				continue
@@ -57,6 +60,7 @@ func (s *Service) retryFailedInLane(ctx context.Context, lane outbox.Lane, ids [
 				unknown++
 				continue
 			}
+
 			if err := w.Put(next); err != nil {
 				return err
 			}

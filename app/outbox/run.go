@@ -40,21 +40,25 @@ func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err
 	if err := s.requireDeliverer(d); err != nil {
 		return err
 	}
+
 	w, jobCtx := s.newWorker(ctx, d)
 	defer func() {
 		w.shutDown(ctx, jobCtx)
 		err = s.abandonedCallbacksError()
 	}()
+
 	w.continuous = true
 	if store, ok := s.store.(storage.OutboxWatched); ok && tick > newEntryPollInterval {
 		w.wg.Go(func() { w.pollForNewEntries(ctx, store) })
 	}
 	s.addIndexes(ctx)
+
 	w.beginTick()
 	if w.scanAndStart(ctx, jobCtx) == nil {
 		s.recordHeartbeat(ctx)
 		w.logHeldLanes(ctx)
 	}
+
 	for w.serveUntilNextTick(ctx, jobCtx, tick) {
 		w.beginTick()
 		_ = w.scanAndStart(ctx, jobCtx) // the error is logged, and the next tick tries again

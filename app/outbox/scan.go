@@ -37,6 +37,7 @@ func (w *worker) scan(ctx context.Context, forUpkeep bool) (found scanResult, er
 		if err != nil {
 			return err
 		}
+
 		if forUpkeep {
 			if found.hooks, _, err = w.s.runnableHooks(r, w.routes, now, w.upkeep.hooks.has); err != nil {
 				return err
@@ -46,6 +47,7 @@ func (w *worker) scan(ctx context.Context, forUpkeep bool) (found scanResult, er
 			}
 			found.resumable = w.resumableAfterFailover(holds, now)
 		}
+
 		parked := workspacesOf(holds)
 		found.lanes, err = w.queueDueLanes(r, w.s.observeLeases(leases), parked, now)
 		w.noteServed(leases, now)

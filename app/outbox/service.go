@@ -111,6 +111,7 @@ func New(o Options) (*Service, error) {
 			return nil, err
 		}
 	}
+
 	if o.Clock == nil {
 		o.Clock = storage.ClockOf(o.Store)
 	}
@@ -124,6 +125,7 @@ func New(o Options) (*Service, error) {
 	if o.Drain == 0 {
 		o.Drain = DefaultDrain
 	}
+
 	s := &Service{
 		store: o.Store, config: config, routes: o.Routes, clock: o.Clock, log: o.Log, drain: o.Drain,
 		owner:       o.Owner + ":" + newToken()[:8],
@@ -132,6 +134,7 @@ func New(o Options) (*Service, error) {
 		localHooks: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*callback]struct{}{},
 	}
 	s.retryOffer = private.New[private.RetryFailed](s.retryFailed)
+
 	// A user's type that embeds one of our stores inherits UpdateLanes, but expects its own
 	// UpdateLane to see each prompt. So commits are shared only on an unwrapped store.
 	if private.Wraps(o.Store) {

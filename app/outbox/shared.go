@@ -61,6 +61,7 @@ func commitShared(ctx context.Context, g laneGroup, change private.LaneChange, b
 	if g == nil || domain.CheckLabel("workspace", change.Lane.Workspace) != nil || domain.CheckLabel("session", change.Lane.Session) != nil {
 		return false, nil
 	}
+
 	apply := change.Apply
 	change.Apply = func(w private.LaneWriter) error {
 		if ctx.Err() != nil {
@@ -68,6 +69,7 @@ func commitShared(ctx context.Context, g laneGroup, change private.LaneChange, b
 		}
 		return apply(w)
 	}
+
 	for range maxSharedTries {
 		change.Err = nil
 		err := g.Do(ctx, &change, itemsPerChange, bytes)

@@ -137,6 +137,7 @@ func (s *Service) forEachEntry(ctx context.Context, query storage.EntryQuery, vi
 		if err != nil || len(entries) == 0 {
 			return err
 		}
+
 		for _, e := range entries {
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
@@ -162,6 +163,7 @@ func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event ou
 		result, err = s.applyEvent(w, route, e.ID, event, false)
 		return err
 	})
+
 	switch {
 	case err != nil:
 		return Sweep{}, err

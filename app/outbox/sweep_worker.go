@@ -24,6 +24,7 @@ func (w *worker) startSweeps(ctx context.Context) {
 	if w.s.ledger == nil && !slices.ContainsFunc(w.routes, func(r Route) bool { return r.Ledger != nil }) {
 		return
 	}
+
 	workspaces := map[string]bool{}
 	err := w.s.forEachEntry(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
 		if route, _ := w.s.findRoute(w.routes, e.WorkspaceID); route.Ledger != nil {
@@ -34,6 +35,7 @@ func (w *worker) startSweeps(ctx context.Context) {
 	if err != nil && ctx.Err() == nil {
 		w.s.log.Warn("the entries in error could not be read", "err", err)
 	}
+
 	for workspace := range workspaces {
 		pool, other := w.upkeep.sweeps, w.upkeep.stalledSweeps
 		if _, stalled := w.upkeep.sweepStops.Load(workspace); stalled {

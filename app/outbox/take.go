@@ -111,10 +111,12 @@ func (s *Service) recoverInterrupted(w storage.LaneWriter, route Route) (heads [
 	if err != nil {
 		return nil, 0, err
 	}
+
 	for i, e := range heads {
 		if !e.Sending() {
 			continue
 		}
+
 		next, _, err := s.policyFor(route).Next(e, outbox.Recovered{}, s.now())
 		if err != nil {
 			return nil, 0, err
@@ -184,11 +186,13 @@ func nextAction(w storage.LaneReader, p evidence.Policy, order Order, heads []En
 	if err := loadTextsToCompare(w, heads); err != nil {
 		return Entry{}, outbox.Rest, err
 	}
+
 	for {
 		head, action := p.Choose(heads, order, now)
 		if action == outbox.Rest {
 			return Entry{}, action, nil
 		}
+
 		entry, ok, err := w.Entry(head.ID)
 		if err != nil || !ok {
 			return Entry{}, outbox.Rest, err
@@ -196,6 +200,7 @@ func nextAction(w storage.LaneReader, p evidence.Policy, order Order, heads []En
 		if entry.Status != outbox.StatusUnreadable {
 			return entry, action, nil
 		}
+
 		i := slices.IndexFunc(heads, func(e Entry) bool { return e.ID == entry.ID })
 		heads[i] = entry
 	}
@@ -227,6 +232,7 @@ func (j *job) stageSend(w storage.LaneWriter, policy evidence.Policy, lane []Ent
 			return err
 		}
 	}
+
 	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {
 		return err
@@ -236,6 +242,7 @@ func (j *job) stageSend(w storage.LaneWriter, policy evidence.Policy, lane []Ent
 		numbered.AttemptNo = next.AttemptNo
 		next.PeerID = j.route.Deliverer.PeerID(numbered, now)
 	}
+
 	j.entry = next
 	if err := w.Put(next); err != nil || j.route.Receiver == "" {
 		return err

@@ -71,6 +71,7 @@ func (w *worker) shutDown(ctx, jobCtx context.Context) {
 			w.s.settleHooksUntil(jobCtx)
 		}
 	}()
+
 	select {
 	case <-finished:
 	case <-ctx.Done():
@@ -85,8 +86,10 @@ func (w *worker) shutDown(ctx, jobCtx context.Context) {
 		case <-jobCtx.Done():
 		}
 	}
+
 	<-finished
 	w.cancelJobs(errStopped)
+
 	w.s.mu.Lock()
 	defer w.s.mu.Unlock()
 	delete(w.s.workers, w)
@@ -152,12 +155,14 @@ func (w *worker) scanAndStart(ctx, jobCtx context.Context) error {
 	if stalled := w.s.clock.Elapsed()-begun > w.s.config.HookTakeoverDelay()/2; err != nil || stalled {
 		found.hooks = w.s.distrustClaims(found.hooks)
 	}
+
 	if err != nil {
 		if ctx.Err() == nil {
 			w.s.log.Warn("the store could not be read", "err", err)
 		}
 		return err
 	}
+
 	for _, lane := range found.lanes {
 		w.startJob(ctx, jobCtx, lane)
 	}

@@ -238,6 +238,7 @@ func (g *Group[T]) elect() {
 func (g *Group[T]) take() (calls []*groupCall[T]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
 	var n, items, bytes int
 	for _, c := range g.queue {
 		items += c.items
@@ -252,6 +253,7 @@ func (g *Group[T]) take() (calls []*groupCall[T]) {
 			calls = append(calls, c)
 		}
 	}
+
 	g.queue = slices.Delete(g.queue, 0, n)
 	g.lastWasShared = n > 1
 	return calls

@@ -46,6 +46,7 @@ func (f *FilterResults) requireResults(k *Retainer, now int64, readers []inbox.Q
 			f.evaluators[r.Subscription.Name] = k.evaluators.For(rules, now)
 		}
 	}
+
 	f.unevaluated = f.unevaluated[:0]
 	for _, l := range losses {
 		e := f.evaluators[l.Subscription]
@@ -54,6 +55,7 @@ func (f *FilterResults) requireResults(k *Retainer, now int64, readers []inbox.Q
 			f.unevaluated = append(f.unevaluated, l)
 		}
 	}
+
 	if len(f.unevaluated) > 0 && !f.final {
 		return ErrNotEvaluated
 	}
@@ -75,6 +77,7 @@ func (k *Retainer) RunFilters(ctx context.Context, f *FilterResults) error {
 		pending := slices.DeleteFunc(slices.Clone(f.unevaluated), func(l inbox.Loss) bool {
 			return f.evaluators[l.Subscription].Compile() != nil // it can deliver nothing, so each of its items counts as dropped
 		})
+
 		extra := private.ExtraTimeOf(k.evaluators.Clock)
 		filterCtx, stop := cputime.WithTimeout(ctx, filterCPUTime+extra, filterWallTime+extra)
 		defer stop()

@@ -52,6 +52,7 @@ func (s *Sweeper) sweepFrom(ctx context.Context, position *int64, before int64, 
 			}
 			return err
 		})
+
 		finished := usage.Deletable(s.Subscription, before)
 		if err == nil && len(finished) > 0 {
 			err = s.remove(ctx, finished, before)
@@ -59,6 +60,7 @@ func (s *Sweeper) sweepFrom(ctx context.Context, position *int64, before int64, 
 		if err != nil || len(old) == 0 {
 			return err == nil, err
 		}
+
 		*position, reachedEnd = old[len(old)-1], len(old) < inbox.MaxRemoval
 		kept += len(old) - len(finished)
 	}
@@ -106,6 +108,7 @@ func (s *Sweeper) usageOf(r txn.Reader, items []int64) (usage worker.Usage, err 
 	if usage.Readers, err = r.Readers(s.Queue); err != nil {
 		return usage, err
 	}
+
 	for _, reader := range usage.Readers {
 		if rules := reader.Subscription.Rules; rules.Share != inbox.All || rules.Consume != inbox.OnAck {
 			continue

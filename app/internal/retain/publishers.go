@@ -34,6 +34,7 @@ func (k *Retainer) LeaveLimits(ctx context.Context, queue string) error {
 	if k.hasNothingToLeave(own) {
 		return nil
 	}
+
 	var remembered inbox.HeldLimits
 	isStored := false
 	err := k.store.View(ctx, func(r txn.Reader) (err error) {
@@ -42,12 +43,14 @@ func (k *Retainer) LeaveLimits(ctx context.Context, queue string) error {
 		}
 		return err
 	})
+
 	if err == nil && !isStored {
 		err = k.store.UpdateWithStates(ctx, func(tx txn.Writer) (err error) {
 			remembered, err = k.storeLeftLimits(tx, queue, own)
 			return err
 		})
 	}
+
 	if err == nil {
 		k.WarnOfEarlierOwners(ctx, queue, k.earlierOwners(retention.Trim{Limits: own, Remembered: remembered}))
 	}

@@ -44,6 +44,7 @@ func (w *windowBuilder) scanLatest() error {
 func (w *windowBuilder) scanDown(span inbox.Span, record bool, top int64) (whole bool, err error) {
 	scan := storage.Scan{Queue: w.rules().Queue, Key: w.key(), HeadsOnly: !w.evaluate, Descending: true}
 	scan.After, scan.Through = span.After, span.Through
+
 	for scan.Through > scan.After {
 		ended, err := w.scanStep(scan, func(id int64) {
 			scan.Through = id - 1
