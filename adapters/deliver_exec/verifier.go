@@ -46,6 +46,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	if err != nil {
 		return outbox.VerdictInconclusive, err
 	}
+
 	switch answer {
 	case "delivered":
 		return outbox.VerdictDelivered, nil

@@ -74,6 +74,7 @@ func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	body, err := json.Marshal(send.Entry)
 	if err != nil {
 		return outbox.Pointless(fmt.Errorf("entry %s cannot be written as JSON: %w", send.Entry.ID, err))
@@ -86,17 +87,20 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err != nil {
 		return outbox.Pointless(redactToken(err, token))
 	}
+
 	response, err := d.dialer.Do(request, func() error { return send.Held(ctx) })
 	if err != nil {
 		return d.classifyTransportError(err, token)
 	}
 	defer response.Body.Close()
+
 	if isSuccess := response.StatusCode/100 == 2; isSuccess {
 		if err := d.discardAnswer(response.Body); err != nil {
 			private.ReportCutAnswer(ctx, redactToken(err, token))
 		}
 		return nil
 	}
+
 	defer time.AfterFunc(d.bodyTimeout, cancel).Stop()
 	excerpt := d.readExcerpt(ctx, response.Body, token)
 	return classifyResponse(response, excerpt, d.safeAddress, token, time.Now())

@@ -56,6 +56,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err != nil {
 		return outbox.Pointless(fmt.Errorf("entry %s cannot be written as JSON: %w", send.Entry.ID, err))
 	}
+
 	if err := send.Held(ctx); err != nil {
 		return outbox.Transient(fmt.Errorf("nothing was published: %w", err))
 	}
@@ -65,6 +66,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err == nil {
 		return nil
 	}
+
 	err = fmt.Errorf("queue %q did not take the entry: %w", d.queue, err)
 	switch domain.CodeOf(err) {
 	case domain.Invalid, domain.Payload, domain.Expression, domain.NotFound:

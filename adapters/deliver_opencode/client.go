@@ -87,12 +87,14 @@ func (c client) newRequest(ctx context.Context, method, path string, body []byte
 	if err != nil {
 		return nil, nil, err
 	}
+
 	request.Header.Set("User-Agent", "tundish")
 	request.Header.Set("Accept", "application/json")
 	if body != nil {
 		request.ContentLength = int64(len(body))
 		request.Header.Set("Content-Type", "application/json")
 	}
+
 	if c.login == nil {
 		return request, nil, nil
 	}
@@ -103,6 +105,7 @@ func (c client) newRequest(ctx context.Context, method, path string, body []byte
 	if password == "" {
 		return request, nil, nil
 	}
+
 	if user == "" {
 		user = defaultUser
 	}

@@ -72,6 +72,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err != nil {
 		return err
 	}
+
 	checkLease := func() error { return send.Held(ctx) }
 	target, err := d.client.getSession(ctx, entry.SessionID, checkLease)
 	if err != nil {
@@ -80,6 +81,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if target.version2 {
 		return d.client.deliverV2(ctx, entry, target, model, checkLease)
 	}
+
 	if target.Agent == "" {
 		if target, err = d.client.inheritFromLastPrompt(ctx, target, checkLease); err != nil {
 			return err
@@ -98,6 +100,7 @@ func (d *Deliverer) awaitStored(ctx context.Context, entry outbox.Entry) error {
 	defer cancel()
 	pause := time.NewTimer(0)
 	defer pause.Stop()
+
 	lastErr := errors.New("it was not asked for the message")
 	for wait := firstPause; ; wait = min(wait*3/2, maxPause) {
 		select {
@@ -105,6 +108,7 @@ func (d *Deliverer) awaitStored(ctx context.Context, entry outbox.Entry) error {
 			return outbox.Ambiguous(fmt.Errorf("opencode took the prompt, but did not show it: %w", lastErr))
 		case <-pause.C:
 		}
+
 		state, err := d.client.checkMessage(ctx, entry.SessionID, entry.PeerID)
 		if state == stored {
 			return nil

@@ -56,10 +56,12 @@ func (c client) findMessageOfEntry(ctx context.Context, session, entryID string)
 	if resp.status != http.StatusOK {
 		return unknown, resp.err()
 	}
+
 	var all []message
 	if json.Unmarshal(resp.body, &all) != nil || all == nil {
 		return unknown, errors.New("opencode answered with something other than the messages of the session")
 	}
+
 	state, reason := absent, errors.New("opencode has no message of the entry")
 	for _, m := range all {
 		if state != stored && isMessageID(m.Info.ID) && strings.HasSuffix(m.Info.ID, entrySuffix(entryID)) {

@@ -44,6 +44,7 @@ func (c client) getSession(ctx context.Context, id string, checkLease func() err
 	if resp.decodeInto(&found) && found.ID == id {
 		return found, nil
 	}
+
 	// Version 1 has routes under /api too, but they address a different conversation. So the
 	// version is checked before those routes are used.
 	info, err := c.do(ctx, http.MethodGet, "/api/info", nil, readTimeout, checkLease)

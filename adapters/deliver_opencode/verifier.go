@@ -77,13 +77,16 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	if !restored && !isMessageID(entry.PeerID) {
 		return outbox.VerdictInconclusive, errors.New("the last send has no id of a message")
 	}
+
 	key := sendKey{entry.ID, entry.AttemptNo, entry.PeerID}
 	begun := v.now()
+
 	// If the server does not know the session, a missing message proves nothing.
 	target, err := v.client.getSession(ctx, entry.SessionID, noLeaseCheck)
 	if err != nil {
 		return outbox.VerdictInconclusive, fmt.Errorf("the session cannot be checked: %w", err)
 	}
+
 	var state messageState
 	var reason error
 	switch {
@@ -94,6 +97,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	default:
 		state, reason = v.client.checkMessage(ctx, entry.SessionID, entry.PeerID)
 	}
+
 	switch state {
 	case stored:
 		v.forget(key)
@@ -101,6 +105,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	case unknown:
 		return outbox.VerdictInconclusive, reason
 	}
+
 	if !v.confirmsAbsence(key, state, begun) {
 		return outbox.VerdictInconclusive, fmt.Errorf("%w, and will be checked once more", reason)
 	}

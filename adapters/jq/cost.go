@@ -196,6 +196,7 @@ func nativeFunctions(m *meter) []gojq.CompilerOption {
 		gojq.WithFunction("__assemble", 0, 0, func(v any, _ []any) any { return m.assemble(v.([]any)) }),
 		gojq.WithFunction("__match", 3, 3, func(v any, args []any) any { return m.match(v, args[0], args[1], args[2].(string)) }),
 	}
+
 	for name, cost := range guardCosts() {
 		options = append(options, gojq.WithFunction("__"+name, 0, 2, func(v any, args []any) any {
 			passed := v
@@ -206,6 +207,7 @@ func nativeFunctions(m *meter) []gojq.CompilerOption {
 				v, arg = args[0], args[1]
 				passed = slices.Clone(args)
 			}
+
 			if err := m.spend(cost(m, v, arg)); err != nil {
 				return err
 			}

@@ -40,6 +40,7 @@ func (d decoder) decodeValue() (any, error) {
 	if err != nil || d.nodes > maxNodes {
 		return nil, cmp.Or(err, errors.New("it has more than 1000000 values"))
 	}
+
 	switch token.Kind() {
 	case 't', 'f':
 		return token.Bool(), nil

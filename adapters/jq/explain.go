@@ -33,6 +33,7 @@ func explainSyntaxError(text string, err error) error {
 	if !ok {
 		return errorAtToken(text, "", err.Error(), "")
 	}
+
 	problem := &ports.CompileError{Text: text, Offset: min(max(bad.Offset-len(bad.Token), 0), len(text)), Reason: bad.Error()}
 	first, _ := utf8.DecodeRuneInString(bad.Token)
 	switch lookalike, remedy := humanize.Lookalike(first); {
@@ -104,6 +105,7 @@ func explainCompileError(text string, err error) error {
 	if !ok {
 		return errorAtToken(text, "", err.Error(), "")
 	}
+
 	bare, _, _ := strings.Cut(name, "/")
 	problem := errorAtToken(text, bare, "unknown "+kind+" "+name, "")
 	switch {

@@ -80,9 +80,11 @@ func (t inputTracer) traceQuery(q *gojq.Query, dot origin) origin {
 		}
 		t.names[definition.Name] = t.trace(definition.Body, dot)
 	}
+
 	if q.Term != nil {
 		return t.traceSuffixes(q.Term, t.traceTerm(q.Term, dot), dot)
 	}
+
 	left := t.trace(q.Left, dot)
 	switch {
 	case len(q.Patterns) > 0:
@@ -113,6 +115,7 @@ func (t inputTracer) traceTerm(term *gojq.Term, dot origin) origin {
 	case term.Object != nil:
 		return t.traceObject(term.Object, dot)
 	}
+
 	inner := *term
 	inner.SuffixList = nil
 	out := t.trace(&inner, dot)

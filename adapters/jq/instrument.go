@@ -119,6 +119,7 @@ func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 	bare := *t
 	bare.SuffixList = nil
 	q := &gojq.Query{Term: &bare}
+
 	switch {
 	case t.Type == gojq.TermTypeFunc:
 		if q = g.guardCall(q, defined); q == nil {
@@ -137,6 +138,7 @@ func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 	default:
 		return
 	}
+
 	*t = gojq.Term{Type: gojq.TermTypeQuery, Query: q, SuffixList: t.SuffixList}
 }
 

@@ -154,6 +154,7 @@ func (m *meter) splice(parts []any) any {
 			gap = append(gap, text...)
 			continue
 		}
+
 		outputs, ok := part.([]any)
 		if !ok { // the final nil: append the trailing gap to every result
 			outputs = make([]any, len(texts))
@@ -171,6 +172,7 @@ func (m *meter) splice(parts []any) any {
 		}
 		gap = gap[:0]
 	}
+
 	results := make([]any, len(texts))
 	for i, text := range texts {
 		results[i] = string(text)

@@ -155,6 +155,7 @@ func (m *meter) sumCosts(v any, depth int) int {
 	if m.err != nil {
 		return work
 	}
+
 	array, ok := v.([]any)
 	if !ok {
 		work += m.shallowCost(v)

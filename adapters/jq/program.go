@@ -181,6 +181,7 @@ func (p *program) Render(ctx context.Context, doc ports.Document) (string, error
 			return text, nil
 		}
 	}
+
 	var texts []string
 	size := 0
 	err := p.run(ctx, doc, true, func(m *meter, v any) (bool, error) {
@@ -205,6 +206,7 @@ func (p *program) Select(ctx context.Context, doc ports.Document) (*string, erro
 		values = append(values, v)
 		return len(values) < 2, nil
 	})
+
 	got := "more than one value"
 	switch {
 	case err != nil || len(values) == 1 && values[0] == nil:

@@ -64,6 +64,7 @@ func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 	if isString && t.Str.Queries != nil && t.Str.Format == "" { // "a\(.b)"
 		parts = t.Str.Queries
 	}
+
 	for _, part := range parts {
 		text, ok := literalString(part)
 		piece := operand{literal: text}
@@ -152,6 +153,7 @@ func (expr *simpleExpr) parseOperand(q *gojq.Query, root []string) (o operand, o
 	default:
 		return o, false
 	}
+
 	if expr.payload == nil {
 		expr.payload, expr.fieldCount = &field{}, 1
 	}

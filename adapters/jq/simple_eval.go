@@ -95,6 +95,7 @@ func (o *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) 
 		}
 		return *doc.Key, true
 	}
+
 	text := found[o.slot]
 	switch {
 	case text == nil || text[0] == 'n':
@@ -121,11 +122,13 @@ func (expr *simpleExpr) render(ctx context.Context, doc *ports.Document) (text s
 		if !ok || b.Len() > maxResult {
 			return "", false
 		}
+
 		inPayload := piece.itemField == "payload" && found[piece.slot] != nil
 		if inPayload && found[piece.slot][0] != '"' { // anything but a string is printed as it is stored
 			b.Write(found[piece.slot])
 			continue
 		}
+
 		var v any
 		v, ok = piece.resolve(doc, found)
 		if v == nil {

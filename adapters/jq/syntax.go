@@ -28,6 +28,7 @@ func (w *walker) visit(v reflect.Value) {
 	if !v.IsValid() || !v.CanInterface() {
 		return
 	}
+
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
@@ -178,6 +179,7 @@ func literalOf(q *gojq.Query) (v any, ok bool) {
 	if t == nil {
 		return nil, false
 	}
+
 	switch t.Type {
 	case gojq.TermTypeNull:
 		return nil, true

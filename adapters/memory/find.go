@@ -22,6 +22,7 @@ func (r reader) ItemIDs(q storage.ItemQuery) (ids []int64, _ error) {
 			}
 		}
 	}
+
 	slices.Sort(ids)
 	slices.Reverse(ids)
 	if q.Limit > 0 {

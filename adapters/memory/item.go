@@ -24,6 +24,7 @@ func (r reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	if scan.Descending {
 		slices.Reverse(items)
 	}
+
 	yielded := 0
 	for _, item := range items {
 		if !scanSelects(scan, item) {
@@ -32,6 +33,7 @@ func (r reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		if scan.Limit > 0 && yielded == scan.Limit {
 			return nil
 		}
+
 		yielded++
 		if scan.HeadsOnly {
 			item.Key, item.Payload = nil, nil
@@ -148,6 +150,7 @@ func (w writer) Remove(queue string, ids []int64) error {
 			kept = append(kept, item)
 		}
 	}
+
 	switch {
 	case len(gone) == 0:
 		return nil
@@ -156,6 +159,7 @@ func (w writer) Remove(queue string, ids []int64) error {
 	default:
 		w.items.Put(queue, kept)
 	}
+
 	w.acks.Remove(func(c claimKey) bool { return gone[c.item] })
 	w.removeLeases(func(c claimKey) bool { return gone[c.item] })
 	w.shown.Remove(func(key shownKey) bool { return gone[key.item] })

@@ -16,6 +16,7 @@ func (r reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 	if query.DueBy != nil && query.Queue == "" {
 		return misuse("DueBy needs a queue")
 	}
+
 	waiting := r.scheduled.Pick(func(s inbox.Scheduled) bool {
 		queueMatches := query.Queue == "" || s.Queue == query.Queue
 		numberMatches := query.Number == 0 || s.Number == query.Number
@@ -27,6 +28,7 @@ func (r reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 	if query.Limit > 0 {
 		waiting = waiting[:min(query.Limit, len(waiting))]
 	}
+
 	for _, s := range waiting {
 		s = cloneScheduled(s)
 		if query.HeadsOnly {

@@ -31,6 +31,7 @@ func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 		// or the depth is the first error.
 		raw = raw[:tooDeepAt+1]
 	}
+
 	out, err := canonicalize(raw)
 	if errors.Is(err, jsontext.ErrDuplicateName) {
 		out, err = canonicalize(raw, jsontext.AllowDuplicateNames(true))
@@ -41,6 +42,7 @@ func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 	if err == nil {
 		return out, nil
 	}
+
 	syntax, ok := errors.AsType[*jsontext.SyntacticError](err)
 	switch {
 	case !ok:

@@ -30,6 +30,7 @@ func explainSyntaxError(raw []byte, syntax *jsontext.SyntacticError) *ports.Payl
 	before, rest := raw[:syntax.ByteOffset], raw[syntax.ByteOffset:]
 	first, _ := utf8.DecodeRune(rest)
 	lookalike, remedy := humanize.Lookalike(first)
+
 	switch {
 	case len(bytes.TrimSpace(raw)) == 0:
 		fault.Offset, fault.Reason = -1, "there is no JSON value: the text is empty"

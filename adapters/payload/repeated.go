@@ -48,6 +48,7 @@ func findRepeatingObjects(text []byte) []repeatingObject {
 			return found
 		}
 		end := int(d.InputOffset())
+
 		switch kind := token.Kind(); {
 		case kind == '{':
 			stack = append(stack, frame{start: end - 1, index: map[string]int{}})
@@ -68,6 +69,7 @@ func findRepeatingObjects(text []byte) []repeatingObject {
 			stack[len(stack)-1].addName(token.String(), start, end)
 			continue
 		}
+
 		if len(stack) > 0 {
 			stack[len(stack)-1].endValue(end)
 		}
@@ -123,6 +125,7 @@ func (r *rewriter) appendSpan(dst []byte, from, to int) []byte {
 			dst = r.appendSpan(dst, m.value, m.end)
 		}
 		dst = append(dst, '}')
+
 		from = o.end
 		for next < len(r.objects) && r.objects[next].start < from {
 			next++ // it is inside o, and was already written or dropped

@@ -23,6 +23,7 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 		if err != nil {
 			return err
 		}
+
 		missing, err := restoreGaps(t)
 		if err != nil {
 			return err
@@ -32,6 +33,7 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 			return err
 		}
 		findings = slices.Concat(findings, missing, lagging)
+
 		subs, err := r.Subscriptions()
 		for _, sub := range subs {
 			if sub.Broken != "" {
@@ -43,6 +45,7 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 	if err != nil {
 		return findings, err
 	}
+
 	err = s.ViewOutbox(ctx, func(r storage.OutboxReader) error {
 		entries, err := r.Entries(storage.EntryQuery{Status: outbox.StatusUnreadable})
 		for _, e := range entries {

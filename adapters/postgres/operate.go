@@ -24,6 +24,7 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := cmp.Or(t.CheckIndexes(), requireWholeRestore(t)); err != nil {
 			return err
 		}
+
 		// Every transaction that changes a lane reads outbox_hold first. Locking that table
 		// therefore waits for the running ones, and later ones will see the parked workspaces.
 		if err := t.Later("LOCK TABLE outbox_hold"); err != nil {
@@ -32,6 +33,7 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := cmp.Or(t.Later(timeline.SkipNumbers), t.Later(unversioned.RaiseSequences()), t.Later("DO $$ BEGIN "+timeline.DoubtPrompts+" END $$")); err != nil {
 			return err
 		}
+
 		// The store may have noticed the restore, and parked prompts that a worker would unpark.
 		held, err = t.Exec(`
 INSERT INTO outbox_hold (workspace, since_ms, reason)

@@ -55,6 +55,7 @@ func (s *Store) ScheduleIn(
 		}
 		s.tablesExist.Store(true)
 	}
+
 	now := s.db.Clock().Now().Unix()
 	var count, number int64
 	// Repeat if the second was guessed wrong, or a message from a restored backup already has the number.

@@ -48,6 +48,7 @@ func (f storeVFS) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File
 	case flags&vfs.OPEN_MAIN_JOURNAL != 0:
 		sqlstore.CreateSideFiles(name.Database(), "-journal")
 	}
+
 	file, out, err := f.VFSFilename.OpenFilename(name, flags)
 	if err == nil && flags&vfs.OPEN_WAL != 0 {
 		file = logFile{file}

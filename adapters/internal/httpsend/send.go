@@ -67,6 +67,7 @@ func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Respon
 func (d Dialer) dial(ctx context.Context, request *http.Request) (*trackedConn, error) {
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
+
 	port := request.URL.Port()
 	if port == "" {
 		port = "80"
@@ -75,6 +76,7 @@ func (d Dialer) dial(ctx context.Context, request *http.Request) (*trackedConn, 
 		}
 	}
 	address := net.JoinHostPort(request.URL.Hostname(), port)
+
 	var conn net.Conn
 	var err error
 	if request.URL.Scheme == "https" {

@@ -41,6 +41,7 @@ func (t *tx) AddIndex(name, table, definition string) error {
 		isTaken = found
 		t.store.takenNames.Store(name, found)
 	}
+
 	if isTaken == true {
 		return nil
 	}

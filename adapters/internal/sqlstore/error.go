@@ -40,6 +40,7 @@ func (s *Store) describeError(ctx context.Context, op string, err error) error {
 	if ctx.Err() != nil {
 		return deadlineError(ctx, op, s.path)
 	}
+
 	code := s.classify(err)
 	if s.locklessFS.Load() != nil && (code == domain.Corrupt || code == domain.IO) {
 		return &domain.Error{Code: code, Text: cannot(op, s.path), Err: err, Remedy: "the host may be writing to it: try again, or run this on the host"}

@@ -56,6 +56,7 @@ func (s *Store) awaitFile(ctx context.Context) (exists bool, err error) {
 	defer timeout.Stop()
 	tick := time.NewTicker(longDelay)
 	defer tick.Stop()
+
 	for {
 		exists, err = s.exists()
 		if err != nil || exists {

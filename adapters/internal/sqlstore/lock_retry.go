@@ -105,6 +105,7 @@ func (w *lockWaiter) acquireWriterSlot(ctx context.Context) error {
 		return nil
 	default:
 	}
+
 	timeout := time.NewTicker(maxWait)
 	defer timeout.Stop()
 	for {

@@ -43,6 +43,7 @@ func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connectio
 		if err != nil {
 			return err
 		}
+
 		if err := conn.exec(ctx, busyTimeoutOn); err != nil {
 			return err
 		}
@@ -51,6 +52,7 @@ func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connectio
 		if err := conn.exec(context.WithoutCancel(ctx), busyTimeoutOff); err != nil {
 			return err
 		}
+
 		if err == nil && mode != "wal" {
 			err = &domain.Error{
 				Code: domain.Unsupported, Text: cannot("keep a log beside", s.path),
@@ -69,6 +71,7 @@ func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection,
 	if err := s.enableWAL(ctx, wait, conn); err != nil {
 		return err
 	}
+
 	var version int64
 	err := wait.retry(ctx, op, func() (err error) {
 		_, version, err = s.beginAndInspect(ctx, conn, "BEGIN IMMEDIATE", to)
@@ -83,6 +86,7 @@ func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection,
 		}
 		return nil // the caller inspects the database again
 	}
+
 	if err := migrateFrom(ctx, conn, from, to); err != nil {
 		_ = conn.rollback(ctx)
 		return s.describeError(ctx, op, err)

@@ -76,6 +76,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 	if ctx.Err() != nil {
 		return nil, deadlineError(ctx, "open", path)
 	}
+
 	switch path {
 	case "":
 		return nil, &domain.Error{Code: domain.Invalid, Text: "the database path is empty", Remedy: "name a file"}
@@ -88,6 +89,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 	if err := cmp.Or(address.CheckFileURI(path), address.CheckDriverOptions(path)); err != nil {
 		return nil, err
 	}
+
 	abs, err := resolvePath(path)
 	if err != nil {
 		return nil, systemError("find", path, err)
@@ -95,6 +97,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 	if err := checkPathLength(abs); err != nil {
 		return nil, err
 	}
+
 	opts.handler = private.WarningHandler(ctx)
 	return newStore(driver, opts, abs), nil
 }
@@ -171,6 +174,7 @@ func (s *Store) connect(ctx context.Context) (*connection, error) {
 	if info, err := os.Lstat(s.path); err == nil && info.Mode()&os.ModeSymlink != 0 {
 		return nil, s.foreignError("has become a symbolic link")
 	}
+
 	file := s.currentFile()
 	pool, err := s.lazyPool()
 	if err != nil {
@@ -180,6 +184,7 @@ func (s *Store) connect(ctx context.Context) (*connection, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	conn := &connection{raw: raw, file: file, stmts: map[string]*statement{}}
 	if file == nil { // the file appeared only after currentFile was called
 		conn.close()

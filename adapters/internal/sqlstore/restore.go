@@ -63,6 +63,7 @@ func (s *Store) restoreInPlace(ctx context.Context, staged *Store, backup restor
 	if err := s.matchSchemas(ctx, staged); err != nil {
 		return done, err
 	}
+
 	quickCheck := func(t *tx) ([]string, error) { return t.quickCheck("") }
 	for _, check := range []func(*tx) ([]string, error){quickCheck, (*tx).findMissingObjects} {
 		findings, err := s.runCheck(ctx, check)
@@ -73,10 +74,12 @@ func (s *Store) restoreInPlace(ctx context.Context, staged *Store, backup restor
 			return done, &domain.Error{Code: domain.Corrupt, Text: findings[0]}
 		}
 	}
+
 	replaced, err := s.describeReplaced(ctx, staged)
 	if err != nil {
 		return done, err
 	}
+
 	conn, err := s.dedicatedConnection(ctx, "restore")
 	if err != nil {
 		return done, err
@@ -164,11 +167,13 @@ func (s *Store) inspectBackup(ctx context.Context) error {
 	if !exists {
 		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no backup at %s", win.Quote(s.path)), Remedy: remedyUseBackup}
 	}
+
 	conn, err := s.dedicatedConnection(ctx, "read")
 	if err != nil {
 		return err
 	}
 	defer conn.close()
+
 	var found dbState
 	err = s.newLockWaiter().retry(ctx, "read", func() (err error) {
 		found, _, err = s.beginAndInspect(ctx, conn, "BEGIN", inboxSchema)
@@ -178,6 +183,7 @@ func (s *Store) inspectBackup(ctx context.Context) error {
 		return err
 	}
 	_ = conn.rollback(ctx)
+
 	if found == stateEmpty {
 		return s.foreignError("holds no tables")
 	}

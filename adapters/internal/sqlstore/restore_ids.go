@@ -80,6 +80,7 @@ func sharesItem(database storage.ItemReader, backup *tx) (bool, error) {
 	if err := backup.Select(&ids, "SELECT newest_id FROM queue WHERE kept > 0"); err != nil {
 		return false, err
 	}
+
 	for _, id := range ids {
 		saved, _, err := inboxtables.NewReader(backup).Item(id)
 		if err != nil {

@@ -94,6 +94,7 @@ func (s *Store) emptyLog(ctx context.Context, conn *connection) error {
 		}
 		return nil
 	})
+
 	if domain.CodeOf(err) != domain.Busy {
 		return err
 	}

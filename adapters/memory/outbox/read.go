@@ -40,6 +40,7 @@ func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool
 		if _, leased := r.leases.Get(lane); leased {
 			continue
 		}
+
 		var due []dueLane
 		for _, e := range entries {
 			// A NextAttemptAt that is later than beyond must have been stored with a wrong clock,
@@ -53,6 +54,7 @@ func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool
 			lanes = append(lanes, slices.MinFunc(due, byWaitingTime))
 		}
 	}
+
 	slices.SortFunc(lanes, byWaitingTime)
 	for _, lane := range lanes {
 		if !yield(lane.DueLane) {
@@ -80,6 +82,7 @@ func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 		if query.Workspace != "" && (lane.Workspace != query.Workspace || otherSession) {
 			continue
 		}
+
 		for _, e := range entries {
 			e = readableCopy(e)
 			otherStatus := query.Status != "" && e.Status != query.Status
@@ -92,6 +95,7 @@ func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 			found = append(found, e)
 		}
 	}
+
 	slices.SortFunc(found, func(a, b outbox.Entry) int { return cmp.Compare(a.Seq, b.Seq) })
 	if query.Limit > 0 {
 		found = found[:min(query.Limit, len(found))]

@@ -37,6 +37,7 @@ func (s Store) ClaimHook(
 			ok = false
 			return nil
 		}
+
 		if record.HookOwner != owner {
 			record.HookRuns++
 		}
@@ -44,6 +45,7 @@ func (s Store) ClaimHook(
 		state.delivered.Put(seen.Entry.ID, record)
 		return nil
 	})
+
 	if err != nil || !ok {
 		return storage.DeliveredRecord{}, false, err
 	}
@@ -74,6 +76,7 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 		id  string // the entry's id
 		key any    // the row's key in its table
 	}
+
 	err = s.db.Update(ctx, func(state *State) error {
 		var rows []expiredRow
 		for id, record := range state.delivered.Rows {
@@ -86,12 +89,14 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 				rows = append(rows, expiredRow{record.AcceptedAt, record.EntryID, m})
 			}
 		}
+
 		slices.SortFunc(rows, func(a, b expiredRow) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.id, b.id)) })
 		rows = rows[:min(max(limit, 0), len(rows))]
 		gone := map[any]bool{}
 		for _, r := range rows {
 			gone[r.key] = true
 		}
+
 		state.delivered.Remove(func(id string) bool { return gone[id] })
 		state.dedupes.Remove(func(m dedupeKey) bool { return gone[m] })
 		forgotten = len(rows)

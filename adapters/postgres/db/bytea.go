@@ -38,6 +38,7 @@ func (p byteaTextPlan) Scan(text []byte, target any) error {
 	if !isSlice || text == nil || bytes.HasPrefix(text, []byte(`\x`)) {
 		return p.hex.Scan(text, target)
 	}
+
 	data := make([]byte, 0, len(text))
 	for len(text) > 0 {
 		next, length := text[0], 1

@@ -121,6 +121,7 @@ SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d;
 SELECT FROM pg_advisory_xact_lock(` + lockClass + `, hashtext(%[7]s)); COMMIT`
 	const selectStatement = 5 // the index of the SELECT in sql
 	const lostColumn, timeColumn = 0, 1
+
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
 		sql := fmt.Sprintf(format, lockTimeoutFor(ctx).Milliseconds(), db.Quoted(), token, serverTime,
 			lowestTokenAt(begun), 1<<tokenRandomBits, db.lockName(resolverLock))
@@ -136,6 +137,7 @@ SELECT FROM pg_advisory_xact_lock(` + lockClass + `, hashtext(%[7]s)); COMMIT`
 				Code: domain.IO, Text: "the connection to " + db.location.label + " was lost before the commit, and nothing was stored", Remedy: "try again",
 			}
 		}
+
 		select {
 		case <-ctx.Done():
 			return db.unknownCommitError()

@@ -54,6 +54,7 @@ func (db *DB) reuseOrConnect(ctx context.Context) (*connection, error) {
 		if conn, err := db.takeIdle(ctx); conn != nil || err != nil {
 			return conn, err
 		}
+
 		conn, err := db.dial(ctx)
 		if err == nil {
 			if err = db.checkServer(conn); err != nil {
@@ -63,6 +64,7 @@ func (db *DB) reuseOrConnect(ctx context.Context) (*connection, error) {
 			db.distant.Store(conn.distant())
 			return conn, nil
 		}
+
 		if !isTemporaryRefusal(err) || time.Since(begun)+delay > lockWait {
 			return nil, db.connectError(ctx, err)
 		}

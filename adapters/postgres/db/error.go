@@ -176,6 +176,7 @@ func connectionProblem(err error, requiresTLS bool) problem {
 	var unverified *tls.CertificateVerificationError
 	var dns *net.DNSError
 	var syscallErr *os.SyscallError
+
 	switch {
 	case errors.Is(err, errOtherProtocol), errors.As(err, new(tls.RecordHeaderError)):
 		return problem{domain.IO, "the program at that address is not PostgreSQL", "look at the address, above all at its port"}

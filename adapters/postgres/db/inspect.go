@@ -97,6 +97,7 @@ func (db *DB) roleStatements(memberRights []Row) []string {
 	}
 	owner, member := pgx.Identifier{name + "_owner"}.Sanitize(), pgx.Identifier{name + "_member"}.Sanitize()
 	schema := db.Quoted()
+
 	statements := []string{
 		"CREATE ROLE " + owner + " LOGIN",
 		"CREATE ROLE " + member + " LOGIN",
@@ -104,6 +105,7 @@ func (db *DB) roleStatements(memberRights []Row) []string {
 		"CREATE SCHEMA IF NOT EXISTS " + schema + " AUTHORIZATION " + owner,
 		"GRANT USAGE ON SCHEMA " + schema + " TO " + member,
 	}
+
 	if hasInbox := len(memberRights) > 0; !hasInbox {
 		return append(statements,
 			"ALTER DEFAULT PRIVILEGES FOR ROLE "+owner+" IN SCHEMA "+schema+" GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO "+member)

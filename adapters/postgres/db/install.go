@@ -54,6 +54,7 @@ func (db *DB) warningsAbout(missing []missingPart) (warnings []*domain.Error) {
 	if len(names) == 0 {
 		return warnings
 	}
+
 	slices.Sort(risks)
 	return append(warnings, &domain.Error{
 		Text: fmt.Sprintf("the schema is not prepared for this release, which %s (the role lacks %s)",
@@ -201,6 +202,7 @@ func (db *DB) buildIndex(ctx context.Context, index unversioned.Part) error {
 			_, err = db.run(ctx, conn, indexTimeout, statement)
 		}
 	}
+
 	// The build must run outside a transaction, and a setting of the session would leak through a pooler.
 	if hasCode(err, codeLockTimeout, "57014") { // the second is query_canceled
 		return &domain.Error{

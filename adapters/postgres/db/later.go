@@ -28,6 +28,7 @@ func (t *Tx) queue(args []any, add func()) error {
 	if err := t.failureLocked(); err != nil {
 		return err
 	}
+
 	for i, arg := range args {
 		switch b := arg.(type) {
 		case []byte:
@@ -36,6 +37,7 @@ func (t *Tx) queue(args []any, add func()) error {
 			args[i] = slices.Clone(b)
 		}
 	}
+
 	add()
 	t.changed = true
 	if t.queued.Len() >= maxQueuedStatements {

@@ -27,6 +27,7 @@ func findPassfile(query url.Values) passfile {
 	if runtime.GOOS == "windows" || query.Has("service") || os.Getenv("PGSERVICE") != "" {
 		return passfile{name: "the password file"} // pgx finds the file itself
 	}
+
 	f := passfile{path: query.Get("passfile"), name: "the passfile of the address"}
 	if f.path == "" {
 		f.path, f.name = os.Getenv("PGPASSFILE"), "the file that PGPASSFILE names"
@@ -38,6 +39,7 @@ func findPassfile(query url.Values) passfile {
 		}
 		f.path, f.name = filepath.Join(homeFolder, ".pgpass"), "~/.pgpass"
 	}
+
 	info, err := os.Stat(f.path)
 	f.missing = err != nil
 	f.exposed = err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o077 != 0
@@ -73,6 +75,7 @@ func (loc *location) passwordProblem() problem {
 		host = "localhost"
 	}
 	place, file := fmt.Sprintf("%s:%d:%s", host, loc.config.Port, loc.config.Database), loc.passfile
+
 	cause, remedy := "there is no line for "+place+" and the user in "+file.name, "add it, or correct the address"
 	switch {
 	case loc.passwordFromCallback() != "":
@@ -86,6 +89,7 @@ func (loc *location) passwordProblem() problem {
 	case file.missing:
 		cause, remedy = "the server wants a password, and "+file.name+" does not exist", "write HOST:PORT:DATABASE:USER:PASSWORD into it, and run chmod 600 on it"
 	}
+
 	if !loc.userChosen {
 		remedy = "name the user in the address, as in postgres://USER@HOST/DATABASE; then " + remedy
 	}

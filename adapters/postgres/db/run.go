@@ -41,18 +41,21 @@ func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sq
 	if owed {
 		sql = "ROLLBACK; " + sql
 	}
+
 	err = conn.roundTrip(ctx, limit, func(ctx context.Context) error {
 		responses := conn.PgConn().Exec(ctx, sql)
 		var failed error
 		if owed && responses.NextResult() {
 			_, failed = responses.ResultReader().Close()
 		}
+
 		for n := 0; responses.NextResult(); n++ {
 			i := n - openingStatements // the queries in ahead follow the opening's own statements
 			if i >= 0 && i < len(ahead) {
 				failed = errors.Join(failed, ahead[i].read(pgx.RowsFromResultReader(conn.TypeMap(), responses.ResultReader())))
 				continue
 			}
+
 			read := responses.ResultReader().Read()
 			failed = errors.Join(failed, read.Err)
 			rows := make([]Row, len(read.Rows))

@@ -171,6 +171,7 @@ func (t *Tx) query(queries []Question, read func(pgx.BatchResults) error) error 
 func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, read func(pgx.BatchResults) error) error {
 	batch := t.queued
 	allowNullElements(&batch, resultCount)
+
 	// The transaction counts as idle while a large batch is on its way. So raise the idle timeout
 	// now, and let the batch's first statement lower it again.
 	if t.writes && estimatedSize(&batch) > largeBatchBytes {
@@ -180,6 +181,7 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, rea
 		first := &pgx.QueuedQuery{SQL: idleTimeoutSQL(t.db.writerIdleTimeout)}
 		batch.QueuedQueries = append([]*pgx.QueuedQuery{first}, batch.QueuedQueries...)
 	}
+
 	t.queued = pgx.Batch{}
 	t.db.trips.Add(1)
 	defer func() { t.lastResponse = time.Now() }()
@@ -195,6 +197,7 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, rea
 		}
 		return errors.Join(read(results), results.Close())
 	})
+
 	if hasCode(err, codeMissingStatement, codeDuplicateStatement) {
 		t.db.behindPooler.Store(true)
 		t.conn.broken = true

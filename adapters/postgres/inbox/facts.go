@@ -69,6 +69,7 @@ func newFacts(rows []db.Row) *facts {
 	if len(rows) == 0 {
 		return f
 	}
+
 	row := rows[0]
 	f.commits = row.Int(commitsColumn)
 	f.last = inbox.Last{Item: row.Int(lastItemColumn), Pull: row.Int(lastPullColumn), Scheduled: row.Int(lastScheduledColumn)}
@@ -79,6 +80,7 @@ func newFacts(rows []db.Row) *facts {
 	if row[earliestExpiryColumn] != nil {
 		f.earliestExpiry = row.Int(earliestExpiryColumn)
 	}
+
 	f.allQueuesKnown = len(rows) <= maxQueues
 	for _, row := range rows {
 		if row[queueNameColumn] != nil {

@@ -34,6 +34,7 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 		if err != nil {
 			return err
 		}
+
 		bytes := 0
 		for _, item := range page {
 			if more, err := yield(item); err != nil || !more {

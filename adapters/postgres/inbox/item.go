@@ -96,18 +96,21 @@ func (r Reader) readPage(scan storage.Scan, size int) (items []inbox.Item, lastP
 	if scan.HeadsOnly {
 		columns = "id, queue, created, COALESCE(expires, 0), NULL::text, NULL::bytea"
 	}
+
 	query := "SELECT " + columns + " FROM item WHERE queue = $1 AND id > $2 AND id <= $3"
 	args := []any{scan.Queue, scan.After, scan.Through, size}
 	if scan.Key != nil {
 		query, args = query+" AND key = $5", append(args, *scan.Key)
 	}
 	query += " ORDER BY " + order + hiddenLimit("$4")
+
 	if scan.HeadsOnly {
 		var item inbox.Item
 		heads := db.Question{SQL: query, Args: args, Dest: itemDest(&item), Next: func() { items = append(items, item) }}
 		err = r.tx.Ask(db.Question{SQL: sortsOff}, heads, db.Question{SQL: sortsOn})
 		return items, len(items) < size, err
 	}
+
 	items, err = db.Collect(r.tx, pagedItemDest, limitPageBytes(query, order), args...)
 	bytes := 0
 	for _, item := range items {

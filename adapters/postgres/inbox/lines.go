@@ -29,6 +29,7 @@ func (b bulkTx) CreateLines() error {
 	if b.HasLines() {
 		return nil
 	}
+
 	var owner, clashes string
 	var isOwner bool
 	_, err := b.r.tx.Row([]any{&owner, &isOwner, &clashes},
@@ -36,6 +37,7 @@ func (b bulkTx) CreateLines() error {
 	if err != nil {
 		return err
 	}
+
 	if clashes != "" {
 		return &domain.Error{Code: domain.Foreign, Text: "order by key needs the name of " + clashes + ", which tundish has not created", Remedy: unversioned.ClashRemedy}
 	}
@@ -45,6 +47,7 @@ func (b bulkTx) CreateLines() error {
 			Remedy: "run tundish subscribe with --order-by-key once as the role " + owner,
 		}
 	}
+
 	b.r.facts.hasLines = true
 	return b.r.tx.Later(linesSchema)
 }

@@ -270,12 +270,14 @@ func (r Reader) scanPrefetched(scan *storage.Scan, yield func(inbox.Item) (bool,
 	if scan.Descending || scan.After < items.after || scan.After >= items.through {
 		return false, nil
 	}
+
 	for _, item := range items.rows {
 		inRange := item.ID > scan.After && item.ID <= scan.Through
 		keyMatches := scan.Key == nil || item.Key != nil && *item.Key == *scan.Key
 		if !inRange || !keyMatches {
 			continue
 		}
+
 		if scan.HeadsOnly {
 			item.Key, item.Payload = nil, nil
 		}
@@ -287,6 +289,7 @@ func (r Reader) scanPrefetched(scan *storage.Scan, yield func(inbox.Item) (bool,
 			return true, nil
 		}
 	}
+
 	scan.After, scan.Limit = items.through, max(scan.Limit, 0)
 	return items.through >= scan.Through, nil
 }

@@ -17,6 +17,7 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 	if query.DueBy != nil && r.facts.noneDue(*query.DueBy) {
 		return nil
 	}
+
 	var last *inbox.Scheduled
 	for left := query.Limit; ; {
 		page, err := r.scheduledPage(query, last, left)
@@ -28,6 +29,7 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 				return err
 			}
 		}
+
 		last = &page[len(page)-1]
 		left -= len(page) // without a limit, this goes below 0
 		if left == 0 {
@@ -47,6 +49,7 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	if query.HeadsOnly {
 		payload = "NULL::bytea AS payload"
 	}
+
 	var c *conditions
 	search := func(condition, at string) string {
 		c = r.scheduleConditions(query, last, at)
@@ -57,6 +60,7 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	if query.Queue != "" && query.DueBy != nil {
 		rows = unversioned.EitherSearch(unversioned.DueIndex, "at", search)
 	}
+
 	dest := func(s *inbox.Scheduled) []any {
 		return []any{&s.Number, &s.Queue, &s.Key, &s.Payload, &s.Dedupe, &s.At, &s.MadeAt, &s.Delayed, &s.ExpiresAt}
 	}

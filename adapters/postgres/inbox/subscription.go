@@ -73,6 +73,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	if sub.Broken != "" {
 		return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name)}
 	}
+
 	if sub.Rules.OrderByKey {
 		if err := (bulkTx{w.Reader}).CreateLines(); err != nil {
 			return err
@@ -82,6 +83,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	if tracking.GrantsLeases(sub.Rules) {
 		w.facts.wantsIndexes = true
 	}
+
 	return w.tx.Later(`
 INSERT INTO subscription (name, queue, rules, scan, dropped, errors, parked, last_error) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
 ON CONFLICT (name) DO UPDATE SET queue = excluded.queue, rules = excluded.rules, scan = excluded.scan,

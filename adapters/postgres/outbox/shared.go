@@ -35,6 +35,7 @@ func (s Store) updateLanes(ctx context.Context, changes []*private.LaneChange) e
 	p := db.Purpose{Op: "write to", Writes: true, Facts: s.tryLocksSQL(changes), Ahead: func() []db.Question {
 		return append(prefetch(changes, ahead), db.Question{SQL: shortLockWaitSQL, Dest: []any{new([]byte)}, Next: func() {}})
 	}}
+
 	begun := false
 	err := s.db.Update(ctx, p, func(t *db.Tx) error {
 		begun = true
@@ -44,11 +45,13 @@ func (s Store) updateLanes(ctx context.Context, changes []*private.LaneChange) e
 				c.Err = private.ErrLaneLocked
 				continue
 			}
+
 			w := writers[c.Lane]
 			if w == nil {
 				w = newLaneWriter(t, c.Lane, ahead[i].facts)
 				writers[c.Lane] = w
 			}
+
 			writesBefore := w.writes
 			if writesBefore == 0 {
 				w.ahead = ahead[i]
@@ -59,6 +62,7 @@ func (s Store) updateLanes(ctx context.Context, changes []*private.LaneChange) e
 		}
 		return nil
 	})
+
 	if mayHaveMetLockedRow := begun && domain.CodeOf(err) == domain.Busy; !mayHaveMetLockedRow {
 		return err
 	}

@@ -28,10 +28,12 @@ func (s *Server) Distant(tb testing.TB, pooled bool, trip time.Duration) *Distan
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() { _ = listener.Close() })
+
 	port := serverPort
 	if pooled {
 		port = poolerPort
 	}
+
 	d := &Distant{Host: listener.Addr().String()}
 	go func() {
 		for {
@@ -51,6 +53,7 @@ func (d *Distant) serve(client net.Conn, socket string) {
 	if err != nil {
 		return
 	}
+
 	var answers sync.WaitGroup
 	defer answers.Wait()
 	defer server.Close()
@@ -58,6 +61,7 @@ func (d *Distant) serve(client net.Conn, socket string) {
 		_, _ = io.Copy(client, server)
 		_ = client.Close()
 	})
+
 	for buffer := make([]byte, 1<<16); ; {
 		n, err := client.Read(buffer)
 		switch {

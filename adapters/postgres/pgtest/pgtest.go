@@ -113,11 +113,13 @@ func (s *Server) Query(t testing.TB, sql string, args ...any) (value string) {
 		t.Fatal(err)
 	}
 	defer conn.Close(ctx)
+
 	rows, err := conn.Query(ctx, sql, args...)
 	if err != nil {
 		t.Fatalf("%s: %v", sql, err)
 	}
 	defer rows.Close()
+
 	if rows.Next() {
 		values, err := rows.Values()
 		if err != nil {
@@ -127,6 +129,7 @@ func (s *Server) Query(t testing.TB, sql string, args ...any) (value string) {
 			value = fmt.Sprint(values[0])
 		}
 	}
+
 	rows.Close()
 	if err := rows.Err(); err != nil {
 		t.Fatalf("%s: %v", sql, err)

@@ -44,6 +44,7 @@ func (s *Server) Proxy(t testing.TB) *Proxy {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var all sync.WaitGroup
 	all.Go(func() {
 		for {
@@ -54,6 +55,7 @@ func (s *Server) Proxy(t testing.TB) *Proxy {
 			all.Go(func() { p.serve(client) })
 		}
 	})
+
 	t.Cleanup(func() {
 		_ = listener.Close()
 		all.Wait()
@@ -99,6 +101,7 @@ func (p *Proxy) serve(client net.Conn) {
 	if err != nil {
 		return
 	}
+
 	var answers sync.WaitGroup
 	var mute atomic.Bool
 	answers.Go(func() {
@@ -114,6 +117,7 @@ func (p *Proxy) serve(client net.Conn) {
 		}
 	})
 	defer answers.Wait()
+
 	for buffer := make([]byte, 1<<16); ; {
 		n, err := client.Read(buffer)
 		if err != nil {

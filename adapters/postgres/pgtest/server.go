@@ -41,6 +41,7 @@ func start(settings Settings) (_ *Server, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	dir, err := os.MkdirTemp(socketRoot(), "pg")
 	if err != nil {
 		return nil, err
@@ -54,6 +55,7 @@ func start(settings Settings) (_ *Server, err error) {
 	if err := own(dir); err != nil {
 		return nil, err
 	}
+
 	data := filepath.Join(dir, "data")
 	initdb := exec.Command(filepath.Join(bin, "initdb"), "-D", data, "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--no-sync", "--no-instructions")
 	if out, err := asUser(initdb, dir).CombinedOutput(); err != nil {
@@ -65,6 +67,7 @@ func start(settings Settings) (_ *Server, err error) {
 			return nil, err
 		}
 	}
+
 	config := append([]string{
 		"listen_addresses=", "max_connections=300", "log_min_messages=fatal", "unix_socket_directories=" + dir,
 		"fsync=off", "full_page_writes=off", "wal_level=minimal", "max_wal_senders=0", "checkpoint_timeout=1h", "autovacuum=off", "jit=off", // quick
@@ -73,6 +76,7 @@ func start(settings Settings) (_ *Server, err error) {
 	for _, setting := range config {
 		args = append(args, "-c", setting)
 	}
+
 	s.args = args
 	if err := s.run("server.log", args); err != nil {
 		return nil, err
@@ -116,6 +120,7 @@ func (s *Server) run(log string, args []string) error {
 		return err
 	}
 	defer out.Close()
+
 	cmd := asUser(exec.Command("sh", append([]string{"-c", guard, "sh"}, args...)...), s.dir)
 	cmd.Stdout, cmd.Stderr = out, out
 	stdin, err := cmd.StdinPipe()
@@ -126,6 +131,7 @@ func (s *Server) run(log string, args []string) error {
 		return err
 	}
 	s.guards, s.ended = append(s.guards, stdin), append(s.ended, cmd)
+
 	port := serverPort
 	if strings.Contains(args[0], "pgbouncer") {
 		port = poolerPort
@@ -144,6 +150,7 @@ func (s *Server) startPooler() error {
 			return errors.New("pgbouncer is not installed")
 		}
 	}
+
 	config := fmt.Sprintf(`[databases]
 * = host=%[1]s port=%[2]d
 [pgbouncer]
@@ -155,6 +162,7 @@ pool_mode = transaction
 max_client_conn = 500
 default_pool_size = 60
 `, s.dir, serverPort, poolerPort)
+
 	file := filepath.Join(s.dir, "pgbouncer.ini")
 	err = errors.Join(os.WriteFile(file, []byte(config), 0o644), os.WriteFile(filepath.Join(s.dir, "users"), []byte(`"`+User+`" ""`), 0o644))
 	if err != nil {

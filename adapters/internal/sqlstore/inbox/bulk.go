@@ -13,6 +13,7 @@ func (w Writer) PutAcks(acks []inbox.Ack) error {
 	if err := putEach(acks, w.insertAck); err != nil {
 		return err
 	}
+
 	bySubscription := map[string][]int64{}
 	for _, ack := range acks {
 		bySubscription[ack.Subscription] = append(bySubscription[ack.Subscription], ack.Item)

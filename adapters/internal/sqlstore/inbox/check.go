@@ -13,6 +13,7 @@ func findOrphans(t Tx) (findings []string, err error) {
 	if !t.HasV4() {
 		return nil, nil
 	}
+
 	for _, check := range []struct{ query, finding string }{
 		{`SELECT COUNT(*) AS rows, COALESCE(MIN(n.item_id), 0) AS first FROM note AS n
 WHERE NOT EXISTS (SELECT 1 FROM ack AS a WHERE a.subscription_id = n.subscription_id AND a.item_id = n.item_id)`,

@@ -23,6 +23,7 @@ func (r Reader) ItemIDs(q storage.ItemQuery) (ids []int64, err error) {
   SELECT 1 FROM ack WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND item_id = i.id AND owner = ?)`
 		args = append(args, q.Subscription, q.UnackedBy)
 	}
+
 	var list string // one row is much cheaper to read than thousands
 	_, err = r.tx.Get(&list, "SELECT COALESCE(group_concat(id, ' '), '') FROM ("+query+" ORDER BY id DESC LIMIT ? + 0)", append(args, sqlLimit(q.Limit))...)
 	for field := range strings.FieldsSeq(list) {

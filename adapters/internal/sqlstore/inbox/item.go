@@ -30,6 +30,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	if scan.Through == 0 {
 		scan.Through = math.MaxInt64
 	}
+
 	item := inbox.Item{Queue: scan.Queue}
 	dest := []any{&item.ID, &item.CreatedAt, &item.ExpiresAt}
 	var b strings.Builder
@@ -38,16 +39,19 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		b.WriteString(", i.key, i.payload")
 		dest = append(dest, &item.Key, (*payloadColumn)(&item.Payload))
 	}
+
 	b.WriteString(" FROM item AS i")
 	if scan.Key != nil { // without the hint, SQLite reads every item in the range
 		b.WriteString(" INDEXED BY item_key")
 	}
+
 	b.WriteString(" WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND id > ? AND id <= ?")
 	args := []any{scan.Queue, scan.After, scan.Through}
 	if scan.Key != nil {
 		b.WriteString(" AND key = +?")
 		args = append(args, *scan.Key)
 	}
+
 	b.WriteString(" ORDER BY id")
 	if scan.Descending {
 		b.WriteString(" DESC")

@@ -126,6 +126,7 @@ func leaseConditions(subscription string, query storage.LeaseQuery) (string, []a
 	case storage.ParkedLease:
 		b.WriteString(" AND l.parked = 1")
 	}
+
 	byAttempts := query.State == storage.OpenLease && query.MinAttempts > 0
 	if ended := query.Ended; ended != nil {
 		until, granted := toMS(ended.UntilAtMost), toMS(ended.GrantedAfter)
@@ -137,6 +138,7 @@ func leaseConditions(subscription string, query storage.LeaseQuery) (string, []a
 			args = append(args, until, granted)
 		}
 	}
+
 	if byAttempts {
 		b.WriteString(openAttempted)
 		args = append(args, subscription, query.MinAttempts)

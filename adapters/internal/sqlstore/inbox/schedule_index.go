@@ -57,10 +57,12 @@ func (r Reader) Overtake(queue string, selected []private.Earlier) error {
 	if err != nil || !hasMessages {
 		return err
 	}
+
 	err = r.tx.AddIndex("scheduled_key", "scheduled", "(queue_id, key, "+notOvertaken+") WHERE key IS NOT NULL")
 	if err != nil {
 		return err
 	}
+
 	for _, earlier := range selected {
 		_, err := r.tx.Exec(`
 UPDATE scheduled SET made_ms = ? WHERE queue_id = +? AND key = +? AND `+notOvertaken+` = 1 AND +id < +? AND id <> +?`,

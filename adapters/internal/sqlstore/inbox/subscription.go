@@ -77,6 +77,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 			Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name),
 		}
 	}
+
 	if sub.Rules.OrderByKey {
 		if err := w.CreateLines(); err != nil {
 			return err
@@ -85,6 +86,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	if err := w.addQueue(sub.Rules.Queue); err != nil {
 		return err
 	}
+
 	_, err := w.tx.Exec(`
 INSERT INTO subscription (name, queue_id, rules, scan, dropped, errors, parked, last_error)
 SELECT ?, id, ?, ?, ?, ?, ?, ? FROM queue WHERE name = ?

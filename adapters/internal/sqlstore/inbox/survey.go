@@ -64,6 +64,7 @@ func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, 
 	if err != nil {
 		return nil, err
 	}
+
 	var index int
 	var one storage.Backlog
 	err = r.tx.Scan(`

@@ -122,10 +122,12 @@ func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match 
 	if err != nil {
 		return err
 	}
+
 	for _, b := range bindings {
 		if b.Cursor <= 0 {
 			continue // nothing was read, and Through: 0 would scan the whole queue
 		}
+
 		var shown []int64
 		scan := storage.Scan{Queue: sub.Rules.Queue, After: b.Origin, Through: b.Cursor}
 		err := w.Scan(scan, func(item inbox.Item) (bool, error) {
@@ -138,6 +140,7 @@ func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match 
 		if err != nil {
 			return err
 		}
+
 		if err := w.MarkShown(sub.Name, b.Subscriber, shown); err != nil {
 			return err
 		}

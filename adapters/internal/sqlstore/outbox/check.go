@@ -27,6 +27,7 @@ func findUnreadable(t sqltx.Tx) (findings []string, err error) {
 			findings = append(findings, fmt.Sprintf("the outbox entry %q is %s and marked otherwise", e.ID, e.Status))
 		}
 	}
+
 	err = t.Select(&rows, "SELECT "+headColumns+", model FROM outbox_delivered ORDER BY seq")
 	for _, row := range rows {
 		if err := row.entry().Check(); err != nil {
@@ -52,6 +53,7 @@ ORDER BY id`, "the client message %q, outbox entry %q, is delivered and there"},
 		if err := t.Select(&rows, check.query); err != nil {
 			return nil, err
 		}
+
 		for _, row := range rows {
 			findings = append(findings, fmt.Sprintf(check.format, row.ClientMessageID, row.ID))
 		}

@@ -58,11 +58,13 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 	}
 	seen := map[outbox.Lane]bool{}
 	narrow := sync.OnceValue(func() error { return r.restrictToWanted(streams[1:], wanted, now, beyond) })
+
 	for {
 		e, ok, err := r.nextDue(streams)
 		if err != nil || !ok {
 			return err
 		}
+
 		if !wanted(e.Workspace) {
 			if err := narrow(); err != nil {
 				return err
@@ -72,6 +74,7 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 		if seen[e.Lane] {
 			continue
 		}
+
 		sendable, err := r.isSendable(e.Seq)
 		if err != nil {
 			return err
@@ -79,6 +82,7 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 		if !sendable {
 			continue // the lane may have another due entry
 		}
+
 		seen[e.Lane] = true
 		if !yield(storage.DueLane{Lane: e.Lane, Since: fromMS(e.Since)}) {
 			return nil

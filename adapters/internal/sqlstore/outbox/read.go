@@ -45,6 +45,7 @@ func (r *reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err er
 		if err := r.tx.Select(&rows, text, args...); err != nil {
 			return nil, err
 		}
+
 		found = slices.Grow(found, len(rows))
 		for _, row := range rows {
 			after = row.Seq
@@ -52,6 +53,7 @@ func (r *reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err er
 				found = append(found, e)
 			}
 		}
+
 		if query.Limit > 0 && len(found) >= query.Limit {
 			return found[:query.Limit], nil
 		}
@@ -68,6 +70,7 @@ func entryPage(query storage.EntryQuery, after int64, size int) (string, []any) 
 	if query.HeadsOnly {
 		columns = headColumns
 	}
+
 	var b strings.Builder
 	var args []any
 	b.WriteString("SELECT " + columns + " FROM outbox_entry WHERE ")
@@ -86,6 +89,7 @@ func entryPage(query storage.EntryQuery, after int64, size int) (string, []any) 
 		b.WriteString("status = +? AND ")
 		args = append(args, query.Status)
 	}
+
 	if size == 0 {
 		size = -1 // no limit
 	}
@@ -158,12 +162,14 @@ func (r *reader) Figures() (map[string]int64, error) {
 		Name  string
 		Value int64
 	}
+
 	if err := r.tx.Select(&rows, "SELECT name, value FROM outbox_figure"); err != nil {
 		return nil, err
 	}
 	for _, row := range rows {
 		figures[row.Name] = row.Value
 	}
+
 	if err := r.tx.Select(&rows, selectEntryCounts); err != nil {
 		return nil, err
 	}

@@ -64,6 +64,7 @@ func (s Store) writeRenewals(ctx context.Context, r *renewal) error {
 	if err != nil {
 		return err
 	}
+
 	s.renewals.remove(batch...) // so that the next writer does not repeat them
 	for _, r := range batch {
 		r.kept = r.kept && tablesExist // kept may be left from an attempt that failed

@@ -106,6 +106,7 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 		if err != nil {
 			return err
 		}
+
 		for _, o := range rows {
 			query, args := "DELETE FROM outbox_delivered WHERE id = ?", []any{o.ID}
 			if o.Lane != (outbox.Lane{}) {
@@ -143,12 +144,14 @@ func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
 	if len(add)+len(marks) > 0 {
 		change = s.changeOrCreate
 	}
+
 	return change(ctx, func(t sqltx.Tx) error {
 		if len(marks) > 0 {
 			if err := createWorkerIndexes(t); err != nil {
 				return err
 			}
 		}
+
 		for _, name := range slices.Sorted(maps.Keys(add)) {
 			_, err := t.Exec(`
 INSERT INTO outbox_figure (name, value) VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value = value + excluded.value`,

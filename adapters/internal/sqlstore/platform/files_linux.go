@@ -96,10 +96,12 @@ func fsNameFromMountinfo(folder string) string {
 		return ""
 	}
 	defer mounts.Close()
+
 	dev := uint64(stat.Dev)
 	major := dev>>8&0xfff | dev>>32&^0xfff
 	minor := dev&0xff | dev>>12&0xffffff00
 	device := fmt.Sprintf("%d:%d", major, minor)
+
 	for lines := bufio.NewScanner(mounts); lines.Scan(); {
 		if kind, ok := parseMountLine(lines.Text(), device); ok {
 			return kind

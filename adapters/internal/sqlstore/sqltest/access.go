@@ -40,6 +40,7 @@ func testDenied(t *testing.T, opener Opener) {
 		}
 		own(t, filepath.Dir(p.path))
 		must(t, os.Chmod(filepath.Dir(p.path), c.folder))
+
 		_, stderr, err := begin(t, c.role, p.path, asNobody).end()
 		must(t, os.Chmod(filepath.Dir(p.path), 0o700))
 		if want := fmt.Sprintf("code %d: ", c.code); err == nil || !strings.HasPrefix(stderr, want) || !strings.Contains(stderr, p.path) {

@@ -37,6 +37,7 @@ func testBackup(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
 	writer, store := p.store(t, sqlstore.Options{}), p.store(t, sqlstore.Options{})
 	publishN(t, writer, 3)
+
 	var copied storage.Backup
 	must(t, writer.Update(t.Context(), func(w storage.Writer) error {
 		if _, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte("4")}); err != nil {
@@ -46,11 +47,13 @@ func testBackup(t *testing.T, opener Opener) {
 		copied, err = store.Backup(t.Context(), p.beside("b.db"), false) // beside one that is at work
 		return err
 	}))
+
 	info, err := os.Stat(p.beside("b.db"))
 	must(t, err)
 	if copied.Items != 3 || copied.Bytes != info.Size() || !hasMode(t, p.beside("b.db"), 0o600) {
 		t.Errorf("%+v, and the file has %d bytes and mode %v", copied, info.Size(), info.Mode())
 	}
+
 	backup := p.another("b.db")
 	if findings, err := check(t.Context(), backup); err != nil || len(findings) > 0 {
 		t.Errorf("%q, %v", findings, err)
@@ -60,12 +63,14 @@ func testBackup(t *testing.T, opener Opener) {
 		t.Errorf("the copy has %d items, %v", n, err)
 	}
 	must(t, other.Close())
+
 	_, err = store.Backup(t.Context(), p.beside("b.db"), false)
 	refuse(t, "a second time", err, domain.Invalid, "exists")
 	copied, err = store.Backup(t.Context(), p.beside("b.db"), true)
 	if copied.Items != 4 || err != nil {
 		t.Errorf("in its place: %+v, %v", copied, err)
 	}
+
 	must(t, writer.Close())
 	must(t, store.Close())
 	p.onlyFiles(t, "b.db", "state")
@@ -94,6 +99,7 @@ func testBackupRefused(t *testing.T, opener Opener) {
 	refuse(t, "backup of nothing", err, domain.NotFound, p.path)
 	_, err = store.Vacuum(t.Context())
 	refuse(t, "vacuum of nothing", err, domain.NotFound, p.path)
+
 	publishN(t, store, 1)
 	must(t, os.Link(p.path, p.beside("hard")))
 	must(t, os.WriteFile(p.beside("used"), nil, 0o600))
@@ -106,6 +112,7 @@ func testBackupRefused(t *testing.T, opener Opener) {
 		_, err := store.Backup(t.Context(), path, true)
 		refuse(t, path, err, code, path)
 	}
+
 	files := []string{"hard", "state", "used", "used-wal"}
 	t.Run("links", func(t *testing.T) {
 		needsLinks(t)
@@ -118,12 +125,14 @@ func testBackupRefused(t *testing.T, opener Opener) {
 			refuse(t, path, err, domain.Invalid, path)
 		}
 	})
+
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cause := errors.New("enough")
 	cancel(cause)
 	if _, err := store.Backup(ctx, p.beside("b.db"), false); !errors.Is(err, cause) {
 		t.Errorf("after its time: %v", err)
 	}
+
 	if n, err := count(t.Context(), store); n != 1 || err != nil {
 		t.Errorf("afterwards: %d, %v", n, err)
 	}
@@ -137,6 +146,7 @@ func testVacuumWaits(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
 	store, other := p.store(t, sqlstore.Options{}), p.store(t, sqlstore.Options{})
 	publishN(t, store, 2)
+
 	must(t, other.View(t.Context(), func(r storage.Reader) error {
 		if _, err := r.Count("q"); err != nil {
 			return err
@@ -150,6 +160,7 @@ func testVacuumWaits(t *testing.T, opener Opener) {
 		_, err = r.Count("q")
 		return err
 	}))
+
 	size, err := store.Vacuum(t.Context())
 	must(t, err)
 	info, err := os.Stat(p.path + "-wal")
@@ -157,12 +168,14 @@ func testVacuumWaits(t *testing.T, opener Opener) {
 	if info.Size() != 0 || size.After == 0 {
 		t.Errorf("the log has %d bytes, and %+v", info.Size(), size)
 	}
+
 	for i, s := range []*sqlstore.Store{other, store} { // whose statements are older than the new file
 		must(t, publish(t.Context(), s))
 		if n, err := count(t.Context(), s); n != int64(3+i) || err != nil {
 			t.Error(fmt.Errorf("%d items, %w", n, err))
 		}
 	}
+
 	must(t, store.Close())
 	must(t, other.Close())
 }

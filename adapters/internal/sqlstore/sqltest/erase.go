@@ -64,6 +64,7 @@ func (h *history) publish(queue, mark string, n int) {
 			if h.random.IntN(6) == 0 {
 				item.ExpiresAt = h.second + 1000
 			}
+
 			id, err := w.Insert(item)
 			if err != nil {
 				return err
@@ -90,6 +91,7 @@ func (h *history) claim() {
 			if err != nil {
 				return err
 			}
+
 			switch {
 			case !there || acked:
 			case h.random.IntN(2) == 0:
@@ -181,12 +183,14 @@ func testErasedByPurge(t *testing.T, opener Opener) {
 			_, err := w.Schedule(inbox.Scheduled{Queue: "gone", Payload: []byte(`"` + h.text(goneMark) + `"`), At: 1 << 40})
 			return err
 		}))
+
 		before := p.found(t, goneMark)
 		done, err := h.in.Purge(t.Context(), app.Purge{Queue: "gone"})
 		must(t, err)
 		if done.Items == 0 || done.Scheduled != 1 || before == 0 {
 			t.Fatalf("seed %d: purged %+v, and the mark was there %d times", seed, done, before)
 		}
+
 		if _, err := h.in.Delete(t.Context(), "s"); err != nil {
 			t.Fatal(err)
 		}
@@ -210,6 +214,7 @@ func testErasedByVacuum(t *testing.T, opener Opener) {
 		}
 		return w.Remove("gone", h.ids)
 	}))
+
 	left := p.found(t, goneMark)
 	size, err := store.Vacuum(t.Context())
 	must(t, err)
@@ -219,6 +224,7 @@ func testErasedByVacuum(t *testing.T, opener Opener) {
 	if gone, kept := p.found(t, goneMark), p.found(t, keptMark); left == 0 || gone != 0 || kept == 0 {
 		t.Errorf("before, what was deleted was there %d times, now %d times, and what stayed %d times", left, gone, kept)
 	}
+
 	must(t, store.Close())
 	if finding, err := check(t.Context(), p); err != nil || len(finding) > 0 {
 		t.Errorf("%q, %v", finding, err)

@@ -52,6 +52,7 @@ func (f Faulty) faultCases() []faultCase {
 	const busy, interrupt, ioError, corrupt, full = 5, 9, 10, 11, 13
 	plain := errors.New("something went wrong")
 	dead := errors.New("the process is dead")
+
 	return []faultCase{
 		{"plain", faultdrv.Fault{Err: plain}, domain.Internal},
 		{"plain after", faultdrv.Fault{Err: plain, After: true}, domain.Internal},
@@ -77,6 +78,7 @@ func RunFaults(t *testing.T, f Faulty) {
 	if _, err := os.Stat("/dev/shm"); err == nil && !win.Is {
 		t.Setenv("GOTMPDIR", "/dev/shm") // a disk would take most of the time, and is not asked here
 	}
+
 	sweep := &sweep{faulty: f, sample: 5}
 	switch {
 	case os.Getenv("TUNDISH_FAULTS") == "all":
@@ -84,6 +86,7 @@ func RunFaults(t *testing.T, f Faulty) {
 	case os.Getenv("TUNDISH_LONG") != "":
 		sweep.sample = 100
 	}
+
 	scene := newScene(t, f)
 	for _, step := range slices.Concat(steps(), timing()) {
 		sweep.over(t, step, scene.image())
@@ -92,6 +95,7 @@ func RunFaults(t *testing.T, f Faulty) {
 		}
 	}
 	scene.leave()
+
 	sweep.overOutbox(t)
 	sweep.overWhole(t, newScene(t, f), claiming())
 	var archive bytes.Buffer
@@ -101,6 +105,7 @@ func RunFaults(t *testing.T, f Faulty) {
 	sweep.over(t, migrate(t), image{files: map[string][]byte{"t.db": schema2}, ledger: newLedger()})
 	t.Run("migration cut short", func(t *testing.T) { testMigrationCut(t, f) })
 	t.Run("extras cut short", func(t *testing.T) { testSchemaV4Cut(t, f) })
+
 	t.Logf("%d operations, %d faults, %d of them unnoticed by the caller", sweep.operations, sweep.faults, sweep.absorbed)
 }
 
@@ -122,10 +127,12 @@ func (s *sweep) over(t *testing.T, st step, from image) {
 		name := st.name + map[bool]string{false: ", cold", true: ", warm"}[warm]
 		count := s.once(t, st, from, warm, faultCase{fault: faultdrv.Fault{At: -1}})
 		s.operations += count
+
 		all := s.faulty.faultCases()
 		if warm { // only the ways that leave something behind in a connection
 			all = slices.DeleteFunc(all, func(a faultCase) bool { return !a.fault.After && !a.fault.Ended && a.code != domain.Busy })
 		}
+
 		stride, offset := 1, 0
 		if s.sample > 0 {
 			stride = max(1, count*len(all)/s.sample)
@@ -134,6 +141,7 @@ func (s *sweep) over(t *testing.T, st step, from image) {
 			}
 			offset = stride / 2 // the same faults in every run; the long one takes all
 		}
+
 		t.Run(name, func(t *testing.T) {
 			for n := offset; n < count*len(all); n += stride {
 				a := all[n%len(all)]
@@ -154,12 +162,14 @@ func (s *sweep) once(t *testing.T, st step, from image, warm bool, a faultCase) 
 	if warm {
 		scene.must("warming up", scene.warmUp(t.Context()))
 	}
+
 	var crash image
 	a.fault.Strike = func() { crash = scene.image() }
 	scene.plan.Arm(a.fault)
 	err := st.run(t.Context(), scene)
 	count = scene.plan.Count()
 	scene.plan.Disarm()
+
 	scene.struck = scene.plan.Struck()
 	if scene.struck != "" {
 		s.faults++
@@ -167,6 +177,7 @@ func (s *sweep) once(t *testing.T, st step, from image, warm bool, a faultCase) 
 	} else if a.fault.At >= 0 || err != nil {
 		scene.fault("the fault was not reached (%v)", err)
 	}
+
 	if scene.struck != "" && a.fault.Dead {
 		scene = scene.reborn(crash, st.clears)
 		if err == nil && st.clears { // the close that killed it is one that it does not ask about
@@ -174,6 +185,7 @@ func (s *sweep) once(t *testing.T, st step, from image, warm bool, a faultCase) 
 			scene.ledger.push = push{tried: true, code: domain.Internal}
 		}
 	}
+
 	if err != nil {
 		scene.must("again", st.run(t.Context(), scene))
 	}
@@ -199,11 +211,13 @@ func (s *sweep) judge(sc *scene, st step, a faultCase, err error) {
 	if a.fault.Dead {
 		return // nobody is there to read it
 	}
+
 	var e *domain.Error
 	if !errors.As(err, &e) || domain.CodeOf(err) != a.code {
 		sc.fault("%q has code %d, want %d", err, domain.CodeOf(err), a.code)
 		return
 	}
+
 	text := err.Error()
 	begins := strings.HasPrefix(text, "cannot ") || strings.HasPrefix(text, "the backup ") // the latter is how a restore begins
 	if strings.Contains(text, "\n") || !begins || !strings.Contains(text, sc.store.Path()) {

@@ -25,6 +25,7 @@ func RunDamage(t *testing.T, opener Opener) {
 	must(t, err)
 	page, err := strconv.Atoi(p.ask(t, "PRAGMA page_size"))
 	must(t, err)
+
 	for _, what := range []string{"queue", "item", "item_queue", "item_key", "subscription", "binding", "lease", "dedupe",
 		"outbox_entry", "outbox_entry_ready", "outbox_entry_due", "outbox_lane", "outbox_dedupe", "outbox_delivered"} {
 		t.Run("root of "+what, func(t *testing.T) {
@@ -36,6 +37,7 @@ func RunDamage(t *testing.T, opener Opener) {
 			spoil(t, opener, spoiled, fmt.Sprintf("page %d:", root), "table "+what+" cannot be read")
 		})
 	}
+
 	for n := 60; n < len(sound)/page; n += 7 {
 		t.Run(fmt.Sprintf("page %d", n), func(t *testing.T) {
 			spoiled := bytes.Clone(sound)
@@ -43,6 +45,7 @@ func RunDamage(t *testing.T, opener Opener) {
 			spoil(t, opener, spoiled, fmt.Sprintf("page %d:", n), "table item cannot be read")
 		})
 	}
+
 	for _, c := range []struct{ name, sql, finding string }{
 		{"table", "DROP TABLE shown", "the table shown is missing"},
 		{"index", "DROP INDEX item_created", "the index item_created is missing"},
@@ -85,6 +88,7 @@ func damagePlace(t *testing.T, opener Opener) Place {
 	must(t, lane(accept("ob_2"))(t.Context(), store))
 	must(t, lane(func(w storage.LaneWriter) error { return depart(w, "ob_2") })(t.Context(), store))
 	must(t, lane(accept("ob_1"))(t.Context(), store))
+
 	sub := inbox.NewSubscription("s", inbox.DefaultRules("q"), 0)
 	must(t, store.Update(t.Context(), func(w storage.Writer) error {
 		for n := range 300 {
@@ -97,6 +101,7 @@ func damagePlace(t *testing.T, opener Opener) Place {
 				return err
 			}
 		}
+
 		if err := w.PutSubscription(sub); err != nil {
 			return err
 		}
@@ -108,6 +113,7 @@ func damagePlace(t *testing.T, opener Opener) Place {
 		}
 		return w.PutBinding(inbox.NewBinding(sub, "w", 0))
 	}))
+
 	must(t, store.Close())
 	p.raw(t, "PRAGMA wal_checkpoint(TRUNCATE)")
 	return p
@@ -121,6 +127,7 @@ func spoil(t *testing.T, opener Opener, content []byte, words ...string) {
 	p.path = filepath.Join(t.TempDir(), "t.db")
 	must(t, os.WriteFile(p.path, content, 0o600))
 	store := p.store(t, sqlstore.Options{Warn: func(string) {}})
+
 	findings, err := store.Check(t.Context())
 	must(t, err)
 	all := strings.Join(findings, "; ")
@@ -131,6 +138,7 @@ func spoil(t *testing.T, opener Opener, content []byte, words ...string) {
 	if !named || strings.Contains(all, "\n") {
 		t.Errorf("Check: %q, want one of %q", findings, words)
 	}
+
 	for what, use := range uses(t.Context(), store) {
 		var text string
 		err := use()
@@ -150,6 +158,7 @@ func uses(ctx context.Context, store *sqlstore.Store) map[string]func() error {
 	view := func(read func(storage.Reader) error) func() error {
 		return func() error { return store.View(ctx, read) }
 	}
+
 	return map[string]func() error{
 		"scan": view(func(r storage.Reader) error {
 			return r.Scan(storage.Scan{Queue: "q"}, func(inbox.Item) (bool, error) { return true, nil })

@@ -41,6 +41,7 @@ func pushStep(name string, do func(context.Context, *sqlstore.Store) error) step
 				return nil
 			}
 		}
+
 		if err := do(ctx, sc.store); err != nil {
 			known.tried, known.code = true, domain.CodeOf(err)
 			return err
@@ -51,6 +52,7 @@ func pushStep(name string, do func(context.Context, *sqlstore.Store) error) step
 		}
 		return nil
 	}
+
 	verify := func(sc *scene) {
 		findings, err := sc.store.Check(sc.Context())
 		sc.must("check", err)
@@ -58,6 +60,7 @@ func pushStep(name string, do func(context.Context, *sqlstore.Store) error) step
 			sc.fault("check finds %q in\n%s\nwant:\n%s", findings, rows, success)
 		}
 	}
+
 	return step{name: "outbox: " + name, run: run, verify: verify}
 }
 

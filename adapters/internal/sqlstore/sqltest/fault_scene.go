@@ -200,6 +200,7 @@ func (sc *scene) publishAll(ctx context.Context, queue string, size int) error {
 		}
 		drafts = append(drafts, draft)
 	}
+
 	sc.ledger.try(payloads...)
 	done, err := sc.inbox.PublishAll(ctx, queue, drafts)
 	for i, item := range done {

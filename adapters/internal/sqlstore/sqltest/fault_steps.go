@@ -96,6 +96,7 @@ func publishing() []step {
 	key := "a:1"
 	once := app.Message{Dedupe: "build 7", Payload: []byte(`{"n":1000002}`)}
 	ring := publish1("ring", app.Message{})
+
 	return []step{
 		{name: "publish makes the database", run: publish1("q", app.Message{}), first: true},
 		{name: "publish with a key", run: publish1("q", app.Message{Key: &key})},
@@ -165,6 +166,7 @@ func look(ctx context.Context, sc *scene) error {
 			return fmt.Errorf("the list %+v is empty", l)
 		}
 	}
+
 	queues, err := sc.inbox.Queues(ctx)
 	if err != nil {
 		return err
@@ -176,6 +178,7 @@ func look(ctx context.Context, sc *scene) error {
 	if len(queues) < 2 || len(status) != len(sc.ledger.bindings) {
 		return fmt.Errorf("queues %v, %d bindings", queues, len(status))
 	}
+
 	_, err = sc.inbox.Item(ctx, 1)
 	return err
 }

@@ -34,6 +34,7 @@ func timing() []step {
 		{name: "publish removes what has expired", run: each(brief, later(60, brief))},
 		{name: "look at everything", run: func(ctx context.Context, sc *scene) error { _, err := sc.inbox.Overview(ctx); return err }},
 	}
+
 	for i := range all {
 		all[i].verify = func(sc *scene) { sc.verify(sc.Context()) }
 	}
@@ -96,6 +97,7 @@ func (sc *scene) verifyWaits(ctx context.Context) {
 	if len(waiting) > 0 {
 		sc.ledger.now += 5 // so that the publish that follows releases it, and not one of the pulls
 	}
+
 	there := map[string]int{}
 	for _, payload := range waiting {
 		there[payload]++
@@ -105,6 +107,7 @@ func (sc *scene) verifyWaits(ctx context.Context) {
 			there[string(item.Payload)]++
 		}
 	}
+
 	for _, payload := range sc.ledger.waits.known {
 		if there[payload] != 1 {
 			sc.fault("what was scheduled as %s is there %d times", payload, there[payload])

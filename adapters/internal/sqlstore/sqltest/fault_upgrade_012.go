@@ -34,6 +34,7 @@ func (sc *scene) verifyUpgraded() {
 	if len(findings) > 0 {
 		sc.fault("check finds %q", findings)
 	}
+
 	var ids []int64
 	for _, items := range sc.items(ctx) {
 		for _, item := range items {
@@ -44,11 +45,13 @@ func (sc *scene) verifyUpgraded() {
 	if want := []int64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10}; !slices.Equal(ids, want) {
 		sc.fault("items %v", ids)
 	}
+
 	done, err := sc.inbox.Publish(ctx, app.Message{Queue: "q", Payload: []byte("1")})
 	sc.must("publish", err)
 	if done.ID != 14 {
 		sc.fault("the next id is %d", done.ID)
 	}
+
 	copies, err := filepath.Glob(filepath.Join(filepath.Dir(sc.path), "t.old-0.1.2*.db"))
 	sc.must("copies", err)
 	whole := 0

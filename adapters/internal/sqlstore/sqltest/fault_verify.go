@@ -58,6 +58,7 @@ func (sc *scene) verifyItems(ctx context.Context) {
 			}
 		}
 	}
+
 	var ring []int64
 	for id, m := range sc.ledger.stored {
 		if m.queue == "ring" {
@@ -73,6 +74,7 @@ func (sc *scene) verifyItems(ctx context.Context) {
 			sc.fault("item %d has gone from ring", id)
 		}
 	}
+
 	for _, batch := range sc.ledger.tried {
 		n := 0
 		for _, payload := range batch {
@@ -117,12 +119,14 @@ func isBound(status []app.BindingStatus, b binding) bool {
 func (sc *scene) verifyBindings(ctx context.Context) {
 	status, err := sc.inbox.Status(ctx)
 	sc.must("status", err)
+
 	asked := map[string]bool{}
 	for b, want := range sc.ledger.bindings {
 		got := isBound(status, b)
 		if got && want == unbound || !got && want == bound {
 			sc.fault("%v is bound: %v", b, got)
 		}
+
 		if !got || asked[b.subscription] {
 			continue
 		}
@@ -141,6 +145,7 @@ func (sc *scene) drain(ctx context.Context) {
 		if is != bound || b.subscription == "mover" {
 			continue
 		}
+
 		limited := b.subscription == "jobs" || b.subscription == "readone"
 		for before := -1; before < len(sc.ledger.prints); {
 			before = len(sc.ledger.prints)
@@ -168,6 +173,7 @@ func (sc *scene) verifyPrints(ctx context.Context) {
 		if is != bound || b.subscription == "mover" {
 			continue
 		}
+
 		who := b.subscriber
 		if b.subscription == "jobs" || b.subscription == "readone" {
 			who = "" // anyone
@@ -180,6 +186,7 @@ func (sc *scene) verifyPrints(ctx context.Context) {
 		case "short":
 			continue // what it gets expires
 		}
+
 		for i, item := range items[queue] {
 			if b.subscription == "last" && i < len(items[queue])-1 {
 				continue // older ones may be skipped
@@ -218,12 +225,14 @@ func (sc *scene) verifyItem(b binding, id int64, prints []delivery) {
 	if len(prints) == 0 {
 		sc.fault("%v was never given item %d", b, id)
 	}
+
 	if b.subscription != "jobs" {
 		if len(counted) > 1 {
 			sc.fault("%v was given item %d again: %v", b, id, prints)
 		}
 		return
 	}
+
 	for i := 1; i < len(counted); i++ {
 		if counted[i].at < counted[i-1].at+jobLease {
 			sc.fault("item %d was given to two: %v", id, counted)

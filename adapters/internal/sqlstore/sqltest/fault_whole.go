@@ -63,6 +63,7 @@ func (w whole) step() step {
 				return nil
 			}
 		}
+
 		if err := w.do(ctx, sc); err != nil {
 			sc.ledger.push = push{tried: true, code: domain.CodeOf(err)}
 			return err
@@ -73,6 +74,7 @@ func (w whole) step() step {
 		}
 		return nil
 	}
+
 	verify := func(sc *scene) {
 		findings, err := sc.inbox.Check(sc.Context())
 		sc.must("check", err)
@@ -84,6 +86,7 @@ func (w whole) step() step {
 			w.look(sc, want.before)
 		}
 	}
+
 	return step{name: w.name, run: run, verify: verify, first: w.first, ignores: w.ignores, repairs: w.repairs, clears: w.clears}
 }
 

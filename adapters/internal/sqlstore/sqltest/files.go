@@ -187,6 +187,7 @@ func testForeignFiles(t *testing.T, opener Opener) {
 		p.raw(t, sql)
 		both(t, opener, p.path, domain.Foreign, "another application")
 	}
+
 	for name, text := range map[string]string{
 		"short": "x", "text": strings.Repeat("This is a text, not a database.\n", 400),
 	} {

@@ -35,6 +35,7 @@ func dumpTables(ctx context.Context, t testing.TB, path, prefix string, with boo
 	t.Helper()
 	db := openRaw(t, path)
 	defer db.Close()
+
 	read := func(query string) (lines []string) {
 		rows, err := db.QueryContext(ctx, query)
 		if err != nil {
@@ -55,6 +56,7 @@ func dumpTables(ctx context.Context, t testing.TB, path, prefix string, with boo
 		}
 		return lines
 	}
+
 	var all strings.Builder
 	for _, line := range read("SELECT name FROM sqlite_schema WHERE type = 'table' AND name <> 'sqlite_sequence' ORDER BY name") {
 		name := strings.Trim(line, `[]"`)
@@ -97,6 +99,7 @@ func testMigration(t *testing.T, opener Opener) {
 		p := NewPlace(t, opener)
 		writeSchema2(t, p.path)
 		before := dumpInbox(t, p.path)
+
 		store := p.store(t, sqlstore.Options{})
 		must(t, w.open(store))
 		findings, err := store.Check(t.Context())
@@ -107,6 +110,7 @@ func testMigration(t *testing.T, opener Opener) {
 			t.Errorf("after %s the schema is %s, want %s", name, version, w.want)
 		}
 		same(t, "the inbox after "+name, dumpInbox(t, p.path), before)
+
 		entry := outbox.Entry{ID: "ob_1", WorkspaceID: "w", SessionID: "s", Status: outbox.StatusPending, Text: "hello"}
 		must(t, store.UpdateLane(t.Context(), lane, func(w storage.LaneWriter) error { return w.Insert(entry) }))
 		must(t, publish(t.Context(), store))
@@ -138,6 +142,7 @@ func testMigrationCut(t *testing.T, f Faulty) {
 		path := filepath.Join(t.TempDir(), "t.db")
 		writeSchema2(t, path)
 		before := dumpInbox(t, path)
+
 		plan := faultdrv.New()
 		plan.Arm(faultdrv.Fault{At: at, Err: errors.New("something went wrong")})
 		store, err := f.open(t.Context(), plan, path, sqlstore.Options{})
@@ -146,10 +151,12 @@ func testMigrationCut(t *testing.T, f Faulty) {
 		plan.Disarm()
 		struck := plan.Struck()
 		must(t, store.Close())
+
 		if version := askRaw(t, path, "PRAGMA user_version"); struck != "" && version != want {
 			t.Errorf("%s: the schema is %s, want %s (%v)", struck, version, want, err)
 		}
 		same(t, struck, dumpInbox(t, path), before)
+
 		if struck == "exec COMMIT" {
 			want = "3"
 		}

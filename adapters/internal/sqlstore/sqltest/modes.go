@@ -35,6 +35,7 @@ func testToldModes(t *testing.T, opener Opener) {
 		must(t, store.Close())
 		must(t, os.Chmod(filepath.Dir(p.path), c.folder))
 		must(t, os.Chmod(p.path, c.file))
+
 		var told []string
 		store = p.store(t, sqlstore.Options{Warn: func(line string) { told = append(told, line) }})
 		_, err := store.Check(t.Context())

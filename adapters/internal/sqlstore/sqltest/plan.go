@@ -26,6 +26,7 @@ func RunPlans(t *testing.T, d sqlstore.Driver) {
 	p := NewPlace(t, func(ctx context.Context, path string, opts sqlstore.Options) (*sqlstore.Store, error) {
 		return sqlstore.Open(ctx, d, path, opts)
 	})
+
 	store := p.store(t, sqlstore.Options{})
 	for _, step := range pushing() {
 		sc := &scene{T: t, path: p.path, store: store, ledger: newLedger()}
@@ -40,6 +41,7 @@ func RunPlans(t *testing.T, d sqlstore.Driver) {
 		return nil
 	}))
 	must(t, store.Close())
+
 	n := 0
 	for _, text := range slices.Sorted(maps.Keys(seen.texts)) {
 		if strings.Contains(text, "outbox_") && !strings.HasPrefix(text, "CREATE") && !strings.HasPrefix(text, "INSERT") {

@@ -54,10 +54,12 @@ func play(opener Opener, role, path string) error {
 	case "die at the notice":
 		opts.Warn = func(string) { die() }
 	}
+
 	store, err := opener(ctx, path, opts)
 	if err != nil {
 		return err
 	}
+
 	payload := "1"
 	switch role {
 	case "read":
@@ -94,6 +96,7 @@ func play(opener Opener, role, path string) error {
 	case "publish large":
 		payload = `"` + strings.Repeat("x", 300<<10) + `"`
 	}
+
 	if err := insert(ctx, store, payload); err != nil {
 		return err
 	}

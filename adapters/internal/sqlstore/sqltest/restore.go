@@ -31,6 +31,7 @@ func testRestore(t *testing.T, opener Opener) {
 	_, err := store.Backup(t.Context(), p.beside("b.db"), false)
 	must(t, err)
 	publishN(t, store, 3)
+
 	var done storage.Restored
 	must(t, other.View(t.Context(), func(r storage.Reader) error {
 		if n, err := r.Count("q"); n != 5 || err != nil {
@@ -45,6 +46,7 @@ func testRestore(t *testing.T, opener Opener) {
 		}
 		return err
 	}))
+
 	if want := strings.TrimSuffix(p.path, ".db") + ".before-restore.db"; done.Items != 2 || done.Kept != want || done.Held != 0 {
 		t.Errorf("%+v, want the former self in %s", done, want)
 	}
@@ -53,6 +55,7 @@ func testRestore(t *testing.T, opener Opener) {
 			t.Errorf("a store that was open sees %d items, %v", n, err)
 		}
 	}
+
 	must(t, other.Update(t.Context(), func(w storage.Writer) error {
 		id, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte("1")})
 		if id != 6 {
@@ -60,6 +63,7 @@ func testRestore(t *testing.T, opener Opener) {
 		}
 		return err
 	}))
+
 	kept := Place{opener, done.Kept}
 	for name, place := range map[string]Place{"kept": kept, "restored": p} {
 		if findings, err := check(t.Context(), place); err != nil || len(findings) > 0 {
@@ -70,6 +74,7 @@ func testRestore(t *testing.T, opener Opener) {
 	if n, err := count(t.Context(), former); n != 5 || err != nil {
 		t.Errorf("the former self has %d items, %v", n, err)
 	}
+
 	must(t, former.Close())
 	must(t, store.Close())
 	must(t, other.Close())
@@ -93,6 +98,7 @@ func testRestoreOutbox(t *testing.T, opener Opener) {
 	must(t, store.Hold(t.Context(), "c", outbox.Hold{Reason: "mine"}))
 	_, err := store.Backup(t.Context(), p.beside("b.db"), false)
 	must(t, err)
+
 	inboxOnly := p.another("n.db").store(t, sqlstore.Options{})
 	publishN(t, inboxOnly, 1) // a schema in which there is no outbox
 	done, err := inboxOnly.Restore(t.Context(), p.beside("b.db"), held())
@@ -100,6 +106,7 @@ func testRestoreOutbox(t *testing.T, opener Opener) {
 	if done.Held != 1 || done.Items != 0 {
 		t.Errorf("%+v", done)
 	}
+
 	must(t, inboxOnly.ViewOutbox(t.Context(), func(r storage.OutboxReader) error {
 		holds, err := r.Holds()
 		want := []string{"a test", "c mine"}
@@ -113,6 +120,7 @@ func testRestoreOutbox(t *testing.T, opener Opener) {
 		if err != nil {
 			return err
 		}
+
 		entries, err := r.Entries(storage.EntryQuery{HeadsOnly: true})
 		for _, e := range entries { // b was pending when it was parked
 			if e.Unknown != (e.WorkspaceID != "c") {
@@ -121,6 +129,7 @@ func testRestoreOutbox(t *testing.T, opener Opener) {
 		}
 		return err
 	}))
+
 	must(t, store.Close())
 	must(t, inboxOnly.Close())
 }
@@ -135,6 +144,7 @@ func testRestoreRefused(t *testing.T, opener Opener) {
 	must(t, err)
 	content, err := os.ReadFile(p.beside("b.db"))
 	must(t, err)
+
 	write := func(name string, content []byte) Place {
 		must(t, os.WriteFile(p.beside(name), content, 0o600))
 		return p.another(name)
@@ -146,6 +156,7 @@ func testRestoreRefused(t *testing.T, opener Opener) {
 	write("newer", content).raw(t, "PRAGMA user_version = 99")
 	p.another("foreign").raw(t, "CREATE TABLE t (x)")
 	write("empty", nil)
+
 	before := snapshot(t, filepath.Dir(p.path))
 	for name, code := range map[string]domain.Code{
 		"text": domain.Foreign, "cut": domain.Corrupt, "spoilt": domain.Corrupt, "miscounted": domain.Corrupt,
@@ -171,6 +182,7 @@ func testRestoreDamaged(t *testing.T, opener Opener) {
 	publishN(t, store, 2)
 	_, err := store.Backup(t.Context(), p.beside("b.db"), false)
 	must(t, err)
+
 	publishN(t, other, 3)
 	_, err = store.Vacuum(t.Context()) // empties the log
 	must(t, err)
@@ -178,12 +190,14 @@ func testRestoreDamaged(t *testing.T, opener Opener) {
 	must(t, err)
 	copy(content[4096:8192], strings.Repeat("garbage!", 512))
 	must(t, os.WriteFile(p.path, content, 0o600))
+
 	if win.Is { // which renames no open file
 		_, err := store.Restore(t.Context(), p.beside("b.db"), held())
 		refuse(t, "while it is open", err, domain.Busy, "another program")
 		must(t, other.Close())
 		other = p.store(t, sqlstore.Options{})
 	}
+
 	done, err := store.Restore(t.Context(), p.beside("b.db"), held())
 	must(t, err)
 	if want := strings.TrimSuffix(p.path, ".db") + ".damaged.db"; done.Items != 2 || done.Kept != want || !done.Damaged {
@@ -192,6 +206,7 @@ func testRestoreDamaged(t *testing.T, opener Opener) {
 	if kept, err := os.ReadFile(done.Kept); err != nil || !slices.Equal(kept, content) {
 		t.Errorf("the damaged file has other bytes, %v", err)
 	}
+
 	must(t, publish(t.Context(), other))
 	if n, err := count(t.Context(), other); n != 3 || err != nil {
 		t.Errorf("a store that was open sees %d items, %v", n, err)
@@ -209,12 +224,14 @@ func testRestoreOld(t *testing.T, opener Opener) {
 	p, old := NewPlace(t, opener), oldPlace(t, opener)
 	want := old.ask(t, "SELECT COUNT(*) FROM items")
 	before := snapshot(t, old.path)
+
 	store := p.store(t, sqlstore.Options{})
 	done, err := store.Restore(t.Context(), old.path, held())
 	must(t, err)
 	if strconv.FormatInt(done.Items, 10) != want || done.Kept != "" || snapshot(t, old.path) != before {
 		t.Errorf("%+v, want %s items", done, want)
 	}
+
 	must(t, publish(t.Context(), store))
 	must(t, store.Close())
 	if findings, err := check(t.Context(), p); err != nil || len(findings) > 0 {

@@ -38,6 +38,7 @@ func testRestoreSameIDs(t *testing.T, opener Opener) {
 		must(t, err)
 		return in
 	}
+
 	for _, name := range []string{"no", "one", "two"} {
 		source := p.another(name+"-source").store(t, sqlstore.Options{})
 		in := inboxOn(source)
@@ -51,12 +52,14 @@ func testRestoreSameIDs(t *testing.T, opener Opener) {
 		must(t, err)
 		must(t, source.Close())
 	}
+
 	store := &early{Store: p.store(t, sqlstore.Options{})}
 	restore := func(name string) {
 		_, err := store.Restore(t.Context(), p.beside(name), held())
 		must(t, err)
 	}
 	restore("no")
+
 	in := inboxOn(store)
 	out, err := in.Watch(app.Pull{Subscription: "s", Subscriber: "w"})
 	must(t, err)
@@ -66,6 +69,7 @@ func testRestoreSameIDs(t *testing.T, opener Opener) {
 			t.Errorf("of %s a lookout sees %d items, %v", name, sight.Items, err)
 		}
 	}
+
 	store.first = func() { restore("two") }
 	var printed bytes.Buffer
 	if _, err := in.Pull(t.Context(), app.Pull{Subscription: "s", Subscriber: "w"}, &printed); err != nil || !strings.Contains(printed.String(), `"two"`) {

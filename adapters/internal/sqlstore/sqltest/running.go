@@ -39,11 +39,13 @@ func testPageSizes(t *testing.T, opener Opener) {
 		publishN(t, store, 2)
 		_, err := store.Backup(t.Context(), p.beside("b.db"), false)
 		must(t, err)
+
 		publishN(t, store, 3)
 		_, err = store.Restore(t.Context(), p.beside("b.db"), held())
 		must(t, err)
 		_, err = store.Vacuum(t.Context())
 		must(t, err)
+
 		if n, err := count(t.Context(), store); n != 2 || err != nil {
 			t.Errorf("with pages of %s bytes, %d items were restored, %v", want, n, err)
 		}
@@ -65,6 +67,7 @@ func checkLogIsReused(t *testing.T, p Place) {
 		must(t, err)
 		return info.Size()
 	}
+
 	for written := 1; written <= 10; written++ {
 		if size := logSizeAfter(1 << 20); written >= 4 && size>>20 != 4 {
 			t.Errorf("after %d MiB, the log has %d bytes, want just over 4 MiB", written, size)
@@ -73,6 +76,7 @@ func checkLogIsReused(t *testing.T, p Place) {
 	if size := logSizeAfter(7 << 20); size != 0 {
 		t.Errorf("a log of %d bytes was kept", size)
 	}
+
 	logSizeAfter(1)
 	must(t, store.Close())
 	if _, err := os.Stat(p.path + "-wal"); err == nil {
@@ -96,6 +100,7 @@ func testLogIsReusedByConcurrentWriters(t *testing.T, opener Opener) {
 		_, err = w.Insert(item)
 		return err
 	}
+
 	var writers sync.WaitGroup
 	for range 3 {
 		writers.Go(func() {
@@ -107,6 +112,7 @@ func testLogIsReusedByConcurrentWriters(t *testing.T, opener Opener) {
 		})
 	}
 	writers.Wait()
+
 	if longest>>20 > 4 {
 		t.Errorf("the log grew to %d bytes, want about 4 MiB", longest)
 	}
@@ -117,6 +123,7 @@ func testLogIsReusedByConcurrentWriters(t *testing.T, opener Opener) {
 func testCancelledChange(t *testing.T, opener Opener) {
 	store := NewPlace(t, opener).store(t, sqlstore.Options{})
 	publishN(t, store, 3)
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	rows := 0
@@ -128,6 +135,7 @@ func testCancelledChange(t *testing.T, opener Opener) {
 			return true, nil
 		})
 	})
+
 	if !errors.Is(err, context.Canceled) || rows != 1 {
 		t.Errorf("got %v after %d rows, want the cancellation after 1", err, rows)
 	}

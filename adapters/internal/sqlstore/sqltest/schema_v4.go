@@ -43,8 +43,10 @@ func testSchemaV4(t *testing.T, opener Opener) {
 			lane := outbox.Lane{Workspace: "w", Session: "s"}
 			must(t, store.UpdateLane(t.Context(), lane, func(storage.LaneWriter) error { return nil }))
 		}
+
 		before := dumpInbox(t, p.path)
 		must(t, store.View(t.Context(), func(r storage.Reader) error { return lookAtSchemaV4(t, r) }))
+
 		gone := errors.New("rolled back")
 		err := store.Update(t.Context(), func(w storage.Writer) error {
 			must(t, w.Unschedule([]int64{1}))
@@ -54,6 +56,7 @@ func testSchemaV4(t *testing.T, opener Opener) {
 		if !errors.Is(err, gone) || p.ask(t, "PRAGMA user_version") != from {
 			t.Errorf("from %s: after a roll-back the schema is %s (%v)", from, p.ask(t, "PRAGMA user_version"), err)
 		}
+
 		number, err := schedule(t.Context(), store)
 		must(t, err)
 		must(t, store.Update(t.Context(), func(w storage.Writer) error { return w.Unschedule([]int64{number}) }))
@@ -62,6 +65,7 @@ func testSchemaV4(t *testing.T, opener Opener) {
 			t.Errorf("from %s to %s: Check finds %q, %v", from, p.ask(t, "PRAGMA user_version"), findings, err)
 		}
 		same(t, "the inbox from "+from, dumpInbox(t, p.path), before)
+
 		must(t, publish(t.Context(), store))
 		must(t, store.Close())
 	}
@@ -102,6 +106,7 @@ func testSchemaV4Cut(t *testing.T, f Faulty) {
 	for at := 0; ; at++ {
 		path := filepath.Join(t.TempDir(), "t.db")
 		writeSchema2(t, path)
+
 		plan := faultdrv.New()
 		plan.Arm(faultdrv.Fault{At: at, Err: errors.New("something went wrong")})
 		store, err := f.open(t.Context(), plan, path, sqlstore.Options{})
@@ -110,6 +115,7 @@ func testSchemaV4Cut(t *testing.T, f Faulty) {
 		plan.Disarm()
 		struck := plan.Struck()
 		must(t, store.Close())
+
 		got := askRaw(t, path, "PRAGMA user_version") + " 0"
 		if got == "4 0" {
 			got = fmt.Sprint("4 ", askRaw(t, path, "SELECT COUNT(*) FROM scheduled"))
@@ -121,6 +127,7 @@ func testSchemaV4Cut(t *testing.T, f Faulty) {
 		if struck != "" && got != wanted {
 			t.Errorf("%s: schema and messages are %s, want %s (%v)", struck, got, wanted, err)
 		}
+
 		if struck == "exec COMMIT" {
 			want = "4 1"
 		}

@@ -22,6 +22,7 @@ func RunTimePlans(t *testing.T, d sqlstore.Driver) {
 		return listener{made, seen}, err
 	}
 	sc := newScene(t, Faulty{Driver: d})
+
 	extras := regexp.MustCompile(`(FROM|JOIN|INTO|UPDATE) (note|expiry|scheduled)\b`)
 	run := func(steps []step) []string {
 		clear(seen.texts)
@@ -36,6 +37,7 @@ func RunTimePlans(t *testing.T, d sqlstore.Driver) {
 		}
 		return about
 	}
+
 	steps := slices.DeleteFunc(steps(), func(s step) bool { return s.name == "check" }) // it looks for everything
 	for _, text := range run(steps) {
 		t.Errorf("without those tables: %s", text)
@@ -43,6 +45,7 @@ func RunTimePlans(t *testing.T, d sqlstore.Driver) {
 	if len(seen.texts) < 30 {
 		t.Errorf("only %d statements", len(seen.texts))
 	}
+
 	p := Place{path: sc.path}
 	about := run(timing())
 	for _, text := range about {

@@ -29,6 +29,7 @@ func testSettings(t *testing.T, opener Opener) {
 		  FROM pragma_synchronous, pragma_fullfsync, pragma_foreign_keys, pragma_secure_delete,
 		    pragma_journal_mode, pragma_application_id, pragma_user_version;
 		END`)
+
 	if err := publish(t.Context(), store); err != nil && strings.Contains(err.Error(), "unsafe use") {
 		must(t, store.Close())
 		t.Skip("this driver lets no trigger look at its settings")
@@ -36,6 +37,7 @@ func testSettings(t *testing.T, opener Opener) {
 		must(t, err)
 	}
 	must(t, store.Close())
+
 	const want = "synchronous=2 fullfsync=1 foreign_keys=1 secure_delete=1 journal_mode=wal application_id=1953853028 user_version=2"
 	if got := p.ask(t, "SELECT line FROM spied"); got != want {
 		t.Errorf("settings are\n%s, want\n%s", got, want)
@@ -79,6 +81,7 @@ func testDeadlineEndsQuery(t *testing.T, opener Opener) {
 	store := p.store(t, sqlstore.Options{})
 	must(t, publish(t.Context(), store))
 	p.raw(t, endless)
+
 	cause := errors.New("time is up")
 	for what, try := range map[string]func(ctx context.Context) error{
 		"View": func(ctx context.Context) error {
@@ -100,6 +103,7 @@ func testDeadlineEndsQuery(t *testing.T, opener Opener) {
 		}
 		cancel()
 	}
+
 	must(t, publish(t.Context(), store))
 	if n, err := count(t.Context(), store); n != 2 || err != nil {
 		t.Errorf("afterwards: %d, %v", n, err)
@@ -113,6 +117,7 @@ func testSecureDelete(t *testing.T, opener Opener) {
 	const secret = "the quick brown fox"
 	p := NewPlace(t, opener)
 	store := p.store(t, sqlstore.Options{})
+
 	must(t, store.Update(t.Context(), func(w storage.Writer) error {
 		for range 3 {
 			if _, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte(`"` + secret + `"`)}); err != nil {
@@ -125,6 +130,7 @@ func testSecureDelete(t *testing.T, opener Opener) {
 	if !strings.Contains(snapshot(t, p.path), secret) {
 		t.Error("the item is not in the file to begin with")
 	}
+
 	store = p.store(t, sqlstore.Options{})
 	must(t, store.Update(t.Context(), func(w storage.Writer) error { return w.Remove("q", []int64{1, 2, 3}) }))
 	must(t, store.Close())
@@ -139,6 +145,7 @@ func testSwallowed(t *testing.T, opener Opener) {
 	store := p.store(t, sqlstore.Options{})
 	must(t, publish(t.Context(), store))
 	p.raw(t, "CREATE TRIGGER refuse BEFORE INSERT ON counter BEGIN SELECT RAISE(ROLLBACK, 'no'); END")
+
 	err := store.Update(t.Context(), func(w storage.Writer) error {
 		if _, err := w.NextPull("w", 1); err == nil {
 			t.Error("NextPull did not fail")
@@ -151,6 +158,7 @@ func testSwallowed(t *testing.T, opener Opener) {
 	if err == nil {
 		t.Error("Update did not fail")
 	}
+
 	if n, err := count(t.Context(), store); n != 1 || err != nil {
 		t.Errorf("afterwards: %d, %v", n, err)
 	}
@@ -168,16 +176,19 @@ func testLeave(t *testing.T, opener Opener) {
 			t.Errorf("%s left a log of %d bytes", role, info.Size())
 		}
 	}
+
 	run(t, "publish hurried", p.path)
 	if info, err := os.Stat(p.path + "-wal"); err != nil || info.Size() == 0 {
 		t.Errorf("after a process with a deadline: %v, %v", info, err)
 	}
+
 	if n, _ := run(t, "read", p.path); n != "3" {
 		t.Errorf("the next process reads %s items", n)
 	}
 	if _, err := os.Stat(p.path + "-wal"); err == nil {
 		t.Error("a process that only read left the log of the one before")
 	}
+
 	store := p.store(t, sqlstore.Options{})
 	must(t, store.Leave())
 }
@@ -196,16 +207,19 @@ func testDamage(t *testing.T, opener Opener) {
 		return nil
 	}))
 	must(t, store.Close())
+
 	file, err := os.OpenFile(p.path, os.O_RDWR, 0)
 	must(t, err)
 	_, err = file.WriteAt(make([]byte, 20*4096), 40*4096)
 	must(t, err)
 	must(t, file.Close())
+
 	store = p.store(t, sqlstore.Options{})
 	findings, err := store.Check(t.Context())
 	if len(findings) == 0 && domain.CodeOf(err) != domain.Corrupt {
 		t.Errorf("Check: %q, %v", findings, err)
 	}
+
 	err = store.View(t.Context(), func(r storage.Reader) error {
 		return r.Scan(storage.Scan{Queue: "q"}, func(inbox.Item) (bool, error) { return true, nil })
 	})
@@ -226,14 +240,17 @@ func testBrokenRows(t *testing.T, opener Opener) {
 		return nil
 	}))
 	must(t, publish(t.Context(), store))
+
 	findings, err := store.Check(t.Context())
 	if len(findings) > 0 || err != nil {
 		t.Errorf("Check of a sound database: %q, %v", findings, err)
 	}
+
 	p.Break(t, "unknown")
 	p.raw(t, `UPDATE subscription SET rules = json_set(rules, '$.lease', 0) WHERE name = 'bad';
 		UPDATE queue SET kept = 7; PRAGMA foreign_keys = OFF;
 		INSERT INTO ack (subscription_id, item_id, owner, at_ms) VALUES (99, 1, 'x', 0)`)
+
 	findings, err = store.Check(t.Context())
 	must(t, err)
 	for _, want := range []string{`"unknown"`, "from_a_newer_version", `"bad"`, "lease 0", `queue "q"`, "table ack"} {

@@ -50,6 +50,7 @@ func testUpgrade012(t *testing.T, opener Opener) {
 	before := dumpOld(t, p.path)
 	var told notices
 	store := p.store(t, told.options())
+
 	must(t, store.View(t.Context(), func(r storage.Reader) error { checkUpgraded(t, r); return nil }))
 	if len(told) != 1 || !strings.Contains(told[0], p.path) || !strings.Contains(told[0], p.copyPath()) {
 		t.Errorf("told %q", told)
@@ -58,6 +59,7 @@ func testUpgrade012(t *testing.T, opener Opener) {
 	if len(findings) > 0 || err != nil {
 		t.Errorf("Check: %q, %v", findings, err)
 	}
+
 	// OBJ-1: the highest id was given in a queue that is empty.
 	must(t, store.Update(t.Context(), func(w storage.Writer) error {
 		id, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte("1"), CreatedAt: 2000})
@@ -67,6 +69,7 @@ func testUpgrade012(t *testing.T, opener Opener) {
 		return err
 	}))
 	must(t, store.Close())
+
 	if !hasMode(t, p.copyPath(), 0o600) {
 		t.Errorf("the copy has mode %v", mode(t, p.copyPath()))
 	}
@@ -113,11 +116,13 @@ func checkUpgraded(t *testing.T, r storage.Reader) {
 		{ID: 6, Queue: "q", Payload: []byte(`[]`), CreatedAt: 1008},
 	})
 	same(t, "backlog", ignore(t)(r.Backlogs([]storage.QueuePosition{{Queue: "q", After: 2}})), []storage.Backlog{{Count: 3, First: 3, CreatedAt: 1002}})
+
 	rules := inbox.DefaultRules("jobs")
 	rules.Limit, rules.Consume, rules.Share, rules.Lease, rules.MaxAttempts = 1, inbox.OnAck, inbox.One, 100, 1
 	work, _, err := r.Subscription("work")
 	must(t, err)
 	same(t, "work", work, inbox.Subscription{Name: "work", Rules: rules, Scan: 9})
+
 	ann, err := r.BoundBy("ann")
 	must(t, err)
 	var bindings []inbox.Binding
@@ -129,6 +134,7 @@ func checkUpgraded(t *testing.T, r storage.Reader) {
 		{Subscription: "even", Subscriber: "ann", Position: 6, NextAt: 1069, LastError: `expression: cannot index [] with "n"`},
 		{Subscription: "lost", Subscriber: "ann", Position: 12, Unreported: inbox.Counts{Dropped: 2}},
 	})
+
 	same(t, "acks", ignore(t)(r.Acks([]int64{1, 3, 8})), []inbox.Ack{
 		{Subscription: "all", Item: 3, Owner: "ann", At: 1006}, {Subscription: "work", Item: 8, Owner: "w2", At: 1202},
 	})
@@ -222,11 +228,13 @@ func testUpgrade012Cut(t *testing.T, opener Opener) {
 	opts := told.options()
 	opts.Expressions = cutting{even{}, func() { cancel(cause) }}
 	store := p.store(t, opts)
+
 	if _, err := count(ctx, store); !errors.Is(err, cause) {
 		t.Errorf("View: %v", err)
 	}
 	must(t, store.Leave())
 	must(t, store.Close())
+
 	same(t, "the database", dumpOld(t, p.path), before)
 	if copies, _ := filepath.Glob(filepath.Dir(p.path) + "/*.old-*"); len(copies) != 0 || len(told) != 0 {
 		t.Errorf("copies are %q, notices %q", copies, told)
@@ -252,6 +260,7 @@ func (c cutting) Filter(text string) (ports.Matcher, error) {
 func testUpgrade012Killed(t *testing.T, opener Opener) {
 	p := oldPlace(t, opener)
 	before := dumpOld(t, p.path)
+
 	for range 2 {
 		if _, stderr, err := begin(t, "die at the filter", p.path, nil).end(); err == nil {
 			t.Fatalf("the process lives: %s", stderr)
@@ -261,6 +270,7 @@ func testUpgrade012Killed(t *testing.T, opener Opener) {
 	if _, stderr, err := begin(t, "die at the notice", p.path, nil).end(); err == nil {
 		t.Fatalf("the process lives: %s", stderr)
 	}
+
 	store := p.store(t, sqlstore.Options{})
 	must(t, store.View(t.Context(), func(r storage.Reader) error { checkUpgraded(t, r); return nil }))
 	findings, err := store.Check(t.Context())
@@ -268,6 +278,7 @@ func testUpgrade012Killed(t *testing.T, opener Opener) {
 		t.Errorf("Check: %q, %v", findings, err)
 	}
 	must(t, store.Close())
+
 	same(t, "the copy", dumpOld(t, p.copyPath()), before)
 	if copies, _ := filepath.Glob(filepath.Dir(p.path) + "/*.old-*"); len(copies) != 1 {
 		t.Errorf("copies are %q", copies)

@@ -34,10 +34,12 @@ func testVersion(t *testing.T, opener Opener) {
 		}))
 		return v
 	}
+
 	seen := now()
 	if again := now(); again != seen {
 		t.Errorf("nothing was committed: %v after %v", again, seen)
 	}
+
 	for _, c := range []struct {
 		name   string
 		commit func()
@@ -64,6 +66,7 @@ func testVersion(t *testing.T, opener Opener) {
 		}))
 		seen = now()
 	}
+
 	must(t, store.Update(t.Context(), func(w storage.Writer) error {
 		if got := version(t, w); got != seen {
 			t.Errorf("nothing was committed before the lock: %v after %v", got, seen)
@@ -81,6 +84,7 @@ func testKeyIndex(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
 	store := p.store(t, sqlstore.Options{})
 	must(t, publish(t.Context(), store))
+
 	key := "k"
 	for _, descending := range []bool{false, true} {
 		scan := storage.Scan{Queue: "q", Key: &key, Descending: descending}
