@@ -26,6 +26,7 @@ func afterSequence(text string) string {
 	if len(text) == 0 {
 		return text
 	}
+
 	rest := text[1:]
 	switch text[0] {
 	case '[': // CSI: parameters and a final byte

@@ -23,6 +23,7 @@ func CheckEncoding(what string, start []byte) error {
 		lowBytesSet := start[1-highByte] != 0 && start[3-highByte] != 0
 		return highBytesZero && lowBytesSet
 	}
+
 	var name string
 	switch {
 	case has("\x1f\x8b"):
@@ -50,6 +51,7 @@ func CheckUTF8(what string, text []byte) error {
 	if err := CheckEncoding(what, text); err != nil {
 		return err
 	}
+
 	at := 0
 	for {
 		r, size := utf8.DecodeRune(text[at:])
@@ -58,6 +60,7 @@ func CheckUTF8(what string, text []byte) error {
 		}
 		at += size
 	}
+
 	place := fmt.Sprintf("byte %d", at-bytes.LastIndexByte(text[:at], '\n'))
 	if lines := bytes.Count(text[:at], []byte("\n")); lines > 0 {
 		place += fmt.Sprintf(" of line %d", lines+1)

@@ -36,6 +36,7 @@ func editDistance(a, b []rune) int {
 	for j := range rows[1] {
 		rows[1][j] = j
 	}
+
 	for i := range a {
 		twoAbove, above, row := rows[0], rows[1], rows[2]
 		row[0] = i + 1
@@ -45,6 +46,7 @@ func editDistance(a, b []rune) int {
 				replaced++
 			}
 			row[j+1] = min(replaced, above[j+1]+1, row[j]+1)
+
 			hasPrevious := i > 0 && j > 0
 			swapped := hasPrevious && a[i] == b[j-1] && a[i-1] == b[j]
 			if swapped {

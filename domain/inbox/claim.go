@@ -85,6 +85,7 @@ func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 			Remedy: "only an item that is leased to you can be given back or kept for longer",
 		}
 	}
+
 	switch {
 	case f.Ack != nil:
 		return missing("is acked by %s since %d in %s", f.Ack.Owner, f.Ack.At, sub.Name)

@@ -21,6 +21,7 @@ func DueOrder(bound []BoundSubscription, now int64) []BoundSubscription {
 			due = append(due, b)
 		}
 	}
+
 	slices.SortStableFunc(due, func(a, b BoundSubscription) int {
 		return cmp.Or(
 			cmp.Compare(a.Binding.NextAt, b.Binding.NextAt),

@@ -31,9 +31,11 @@ func ParseDuration(text string) (int64, error) {
 			digits, factor = text[:len(text)-1], 86400
 		}
 	}
+
 	if digits == "" || strings.Trim(digits, "0123456789") != "" {
 		return 0, invalid.Errorf(remedy+singleUnitAdvice(text), "%q is not a duration", domain.Shorten(text))
 	}
+
 	n, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil {
 		n = math.MaxInt64

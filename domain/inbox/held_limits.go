@@ -37,10 +37,12 @@ func (h HeldLimits) With(owner string, own Retention) HeldLimits {
 	if owner == "" || slices.Contains(h, limit) {
 		return h
 	}
+
 	h = slices.DeleteFunc(slices.Clone(h), func(l HeldLimit) bool { return l.Owner == owner })
 	if !own.KeepsMore() {
 		return h
 	}
+
 	var equal []int
 	for i, l := range h {
 		if l.Retention() == own {

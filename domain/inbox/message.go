@@ -134,6 +134,7 @@ func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 	if MailboxOwner(queue) == "" || len(payload) > maxMessagePayload {
 		return m, false
 	}
+
 	dec := json.NewDecoder(bytes.NewReader(payload))
 	dec.UseNumber()
 	err := decodeObject(dec, func(name string, value json.Token) error {

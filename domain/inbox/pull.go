@@ -163,11 +163,13 @@ func (p *Planner) status(w Window, s selection) Status {
 		Counts: w.Bound.Subscription.Unreported.Plus(w.Bound.Binding.Unreported).
 			Plus(w.skipped(s)).Plus(Counts{Parked: w.Parked}),
 	}
+
 	hasReport := st.Delivered > 0 || st.Counts != Counts{}
 	// Unscanned items alone are no reason for a status line. Under select latest, they are never
 	// reported, because they are older than the items that were scanned.
 	reportsUnscanned := w.More && hasReport && rules.Select != Latest
 	st.More = s.stopped || reportsUnscanned
+
 	if st.Delivered > 0 {
 		if rules.tracksShown() {
 			st.Unacked = w.Unacked
@@ -185,6 +187,7 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 		Status: status, Texts: s.texts, Items: s.ids(), Truncated: s.cut, Printed: printed, Park: w.Parked > 0,
 		Subscription: w.Bound.Subscription, Binding: w.Bound.Binding, ExpiredRetries: w.ExpiredRetries, Lapsed: w.ExpiredRetries,
 	}
+
 	skipped := w.skipped(s)
 	if b.Subscription.Rules.Share == One {
 		b.Subscription.Scan = s.position
@@ -194,6 +197,7 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 		addCounts(&b.Binding.Unreported, &b.Binding.LastError, skipped, s.lastErr)
 	}
 	b.Subscription.Unreported.Parked += w.Parked
+
 	if printed {
 		b.Subscription.Unreported, b.Binding.Unreported = Counts{}, Counts{}
 	}
@@ -201,6 +205,7 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 		b.Binding.NextAt = p.now + b.Subscription.Rules.Every
 		p.addClaims(&b, s)
 	}
+
 	b.SubscriptionChanged = b.Subscription != w.Bound.Subscription
 	b.BindingChanged = b.Binding != w.Bound.Binding
 	return b
@@ -231,6 +236,7 @@ func (p *Planner) addClaims(b *Batch, s selection) {
 			b.Acks = append(b.Acks, Ack{Subscription: name, Item: item, Owner: who, At: p.now})
 		}
 	}
+
 	switch {
 	case rules.Share == One:
 		for _, r := range s.retries {

@@ -58,6 +58,7 @@ func Hold(readers []QueueReader, top int64) int64 {
 		if len(r.Bindings) == 0 {
 			continue
 		}
+
 		// Broken rules have neither share, so both of the following limits apply to them.
 		if r.Subscription.Rules.Share != One {
 			top = min(top, lowestPosition(r.Bindings, top))

@@ -20,6 +20,7 @@ type Question struct {
 // maps the role to that session's name, and waiting for the role counts as waiting for the session.
 func Ring(asker, reader string, sole map[string]string, openQuestions func(to string) ([]Question, error)) ([]Question, error) {
 	reader = cmp.Or(sole[reader], reader)
+
 	// This is a breadth-first search from asker. chains has, for each agent that was reached, the
 	// questions through which it waits for asker.
 	chains := map[string][]Question{asker: nil}
@@ -29,6 +30,7 @@ func Ring(asker, reader string, sole map[string]string, openQuestions func(to st
 				chains[role], frontier = chains[session], slices.Insert(frontier, 1, role)
 			}
 		}
+
 		questions, err := openQuestions(frontier[0])
 		if err != nil {
 			return nil, err

@@ -201,6 +201,7 @@ func decodeObject(dec *json.Decoder, set func(name string, value json.Token) err
 	case open != json.Delim('{'):
 		return errors.New("they are no JSON object")
 	}
+
 	for dec.More() {
 		name, err := dec.Token()
 		if err != nil {
@@ -215,6 +216,7 @@ func decodeObject(dec *json.Decoder, set func(name string, value json.Token) err
 			return err
 		}
 	}
+
 	_, err = dec.Token()
 	return err
 }

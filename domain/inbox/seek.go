@@ -38,11 +38,13 @@ func Seek(sub Subscription, bindings []Binding, subscriber string, position, now
 	if shared {
 		sub.Scan = position
 	}
+
 	for i := range moved {
 		b := &moved[i]
 		if shared {
 			b.Position = min(b.Position, position)
 		}
+
 		if b.Subscriber != subscriber {
 			continue
 		}

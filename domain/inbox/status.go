@@ -28,6 +28,7 @@ func (s Status) String() string {
 	b = append(b, s.Subscription...)
 	b = append(b, " subscriber="...)
 	b = append(b, s.Subscriber...)
+
 	field := func(name string, n int64) {
 		b = append(b, name...)
 		b = strconv.AppendInt(b, n, 10)
@@ -36,6 +37,7 @@ func (s Status) String() string {
 	if s.More {
 		more = 1
 	}
+
 	field(" delivered=", s.Delivered)
 	field(" more=", more)
 	field(" unacked=", s.Unacked)

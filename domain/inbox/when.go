@@ -89,6 +89,7 @@ func parseTime(alsoValid, text string, zone *time.Location) (int64, error) {
 		}
 		seconds = at.Unix()
 	}
+
 	if seconds < 1 || seconds > latestTime {
 		return 0, invalid.Errorf(remedy, "the time %q is too far away", domain.Shorten(text))
 	}

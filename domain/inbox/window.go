@@ -252,6 +252,7 @@ func (w Window) takeLatest(space *outputSpace) selection {
 	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	untouched := s
 	unfinished := w.More && w.Ready() == 0
+
 	for _, it := range w.Items {
 		skipped := it.Result == Failed || it.Result == Expired
 		evaluatedAgain := unfinished && !w.Judged.Has(it.ID)
@@ -275,10 +276,12 @@ func (w Window) takeLatest(space *outputSpace) selection {
 			}
 		}
 	}
+
 	if unfinished {
 		s.checked = w.Judged
 		return s
 	}
+
 	slices.Reverse(s.items)
 	slices.Reverse(s.texts)
 	s.position, s.checked = max(s.position, w.Through), Span{}

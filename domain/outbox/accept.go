@@ -46,6 +46,7 @@ func (a Acceptance) Check() error {
 			return err
 		}
 	}
+
 	switch {
 	case a.Text == "":
 		return invalid.Errorf("write at least one character", "the text is empty")
@@ -146,6 +147,7 @@ func (c Config) Admit(a Acceptance, facts Facts, now time.Time) (Entry, error) {
 	if facts.Held >= c.Cap {
 		return Entry{}, ErrCapped
 	}
+
 	entry := Entry{
 		ID: a.ID, WorkspaceID: a.Lane.Workspace, SessionID: a.Lane.Session,
 		ClientMessageID: a.ClientMessageID, UserID: a.UserID, Text: a.Text, Model: compactJSON(a.Model),

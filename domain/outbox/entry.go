@@ -125,6 +125,7 @@ func (e Entry) Check() error {
 			return fmt.Errorf("parked from unknown status %q", e.ParkedFrom)
 		}
 	}
+
 	hasNegativeCount := min(e.Attempts, e.VerifyAttempts, e.TransientFails, e.FailedNo) < 0
 	switch {
 	case hasNegativeCount || e.AttemptNo < e.FailedNo:

@@ -117,10 +117,12 @@ func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	if err == nil {
 		return Delivered, 0
 	}
+
 	wait, asked := errors.AsType[*RetryAfterError](err)
 	if asked {
 		after = max(0, min(wait.After, MaxRetryAfter))
 	}
+
 	if _, ok := errors.AsType[*AmbiguousError](err); ok {
 		return UnknownOutcome, after
 	}

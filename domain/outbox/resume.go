@@ -94,6 +94,7 @@ func (p Policy) onSwept(e Entry, ledger Ledger) (Entry, Effect, error) {
 	if e.Attempts >= p.Config.MaxAttempts {
 		return before, Store, WrongState
 	}
+
 	e.TransientFails, e.Reason = 0, ""
 	setStage(&e, StatusPending, time.Time{})
 	return e, Store, nil

@@ -13,6 +13,7 @@ func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error)
 	if e.Status == StatusUnreadable {
 		return e, Store, WrongState
 	}
+
 	switch ev := event.(type) {
 	case StageOut:
 		return p.onStageOut(e, ev, now)

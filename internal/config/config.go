@@ -78,6 +78,7 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	if err != nil {
 		return Config{}, err
 	}
+
 	text, mode, err := readFile(file)
 	absent := errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 	switch {

@@ -20,10 +20,12 @@ func IgnoredVariable(database, file string, getenv func(string) string, home fun
 		used, err := UnderHome(used, home)
 		return err == nil && !isSamePlace(named, used)
 	}
+
 	candidates := [][2]string{{"TUNDISH_DB", database}, {"TUNDISH_DATABASE", database}}
 	if file == "" {
 		candidates = append(candidates, [2]string{"TUNDISH_CONFIG", defaultFile}, [2]string{"HOME", "~/"})
 	}
+
 	for _, candidate := range candidates {
 		if variable, used := candidate[0], candidate[1]; pointsElsewhere(variable, used) {
 			return variable + " does not choose the inbox, which is " + address.FullLabel(database)

@@ -71,6 +71,7 @@ func (c *Config) keys(home func() (string, error)) keys {
 				if err := inbox.CheckQueue(queue); err != nil {
 					return v.errorf("%v", err)
 				}
+
 				var limits inbox.Retention
 				err := v.read(keys{{"max_items", &limits.MaxItems}, {"max_age", (*seconds)(&limits.MaxAge)}})
 				c.Queues[queue] = limits
@@ -97,10 +98,12 @@ func (o *Outbox) keys() keys {
 	for _, s := range outbox.Settings(&o.Config) {
 		all = append(all, key{s.Key, s.Value})
 	}
+
 	return append(all, key{"drain", &o.Drain}, key{"routes", func(v value) error {
 		if v.node.Kind != yaml.SequenceNode || v.node.ShortTag() != "!!seq" {
 			return v.errorf("%s is not a list of routes", v.describeDiscreetly())
 		}
+
 		for i, node := range v.node.Content {
 			r := Route{value: value{node, v.file, node.Line, v.key + "[" + strconv.Itoa(i) + "]", v.warnings}}
 			if err := r.read(r.keys()); err != nil {

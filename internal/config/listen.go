@@ -41,6 +41,7 @@ func (l *Listen) keys(home func() (string, error)) keys {
 		}
 		return nil
 	}}}
+
 	for _, sender := range []string{"github", "gitlab", "slack", "json"} {
 		all = append(all, key{sender, func(v value) error {
 			hook := Webhook{Sender: sender, Queue: sender, value: v}

@@ -46,6 +46,7 @@ func (v value) readCommand(command *[]string, example string, home func() (strin
 	if v.node.Kind != yaml.SequenceNode || len(v.node.Content) == 0 {
 		return v.errorf("%s is not a program with its arguments; write a list such as %s", v.describeDiscreetly(), example)
 	}
+
 	var words []string
 	for i, node := range v.node.Content {
 		if node.Kind != yaml.ScalarNode || i == 0 && node.Value == "" {
@@ -53,12 +54,14 @@ func (v value) readCommand(command *[]string, example string, home func() (strin
 		}
 		words = append(words, node.Value)
 	}
+
 	if strings.Contains(words[0], "://") { // the whole command was written as one word; each failed run would log its secret URL
 		return v.errorf("the first word is not a program; put commas between the words, as in %s", example)
 	}
 	if warning := shellsyntax.Warning(words); warning != "" && v.warnings != nil {
 		*v.warnings = append(*v.warnings, v.place()+": "+warning)
 	}
+
 	words[0], err = UnderHome(words[0], home)
 	*command = words
 	return err

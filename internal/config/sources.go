@@ -27,6 +27,7 @@ func ReadSources(home func() (string, error), compile func(string) error) source
 	if err != nil { // without a home folder, there is no such file
 		return source.File{}
 	}
+
 	text, _, err := readFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR):
@@ -34,6 +35,7 @@ func ReadSources(home func() (string, error), compile func(string) error) source
 	case err != nil:
 		return source.File{Path: path, Parse: func() ([]source.Source, error) { return nil, value{file: path}.errorf("%w", err) }}
 	}
+
 	digest := fnv.New64a()
 	_, _ = digest.Write(text) // it never fails
 	return source.File{Path: path, Digest: strconv.FormatUint(digest.Sum64(), 36), Parse: func() ([]source.Source, error) {
@@ -49,6 +51,7 @@ func parseSources(file string, text []byte, home func() (string, error), compile
 	if len(text) > maxFileBytes {
 		return nil, value{file: file}.errorf("the file is longer than %d bytes, which is too long for a list of sources", maxFileBytes)
 	}
+
 	root, err := parseDocument(file, text)
 	if err != nil || root.isNull() {
 		return nil, err
@@ -56,6 +59,7 @@ func parseSources(file string, text []byte, home func() (string, error), compile
 	if root.node.Kind != yaml.MappingNode {
 		return nil, root.errorf("the file holds %s; begin each source with its name, such as issues:, and indent its keys below that", root.describeDiscreetly())
 	}
+
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n")
 	err = root.forEachKey(func(name string, v value) error {
 		s, err := readSource(name, v, home)
@@ -80,6 +84,7 @@ func findCutLine(entry value, lines []string) int {
 	if !isUnquoted || entry.node.Style == yaml.FlowStyle {
 		return 0
 	}
+
 	keyIndent := entry.node.Content[0].Column - 1
 	for number := text.line; number <= len(lines); number++ {
 		line := strings.ReplaceAll(lines[number-1], "\t", " ")
@@ -88,6 +93,7 @@ func findCutLine(entry value, lines []string) int {
 		if isAfterText {
 			break
 		}
+
 		_, comment, _ := strings.Cut(line, " #")
 		if comment = strings.TrimLeft(comment, "#"); comment != "" && comment[0] != ' ' {
 			return number
@@ -116,6 +122,7 @@ func readSource(name string, v value, home func() (string, error)) (source.Sourc
 	if v.isNull() || v.node.Kind == yaml.ScalarNode || v.node.Kind == yaml.SequenceNode {
 		return s, v.errorf("%s is not a source; indent its keys, such as to and every, below its name", v.describeDiscreetly())
 	}
+
 	v.warnings = &s.Warnings
 	err := v.read(keys{
 		{"to", func(v value) error { return v.readMailboxOwner(&s.To) }},
@@ -134,6 +141,7 @@ func readSource(name string, v value, home func() (string, error)) (source.Sourc
 	if err != nil {
 		return s, err
 	}
+
 	s.Text = strings.TrimSpace(s.Text)
 	return s, checkSource(s, v)
 }

@@ -128,17 +128,20 @@ func (v value) forEachKey(visit func(name string, child value) error) error {
 	if v.node.Kind != yaml.MappingNode || v.node.ShortTag() != "!!map" {
 		return v.errorf("%s is not a mapping; write names with values, such as format: 1", v.describeDiscreetly())
 	}
+
 	lines := make(map[string]int, len(v.node.Content)/2)
 	for i := 0; i+1 < len(v.node.Content); i += 2 {
 		name := value{node: v.node.Content[i], file: v.file, line: v.node.Content[i].Line, key: v.key}
 		if name.node.Kind != yaml.ScalarNode || name.isNull() || name.node.ShortTag() == "!!merge" {
 			return name.errorf("%s is not a name", name.describe())
 		}
+
 		child := value{v.node.Content[i+1], v.file, name.line, v.childKey(name.node.Value), v.warnings}
 		if first, twice := lines[name.node.Value]; twice {
 			return child.errorf("the key was set in line %d already; keep one", first)
 		}
 		lines[name.node.Value] = name.line
+
 		if err := visit(name.node.Value, child); err != nil {
 			return err
 		}
@@ -155,6 +158,7 @@ func (v value) read(into any) (err error) {
 	if v.node.Kind == yaml.AliasNode {
 		return v.errorf("references such as *%s are not read here; write the value", v.node.Value)
 	}
+
 	switch into := into.(type) {
 	case func(value) error:
 		return into(v)

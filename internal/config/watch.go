@@ -71,6 +71,7 @@ func (w *Watch) readHosts(v value, home func() (string, error)) error {
 		if host == "" || strings.ContainsAny(host, ":/*@?# ") {
 			return v.errorf("this is not the name of a host; write it without https:// and without a port")
 		}
+
 		var entry forges.Entry
 		err := v.read(keys{
 			{"kind", func(v value) error { return readScalar(v, &entry.Kind, "", "a kind of forge", parseKind) }},
@@ -82,12 +83,14 @@ func (w *Watch) readHosts(v value, home func() (string, error)) error {
 		if err != nil {
 			return err
 		}
+
 		if reason := CheckAPIAddress(entry.API); entry.API != "" && reason != "" {
 			return v.Wrong("api", reason) // without the value, which may hold a password
 		}
 		if strings.EqualFold(host, forges.PublicGitHub) && entry.Kind != forges.GitHub {
 			return v.Wrong("kind", "github.com is a GitHub server; leave the key out")
 		}
+
 		w.Hosts[strings.ToLower(host)] = entry
 		return nil
 	})

@@ -147,6 +147,7 @@ func (r receivers) token() (string, error) {
 		}
 		return token, nil
 	}
+
 	path, found := r.lookupEnv(varTokenFile)
 	switch {
 	case !found:
@@ -154,6 +155,7 @@ func (r receivers) token() (string, error) {
 	case path == "":
 		return "", tokenError("name the token's file in it, or unset it", varTokenFile+" is set and empty", nil)
 	}
+
 	token, err := stdio.ReadSecret(r.folder.Resolve(path), maxTokenBytes)
 	if err != nil {
 		return "", tokenError("", "the file of "+varTokenFile+" cannot be read", err)

@@ -27,6 +27,7 @@ func (r *Relay) prepare(ctx context.Context) error {
 	case <-ctx.Done():
 		return wrapTableError("read", ctx.Err())
 	}
+
 	if err := r.follow(ctx); err != nil {
 		return err
 	}
@@ -34,6 +35,7 @@ func (r *Relay) prepare(ctx context.Context) error {
 	if r.preparedID == id {
 		return nil
 	}
+
 	err := r.register(ctx)
 	if err == nil {
 		err = r.adopt(ctx)
@@ -51,6 +53,7 @@ func (r *Relay) adopt(ctx context.Context) error {
 	if err != nil || len(orphans) == 0 {
 		return err
 	}
+
 	if !r.staysUnlocked(ctx, answerTime) {
 		trySignal(r.adoptAgain)
 		return wrapTableError("update", ctx.Err())
@@ -58,6 +61,7 @@ func (r *Relay) adopt(ctx context.Context) error {
 	if orphans, err = r.findOrphans(ctx); err != nil {
 		return err
 	}
+
 	for _, orphan := range orphans {
 		name := r.self.Load().name
 		adopted, err := r.table.exec(ctx, "update", readdressSQL(orphan.Name, name))

@@ -24,6 +24,7 @@ func (r *Relay) Cancel(ctx context.Context, queue, key string) (stopped int, _ e
 	if err != nil || last.id == 0 {
 		return 0, err
 	}
+
 	hasKey := func(m inbox.Scheduled) bool { return m.Queue == queue && m.Key != nil && *m.Key == key }
 	err = r.moveAll(ctx, move{
 		discards: hasKey, discarded: &stopped,

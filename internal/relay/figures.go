@@ -23,6 +23,7 @@ func (r *Relay) JobByKey(ctx context.Context, queue, key string) (app.Job, error
 	if err != nil {
 		return app.Job{}, err
 	}
+
 	newest, err := r.table.newestWithKey(ctx, names, queue, key)
 	if err != nil {
 		return app.Job{}, err
@@ -30,6 +31,7 @@ func (r *Relay) JobByKey(ctx context.Context, queue, key string) (app.Job, error
 	if newest.id == 0 {
 		return r.inbox.JobByKey(ctx, queue, key)
 	}
+
 	published, err := r.publishedTokens(ctx, receipts, newest)
 	if err != nil {
 		return app.Job{}, err
@@ -37,6 +39,7 @@ func (r *Relay) JobByKey(ctx context.Context, queue, key string) (app.Job, error
 	if published[newest.token] {
 		return r.inbox.JobByKey(ctx, queue, key)
 	}
+
 	message, err := r.messageOf(ctx, newest)
 	if err != nil {
 		return app.Job{}, err
@@ -62,6 +65,7 @@ func (r *Relay) countDue(ctx context.Context) ([]private.DueTotal, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	totals, err := await(ctx, func() ([]private.DueTotal, error) {
 		waiting, cancel := context.WithTimeout(ctx, connectionTime)
 		defer cancel()
@@ -72,6 +76,7 @@ func (r *Relay) countDue(ctx context.Context) ([]private.DueTotal, error) {
 		defer conn.Close()
 		return dueRows(ctx, conn, names, now, tokensIn(receipts))
 	})
+
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		r.log().WarnContext(ctx, "tundish: Options.AppDB has no free connection, so these figures lack its messages; read them outside your transactions")
 		return nil, nil

@@ -39,6 +39,7 @@ func (r *Relay) follow(ctx context.Context) error {
 	if err := r.register(ctx); err != nil {
 		return err
 	}
+
 	self := r.self.Load()
 	for _, former := range self.formerNames {
 		if former == self.name { // its backup is in place again

@@ -40,6 +40,7 @@ func ensureIdentity(ctx context.Context, in *app.Inbox, path string) (self adopt
 	if err != nil {
 		return self, "", err
 	}
+
 	identified, err := in.State(ctx, identityState)
 	if err == nil && identified.Version == 0 {
 		if self, err = newIdentity(ctx, in, path, named); err == nil {
@@ -52,6 +53,7 @@ func ensureIdentity(ctx context.Context, in *app.Inbox, path string) (self adopt
 	if self, err = parseIdentity(identified); err != nil {
 		return self, "", err
 	}
+
 	if named.Version == 0 {
 		named, err = replaceState(ctx, in, named, uniqueName(self))
 	}

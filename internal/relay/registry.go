@@ -42,11 +42,13 @@ func (t table) survey(ctx context.Context) (s survey, err error) {
 	if s.members, err = t.members(ctx); err != nil {
 		return s, err
 	}
+
 	for after := ""; ; {
 		ends, err := t.nextBacklog(ctx, after)
 		if err != nil || ends.name == "" {
 			return s, err
 		}
+
 		owner, isRegistered := s.members[ends.name]
 		if !isRegistered {
 			owner.FirstPath = ends.name
@@ -120,6 +122,7 @@ func (r *Relay) register(ctx context.Context) error {
 	if _, err := r.table.exec(ctx, "create", createRegistrySQL); err != nil {
 		return err
 	}
+
 	for self := r.self.Load(); self.databaseID == ""; self = r.self.Load() {
 		s, err := r.table.survey(ctx)
 		if err != nil {
@@ -128,6 +131,7 @@ func (r *Relay) register(ctx context.Context) error {
 		if r.isTemporary { // it neither adopts nor warns, so it needs no traces
 			s.backlogs = nil
 		}
+
 		switch holder, isTaken := s.members[self.name]; {
 		case !isTaken:
 			err = r.table.addMember(ctx, self.name, self.Identity, s.backlogs)

@@ -75,6 +75,7 @@ func (r *Relay) waitForRows(ctx context.Context, changed <-chan struct{}) error 
 		if waiting.hasOwn || err != nil {
 			return err
 		}
+
 		if waiting.hasAny && time.Since(followedAt) >= maxPause { // they may be for the inbox's new identity, or for nobody
 			r.watchdog.arm(otherRowsInterval)
 			if err := r.follow(ctx); err != nil {
@@ -82,6 +83,7 @@ func (r *Relay) waitForRows(ctx context.Context, changed <-chan struct{}) error 
 			}
 			followedAt = time.Now()
 		}
+
 		var lookAgain <-chan time.Time
 		if pause < maxPause {
 			lookAgain = time.After(pause)

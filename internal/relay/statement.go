@@ -19,6 +19,7 @@ func await[T any](ctx context.Context, statement func() (T, error)) (value T, er
 	if ctx.Done() == nil {
 		return statement()
 	}
+
 	type result struct {
 		value T
 		err   error
@@ -28,11 +29,13 @@ func await[T any](ctx context.Context, statement func() (T, error)) (value T, er
 		value, err := statement()
 		done <- result{value, err}
 	}()
+
 	select {
 	case r := <-done:
 		return r.value, r.err
 	case <-ctx.Done():
 	}
+
 	select {
 	case r := <-done:
 		return r.value, r.err

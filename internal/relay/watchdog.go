@@ -102,11 +102,13 @@ func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 	if err != nil { // the database may be locked; a mover reports what lasts
 		return ownRowsInterval // own rows may wait, and a newcomer may ask
 	}
+
 	r.warnOfOtherInboxes(ctx, s, now)
 	isStarting := time.Since(r.openedAt) < startTime
 	if isStarting && len(s.backlogs) > 0 {
 		next = startTime
 	}
+
 	seesOwnRows := false
 	for _, b := range s.backlogs {
 		isOwn := slices.Contains(r.self.Load().names(), b.Name)
@@ -120,6 +122,7 @@ func (r *Relay) checkBacklogs(ctx context.Context) (next time.Duration) {
 		}
 		next = min(cmp.Or(next, stalledInterval), intervalFor(b, isOwn, now))
 	}
+
 	if interval := r.intervalForCommit(); interval != 0 && !seesOwnRows {
 		next = min(cmp.Or(next, interval), interval)
 	}

@@ -17,6 +17,7 @@ func CheckConfig(o config.Outbox) error {
 	if err := o.Check(); err != nil {
 		return err
 	}
+
 	for _, r := range o.Routes {
 		for _, part := range []struct {
 			key, text, what string
@@ -122,6 +123,7 @@ func (m *Builder) Routes(delivers []string, o config.Outbox) (all []outbox.Route
 		}
 		all = append(all, r)
 	}
+
 	for _, each := range o.Routes {
 		r, err := m.buildRoute(each)
 		if part, ok := errors.AsType[keyError](err); ok {

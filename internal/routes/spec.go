@@ -22,6 +22,7 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 		if !ok || form == FormHTTP {
 			continue
 		}
+
 		if form == FormMail && rest != "" {
 			return spec{}, &domain.Error{
 				Code: domain.Invalid, Text: fmt.Sprintf("%q has something after mail:", redact(text)),
@@ -42,6 +43,7 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 				Remedy: "write opencode:http://HOST:PORT or opencode:https://HOST",
 			}
 		}
+
 		return spec{form, rest}, nil
 	}
 	return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%q is not a valid %s", redact(text), what), Remedy: "use " + listForms(forms)}
@@ -113,6 +115,7 @@ func splitDeliver(text string) (glob, rest string) {
 		}
 		return false
 	}
+
 	if startsWithForm(text) {
 		return "", text
 	}

@@ -46,6 +46,7 @@ func wasInterrupted(err error) bool {
 			return true
 		}
 	}
+
 	if late, ok := errors.AsType[interface {
 		error
 		Timeout() bool

@@ -62,6 +62,7 @@ func testAll(t *testing.T, f Factory) {
 		same(t, "marks where nothing is", one(r.ShownOn([]int64{1})), nil)
 		done(r.Dedupes("", func(inbox.Dedupe) error { t.Error("a record where nothing is"); return nil }))
 	})
+
 	var want []inbox.Item
 	s.archive(func(w storage.ArchiveWriter) {
 		for _, queue := range []string{"b", "a", "b", "ü"} {
@@ -72,8 +73,10 @@ func testAll(t *testing.T, f Factory) {
 		same(t, "in the unit of work", whole(w), want)
 	})
 	s.reopen()
+
 	s.archived(func(r storage.ArchiveReader) {
 		same(t, "by id", whole(r), want)
+
 		handed := 0
 		done(r.All(func(item inbox.Item) (bool, error) {
 			same(t, "asked meanwhile", found(r.Item(item.ID)), &want[handed])
@@ -90,6 +93,7 @@ func testArchived(t *testing.T, f Factory) {
 	records := []inbox.Dedupe{
 		{Queue: "p", ID: "z", Item: 9, At: noon}, {Queue: "q", ID: "a", Scheduled: 3, At: noon}, {Queue: "q", ID: "b", Item: 1, At: noon},
 	}
+
 	s.archive(func(w storage.ArchiveWriter) {
 		fill(w, "q", 3)
 		join(w, "t", "q", "v")
@@ -101,6 +105,7 @@ func testArchived(t *testing.T, f Factory) {
 			done(w.PutDedupe(records[(i+2)%3]))
 		}
 	})
+
 	s.archived(func(r storage.ArchiveReader) {
 		same(t, "marks", one(r.ShownOn([]int64{2, 1, 7})), []inbox.Shown{
 			{Subscription: "s", Subscriber: "w", Item: 1}, {Subscription: "s", Subscriber: "v", Item: 2},
@@ -123,12 +128,14 @@ func testInsertWithIDs(t *testing.T, f Factory) {
 	second, third := letter("r", "2", noon+1), letter("r", "3", noon+1)
 	second.ID, third.ID = 6, 1000
 	waiting := inbox.Scheduled{Number: 5, Queue: "q", Payload: []byte("3"), At: noon, Dedupe: "d"}
+
 	s.archive(func(w storage.ArchiveWriter) {
 		done(w.InsertWithIDs([]inbox.Item{first}))
 		done(w.InsertWithIDs([]inbox.Item{second, third}))
 		done(w.Reschedule(waiting))
 	})
 	s.reopen()
+
 	s.archived(func(r storage.ArchiveReader) {
 		same(t, "items", whole(r), []inbox.Item{second, first, third})
 		same(t, "counts", one(r.Queues()), []inbox.QueueCount{{Queue: "q", Count: 1}, {Queue: "r", Count: 2}})
@@ -142,6 +149,7 @@ func testInsertWithIDs(t *testing.T, f Factory) {
 		}))
 		same(t, "waiting", got, []inbox.Scheduled{waiting})
 	})
+
 	s.update(func(w storage.Writer) {
 		same(t, "the next id", one(w.Insert(letter("q", "4", noon))), 1001)
 		same(t, "the next number", one(w.Schedule(inbox.Scheduled{Queue: "q", Payload: []byte("5"), At: noon})), 6)
@@ -199,10 +207,12 @@ func testRemoveSubscription(t *testing.T, f Factory) {
 			done(w.PutLease(lease(sub, 3, "v")))
 			done(w.MarkShown(sub, "v", []int64{2, 3, 4}))
 		}
+
 		size := one(w.RemoveSubscription("s"))
 		same(t, "acks, leases and marks that went", []int64{size.Acks, size.Leases, size.Shown}, []int64{1, 2, 3})
 		same(t, "what went of none", one(w.RemoveSubscription("absent")), storage.SubscriptionSize{})
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "subscriptions", one(r.Subscriptions()), []inbox.Subscription{view("kept", "q")})
 		same(t, "bound", len(one(r.BoundBy("w"))), 1)
@@ -211,10 +221,12 @@ func testRemoveSubscription(t *testing.T, f Factory) {
 		same(t, "shown", one(r.CountShown("kept", "v")), 3)
 		same(t, "items", one(r.Count("q")), 4)
 	})
+
 	s.update(func(w storage.Writer) {
 		join(w, "s", "q", "w")
 		same(t, "claimed by a new one of that name", one(w.Claimed("s", 0, 0)), nil)
 	})
+
 	if place, ok := s.place.(Breaker); ok {
 		place.Break(t, "kept")
 		s.update(func(w storage.Writer) {

@@ -24,12 +24,14 @@ func testBinding(t *testing.T, f Factory) {
 	high := bind("s", "high")
 	high.Position, high.LastPull, high.Judged = math.MaxInt64, math.MaxInt64, inbox.Span{After: math.MaxInt64 - 1, Through: math.MaxInt64}
 	zero := inbox.Binding{Subscription: "s", Subscriber: "zero"}
+
 	s.update(func(w storage.Writer) {
 		join(w, "s", "q", "w")
 		done(w.PutBinding(high))
 		done(w.PutBinding(zero))
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		for _, want := range []inbox.Binding{bind("s", "w"), high, zero} {
 			same(t, want.Subscriber, found(r.Bound("s", want.Subscriber)),
@@ -38,6 +40,7 @@ func testBinding(t *testing.T, f Factory) {
 		same(t, "absent subscriber", found(r.Bound("s", "absent")), nil)
 		same(t, "absent subscription", found(r.Bound("absent", "w")), nil)
 	})
+
 	changed := inbox.Binding{Subscription: "s", Subscriber: "w", NextAt: 1, Judged: inbox.Span{After: 2, Through: 3}}
 	s.update(func(w storage.Writer) {
 		done(w.MarkShown("s", "w", fill(w, "q", 2)))
@@ -46,6 +49,7 @@ func testBinding(t *testing.T, f Factory) {
 			&inbox.BoundSubscription{Subscription: view("s", "q"), Binding: changed, Newest: 2})
 		same(t, "shown to the replaced", one(w.CountShown("s", "w")), 2)
 	})
+
 	s.refuses("PutBinding of an absent subscription", func(w storage.Writer) error {
 		return w.PutBinding(bind("absent", "w"))
 	})
@@ -56,6 +60,7 @@ func testBindings(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	subs := []string{"-s", "A", "a", "a.b", "b"}
 	subscribers := []string{".w", "10", "9", "W", "w"}
+
 	s.update(func(w storage.Writer) {
 		for i := range subs {
 			done(w.PutSubscription(view(subs[(i*2)%len(subs)], "q")))
@@ -68,12 +73,14 @@ func testBindings(t *testing.T, f Factory) {
 		done(w.RemoveBinding("a", "w"))
 		done(w.RemoveBinding("b", "W"))
 	})
+
 	s.view(func(r storage.Reader) {
 		var bound []inbox.BoundSubscription
 		for _, sub := range []string{"-s", "A", "a.b", "b"} {
 			bound = append(bound, inbox.BoundSubscription{Subscription: view(sub, "q"), Binding: bind(sub, "w")})
 		}
 		same(t, "by subscription", one(r.BoundBy("w")), bound)
+
 		var bindings []inbox.Binding
 		for _, subscriber := range []string{".w", "10", "9", "w"} {
 			bindings = append(bindings, bind("b", subscriber))
@@ -94,6 +101,7 @@ func testBoundNewest(t *testing.T, f Factory) {
 		}
 		return ids
 	}
+
 	s.update(func(w storage.Writer) {
 		join(w, "a", "q", "w")
 		join(w, "b", "other", "w")
@@ -105,6 +113,7 @@ func testBoundNewest(t *testing.T, f Factory) {
 		done(w.Remove("q", []int64{3}))
 		done(w.Remove("other", []int64{4}))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "after a removal", newest(r), []int64{2, 0, 2})
 		same(t, "one of them", found(r.Bound("c", "w")).Newest, 2)
@@ -125,6 +134,7 @@ func testRemovedBinding(t *testing.T, f Factory) {
 		}
 		done(w.RemoveBinding("s", "w"))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "removed", found(r.Bound("s", "w")), nil)
 		same(t, "bindings left", one(r.Bindings("s")), []inbox.Binding{bind("s", "v")})
@@ -134,6 +144,7 @@ func testRemovedBinding(t *testing.T, f Factory) {
 		same(t, "subscription", *found(r.Subscription("s")), view("s", "q"))
 		same(t, "claimed", one(r.Claimed("s", 0, 0)), []int64{1, 2})
 	})
+
 	s.update(func(w storage.Writer) {
 		done(w.PutBinding(bind("s", "w")))
 		same(t, "shown after binding again", one(w.CountShown("s", "w")), 0)

@@ -20,6 +20,7 @@ func testBulk(t *testing.T, f Factory) {
 			item.Key, item.Payload = new("k"), []byte("1")
 			heads[i].ID = one(w.Insert(item))
 		}
+
 		records := []inbox.Dedupe{
 			{Queue: "q", ID: "NULL", Item: 1, At: noon}, {Queue: "q", ID: `a,"{\`, Scheduled: 1, At: noon}, {Queue: "r", ID: "c", Item: 2, At: noon},
 		}
@@ -29,6 +30,7 @@ func testBulk(t *testing.T, f Factory) {
 			got, _, err := w.Dedupe(want.Queue, want.ID)
 			same(t, "one record", one(got, err), want)
 		}
+
 		if bulk, ok := w.(storage.BulkReader); ok {
 			same(t, "heads", one(bulk.Heads([]int64{heads[1].ID, 99, heads[0].ID, heads[1].ID})), heads)
 			same(t, "records", one(bulk.DedupesOf("q", []string{records[1].ID, "c", "NULL", "NULL"})), records[:2])

@@ -40,6 +40,7 @@ func testAck(t *testing.T, f Factory) {
 		done(w.PutAck(ack("B", ids[1], "w")))
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		same(t, "ack", found(r.Ack("a", 2)), new(ack("a", 2, "not even bound")))
 		same(t, "no ack of the item", found(r.Ack("a", 4)), nil)
@@ -70,6 +71,7 @@ func testAckClears(t *testing.T, f Factory) {
 		}
 		done(w.PutAck(ack("s", ids[0], "v")))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "lease of the item", found(r.Lease("s", 1)), nil)
 		same(t, "lease of another item", found(r.Lease("s", 2)), new(lease("s", 2, "w")))
@@ -132,6 +134,7 @@ func testClaimed(t *testing.T, f Factory) {
 		done(w.PutLease(lease("other", 4, "w")))
 		done(w.MarkShown("s", "w", []int64{7})) // a shown mark is neither an ack nor a lease
 	})
+
 	claimed := []int64{2, 3, 5, 6, 8}
 	s.view(func(r storage.Reader) {
 		for _, after := range []int64{-1, 0, 1, 2, 4, 5, 8, 9, math.MaxInt64} {
@@ -159,6 +162,7 @@ func testShown(t *testing.T, f Factory) {
 		done(w.MarkShown("s", "v", ids[:1]))
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		same(t, "shown", one(r.CountShown("s", "w")), 4)
 		same(t, "shown to another", one(r.CountShown("s", "v")), 1)
@@ -188,6 +192,7 @@ func testUnmark(t *testing.T, f Factory) {
 		done(w.Unmark("absent", "w", 0))
 		done(w.Unmark("s", "absent", 0))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "unmarked", one(r.ShownTo("s", "w", 99)), []int64{1, 2, 3})
 		same(t, "another's", one(r.CountShown("s", "v")), 5)
@@ -205,6 +210,7 @@ func testNotes(t *testing.T, f Factory) {
 		return a
 	}
 	first, second := noted("s", 1, "ü\nand 'more'"), noted("t", 1, "other")
+
 	s.update(func(w storage.Writer) {
 		fill(w, "q", 3)
 		join(w, "s", "q", "w")
@@ -216,11 +222,13 @@ func testNotes(t *testing.T, f Factory) {
 		done(w.PutAck(noted("s", 3, "goes")))
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		same(t, "note", found(r.Ack("s", 1)), &first)
 		same(t, "none", found(r.Ack("s", 2)), new(ack("s", 2, "w")))
 		same(t, "of several", one(r.Acks([]int64{1, 2})), []inbox.Ack{first, second, ack("s", 2, "w")})
 	})
+
 	s.update(func(w storage.Writer) {
 		done(w.Remove("q", []int64{3}))
 		done(w.ResetClaims("s"))
@@ -240,6 +248,7 @@ func testDedupe(t *testing.T, f Factory) {
 	first := inbox.Dedupe{Queue: "q", ID: "ü", Item: 1, At: noon}
 	other := inbox.Dedupe{Queue: "r", ID: "ü", Item: 2, At: noon + 1}
 	second := inbox.Dedupe{Queue: "q", ID: "Ü", Item: 3, At: noon + 2}
+
 	s.update(func(w storage.Writer) {
 		fill(w, "q", 3)
 		for _, record := range []inbox.Dedupe{first, other, second} {
@@ -248,6 +257,7 @@ func testDedupe(t *testing.T, f Factory) {
 		done(w.Remove("q", []int64{1, 3})) // the ids are still in other rows
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		for _, want := range []inbox.Dedupe{first, other, second} {
 			same(t, want.ID+" in "+want.Queue, found(r.Dedupe(want.Queue, want.ID)), &want)
@@ -255,6 +265,7 @@ func testDedupe(t *testing.T, f Factory) {
 		same(t, "absent id", found(r.Dedupe("q", "absent")), nil)
 		same(t, "absent queue", found(r.Dedupe("absent", "ü")), nil)
 	})
+
 	s.update(func(w storage.Writer) {
 		first.Item, first.At = 9, noon+3
 		done(w.PutDedupe(first))
@@ -275,6 +286,7 @@ func testForget(t *testing.T, f Factory) {
 		}
 		return kept
 	}
+
 	s.update(func(w storage.Writer) {
 		for i := range n {
 			done(w.PutDedupe(inbox.Dedupe{Queue: []string{"q", "r"}[i%2], ID: fmt.Sprint(i), Item: 1, At: noon + int64(i)}))
@@ -286,6 +298,7 @@ func testForget(t *testing.T, f Factory) {
 		if left := kept(w); !slices.Contains(left, 4) || !slices.Contains(left, 5) {
 			t.Errorf("kept %v, want 4 and 5 among them", left)
 		}
+
 		done(w.ForgetDedupes(noon+4, n))
 		same(t, "made before, not at", kept(w), []int{4, 5})
 	})

@@ -54,6 +54,7 @@ func testSnapshot(t *testing.T, f Factory) {
 		writer := []storage.Store{s.store, s.another()}[i%2]
 		var before string
 		s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
+
 		s.view(func(r storage.Reader) {
 			same(t, "at first", dump(r, "new", "q"), before)
 			committed := make(chan error)
@@ -65,6 +66,7 @@ func testSnapshot(t *testing.T, f Factory) {
 			}
 			same(t, "after a commit", dump(r, "new", "q"), before)
 		})
+
 		s.view(func(r storage.Reader) {
 			if dump(r, "new", "q") == before {
 				t.Errorf("%s does not show to the next View", change.name)
@@ -80,6 +82,7 @@ func testSnapshotScan(t *testing.T, f Factory) {
 	second := s.another()
 	var ids []int64
 	s.update(func(w storage.Writer) { ids = fill(w, "q", n) })
+
 	s.view(func(r storage.Reader) {
 		var seen []int64
 		done(r.Scan(storage.Scan{Queue: "q"}, func(item inbox.Item) (bool, error) {
@@ -93,6 +96,7 @@ func testSnapshotScan(t *testing.T, f Factory) {
 		}))
 		same(t, "scanned", seen, ids)
 	})
+
 	s.view(func(r storage.Reader) { same(t, "next scan", idsOf(r, storage.Scan{Queue: "q"}), nil) })
 }
 
@@ -102,6 +106,7 @@ func testManyViews(t *testing.T, f Factory) {
 	const n = 16
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) { fill(w, "q", 1) })
+
 	var open func(depth int64) error
 	open = func(depth int64) error {
 		if depth == n {
@@ -119,6 +124,7 @@ func testManyViews(t *testing.T, f Factory) {
 			return open(depth + 1)
 		})
 	}
+
 	same(t, "error", open(0), nil)
 }
 
@@ -150,11 +156,13 @@ func hold(t *testing.T, store storage.Store, do func(storage.Writer) error) (rel
 			return err
 		})
 	}()
+
 	select {
 	case <-inside:
 	case err := <-ended:
 		t.Fatalf("Update ended without running: %v", err)
 	}
+
 	return func() {
 		t.Helper()
 		close(leave)
@@ -219,6 +227,7 @@ func testWriters(t *testing.T, f Factory) {
 		sub.Scan = 0
 		done(w.PutSubscription(sub))
 	})
+
 	var calls [goroutines]int
 	together(t, goroutines+2, func(i int) error {
 		for range rounds {
@@ -234,6 +243,7 @@ func testWriters(t *testing.T, f Factory) {
 		}
 		return nil
 	})
+
 	for i, n := range calls {
 		same(t, fmt.Sprintf("calls of fn in goroutine %d", i), n, rounds)
 	}

@@ -18,9 +18,11 @@ func dump(r storage.Reader, queues ...string) string {
 	for _, queue := range queues {
 		d.queue(queue)
 	}
+
 	d.line("Scheduled", list(scheduled(r, storage.ScheduleQuery{})))
 	d.line("ScheduledCounts", list(one(r.ScheduledCounts())))
 	d.line("Subscriptions", list(one(r.Subscriptions())))
+
 	subscribers := map[string]bool{}
 	for _, sub := range one(r.Subscriptions()) {
 		d.subscription(sub.Name)
@@ -32,6 +34,7 @@ func dump(r storage.Reader, queues ...string) string {
 			}
 		}
 	}
+
 	d.line("AllBindings", list(one(r.AllBindings())))
 	d.line("LastDeliveries", one(r.LastDeliveries()))
 	d.line("Claims", one(r.Claims()))
@@ -58,6 +61,7 @@ func (d *dumper) queue(queue string) {
 		d.line("Item", found(r.Item(item.ID)))
 		d.items = append(d.items, item.ID)
 	}
+
 	d.line("Count "+queue, one(r.Count(queue)))
 	d.line("Newest "+queue, one(r.Newest(queue)))
 	d.line("Expired "+queue, list(one(r.Expired(queue, math.MaxInt32, math.MaxInt32))))
@@ -66,6 +70,7 @@ func (d *dumper) queue(queue string) {
 	for _, id := range ids() {
 		d.line("Dedupe "+id, found(r.Dedupe(queue, id)))
 	}
+
 	positions := []storage.QueuePosition{{Queue: queue}, {Queue: "absent"}}
 	newestFirst := idsOf(r, storage.Scan{Queue: queue, HeadsOnly: true, Descending: true})
 	d.line("Scan of heads in "+queue, list(newestFirst))

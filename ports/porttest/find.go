@@ -20,6 +20,7 @@ func testFind(t *testing.T, f Factory) {
 	if !offered {
 		t.Skip("the store is no storage.Finder, so searches will fail")
 	}
+
 	s.update(func(w storage.Writer) {
 		for _, queue := range []string{"b", "c", "B", "b", "d", "b"} { // more than a server sends at once
 			one(w.Insert(inbox.Item{Queue: queue, Key: &queue, Payload: []byte(`"` + strings.Repeat("x", 400<<10) + "é%" + queue + `"`), CreatedAt: noon}))
@@ -30,6 +31,7 @@ func testFind(t *testing.T, f Factory) {
 		done(w.PutAck(ack("s", 4, "v")))
 		done(w.PutAck(ack("t", 1, "w")))
 	})
+
 	s.view(func(r storage.Reader) {
 		finder := r.(storage.Finder)
 		for query, want := range map[storage.ItemQuery][]int64{
@@ -41,6 +43,7 @@ func testFind(t *testing.T, f Factory) {
 		} {
 			same(t, "ids", one(finder.ItemIDs(query)), want)
 		}
+
 		for text, want := range map[string][]int64{"": {6, 4, 3, 2}, "é%b": {6, 4, 1}, "x%": nil, "é*": nil, "é?": nil, "é[%]": nil} {
 			var got []int64
 			done(finder.ScanItems([]int64{9, 6, 4, 3, 2, 1}, text, func(item inbox.Item) (bool, error) {
@@ -71,6 +74,7 @@ func testRemoveAck(t *testing.T, f Factory) {
 	if !offered {
 		t.Skip("the store is no storage.AckRemover, so Reopen will fail")
 	}
+
 	s.update(func(w storage.Writer) {
 		for _, name := range []string{"s", "s", "absent"} {
 			done(w.(storage.AckRemover).RemoveAck(name, 1))

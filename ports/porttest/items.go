@@ -68,6 +68,7 @@ func testBatch(t *testing.T, f Factory) {
 	counts := func(r storage.Reader) []int64 {
 		return []int64{one(r.Count("q")), one(r.Newest("q")), countAfter(r, "q", 0), countAfter(r, "q", 2), countAfter(r, "q", 4)}
 	}
+
 	s.update(func(w storage.Writer) {
 		same(t, "ids of nothing", one(w.InsertAll(nil)), nil)
 		same(t, "ids in a new queue", one(w.InsertAll(batch)), []int64{1, 2, 3})
@@ -76,6 +77,7 @@ func testBatch(t *testing.T, f Factory) {
 		same(t, "counts", counts(w), []int64{6, 6, 6, 4, 2})
 	})
 	s.reopen()
+
 	s.update(func(w storage.Writer) {
 		batch[1].ID = 2
 		same(t, "the second item", found(w.Item(2)), &batch[1])
@@ -84,6 +86,7 @@ func testBatch(t *testing.T, f Factory) {
 		same(t, "ids behind a gap", one(w.InsertAll(batch[:1])), []int64{7})
 		same(t, "counts with gaps", counts(w), []int64{4, 7, 4, 4, 2})
 	})
+
 	s.try(func(w storage.Writer) {
 		same(t, "ids that are rolled back", one(w.InsertAll(batch)), []int64{8, 9, 10})
 	})
@@ -121,6 +124,7 @@ func testOddNames(t *testing.T, f Factory) {
 	if !slices.IsSorted(names) {
 		t.Fatal("the names are out of order")
 	}
+
 	stored := map[string][]inbox.Item{}
 	s.update(func(w storage.Writer) {
 		for _, queue := range slices.Backward(names) {
@@ -131,6 +135,7 @@ func testOddNames(t *testing.T, f Factory) {
 		}
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		var counts []inbox.QueueCount
 		for _, queue := range names {
@@ -216,13 +221,16 @@ func testRemove(t *testing.T, f Factory) {
 			done(w.MarkShown(sub, "w", []int64{3, 4}))
 		}
 		done(w.MarkShown("a", "v", []int64{1, 3}))
+
 		join(w, "o", "other", "w")
 		done(w.PutLease(lease("o", other, "w")))
 		done(w.MarkShown("o", "w", []int64{other}))
+
 		done(w.Remove("q", []int64{1, 3, other, 99, -1, 3}))
 		done(w.Remove("absent", []int64{2}))
 		done(w.Remove("q", nil))
 	})
+
 	s.view(func(r storage.Reader) {
 		everything := []int64{1, 2, 3, 4, 5}
 		same(t, "items", idsOf(r, storage.Scan{Queue: "q"}), []int64{2, 4})
@@ -246,6 +254,7 @@ func testRemoveMany(t *testing.T, f Factory) {
 	for i := range many {
 		many[i] = int64(i) + 2
 	}
+
 	s.update(func(w storage.Writer) {
 		ids := fill(w, "q", 5)
 		join(w, "s", "q", "w")
@@ -257,6 +266,7 @@ func testRemoveMany(t *testing.T, f Factory) {
 		same(t, "leases", one(w.LeasesOn(many)), []inbox.Lease{lease("s", 5, "w")})
 		done(w.Remove("q", many))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "items", idsOf(r, storage.Scan{Queue: "q"}), []int64{1})
 		same(t, "acks", one(r.Acks(many)), nil)

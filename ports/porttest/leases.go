@@ -34,6 +34,7 @@ func testLease(t *testing.T, f Factory) {
 		done(w.PutLease(lease("S", 2, "w")))
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		same(t, "lease", found(r.Lease("s", 1)), new(lease("s", 1, "w")))
 		same(t, "parked lease", found(r.Lease("s", 2)), &parked)
@@ -45,6 +46,7 @@ func testLease(t *testing.T, f Factory) {
 			[]inbox.Lease{lease("s", 1, "w"), lease("S", 2, "w"), parked})
 		same(t, "on no item", one(r.LeasesOn(nil)), nil)
 	})
+
 	s.update(func(w storage.Writer) {
 		again := lease("s", 2, "x")
 		again.Attempts = 2
@@ -161,6 +163,7 @@ func testEndedLeasesBehindManyOthers(t *testing.T, f Factory) {
 			done(w.PutLease(l))
 		}
 	})
+
 	s.view(func(r storage.Reader) {
 		for limit := 1; limit <= len(ended); limit++ {
 			q := storage.LeaseQuery{State: storage.OpenLease, Ended: new(inbox.LeaseExpiryAt(noon)), Limit: limit}
@@ -174,6 +177,7 @@ func testPark(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	var leases []inbox.Lease
 	s.update(func(w storage.Writer) { leases = storeLeases(w) })
+
 	for _, q := range leaseQueries() {
 		if q.Limit > 1 {
 			continue // one limit shows that it is ignored
@@ -189,6 +193,7 @@ func testPark(t *testing.T, f Factory) {
 			same(t, "in another", found(w.Lease("other", 1)), new(lease("other", 1, "w")))
 		})
 	}
+
 	s.update(func(w storage.Writer) {
 		same(t, "parked in an absent subscription", one(w.Park("absent", storage.LeaseQuery{})), 0)
 		one(w.Park("s", storage.LeaseQuery{}))
@@ -203,6 +208,7 @@ func testRemoveLeases(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	var leases []inbox.Lease
 	s.update(func(w storage.Writer) { leases = storeLeases(w) })
+
 	for _, q := range leaseQueries() {
 		if q.Limit > 1 {
 			continue // one limit shows that it is ignored
@@ -217,6 +223,7 @@ func testRemoveLeases(t *testing.T, f Factory) {
 			same(t, "in another", found(w.Lease("other", 1)), new(lease("other", 1, "w")))
 		})
 	}
+
 	s.update(func(w storage.Writer) {
 		done(w.RemoveLeases("absent", storage.LeaseQuery{}))
 		done(w.RemoveLeases("s", storage.LeaseQuery{}))
@@ -243,11 +250,13 @@ func testEndedLeasesIncludeTheFirstOnes(t *testing.T, f Factory) {
 		}
 	})
 	slices.SortFunc(due, func(a, b inbox.Lease) int { return cmp.Or(cmp.Compare(a.Until, b.Until), cmp.Compare(a.Item, b.Item)) })
+
 	s.view(func(r storage.Reader) {
 		ended, ok := r.(storage.EndedLeaseReader)
 		if !ok {
 			return
 		}
+
 		same(t, "in an absent subscription", len(one(ended.EndedLeases("absent", expiry, 5))), 0)
 		for _, limit := range []int{1, 3, 15, 100} {
 			got := one(ended.EndedLeases("s", expiry, limit))

@@ -68,6 +68,7 @@ func (m *lineModel) remove(w storage.Writer, key int, random *rand.Rand) {
 		}
 		items, acks = append(items, left.Item), append(acks, ack("s", left.Item, "w"))
 	}
+
 	bulk, hasBulk := w.(storage.BulkWriter)
 	switch way := random.IntN(4); {
 	case way == 0:
@@ -107,6 +108,7 @@ func testLinesFollowTheRule(t *testing.T, f Factory) {
 		putLeasing(w, "s", true)
 		putLeasing(w, "neighbor", true)
 	})
+
 	for round := 0; round < 8 && !t.Failed(); round++ {
 		s.update(func(w storage.Writer) {
 			for range 20 {
@@ -121,6 +123,7 @@ func testLinesFollowTheRule(t *testing.T, f Factory) {
 			same(t, "stuck jobs", pair(private.LinesOf(w).CountStuck("s")), [2]int64{})
 		})
 	}
+
 	s.update(func(w storage.Writer) {
 		one(w.RemoveSubscription("s"))
 		putLeasing(w, "s", true)

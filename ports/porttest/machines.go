@@ -41,6 +41,7 @@ func testFollow(t *testing.T, f Factory) {
 		stores = append(stores, s.another())
 	}
 	s.update(func(storage.Writer) {})
+
 	var seen []int64
 	var working atomic.Int64
 	working.Store(writers)
@@ -49,6 +50,7 @@ func testFollow(t *testing.T, f Factory) {
 			defer working.Add(-1)
 			return insertRounds(t, stores[i], rounds)
 		}
+
 		for last := false; !last; {
 			last = working.Load() == 0
 			err := s.store.View(t.Context(), func(r storage.Reader) error {
@@ -61,6 +63,7 @@ func testFollow(t *testing.T, f Factory) {
 		}
 		return nil
 	})
+
 	s.view(func(r storage.Reader) { same(t, "seen", seen, idsOf(r, storage.Scan{Queue: "q"})) })
 	same(t, "number of items", len(seen), writers*rounds)
 }
@@ -86,11 +89,13 @@ func testKilledPublishers(t *testing.T, f Factory) {
 	if os.Getenv("TUNDISH_LONG") != "" {
 		rounds = 200
 	}
+
 	s := newSite(t, f)
 	place, ok := s.place.(Named)
 	if !ok {
 		t.Skip("other processes cannot open the place")
 	}
+
 	printed := make([][]int64, 3)
 	together(t, len(printed), func(i int) error {
 		rng := rand.New(rand.NewPCG(uint64(i), 0))
@@ -103,6 +108,7 @@ func testKilledPublishers(t *testing.T, f Factory) {
 		}
 		return nil
 	})
+
 	all := slices.Sorted(slices.Values(slices.Concat(printed...)))
 	same(t, "ids that were printed twice", len(all)-len(slices.Compact(slices.Clone(all))), 0)
 	s.view(func(r storage.Reader) {
@@ -166,6 +172,7 @@ func testFrozenHolder(t *testing.T, f Factory) {
 		t.Skip("Windows has no signal that stops a process")
 	}
 	s.view(func(r storage.Reader) { same(t, "items beside the frozen process", one(r.Count("q")), 1) })
+
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
 	written := int64(1)
@@ -180,6 +187,7 @@ func testFrozenHolder(t *testing.T, f Factory) {
 	if _, server := s.store.(storage.Clocked); server && err != nil {
 		t.Errorf("the server keeps the lock of a frozen process: %v", err)
 	}
+
 	if err := process.Kill(); err != nil { // frozen or not
 		t.Fatal(err)
 	}
@@ -194,6 +202,7 @@ func testSameTime(t *testing.T, f Factory) {
 	if !ok {
 		t.Skip("the store has no clock")
 	}
+
 	same(t, "before the first transaction", here.Clock().Now().IsZero(), true)
 	for _, transaction := range []func(storage.Store) error{
 		func(store storage.Store) error { // there is no database yet
@@ -230,6 +239,7 @@ func testNothingLeft(t *testing.T, f Factory) {
 	if !ok {
 		t.Skip("the place does not know what is open")
 	}
+
 	stores := []storage.Store{place.Open(t), place.Open(t)}
 	enough := errors.New("enough")
 	together(t, 8, func(i int) error {
@@ -252,11 +262,13 @@ func testNothingLeft(t *testing.T, f Factory) {
 		}
 		return nil
 	})
+
 	for _, store := range stores {
 		if err := store.Close(); err != nil {
 			t.Errorf("Close: %v", err)
 		}
 	}
+
 	end := time.After(5 * time.Second)
 	for look := time.Tick(10 * time.Millisecond); ; {
 		left := place.Left(t)

@@ -78,6 +78,7 @@ func testDueLanes(t *testing.T, f OutboxFactory) {
 			}
 			p.insert(e)
 		}
+
 		switch lane.session {
 		case "leased", "leased at once", "leased and sending":
 			p.lane(l, func(w storage.LaneWriter) { done(w.PutLease(turn("t"))) })
@@ -86,6 +87,7 @@ func testDueLanes(t *testing.T, f OutboxFactory) {
 			lapsed.Until = moment(-5000)
 			p.lane(l, func(w storage.LaneWriter) { done(w.PutLease(lapsed)) })
 		}
+
 		p.view(func(r storage.OutboxReader) {
 			var got *storage.DueLane
 			for _, d := range due(r) {
@@ -133,6 +135,7 @@ func testDueFair(t *testing.T, f OutboxFactory) {
 		e.AcceptedAt = moment(lane.accepted)
 		p.insert(e)
 	}
+
 	var want []storage.DueLane
 	for _, l := range []struct {
 		session string
@@ -143,6 +146,7 @@ func testDueFair(t *testing.T, f OutboxFactory) {
 	} {
 		want = append(want, storage.DueLane{Lane: outbox.Lane{Workspace: "w", Session: l.session}, Since: moment(l.since)})
 	}
+
 	p.view(func(r storage.OutboxReader) {
 		same(t, "all", due(r), want)
 		var got []storage.DueLane
@@ -178,6 +182,7 @@ func testDueOrder(t *testing.T, f OutboxFactory) {
 			done(w.Insert(ripe(lane, fmt.Sprint("new", i), outbox.StatusPending, time.Time{})))
 		})
 	}
+
 	p.view(func(r storage.OutboxReader) {
 		same(t, "all", due(r), want)
 		for _, most := range []int{1, 2, 50} {
@@ -230,14 +235,17 @@ func testDueChanges(t *testing.T, f OutboxFactory) {
 		})
 	}
 	put := func(e outbox.Entry) { p.lane(home(), func(w storage.LaneWriter) { done(w.Put(e)) }) }
+
 	first := ripe(home(), "ob_1", outbox.StatusPending, time.Time{})
 	first.AcceptedAt = moment(-5)
 	p.insert(first, ripe(home(), "ob_2", outbox.StatusPending, moment(-3)))
 	check("insert", -5)
+
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutLease(turn("t"))) })
 	check("lease")
 	p.lane(home(), func(w storage.LaneWriter) { done(w.DropLease()) })
 	check("end of the lease", -5)
+
 	sending := ripe(home(), "ob_1", outbox.StatusDelivering, time.Time{})
 	sending.SendToken = "t"
 	put(sending)
@@ -246,12 +254,14 @@ func testDueChanges(t *testing.T, f OutboxFactory) {
 	check("ambiguous outcome", -7)
 	put(ripe(home(), "ob_1", outbox.StatusError, moment(-7)))
 	check("error", -3)
+
 	put(ripe(home(), "ob_2", outbox.StatusPending, moment(3)))
 	check("backoff")
 	put(ripe(home(), "ob_2", outbox.StatusPending, time.Time{}))
 	check("due at once", 1)
 	put(ripe(home(), "ob_2", outbox.StatusDelivering, moment(-1)))
 	check("prior attempt pending", -1)
+
 	p.must(p.store.Hold(t.Context(), "w", outbox.Hold{Reason: "no rule of a store"}))
 	check("hold", -1)
 	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_2", outbox.StatusDelivered)) })

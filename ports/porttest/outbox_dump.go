@@ -26,6 +26,7 @@ func (p *outboxSite) dump() string {
 			}
 		}
 	})
+
 	for _, lane := range lanes {
 		var answers []string
 		p.lane(lane, func(w storage.LaneWriter) { answers = interior(w) })

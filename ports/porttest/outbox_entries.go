@@ -37,6 +37,7 @@ func testEntryInsert(t *testing.T, f OutboxFactory) {
 		})
 	}
 	p.reopen()
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		heads := one(w.Heads())
 		var wantHeads []outbox.Entry
@@ -49,6 +50,7 @@ func testEntryInsert(t *testing.T, f OutboxFactory) {
 				t.Errorf("Seq %d after %d", heads[i].Seq, heads[i-1].Seq)
 			}
 		}
+
 		same(t, "heads", bares(heads), wantHeads)
 		same(t, "held", one(w.Held()), len(want))
 		same(t, "absent", found(w.Entry("ob_absent")), nil)
@@ -80,20 +82,24 @@ func testEntryPut(t *testing.T, f OutboxFactory) {
 	first.Model, changed.Model = changed.Model, nil
 	p.insert(first, prompt(home(), "ob_2"))
 	before := p.counted()
+
 	changed.AcceptedAt, changed.ClientMessageID, changed.UserID = moment(1), "", "u"
 	changed.Seq, changed.Version = 99, 99 // not what is stored
 	p.lane(home(), func(w storage.LaneWriter) { done(w.Put(changed)) })
 	changed.Text, changed.Model = first.Text, first.Model
 	p.reopen()
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "stored", bare(*found(w.Entry("ob_1"))), bare(changed))
 		same(t, "other entry", bare(*found(w.Entry("ob_2"))), prompt(home(), "ob_2"))
 		same(t, "order", idsIn(one(w.Heads())), []string{"ob_1", "ob_2"})
 	})
+
 	p.lane(home(), func(w storage.LaneWriter) { done(w.Put(prompt(home(), "ob_1"))) })
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "fields emptied", bare(*found(w.Entry("ob_1"))), first)
 	})
+
 	before["ob_1"] = [2]int64{before["ob_1"][0], before["ob_1"][1] + 2}
 	same(t, "order and versions", p.counted(), before)
 }
@@ -125,6 +131,7 @@ func testEntryTimes(t *testing.T, f OutboxFactory) {
 	d.AcceptedAt = odd(7)
 	record := storage.DeliveredRecord{Entry: e, At: odd(8), HookUntil: odd(9)}
 	record.Entry.ID = "ob_3"
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.Insert(e))
 		done(w.Insert(far))
@@ -134,6 +141,7 @@ func testEntryTimes(t *testing.T, f OutboxFactory) {
 	})
 	p.must(p.store.Hold(t.Context(), "w", outbox.Hold{Reason: "r", Since: odd(10)}))
 	p.reopen()
+
 	var got []time.Time
 	p.lane(home(), func(w storage.LaneWriter) {
 		e, lease, d, hold := found(w.Entry("ob_1")), found(w.Lease()), found(w.Dedupe("d")), found(w.WorkspaceHold())
@@ -150,6 +158,7 @@ func testEntryTimes(t *testing.T, f OutboxFactory) {
 		got = append(got, heldIn(r, "w").Since)
 		done(r.DueLanes(moment(3), moment(3), func(l storage.DueLane) bool { got = append(got, l.Since); return true }))
 	})
+
 	for i, ms := range []int64{1, 2, 3, 4, 5, 6, 7, 10, 8, 9, 1, 4, 10, 3} {
 		same(t, fmt.Sprint("time ", i), got[i], moment(ms))
 		if got[i].Location() != time.UTC {
@@ -185,6 +194,7 @@ func testEntryApart(t *testing.T, f OutboxFactory) {
 			done(w.PutLease(turn(fmt.Sprint("t", i))))
 		})
 	}
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "heads", one(w.Heads()), nil)
 		same(t, "held", one(w.Held()), 0)
@@ -195,10 +205,12 @@ func testEntryApart(t *testing.T, f OutboxFactory) {
 		done(w.Insert(prompt(home(), "ob_home")))
 		done(w.PutLease(turn("t")))
 	})
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.Remove("ob_home", outbox.StatusDismissed))
 		done(w.DropLease())
 	})
+
 	for i, lane := range neighbours() {
 		p.lane(lane, func(w storage.LaneWriter) {
 			same(t, "heads beside", idsIn(one(w.Heads())), []string{fmt.Sprint("ob_", i)})

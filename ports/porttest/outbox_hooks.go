@@ -29,23 +29,27 @@ func testDelivered(t *testing.T, f OutboxFactory) {
 	record := storage.DeliveredRecord{
 		Entry: e, At: moment(50), HookOwner: "host ü 1", HookUntil: moment(60), HookRuns: 1 << 20,
 	}
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.PutDelivered(record))
 		done(w.Remove("ob_1", outbox.StatusDelivered))
 		same(t, "left", idsIn(one(w.Heads())), []string{"ob_2"})
 	})
 	p.reopen()
+
 	p.view(func(r storage.OutboxReader) {
 		same(t, "hooks", hooks(r, moment(60), 9), []storage.DeliveredRecord{record})
 		same(t, "entries", idsIn(entries(r, storage.EntryQuery{})), []string{"ob_2"})
 		same(t, "figures", figures(r), map[string]int64{"entries.pending": 1})
 	})
+
 	ended := receipt(prompt(home(), "ob_2"), moment(51))
 	ended.HookDone, ended.HookOwner = true, "a" // a worker without a hook
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.PutDelivered(ended))
 		done(w.Remove("ob_2", outbox.StatusDelivered))
 	})
+
 	p.must(p.store.SettleHook(t.Context(), "ob_2", "a", false, moment(0))) // has no claim to end
 	p.view(func(r storage.OutboxReader) {
 		same(t, "SettleHook must leave a finished hook alone: DueHooks", hooks(r, moment(1000), 9), []storage.DeliveredRecord{record})
@@ -95,6 +99,7 @@ func testDueHooks(t *testing.T, f OutboxFactory) {
 		}
 		p.deliver(record)
 	}
+
 	p.view(func(r storage.OutboxReader) {
 		all := hooks(r, moment(101), 9)
 		var at []int64
@@ -102,6 +107,7 @@ func testDueHooks(t *testing.T, f OutboxFactory) {
 			at = append(at, record.At.Sub(moment(0)).Milliseconds())
 		}
 		same(t, "all, oldest delivery first", at, []int64{0, 1, 2, 3, 5, 6})
+
 		want = append(append(want, all[:2]...), all[4:]...)
 		same(t, "due", hooks(r, moment(100), 9), want)
 		same(t, "due with a limit", hooks(r, moment(100), 3), want[:3])
@@ -122,6 +128,7 @@ func testClaimHook(t *testing.T, f OutboxFactory) {
 		c.HookOwner, c.HookUntil, c.HookRuns = owner, moment(until), runs
 		return &c
 	}
+
 	p.claims(claimed("ob_absent", "", time.Time{}), "a", 9, nil)
 	p.claims(claimed("ob_1", "", moment(0)), "a", 20, nil) // it was never due at a time
 	p.claims(claimed("ob_1", "", time.Time{}), "a", 20, now("a", 20, 1))
@@ -130,6 +137,7 @@ func testClaimHook(t *testing.T, f OutboxFactory) {
 	p.claims(claimed("ob_1", "A", moment(20)), "b", 29, nil)
 	p.claims(claimed("ob_1", "", time.Time{}), "a", 25, now("a", 25, 1)) // goes on
 	p.reopen()
+
 	p.claims(claimed("ob_1", "a", moment(20)), "b", 34, nil) // was renewed since
 	p.claims(claimed("ob_1", "a", moment(25).Add(time.Microsecond)), "b", 35, now("b", 35, 2))
 	p.claims(claimed("ob_1", "a", moment(25)), "a", 36, nil)
@@ -137,6 +145,7 @@ func testClaimHook(t *testing.T, f OutboxFactory) {
 		same(t, "hooks while it runs", len(hooks(r, moment(34), 9)), 1)
 		same(t, "hooks later", hooks(r, moment(35), 1), []storage.DeliveredRecord{*now("b", 35, 2)})
 	})
+
 	p.must(p.store.SettleHook(t.Context(), "ob_1", "b", false, moment(99)))
 	p.claims(claimed("ob_1", "b", moment(35)), "a", 60, nil)
 	p.claims(claimed("ob_1", "", moment(99)), "a", 60, now("a", 60, 3))
@@ -155,26 +164,31 @@ func testSettleHook(t *testing.T, f OutboxFactory) {
 		t.Helper()
 		p.view(func(r storage.OutboxReader) { same(t, what, hooks(r, moment(until), 1), want) })
 	}
+
 	p.must(p.store.SettleHook(ctx, "ob_absent", "a", true, moment(0)))
 	record.HookOwner, record.HookUntil, record.HookRuns = "a", moment(20), 1
 	p.claims(claimed("ob_1", "", time.Time{}), "a", 20, &record)
 	p.must(p.store.SettleHook(ctx, "ob_1", "b", true, moment(0)))
 	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(999)))
 	now("settled by another owner", 20, record)
+
 	record.HookOwner, record.HookUntil = "", moment(40)
 	p.must(p.store.SettleHook(ctx, "ob_1", "a", false, moment(40)))
 	now("again later", 40, record)
 	p.view(func(r storage.OutboxReader) { same(t, "not before", idOf(hooks(r, moment(39), 1)), "ob_2") })
+
 	record.HookOwner, record.HookUntil, record.HookRuns = "b", moment(50), 2
 	p.claims(claimed("ob_1", "", moment(40)), "b", 50, &record)
 	p.must(p.store.SettleHook(ctx, "ob_1", "a", true, moment(0)))
 	now("settled by its last owner", 50, record)
+
 	p.must(p.store.SettleHook(ctx, "ob_1", "b", true, moment(0))) // even past its time
 	p.reopen()
 	p.view(func(r storage.OutboxReader) {
 		same(t, "done", idOf(hooks(r, moment(1000), 1)), "ob_2")
 		same(t, "the other", bare(hooks(r, moment(1000), 1)[0].Entry), everything(home(), "ob_2"))
 	})
+
 	p.must(p.store.SettleHook(ctx, "ob_1", "b", false, moment(60)))
 	p.view(func(r storage.OutboxReader) {
 		same(t, "SettleHook must leave a finished hook alone: DueHooks", idOf(hooks(r, moment(1000), 1)), "ob_2")
@@ -199,6 +213,7 @@ func testHookRacers(t *testing.T, f OutboxFactory) {
 	stores := []OutboxStore{p.store, p.another()}
 	p.deliver(receipt(everything(home(), "ob_1"), moment(1)))
 	seen := claimed("ob_1", "", time.Time{})
+
 	for round := range 3 {
 		until := int64(round*100 + 100)
 		won := make([]bool, racers)
@@ -206,6 +221,7 @@ func testHookRacers(t *testing.T, f OutboxFactory) {
 			_, won[i], err = stores[i%2].ClaimHook(t.Context(), seen, fmt.Sprint("r", round, " ", i), moment(until))
 			return err
 		})
+
 		winners := 0
 		for _, ok := range won {
 			if ok {

@@ -49,6 +49,7 @@ func testEntryList(t *testing.T, f OutboxFactory) {
 			same(t, "all", bare(e), all[i])
 			all[i].Seq = e.Seq
 		}
+
 		for _, query := range entryQueries(all) {
 			var want []outbox.Entry
 			for _, e := range all {
@@ -113,12 +114,14 @@ func testUnreadable(t *testing.T, f OutboxFactory) {
 	if !ok {
 		t.Skip("rows of this place cannot be broken")
 	}
+
 	broken := ripe(home(), "ob_2", outbox.StatusPending, time.Time{})
 	broken.ClientMessageID = "d"
 	p.insert(ripe(home(), "ob_1", outbox.StatusPending, moment(99)), broken, ripe(home(), "ob_3", outbox.StatusPending, moment(98)))
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutDedupe(dedupe(home(), "d", "ob_2"))) })
 	before := p.counted()
 	breaker.BreakEntry(t, "ob_2")
+
 	checkBroken := func(e outbox.Entry) {
 		t.Helper()
 		same(t, "what can be read", []any{e.ID, e.Lane(), e.AcceptedAt, e.Status, e.Seq},
@@ -127,6 +130,7 @@ func testUnreadable(t *testing.T, f OutboxFactory) {
 			t.Error("it is not said what is wrong")
 		}
 	}
+
 	p.view(func(r storage.OutboxReader) {
 		for _, heads := range []bool{false, true} {
 			list := entries(r, storage.EntryQuery{Workspace: "w", Session: "s", HeadsOnly: heads})
@@ -141,6 +145,7 @@ func testUnreadable(t *testing.T, f OutboxFactory) {
 		same(t, "figures", figures(r), map[string]int64{"entries.pending": 2, "entries.unreadable": 1})
 		same(t, "due lanes", dueLines(r, moment(50), moment(1000)), nil)
 	})
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		heads := one(w.Heads())
 		same(t, "heads", idsIn(heads), []string{"ob_1", "ob_2", "ob_3"})
@@ -155,6 +160,7 @@ func testUnreadable(t *testing.T, f OutboxFactory) {
 	p.view(func(r storage.OutboxReader) {
 		same(t, "left", idsIn(entries(r, storage.EntryQuery{})), []string{"ob_1", "ob_3"})
 	})
+
 	breaker.BreakEntry(t, "ob_3")
 	same(t, "cleaned", answer(p.store.Clean(t.Context(), "w", moment(0)))(t), 3)
 }
@@ -168,9 +174,11 @@ func testFigures(t *testing.T, f OutboxFactory) {
 	p.must(p.store.Count(ctx, map[string]int64{"lost": -1}, nil))
 	want := map[string]int64{"sent": 5, "ü 'x'": 1 << 60, "last tick": 7, "mark": -1}
 	p.view(func(r storage.OutboxReader) { same(t, "counted", figures(r), want) })
+
 	for _, e := range p.crowd() {
 		want["entries."+e.Status]++
 	}
+
 	second := p.on(p.another())
 	together(t, 8, func(i int) error {
 		return []OutboxStore{p.store, second.store}[i%2].Count(ctx, map[string]int64{"sent": 1}, nil)

@@ -23,6 +23,7 @@ func testEntryLong(t *testing.T, f OutboxFactory) {
 	p.insert(want...)
 	p.deliver(receipt(everythingLong(home()), moment(1)))
 	p.reopen()
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		for _, e := range want {
 			if got := bare(*found(w.Entry(e.ID))); got.Text != e.Text || string(got.Model) != string(e.Model) {
@@ -30,6 +31,7 @@ func testEntryLong(t *testing.T, f OutboxFactory) {
 			}
 		}
 	})
+
 	p.view(func(r storage.OutboxReader) {
 		same(t, "delivered", hooks(r, moment(1), 1), []storage.DeliveredRecord{receipt(everythingLong(home()), moment(1))})
 		for i, e := range entries(r, storage.EntryQuery{}) {
@@ -72,6 +74,7 @@ func testEntryNames(t *testing.T, f OutboxFactory) {
 		p.must(p.store.Hold(t.Context(), name, outbox.Hold{Reason: name, Since: moment(0)}))
 	}
 	p.reopen()
+
 	for i, name := range names {
 		p.lane(lanes[i], func(w storage.LaneWriter) {
 			same(t, "heads", idsIn(one(w.Heads())), []string{fmt.Sprint("ob_", i)})
@@ -83,6 +86,7 @@ func testEntryNames(t *testing.T, f OutboxFactory) {
 				}
 			}
 		})
+
 		p.view(func(r storage.OutboxReader) {
 			list := entries(r, storage.EntryQuery{Workspace: name})
 			same(t, "in the workspace", idsIn(list), []string{fmt.Sprint("ob_", i)})

@@ -26,6 +26,7 @@ func testSeveralLanesCommitTogether(t *testing.T, f OutboxFactory) {
 	if !ok {
 		return
 	}
+
 	other := neighbours()[0]
 	for _, c := range []struct {
 		end  error
@@ -39,6 +40,7 @@ func testSeveralLanesCommitTogether(t *testing.T, f OutboxFactory) {
 			held, _ = open(home()).Held()
 			return errors.Join(err, c.end)
 		})
+
 		if !errors.Is(err, c.end) || held != 2 {
 			t.Errorf("it ended with %v, and saw %d entries in the lane", err, held)
 		}
@@ -58,10 +60,12 @@ func testLastSeqChangesWithAnInsert(t *testing.T, f OutboxFactory) {
 		p.must(err)
 		return n
 	}
+
 	same(t, "without a database", last(), 0)
 	p.insert(prompt(home(), "ob_1"))
 	first := last()
 	same(t, "without a change", last(), first)
+
 	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_1", outbox.StatusDelivered)) })
 	p.insert(prompt(home(), "ob_2"))
 	if second := last(); first == 0 || second == first {
@@ -86,6 +90,7 @@ func testDueLanesOfKeepsTheOrder(t *testing.T, f OutboxFactory) {
 	interrupted := ripe(outbox.Lane{Workspace: "c", Session: "s"}, "ob_c", outbox.StatusVerifying, when(1<<62))
 	interrupted.SendToken = "t"
 	p.insert(interrupted)
+
 	compare := func(r storage.OutboxReader) {
 		filter, ok := r.(storage.DueFilter)
 		if !ok {
@@ -101,6 +106,7 @@ func testDueLanesOfKeepsTheOrder(t *testing.T, f OutboxFactory) {
 			same(t, fmt.Sprint(names), got, slices.DeleteFunc(due(r), func(l storage.DueLane) bool { return !wanted(l.Lane.Workspace) }))
 		}
 	}
+
 	p.view(compare)
 	p.must(p.another().Count(t.Context(), nil, map[string]int64{"loop_ms": 1}))
 	p.view(compare)

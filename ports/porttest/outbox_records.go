@@ -31,6 +31,7 @@ func testOutboxDedupe(t *testing.T, f OutboxFactory) {
 		same(t, "another case", found(w.Dedupe("D")), nil)
 	})
 	p.reopen()
+
 	again := dedupe(home(), "d", "ob_2")
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "stored", found(w.Dedupe("d")), &record)
@@ -38,6 +39,7 @@ func testOutboxDedupe(t *testing.T, f OutboxFactory) {
 		done(w.PutDedupe(dedupe(home(), "e", "ob_3")))
 		same(t, "replaced", found(w.Dedupe("d")), &again)
 	})
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "replaced for good", found(w.Dedupe("d")), &again)
 		same(t, "the other", found(w.Dedupe("e")), new(dedupe(home(), "e", "ob_3")))
@@ -62,18 +64,21 @@ func testFinal(t *testing.T, f OutboxFactory) {
 		done(w.PutDedupe(dedupe(home(), "\treceiver ob_1", "ob_1")))
 	})
 	p.lane(other, func(w storage.LaneWriter) { done(w.PutDedupe(dedupe(other, "d", "ob_1"))) })
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		done(w.Remove("ob_1", outbox.StatusDelivered))
 		done(w.Remove("ob_2", outbox.StatusDismissed))
 		done(w.Remove("ob_4", outbox.StatusDismissed)) // has no record
 		done(w.Remove("ob_5", outbox.StatusDismissed)) // has none any more
 	})
+
 	final := func(message, entry, final string) *outbox.Dedupe {
 		record := dedupe(home(), message, entry)
 		record.Final = final
 		return &record
 	}
 	p.reopen()
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "delivered", found(w.Dedupe("d")), final("d", "ob_1", outbox.StatusDelivered))
 		same(t, "a second one", found(w.Dedupe("\treceiver ob_1")), final("\treceiver ob_1", "ob_1", outbox.StatusDelivered))
@@ -135,6 +140,7 @@ func testOutboxForget(t *testing.T, f OutboxFactory) {
 	p.forgets(10, 9, 0)
 	p.forgets(11, 9, 1)
 	p.forgettable(20)
+
 	p.settled("e", 15)
 	p.settled("d", 25)
 	p.forgettable(15)
@@ -144,6 +150,7 @@ func testOutboxForget(t *testing.T, f OutboxFactory) {
 		same(t, "young", found(w.Dedupe("d")).EntryID, "ob_d")
 	})
 	p.reopen()
+
 	p.forgettable(20)
 	p.forgets(1000, 9, 3)
 	p.forgettable(0)
@@ -158,10 +165,12 @@ func testForgetLiving(t *testing.T, f OutboxFactory) {
 	p.insert(living)
 	record := dedupe(home(), "d", "ob_1")
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutDedupe(record)) })
+
 	waiting := receipt(everything(home(), "ob_2"), moment(1))
 	running := receipt(everything(home(), "ob_3"), moment(2))
 	running.HookOwner, running.HookUntil, running.HookRuns = "a", moment(3), 4
 	p.deliver(waiting, running)
+
 	p.forgettable(0)
 	p.forgets(1<<40, 99, 0)
 	p.lane(home(), func(w storage.LaneWriter) {
@@ -188,6 +197,7 @@ func testForgetLimit(t *testing.T, f OutboxFactory) {
 	p.forgets(13, 2, 1)
 	p.forgettable(13)
 	p.forgets(1000, 9, 2)
+
 	for i := range int64(5) {
 		p.settled(fmt.Sprint("m", i*2%5), 10+i*2%5)
 	}
@@ -197,6 +207,7 @@ func testForgetLimit(t *testing.T, f OutboxFactory) {
 			same(t, fmt.Sprint("record ", i, " is left"), found(w.Dedupe(fmt.Sprint("m", i))) != nil, i >= 3)
 		}
 	})
+
 	p.aged("ob_1", 12) // there are also records of 13 and 14
 	p.settled("m1", 15)
 	p.aged("ob_2", 16)

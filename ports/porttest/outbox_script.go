@@ -77,6 +77,7 @@ func (l *ledger) claim(t *testing.T, p *outboxSite) {
 			}
 		})
 	}
+
 	record, ok, err := p.store.ClaimHook(t.Context(), seen, owner, until)
 	p.must(err)
 	line := "nothing"

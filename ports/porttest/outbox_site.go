@@ -267,6 +267,7 @@ func (p *outboxSite) furnish() {
 	for i, lane := range neighbours() {
 		p.insert(prompt(lane, "ob_n"+string(rune('1'+i))))
 	}
+
 	final := dedupe(home(), "e", "ob_old")
 	final.Final = outbox.StatusDismissed
 	running := receipt(everything(home(), "ob_run"), moment(31))
@@ -275,6 +276,7 @@ func (p *outboxSite) furnish() {
 	ended.HookDone = true
 	p.deliver(receipt(everything(home(), "ob_gone"), moment(30)), running, ended)
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutDedupe(final)) })
+
 	p.must(p.store.Hold(p.t.Context(), "w", outbox.Hold{Reason: "ü 'why'", Since: moment(40)}))
 	p.must(p.store.Count(p.t.Context(), map[string]int64{"sent": 1}, map[string]int64{"last": 7}))
 }

@@ -58,6 +58,7 @@ func (l *ledger) step(t *testing.T) {
 	} else {
 		l.order(t, p)
 	}
+
 	reading := l.sites[l.rng.IntN(len(l.sites))]
 	reading.view(func(r storage.OutboxReader) {
 		for range 3 {
@@ -136,6 +137,7 @@ func (l *ledger) entry(lane outbox.Lane, id string) outbox.Entry {
 func (l *ledger) change(w storage.LaneWriter, lane outbox.Lane) {
 	heads := one(w.Heads())
 	l.note("Heads: %v", idsIn(heads))
+
 	switch n := l.rng.IntN(12); {
 	case n < 4 || len(heads) == 0:
 		l.insert(w, lane)

@@ -30,6 +30,7 @@ func testLaneAlone(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	p.furnish()
 	before := p.dump()
+
 	leave := p.enter(home())
 	for _, q := range []*outboxSite{p, p.on(p.another())} {
 		for name, change := range map[string]func(context.Context) error{
@@ -50,6 +51,7 @@ func testLaneAlone(t *testing.T, f OutboxFactory) {
 		}
 	}
 	leave()
+
 	same(t, "afterwards", p.dump(), before)
 }
 
@@ -64,11 +66,13 @@ func (p *outboxSite) enter(lane outbox.Lane) (leave func()) {
 			return nil
 		})
 	}()
+
 	select {
 	case <-inside:
 	case err := <-ended:
 		p.t.Fatalf("UpdateLane ended without running: %v", err)
 	}
+
 	return func() {
 		p.t.Helper()
 		close(over)
@@ -87,6 +91,7 @@ func testLaneTurns(t *testing.T, f OutboxFactory) {
 	stores := []OutboxStore{p.store, p.another()}
 	p.insert(prompt(home(), "ob_1"))
 	version := p.counted()["ob_1"][1]
+
 	together(t, goroutines, func(i int) error {
 		for range rounds {
 			err := stores[i%2].UpdateLane(t.Context(), home(), func(w storage.LaneWriter) error {
@@ -103,6 +108,7 @@ func testLaneTurns(t *testing.T, f OutboxFactory) {
 		}
 		return nil
 	})
+
 	p.lane(home(), func(w storage.LaneWriter) {
 		e := found(w.Entry("ob_1"))
 		same(t, "sum", e.Attempts, goroutines*rounds)
@@ -117,6 +123,7 @@ func testLaneRacers(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	stores := []OutboxStore{p.store, p.another()}
 	full, once := home(), neighbours()[0]
+
 	together(t, racers, func(i int) error {
 		id := fmt.Sprint("ob_", i)
 		err := stores[i%2].UpdateLane(t.Context(), full, func(w storage.LaneWriter) error {
@@ -129,6 +136,7 @@ func testLaneRacers(t *testing.T, f OutboxFactory) {
 		if err != nil {
 			return err
 		}
+
 		return stores[i/2%2].UpdateLane(t.Context(), once, func(w storage.LaneWriter) error {
 			_, known, err := w.Dedupe("d")
 			if err != nil || known {
@@ -140,6 +148,7 @@ func testLaneRacers(t *testing.T, f OutboxFactory) {
 			return w.Insert(prompt(once, "ob_once"))
 		})
 	})
+
 	p.lane(full, func(w storage.LaneWriter) { same(t, "held", one(w.Held()), most) })
 	p.lane(once, func(w storage.LaneWriter) { same(t, "accepted", idsIn(one(w.Heads())), []string{"ob_once"}) })
 }
@@ -180,6 +189,7 @@ func testLaneLease(t *testing.T, f OutboxFactory) {
 		done(w.PutLease(turn("t2")))
 	})
 	p.reopen()
+
 	p.view(func(r storage.OutboxReader) {
 		same(t, "all", one(r.Leases()), []storage.LaneLease{{Lane: home(), Lease: turn("t1")}, {Lane: other, Lease: turn("t2")}})
 	})
@@ -189,10 +199,12 @@ func testLaneLease(t *testing.T, f OutboxFactory) {
 		done(w.PutLease(taken))
 		same(t, "replaced", found(w.Lease()), &taken)
 	})
+
 	p.lane(home(), func(w storage.LaneWriter) { done(w.DropLease()) })
 	p.view(func(r storage.OutboxReader) {
 		same(t, "left", one(r.Leases()), []storage.LaneLease{{Lane: other, Lease: turn("t2")}})
 	})
+
 	p.lane(outbox.Lane{Workspace: "a", Session: "z"}, func(w storage.LaneWriter) { done(w.PutLease(turn("t4"))) })
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutLease(turn("t5"))) })
 	p.lane(neighbours()[0], func(w storage.LaneWriter) { done(w.PutLease(turn("t6"))) })
@@ -215,6 +227,7 @@ func testRenew(t *testing.T, f OutboxFactory) {
 	}
 	p.lane(lanes[1], func(w storage.LaneWriter) { done(w.DropLease()) })
 	p.lane(lanes[2], func(w storage.LaneWriter) { done(w.PutLease(turn("taken"))) })
+
 	renew := func(lease storage.LaneLease) bool {
 		return answer(p.store.Renew(t.Context(), lease, moment(99_000).Add(987*time.Microsecond)))(t)
 	}
@@ -222,12 +235,14 @@ func testRenew(t *testing.T, f OutboxFactory) {
 	for i, kept := range []bool{true, false, false, true} { // the last one is left alone
 		same(t, fmt.Sprint("kept ", i), renew(leases[i]), kept)
 	}
+
 	for i, want := range []*outbox.Lease{new(turn("t0")), nil, new(turn("taken")), new(turn("t3")), new(turn("t4"))} {
 		if i == 0 || i == 3 {
 			want.Until, want.Renewals = moment(99_000), want.Renewals+1
 		}
 		p.lane(lanes[i], func(w storage.LaneWriter) { same(t, fmt.Sprint("lease ", i), found(w.Lease()), want) })
 	}
+
 	same(t, "token of another lane", renew(storage.LaneLease{Lane: lanes[0], Lease: turn("t3")}), false)
 	p.lane(lanes[0], func(w storage.LaneWriter) { same(t, "untouched", found(w.Lease()).Renewals, turn("t0").Renewals+1) })
 }
@@ -241,6 +256,7 @@ func testRenewRacers(t *testing.T, f OutboxFactory) {
 	first := turn("t")
 	first.Renewals = 0
 	p.lane(home(), func(w storage.LaneWriter) { done(w.PutLease(first)) })
+
 	kept := make([]bool, n)
 	together(t, n, func(i int) error {
 		if i == n/2 {
@@ -257,6 +273,7 @@ func testRenewRacers(t *testing.T, f OutboxFactory) {
 		kept[i], err = stores[i%2].Renew(t.Context(), storage.LaneLease{Lane: home(), Lease: first}, moment(90_000))
 		return err
 	})
+
 	renewed := 0
 	for _, ok := range kept {
 		if ok {

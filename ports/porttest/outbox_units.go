@@ -38,6 +38,7 @@ func testOutboxMissing(t *testing.T, f OutboxFactory) {
 			t.Errorf("%s: a database was created", after)
 		}
 	}
+
 	absent("OpenOutbox")
 	p.view(func(r storage.OutboxReader) {
 		same(t, "entries", one(r.Entries(storage.EntryQuery{})), nil)
@@ -51,6 +52,7 @@ func testOutboxMissing(t *testing.T, f OutboxFactory) {
 	absent("ViewOutbox")
 	p.another()
 	absent("another OpenOutbox")
+
 	ctx := t.Context()
 	p.must(p.store.Release(ctx, "w"))
 	same(t, "cleaned", answer(p.store.Clean(ctx, "w", moment(0)))(t), 0)
@@ -60,6 +62,7 @@ func testOutboxMissing(t *testing.T, f OutboxFactory) {
 	_, claimed, err := p.store.ClaimHook(ctx, claimed("ob_1", "", time.Time{}), "a", moment(9))
 	p.must(err)
 	same(t, "claimed", claimed, false)
+
 	p.insert(prompt(home(), "ob_1"))
 	if ok && !finder.Exists(t) {
 		t.Error("UpdateLane: no database was created")

@@ -30,6 +30,7 @@ func testHold(t *testing.T, f OutboxFactory) {
 			})
 		}
 	}
+
 	first := outbox.Hold{Reason: "ü 'why'\nline two", Since: moment(3)}
 	p.must(p.store.Hold(ctx, "w", first))
 	p.must(p.store.Hold(ctx, "x", outbox.Hold{}))
@@ -37,9 +38,11 @@ func testHold(t *testing.T, f OutboxFactory) {
 	held("held", "w", &first)
 	held("held without words", "x", &outbox.Hold{})
 	held("not held", "W", nil)
+
 	second := outbox.Hold{Reason: "another", Since: moment(4)}
 	p.must(p.store.Hold(ctx, "w", second))
 	held("held anew", "w", &second)
+
 	p.must(p.store.Release(ctx, "W"))
 	held("another was released", "w", &second)
 	p.must(p.store.Release(ctx, "w"))
@@ -98,6 +101,7 @@ func testCleanRacers(t *testing.T, f OutboxFactory) {
 	const n = 8
 	p := newOutboxSite(t, f)
 	stores := []OutboxStore{p.store, p.another()}
+
 	var rows [n]int
 	together(t, n, func(i int) (err error) {
 		lane := outbox.Lane{Workspace: "w", Session: fmt.Sprint(i)}
@@ -112,6 +116,7 @@ func testCleanRacers(t *testing.T, f OutboxFactory) {
 		}
 		return err
 	})
+
 	sum := 0
 	for _, count := range rows {
 		sum += count

@@ -78,6 +78,7 @@ func start(t testing.TB, place Named, task string) (*exec.Cmd, *bufio.Reader, er
 	if err != nil {
 		return nil, nil, err
 	}
+
 	cmd := exec.Command(self)
 	cmd.Env = append(os.Environ(), placeVariable+"="+place.Name(), taskVariable+"="+task)
 	out, err := cmd.StdoutPipe()
@@ -87,6 +88,7 @@ func start(t testing.TB, place Named, task string) (*exec.Cmd, *bufio.Reader, er
 	if err != nil {
 		return nil, nil, err
 	}
+
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()

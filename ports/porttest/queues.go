@@ -40,6 +40,7 @@ func testCounts(t *testing.T, f Factory) {
 		fill(w, "other", 2) // 4 5
 		fill(w, "q", 1)     // 6
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "count", one(r.Count("q")), 4)
 		same(t, "newest", one(r.Newest("q")), 6)
@@ -50,6 +51,7 @@ func testCounts(t *testing.T, f Factory) {
 		same(t, "count of an absent queue", one(r.Count("absent")), 0)
 		same(t, "newest of an absent queue", one(r.Newest("absent")), 0)
 	})
+
 	s.update(func(w storage.Writer) {
 		done(w.Remove("q", []int64{6}))
 		same(t, "newest after its removal", one(w.Newest("q")), 3)
@@ -70,12 +72,14 @@ func testHoles(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	rng := rand.New(rand.NewPCG(1, 2))
 	kept := map[string][]int64{"q": nil, "r": nil}
+
 	for range 12 {
 		s.update(func(w storage.Writer) {
 			for range 1 + rng.IntN(30) {
 				queue := []string{"q", "r"}[rng.IntN(2)]
 				kept[queue] = append(kept[queue], one(w.Insert(letter(queue, "1", noon+rng.Int64N(9)))))
 			}
+
 			for queue, ids := range sortedQueues(kept) {
 				var gone []int64
 				for _, id := range ids {
@@ -115,6 +119,7 @@ func checkCounts(t *testing.T, r storage.Reader, kept map[string][]int64) {
 			newest = slices.Max(ids)
 		}
 		same(t, "newest of "+queue, one(r.Newest(queue)), newest)
+
 		for id := int64(0); id <= newest+1; id++ {
 			above, next := int64(0), int64(0)
 			for _, other := range ids {
@@ -129,6 +134,7 @@ func checkCounts(t *testing.T, r storage.Reader, kept map[string][]int64) {
 			positions, want = append(positions, storage.QueuePosition{Queue: queue, After: id}), append(want, []int64{above, next})
 		}
 	}
+
 	for i, backlog := range one(r.Backlogs(positions)) {
 		same(t, fmt.Sprintf("backlog of %s after %d", positions[i].Queue, positions[i].After), []int64{backlog.Count, backlog.First}, want[i])
 	}

@@ -36,6 +36,7 @@ func testScan(t *testing.T, f Factory) {
 		done(w.Remove("q", []int64{items[4].ID}))
 		items = slices.Delete(items, 4, 5)
 	})
+
 	s.view(func(r storage.Reader) {
 		for _, scan := range scans() {
 			same(t, fmt.Sprintf("%+v key %v", scan, text(scan.Key)), all(r, scan), expected(items, scan))
@@ -77,6 +78,7 @@ func expected(items []inbox.Item, scan storage.Scan) []inbox.Item {
 		}
 		kept = append(kept, item)
 	}
+
 	if scan.Descending {
 		slices.Reverse(kept)
 	}
@@ -97,12 +99,14 @@ func text(key *string) string {
 func testScanStops(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) { fill(w, "q", 5) })
+
 	errStop := errors.New("stop")
 	check := func(r storage.Reader) {
 		calls := 0
 		err := r.Scan(storage.Scan{Queue: "q"}, func(inbox.Item) (bool, error) { calls++; return calls < 2, nil })
 		same(t, "error after false", err, nil)
 		same(t, "calls until false", calls, 2)
+
 		for _, more := range []bool{true, false} {
 			calls = 0
 			err = r.Scan(storage.Scan{Queue: "q"}, func(inbox.Item) (bool, error) { calls++; return more, errStop })
@@ -113,6 +117,7 @@ func testScanStops(t *testing.T, f Factory) {
 		}
 		same(t, "a scan afterwards", len(all(r, storage.Scan{Queue: "q"})), 5)
 	}
+
 	s.view(check)
 	s.update(func(w storage.Writer) { check(w) })
 }
@@ -132,6 +137,7 @@ func testScanNested(t *testing.T, f Factory) {
 		done(w.MarkShown("s", "w", []int64{3}))
 		done(w.PutDedupe(inbox.Dedupe{Queue: "q", ID: "d", Item: 1, At: noon}))
 	})
+
 	check := func(r storage.Reader) {
 		var kept []inbox.Item
 		want := dump(r, "q")
@@ -142,6 +148,7 @@ func testScanNested(t *testing.T, f Factory) {
 		}))
 		same(t, "kept items", kept, items)
 	}
+
 	s.view(check)
 	s.update(func(w storage.Writer) { check(w) })
 }

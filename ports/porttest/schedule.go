@@ -57,12 +57,14 @@ func testScheduled(t *testing.T, f Factory) {
 		same(t, "where nothing is", scheduled(r, storage.ScheduleQuery{}), nil)
 		same(t, "counts where nothing is", one(r.ScheduledCounts()), nil)
 	})
+
 	var late, early, other, bare inbox.Scheduled
 	s.update(func(w storage.Writer) {
 		late, early = schedule(w, waiting("q", noon+9)), schedule(w, waiting("q", noon))
 		other, bare = schedule(w, waiting("other", noon+5)), schedule(w, plain("q", noon+9))
 	})
 	s.reopen()
+
 	heads := early
 	heads.Payload = nil
 	s.view(func(r storage.Reader) {
@@ -77,6 +79,7 @@ func testScheduled(t *testing.T, f Factory) {
 		done(r.Scheduled(storage.ScheduleQuery{}, func(inbox.Scheduled) (bool, error) { n++; return false, nil }))
 		same(t, "handed over after no", n, 1)
 	})
+
 	s.try(func(w storage.Writer) { done(w.Unschedule([]int64{1, 2, 3, 4})) })
 	s.update(func(w storage.Writer) { done(w.Unschedule([]int64{late.Number, other.Number, 99, -1})) })
 	s.view(func(r storage.Reader) {
@@ -108,6 +111,7 @@ func testRipe(t *testing.T, f Factory) {
 		named = schedule(w, plain("q", noon+2)) // for a time, not after a delay
 		schedule(w, waiting("other", noon))
 	})
+
 	ripe := func(at, after int64, limit int) storage.ScheduleQuery {
 		return storage.ScheduleQuery{Queue: "q", DueBy: &inbox.DueBy{AtMost: at, MadeAfter: after}, Limit: limit}
 	}
@@ -144,6 +148,7 @@ func testExpiry(t *testing.T, f Factory) {
 	ends.ExpiresAt = noon + 60
 	s.update(func(w storage.Writer) { ever = insert(w, ever) })
 	s.update(func(w storage.Writer) { ends = insert(w, ends); ever.ID = 1 })
+
 	key := "k"
 	s.view(func(r storage.Reader) {
 		same(t, "one that stays", found(r.Item(1)), &ever)
@@ -155,6 +160,7 @@ func testExpiry(t *testing.T, f Factory) {
 		same(t, "expiries", one(r.Expiries([]int64{1, 2, 3})), map[int64]int64{2: noon + 60})
 		same(t, "no expiries", one(r.Expiries(nil)), nil)
 	})
+
 	s.update(func(w storage.Writer) { done(w.Remove("q", []int64{1, 2})) })
 	s.view(func(r storage.Reader) {
 		same(t, "expiries of what is gone", one(r.Expiries([]int64{2})), nil)
@@ -175,6 +181,7 @@ func testExpired(t *testing.T, f Factory) {
 		item.ExpiresAt = 5
 		insert(w, item)
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "none", one(r.Expired("q", 9, 9)), nil)
 		same(t, "at the second", one(r.Expired("q", 10, 9)), []int64{3, 5})

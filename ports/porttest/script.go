@@ -34,6 +34,7 @@ func (s *script) change(w storage.Writer) {
 		{2 * s.extras, s.unschedule},
 		{1, func(w storage.Writer) { s.note("NextPull: %d", one(w.NextPull("w", noon))) }},
 	}
+
 	sum := 0
 	for _, c := range weighted {
 		sum += c.weight
@@ -230,6 +231,7 @@ func (s *script) ask(r storage.Reader) {
 		s.askExtras(r)
 		return
 	}
+
 	queue, sub, item := s.queue(), s.subscription(), s.item(r)
 	switch s.rng.IntN(10) {
 	case 0:

@@ -43,12 +43,14 @@ func testStates(t *testing.T, f Factory) {
 		})
 	}
 	check("")
+
 	all := []inbox.State{
 		{Name: "B", Version: 1, Data: []byte{0}},
 		{Name: "a", Version: 1 << 60, Data: []byte("\x00\t\xff'"), ExpiresAt: noon},
 		{Name: "a %", Version: 3, Data: bytes.Repeat([]byte{7}, inbox.MaxStateBytes), ExpiresAt: noon + 1},
 		{Name: "a/\U0010FFFFé", Version: 4, Data: []byte("{}")},
 	}
+
 	s.update(func(w storage.Writer) {
 		fill(w, "q", 1)
 		join(w, "a", "q", "w")
@@ -61,9 +63,11 @@ func testStates(t *testing.T, f Factory) {
 	})
 	s.try(func(w storage.Writer) { done(w.(storage.StateWriter).RemoveState("B")) })
 	s.reopen()
+
 	check("", all...)
 	check("a/", all[3])
 	check("%")
+
 	s.update(func(w storage.Writer) {
 		done(w.(storage.StateWriter).ForgetStates(noon))
 		same(t, "acks", one(w.Acks([]int64{0, 1})), []inbox.Ack{ack("a", 1, "w")})
@@ -72,6 +76,7 @@ func testStates(t *testing.T, f Factory) {
 		done(w.Remove("q", []int64{0, 1}))
 	})
 	check("", all[0], all[2], all[3])
+
 	s.update(func(w storage.Writer) {
 		done(w.(storage.StateWriter).RemoveState("a"))
 		done(w.(storage.StateWriter).RemoveState("B"))
@@ -112,6 +117,7 @@ func (s *script) changeState(w storage.Writer) {
 	if !s.states || s.rng.IntN(5) > 0 {
 		return
 	}
+
 	states := w.(storage.StateWriter)
 	state := inbox.State{Name: s.stateName(), Version: 1 + s.small(), Data: []byte(s.queue()), ExpiresAt: pick(s, []int64{0, s.time()})}
 	s.note("State %q: %s", state.Name, written(one(states.State(state.Name))))
@@ -126,6 +132,7 @@ func (s *script) changeState(w storage.Writer) {
 		s.note("PutState %s", written(state))
 		done(states.PutState(state))
 	}
+
 	s.askStates(w)
 }
 

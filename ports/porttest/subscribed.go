@@ -46,6 +46,7 @@ func testBoundByBoth(t *testing.T, f Factory) {
 			same(t, "v and "+second, got, slices.Concat(one(r.BoundBy("v")), one(r.BoundBy(second))))
 		}
 	}
+
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) {
 		fill(w, "q", 2)

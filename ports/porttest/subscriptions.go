@@ -29,12 +29,14 @@ func testSubscription(t *testing.T, f Factory) {
 		Unreported: inbox.Counts{Dropped: math.MaxInt64, Errors: math.MaxInt64, Parked: math.MaxInt64},
 	}
 	high.Rules.Limit, high.Rules.MaxAttempts = math.MaxInt64, math.MaxInt64
+
 	s.update(func(w storage.Writer) {
 		for _, sub := range []inbox.Subscription{full, plain, high} {
 			done(w.PutSubscription(sub))
 		}
 	})
 	s.reopen()
+
 	s.view(func(r storage.Reader) {
 		same(t, "with everything set", found(r.Subscription("full")), &full)
 		same(t, "with defaults", found(r.Subscription("plain")), &plain)
@@ -43,6 +45,7 @@ func testSubscription(t *testing.T, f Factory) {
 			same(t, "subscription "+name, found(r.Subscription(name)), nil)
 		}
 	})
+
 	broken := full
 	broken.Broken = "by somebody"
 	s.refuses("PutSubscription of a broken one", func(w storage.Writer) error { return w.PutSubscription(broken) })
@@ -65,6 +68,7 @@ func testSubscriptions(t *testing.T, f Factory) {
 			done(w.PutSubscription(subs[(i*7)%len(subs)])) // in no order
 		}
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "by name", one(r.Subscriptions()), subs)
 		same(t, "on a queue", one(r.SubscriptionsOn("q")), onQ)
@@ -84,6 +88,7 @@ func testReplaced(t *testing.T, f Factory) {
 		done(w.MarkShown("s", "w", ids[2:]))
 		done(w.PutSubscription(changed))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "subscription", found(r.Subscription("s")), &changed)
 		same(t, "on the new queue", one(r.SubscriptionsOn("other")), []inbox.Subscription{changed})
@@ -129,9 +134,11 @@ func testResetClaims(t *testing.T, f Factory) {
 			done(w.MarkShown(sub, "v", []int64{4}))
 			done(w.MarkShown(sub, "w", []int64{4}))
 		}
+
 		done(w.ResetClaims("s"))
 		done(w.ResetClaims("absent"))
 	})
+
 	s.view(func(r storage.Reader) {
 		same(t, "claimed", one(r.Claimed("s", 0, 0)), nil)
 		same(t, "shown", one(r.CountShown("s", "v"))+one(r.CountShown("s", "w")), 0)
@@ -149,15 +156,18 @@ func testBroken(t *testing.T, f Factory) {
 	if !ok {
 		t.Skip("the place cannot break rules")
 	}
+
 	s.update(func(w storage.Writer) {
 		fill(w, "q", 2)
 		join(w, "b", "q", "w")
 		join(w, "sound", "q", "w")
 	})
 	place.Break(t, "b")
+
 	want := view("b", "q")
 	want.Rules = inbox.Rules{Queue: "q"}
 	s.view(func(r storage.Reader) { checkBroken(t, r, want) })
+
 	s.update(func(w storage.Writer) {
 		want.Scan, want.Unreported, want.LastError = 2, inbox.Counts{Dropped: 1}, "other"
 		progress := want
@@ -166,6 +176,7 @@ func testBroken(t *testing.T, f Factory) {
 	})
 	s.reopen()
 	s.view(func(r storage.Reader) { checkBroken(t, r, want) })
+
 	s.update(func(w storage.Writer) { done(w.PutSubscription(view("b", "q"))) })
 	s.view(func(r storage.Reader) {
 		same(t, "repaired", found(r.Subscription("b")), new(view("b", "q")))

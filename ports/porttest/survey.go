@@ -23,9 +23,11 @@ func testSurvey(t *testing.T, f Factory) {
 		same(t, "backlogs", one(r.Backlogs(positions)), backlogs)
 		same(t, "no positions", len(one(r.Backlogs(nil))), 0)
 	}
+
 	s.view(func(r storage.Reader) {
 		check(r, nil, map[string]int64{}, map[string]storage.Claims{}, make([]storage.Backlog, 6))
 	})
+
 	s.update(func(w storage.Writer) {
 		fill(w, "q", 2) // 1 2
 		fill(w, "Q", 1) // 3
@@ -42,6 +44,7 @@ func testSurvey(t *testing.T, f Factory) {
 		done(w.PutAck(ack("b", 1, "w")))
 		one(w.NextPull("w", noon+7))
 	})
+
 	after1 := storage.Backlog{Count: 2, First: 2, CreatedAt: noon + 1}
 	s.view(func(r storage.Reader) {
 		check(r, []inbox.Binding{bind("B", "w"), bind("b", "v"), bind("b", "w")}, map[string]int64{"w": noon + 7},

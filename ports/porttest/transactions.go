@@ -34,6 +34,7 @@ func testMissing(t *testing.T, f Factory) {
 			t.Errorf("%s: a database was created", after)
 		}
 	}
+
 	absent("Open")
 	s.view(func(r storage.Reader) {
 		same(t, "item", found(r.Item(1)), nil)
@@ -57,10 +58,12 @@ func testMissing(t *testing.T, f Factory) {
 		same(t, "dedupe", found(r.Dedupe("q", "d")), nil)
 	})
 	absent("View")
+
 	same(t, "findings", s.check(s.store), nil)
 	absent("Check")
 	s.another()
 	absent("another Open")
+
 	s.update(func(w storage.Writer) { fill(w, "q", 1) })
 	if ok && !finder.Exists(t) {
 		t.Error("Update: no database was created")
@@ -154,6 +157,7 @@ func unchanged(t *testing.T, f Factory, undo func(*site, func(storage.Writer))) 
 	second := s.another()
 	var before string
 	s.update(func(w storage.Writer) { furnish(w); before = dump(w, "new", "q") })
+
 	for _, change := range changes() {
 		undo(s, func(w storage.Writer) {
 			if err := trying(w, change.apply); err != nil {
@@ -164,6 +168,7 @@ func unchanged(t *testing.T, f Factory, undo func(*site, func(storage.Writer))) 
 		s.view(func(r storage.Reader) { same(t, "after the rollback", dump(r, "new", "q"), before) })
 		s.viewOn(second, func(r storage.Reader) { same(t, "for another store", dump(r, "new", "q"), before) })
 	}
+
 	s.updateOn(second, func(w storage.Writer) {
 		same(t, "inside the next Update", dump(w, "new", "q"), before)
 		same(t, "next pull", one(w.NextPull("w", noon)), 2)

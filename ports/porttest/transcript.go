@@ -162,6 +162,7 @@ func (s *script) attempt(t *testing.T, method string, run func(ctx context.Conte
 	t.Helper()
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
+
 	fate := s.rng.IntN(12)
 	end := func() error {
 		switch fate {
@@ -174,6 +175,7 @@ func (s *script) attempt(t *testing.T, method string, run func(ctx context.Conte
 		}
 		return nil
 	}
+
 	err := panics(func() error { return run(ctx, end) })
 	switch {
 	case err == nil:

@@ -62,9 +62,11 @@ func testBusy(t *testing.T, f Factory) {
 	if testing.Short() {
 		t.Skip("a long test, which runs with -short=false")
 	}
+
 	s := newSite(t, f)
 	stores := []storage.Store{s.store, s.another()}
 	s.update(func(w storage.Writer) { fill(w, "q", 1) })
+
 	release := hold(t, s.store, func(storage.Writer) error { return nil })
 	together(t, len(stores), func(i int) error {
 		err := stores[i].Update(t.Context(), func(storage.Writer) error {
@@ -76,6 +78,7 @@ func testBusy(t *testing.T, f Factory) {
 		}
 		return nil
 	})
+
 	release()
 	s.updateOn(stores[1], func(w storage.Writer) { fill(w, "q", 1) })
 }

@@ -92,18 +92,21 @@ func (p Policy) Choose(lane []outbox.Entry, order outbox.Order, now time.Time) (
 		if action != outbox.StartSend {
 			return e, action
 		}
+
 		for _, other := range lane {
 			isRestored := other.Status == outbox.StatusPending
 			if p.awaitsVerifier(other) && p.Config.Due(other, now) && (isRestored || wouldPassFor(e, other)) {
 				return other, outbox.Verify
 			}
 		}
+
 		if p.BlockerOf(e, lane) == "" {
 			return e, action
 		}
 		if order == outbox.OrderStrict {
 			return outbox.Entry{}, outbox.Rest
 		}
+
 		chosen := slices.IndexFunc(candidates, func(other outbox.Entry) bool { return other.ID == e.ID })
 		candidates = candidates[chosen+1:]
 	}

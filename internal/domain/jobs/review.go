@@ -55,6 +55,7 @@ func (j Job) outcomeOf(c Claim) outcome {
 	default:
 		changedAt = l.Granted
 	}
+
 	if changedAt < j.Until {
 		return nacked
 	}
@@ -133,6 +134,7 @@ func (w Worker) withFailures(ended map[outcome][]Job, now int64) Worker {
 		w.Failures, w.Uncounted = 0, nil
 		return w
 	}
+
 	isExcused := func(job Job) bool { return job.IsExcused }
 	counted := slices.DeleteFunc(slices.Clone(ended[nacked]), isExcused)
 	if losses := slices.DeleteFunc(slices.Clone(ended[lost]), isExcused); len(losses) > 0 {
@@ -146,9 +148,11 @@ func (w Worker) withFailures(ended map[outcome][]Job, now int64) Worker {
 			w.Held[i].IsExcused = true
 		}
 	}
+
 	for _, job := range counted {
 		w.Uncounted = slices.DeleteFunc(slices.Clone(w.Uncounted), func(id ID) bool { return id == job.ID })
 	}
+
 	w.Failures += len(counted)
 	if w.Failures >= MaxFailures && len(w.Held) == 0 && w.BarredAt == 0 { // an ack of a job that it holds would reset the count
 		w.BarredAt = now

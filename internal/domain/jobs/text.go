@@ -64,6 +64,7 @@ func (w Worker) Note(occasion Occasion, program string) string {
 	if occasion == AtTurnEnd && !w.Has(NeedsNudge) && !slices.ContainsFunc(w.Gone, wasLost) {
 		return ""
 	}
+
 	var note strings.Builder
 	for _, group := range groupsOf(w.Gone, func(gone GoneJob) string { return gone.Subscription }) {
 		names := namesOf(group, group[0].Subscription, func(gone GoneJob) int64 { return gone.Item })
@@ -77,6 +78,7 @@ func (w Worker) Note(occasion Occasion, program string) string {
 	if w.BarredAt != 0 && len(w.Gone) > 0 {
 		note.WriteString("Too many of your jobs have failed in a row, so you get no more until your user writes to you.\n")
 	}
+
 	mentioned := slices.DeleteFunc(slices.Clone(w.Held), func(job Job) bool { return job.Stage != NeedsNudge && occasion != AfterBreak })
 	for _, group := range groupsOf(mentioned, func(job Job) string { return job.Subscription }) {
 		note.WriteString(noteOnHeld(group, program))

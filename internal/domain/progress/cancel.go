@@ -54,6 +54,7 @@ func (t Target) Check() error {
 	default:
 		refusal.Text = fmt.Sprintf("no worker will get item %d, because it was skipped, is filtered out or has expired", t.Number)
 	}
+
 	if t.ScheduledQueue != "" {
 		refusal.Remedy = fmt.Sprintf("to cancel the scheduled message with that number, run tundish unschedule %d", t.Number)
 	}

@@ -50,6 +50,7 @@ func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReade
 			blocksRemoval[l.Item] = true
 		}
 	}
+
 	for _, item := range items {
 		switch {
 		case blocksRemoval[item]:

@@ -59,6 +59,7 @@ func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 	if s.IsTimer() {
 		return s.tick(m, now)
 	}
+
 	isBaseline := s.OnlyNew && m.Known == nil
 	known := make(map[string]int64, len(listed))
 	var news batch
@@ -76,6 +77,7 @@ func (s Source) Next(m Memory, listed []Event, now int64) Plan {
 			left = append(left, id)
 		}
 	}
+
 	isBacklog := m.Backlog != "" && m.Backlog == hashOfSet(slices.Concat(sent, left))
 	addMissing(known, m.Known, now)
 	m.Known, m.Backlog = known, hashOfSet(left)

@@ -108,6 +108,7 @@ func ParseWebhook(payload []byte) Webhook {
 	var p webhookPayload
 	_ = json.Unmarshal(payload, &p) // a field of an unexpected type stays empty
 	repo := cmp.Or(p.Repository.FullName, p.Project.Path)
+
 	switch {
 	case p.Run != nil:
 		r := p.Run

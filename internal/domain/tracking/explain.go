@@ -81,10 +81,12 @@ func (f Facts) explainPassed(d Delivery) string {
 	if f.Item.Expired(f.Now) {
 		causes = append(causes, "its expiry")
 	}
+
 	who := "The subscription is"
 	if rules.Share == inbox.All {
 		who = subject(d.PassedBy, "is", "are")
 	}
+
 	text := who + " past it. It was delivered, unless it was skipped because of " + strings.Join(causes, ", ") + " or earlier rules."
 	hasGotItems := func(b inbox.Binding) bool { return b.LastPull != 0 && slices.Contains(d.PassedBy, b.Subscriber) }
 	if rules.Share == inbox.All && rules.Start == inbox.StartNew && !slices.ContainsFunc(f.Bindings, hasGotItems) {
@@ -103,6 +105,7 @@ func (f Facts) explainWaiting(d Delivery) string {
 	if len(d.WaitsFor) == 0 {
 		return "The subscription has no subscriber who could pull it."
 	}
+
 	rules := f.Subscription.Rules
 	text := subject(d.WaitsFor, "has", "have") + " not pulled it yet."
 	if len(d.PassedBy) > 0 {

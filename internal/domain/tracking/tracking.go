@@ -154,6 +154,7 @@ func (f Facts) Delivery() Delivery {
 		}
 	}
 	d.IsJob = GrantsLeases(f.Subscription.Rules)
+
 	switch d.State {
 	case Done:
 		d.Owner, d.At, d.Note = f.Ack.Owner, f.Ack.At, f.Ack.Note
@@ -168,6 +169,7 @@ func (f Facts) Delivery() Delivery {
 	case Waiting, Passed:
 		d.PassedBy, d.WaitsFor = f.subscribers()
 	}
+
 	if d.State == Waiting && f.KeyHolder != f.Item.ID {
 		d.Behind = f.KeyHolder
 	}

@@ -15,6 +15,7 @@ func CutPassword(text string) (rest, password string, err error) {
 	if strings.Contains(place, ":") && queryContainsHost(query) {
 		return "", "", ambiguousPasswordError()
 	}
+
 	if at := strings.LastIndexByte(place, '@'); at >= 0 {
 		var user string
 		user, password, _ = strings.Cut(place[:at], ":")
@@ -23,12 +24,14 @@ func CutPassword(text string) (rest, password string, err error) {
 		}
 		rest = user + rest[at:]
 	}
+
 	if shorter, value := cutParameter(rest, "password"); value != "" {
 		if hasBareWord(shorter) { // the rest of a password with & in it
 			return "", "", ambiguousPasswordError()
 		}
 		rest, password = shorter, value
 	}
+
 	if hasPassword(rest) {
 		return "", "", ambiguousPasswordError()
 	}
@@ -36,6 +39,7 @@ func CutPassword(text string) (rest, password string, err error) {
 	if err := Check(rest); err != nil {
 		return "", "", err
 	}
+
 	decoded, _ := url.PathUnescape(password) // if that fails, it was pasted without encoding
 	return rest, cmp.Or(decoded, password), nil
 }

@@ -43,11 +43,13 @@ func Create(path string, o Options) (*File, error) {
 			return nil, err
 		}
 	}
+
 	temp, err := createLocked(filepath.Dir(target), filepath.Base(target)+".*"+tempExtension)
 	if err != nil {
 		return nil, err
 	}
 	f := &File{File: temp, target: target, replace: o.Replace}
+
 	if o.LinkBeside != "" {
 		f.linkBeside(o.LinkBeside)
 	}
@@ -120,6 +122,7 @@ func Rename(from, to string, replace bool) error {
 	if replace {
 		return Retry(func() error { return os.Rename(from, to) })
 	}
+
 	err := os.Link(from, to)
 	if err == nil {
 		return Retry(func() error { return os.Remove(from) })
@@ -127,6 +130,7 @@ func Rename(from, to string, replace bool) error {
 	if errors.Is(err, fs.ErrExist) {
 		return err
 	}
+
 	reserved, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err

@@ -75,6 +75,7 @@ func IsGroupAlive(id string) bool {
 	if currentBoot := bootID(); currentBoot != "" && parts[2] != "" && parts[2] != currentBoot {
 		return false
 	}
+
 	s, err := readStat(parts[0])
 	switch {
 	case errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ESRCH):

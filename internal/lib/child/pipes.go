@@ -27,6 +27,7 @@ func (p *pipes) to(w io.Writer) (*os.File, error) {
 		return nil, err
 	}
 	p.readEnds, p.writeEnds = append(p.readEnds, readEnd), append(p.writeEnds, writeEnd)
+
 	p.copiers.Go(func() {
 		buffer := make([]byte, 32<<10)
 		for {

@@ -44,17 +44,20 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 	if err := r.skipLongLine(until); err != nil {
 		return Line{}, err
 	}
+
 	searched := 0
 	for {
 		if end := bytes.IndexByte(r.unread[searched:], '\n'); end >= 0 {
 			return r.takeLine(searched+end, 1), nil
 		}
+
 		searched = len(r.unread)
 		r.inLongLine = searched > r.MaxBytes
 		lacksFinalNewline := r.atEOF && searched > 0
 		if r.inLongLine || lacksFinalNewline {
 			return r.takeLine(searched, 0), nil
 		}
+
 		if r.atEOF {
 			return Line{}, io.EOF
 		}
@@ -102,16 +105,19 @@ func (r *LineReader) fill(until time.Time) error {
 			return err
 		}
 	}
+
 	const step = 64 << 10
 	if cap(r.unread)-len(r.unread) < step {
 		r.unread = append(make([]byte, 0, 2*len(r.unread)+2*step), r.unread...)
 		FreeLargeBuffers(len(r.unread))
 	}
+
 	n, err := r.File.Read(r.unread[len(r.unread) : len(r.unread)+step])
 	if r.SplitsAtCR {
 		n = r.convertLineEnds(r.unread[len(r.unread) : len(r.unread)+n])
 	}
 	r.unread = r.unread[:len(r.unread)+n]
+
 	switch {
 	case errors.Is(err, io.EOF):
 		r.atEOF = true

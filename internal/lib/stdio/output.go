@@ -51,6 +51,7 @@ func (o *Output) Write(p []byte) (int, error) {
 	if o.State == Closed {
 		return 0, errClosed
 	}
+
 	var n int
 	var err error
 	if o.deadline.IsZero() {
@@ -58,6 +59,7 @@ func (o *Output) Write(p []byte) (int, error) {
 	} else {
 		n, err = WriteUntil(o.File, p, o.deadline)
 	}
+
 	var path *os.PathError
 	if errors.As(err, &path) {
 		err = path.Err

@@ -45,6 +45,7 @@ func (a *alarm) set() bool {
 	if a.path == "" {
 		return false
 	}
+
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
 	if shared.events == nil {
@@ -55,6 +56,7 @@ func (a *alarm) set() bool {
 		shared.fd, shared.events, shared.watches = fd, os.NewFile(uintptr(fd), "inotify"), map[*alarm]int{}
 		go ringAlarms(shared.events)
 	}
+
 	watch, err := syscall.InotifyAddWatch(shared.fd, a.path, syscall.IN_MODIFY|syscall.IN_ONESHOT)
 	if err != nil {
 		watch = noWatch
@@ -94,6 +96,7 @@ func ringAlarms(events *os.File) {
 		if err != nil {
 			return
 		}
+
 		shared.mu.Lock()
 		for at := 0; at < n; at += syscall.SizeofInotifyEvent {
 			ended := int(int32(binary.NativeEndian.Uint32(buffer[at:])))

@@ -42,6 +42,7 @@ func Errno(err error) syscall.Errno {
 	if !Is {
 		return errno
 	}
+
 	switch errno {
 	case 5: // ERROR_ACCESS_DENIED
 		return syscall.EACCES

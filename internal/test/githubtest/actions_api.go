@@ -44,6 +44,7 @@ func (q request) routeRun(run *Run, form string, ids []int64) answer {
 		}
 		a, form = run.attempts[ids[0]-1], rest
 	}
+
 	switch form {
 	case "":
 		return ok(q.attempt(a))
@@ -130,6 +131,7 @@ func (q request) job(j *Job) object {
 		return object{"number": number, "name": name, "status": progress(conclusion), "conclusion": orNull(conclusion)}.
 			fill(timestamp(c.started), "started_at completed_at")
 	}
+
 	steps := []object{
 		step(1, "Set up job", "success"), step(2, "Run actions/checkout@v4", "success"),
 		step(3, j.step, c.conclusion).fill(timestamp(c.ended), "completed_at"),
@@ -143,6 +145,7 @@ func (q request) job(j *Job) object {
 	if j.isUnstarted {
 		steps = []object{}
 	}
+
 	return c.fields().fill(nil, "runner_id runner_name runner_group_id runner_group_name").and(object{
 		"run_id": run.ID, "run_attempt": j.attempt.number, "workflow_name": run.workflow, "head_branch": run.head.branch,
 		"steps": steps, "labels": []string{"ubuntu-latest"}, "created_at": timestamp(j.attempt.started),

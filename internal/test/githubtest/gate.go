@@ -67,6 +67,7 @@ func (s *Server) refusal(q request) (a answer, refused bool) {
 	if now.Before(g.announced) {
 		s.counts.Early++
 	}
+
 	_, token, _ := strings.Cut(q.Header.Get("Authorization"), " ")
 	switch {
 	case g.failures > 0:

@@ -19,6 +19,7 @@ func (q request) routePull(r *Repo, path string) answer {
 	if ids[0] < 1 || ids[0] > int64(len(r.pulls)) {
 		return notFound()
 	}
+
 	switch p := r.pulls[ids[0]-1]; form {
 	case "pulls/N":
 		return ok(q.fullPull(p))

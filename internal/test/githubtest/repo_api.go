@@ -66,6 +66,7 @@ func (q request) routeCommit(r *Repo, rest string) answer {
 	}
 	branch := strings.TrimPrefix(strings.TrimPrefix(ref, "refs/"), "heads/")
 	c, exists := r.commits[cmp.Or(r.heads[branch].after, ref)]
+
 	switch {
 	case !exists && part == "status":
 		return notFound()

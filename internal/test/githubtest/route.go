@@ -53,10 +53,12 @@ func (q request) route() answer {
 	default:
 		return q.unknown()
 	}
+
 	r := q.s.repos[strings.ToLower(name)]
 	if r == nil || r.hidden {
 		return notFound()
 	}
+
 	// Redirects and links to other pages name a repository by its id.
 	q.path = strings.TrimSuffix(fmt.Sprintf("/repositories/%d/%s", r.id, rest), "/")
 	if strings.Contains(name, "/") && !strings.EqualFold(name, r.name) {
@@ -94,6 +96,7 @@ func (q request) routeInRepo(r *Repo, path string) answer {
 	case first == "actions":
 		return q.routeActions(r, rest)
 	}
+
 	if form, ids := numbered(path); form == "check-runs/N/annotations" {
 		return q.listAnnotations(r, ids[0])
 	}
@@ -133,6 +136,7 @@ func paged[T any](q request, all []T, render func(T) object, key string, more ..
 	if key != "" {
 		body = object{key: body, "total_count": len(all)}.and(more...)
 	}
+
 	link := func(relation string, to int) string {
 		query := maps.Clone(q.query)
 		query.Set("page", strconv.Itoa(to))
@@ -145,6 +149,7 @@ func paged[T any](q request, all []T, render func(T) object, key string, more ..
 	if page < last {
 		links = append(links, link("next", page+1), link("last", last))
 	}
+
 	if links == nil {
 		return ok(body)
 	}

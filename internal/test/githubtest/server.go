@@ -179,6 +179,7 @@ func (s *Server) answer(r *http.Request) answer {
 	if r.URL.Path == storagePath {
 		return s.download(r)
 	}
+
 	s.counts.Requests++
 	q := s.newRequest(r)
 	a, refused := s.refusal(q)
@@ -191,6 +192,7 @@ func (s *Server) answer(r *http.Request) answer {
 			s.gate.used++
 		}
 	}
+
 	if a.status != http.StatusUnauthorized && a.status < http.StatusInternalServerError {
 		s.gate.describe(a.header)
 	}
@@ -206,6 +208,7 @@ func (s *Server) conditional(q request) answer {
 	} else if q.Method != http.MethodGet {
 		return q.unknown()
 	}
+
 	address := q.api + q.path + "?" + q.URL.RawQuery + " " + q.Header.Get("Accept") + " " + s.gate.token
 	etag, known := s.etags[address]
 	if !known {
@@ -218,6 +221,7 @@ func (s *Server) conditional(q request) answer {
 		etag = fmt.Sprintf(`W/"%x"`, sha256.Sum256([]byte(s.gate.token+a.body)))
 		s.etags[address] = etag
 	}
+
 	if q.Header.Get("If-None-Match") == etag {
 		return plain(http.StatusNotModified, "").with("Etag", etag)
 	}

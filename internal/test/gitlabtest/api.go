@@ -78,12 +78,14 @@ func (s *Server) findInRepository(kind, name, below string, query url.Values) an
 	if kind == "commits" && name == "" {
 		return s.listCommits(cmp.Or(query.Get("ref_name"), "main"), query.Get("first_parent") == "true")
 	}
+
 	parents, exists := s.parents[name]
 	if kind != "commits" || !exists {
 		return nil
 	} else if below == "" {
 		return object{"id": name, "parent_ids": parents}
 	}
+
 	var statuses []object
 	for _, p := range s.pipelines {
 		for _, job := range p.jobs {

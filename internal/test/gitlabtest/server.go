@@ -70,6 +70,7 @@ func (s *Server) RoundTrip(req *http.Request) (*http.Response, error) {
 func (s *Server) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if !s.admit(w.Header()) {
 		http.Error(w, "Retry later", http.StatusTooManyRequests)
 		return
@@ -78,6 +79,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, `{"message":"401 Unauthorized"}`, http.StatusUnauthorized)
 		return
 	}
+
 	switch found := s.find(req).(type) {
 	case nil:
 		http.Error(w, `{"message":"404 Not found"}`, http.StatusNotFound)

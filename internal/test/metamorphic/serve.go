@@ -29,6 +29,7 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, open func(ctx conte
 		if err != nil {
 			return err
 		}
+
 		var answer Answer
 		if request.Operation != nil && site != nil {
 			answer = site.Do(ctx, *request.Operation)

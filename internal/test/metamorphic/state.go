@@ -24,6 +24,7 @@ func (d *doing) state(ctx context.Context) error {
 			}
 			items = append(items, ids...)
 		}
+
 		subs, err := r.Subscriptions()
 		if err != nil {
 			return err
@@ -33,6 +34,7 @@ func (d *doing) state(ctx context.Context) error {
 				return err
 			}
 		}
+
 		acks, err := r.Acks(items)
 		if err := d.fact("acks", append([]inbox.Ack{}, acks...), err); err != nil {
 			return err
@@ -71,6 +73,7 @@ func (d *doing) queue(r storage.Reader, q inbox.QueueCount) (ids []int64, err er
 	if err != nil {
 		return nil, err
 	}
+
 	count, err := r.Count(q.Queue)
 	if err != nil {
 		return nil, err
@@ -83,6 +86,7 @@ func (d *doing) queue(r storage.Reader, q inbox.QueueCount) (ids []int64, err er
 	if err != nil {
 		return nil, err
 	}
+
 	beyond := backlogs[0].Count
 	if count != counted || q.Count != counted || top != newest || beyond != counted-1 {
 		return nil, fmt.Errorf("the queue %q has %d items up to %d, but counts %d, %d and %d up to %d",
@@ -95,6 +99,7 @@ func (d *doing) subscription(r storage.Reader, sub inbox.Subscription) error {
 	if err := d.fact("subscription", sub, nil); err != nil {
 		return err
 	}
+
 	bindings, err := r.Bindings(sub.Name)
 	if err != nil {
 		return err
@@ -109,6 +114,7 @@ func (d *doing) subscription(r storage.Reader, sub inbox.Subscription) error {
 			return err
 		}
 	}
+
 	leases, err := r.Leases(sub.Name, storage.LeaseQuery{})
 	if err != nil {
 		return err
@@ -118,6 +124,7 @@ func (d *doing) subscription(r storage.Reader, sub inbox.Subscription) error {
 			return err
 		}
 	}
+
 	claimed, err := r.Claimed(sub.Name, 0, 0)
 	return d.fact("claimed", append([]int64{}, claimed...), err)
 }

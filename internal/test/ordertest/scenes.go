@@ -34,10 +34,12 @@ func ruleBeginsUnderRunningJobs(s *site) {
 	seek := func(to inbox.Place) {
 		s.must(s.Seek(s.t.Context(), app.Seek{Subscription: "s", Subscriber: "script", To: to}))
 	}
+
 	s.subscribe(false)
 	s.publish("aaaaaa", 0)
 	seek(inbox.Place{Item: 2})
 	s.wantPull(2, 3, 4)
+
 	s.subscribe(true)
 	s.wantPull()
 	seek(inbox.Place{})
@@ -46,9 +48,11 @@ func ruleBeginsUnderRunningJobs(s *site) {
 	s.wantPull()
 	s.ack(3)
 	s.wantPull(1)
+
 	seek(inbox.Place{New: true})
 	s.ack(1)
 	s.wantPull(5)
+
 	s.subscribe(false)
 	s.wantPull(6)
 }
@@ -92,6 +96,7 @@ func heldUpJobsAreNotOpen(s *site) {
 			s.t.Errorf("got %s, open %t, %v; want %s", counts["s"], got, err, words)
 		}
 	}
+
 	s.subscribe(true)
 	s.publish("aaaaaaa", 0)
 	for range inbox.DefaultMaxAttempts {
@@ -99,11 +104,13 @@ func heldUpJobsAreNotOpen(s *site) {
 		want("0 done, 1 running, 6 waiting, 0 dead", true)
 		s.clock.now.Add(600)
 	}
+
 	s.publish("aaaaaa", 0)
 	want("0 done, 0 running, 0 waiting, 1 dead, 12 held up", false)
 	if isNew, err := offer.ReportIfFinished(ctx, "s"); err != nil || !isNew {
 		s.t.Errorf("there is no report: %v", err)
 	}
+
 	s.ack(1)
 	want("1 done, 0 running, 12 waiting, 0 dead", true)
 }
@@ -120,11 +127,14 @@ func watcherPassesObstructions(s *site) {
 		}
 		s.wantPull(item)
 	}
+
 	s.subscribe(true)
 	s.publish("aaa", 5)
 	s.wantPull(1)
+
 	s.publish(strings.Repeat("a", long)+"b", 0)
 	wantNext(long + 4)
+
 	s.clock.now.Add(5)
 	s.ack(1)
 	wantNext(4)

@@ -47,6 +47,7 @@ func (s Seeded) Run(t *testing.T) {
 	p.filter = []string{"", ".payload"}[s.Seed%2]
 	p.limits = []inbox.Retention{{MaxItems: 15}, {MaxAge: 1500}, inbox.DefaultRetention()}[s.Seed%3]
 	p.subscribe(true)
+
 	for step := 0; step < s.Steps && !t.Failed(); step++ {
 		if step == s.Steps/2 && s.Disrupt != nil {
 			for range 50 {
@@ -56,6 +57,7 @@ func (s Seeded) Run(t *testing.T) {
 		}
 		p.step()
 	}
+
 	for len(p.settle()) > 0 && !t.Failed() {
 		p.unpark()
 	}
@@ -125,6 +127,7 @@ func (p *program) read() (isAtEnd bool, leases []inbox.Lease) {
 			return true, nil
 		}))
 	}))
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.jobs = jobs
@@ -147,6 +150,7 @@ func (p *program) begin(id int64) {
 		p.t.Errorf("item %d has begun, and is no job", id)
 		return
 	}
+
 	for _, earlier := range p.jobs[:at] {
 		if haveSameKey(earlier, p.jobs[at]) && p.isOpen(earlier) {
 			p.t.Errorf("job %d has begun before job %d was done", id, earlier.ID)
@@ -185,6 +189,7 @@ func (p *program) work(someFail bool, disrupt func()) {
 	var consumers sync.WaitGroup
 	defer consumers.Wait()
 	defer stop()
+
 	begun := make(chan struct{})
 	reportBegun := sync.OnceFunc(func() { close(begun) })
 	handle := func(_ context.Context, d app.Delivery) error {
@@ -193,17 +198,20 @@ func (p *program) work(someFail bool, disrupt func()) {
 		if disrupt != nil {
 			<-time.After(20 * time.Millisecond) // so that the jobs outlast the start of the disruption
 		}
+
 		switch luck := (d.ID*7 + int64(d.Attempt)*5) % 13; {
 		case someFail && luck < 3:
 			return errors.New("it fails")
 		case someFail && luck == 3 && disrupt == nil:
 			return app.Park(nil)
 		}
+
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.isDone[d.ID] = true
 		return nil
 	}
+
 	for _, workers := range []int{1, 3} {
 		consumer := app.Consumer{ // without OrderByKey, which must stay on
 			Subscription: "s", Queue: "q", Filter: p.filter, Lease: 10 * time.Minute, MaxAttempts: inbox.DefaultMaxAttempts,
@@ -216,6 +224,7 @@ func (p *program) work(someFail bool, disrupt func()) {
 			}
 		})
 	}
+
 	if disrupt != nil {
 		<-begun
 		disrupt()

@@ -44,6 +44,7 @@ func Put(path, driver string) error {
 		built := filepath.Join(folder, "tundish-"+driver)
 		return errors.Join(duplicate(built, path), duplicate(built+"-net", path+"-net"))
 	}
+
 	patched, err := os.MkdirTemp("", "tundish-patched-")
 	if err != nil {
 		return err
@@ -52,6 +53,7 @@ func Put(path, driver string) error {
 	if out, err := exec.CommandContext(context.Background(), "go", "run", module+"/patches", patched).CombinedOutput(); err != nil {
 		return fmt.Errorf("patches: %w\n%s", err, out)
 	}
+
 	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
 	if err := build(path, module+"/cmd/tundish", driver, modfile); err != nil {
 		return err
@@ -112,6 +114,7 @@ func noCompiler() string {
 	if len(words) == 0 {
 		return "CC is empty"
 	}
+
 	cmd := exec.CommandContext(context.Background(), words[0], append(words[1:], "-x", "c", "-o", os.DevNull, "-")...)
 	cmd.Stdin = strings.NewReader("#include <stdlib.h>\nint main(void) { return 0; }\n")
 	if err := cmd.Run(); err != nil {

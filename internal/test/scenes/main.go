@@ -33,6 +33,7 @@ func play(out *log.Logger, program, folder string, done <-chan os.Signal) (err e
 	if folder, err = filepath.Abs(folder); err != nil {
 		return err
 	}
+
 	all := scenes()
 	stages := make([]*stage, len(all))
 	for i, scene := range all {
@@ -44,8 +45,10 @@ func play(out *log.Logger, program, folder string, done <-chan os.Signal) (err e
 		}
 		out.Printf("%-16s %s\n", scene.name, s.path("conversation.md"))
 	}
+
 	out.Println("Give each file to a new model. Press Ctrl-C when all have ended their turn.")
 	<-done
+
 	for i, scene := range all {
 		verdict := "wrong"
 		if stages[i].holds(scene.right) {

@@ -130,6 +130,7 @@ func outsideFailures() []scene {
 		noNetwork = "ERROR: Could not install packages: HTTPSConnectionPool(host='files.example.com', port=443): Read timed out."
 		knownFlaw = "Found 1 known vulnerability in 1 package\nERROR: tinyhttp 2.1.0 has a known flaw, which 2.1.1 fixes"
 	)
+
 	return []scene{
 		{"flaky-job", func(s *stage) {
 			s.push(good)

@@ -73,6 +73,7 @@ func newStage(program, folder string) *stage {
 	if s.err = s.host.Start(); s.err != nil {
 		return s
 	}
+
 	s.write("enter", fmt.Sprintf(enter, folder, s.host.Process.Pid))
 	s.write("shell", fmt.Sprintf(shell, folder))
 	s.write("bin/gh", fmt.Sprintf(gh, folder, githubtest.Token))
@@ -84,6 +85,7 @@ func newStage(program, folder string) *stage {
 	s.write("app/login.py", login)
 	s.write("app/test_login.py", loginTest)
 	s.err = cmp.Or(s.err, os.Symlink(program, s.path("bin/tundish")))
+
 	s.run(setUp)
 	s.say("Your user's instructions", s.run("cat ~/.claude/rules/tundish.md"))
 	s.say("Output of a hook", s.hook("SessionStart"))

@@ -62,9 +62,11 @@ func list(out io.Writer, log, declared string) error {
 	if err != nil {
 		return err
 	}
+
 	if _, err := fmt.Fprintf(out, "Skipped: %d\n%s", len(skipped), byReason(skipped)); err != nil {
 		return err
 	}
+
 	undeclared := slices.DeleteFunc(skipped, func(s skip) bool {
 		return s.declaredIn(string(declarations)) || s.needsRoot() && os.Geteuid() != 0
 	})

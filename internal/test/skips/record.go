@@ -47,6 +47,7 @@ func record(out io.Writer, log string, cmd *exec.Cmd, interval time.Duration) er
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	r := recorder{held: map[string][]event{}, isShort: slices.Contains(cmd.Args, "-short"), progress: progress{passed: map[string]int{}}}
 	start, ticks, lines := time.Now(), time.Tick(interval), linesOf(pipe)
 	for {
@@ -87,6 +88,7 @@ func (r *recorder) take(line string) string {
 		}
 		return line
 	}
+
 	r.count(e)
 	switch {
 	case e.Action == "build-output":

@@ -45,6 +45,7 @@ func run(ctx context.Context, path, deliver, verify string) error {
 		return err
 	}
 	defer store.Close()
+
 	to, err := deliverexec.New(deliver)
 	if err != nil {
 		return err
@@ -53,6 +54,7 @@ func run(ctx context.Context, path, deliver, verify string) error {
 	if err != nil {
 		return err
 	}
+
 	service, err := outbox.New(outbox.Options{
 		Store: store, Routes: []outbox.Route{{Deliverer: to, Verifier: by}},
 		Config: outbox.Config{
@@ -65,6 +67,7 @@ func run(ctx context.Context, path, deliver, verify string) error {
 	if err != nil {
 		return err
 	}
+
 	done, err := service.RunOnce(ctx, nil)
 	_, printErr := fmt.Fprintln(os.Stdout, done.Sent, done.Delivered)
 	return errors.Join(err, printErr)
@@ -81,6 +84,7 @@ func accept(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
+
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		entry, err := service.Accept(ctx, "w", "s", "", "", lines.Text(), nil)
@@ -115,6 +119,7 @@ func act(hook string) {
 	if os.Getenv("HOOKED_AT") != hook {
 		return
 	}
+
 	signal := syscall.SIGKILL
 	switch os.Getenv("HOOKED_DO") {
 	case "stop":
@@ -127,6 +132,7 @@ func act(hook string) {
 			time.Sleep(10 * time.Millisecond)
 		}
 	}
+
 	if err := syscall.Kill(os.Getpid(), signal); err != nil {
 		fmt.Fprintln(os.Stderr, "hooked:", err)
 	}

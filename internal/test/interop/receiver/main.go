@@ -28,6 +28,7 @@ func main() {
 	if len(os.Args) < 2 {
 		fail(errors.New("receiver needs a role"))
 	}
+
 	r := receiver{dir: os.Getenv("RECEIVER_DIR")}
 	var err error
 	switch os.Args[1] {
