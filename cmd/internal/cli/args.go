@@ -68,6 +68,7 @@ func protectHyphenOperands(args []string, root *cobra.Command) []string {
 	if err != nil {
 		return args
 	}
+
 	flags := append([]string{}, args[:at+1]...)
 	var operands []string
 	found := false
@@ -89,6 +90,7 @@ func protectHyphenOperands(args []string, root *cobra.Command) []string {
 			flags = append(flags, word)
 		}
 	}
+
 	if !found {
 		return args
 	}

@@ -15,6 +15,7 @@ import (
 func (env *Env) completeNames(cmd *cobra.Command) {
 	subscribers := func(all service.Directory) []string { return all.SubscribersOf("") }
 	subscriptions, queues := service.Directory.SubscriptionNames, service.Directory.QueueNames
+
 	for flag, names := range map[string]func(service.Directory) []string{"as": subscribers, "subscription": subscriptions, "queue": queues} {
 		if cmd.Flags().Lookup(flag) == nil {
 			continue
@@ -23,6 +24,7 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 			panic(err) // the flag exists, so this is a bug
 		}
 	}
+
 	words := append(strings.Fields(cmd.Use), "")
 	firstOperand := strings.Trim(words[1], "[]")
 	namesByOperand := map[string]func(service.Directory) []string{"NAME": subscriptions, "WHO": subscribers, "QUEUE": queues}

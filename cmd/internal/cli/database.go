@@ -147,6 +147,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 		return err
 	}
 	env.Database = path
+
 	live := config.Follow(settings, env.global.config, home.Folder)
 	s, err := service.Open(context.WithoutCancel(ctx), service.Options{
 		Mode: mode, Database: path, Sessions: env.Sessions(), Program: env.AgentCommand(host.Host{}), Exists: env.Exists, Note: env.Note,
@@ -163,6 +164,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 		return err
 	}
 	defer func() { env.closeStore(s.Store(), err) }()
+
 	return do(s)
 }
 
@@ -174,6 +176,7 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 	if !address.Is(database) {
 		return env.openFile(ctx, database, warn)
 	}
+
 	// This process has not handed over to tundish-net, because needsNet checked a different
 	// database. That happens, for example, when the flags of an installed hook name a server.
 	if env.Driver.Server == nil {
@@ -186,6 +189,7 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 			Remedy: "run tundish-net with the same arguments",
 		}
 	}
+
 	server, err := env.Driver.Server(database, env.passwordSource(database))
 	if err != nil {
 		return nil, err
@@ -209,16 +213,19 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 	if err != nil {
 		return nil, err
 	}
+
 	file, ok := store.(interface{ Path() string })
 	isLink := ok && file.Path() != Label(path)
 	if !isLink {
 		return store, nil
 	}
+
 	info, err := os.Stat(file.Path())
 	hasContent := err == nil && info.Size() > 0
 	if hasContent || !env.Sessions().IsUsed() {
 		return store, nil
 	}
+
 	_ = store.Close() // it has opened nothing yet
 	return nil, &domain.Error{
 		Code:   domain.IO,

@@ -38,6 +38,7 @@ func (env *Env) PrintFields(indent string, fields Fields) {
 		width = max(width, len(f.label))
 	}
 	hanging := indent + strings.Repeat(" ", width+len(":")+columnGap)
+
 	for _, f := range fields {
 		head := indent + f.label + ":"
 		head += hanging[len(head):]

@@ -78,6 +78,7 @@ func (env *Env) checkGlobals(cmd *cobra.Command) error {
 	if cmd.Name() == "rpc" { // a client such as Python has written the flags, and shows the error to its caller
 		databaseLabel, configLabel = "the database's path", "the configuration's path"
 	}
+
 	switch {
 	case flags.Changed("db") && env.global.database == "":
 		return Usage("name a file", "%s is empty", databaseLabel)
@@ -89,6 +90,7 @@ func (env *Env) checkGlobals(cmd *cobra.Command) error {
 	if err := checkDatabase(databaseLabel, env.global.database); err != nil {
 		return err
 	}
+
 	if env.global.now == "" && !flags.Changed("now") {
 		return nil
 	}

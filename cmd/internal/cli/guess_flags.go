@@ -50,6 +50,7 @@ func flagMeanings(cmd *cobra.Command) []meaning {
 			{"state status", "--dead lists the dead letters, and --unacked the items that are not done"},
 		},
 	}[strings.TrimPrefix(cmd.CommandPath(), "tundish ")]
+
 	for flag, words := range map[string]string{
 		"json": "o output format", "limit": "n count", "yes": "y force", "as": "worker consumer subscriber", "expires": "ttl", "max-attempts": "retries max-retries attempts",
 	} {

@@ -31,6 +31,7 @@ func (env *Env) helpCommand() *cobra.Command {
 				}
 				named = children[at]
 			}
+
 			named.InitDefaultHelpFlag()
 			return named.Help()
 		},
@@ -65,6 +66,7 @@ func printUsage(cmd *cobra.Command) error {
 	if cmd.Example != "" {
 		fmt.Fprintf(&b, "\nExamples:\n%s\n", cmd.Example)
 	}
+
 	if cmd.HasAvailableSubCommands() {
 		if len(cmd.Groups()) == 0 {
 			writeCommands(&b, "Commands", cmd, "")
@@ -73,11 +75,13 @@ func printUsage(cmd *cobra.Command) error {
 			writeCommands(&b, group.Title, cmd, group.ID)
 		}
 	}
+
 	writeFlags(&b, "Flags", cmd.LocalFlags())
 	writeFlags(&b, "Global flags", cmd.InheritedFlags())
 	if cmd.HasAvailableSubCommands() {
 		fmt.Fprintf(&b, "\nRun %s COMMAND --help for details.\n", cmd.CommandPath())
 	}
+
 	_, err := io.WriteString(cmd.OutOrStderr(), b.String())
 	return err
 }

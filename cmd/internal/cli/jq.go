@@ -38,6 +38,7 @@ func (env *Env) compileJQ(ctx context.Context, flags *pflag.FlagSet) error {
 	if !flags.Changed("jq") {
 		return nil
 	}
+
 	if flags.Changed("json") {
 		if wanted, err := flags.GetBool("json"); err == nil && !wanted {
 			return Usage("leave one of them out", "--jq and --json=false were both given")
@@ -45,6 +46,7 @@ func (env *Env) compileJQ(ctx context.Context, flags *pflag.FlagSet) error {
 	} else if err := flags.Set("json", "true"); err != nil {
 		return err
 	}
+
 	query, err := env.Expressions().Query(env.jq.text)
 	if err != nil {
 		return &domain.Error{Code: domain.Invalid, Text: "--jq", Err: err}

@@ -26,6 +26,7 @@ func (env *Env) UntilQuit(ctx context.Context) (context.Context, *Keys) {
 	if !IsTerminal(env.Stdin) {
 		return ctx, &Keys{}
 	}
+
 	ctx, quit := context.WithCancelCause(ctx)
 	go func() {
 		for typed := make([]byte, 64); ; {

@@ -125,6 +125,7 @@ func (env *Env) addCommands(root *cobra.Command) {
 			subcommandName = env.Args[at+1+next]
 		}
 	}
+
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
 			// A hidden command, whose group has no title, needs all commands to be built, because
@@ -138,6 +139,7 @@ func (env *Env) addCommands(root *cobra.Command) {
 	if commandName == "" && asksOnlyForVersion(env.Args) {
 		return
 	}
+
 	for _, group := range env.Commands {
 		if group.Title != "" {
 			root.AddGroup(&cobra.Group{ID: group.Title, Title: group.Title})
@@ -159,6 +161,7 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName stri
 	} else if len(c.Sub) > 0 {
 		cmd.Args = env.rejectUnknownCommand
 	}
+
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if env.needsNet(c, cmd) {
@@ -170,6 +173,7 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName stri
 		}
 		return run(cmd, args)
 	}
+
 	if env.Completing() {
 		env.completeNames(cmd)
 	} else { // not during completion, which parses the flags more than once
@@ -180,6 +184,7 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, subcommandName stri
 	}
 	cmd.Flags().SortFlags = false
 	cmd.DisableFlagsInUseLine = true
+
 	subcommands := c.Sub
 	if at := slices.IndexFunc(subcommands, func(c Command) bool { return c.Name == subcommandName }); at >= 0 {
 		subcommands = subcommands[at : at+1]

@@ -34,6 +34,7 @@ func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	if allPrecedeCommand {
 		return nil
 	}
+
 	for _, shell := range settings.Shells(env.Getenv) {
 		if allowedInboxes := shell.Host.AllowedInboxes(env.userPlace()); allowedInboxes != nil && !slices.ContainsFunc(allowedInboxes, env.usesSameInbox) {
 			return Usage("for another inbox, put them first: "+env.CommandLine(cmd.Name())+" …",
@@ -119,6 +120,7 @@ func (env *Env) explainSandbox(err error, refuses func(path string) error) error
 	if !isAccessError || env.Database == "" || isHookCall(env.Args) {
 		return err
 	}
+
 	shells := settings.Shells(env.Getenv)
 	if len(shells) == 0 {
 		return err
@@ -126,16 +128,19 @@ func (env *Env) explainSandbox(err error, refuses func(path string) error) error
 	shell := shells[max(0, slices.IndexFunc(shells, func(s settings.Shell) bool { return s.Sandbox }))]
 	sandbox := "the sandbox of " + shell.Host.Title
 	remedy := "use the MCP tools of tundish, which run outside it; if there are none, ask the user to run " + env.allowCommand(shell.Host)
+
 	if address.Is(env.Database) {
 		if !shell.Sandbox || failed.Code != domain.IO || errors.Is(err, storage.ErrUnknown) {
 			return err
 		}
 		return &domain.Error{Code: failed.Code, Text: sandbox + " limits the network: " + failed.Text, Err: failed.Err, Remedy: remedy}
 	}
+
 	refused := refuses(env.Database)
 	if refused == nil {
 		return err
 	}
+
 	if !shell.Sandbox {
 		sandbox += ", or a missing permission,"
 	}

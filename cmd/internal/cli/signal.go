@@ -43,6 +43,7 @@ func untilOneOf(ctx context.Context, wanted []os.Signal, patience time.Duration)
 	until, cancel := context.WithCancelCause(ctx)
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, wanted...)
+
 	var wg sync.WaitGroup
 	wg.Go(func() {
 		select {
@@ -58,6 +59,7 @@ func untilOneOf(ctx context.Context, wanted []os.Signal, patience time.Duration)
 			}
 		}
 	})
+
 	return until, func() {
 		signal.Stop(signals)
 		cancel(nil)

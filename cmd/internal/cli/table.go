@@ -34,12 +34,14 @@ func (env *Env) TableText(t Table) string {
 	if len(t.Rows) == 0 {
 		return ""
 	}
+
 	size := env.tableSize()
 	widths := t.fitTo(size.Columns)
 	var b strings.Builder
 	if len(t.Head) > 0 {
 		b.WriteString(env.Bold(formatRow(t.Head[:len(widths)], widths)) + "\n")
 	}
+
 	for i, row := range t.Rows {
 		b.WriteString(formatRow(row[:min(len(row), len(widths))], widths) + "\n")
 		b.WriteString(t.foldedCells(row, len(widths), size))
@@ -65,6 +67,7 @@ func (t Table) foldedCells(row []string, first int, size Size) string {
 		if row[i] == "" || row[i] == "0" {
 			continue
 		}
+
 		cell := strings.ToLower(t.Head[i]) + ": " + row[i]
 		if slices.Contains(t.Prose, i) {
 			cell = cutTo(cell, max(size.Columns-len(indent), minProseWidth))
@@ -75,6 +78,7 @@ func (t Table) foldedCells(row []string, first int, size Size) string {
 			lines = append(lines, indent+cell)
 		}
 	}
+
 	if len(lines) == 0 {
 		return ""
 	}

@@ -202,6 +202,7 @@ func claudeToolSteps(line []byte) (steps []ToolStep) {
 		}
 	}
 	_ = json.Unmarshal(line, &entry) // other lines have no steps
+
 	for _, part := range entry.Message.Content {
 		if part.Type == "tool_use" || part.Type == "tool_result" {
 			step := ToolStep{ID: cmp.Or(part.CallID, part.ID), IsResult: part.Type == "tool_result", Command: part.Input.Command, Tool: part.Name}

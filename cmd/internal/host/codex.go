@@ -201,6 +201,7 @@ func codexToolSteps(line []byte) []ToolStep {
 		}
 	}
 	_ = json.Unmarshal(line, &entry) // other lines have no steps
+
 	switch call := entry.Payload; call.Type {
 	case "function_call", "custom_tool_call":
 		var arguments struct {
@@ -208,6 +209,7 @@ func codexToolSteps(line []byte) []ToolStep {
 			Questions    []struct{ Question string }
 		}
 		_ = json.Unmarshal([]byte(call.Arguments), &arguments) // other tools have no command
+
 		step := ToolStep{ID: call.CallID, Tool: call.Name, Command: cmp.Or(arguments.Cmd, arguments.Command)}
 		for _, asked := range arguments.Questions {
 			step.Questions += asked.Question + "\n"

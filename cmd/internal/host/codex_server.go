@@ -19,6 +19,7 @@ import (
 func callCodex(ctx context.Context, method, thread string, result any) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	proxy := exec.CommandContext(ctx, "codex", "app-server", "proxy")
 	to, err := proxy.StdinPipe()
 	if err != nil {
@@ -28,11 +29,13 @@ func callCodex(ctx context.Context, method, thread string, result any) error {
 	if err != nil {
 		return err
 	}
+
 	proxy.Cancel = func() error { return errors.Join(to.Close(), from.Close()) } // a signal would reach only npm's launcher
 	proxy.WaitDelay = time.Second
 	if err := proxy.Start(); err != nil {
 		return err
 	}
+
 	err = codexSocket{bufio.NewReader(from), to}.call(method, thread, result)
 	cancel()
 	_ = proxy.Wait() // cancel has stopped the proxy, so an error is expected
@@ -67,11 +70,13 @@ func (c codexSocket) request(method, params string, result any) error {
 	if err := c.write(fmt.Sprintf(`{"id":%q,"method":%[1]q,"params":%s}`, method, params)); err != nil {
 		return err
 	}
+
 	for {
 		text, err := c.read()
 		if err != nil {
 			return err
 		}
+
 		answer := struct {
 			ID     any `json:"id"`
 			Result any `json:"result"`

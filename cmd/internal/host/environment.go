@@ -43,11 +43,13 @@ func (h Host) export(variable, value string, getenv func(string) string) error {
 	if h.EnvFileVariable == "" || getenv(h.EnvFileVariable) == "" {
 		return nil
 	}
+
 	path, set := getenv(h.EnvFileVariable), "export "+variable+"="
 	text, err := os.ReadFile(path)
 	if err != nil && !os.IsNotExist(err) {
 		return ioError("the environment of the session cannot be read", err)
 	}
+
 	line := set + value + "\n"
 	if last := strings.LastIndex(string(text), set); last >= 0 && strings.HasPrefix(string(text[last:]), line) {
 		return nil
@@ -55,6 +57,7 @@ func (h Host) export(variable, value string, getenv func(string) string) error {
 	if len(text) > 0 && text[len(text)-1] != '\n' {
 		line = "\n" + line
 	}
+
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err == nil {
 		_, err = file.WriteString(line)

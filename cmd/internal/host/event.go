@@ -62,6 +62,7 @@ func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why str
 		name = given
 	}
 	e, ok = h.Event(name)
+
 	const long = "standard input is longer than the 1 MiB that a hook reads; the mail waits for the next event"
 	switch {
 	case !ok && in.TooLong:

@@ -38,20 +38,24 @@ func (h Host) Greet(g Greeting) string {
 	} else {
 		text += "Mail reaches you by itself. "
 	}
+
 	send := "To write: " + g.Program + " send NAME '…'. "
 	if !h.hasShellMarker() {
 		send = "To write: " + g.Program + " send --as " + g.Name + " NAME '…'. " // tundish cannot detect the sender in this shell
 	}
+
 	quoting := `In '…' write ' as '\''. `
 	if win.Is {
 		quoting = WindowsQuoting + " "
 	} else if h.Sessions.HereDocuments {
 		quoting += "For several lines, use <<'EOF' in place of '…'. "
 	}
+
 	if len(text+send+quoting) > maxGreetingBytes {
 		withoutFlags, _, _ := strings.Cut(g.Program, " --")
 		send = "To write, see " + withoutFlags + " send --help. "
 	}
+
 	rest := []string{send, quoting, "--wait " + SuggestedWait + " awaits the answer. ", "--delay 20m sets a reminder. ", g.Program + " agents lists names. "}
 	if g.Watched {
 		rest = slices.Insert(rest, 4, "After a push, "+g.Program+" ci asks for mail of a pass too. ")

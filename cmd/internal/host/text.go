@@ -36,6 +36,7 @@ func Lead(subscriber string, queues []string) string {
 		if i < len(queues)-1 {
 			room -= len(leadMore)
 		}
+
 		if len(queue) > room {
 			if names.Len() > 0 {
 				names.WriteString(leadMore)
@@ -44,6 +45,7 @@ func Lead(subscriber string, queues []string) string {
 		}
 		names.WriteString(queue)
 	}
+
 	if names.Len() == 0 {
 		return leadStart + subscriber + leadEnd
 	}

@@ -49,6 +49,7 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 	if err := json.Unmarshal(given, &texts); err != nil || texts == nil {
 		return &jsonrpc.Error{Code: jsonrpc.CodeInvalidParams, Message: "arguments is not an object"}
 	}
+
 	rewritten, err := checkArguments(texts, schema)
 	if err != nil {
 		return err
@@ -56,6 +57,7 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 	if rewritten {
 		given = json.RawMessage(domain.JSON(texts))
 	}
+
 	if err := json.Unmarshal(given, input); err != nil {
 		return invalid.Errorf("check their types", "the arguments cannot be decoded: %v", err)
 	}
@@ -78,6 +80,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 			delete(texts, name)
 			continue
 		}
+
 		normalized, problem := checkValue(property.Type, texts[name])
 		if problem != "" {
 			return false, invalid.Errorf(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
@@ -86,6 +89,7 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 			texts[name], rewritten = json.RawMessage(normalized), true
 		}
 	}
+
 	for _, name := range schema.Required {
 		if texts[name] == nil {
 			return false, invalid.Errorf(remedyFor(schema.Properties[name]), "%s is missing", name)

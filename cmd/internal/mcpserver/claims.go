@@ -79,6 +79,7 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 	if err != nil {
 		return out, err
 	}
+
 	request := app.Nack{
 		Items:        input.IDs,
 		Subscriber:   who.Name,
@@ -91,6 +92,7 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 			return out, argumentError("delay", err)
 		}
 	}
+
 	err = s.withService(ctx, func(svc *service.Service) error {
 		out.Nacked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
 		return err

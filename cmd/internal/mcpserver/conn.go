@@ -131,6 +131,7 @@ func (c *conn) nextLine() (line []byte, whole bool, err error) {
 		c.restOfLine = nil
 		return rest, true, nil
 	}
+
 	if !c.lines.HasLine() {
 		c.flushPending()
 	}
@@ -178,16 +179,19 @@ func (c *conn) register(message jsonrpc.Message) bool {
 	if !ok || !request.IsCall() || request.Method == "subscriptions/listen" { // that method gets no response until the server ends
 		return true
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.openCalls[request.ID] != nil {
 		return false
 	}
+
 	opened := &call{id: request.ID, previousYielded: c.lastYielded, yielded: make(chan struct{}), inputEnded: c.inputEnded}
 	opened.yield = sync.OnceFunc(func() { close(opened.yielded) })
 	if request.Method == methodToolsCall {
 		c.lastYielded = opened.yielded
 	}
+
 	c.openCalls[request.ID] = opened
 	c.unanswered++
 	opened.attach(request)

@@ -99,6 +99,7 @@ func (d *delivery) Write(text []byte) (int, error) {
 	if d.hasOutput.Swap(true) {
 		return 0, errors.New("the call has its answer already")
 	}
+
 	d.output <- string(text)
 	err := os.ErrDeadlineExceeded
 	select {
@@ -108,6 +109,7 @@ func (d *delivery) Write(text []byte) (int, error) {
 	case <-d.callDone:
 		err = d.callErr()
 	}
+
 	if d.leaveWaiting(deliveryAbandoned) {
 		return 0, err
 	}

@@ -41,6 +41,7 @@ func (d document) isPortable() bool {
 		if err != nil {
 			return errors.Is(err, io.EOF)
 		}
+
 		switch token := token.(type) {
 		case json.Number:
 			if _, err := strconv.ParseFloat(token.String(), 64); err != nil {

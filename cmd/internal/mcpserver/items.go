@@ -105,6 +105,7 @@ func itemOf(view app.ItemView) itemOutput {
 		out.CutFrom = len(view.Payload)
 		out.Payload = document(domain.JSON(domain.Truncate(string(view.Payload), maxListBytes)))
 	}
+
 	out.Failures = view.Failures
 	for _, a := range view.Acks {
 		out.Acks = append(out.Acks, itemAck{Subscription: a.Subscription, Owner: a.Owner, At: a.At, Note: a.Note})

@@ -42,6 +42,7 @@ func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.Raw
 	if err != nil {
 		first, id, rest, _ = splitFirstMessage(truncateNesting(line)) // any remaining error recurs in DecodeMessage
 	}
+
 	message, err = jsonrpc.DecodeMessage(first)
 	if err != nil && deep {
 		message, err = decodeDeep(first)
@@ -49,6 +50,7 @@ func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.Raw
 	if err != nil {
 		return nil, id, rest, err
 	}
+
 	request, ok := message.(*jsonrpc.Request)
 	switch {
 	case ok && request.IsCall():
@@ -136,6 +138,7 @@ func truncateNesting(line []byte) []byte {
 	for _, b := range line {
 		opens := !inString && (b == '[' || b == '{')
 		closes := !inString && (b == ']' || b == '}')
+
 		if closes {
 			depth--
 		}
@@ -145,6 +148,7 @@ func truncateNesting(line []byte) []byte {
 		if opens {
 			depth++
 		}
+
 		if b == '"' && !escaped {
 			inString = !inString
 		}

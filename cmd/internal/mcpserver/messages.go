@@ -53,6 +53,7 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	if err != nil {
 		return out, err
 	}
+
 	longest := int64(maxWaitSeconds)
 	if s.allowsAnySubscriber {
 		longest = inbox.MaxDuration // a program, unlike a host, does not time out a call
@@ -60,10 +61,12 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	if input.Wait < 0 || input.Wait > longest {
 		return out, invalid.Errorf(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
 	}
+
 	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait, Dedupe: input.Dedupe}
 	if request.Release, request.Expires, err = s.parseTimes(ctx, input.Delay, input.At, input.Expires); err != nil {
 		return out, err
 	}
+
 	if input.Wait > 0 {
 		return s.ask(ctx, request)
 	}
@@ -101,6 +104,7 @@ func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) 
 	if err != nil {
 		return sentOutput{}, err
 	}
+
 	out := sentOf(question.Sent)
 	out.Answer, err = s.runDelivery(ctx, func(d *delivery) error {
 		err := waitFor(ctx, request.Wait, func(ctx context.Context) error {
@@ -122,6 +126,7 @@ func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) 
 			Remedy: "it will be delivered like other mail",
 		}
 	})
+
 	if out.From == "" {
 		out.Notes = append(out.Notes, "no answer came in time; it will be delivered like other mail")
 	}
@@ -202,6 +207,7 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 				Presence:     service.PresenceOf(a.Wake),
 			})
 		}
+
 		branches, _, err := svc.Builds.Report(ctx)
 		if err != nil {
 			return err
@@ -209,6 +215,7 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 		for _, branch := range branches {
 			out.Branches = append(out.Branches, service.BranchInfoOf(branch))
 		}
+
 		out.Notes, err = svc.ClosedBuildNotes(ctx, found)
 		return err
 	})

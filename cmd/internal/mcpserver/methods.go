@@ -52,6 +52,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 		return &jsonrpc.Response{ID: id, Error: methodError(err)}
 	}
 	s.methods = s.methodTable()
+
 	stop := context.AfterFunc(ctx, func() {
 		s.consumers.Lock() // wait for the consumers, which need the connection while they drain
 		defer s.consumers.Unlock()
@@ -60,6 +61,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	defer stop()
 	defer s.pulls.Wait()
 	defer s.waitingCalls.Wait()
+
 	for {
 		message, err := s.conn.Read(ctx)
 		if errors.Is(err, io.EOF) {
@@ -97,15 +99,18 @@ func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if s.deferPublish(ctx, request) {
 		return
 	}
+
 	s.flushPending(ctx)
 	if !mayWait(request) {
 		s.runMethod(ctx, request)
 		return
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	s.mu.Lock()
 	s.cancels[request.ID] = cancel
 	s.mu.Unlock()
+
 	s.waitingCalls.Go(func() {
 		defer func() {
 			s.mu.Lock()

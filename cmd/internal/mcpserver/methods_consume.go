@@ -45,6 +45,7 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 		Workers:      i.Workers,
 		OrderByKey:   i.OrderByKey,
 	}
+
 	hasRules := i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0
 	if hasRules && i.Queue == "" {
 		return c, invalid.Errorf("name the queue, or leave them out to keep the stored rules", "filter, lease and max_attempts need queue")
@@ -52,6 +53,7 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 	if i.OrderByKey && i.Queue == "" {
 		return c, invalid.Errorf("name the queue, or leave it out to keep the stored rules", "order_by_key needs queue")
 	}
+
 	if pauses := i.Backoff; len(pauses) > 0 {
 		if slices.Min(pauses) < 0 || slices.Max(pauses) > inbox.MaxDuration {
 			return c, invalid.Errorf("give 0 seconds to 36500 days", "backoff %s is out of range", domain.Shorten(domain.JSON(pauses)))
@@ -60,6 +62,7 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 			return time.Duration(pauses[min(attempt, len(pauses))-1]) * time.Second
 		}
 	}
+
 	if c.Lease, err = optionalDuration("lease", i.Lease); err != nil {
 		return c, err
 	}
@@ -69,6 +72,7 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 	if c.DeleteAfter, err = optionalDuration("delete_after", i.DeleteAfter); err != nil {
 		return c, err
 	}
+
 	if i.Drain == "0" {
 		c.Drain = -1 // cancel the handlers at once; 0 would mean the default
 		return c, nil

@@ -53,6 +53,7 @@ func codeName(err error) string {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return "cancelled"
 	}
+
 	switch domain.CodeOf(err) {
 	case domain.Invalid, domain.Payload, domain.Expression:
 		return "invalid"

@@ -148,6 +148,7 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 	if err != nil {
 		return nil, err
 	}
+
 	var items []inbox.Item
 	request.Whole = func(item inbox.Item) { items = append(items, item) }
 	_, err = s.runDelivery(ctx, func(d *delivery) error {
@@ -158,11 +159,13 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: rows})
 			return []byte("in the frame"), err
 		}
+
 		pull := func(svc *service.Service) error {
 			items = nil
 			_, err := svc.Pull(ctx, request, d)
 			return err
 		}
+
 		if input.Wait == 0 {
 			return s.withService(ctx, pull)
 		}
@@ -198,8 +201,10 @@ func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
 		if !b.Printed {
 			continue
 		}
+
 		status := app.RowOf(b)
 		rows = append(rows, status)
+
 		attempts := map[int64]int64{}
 		for _, lease := range b.Leases {
 			attempts[lease.Item] = lease.Attempts

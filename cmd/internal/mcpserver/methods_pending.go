@@ -61,11 +61,13 @@ func (s *methodServer) flushPending(ctx context.Context) {
 		return
 	}
 	s.pending = pendingPublishes{}
+
 	var done []app.Published
 	err := s.withService(callOfRequest(pending.requests[0]).addToContext(ctx), func(svc *service.Service) (err error) {
 		done, err = svc.PublishBatch(ctx, pending.messages[0].Queue, pending.drafts)
 		return err
 	})
+
 	for i, request := range pending.requests {
 		switch {
 		case err == nil:

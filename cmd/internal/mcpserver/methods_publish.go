@@ -30,6 +30,7 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 	if len(items) > maxBatch {
 		return nil, invalid.Errorf("publish them in several calls", "a call takes at most %d items", maxBatch)
 	}
+
 	schema := schemaOf[publishInput]()
 	schema.Required = []string{"payload"}
 	drafts := make([]app.Draft, len(items))
@@ -39,6 +40,7 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 			return nil, argumentError(fmt.Sprintf("items[%d]", i), err)
 		}
 	}
+
 	rows := make([]publishOutput, len(items))
 	err := s.withService(ctx, func(svc *service.Service) error {
 		done, err := svc.PublishBatch(ctx, input.Queue, drafts)

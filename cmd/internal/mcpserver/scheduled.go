@@ -90,6 +90,7 @@ func (s *server) listScheduled(ctx context.Context, input listScheduledInput) (l
 	if err := checkListLimit(input.Limit); err != nil {
 		return out, err
 	}
+
 	rows, err := s.scheduledRows(ctx, input)
 	size := 0
 	for _, row := range rows {
@@ -99,11 +100,13 @@ func (s *server) listScheduled(ctx context.Context, input listScheduledInput) (l
 			item.CutFrom = len(row.Payload)
 			item.Payload = document(domain.JSON(domain.Truncate(string(row.Payload), maxListBytes)))
 		}
+
 		if size += len(item.Payload); size > maxListBytes && len(out.Items) > 0 {
 			break
 		}
 		out.Items = append(out.Items, item)
 	}
+
 	out.LeftOut = len(rows) - len(out.Items)
 	return out, err
 }

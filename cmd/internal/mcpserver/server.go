@@ -35,11 +35,13 @@ type server struct {
 func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 	s := &server{deps: deps, serviceLock: make(chan struct{}, 1)}
 	defer s.pulls.Wait()
+
 	conn := newConn(deps)
 	session, err := s.newSDKServer().Connect(ctx, transport{conn}, nil)
 	if err != nil {
 		return &domain.Error{Code: domain.IO, Text: "the server cannot start", Err: err}
 	}
+
 	ended := make(chan struct{})
 	var closing sync.WaitGroup
 	closing.Go(func() {
@@ -50,6 +52,7 @@ func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 		case <-ended:
 		}
 	})
+
 	err = session.Wait()
 	close(ended)
 	closing.Wait()
@@ -67,6 +70,7 @@ func (s *server) newSDKServer() *sdk.Server {
 			Instructions: s.instructions(),
 			Capabilities: &sdk.ServerCapabilities{Tools: &sdk.ToolCapabilities{}},
 		})
+
 	s.addPublish(tools)
 	s.addPull(tools)
 	s.addAck(tools)
@@ -81,6 +85,7 @@ func (s *server) newSDKServer() *sdk.Server {
 	s.addCI(tools)
 	s.addListScheduled(tools)
 	s.addUnschedule(tools)
+
 	tools.AddReceivingMiddleware(orderToolCalls)
 	return tools
 }
@@ -141,6 +146,7 @@ func errorResult(err error) *sdk.CallToolResult {
 	if err != nil {
 		text = err.Error()
 	}
+
 	e, ok := errors.AsType[*domain.Error](err)
 	isUnwrapped := ok && e.Error() == text
 	// A remedy names command-line flags. A tool's arguments have the same names without the dashes,
@@ -150,10 +156,12 @@ func errorResult(err error) *sdk.CallToolResult {
 		named.Remedy = strings.ReplaceAll(e.Remedy, "--", "")
 		text = named.Error()
 	}
+
 	var claimed *inbox.ClaimedError
 	if errors.As(err, &claimed) {
 		text = claimed.Error() + "; leave it to " + claimed.Owner
 	}
+
 	result := textResult(domain.Escape(elideMiddle(strings.TrimSpace(text))))
 	result.IsError = true
 	return result

@@ -60,6 +60,7 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 	if err != nil {
 		return out, err
 	}
+
 	err = s.withService(ctx, func(svc *service.Service) (err error) {
 		var done service.Subscribed
 		switch change := ruleflags.NonZero(rules); {
@@ -70,6 +71,7 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 		default:
 			done, err = svc.Subscribe(ctx, app.Subscribe{Name: input.Name, Subscriber: who.Name})
 		}
+
 		out = subscribeOutput{
 			Created: done.Created, Replaced: done.Replaced, MovedFrom: done.MovedFrom, Bound: done.Bound,
 			Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: done.Notes,
@@ -86,6 +88,7 @@ func (i subscribeInput) rules() (inbox.Rules, error) {
 		Queue: i.Queue, Filter: i.Filter, Template: i.Template, Limit: i.Limit, MaxAttempts: i.MaxAttempts, OrderByKey: i.OrderByKey,
 		Select: inbox.Select(storedForm(i.Select)), Consume: inbox.Consume(storedForm(i.Consume)), Share: inbox.Share(i.Share), Start: inbox.Start(i.Start),
 	}
+
 	for _, d := range []struct {
 		name, text string
 		to         *int64

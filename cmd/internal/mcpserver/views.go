@@ -46,6 +46,7 @@ func (s *server) addList(to *sdk.Server) {
 		if err := input.check(); err != nil {
 			return out, err
 		}
+
 		err = s.withService(ctx, func(svc *service.Service) (err error) {
 			if input.Queue == "" {
 				found, err := svc.Inbox.Queues(ctx)
@@ -88,6 +89,7 @@ func (l listInput) items(ctx context.Context, in *app.Inbox) (out []itemOutput, 
 	if l.Limit == 0 {
 		request.Limit = defaultListItems
 	}
+
 	size := 0
 	out = []itemOutput{}
 	err = in.List(ctx, request, func(view app.ItemView) error {

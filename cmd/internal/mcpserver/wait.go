@@ -25,6 +25,7 @@ var errWaitOver = errors.New("the time to wait is over")
 func waitFor(ctx context.Context, seconds int64, wait func(context.Context) error) error {
 	current := callFrom(ctx)
 	current.yield()
+
 	var timing sync.WaitGroup
 	defer timing.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -37,6 +38,7 @@ func waitFor(ctx context.Context, seconds int64, wait func(context.Context) erro
 		}
 		cancel(errWaitOver)
 	})
+
 	if err := wait(ctx); !errors.Is(err, errWaitOver) {
 		return err
 	}
@@ -49,6 +51,7 @@ func reportProgress(ctx context.Context, request *sdk.CallToolRequest) (stop fun
 	if token == nil {
 		return func() {}
 	}
+
 	var reporting sync.WaitGroup
 	over := make(chan struct{})
 	reporting.Go(func() {
@@ -61,6 +64,7 @@ func reportProgress(ctx context.Context, request *sdk.CallToolRequest) (stop fun
 			}
 		}
 	})
+
 	return func() {
 		close(over)
 		reporting.Wait()

@@ -32,6 +32,7 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 		return agenda, err
 	}
 	agenda.Stops = slices.DeleteFunc(agenda.Stops, func(stop PlainStop) bool { return stop.IsSetAside })
+
 	now := s.options.Now().Local()
 	for _, blocked := range s.Sessions.Stopped(now) {
 		alarm := explainBlocker(blocked, now)
@@ -40,11 +41,13 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 	}
 	agenda.Alarms = append(agenda.Alarms, s.healthAlarms(ctx, now)...)
 	agenda.Alarms = append(agenda.Alarms, SourceFindings(s.Sessions)...)
+
 	notifiable, _ := SplitNotifiable(report.listed)
 	for _, alarm := range notifiable {
 		alarm.IsDelayed = s.isEntryDelayed(alarm, report.branches, now)
 		agenda.Alarms = append(agenda.Alarms, alarm)
 	}
+
 	agenda.Messages, agenda.OpenMessages, err = s.WaitingMessages(ctx, o)
 	return agenda, err
 }

@@ -30,6 +30,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	if _, err := s.Recipients(m); err != nil {
 		return Question{}, err
 	}
+
 	release := s.Sessions.LockAsAsker(m.From)
 	sent, cycle, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
 	if err == nil && len(cycle) > 0 {
@@ -39,6 +40,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 		release()
 		return Question{}, err
 	}
+
 	s.hasConnected.Store(true)
 	unlockQuestion := s.Sessions.LockQuestion(sent.ID)
 	return Question{Sent: s.withNotes(sent, s.knownNamesOnce(ctx)), release: func(answered bool) {

@@ -27,6 +27,7 @@ func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (
 	if err != nil {
 		return nil, err
 	}
+
 	for _, sub := range subs {
 		err := listParked(ctx, in, sub, limit, func(v app.ItemView) {
 			letter := DeadLetter{Item: v.Item}
@@ -41,6 +42,7 @@ func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (
 			return nil, err
 		}
 	}
+
 	slices.SortFunc(letters, func(a, b DeadLetter) int { return cmp.Compare(a.ID, b.ID) })
 	if surplus := int64(len(letters)) - limit; limit >= 0 && surplus > 0 {
 		letters = letters[surplus:]
@@ -54,6 +56,7 @@ func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.Su
 	if err := inbox.CheckSubscription(name); err != nil {
 		return nil, err
 	}
+
 	all, err := in.Overview(ctx)
 	if err != nil {
 		return nil, err
@@ -62,6 +65,7 @@ func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.Su
 	if len(subs) > 0 {
 		return subs, nil
 	}
+
 	var ofQueue []string
 	for _, sub := range all.Subscriptions {
 		if sub.Queue == name {

@@ -61,10 +61,12 @@ func CompleteList(ctx context.Context, in *app.Inbox, request app.List) (complet
 	if request.Queue != "" && !lacksSubscription && !onlyShowsStates {
 		return []app.List{request}, nil
 	}
+
 	all, err := ReadDirectory(ctx, in)
 	if err != nil {
 		return nil, err
 	}
+
 	for _, sub := range all.Subscriptions {
 		hasQueue := request.Queue == "" || request.Queue == sub.Rules.Queue
 		if hasQueue && (lacksSubscription || worker.MadeFor(request.Subscription, sub.Name, sub.Rules.Queue)) {
@@ -76,6 +78,7 @@ func CompleteList(ctx context.Context, in *app.Inbox, request app.List) (complet
 	if len(complete) > 0 || lacksSubscription {
 		return complete, nil
 	}
+
 	if sub, exists := all.Subscription(request.Subscription); exists {
 		return nil, &domain.Error{
 			Code: domain.NotFound, Remedy: "leave the queue out",

@@ -150,6 +150,7 @@ func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, 
 		if err != nil {
 			return nil, err
 		}
+
 		for _, letter := range slices.Backward(thread.Letters) {
 			at := r.timeOf(letter.At)
 			if at.Before(r.query.Since) || r.hasEnough(entries, 0) {
@@ -160,6 +161,7 @@ func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, 
 				entries = append(entries, history.Entry{Event: history.Event{At: at, Kind: history.Message, Agent: letter.From, Items: []int64{letter.ID}}})
 			}
 		}
+
 		request.Before = thread.Older
 		if request.Before == 0 || r.hasEnough(entries, 0) {
 			return entries, nil
@@ -173,6 +175,7 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 	if r.query.Agent != "" {
 		return nil, nil
 	}
+
 	var all []history.Entry // also those with an event, which count toward the limit
 	request := app.Browse{Queue: inbox.WatchQueue, Limit: r.readSize()}
 	for {
@@ -180,6 +183,7 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 		if err != nil {
 			return nil, err
 		}
+
 		for _, item := range page.Items {
 			at := r.timeOf(item.CreatedAt)
 			if at.Before(r.query.Since) || r.hasEnough(all, 0) {
@@ -189,6 +193,7 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 			if news.Kind == "" || !r.isInRange(at) {
 				continue
 			}
+
 			event := history.OfNews(item.ID, news.Kind)
 			event.At = at
 			event.Repo, event.Branch = news.Repo, news.Branch
@@ -198,6 +203,7 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 				entries = append(entries, history.Entry{Event: event})
 			}
 		}
+
 		request.Before = page.Older
 		if request.Before == 0 || r.hasEnough(all, 0) {
 			return entries, nil

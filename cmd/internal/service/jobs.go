@@ -84,10 +84,12 @@ func (s *Service) ProgressOf(ctx context.Context, subs []app.SubscriptionStatus)
 	if len(subs) == 0 {
 		return nil, nil
 	}
+
 	limit := progress.MaxCounted
 	if len(subs) > fewSubscriptions {
 		limit /= 10
 	}
+
 	names := make([]string, len(subs))
 	for i, sub := range subs {
 		names[i] = sub.Subscription

@@ -31,6 +31,7 @@ func LimitsInForce(ctx context.Context, in *app.Inbox, configured map[string]inb
 	if err != nil {
 		return nil, err
 	}
+
 	if len(queues) == 0 {
 		all, err := ReadDirectory(ctx, in)
 		if err != nil {
@@ -42,6 +43,7 @@ func LimitsInForce(ctx context.Context, in *app.Inbox, configured map[string]inb
 		}
 		slices.Sort(queues)
 	}
+
 	for _, queue := range slices.Compact(queues) {
 		own, source, ownOwner := inbox.DefaultRetention(), LimitByDefault, ""
 		if listed, isListed := configured[queue]; isListed {

@@ -34,6 +34,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		return err
 	}
 	defer n.Close()
+
 	keeper := s.Sessions.NewKeeper(launch, session.PartNotifier)
 	var lastVersion [4]any
 	var probedAt time.Time
@@ -47,6 +48,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		if working || runningCommands > 0 { // neither a dialog nor the end of a command changes the database
 			next = app.Soon
 		}
+
 		// Check the poller before reading the agenda, so that the last result it stored is
 		// notified.
 		pollerRuns := s.Sessions.PollerPID() != 0
@@ -55,16 +57,19 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 			return next, nil
 		}
 		lastVersion, probedAt = version, time.Now()
+
 		command := launch.NotifyCommand()
 		if !n.HoldsLock() || command == nil {
 			return app.Done, nil
 		}
+
 		hasInbox := s.db.isServer || !s.IsDatabaseAbsent(ctx)
 		if hasInbox { // a poller would create it again
 			keeper.Tend(ctx, nil)
 		}
 		s.Sessions.RecordFailedTurns(ctx)
 		blocking, err = s.notifyOfAgenda(ctx, n, cmp.Or(person(), s.Sessions.Person()), command, blocking)
+
 		// While the session that started this process is open, the inherited environment is valid.
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
@@ -77,6 +82,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		n.Retire(ctx)
 		return next, err
 	})
+
 	if err == nil {
 		n.End()
 	} else if command := launch.NotifyCommand(); command != nil && ctx.Err() == nil && n.HoldsLock() {
@@ -133,6 +139,7 @@ func NotifyEntries(findings []Finding) (entries []notify.Entry) {
 		if finding.Message.Held != 0 { // the command that waits for this answer prints it, or else it comes again as mail
 			continue
 		}
+
 		entry := notify.Entry{
 			Key: finding.Key, Text: finding.NotificationText(), Once: finding.Once, Flickers: finding.Flickers,
 			Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(),

@@ -56,6 +56,7 @@ func (v OutboxView) readSurvey(r storage.OutboxReader, query storage.EntryQuery,
 	if err != nil {
 		return nil, err
 	}
+
 	survey, isOnePage := prompts.NewSurvey(facts), query.Limit > 0
 	query.Limit = cmp.Or(query.Limit, surveyPageSize)
 	for {
@@ -98,6 +99,7 @@ func (v OutboxView) readFacts(r storage.OutboxReader) (facts prompts.Facts, err 
 	if facts.Config, err = v.Settings.Config.Complete(); err != nil {
 		facts.Config = rules.DefaultConfig() // doctor and the outbox's commands report the error
 	}
+
 	leases, err := r.Leases()
 	if err != nil {
 		return facts, err
@@ -105,6 +107,7 @@ func (v OutboxView) readFacts(r storage.OutboxReader) (facts prompts.Facts, err 
 	for _, lease := range leases {
 		facts.Leases[lease.Lane] = lease.Lease
 	}
+
 	holds, err := r.Holds()
 	if err != nil {
 		return facts, err
@@ -112,11 +115,13 @@ func (v OutboxView) readFacts(r storage.OutboxReader) (facts prompts.Facts, err 
 	for _, hold := range holds {
 		facts.Holds[hold.Workspace] = hold.Hold
 	}
+
 	if ours, ok := r.(private.PromptReader); ok {
 		if facts.DeliveredAt, err = ours.LastDeliveries(maxDeliveries); err != nil {
 			return facts, err
 		}
 	}
+
 	heartbeat, err := readFigure(r, overdue.HeartbeatFigure)
 	if heartbeat != 0 {
 		facts.WorkerAt = time.UnixMilli(heartbeat)

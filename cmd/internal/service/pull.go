@@ -22,10 +22,12 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 			return app.Pulled{}, err
 		}
 	}
+
 	watcher, err := s.Inbox.Watch(p)
 	if err != nil {
 		return app.Pulled{}, err
 	}
+
 	var last inbox.Plan
 	defer func() { s.noteFilterErrors(last) }()
 	form, skipped := p.Form, false
@@ -37,6 +39,7 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 		}
 		return form(plan)
 	}
+
 	for {
 		skipped = false
 		pulled, err := s.Inbox.Pull(ctx, p, w)

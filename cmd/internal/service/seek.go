@@ -20,9 +20,11 @@ func PlaceOf(ctx context.Context, in *app.Inbox, other string, seek app.Seek) (i
 	if err != nil {
 		return inbox.Place{}, err
 	}
+
 	refuse := func(remedy, format string, args ...any) (inbox.Place, error) {
 		return inbox.Place{}, &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 	}
+
 	source, exists := all.Subscription(other)
 	target, targetExists := all.Subscription(seek.Subscription)
 	at := slices.IndexFunc(all.Bindings, func(b inbox.Binding) bool { return b.Subscription == other && b.Subscriber == seek.Subscriber })
@@ -55,6 +57,7 @@ func SeekNotes(ctx context.Context, in *app.Inbox, seek app.Seek, done app.Sough
 		}
 		return []string{fmt.Sprintf("%s still has %s %s, which %s does not take over", other, humanize.Count(open, "job"), states, seek.Subscription)}
 	}
+
 	if !done.Shared {
 		return nil
 	}

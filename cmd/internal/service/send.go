@@ -44,6 +44,7 @@ func (s *Service) Recipients(m app.Send) (names []string, err error) {
 			Remedy: "leave it out, and get the answer as mail",
 		}
 	}
+
 	if m.To == Everybody {
 		return s.otherOpenAgents(m.From)
 	}
@@ -93,11 +94,13 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	sent := make([]Sent, len(stored))
 	knownNames := s.knownNamesOnce(ctx)
 	for i, one := range stored {
 		sent[i] = s.withNotes(one, knownNames)
 	}
+
 	sent[0].Notes = append(sent[0].Notes, s.DurationNotes(app.Message{Release: m.Release, Expires: m.Expires})...)
 	if s.isScheduledForThePast(m.Release) && !sent[0].Duplicate {
 		sent[0].Notes = append(sent[0].Notes, "the time of "+s.flagName("at")+" has passed, so the message is due at once")
@@ -111,6 +114,7 @@ func (s *Service) withNotes(sent app.Sent, knownNames func() []string) Sent {
 	if sent.Duplicate {
 		return Sent{Sent: sent, Notes: []string{"duplicate: " + sent.To + " was sent a message with this " + s.flagName("dedupe") + " before"}}
 	}
+
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
 	isPresent := isOpen(reader) || reader.HasPageOpen || s.Sessions.IsRoleShared(sent.To)
 	switch {
@@ -142,6 +146,7 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 			Remedy: "report where its request says, or send a message to your user",
 		}
 	}
+
 	r.Asks = s.Sessions.MayAsk
 	if sent.Sent, err = s.Inbox.Reply(ctx, r); sent.Asked != "" {
 		sent.Notes = []string{fmt.Sprintf("message %d was sent to %s, and the answer went out as %s", r.Message, sent.Asked, sent.From)}
@@ -150,6 +155,7 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 		return sent, err
 	}
 	s.Sessions.RemoveQuestion(r.Message)
+
 	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
 	if s.IsClosed(sent.To) {
 		sent.Notes = append(sent.Notes, closedNote(sent.To, reader))

@@ -118,6 +118,7 @@ func (r buildReport) entriesCalled(name string) (ids []string, err error) {
 			ids, matching[work.Name] = append(ids, work.EntryID), true
 		}
 	}
+
 	list := func(names map[string]bool) string { return strings.Join(slices.Sorted(maps.Keys(names)), ", ") }
 	switch len(matching) {
 	case 1:

@@ -17,10 +17,12 @@ func SourceFindings(sessions *session.Registry) (findings []Finding) {
 			Key: "source " + key, Topic: "source", Flickers: true,
 		})
 	}
+
 	schedule, err := sessions.Sources.Schedule()
 	if err != nil {
 		add("file", Wrong, "sources.yml cannot be used, so no source runs", "")
 	}
+
 	for _, runs := range schedule.Runs {
 		switch {
 		case runs.IsFailing():

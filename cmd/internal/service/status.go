@@ -134,15 +134,18 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	if err != nil {
 		return Status{}, err
 	}
+
 	now := s.options.Now().Local()
 	survey, err := s.RecentSurvey(ctx)
 	if err != nil {
 		return Status{}, err
 	}
+
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
 	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, UndeliveredFindings(all, survey, now), SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
+
 	status := StatusOf(all, bounds, present, findings...)
 	status.Branches, status.SetAside, status.Outbox = report.branches, report.setAside, survey
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
@@ -254,6 +257,7 @@ func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 		} else {
 			whoHasNot += " has not"
 		}
+
 		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
 			format := "%s read %s; the oldest waits for %s"
 			bound := status.Bounds.Of(sub.Subscription, lag.Subscriber)

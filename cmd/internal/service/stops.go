@@ -57,6 +57,7 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 	if settings.NoPlainStops {
 		return nil, nil
 	}
+
 	now := s.options.Now().Local()
 	open := s.Sessions.Turns.Observe(now)
 	for _, one := range open {
@@ -64,11 +65,13 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 		if !stops.Of(one.Facts).IsUsersTurn { // the remaining facts cost more, and can only end or delay a stop
 			continue
 		}
+
 		if err := s.addMail(ctx, &one, open, reader, settings.As); err != nil {
 			return nil, err
 		}
 		state := s.Sessions.Availability(ctx, s.Inbox, one.Session, now)
 		one.MayGoOn, one.IsReminding = one.MayGoOn || state.MayGoOn, state.AwaitsReminder
+
 		if judged := stops.Of(one.Facts); judged.IsUsersTurn {
 			stop.Finding = stopFinding(one, judged, s.Sessions.Turns.WaitsSince(one), state.HasReminder, now)
 			stop.IsDelayed = judged.IsDue && !judged.IsOverdue && stops.IsTyping(s.Sessions.LastInput(one.Session), now)

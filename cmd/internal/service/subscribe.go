@@ -71,6 +71,7 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 	}
 	command := func(verb, name string) string { return s.subscriberCommand(verb, name, request.Subscriber) }
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+
 	if len(done.SharedWith) > 0 && request.Subscriber != "" {
 		add("the rules of %s now changed for %s too", request.Name, strings.Join(done.SharedWith, ", "))
 	}
@@ -78,6 +79,7 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 		add("%s gets the items of %s twice, also from %s; to get only these: %s; to get all, each once: %s",
 			request.Subscriber, twice.Name, twice.Also, command("unsubscribe", twice.Also), command("unsubscribe", twice.Name))
 	}
+
 	if rules := request.Rules; rules != nil {
 		if err := cmp.Or(domain.CheckUTF8("the filter", []byte(rules.Filter)), domain.CheckUTF8("the template", []byte(rules.Template))); err != nil {
 			add("a character was lost, because %v", err)

@@ -20,6 +20,7 @@ func (s *Service) lossNotes(ctx context.Context, request app.Subscribe, old inbo
 	seek := func(item int64) string {
 		return s.subscriberCommand("seek", name, who, "--to", strconv.FormatInt(item, 10))
 	}
+
 	switch {
 	case done.Failed:
 		notes = append(notes, fmt.Sprintf("the old filter of %s failed on items, and they stay skipped; to get all kept items again, with those: %s",
@@ -30,6 +31,7 @@ func (s *Service) lossNotes(ctx context.Context, request app.Subscribe, old inbo
 			notes = append(notes, fmt.Sprintf("the new filter matches items that %s has already passed; to read again from the first of them: %s", name, seek(first)))
 		}
 	}
+
 	if len(done.Lost) > 0 {
 		restore := s.subscriberCommand("subscribe", name, who, ruleflags.Words(ruleflags.Restoring(old, done.Rules))...)
 		notes = append(notes, fmt.Sprintf("leased items that nobody gets again under share all: %s; to get them back, run %s; then run %s",

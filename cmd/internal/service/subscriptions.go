@@ -34,6 +34,7 @@ func DescribeSubscriptions(all app.Overview, bounds Bounds, queue string) (infos
 	for _, q := range all.Queues {
 		withItems = append(withItems, q.Queue)
 	}
+
 	for _, sub := range all.Subscriptions {
 		if queue != "" && sub.Queue != queue {
 			continue

@@ -62,6 +62,7 @@ func describeWebhook(payload []byte) string {
 	_ = json.Unmarshal(fields["action"], &action)
 	_ = json.Unmarshal(fields["object_kind"], &kind) // GitLab's
 	_ = json.Unmarshal(fields["ref"], &ref)
+
 	about := ""
 	for _, name := range subjectFields() {
 		var part *subject

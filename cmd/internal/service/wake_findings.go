@@ -59,6 +59,7 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 	if s.HooksRemoved && s.Reason != rules.Dialog { // a dialog needs its answer all the same
 		return explainRemovedHooks(s.Name, s.Host)
 	}
+
 	finding := Finding{
 		About: AboutWaking, Agent: s.Name, Command: []string{"agents"}, Weight: weightOf(s.Reason), Topic: string(s.Reason),
 		IsTooNewToNotify: s.Quiet && s.Reason == rules.Dialog,
@@ -67,6 +68,7 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		finding.Text, finding.Remedy = fmt.Sprintf(format, args...), remedy
 	}
 	until, prompt := humanize.Clock(s.Until.Unix(), now), "type a prompt in "+s.Terminal()
+
 	switch s.Reason {
 	case rules.Closed:
 		say("start "+s.Host+" in "+s.NameFolder()+" or resume the conversation "+s.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", s.Name)

@@ -118,6 +118,7 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	if err != nil {
 		return nil, err
 	}
+
 	agents := r.agentsWithSessions(now, closed)
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
@@ -125,16 +126,19 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 		a.CanWake = a.CanWake || r.waiterWorks(s) && !r.isSwitchedOff(s, now)
 		agents[s.Subscriber] = a
 	}
+
 	for name, count := range r.WakeUpsToday(now) {
 		a := agents[name]
 		a.WakeUpsToday = count
 		agents[name] = a
 	}
+
 	for _, other := range r.Neighbors(r.Records.Sessions()) {
 		if other.Alive() {
 			agents[other.Name] = agents[other.Name].withNeighbor(other)
 		}
 	}
+
 	for _, person := range r.People() {
 		a := agents[person]
 		a.HasPageOpen = true
@@ -158,6 +162,7 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 			ended = append(ended, s)
 		}
 	}
+
 	for _, s := range append(ended, closed...) {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
@@ -166,6 +171,7 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 			}
 		}
 	}
+
 	for name, count := range r.leftItems(living, append(ended, closed...)) {
 		a := agents[name]
 		a.DueItems += count
@@ -184,6 +190,7 @@ func (r *Registry) summarize(s *Record, now time.Time) Session {
 	for _, push := range slices.Backward(s.Pushes.Branches) {
 		shown.Pushed = append(shown.Pushed, push.Upstream)
 	}
+
 	if !activity.InTurn && !s.EndedByHook() {
 		agentHost, _ := host.Find(s.Host)
 		if stop := rules.Stoppage(r.observeFacts(agentHost, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
@@ -193,6 +200,7 @@ func (r *Registry) summarize(s *Record, now time.Time) Session {
 		}
 	}
 	shown.PausedUntil, shown.HooksRemoved = r.pausedUntil(s, now), s.HooksRemoved
+
 	switch {
 	case shown.Dialog != "" || r.IsAsking(s.Name):
 		shown.State = Waiting

@@ -82,6 +82,7 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 	if len(unread) > 0 {
 		set.Elsewhere = r.Neighbors(set.Open)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(unread)) {
 		has := func(s *Record) bool { return s.Name == name }
 		if slices.ContainsFunc(sessions, has) || set.OpenElsewhere(name) {
@@ -91,6 +92,7 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 			all = append(all, blocked)
 		}
 	}
+
 	for _, s := range sessions {
 		for _, blocker := range r.blockersOf(ctx, s, set, unread, now) {
 			all = append(all, r.blockedSession(s, blocker))

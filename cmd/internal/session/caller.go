@@ -51,6 +51,7 @@ func (r *Registry) Caller(c Call) Caller {
 			hosts = []host.Host{agentHost}
 		}
 	}
+
 	began := func(s *Record) time.Time { return r.Records.LinkedAt(s.Host, s.Conversation) }
 	var found *Record
 	for _, agentHost := range hosts {
@@ -59,6 +60,7 @@ func (r *Registry) Caller(c Call) Caller {
 			found = s
 		}
 	}
+
 	switch {
 	case found != nil:
 		c := Caller{Host: found.Host, Key: found.Key, Name: found.Name, Also: found.SharedRoles(), Sender: found.Name, ServerRole: found.Roles.Server}

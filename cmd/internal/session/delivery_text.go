@@ -60,6 +60,7 @@ func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxB
 	if l.session.Key == "" {
 		return l.pullWithin(ctx, in, p, maxBytes, out, form)
 	}
+
 	pulled, err := l.pullWithin(withAllowance(ctx, l.records, l.session), in, p, maxBytes, out, func(plan inbox.Plan, text string) ([]byte, error) {
 		if slices.ContainsFunc(plan.Batches, hasJobs) {
 			return nil, errHasJobs
@@ -69,6 +70,7 @@ func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxB
 	if !errors.Is(err, errHasJobs) {
 		return pulled, err
 	}
+
 	l.items, l.hasData = nil, false // the next try may leave the jobs out
 	err = l.records.EditWorker(ctx, l.session, func(worker jobs.Worker) (_ jobs.Worker, err error) {
 		pulled, err = l.pullWithin(private.WithAllowance(ctx, l.allowanceOf(worker)), in, p, maxBytes, out, form)
@@ -151,6 +153,7 @@ func (l *deliveryText) pullWithin(ctx context.Context, in *app.Inbox, p app.Pull
 	l.program = cmp.Or(p.Program, inbox.Program)
 	p.MaxBytes = max(inbox.MinMaxBytes, maxBytes-l.leadBytes())
 	maxBytes = p.MaxBytes + l.leadBytes()
+
 	excess := 0
 	var withItems []string // the subscriptions of the last plan that have items
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
@@ -161,11 +164,13 @@ func (l *deliveryText) pullWithin(ctx context.Context, in *app.Inbox, p app.Pull
 		}
 		return form(plan, text)
 	}
+
 	for {
 		pulled, err := in.Pull(ctx, p, out)
 		if !errors.Is(err, errNoRoom) {
 			return pulled, err
 		}
+
 		switch {
 		case p.MaxBytes > inbox.MinMaxBytes:
 			p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-max(excess, minShrinkBytes))
@@ -234,6 +239,7 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 	if text == "" {
 		return ""
 	}
+
 	l.batches = plan.Batches
 	var queues []string
 	for _, b := range plan.Batches {
@@ -241,6 +247,7 @@ func (l *deliveryText) render(plan inbox.Plan) string {
 			queues = append(queues, queue)
 		}
 	}
+
 	lead := host.MessageLead(l.session.Name)
 	switch {
 	case l.program != "" && slices.ContainsFunc(plan.Batches, hasJobs):

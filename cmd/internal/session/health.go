@@ -127,6 +127,7 @@ func (r *Registry) Unreachable(ctx context.Context, in *app.Inbox, now time.Time
 		if !waiter.MayBeBroken() || s.Headless || !r.Alive(s) {
 			continue
 		}
+
 		f := r.observeFacts(agentHost, s, nil, waiter, now)
 		f.PausedUntil = r.pausedUntil(s, now)
 		blocker := r.blockerFor(f, mailboxOf(s))
@@ -134,6 +135,7 @@ func (r *Registry) Unreachable(ctx context.Context, in *app.Inbox, now time.Time
 			f.Waiter.Only = nil
 			blocker = r.blockerFor(f, mailboxOf(s))
 		}
+
 		if blocker.Reason.IsAboutWaiter() && !blocker.Quiet && (r.Sources.HasOverdue(s) || r.hasWakingMail(ctx, in, s, waiter.Only, now)) {
 			all = append(all, BlockedSession{WakeBlocker: blocker, Record: *s})
 		}

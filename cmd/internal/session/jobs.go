@@ -106,6 +106,7 @@ func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s
 		worker, err = workers.Review(ctx, in, r.Records, s, state)
 		r.warn(d, s, err)
 	}
+
 	occasion := jobs.InTurn
 	switch {
 	case d.Input.Subagent, len(worker.Held)+len(worker.Gone) == 0:

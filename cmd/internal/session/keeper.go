@@ -74,6 +74,7 @@ func (r *Registry) tendInHook(ctx context.Context, h *Hook, s *Record, turnEnds 
 	isPrompt := h.Input.Typed || h.Input.Notice
 	k := &Keeper{Launch: h.Launch, registry: r, byPrompt: isPrompt || startEvent != "" && mayBeginSession}
 	s = cmp.Or(s, &Record{})
+
 	k.tendSources(ctx, s)
 	if s.Polled() {
 		k.tendPoller(ctx, k.byPrompt)
@@ -81,6 +82,7 @@ func (r *Registry) tendInHook(ctx context.Context, h *Hook, s *Record, turnEnds 
 	if isPrompt || mayBeginSession {
 		k.tendNotifier(ctx, s.Key)
 	}
+
 	if h.Host.Sessions.Notify == nil || s.Key == "" || s.WakingOff {
 		return nil
 	}

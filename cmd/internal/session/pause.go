@@ -123,6 +123,7 @@ func (r *Registry) SetHooksRemoved(ctx context.Context, removed bool, concerns f
 			err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HooksRemoved = removed; return nil }))
 		}
 	}
+
 	for _, s := range r.Records.Closed() {
 		if s.HooksRemoved == removed || !concerns(s) {
 			continue
@@ -146,6 +147,7 @@ func (r *Registry) CheckPausable(agent string) error {
 	if agent == "" || r.Records.ClosedAs(agent) != nil {
 		return nil
 	}
+
 	open := map[string]bool{}
 	for _, s := range r.Records.Sessions() {
 		if s.Name == agent || s.Role == agent {
@@ -156,6 +158,7 @@ func (r *Registry) CheckPausable(agent string) error {
 	if slices.ContainsFunc(r.Records.Closed(), func(s *Record) bool { return s.Role == agent }) {
 		return nil
 	}
+
 	waiters, err := r.Records.Waiters() // some waiters have no session record
 	for _, waiter := range waiters {
 		if waiter.Subscriber == agent {
@@ -165,6 +168,7 @@ func (r *Registry) CheckPausable(agent string) error {
 	if err != nil {
 		return err
 	}
+
 	remedy := "leave the name out to pause all sessions"
 	if len(open) > 0 {
 		remedy = "use one of " + strings.Join(slices.Sorted(maps.Keys(open)), ", ") + ", or " + remedy

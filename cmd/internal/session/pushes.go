@@ -30,6 +30,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	} else if len(h.Recipes) > 0 {
 		s = r.observeSession(h)
 	}
+
 	if len(h.Recipes) == 0 {
 		return trackErr
 	}
@@ -39,6 +40,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 		return err
 	}
 	err = errors.Join(err, h.Inbox(ctx, func(in *app.Inbox) error { return pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call) }))
+
 	if s.Polled() {
 		(&Keeper{Launch: h.Launch, registry: r}).tendPoller(ctx, false)
 	}

@@ -22,6 +22,7 @@ import (
 func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool) (entered *Record, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+
 	reconcile.Locate(s)
 	a := rules.Arrival{Session: *s, Short: cmp.Or(h.Host.Sessions.ShortName, h.Host.Name), Subagent: h.Input.Subagent, Now: time.Now().UnixMicro()}
 	a.Name, a.Role = h.role(), cmp.Or(h.As, h.Host.Name)
@@ -29,6 +30,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 	if isNew && a.Name == "" && len(h.Recipes) > 0 {
 		a.Recipes, a.Checkout = h.Recipes, r.Checkout(ctx, s.Folder)
 	}
+
 	err = h.Inbox(ctx, func(in *app.Inbox) error {
 		// This call may have to connect to a server, so it comes before LockNames, which makes
 		// other new sessions wait.
@@ -43,6 +45,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 			a.Began += now
 			defer r.LockNames(ctx)()
 		}
+
 		return r.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (_ *Record, err error) {
 			entered, err = r.enter(ctx, in, h, set, a)
 			return entered, err
@@ -65,6 +68,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	if known != nil {
 		left = *known
 	}
+
 	set.Elsewhere = append(set.Elsewhere, r.Siblings(a.Key)...)
 	a.Last = r.lastRecord(h, &a.Session)
 	var movedFrom *Record
@@ -72,6 +76,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 		a.Continued, a.Last = r.predecessor(h, set)
 		movedFrom = cmp.Or(a.Continued, a.Last)
 	}
+
 	if a.Name == "" && set.NeedsName(&a) {
 		user, err := r.User(ctx, in)
 		if err != nil {
@@ -81,6 +86,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 			return nil, err
 		}
 	}
+
 	// Enter changes known in place, so left keeps its earlier state.
 	s := set.Enter(a)
 	r.carrySavedMail(ctx, h, set, &left, movedFrom, s)
@@ -88,6 +94,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 		left.Pushes = rules.Pushes{} // the pushes stay with the session, not with its old conversation
 		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s), workers.Release(ctx, in, r.Records, &left))
 	}
+
 	// A waiter can register the session long before the first hook, and does not know the recipes.
 	// So start with those of the last session of this name.
 	if s != known && s.HasOwnName() && s.Recipes == nil {
@@ -109,6 +116,7 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
 		r.Records.EndScript(r.observeSession(h))
 	}
+
 	s := r.Records.ByConversation(h.Host.Name, h.Input.Conversation)
 	isCurrentConversation := s != nil && s.Conversation == h.Input.Conversation
 	if !isCurrentConversation || h.Input.Switches() || !r.ownsConversation(h, s) {
@@ -119,11 +127,13 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
 		return nil
 	}
+
 	if s.Polled() { // a poller in another container could not find the last push (WATCH-14.7)
 		search, cancel := git.HalfTime(ctx)
 		defer cancel()
 		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
 	}
+
 	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.KnownSessions, s *Record) error {
 		s.Ended = true
 		return nil

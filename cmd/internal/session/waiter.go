@@ -71,6 +71,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 		w.recordError(err)
 		w.noteResult(err)
 	}()
+
 	if !w.reload(ctx) {
 		w.registry.Sweep(ctx, in)
 		return app.Done, nil
@@ -78,6 +79,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	if !w.beat() {
 		return app.Done, nil
 	}
+
 	w.keeper.Tend(ctx, w.session)
 	if reopened {
 		w.written = nil // the ids are those of another database
@@ -86,6 +88,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 			return app.Rest, err
 		}
 	}
+
 	if s := w.session; reconcile.MayHaveMoved(s) {
 		return app.Soon, w.registry.Resubscribe(ctx, in, s)
 	}
@@ -93,6 +96,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}
+
 	w.registry.recordFailedTurn(ctx, w.session)
 	w.noteInterruption()
 	w.reviewJobs(ctx, in)
@@ -164,6 +168,7 @@ func (w *Waiter) reload(ctx context.Context) bool {
 			_ = w.registry.Records.Restore(ctx, w.session, hasLockFile) // on failure, status reports the record
 			s = w.registry.Records.ByKey(key)
 		}
+
 		if s == nil {
 			return false
 		}
@@ -171,11 +176,13 @@ func (w *Waiter) reload(ctx context.Context) bool {
 		if wasRenamed {
 			return false
 		}
+
 		if s.Name == w.session.Name {
 			w.session = s
 		}
 		w.registry.Records.Renew(s)
 	}
+
 	w.sharers = new(rules.KnownSessions)
 	return process.Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
 }
@@ -273,11 +280,13 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 	w.facts = w.registry.observeFacts(w.hook.Host, w.session, w.sharers, waiter, w.hook.Now())
 	w.facts.PausedUntil = w.registry.pausedUntil(w.session, w.facts.Now)
 	w.shown = w.registry.observeScreen(ctx, w.hook.Host, &w.facts)
+
 	isOtherConversation := !w.facts.Busy && w.shown != "" && w.shown != w.Notices.Conversation
 	if mail.key != w.Notices.Mail || isOtherConversation {
 		w.facts.Waiter.Notices = rules.Notices{}
 		_ = w.SaveNotices(rules.Notices{}) // on failure, the next beat stores it
 	}
+
 	if mail.hasNoItem {
 		w.facts.Waiter.Only = nil
 		if w.wakesNow(mailboxOf(w.session)) {
@@ -288,6 +297,7 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 	} else if ready.Items > 0 {
 		return w.wake(ctx, in, mail, []int64{ready.First})
 	}
+
 	if wait := w.nextBlocker.Until.Sub(w.facts.Now); wait > 0 && wait <= maxSleep {
 		w.sleep(wait)
 		return app.Soon, nil

@@ -45,6 +45,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 	if w.Input.Subagent {
 		return nil, nil
 	}
+
 	var s *Record
 	if w.Key != "" {
 		s = r.Records.ByKey(w.Key)
@@ -54,16 +55,19 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 	if s == nil || err != nil {
 		return nil, err
 	}
+
 	isAttended := !s.Headless && !s.Script
 	if s.Name == "" || !isAttended {
 		return nil, nil
 	}
+
 	if w.Host.Sessions.Notify != nil && w.Process == 0 {
 		if !isShown(w.Host, s) {
 			return nil, nil
 		}
 		return nil, (&Keeper{Launch: w.Launch, registry: r, byPrompt: true}).startWaiter(ctx, s, rules.Health{}, w.Args)
 	}
+
 	if s.Process == 0 {
 		s.Process = os.Getppid()
 	}
@@ -72,6 +76,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 		usesPlugin := w.Host.Sessions.Activity == nil // a plugin may kill its waiter, and that is no fault
 		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), !usesPlugin)
 	}
+
 	info := records.NewWaiterInfo(s)
 	info.Conversation = w.Input.Conversation
 	info.Args, info.Retired = w.Args, w.Key != ""
@@ -81,6 +86,7 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 		release(false)
 		return nil, err
 	}
+
 	return &Waiter{
 		Registration: registration, release: release, registry: r, hook: w, session: s,
 		sleep: time.Sleep, keeper: r.NewKeeper(w.Launch, PartWaiter), startedAt: w.Now(),

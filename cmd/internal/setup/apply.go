@@ -203,6 +203,7 @@ func (plan *Plan) remains(ctx context.Context, h settings.Settings, removal *set
 	if plugin, ok := h.Plugin(place); ok && h.ServedSubscriber(place) == "" {
 		left.Plugin = plugin
 	}
+
 	if removal.IsEmpty() {
 		return left
 	}
@@ -211,6 +212,7 @@ func (plan *Plan) remains(ctx context.Context, h settings.Settings, removal *set
 		left.Unknown = true
 		return left
 	}
+
 	for _, who := range removal.Subscribers {
 		for _, b := range contents.Bindings {
 			if b.Subscriber == who && inbox.MailboxOwner(b.Subscription) != who {

@@ -20,6 +20,7 @@ func (d Deps) hookBinary() (string, error) {
 	if err := rejectCachedBinary(self); err != nil {
 		return "", err
 	}
+
 	name, suffix := "tundish", ""
 	if _, database, err := d.Database.Configuration(); err == nil && address.Is(database) {
 		name = "tundish-net" // otherwise tundish would have to start tundish-net for each pull
@@ -30,11 +31,13 @@ func (d Deps) hookBinary() (string, error) {
 	if filepath.Base(self) != name+suffix {
 		self = filepath.Join(filepath.Dir(self), name+suffix)
 	}
+
 	if _, err := os.Stat(self); err != nil {
 		return "", &domain.Error{
 			Code: domain.Invalid, Text: "the hook needs the program " + self + ", which does not exist", Err: err, Remedy: "install the program under the name " + name,
 		}
 	}
+
 	for _, folder := range filepath.SplitList(d.Getenv("PATH")) {
 		path := filepath.Join(folder, name+suffix)
 		if filepath.IsAbs(folder) && SameFile(path, self) && !inVersionedFolder(path) {

@@ -124,6 +124,7 @@ func (d Deps) folderStem(ctx context.Context, folder, user string) string {
 	identity := user + folder
 	candidates := inbox.FolderStems(filepath.Base(folder), identity)
 	stem := candidates[0]
+
 	_, path, _ := d.Database.Configuration() // Apply has read it
 	_ = d.Database.WithStore(ctx, path, func(string) {}, func(store service.Store) error {
 		return store.View(ctx, func(tx storage.Reader) error {

@@ -233,6 +233,7 @@ func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 		}
 		return nil
 	}
+
 	p.Changes, err = h.PlanAllow(place, in, p.Changes)
 	return err
 }

@@ -70,6 +70,7 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "it cannot be listed"
 	}
+
 	companions := regexp.MustCompile(`^(|-wal|-shm|-journal|-wake|\..*\.part)$`)
 	copies := regexp.MustCompile(`^(\.db)?\.(before-restore|damaged|old-0)`)
 	for _, entry := range entries {
@@ -87,6 +88,7 @@ func whyNotOpenable(folder, database string, reserved []string) string {
 			return "it also holds " + name
 		}
 	}
+
 	for _, path := range reserved {
 		if settings.Within(path, folder) {
 			return "it would also contain " + path

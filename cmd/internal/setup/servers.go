@@ -109,6 +109,7 @@ func planConfiguration(db Database, servers forges.Servers, trustsApps bool) (*s
 	if len(names) == 0 && !trustsApps {
 		return nil, nil //nolint:nilnil // see the comment
 	}
+
 	path, _ := db.ConfigurationFile()
 	change, err := settings.Edit(path, func(text []byte) (_ []byte, err error) {
 		for _, name := range slices.Backward(names) {
@@ -124,6 +125,7 @@ func planConfiguration(db Database, servers forges.Servers, trustsApps bool) (*s
 	if err == nil && change.Writable() == nil {
 		return change, nil
 	}
+
 	var lines []string
 	for _, name := range names {
 		lines = append(lines, config.ServerLine(name, servers[name]))

@@ -107,6 +107,7 @@ func (plan *Plan) subscribe(ctx context.Context, o *Outcome) error {
 	if r.Remove || r.NoSubscribe {
 		return nil
 	}
+
 	sub, err := plan.subscriptionFor(ctx, o.Host) // again, since the plan for another host may have created it
 	if err == nil && sub.New {
 		err = db.WithService(ctx, service.Command, func(s *service.Service) (err error) {
@@ -117,6 +118,7 @@ func (plan *Plan) subscribe(ctx context.Context, o *Outcome) error {
 	if err != nil || r.Role == "" {
 		return err
 	}
+
 	return db.WithInbox(ctx, func(in *app.Inbox) (err error) {
 		if err = in.OpenMailbox(ctx, r.Role); err == nil {
 			o.Inherits, err = inheritHostMail(ctx, in, o.HostPlan)

@@ -41,6 +41,7 @@ func (plan *Plan) approveServers(ctx context.Context, report *Report) error {
 	if hosts == nil {
 		return nil
 	}
+
 	var servers []string
 	for _, name := range hosts.Names() {
 		server := cmp.Or(hosts[name].API, name)
@@ -49,6 +50,7 @@ func (plan *Plan) approveServers(ctx context.Context, report *Report) error {
 		}
 		servers = append(servers, domain.Escape(server))
 	}
+
 	file, _ := db.ConfigurationFile() // cannot fail, because ServersOfProject has read the file
 	report.Warnings = append(report.Warnings, fmt.Sprintf(
 		"a sandbox can write %s, so sessions use its watch.hosts only as they are now; your token may go to %s",

@@ -44,6 +44,7 @@ func loadOrCreateSecret(path string) ([]byte, error) {
 	fail := func(err error) error {
 		return &domain.Error{Code: domain.IO, Text: "the secret of this server cannot be stored in " + path, Err: err}
 	}
+
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fail(err)
 	}
@@ -55,6 +56,7 @@ func loadOrCreateSecret(path string) ([]byte, error) {
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, fail(err)
 	}
+
 	key, info, err := readRegular(path)
 	if err != nil {
 		return nil, fail(err)
@@ -141,11 +143,13 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 			http.Error(w, "this page belongs to another user of this machine", http.StatusForbidden)
 			return
 		}
+
 		cookie := s.guard.newCookie(r.Host)
 		isSignedIn := false
 		if sent, err := r.Cookie(cookie.Name); err == nil {
 			isSignedIn = s.guard.isValidTicket(sent.Value)
 		}
+
 		code := r.URL.Query().Get("code")
 		followsLink := code != "" && r.Method == http.MethodGet
 		isCodeValid := followsLink && s.guard.redeemCode(code) // this uses the code up
@@ -168,18 +172,21 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
+
 	base := "http://" + s.Listen
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base+"/address", nil)
 	if err != nil {
 		return portErr
 	}
 	request.AddCookie(s.guard.newCookie(s.Listen))
+
 	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	response, err := client.Do(request)
 	if err != nil {
 		return portErr
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	text, err := io.ReadAll(io.LimitReader(response.Body, 10_000))
 	signInPath, shown, ok := strings.Cut(string(text), "\n")
 	isOurServer := ok && response.StatusCode == http.StatusOK && strings.HasPrefix(signInPath, "/?code=")
@@ -191,6 +198,7 @@ func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
 			Code: domain.IO, Text: s.Listen + " has another page, " + domain.Shorten(domain.Escape(shown)), Remedy: "name another port with --listen",
 		}
 	}
+
 	if response.Header.Get(versionHeader) != s.Version {
 		s.Note("%s is still served by another version of tundish, and this is %s; restart that tundish web", s.Listen, s.Version)
 	}

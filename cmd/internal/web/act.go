@@ -67,6 +67,7 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume, "aside": s.setAside(true), "relist": s.setAside(false),
 		"pause": s.setPaused(true), "unpause": s.setPaused(false),
 	}[action]
+
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
 	err := r.ParseForm()
 	if _, long := errors.AsType[*http.MaxBytesError](err); long {
@@ -80,9 +81,11 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 		s.renderError(w, &domain.Error{Code: domain.Invalid, Text: "this page was started with --read-only"})
 		return
 	}
+
 	f := form{Values: r.PostForm}
 	f.item, _ = strconv.ParseInt(f.Get("item"), 10, 64)
 	back, once := localURL(f.Get("back")), f.dedupeID(action)
+
 	s.actionMu.Lock()
 	defer s.actionMu.Unlock()
 	if s.usedForms.take(once) {
@@ -97,6 +100,7 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+
 	values := back.Query()
 	values.Set("done", action)
 	if action == "ack" && f.Get("as") == s.Person && inbox.MailboxOwner(f.Get("subscription")) == s.Person {

@@ -45,6 +45,7 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 	if err := inbox.CheckSubscriber(name); err != nil {
 		return err
 	}
+
 	p.Title, p.NavEntry = name, "agents"
 	state, err := s.loadSnapshot(r.Context(), p)
 	if err != nil {
@@ -54,6 +55,7 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
+
 	data := &agentData{Asked: r.FormValue("next") != "", All: r.FormValue("with") == "all" || name == s.Person, Before: queryInt(r, "before")}
 	p.Data = data
 	data.describe(name, state, blocking)
@@ -64,11 +66,13 @@ func (s *server) fillAgent(r *http.Request, p *page) error {
 	if err := s.readThread(r, data); err != nil {
 		return err
 	}
+
 	if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != s.Person {
 		if data.Field, err = s.fieldFor(r, *p, data); err != nil {
 			return err
 		}
 	}
+
 	if data.Asked {
 		var text bytes.Buffer
 		_, err = s.Inbox.Peek(r.Context(), app.Pull{Due: true, Subscriber: name, Program: s.Command()}, &text)
@@ -84,6 +88,7 @@ func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter
 	}
 	d.agentRow = state.row(agent, blocking)
 	d.Said = state.LastWords[name]
+
 	for _, sub := range state.Subscriptions {
 		for _, lag := range sub.Subscribers {
 			if lag.Subscriber == name {
@@ -129,6 +134,7 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 		if err != nil {
 			return err
 		}
+
 		for _, item := range page.Items {
 			var news struct{ Host, Text string }
 			isOnPage := item.ID >= d.Older
@@ -139,6 +145,7 @@ func (s *server) addNews(ctx context.Context, d *agentData) error {
 			}
 		}
 	}
+
 	slices.SortFunc(d.Letters, func(a, b app.Letter) int { return cmp.Compare(a.ID, b.ID) })
 	return nil
 }

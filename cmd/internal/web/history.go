@@ -42,10 +42,12 @@ func (s *server) fillHistory(r *http.Request, p *page) error {
 		}
 		p.Title = "History of " + query.Agent
 	}
+
 	before := queryInt(r, "before")
 	if before > 0 {
 		query.Before = time.Unix(before, 0)
 	}
+
 	if _, err := s.loadAnySnapshot(r.Context(), p); err != nil {
 		return err
 	}

@@ -122,6 +122,7 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
+
 	data := &homeData{Dead: state.Dead, Start: s.Command("init")}
 	if err := s.readOpenMessages(r, p, data); err != nil {
 		return err
@@ -134,12 +135,14 @@ func (s *server) fillHome(r *http.Request, p *page) error {
 	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Limit: homeEvents}); err != nil {
 		return err
 	}
+
 	s.addFindings(data, state, p)
 	blocking, err := s.BlockingQuestions(r.Context())
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
 	addLastWords(data.Agents, state, p)
 	queues := slices.DeleteFunc(slices.Clone(state.Rows), func(q queueRow) bool { return q.QueueStatus.Queue == inbox.WatchQueue })
 	data.Queues, data.More.Queues = queues[:min(maxRows, len(queues))], max(0, len(queues)-maxRows)
+
 	if data.Staleness = service.StalenessText(state.Branches, s.Now()); data.Staleness != "" && s.StartLook != nil {
 		s.StartLook(context.WithoutCancel(r.Context()))
 	}
@@ -158,6 +161,7 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 	for _, prompt := range d.Prompts {
 		shownPrompts[prompt.State]++
 	}
+
 	d.Total += len(d.Dead) + len(d.Prompts)
 	for _, finding := range state.NeedsUser {
 		count, list := int64(1), &d.Needs
@@ -171,11 +175,13 @@ func (s *server) addFindings(d *homeData, state *snapshot, p *page) {
 		case finding.Agent == s.Person: // the page already lists the person's messages
 			count = 0
 		}
+
 		d.Total += int(max(0, count))
 		if count > 0 && len(*list) < maxRows {
 			*list = append(*list, s.newFindingRow(finding, &state.Status, p.Button("aside", "Set aside")))
 		}
 	}
+
 	d.Stops = stopRows(state.Stops, state, p.Button("aside", "Set aside"))
 	d.StopsAside = stopRows(state.StopsAside, state, p.Button("relist", "List again"))
 	d.Total += len(d.Stops)
@@ -195,12 +201,14 @@ func (s *server) readOpenMessages(r *http.Request, p *page, d *homeData) (err er
 		d.Skip = 0
 		d.Letters, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person, Limit: pageMessages})
 	}
+
 	d.Total, d.Blocking, d.Closed = p.Open, service.Agenda{Messages: d.Letters}.BlockingCount(), map[string]bool{}
 	for _, l := range d.Letters {
 		if _, known := d.Closed[l.From]; !known && !l.Blocks {
 			d.Closed[l.From] = s.IsClosed(l.From)
 		}
 	}
+
 	d.Next = d.Skip + len(d.Letters)
 	d.Rest = max(0, d.Total-d.Next)
 	if notes := slices.DeleteFunc(slices.Clone(d.Letters), func(l app.Letter) bool { return l.Until != 0 }); len(notes) > 2 {
@@ -217,6 +225,7 @@ func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadL
 			if len(dead) == maxDead {
 				return dead, nil
 			}
+
 			item, err := s.Inbox.Item(ctx, lease.Item)
 			if domain.CodeOf(err) == domain.NotFound {
 				continue // it was purged meanwhile
@@ -224,6 +233,7 @@ func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadL
 			if err != nil {
 				return nil, err
 			}
+
 			dead = append(dead, deadLetter{
 				Lease: lease, Queue: sub.Queue, About: service.Summary(item.Payload), Error: lastError(item, lease),
 				HoldsKey: sub.Rules.OrderByKey && item.Key != nil,
@@ -268,6 +278,7 @@ func queueRows(state *snapshot) []queueRow {
 			})
 		}
 	}
+
 	rows := make([]queueRow, 0, len(state.Status.Queues))
 	for _, q := range state.Status.Queues {
 		row := queueRow{Queue: q, Marks: marks[q.QueueStatus.Queue]}
@@ -279,6 +290,7 @@ func queueRows(state *snapshot) []queueRow {
 			}
 			row.Backlog = max(row.Backlog, m.Unread)
 		}
+
 		if len(row.Marks) == 0 {
 			row.Backlog = q.Items
 		}
@@ -287,6 +299,7 @@ func queueRows(state *snapshot) []queueRow {
 		})
 		rows = append(rows, row)
 	}
+
 	slices.SortStableFunc(rows, func(a, b queueRow) int { return cmp.Compare(b.Backlog, a.Backlog) })
 	return rows
 }

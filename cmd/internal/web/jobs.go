@@ -92,6 +92,7 @@ func (s *server) cancel(ctx context.Context, f form) error {
 	if f.item < 1 {
 		return &domain.Error{Code: domain.Invalid, Text: "the form names no job"}
 	}
+
 	consent := service.NoConsent
 	if f.Get("sure") != "" {
 		consent = service.FullConsent
@@ -101,6 +102,7 @@ func (s *server) cancel(ctx context.Context, f form) error {
 	if !mustAsk {
 		return err
 	}
+
 	job := unconfirmed.Jobs[0]
 	var question strings.Builder
 	fmt.Fprintf(&question, "Job %d of %s, “%s”, will be deleted for good.", job.Number, job.Item.Queue, humanize.Payload(job.Item.Payload))

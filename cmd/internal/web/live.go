@@ -28,6 +28,7 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // otherwise the server's read timeout would end the stream
 	w.Header().Set("Content-Type", "text/event-stream")
+
 	ctx, end := context.WithCancel(r.Context())
 	defer end()
 	var writing sync.Mutex
@@ -39,6 +40,7 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 			end()
 		}
 	}
+
 	var announcer sync.WaitGroup
 	defer announcer.Wait()
 	changes := make(chan struct{}, 1)
@@ -49,6 +51,7 @@ func (s *server) serveEvents(w http.ResponseWriter, r *http.Request) {
 			send("changed", s.Version)
 		}
 	})
+
 	lastSent := ""
 	s.monitorChanges(ctx, func() { send("alive", "yes") }, func() {
 		select {
@@ -79,6 +82,7 @@ func (s *server) monitorChanges(ctx context.Context, alive, changed func()) {
 		} else {
 			alive()
 		}
+
 		select {
 		case <-ctx.Done():
 			return
@@ -96,6 +100,7 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	newest, err := s.Inbox.Browse(ctx, app.Browse{Queue: "mail:" + s.Person, Limit: 10})
 	letters := []map[string]any{}
 	for _, item := range newest.Items {
@@ -103,6 +108,7 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 			letters = append(letters, map[string]any{"id": l.ID, "at": l.At, "from": l.From, "asks": l.Until != 0, "text": service.Gist(l.Text)})
 		}
 	}
+
 	alarms := []map[string]any{}
 	for _, alarm := range agenda.Alarms {
 		if !alarm.IsTooNewToNotify && !alarm.IsDelayed {
@@ -114,5 +120,6 @@ func (s *server) agendaJSON(ctx context.Context) (string, error) {
 			alarms = append(alarms, map[string]any{"key": stop.Key, "text": stop.NotificationText(), "link": "", "quiet": stop.IsNewReason})
 		}
 	}
+
 	return domain.JSON(map[string]any{"open": agenda.Count(), "letters": letters, "stopped": alarms}), err
 }

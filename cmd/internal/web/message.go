@@ -34,6 +34,7 @@ func bodyOf(l app.Letter) body {
 	if l.From == "" { // without a sender it is a payload or a log, so show it as a code block
 		text = "    " + strings.ReplaceAll(text, "\n", "\n    ")
 	}
+
 	lines := 0
 	for line := range strings.Lines(l.Text) {
 		if line = strings.TrimSpace(line); line != "" {
@@ -41,6 +42,7 @@ func bodyOf(l app.Letter) body {
 		}
 	}
 	b.HTML, b.Long = markdown.Render(text), lines > foldLines
+
 	if b.Long && service.ClosingQuestion(l.Text) != "" {
 		// Take the question from the original text. ClosingQuestion drops hidden characters, which
 		// must stay visible in code.

@@ -49,6 +49,7 @@ func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() erro
 	if err != nil {
 		return err
 	}
+
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics{token: token, outbox: deps.Outbox, now: deps.Now})
 	ctx, stop := context.WithCancel(ctx)
@@ -56,6 +57,7 @@ func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() erro
 	ended := make(chan error, 1)
 	go func() { ended <- loopback.Serve(ctx, listener, loopback.OnlyThisMachine(withSecurityHeaders(mux))) }()
 	deps.Ready("http://" + listener.Addr().String() + "/metrics")
+
 	err = work()
 	stop()
 	if served := <-ended; err == nil {
@@ -70,6 +72,7 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "send the token in the file metrics.token; see tundish docs monitoring", http.StatusUnauthorized)
 		return
 	}
+
 	var all gauges
 	if m.inbox != nil {
 		state, bounds, err := service.ReadOverview(r.Context(), m.inbox)
@@ -80,12 +83,14 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		all.writeInbox(state)
 		all.writeSingle("unread_is_bound", "1 if unread counts and ages may be too high, because a filter was not tried on all items.", int64(min(len(bounds), 1)))
 	}
+
 	prompts, err := m.outbox.Status(r.Context())
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
 	all.writeOutbox(prompts, m.now())
+
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	_, _ = all.WriteTo(w)
 }
@@ -124,6 +129,7 @@ func (g *gauges) writeInbox(state app.Overview) {
 	for _, a := range state.Agents {
 		unread, oldest = unread+a.Unread, max(oldest, a.Age)
 	}
+
 	g.writeSingle("items", "Items in all queues.", items)
 	g.writeSingle("dead_letters", "Items on which every attempt failed.", dead)
 	g.writeSingle("leases", "Items that a subscriber holds now.", leases)
@@ -131,6 +137,7 @@ func (g *gauges) writeInbox(state app.Overview) {
 	g.writeSingle("unread_items", "Unread items of all subscribers, without those that filters reject.", unread)
 	g.writeSingle("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
 	g.writeQueues(state.Subscriptions)
+
 	if len(state.Agents) > maxSeries {
 		return
 	}
@@ -138,6 +145,7 @@ func (g *gauges) writeInbox(state app.Overview) {
 	for _, a := range state.Agents {
 		g.writeLabelled("subscriber_unread_items", "subscriber", a.Name, a.Unread)
 	}
+
 	g.declareGauge("subscriber_oldest_unread_seconds", "Age of the oldest unread item of a subscriber, or 0.")
 	for _, a := range state.Agents {
 		g.writeLabelled("subscriber_oldest_unread_seconds", "subscriber", a.Name, a.Age)
@@ -154,6 +162,7 @@ func (g *gauges) writeQueues(subscriptions []app.SubscriptionStatus) {
 			dead[sub.Queue] += sub.Parked
 		}
 	}
+
 	if len(running) > maxSeries {
 		return
 	}
@@ -162,6 +171,7 @@ func (g *gauges) writeQueues(subscriptions []app.SubscriptionStatus) {
 	for _, queue := range queues {
 		g.writeLabelled("queue_running_jobs", "queue", queue, running[queue])
 	}
+
 	g.declareGauge("queue_dead_letters", "Items of a queue on which every attempt failed.")
 	for _, queue := range queues {
 		g.writeLabelled("queue_dead_letters", "queue", queue, dead[queue])
@@ -175,6 +185,7 @@ func (g *gauges) writeOutbox(prompts outbox.Status, now time.Time) {
 	} {
 		g.writeLabelled("outbox_entries", "status", status, prompts.Entries[status])
 	}
+
 	var oldest, lastLoop, stale int64
 	if !prompts.OldestAt.IsZero() {
 		oldest = max(0, int64(now.Sub(prompts.OldestAt)/time.Second))
@@ -187,11 +198,13 @@ func (g *gauges) writeOutbox(prompts outbox.Status, now time.Time) {
 			stale++
 		}
 	}
+
 	g.writeSingle("outbox_oldest_entry_seconds", "Age of the oldest prompt in any status, or 0.", oldest)
 	g.writeSingle("outbox_last_loop_timestamp_seconds", "Unix time at which a worker last started or swept, or 0.", lastLoop)
 	g.writeSingle("outbox_leases", "Lanes that a worker holds.", int64(len(prompts.Leases)))
 	g.writeSingle("outbox_stale_leases", "Lanes whose worker seems to be dead.", stale)
 	g.writeSingle("outbox_parked_workspaces", "Workspaces that are parked.", int64(len(prompts.Holds)))
+
 	g.declare("outbox_swept_total", "counter", "Prompts in error that sweeps have looked at, by outcome.")
 	for _, outcome := range []string{"completed", "rearmed", "unchanged", "indeterminate"} {
 		g.writeLabelled("outbox_swept_total", "outcome", outcome, prompts.Sweeps[outcome])

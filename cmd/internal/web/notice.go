@@ -22,15 +22,18 @@ func (s *server) setNotice(r *http.Request, p *page) {
 		"aside": "Set aside until it changes.", "relist": "It is listed again.", "cancel": "The job was cancelled.",
 		"pause": "Paused. Running jobs finish, and the others wait.", "unpause": "Resumed. Workers get its jobs again.",
 	}[action]
+
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {
 		p.NoticeFades = action != "closed"
 		return
 	}
+
 	p.Undo = new(p.Button("undo", "Undo"))
 	for _, id := range items {
 		p.Undo.Fields = append(p.Undo.Fields, "item", toString(id))
 	}
+
 	switch l, _ := s.readMessage(r.Context(), items[0]); { // after an error, the notice has only the id
 	case len(items) > 1:
 		p.Notice = fmt.Sprintf("Done with %d messages.", len(items))

@@ -52,18 +52,21 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
+
 	if state, _ := s.snapshots.getAny(r.Context(), 0); state != nil { // the header can do without it
 		fillHeader(p, state)
 	}
 	p.Stopped, p.SnapshotAge = status.Entries[outbox.StatusError], s.ageInSeconds(status.At)
 	data := &outboxData{Status: status.Status, Start: s.Command("outbox", "accept", "WORKSPACE", "SESSION", "run the tests again"), Worker: s.Command("outbox", "run", "--deliver", "exec:PROGRAM")}
 	s.addTroubles(data, status)
+
 	only := r.URL.Query().Get("status")
 	rows := fewRows
 	if only != "" {
 		rows = maxRows
 	}
 	after, _ := strconv.ParseInt(r.URL.Query().Get("after"), 10, 64)
+
 	for _, g := range []promptGroup{
 		{Status: outbox.StatusError, Title: "In error: you decide"},
 		{Status: outbox.StatusUnreadable, Title: "Cannot be read"},
@@ -77,6 +80,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 		if g.Count == 0 || !isSelected {
 			continue
 		}
+
 		if g.Prompts, err = s.OutboxView().List(r.Context(), status.Survey, storage.EntryQuery{Status: g.Status, AfterSeq: after, Limit: rows}); err != nil {
 			return err
 		}
@@ -85,6 +89,7 @@ func (s *server) fillOutbox(r *http.Request, p *page) error {
 		}
 		data.Groups = append(data.Groups, g)
 	}
+
 	p.Data = data
 	return nil
 }

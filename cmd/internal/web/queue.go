@@ -44,6 +44,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	data := &queueData{Name: values.Get("name"), SearchedAll: true}
 	data.Before = queryInt(r, "before")
 	p.Data = data
+
 	if data.Name == "" {
 		p.Title = "Search"
 		state, err := s.loadAnySnapshot(r.Context(), p)
@@ -52,6 +53,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 		}
 		return s.search(r, p.Find, state, data)
 	}
+
 	read := s.loadSnapshot
 	if p.Find != "" { // a search is slow enough without a fresh snapshot
 		read = s.loadAnySnapshot
@@ -60,6 +62,7 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
+
 	p.Title = data.Name
 	name := cmp.Or(inbox.FitName(data.Name, inbox.MaxNameBytes), "NAME")
 	data.Subscribe, data.Purge = s.Command("subscribe", name, "--as", "WHO", "--queue", data.Name), s.Command("purge", data.Name)
@@ -69,12 +72,14 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 			return err
 		}
 	}
+
 	found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: data.Name, Before: data.Before, Find: p.Find, Limit: maxRows})
 	data.Items, data.Seen = found.Items, found.Seen
 	data.Older, data.SearchedAll = found.Older, found.Older == 0
 	if err != nil {
 		return err
 	}
+
 	data.Subscriptions, data.Jobs = service.DescribeSubscriptions(state.Overview, state.Bounds, data.Name), map[int64][]tracking.Delivery{}
 	jobs, err := service.JobRows(r.Context(), s.Inbox, data.Items, "")
 	for _, job := range jobs {
@@ -104,6 +109,7 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 			data.ID = id
 		}
 	}
+
 	for _, a := range state.Status.Agents {
 		if strings.Contains(a.Name, text) && len(data.Names) < maxRows {
 			data.Names = append(data.Names, a.Name)
@@ -114,6 +120,7 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 			data.Queues = append(data.Queues, q.Queue)
 		}
 	}
+
 	for _, kind := range []string{"mail", "events"} {
 		if cmp.Or(r.FormValue("in"), kind) != kind {
 			continue
@@ -122,6 +129,7 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 		if err != nil {
 			return err
 		}
+
 		data.Items = append(data.Items, found.Items...)
 		data.Seen += found.Seen
 		data.SearchedAll = data.SearchedAll && found.Older == 0
@@ -210,6 +218,7 @@ func itemEvents(story app.Story, now time.Time) (all []event) {
 	for _, f := range story.Failures {
 		all = append(all, event{At: f.At, Text: "attempt " + toString(f.Attempt) + " failed in " + f.Subscription, Note: f.Error})
 	}
+
 	for _, l := range story.Leases {
 		tries := humanize.Count(l.Attempts, "attempt")
 		switch {

@@ -68,17 +68,20 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 	if offset := now.Format("-07:00"); zone != "UTC" && !strings.HasPrefix(zone, offset[:3]) {
 		zone += " (UTC" + offset + ")"
 	}
+
 	back := *r.URL
 	values := back.Query()
 	for _, passing := range []string{"done", "item", "re"} {
 		values.Del(passing)
 	}
 	back.RawQuery = values.Encode()
+
 	p := page{
 		Person: s.Person, ReadOnly: s.ReadOnly, Database: s.Database, Version: s.Version, Zone: zone,
 		Find: values.Get("find"), Back: back.RequestURI(), Once: rand.Text(),
 	}
 	s.setNotice(r, &p)
+
 	err := fill(r, &p)
 	if err == nil && p.Open == 0 { // count the open messages, unless fill has done so
 		_, p.Open, err = s.WaitingMessages(r.Context(), app.OpenMail{To: s.Person})
@@ -87,6 +90,7 @@ func (s *server) servePage(w http.ResponseWriter, r *http.Request, fill func(*ht
 		s.renderError(w, err)
 		return
 	}
+
 	s.render(w, http.StatusOK, templateOf(r.URL.Path), p)
 }
 

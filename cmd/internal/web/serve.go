@@ -55,6 +55,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 	if err != nil {
 		return err
 	}
+
 	listener, err := loopback.Listen(ctx, deps.Listen)
 	if win.Errno(err) == syscall.EADDRINUSE {
 		return s.joinRunningServer(ctx, err)
@@ -62,6 +63,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 	if err != nil {
 		return err
 	}
+
 	defer func() { s.snapshots.wait(); s.prompts.wait() }()
 	if !s.ReadOnly {
 		var announcer sync.WaitGroup
@@ -70,6 +72,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 		defer stop()
 		announcer.Go(func() { s.announcePerson(served) })
 	}
+
 	s.warmCaches(ctx)
 	deps.Ready("http://" + listener.Addr().String() + s.guard.newSignInPath())
 	return loopback.Serve(ctx, listener, s.handler())

@@ -96,6 +96,7 @@ func (s *server) readSessions(ctx context.Context, status *service.Status) (map[
 				}
 				names[row.Repository], row.Own = one.Upstream.Repo, newBranchRow("", one.Upstream, summary, status)
 			}
+
 			others := slices.DeleteFunc(slices.Clone(one.Pushed), one.Upstream.Same)
 			row.More = max(0, len(others)-maxBranches)
 			for _, branch := range others[:len(others)-row.More] {
@@ -109,6 +110,7 @@ func (s *server) readSessions(ctx context.Context, status *service.Status) (map[
 			rows[a.Name] = append(rows[a.Name], row)
 		}
 	}
+
 	for _, sessions := range rows {
 		for i, row := range sessions {
 			sessions[i].Repository = cmp.Or(names[row.Repository], humanize.Path(row.Repository, s.Home))
@@ -143,6 +145,7 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 			more++
 		}
 	}
+
 	groups := map[string][]agentRow{}
 	for _, name := range slices.Sorted(maps.Keys(shown)) {
 		row, in := state.row(shown[name], blocking), map[string][]sessionRow{}
@@ -153,11 +156,13 @@ func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []rep
 		if len(in) == 0 && !isPersonAlone {
 			in[""] = nil
 		}
+
 		for group, sessions := range in {
 			row.Sessions = sessions
 			groups[group] = append(groups[group], row)
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		slices.SortStableFunc(groups[name], func(a, b agentRow) int { return cmp.Compare(closedRank(a.Agent), closedRank(b.Agent)) })
 		all = append(all, repository{name, groups[name]})

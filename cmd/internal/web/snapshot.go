@@ -83,6 +83,7 @@ func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 		limit, tooSlowToWait = forever, false
 	}
 	s.mu.Unlock()
+
 	if tooSlowToWait { // respond at once, and read after the request has ended
 		if time.Now().After(nextReadAt) {
 			s.readers.Go(func() {
@@ -92,6 +93,7 @@ func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 		}
 		return latest, nil
 	}
+
 	done := make(chan struct{})
 	s.readers.Go(func() {
 		defer close(done)
@@ -101,6 +103,7 @@ func (s *cache[T]) get(ctx context.Context, limit time.Duration) (*T, error) {
 	case <-done:
 	case <-time.After(limit):
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.latest, s.err
@@ -114,8 +117,10 @@ func (s *cache[T]) refresh(ctx context.Context, asked time.Time) {
 	if s.readStart.After(asked) {
 		return
 	}
+
 	s.readStart = time.Now()
 	latest, err := s.read(ctx)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	took := time.Since(s.readStart)

@@ -24,9 +24,11 @@ func isFromOwnUser(r *http.Request) bool {
 	if !ok || err != nil || win.Is {
 		return true
 	}
+
 	if users := xnu.SocketUsers(int(there.Port()), here.Port); len(users) > 0 {
 		return slices.Contains(users, os.Getuid())
 	}
+
 	from, to := fmt.Sprintf(":%04X", there.Port()), fmt.Sprintf(":%04X", here.Port)
 	own, foreign := strconv.Itoa(os.Getuid()), false
 	for _, table := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {

@@ -128,8 +128,10 @@ func (s *server) newFindingRow(finding service.Finding, status *service.Status, 
 	if finding.Work.EntryID == "" {
 		return row
 	}
+
 	toggle.Fields = []string{"entry", finding.Work.EntryID}
 	row.Toggle = &toggle
+
 	watched, _ := findBranch(status, finding.Work.Branch)
 	b := branchRow{BranchSummary: watched.BranchSummary}
 	for _, earlier := range b.Merge.Earlier {
@@ -137,6 +139,7 @@ func (s *server) newFindingRow(finding service.Finding, status *service.Status, 
 			b.Merge = earlier
 		}
 	}
+
 	switch {
 	case finding.Wait.Why == "", finding.Wait.Why == finding.Text:
 	case b.Merge.Pull != 0 && finding.Wait.Commit == b.Merge.Commit:

@@ -42,8 +42,10 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 			return message, "", err
 		}
 	}
+
 	var event eventFields
 	_ = json.Unmarshal(domain.TrimBOM(message.Payload), &event) // only a best effort; the publish validates the JSON
+
 	var key string
 	switch hook.Sender {
 	case "github": // GitHub signs only the body, so its delivery id could be forged in a replay
@@ -58,6 +60,7 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 	default:
 		message.Dedupe = header.Get("Idempotency-Key")
 	}
+
 	if key != "" {
 		key = hook.Sender + ":" + key
 		message.Key = &key

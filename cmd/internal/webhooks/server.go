@@ -30,11 +30,13 @@ func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 			return err
 		}
 	}
+
 	listener, err := loopback.Listen(ctx, deps.Address)
 	if err != nil {
 		return err
 	}
 	deps.Ready(listener.Addr().String())
+
 	// A sender that hangs up may never send its event again, so a publish ignores the request's
 	// context. Each publish holds a read lock, so that Serve can cancel and wait for all of them
 	// before it returns.
@@ -49,6 +51,7 @@ func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 		}
 		return publish(publishCtx, message)
 	}
+
 	err = loopback.Serve(ctx, listener, handler(deps))
 	cancel()
 	publishing.Lock()

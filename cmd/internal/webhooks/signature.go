@@ -89,6 +89,7 @@ func proofOf(hook netprogram.Webhook, header http.Header, body []byte) (proof, e
 		if key == nil { // a plain token
 			return proof{given: []string{header.Get("X-Gitlab-Token")}, want: hook.Secret}, nil
 		}
+
 		p.signsTime, p.signedAt = true, header.Get("Webhook-Timestamp")
 		p.given = strings.Fields(header.Get("Webhook-Signature"))
 		p.want = "v1," + base64.StdEncoding.EncodeToString(sign(key, header.Get("Webhook-Id")+"."+p.signedAt+".", body))

@@ -87,9 +87,11 @@ func printFindings(env *cli.Env, findings, warnings []string) error {
 	if len(findings) == 0 {
 		return nil
 	}
+
 	for _, finding := range findings {
 		env.Note("%s", finding)
 	}
+
 	text := "problems found" // no count, because the last finding may stand for many
 	if len(findings) == 1 {
 		text = "1 problem found"

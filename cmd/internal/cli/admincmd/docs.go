@@ -68,6 +68,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		}
 		return cli.Usage(remedy, "unexpected argument %q", domain.Shorten(args[1]))
 	}
+
 	switch {
 	case all && isSearch(args) && slices.Contains(typedSearch(env), "--all"):
 		return flagInSearchError(env)
@@ -87,6 +88,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		listChapters(env)
 		return nil
 	}
+
 	name := currentTopic(topic)
 	for _, g := range topics() {
 		if g.topic == name {

@@ -21,11 +21,13 @@ func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) er
 	if err := checkWritable(env, path, replace); err != nil {
 		return err
 	}
+
 	file, err := atomicfile.Create(path, atomicfile.Options{Replace: replace, LinkBeside: env.Database})
 	if err != nil {
 		return fileError("written", path, err)
 	}
 	defer file.Discard()
+
 	if err = write(file); err == nil {
 		err = file.Commit()
 	}
@@ -44,6 +46,7 @@ func checkWritable(env *cli.Env, path string, replace bool) error {
 	if isReservedBySQLite(env, path) {
 		return cli.Usage("name another file", "%s is a name that the database uses itself", win.Quote(path))
 	}
+
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil // the caller finds out when it creates the file
@@ -53,6 +56,7 @@ func checkWritable(env *cli.Env, path string, replace bool) error {
 			return cli.Usage("name another file", "%s belongs to the database itself", win.Quote(path))
 		}
 	}
+
 	switch {
 	case !info.Mode().IsRegular():
 		return cli.Usage("name a file", "%s is not a regular file", win.Quote(path))

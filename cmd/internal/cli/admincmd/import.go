@@ -59,6 +59,7 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		resyncSessions(ctx, env, in)
 		return nil
 	}
+
 	done, err := in.ImportItems(ctx, source)
 	if err == nil || done.Items > 0 {
 		under := ""
@@ -67,12 +68,14 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		}
 		env.PrintResult(done, "published %s%s\n", humanize.Count(done.Items, "item"), under)
 	}
+
 	if done.Expired > 0 {
 		env.Note("%s left out: expired", humanize.Count(done.Expired, "item"))
 	}
 	if done.Waiting > 0 {
 		env.Note("%s left out: --items publishes no scheduled items", humanize.Count(done.Waiting, "scheduled item"))
 	}
+
 	if err != nil && done.Items > 0 {
 		return &domain.Error{
 			Code: domain.CodeOf(err),
@@ -88,10 +91,12 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	_, database, _ := env.Configuration() // opening the database reports the error
 	folder := filepath.Dir(env.LocalPath(database))
+
 	if len(args) == 0 || args[0] == "-" {
 		env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")
 		return newReplayableStream(io.NopCloser(env.Stdin), folder)
 	}
+
 	path, err := fileOperand(args[0])
 	if err != nil {
 		return nil, err
@@ -100,6 +105,7 @@ func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	if err != nil {
 		return nil, fileError("read", path, err)
 	}
+
 	if _, err := file.Seek(0, io.SeekStart); err != nil { // a pipe, such as <(gunzip -c FILE)
 		return newReplayableStream(file, folder)
 	}

@@ -57,6 +57,7 @@ func manPage(cmd *cobra.Command, version string) string {
 	fmt.Fprintf(&b, ".TH %s 1 \"\" \"tundish %s\" \"tundish\"\n", strings.ToUpper(escapeRoff(manName(cmd))), version)
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manName(cmd)), escapeRoff(cmd.Short))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(cmd.UseLine()))
+
 	if cmd.Long != "" {
 		b.WriteString(".SH DESCRIPTION\n")
 		for i, paragraph := range strings.Split(cmd.Long, "\n\n") {
@@ -66,11 +67,13 @@ func manPage(cmd *cobra.Command, version string) string {
 			b.WriteString(escapeRoff(paragraph) + "\n")
 		}
 	}
+
 	manFlags(&b, "OPTIONS", cmd.NonInheritedFlags())
 	manFlags(&b, "GLOBAL OPTIONS", cmd.InheritedFlags())
 	if cmd.Example != "" {
 		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", escapeRoff(cmd.Example))
 	}
+
 	b.WriteString(`.SH EXIT STATUS
 0: success. 1: an error. 2: invalid usage, or something that does not exist.
 3: another subscriber has the item, or a worker has the outbox entry.

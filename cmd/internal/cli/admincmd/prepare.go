@@ -64,6 +64,7 @@ func printPreparation(env *cli.Env, done private.Preparation) {
 		env.PrintJSON(newPrepareJSON(done))
 		return
 	}
+
 	if done.Created {
 		env.Print("created an empty inbox\n")
 	}
@@ -73,6 +74,7 @@ func printPreparation(env *cli.Env, done private.Preparation) {
 	for _, grant := range done.Granted {
 		env.Print("ran %s\n", domain.Escape(grant))
 	}
+
 	if len(done.Ungranted) == 0 {
 		env.Print("the schema is prepared for this release\n")
 		return

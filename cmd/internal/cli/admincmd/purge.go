@@ -185,6 +185,7 @@ func purgeQuestion(queue string, plan app.PurgePlan, all service.Directory) stri
 		}
 		readers = append(readers, strings.Join(what, " and ")+" in "+strings.TrimSuffix(u.Subscription+" by "+u.Subscriber, " by "))
 	}
+
 	unread := ""
 	if len(readers) > 0 {
 		unread = " (" + strings.Join(readers, ", ") + ")"

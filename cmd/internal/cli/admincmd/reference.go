@@ -51,6 +51,7 @@ func referencePage(b *strings.Builder, cmd *cobra.Command) {
 		text = cmd.Short + "."
 	}
 	fmt.Fprintf(b, "\n## %s\n\n```text\n%s\n```\n\n%s\n", cmd.CommandPath(), cmd.UseLine(), text)
+
 	if cmd.Example != "" {
 		lines := strings.Split(cmd.Example, "\n")
 		for i, line := range lines {
@@ -58,6 +59,7 @@ func referencePage(b *strings.Builder, cmd *cobra.Command) {
 		}
 		fmt.Fprintf(b, "\n```text\n%s\n```\n", strings.Join(lines, "\n"))
 	}
+
 	if cmd.HasParent() {
 		referenceFlags(b, "flag", cmd.NonInheritedFlags())
 		return

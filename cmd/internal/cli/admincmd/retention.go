@@ -105,6 +105,7 @@ func printLimitsInForce(ctx context.Context, env *cli.Env, in *app.Inbox, queues
 	if err != nil {
 		return err
 	}
+
 	t := cli.Table{Head: []string{"QUEUE", "MAX ITEMS", "MAX AGE", "APPLIES", "SET BY"}}
 	for _, l := range limits {
 		if !env.Tabular() {
@@ -112,6 +113,7 @@ func printLimitsInForce(ctx context.Context, env *cli.Env, in *app.Inbox, queues
 				domain.Escape(l.Queue), l.MaxItems, l.MaxAge, domain.Escape(l.Owner), l.Source, l.Applies)
 			continue
 		}
+
 		items, age := limitWords(l.HeldLimit)
 		applies, source := "yes", domain.Escape(l.Owner)
 		if !l.Applies {
@@ -126,12 +128,14 @@ func printLimitsInForce(ctx context.Context, env *cli.Env, in *app.Inbox, queues
 		}
 		t.Rows = append(t.Rows, []string{domain.Escape(l.Queue), items, age, applies, source})
 	}
+
 	if len(t.Rows) > 0 {
 		env.PrintTable(t)
 		env.Print("\n")
 		env.PrintParagraph("", "Each publish applies its own limits, and keeps as many items as the highest count that applies. "+
 			"Beyond that count, items stay until every subscriber has read them, or they reach the age limit. Lower limits of other publishers are not recorded.")
 	}
+
 	if len(queues) == 1 && !env.Absent(ctx) {
 		env.NoteIfQueueMissing(ctx, in, queues[0])
 	}

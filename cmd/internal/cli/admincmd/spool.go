@@ -27,6 +27,7 @@ func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) 
 	}
 	defer file.Discard()
 	_ = os.Remove(file.Name()) // an open file needs no name, and nothing is left after a kill
+
 	buffer := bufio.NewWriterSize(file, 64<<10)
 	if err = write(buffer); err == nil {
 		err = buffer.Flush()
@@ -37,6 +38,7 @@ func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) 
 	if err == nil {
 		err = copyVisible(env, out, file)
 	}
+
 	if errors.As(err, new(*fs.PathError)) {
 		return fileError("used", file.Name(), err)
 	}

@@ -95,6 +95,7 @@ func printAgent(env *cli.Env, a service.Agent) {
 		at := time.Unix(a.LastDelivery, 0).UTC()
 		line.LastDelivery, last = &at, at.Format(time.RFC3339)
 	}
+
 	var sessions strings.Builder
 	for _, s := range a.Wake.Sessions {
 		fmt.Fprintf(&sessions, "\thost=%s\tfolder=%s\tbranch=%s\tstate=%s", s.Host, domain.Escape(s.Folder), domain.Escape(s.Branch), s.State)
@@ -112,6 +113,7 @@ func printAgent(env *cli.Env, a service.Agent) {
 			fmt.Fprintf(&sessions, "\tstopped_by=%s", info.StoppedBy)
 		}
 	}
+
 	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s%s\n",
 		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.CanWake, a.Wake.WakeUpsToday, &sessions, line.Field())
 }

@@ -110,6 +110,7 @@ func printDiagnosis(env *cli.Env, result doctor.Result, all bool) error {
 			env.Print("\n-- SQL for a role that owns the database, and for one that can use it:\n%s;\n", strings.Join(result.Roles, ";\n"))
 		}
 	}
+
 	if result.Healthy {
 		return nil
 	}
@@ -126,6 +127,7 @@ func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
 			gap = "\n"
 		}
 	}
+
 	summary := humanize.Count(count[settings.Good], "check") + " passed"
 	if !all && count[settings.Good] > 0 {
 		summary += " (--all lists them)"
@@ -135,6 +137,7 @@ func printWithSummary(env *cli.Env, result doctor.Result, all bool) {
 	} else if notes := count[settings.Note] + count[settings.Unknown]; notes > 0 {
 		summary += ". " + humanize.Count(notes, "note") + ", listed first"
 	}
+
 	if result.IsDatabaseHealthy() {
 		gap += "The database is healthy.\n"
 	}

@@ -59,6 +59,7 @@ func Init(env *cli.Env) *cobra.Command {
 			return c.run(cmd.Context(), args)
 		},
 	}
+
 	c.defineFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "with --check: print the result as JSON")
 	return cmd
@@ -126,21 +127,25 @@ func (c *initCall) defineFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&c.request.Role, "as", "", "the role `WHO` that sessions share, instead of individual names")
 	flags.BoolVar(&c.user, "user", false, "change the user's configuration (the default)")
 	flags.BoolVar(&c.project, "project", false, "change the configuration of this repository, or of this folder if it is in none")
+
 	flags.StringVar(&c.request.Queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
 	flags.StringVar(&c.request.Recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
 	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; by default, that of the queue or the recipe")
 	flags.BoolVar(&c.request.NoSubscribe, "no-subscribe", false, "do not change subscriptions")
 	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that is for another role or database")
+
 	flags.BoolVar(&c.watch, "watch", false, "tell each session about the builds and reviews of its branch; uses your login at its server")
 	flags.BoolVar(&c.github, "github", false, "the older name of --watch")
 	c.servers = map[forges.Kind]*[]string{}
 	for _, forge := range forges.Listable() {
 		c.servers[forge.Kind] = flags.StringArray(forge.Names[0], nil, "like --watch, and watch the "+forge.Title+" server `HOST` too; repeatable")
 	}
+
 	flags.BoolVar(&c.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
 	flags.BoolVar(&c.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
 	flags.BoolVar(&c.instructions, "instructions", false, "tell agents, in your own instructions, what they may do when mail asks for it")
 	flags.StringVar(&c.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
+
 	flags.BoolVar(&c.yes, "yes", false, "ask no questions, and turn on only what the flags name")
 	flags.BoolVar(&c.request.Preview, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
 	flags.BoolVar(&c.request.Remove, "remove", false, "remove the hook, and what --allow and --instructions added; with --as, only if it is WHO's; subscriptions stay")
@@ -161,9 +166,11 @@ func (c *initCall) checkFlags() error {
 			}
 		}
 	}
+
 	if err := c.checkServerFlags(); err != nil {
 		return err
 	}
+
 	switch {
 	case c.env.JSON && !c.check:
 		return cli.Usage("add --check", "--json was given without --check")
@@ -178,6 +185,7 @@ func (c *initCall) checkFlags() error {
 	case c.given("instructions") && c.project:
 		return cli.Usage("run init again without --project", "--instructions changes your own files, which apply to every project")
 	}
+
 	if _, err := cli.DurationFlag("every", c.every); err != nil || !c.given("as") {
 		return err
 	}

@@ -59,6 +59,7 @@ func (c *initCall) ask(ctx context.Context) error {
 	for _, sentence := range q.SkippedLogins {
 		c.say(wrap(sentence, ""))
 	}
+
 	switch {
 	case err != nil:
 		return err
@@ -69,6 +70,7 @@ func (c *initCall) ask(ctx context.Context) error {
 		c.suggestsLogin = q.LacksLogin
 		return c.recommend(q)
 	}
+
 	for _, f := range q.Open {
 		_ = c.askAbout(q, f, false) // here, the end of the input just means no
 	}
@@ -93,6 +95,7 @@ func (c *initCall) recommend(q setup.Questions) error {
 	if len(q.Open) == 0 {
 		return nil
 	}
+
 	c.say(recommendation(q))
 	for {
 		answer, ok := c.env.Ask("Turn on all of it (y), choose (c), or cancel (n)? ")
@@ -215,6 +218,7 @@ func wrap(line, indent string) string {
 			wrapped.WriteByte(' ')
 			column++
 		}
+
 		wrapped.WriteString(word)
 		column += length
 	}

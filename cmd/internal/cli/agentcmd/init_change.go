@@ -24,6 +24,7 @@ func (c *initCall) preview(plan *setup.Plan) error {
 			}
 			c.noteShared(change)
 		}
+
 		switch sub := p.Subscription; {
 		case sub.New:
 			c.env.Note("%s would get the subscription %s, on the queue %s", sub.Subscriber, sub.Name, sub.Queue)
@@ -47,9 +48,11 @@ func previewChange(env *cli.Env, change *settings.Change) error {
 	if err := env.Flush(); err != nil {
 		return err
 	}
+
 	if !screen {
 		_, _ = io.WriteString(env.Stderr, env.EscapeForTerminal(env.Stderr, change.Diff()))
 	}
+
 	if change.IsEmpty() {
 		env.Note("%s needs no change", change.Path)
 	}
@@ -118,6 +121,7 @@ func (c *initCall) printChange(change *settings.Change) {
 			c.env.Print("the file as it was: %s\n", change.Backup)
 		}
 	}
+
 	if change.EditedCopy != "" {
 		c.env.Print("the file with the changes by hand: %s\n", change.EditedCopy)
 	}
@@ -138,6 +142,7 @@ func printRemoved(env *cli.Env, change *settings.Change) {
 	default:
 		env.Print("took the hook out of %s\n", change.Path)
 	}
+
 	for _, note := range change.Notes {
 		env.Print("%s\n", note)
 	}

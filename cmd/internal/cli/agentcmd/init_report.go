@@ -78,6 +78,7 @@ func (c *initCall) printFileSummary(o *setup.Outcome) {
 			o.Notes = append(o.Notes, "your edits of tundish's entries in "+filepath.Base(change.Path)+" were overwritten; a copy is in "+change.EditedCopy)
 		}
 	}
+
 	if wrote != nil {
 		c.printLine(o.Host.Title + ": wrote " + strings.Join(wrote, ", "))
 	}
@@ -98,6 +99,7 @@ func (c *initCall) printHostNotes(o *setup.Outcome) {
 	case o.Host.CanWakeAt(c.request.Place):
 		o.Notes = slices.Insert(o.Notes, 0, "mail comes with the next prompt; to let it wake idle sessions, add --wake")
 	}
+
 	if role := o.Before.Role(); role != "" {
 		o.Notes = append(o.Notes, "to get the mail of "+role+", now start a session with "+o.Host.StartAs(role))
 	}
@@ -107,6 +109,7 @@ func (c *initCall) printHostNotes(o *setup.Outcome) {
 	if !o.Host.Proven {
 		o.Notes = append(o.Notes, "not proven: this setup follows the host's documentation, but has not been tested")
 	}
+
 	for _, note := range o.Notes {
 		c.printLine("  " + note)
 	}
@@ -205,6 +208,7 @@ func (c *initCall) printRole(o *setup.Outcome) {
 	if o.Wakes && o.Usable() {
 		c.env.Print("mail wakes idle sessions: each wake-up costs a request to the model, at most one every %s except for messages, and 60 an hour\n", c.every)
 	}
+
 	if o.Role != c.request.Role {
 		o.Host.Start = o.Host.StartAs(c.request.Role)
 		c.env.Print("the hook is for %s, and for other agents in sessions with their names; to start %s:\n%s\n", cmp.Or(o.Role, "sessions without a role"), c.request.Role, o.Host.Start)
@@ -216,6 +220,7 @@ func (c *initCall) printRole(o *setup.Outcome) {
 	if o.Inherits {
 		c.env.Print("sessions without a name are %s now, and also get what is sent to %s\n", o.Role, o.Host.Name)
 	}
+
 	for _, note := range o.Notes {
 		c.env.Print("%s\n", note)
 	}

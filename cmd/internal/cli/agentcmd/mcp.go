@@ -84,9 +84,11 @@ func serve(
 	if env.Output != stdio.Open {
 		return &domain.Error{Code: domain.Output, Text: "standard output is closed", Remedy: "let a host start the server; see tundish mcp --help"}
 	}
+
 	ctx, stop := signal.NotifyContext(ctx, cli.EndSignals()...)
 	defer stop()
 	env.NoteTyping("waiting for " + caller + "; end it with Ctrl-D")
+
 	deps.Version = env.Version
 	deps.Input, deps.Output = env.Stdin, env.Out
 	deps.Note = env.Note

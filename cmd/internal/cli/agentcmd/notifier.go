@@ -26,6 +26,7 @@ func Notifier(env *cli.Env) *cobra.Command {
 				return err
 			}
 			defer restore()
+
 			settings := env.FollowNotifications()
 			return env.WithService(cmd.Context(), service.Waker, func(s *service.Service) error {
 				_ = os.Chdir(s.Sessions.Home) // so that it keeps no worktree in use
@@ -33,6 +34,7 @@ func Notifier(env *cli.Env) *cobra.Command {
 			})
 		},
 	}
+
 	cmd.Flags().StringVar(&starter, "session", "", "the `KEY` of the session that has started it")
 	return cmd
 }

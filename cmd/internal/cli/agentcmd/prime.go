@@ -86,6 +86,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	if cmp.Or(env.Role(), env.Caller().Name) == who {
 		asFlag = ""
 	}
+
 	var names []string
 	person, builds := cli.Person(""), ""
 	err := env.WithService(ctx, service.Command, func(s *service.Service) error {
@@ -99,10 +100,12 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 		if err != nil {
 			return err
 		}
+
 		all, err := s.Inbox.Overview(ctx)
 		builds = buildsIntroduction(all, who, env.AgentCommand(host.Host{}), asFlag)
 		return err
 	})
+
 	if person == who {
 		person = ""
 	}
@@ -113,6 +116,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 			head += person + " is a person, your user, whom you can ask in the same way.\n"
 		}
 	}
+
 	env.Print("%s%s", head, otherAgentsText(names, room-len(head)))
 	return err
 }
@@ -126,6 +130,7 @@ lines as a here-document: <<'EOF' in place of '<text>'.`
 	if win.Is {
 		quoting = host.WindowsQuoting
 	}
+
 	text := fmt.Sprintf(`
 You are the agent %s. Other agents can send you messages, and you can write to them:
   %s send <agent> '<text>'%s
@@ -134,6 +139,7 @@ You are the agent %s. Other agents can send you messages, and you can write to t
 For a reminder, send to yourself with --delay 20m.
 %s
 `, who, program, asFlag, program, host.SuggestedWait, asFlag, program, asFlag, quoting)
+
 	if person != "" {
 		text += fmt.Sprintf(`%s is a person, your user. To ask:
   %s send %s --wait %s '<question>'%s

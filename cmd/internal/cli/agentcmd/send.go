@@ -116,10 +116,12 @@ func confirmRecipients(ctx context.Context, env *cli.Env, s *service.Service, re
 	if err != nil || request.To == service.Everybody || !env.CanAsk() || env.IsInAgent() {
 		return request.To, err
 	}
+
 	suggestions, err := s.LikelyRecipients(ctx, names)
 	if err != nil {
 		return "", err
 	}
+
 	for i, name := range names {
 		likely := suggestions[i]
 		if likely == "" {
@@ -212,6 +214,7 @@ func printSent(env *cli.Env, times string, all ...service.Sent) error {
 			forPeople += times
 		}
 		results[i] = result
+
 		env.Notes(sent.Notes)
 		if !env.Tabular() {
 			env.Print("%s\n", result)
@@ -222,6 +225,7 @@ func printSent(env *cli.Env, times string, all ...service.Sent) error {
 			env.Print("to take it back: %s\n", env.CommandLine(undo, number))
 		}
 	}
+
 	return env.FlushStored("the message is sent as "+strings.Join(results, ", "), "send")
 }
 
@@ -231,18 +235,21 @@ func ask(ctx context.Context, env *cli.Env, s *service.Service, request app.Send
 		Code: domain.Deadline, Text: "no answer from " + request.To + " came within " + wait, Remedy: "it will be delivered like other mail",
 	})
 	defer cancel()
+
 	if _, err := env.Exists(ctx); err != nil {
 		if ctx.Err() != nil {
 			return &domain.Error{Code: domain.Deadline, Text: "the message was not sent: the server did not answer within " + wait}
 		}
 		return err
 	}
+
 	question, err := s.Ask(context.WithoutCancel(ctx), request)
 	if err != nil {
 		return err
 	}
 	startNotifierFor(ctx, env, request.To)
 	env.Notes(question.Notes)
+
 	question.Caller = env.Caller()
 	from := request.To
 	err = s.AwaitAnswer(ctx, question, env.Out, func(who, text string) []byte {

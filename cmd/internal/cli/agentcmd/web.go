@@ -66,12 +66,14 @@ func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error 
 	if deps.Private, err = env.PrivateFolder(); err != nil {
 		return err
 	}
+
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		if deps.Outbox, err = outboxcmd.Service(env, s.Store(), settings); err != nil {
 			return err
 		}
+
 		deps.Version, deps.Database, deps.Command = env.Version, cli.Label(path), env.CommandLine
 		deps.Service, deps.Home, deps.Note = s, env.Getenv("HOME"), env.Note
 		if !deps.ReadOnly {
@@ -83,6 +85,7 @@ func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error 
 			}
 			return time.Now() // the database server's time is not known yet
 		}
+
 		return env.Net.Web(ctx, deps)
 	})
 }

@@ -78,6 +78,7 @@ func Work(env *cli.Env) *cobra.Command {
 			return work(cmd.Context(), env, flags.Options, flags.isDryRun)
 		},
 	}
+
 	cmd.Flags().StringVar(&flags.file, "file", "", "do the tasks in this `FILE` that are not done yet")
 	cmd.Flags().BoolVar(&flags.bySections, "sections", false, "make each heading of the file one task, with its checkboxes as steps")
 	cmd.Flags().BoolVar(&flags.isDryRun, "dry-run", false, "only list the file's tasks with their states")
@@ -88,6 +89,7 @@ func Work(env *cli.Env) *cobra.Command {
 	cmd.Flags().BoolVar(&flags.KeepsGoing, "keep-going", false, "do not stop after three jobs in a row have failed")
 	cmd.Flags().BoolVar(&flags.Commits, "commit", false, "make a git commit of each job, and move failed work to a branch")
 	cmd.Flags().StringVar(&flags.Check, "check", "", "commit a job only if this shell `COMMAND` succeeds")
+
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		operands := cmd.Flags().Args()
 		if hasProgram := len(operands) > 1 || len(operands) == 1 && flags.file != "" && checkProgram(operands[0]) == nil; hasProgram {

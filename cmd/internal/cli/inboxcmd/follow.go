@@ -58,18 +58,21 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			env.Note("waiting for new items; Ctrl-C stops")
 		}
 	})
+
 	out := &slowOutput{file: env.Stdout}
 	healthy := false // a pull has succeeded since the start, or since the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
 			out.unmarked = nil // that text came from the replaced database
 		}
+
 		for ctx.Err() == nil || out.unmarked != nil {
 			if ready, err := out.waitUntilReady(); err != nil {
 				return app.Rest, &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
 			} else if !ready {
 				return app.Soon, nil
 			}
+
 			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
 			noteLosses(err)
 			notedSkips.note(env, pulled.Skipped)
@@ -78,6 +81,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				out.resume()
 				continue
 			}
+
 			wasHealthy := healthy
 			healthy = err == nil
 			if healthy && pulled.Delivered == 0 {
@@ -86,6 +90,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 			if err != nil || pulled.Delivered == 0 {
 				return app.Rest, err
 			}
+
 			// Return after the first successful pull, because Wait outlasts an outage of the server
 			// only if this function has succeeded before (SRV-3).
 			if !wasHealthy && ctx.Err() == nil {
@@ -94,6 +99,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 		}
 		return app.Rest, nil
 	})
+
 	if ctx.Err() != nil {
 		_, _ = out.waitUntilReady() // complete the last line, if the reader is still there
 	}

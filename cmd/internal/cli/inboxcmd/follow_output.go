@@ -56,17 +56,20 @@ func (o *slowOutput) Write(text []byte) (n int, err error) {
 		}
 		close(o.written)
 	}()
+
 	begun := o.unmarked
 	o.unmarked = nil
 	if begun != nil && bytes.Equal(begun, text) {
 		return len(text), nil
 	}
+
 	if len(text) > stdio.Chunk && !o.hasLargeBatches {
 		o.hasLargeBatches = true
 		if stdio.WaitEmpty(o.file, 0) != nil {
 			return 0, errSlowReader
 		}
 	}
+
 	n, err = stdio.WriteUntil(o.file, text, time.Now())
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = errSlowReader

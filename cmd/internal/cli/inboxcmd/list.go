@@ -90,6 +90,7 @@ func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string)
 	if f.parked && f.unacked {
 		return request, cli.Usage("leave one of them out", "--parked and --unacked were both given")
 	}
+
 	if cmd.Flags().Changed("subscription") {
 		showsStates := (env.JSON || env.Tabular()) && !f.scheduled
 		if !f.unacked && !f.parked && !showsStates {
@@ -99,6 +100,7 @@ func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string)
 			return request, err
 		}
 	}
+
 	if len(args) == 1 {
 		if request.Queue = args[0]; request.Queue == "" {
 			return request, cli.Usage("leave it out to list the queues", "the queue name is empty")
@@ -154,16 +156,19 @@ func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.L
 	if f.parked {
 		filters = append(filters, "--parked")
 	}
+
 	switch {
 	case f.scheduled && len(filters) > 0:
 		return cli.Usage("leave one of them out", "%s is not for --scheduled", filters[0])
 	case request.Queue == "" && !f.selectsItems() && len(filters) > 0 && filters[0] != "--unacked":
 		return cli.Usage("name a queue", "%s selects items of one queue", filters[0])
 	}
+
 	if cmd.Flags().Changed("key") {
 		request.Key = &f.key
 	}
 	request.Text = f.text
+
 	if !cmd.Flags().Changed("since") {
 		return nil
 	}

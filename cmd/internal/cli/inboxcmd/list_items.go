@@ -153,6 +153,7 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 	} else if job.Key != nil {
 		key = cli.Excerpt(*job.Key)
 	}
+
 	deliveries := job.Deliveries
 	if len(deliveries) == 0 {
 		deliveries = []tracking.Delivery{{}}
@@ -165,6 +166,7 @@ func (t *jobTable) add(env *cli.Env, job service.JobRow) {
 		if d.Error != "" {
 			notes = append(notes, "error: "+cli.Excerpt(d.Error))
 		}
+
 		t.rows = append(t.rows, []string{number(job.ID), published, d.Subscription, d.State.Word(), d.Owner, key, payload})
 		t.notes = append(t.notes, notes)
 		if !slices.Contains(t.subscriptions, d.Subscription) {

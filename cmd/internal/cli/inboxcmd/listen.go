@@ -92,6 +92,7 @@ func printListenInstructions(env *cli.Env, settings config.Listen, withSecrets [
 			path = hook.SecretFile
 		}
 		at, secret := server+"/"+hook.Sender, shellSecret(path, withSecrets[i].Secret)
+
 		env.Print("\n%s goes to the queue %s. ", hook.Sender, hook.Queue)
 		switch hook.Sender {
 		case "github": // sleep 60 limits the restarts to one a minute if GitHub refuses gh
@@ -105,6 +106,7 @@ func printListenInstructions(env *cli.Env, settings config.Listen, withSecrets [
 			env.Print("GitLab.com disables a webhook that keeps failing. After a break, send a test event from its settings.\n")
 		}
 	}
+
 	_ = env.Flush() // the server works even if nobody reads this
 }
 

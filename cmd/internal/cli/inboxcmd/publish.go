@@ -91,6 +91,7 @@ func (f *publishFlags) checkOperands(cmd *cobra.Command, args []string) error {
 	if err := cli.Operands("QUEUE", "[JSON]")(cmd, args[:min(len(args), 2)]); err != nil {
 		return err
 	}
+
 	if len(args) > 2 {
 		what, example := "JSON", `'{"a": 1}'`
 		if f.raw {
@@ -102,6 +103,7 @@ func (f *publishFlags) checkOperands(cmd *cobra.Command, args []string) error {
 		return cli.Usage("put the whole "+what+" in single quotes: tundish publish "+domain.Escape(args[0])+" "+example,
 			"unexpected argument %q after %q", domain.Shorten(args[2]), domain.Shorten(args[1]))
 	}
+
 	hasPayload := len(args) == 2 && args[1] != "-"
 	if f.lines && hasPayload {
 		remedy := "leave it out, or leave --lines out"
@@ -124,6 +126,7 @@ func (f *publishFlags) buildMessage(env *cli.Env, cmd *cobra.Command, queue stri
 	if message.Release, message.Expires, err = f.times.Parse(env, cmd); err != nil {
 		return message, err
 	}
+
 	switch {
 	case (given("delay") || given("at")) && f.lines:
 		return message, cli.Usage("publish such items one at a time", "--delay and --at are not for --lines")
@@ -164,10 +167,12 @@ func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message a
 	if err != nil {
 		return err
 	}
+
 	published, err := s.Publish(ctx, message)
 	if err != nil {
 		return withHint(err, payloadHint(message.Queue, string(message.Payload), isArgument))
 	}
+
 	times := ""
 	if !published.Duplicate { // a duplicate keeps the times of the first publish
 		times = DescribeTimes(ctx, env, s.Inbox, message.Release, message.Expires)
@@ -175,6 +180,7 @@ func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message a
 	if published.Scheduled != 0 {
 		return printScheduled(env, message, published, times)
 	}
+
 	env.PrintResult(publishedJSON{ID: published.ID, Duplicate: published.Duplicate}, "%d%s\n", published.ID, times)
 	if published.Duplicate {
 		env.Note("duplicate: %s was published to %s before, as item %d", dedupeFlag(message), message.Queue, published.ID)

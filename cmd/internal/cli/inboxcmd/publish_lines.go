@@ -56,10 +56,12 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 	}
 	env.NoteTyping("waiting for one " + what + " a line from the terminal; end them with Ctrl-D")
 	defer env.ClearProgress()
+
 	source := &stdio.LineReader{File: env.Stdin, MaxBytes: app.MaxPayloadBytes, SplitsAtCR: isRaw}
 	batch := lineBatch{format: lineFormat{isRaw: isRaw}}
 	ctx = batch.losses.watch(ctx, env)
 	defer batch.losses.report(ctx, env, s, message)
+
 	for {
 		var until time.Time // block for the first line of a batch, and then take only lines that are already there
 		if len(batch.drafts) > 0 {
@@ -69,10 +71,12 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 		if err == nil {
 			err = addLine(ctx, env, s, message, &batch, line, source.Number)
 		}
+
 		ended, noLineYet := errors.Is(err, io.EOF), errors.Is(err, os.ErrDeadlineExceeded)
 		if err != nil && !ended && !noLineYet {
 			return batch.withStoredCount(err)
 		}
+
 		if ended || noLineYet || batch.isFull() {
 			if err := commitLines(ctx, env, s, message.Queue, &batch); err != nil {
 				return batch.withStoredCount(err)
@@ -105,6 +109,7 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 	if line.Long {
 		return refuseLine(env, b, refusedLine{number, tooLongError("the line", 0)}, nil)
 	}
+
 	payload, err := b.format.payloadOf(line.Text)
 	if err != nil {
 		return refuseLine(env, b, refusedLine{number, err}, nil)
@@ -112,11 +117,13 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 	if payload == nil {
 		return nil
 	}
+
 	message.Payload = payload
 	draft, err := s.Inbox.Prepare(ctx, message)
 	if err != nil {
 		return refuseLine(env, b, refusedLine{number, err}, payload)
 	}
+
 	if n := len(b.preamble); n > 0 {
 		b.preamble = nil
 		env.Note("skipped %s before the first JSON document", humanize.Count(int64(n), "line"))
@@ -170,6 +177,7 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 	if len(b.drafts) == 0 {
 		return nil
 	}
+
 	first, last := b.numbers[0], b.numbers[len(b.numbers)-1]
 	done, err := s.PublishStreamBatch(ctx, queue, b.drafts)
 	if err != nil {
@@ -179,6 +187,7 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 		}
 		return &domain.Error{Code: domain.CodeOf(err), Text: fmt.Sprintf("lines %d to %d %s", first, last, outcome), Err: err}
 	}
+
 	env.ClearProgress()
 	for i, item := range done {
 		b.losses.record(b.numbers[i], item)
@@ -193,10 +202,12 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 			env.Print("%d\n", item.ID)
 		}
 	}
+
 	stored := fmt.Sprintf("lines %d to %d are stored under ids %d to %d", first, last, done[0].ID, done[len(done)-1].ID)
 	if err := env.FlushStored(stored, "publish"); err != nil {
 		return err
 	}
+
 	env.Progress("%d stored, %d refused", b.stored, b.refused)
 	b.drafts, b.numbers, b.bytes = b.drafts[:0], b.numbers[:0], 0
 	return nil

@@ -127,6 +127,7 @@ func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string
 			request.Also, request.Wants = caller.Also, caller.Wants
 		}
 	}
+
 	switch {
 	case f.due && len(args) > 0:
 		return request, cli.Usage("give one of them", "the subscription %q and --due were both given", args[0])
@@ -140,6 +141,7 @@ func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string
 			return request, err
 		}
 	}
+
 	limit, err := cli.Number("max-bytes", f.maxBytes, inbox.MinMaxBytes)
 	request.MaxBytes = int(min(limit, 1<<30))
 	return request, err

@@ -73,9 +73,11 @@ func (f *hookFlags) findHost(flags *pflag.FlagSet) (h host.Host, ok bool, err er
 		}
 		return h, false, nil
 	}
+
 	if h, ok = host.Find(f.host); !ok {
 		return h, false, cli.Usage("use one of "+strings.Join(host.Names(), ", "), "there is no host %q", f.host)
 	}
+
 	for _, name := range f.recipes {
 		lacksAuto := !f.auto && name != recipes.Watch
 		if lacksAuto || !recipes.HasBranchEvents(name) {

@@ -131,6 +131,7 @@ func (f jsonForm) render(plan inbox.Plan) (out []byte, err error) {
 			values = append(values, row)
 		}
 	}
+
 	for _, value := range values {
 		line, err := f.env.JSONLines([]byte(domain.JSON(value)))
 		if err != nil {

@@ -18,11 +18,13 @@ func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err err
 	if !ok || missing.Code != domain.NotFound {
 		return err
 	}
+
 	ctx := cmd.Context()
 	if request.Due && !cmd.Flags().Changed("as") {
 		env.Note("No mail for %s yet.", request.Subscriber)
 		return env.WithInbox(ctx, func(*app.Inbox) error { return env.NoteAbsent(ctx) })
 	}
+
 	absent := false
 	var names []string
 	_ = env.WithInbox(ctx, func(in *app.Inbox) error { // without names there is no hint
@@ -36,10 +38,12 @@ func explainNotFound(cmd *cobra.Command, env *cli.Env, request app.Pull, err err
 		}
 		return err
 	})
+
 	if absent {
 		text := missing.Text + ", and there is no database at " + cli.Label(env.Database)
 		return &domain.Error{Code: domain.NotFound, Text: text, Remedy: missing.Remedy}
 	}
+
 	name := domain.Similar(request.Subscriber, names)
 	if name == "" {
 		return err

@@ -108,6 +108,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 	if name.isExplicit {
 		name.name = args[0]
 	}
+
 	if f.recipe.renew {
 		return name, checkRenew(flags)
 	}
@@ -117,6 +118,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 		}
 		return name, nil
 	}
+
 	r, err := recipes.Get(f.recipe.name)
 	if err != nil {
 		return name, err
@@ -130,6 +132,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (subscript
 			return name, err
 		}
 	}
+
 	f.filter = r.Filter
 	if !flags.Changed("queue") {
 		f.queue = r.Queue
@@ -149,6 +152,7 @@ func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) 
 	if !r.HasBranch() {
 		return r, cli.Usage("leave --here out", "the events of %s have no branch", r.Name)
 	}
+
 	folder, err := os.Getwd()
 	if err != nil {
 		return r, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
@@ -158,6 +162,7 @@ func (n *subscriptionName) limitToBranch(ctx context.Context, r recipes.Recipe) 
 	if err != nil {
 		return r, err
 	}
+
 	n.repository, n.branch = upstream.Repo, upstream.Branch
 	if !n.isExplicit {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
@@ -175,6 +180,7 @@ func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string,
 	if n.repository == "" || n.isExplicit {
 		return n.name, nil
 	}
+
 	all, err := in.Overview(ctx)
 	if err != nil {
 		return "", err
@@ -184,6 +190,7 @@ func (n *subscriptionName) freeName(ctx context.Context, in *app.Inbox) (string,
 		elsewhere := !home.SameFolder(cmp.Or(recipes.WorktreeOf(sub.Rules.Filter), n.worktree), n.worktree)
 		taken[sub.Subscription] = elsewhere || !recipes.IsAbout(sub.Rules.Filter, n.repository, n.branch)
 	}
+
 	recipe, _, _ := strings.Cut(n.name, ":")
 	name, suffix := n.name, ""
 	for next := 2; taken[name]; next++ {

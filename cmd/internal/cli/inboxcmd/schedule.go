@@ -132,6 +132,7 @@ func Unschedule(env *cli.Env) *cobra.Command {
 			if err != nil || number < 1 {
 				return cli.Usage("list --scheduled shows the numbers", "%q is not the number of a scheduled item", domain.Shorten(args[0]))
 			}
+
 			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
 				if err := env.RequireDatabase(cmd.Context()); err != nil {
 					return err
@@ -144,6 +145,7 @@ func Unschedule(env *cli.Env) *cobra.Command {
 			})
 		},
 	}
+
 	env.AddJSON(cmd)
 	return cmd
 }

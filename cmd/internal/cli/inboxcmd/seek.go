@@ -72,6 +72,7 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 	if err != nil {
 		return err
 	}
+
 	other, isOther := strings.CutPrefix(to, "subscription:")
 	if !isOther {
 		other = ""
@@ -79,16 +80,19 @@ func seek(ctx context.Context, env *cli.Env, request app.Seek, to string) error 
 			return err
 		}
 	}
+
 	return env.WithExisting(ctx, func(in *app.Inbox) error {
 		if isOther {
 			if request.To, err = service.PlaceOf(ctx, in, other, request); err != nil {
 				return err
 			}
 		}
+
 		done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(ctx, request) })
 		if err != nil {
 			return err
 		}
+
 		printSeekResult(env, request, done)
 		env.Notes(service.SeekNotes(ctx, in, request, done, other))
 		return nil

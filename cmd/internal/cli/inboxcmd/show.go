@@ -81,6 +81,7 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Inbox, item app.Job) (e
 	} else {
 		item.States = nil
 	}
+
 	object := withDeliveries(item.JSON(), deliveries)
 	switch mail := service.TextOf(item.Item); {
 	case env.JSON:
@@ -98,6 +99,7 @@ func showItem(ctx context.Context, env *cli.Env, in *app.Inbox, item app.Job) (e
 	default:
 		printItem(env, item.Item)
 	}
+
 	return printDeliveries(ctx, env, in, item.Item, deliveries)
 }
 

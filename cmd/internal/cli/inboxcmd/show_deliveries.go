@@ -48,6 +48,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbo
 		env.PrintParagraph("", all.UnreadQueueNote(item.Queue))
 		return err
 	}
+
 	var rejecting []string
 	for _, d := range deliveries {
 		if d.State == tracking.Rejected {
@@ -55,6 +56,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbo
 				continue
 			}
 		}
+
 		env.Print("\n%s\n", env.Bold(d.Subscription+": "+d.State.Word()))
 		env.PrintParagraph("  ", d.Explanation)
 		env.PrintFields("  ", deliveryFields(env, d))
@@ -65,6 +67,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbo
 			env.PrintCommand("  To retry: ", "unpark", number(item.ID), "--subscription", d.Subscription)
 		}
 	}
+
 	if len(rejecting) > maxRejections {
 		env.Print("\n")
 		env.PrintParagraph("", "These reject it too: "+strings.Join(rejecting[maxRejections:], ", "))

@@ -59,6 +59,7 @@ func printSources(env *cli.Env, all []sources.Status, now int64) {
 			lastRun = humanize.Span(max(0, now-s.Began)) + " ago"
 		}
 		row := []string{s.Name, s.To, lastRun, strconv.FormatInt(s.Listed, 10), stateOfSource(s, now)}
+
 		var notes []string
 		if s.Error != "" {
 			notes = []string{humanize.Count(s.Failures, "failure") + ": " + s.Error}
@@ -70,6 +71,7 @@ func printSources(env *cli.Env, all []sources.Status, now int64) {
 		notes = append(notes, s.Warnings...)
 		table.Rows, table.Notes = append(table.Rows, row), append(table.Notes, notes)
 	}
+
 	if env.Tabular() {
 		env.PrintTable(table)
 		return

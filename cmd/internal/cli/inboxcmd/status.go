@@ -76,6 +76,7 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
+
 	aboutBuilds, err := service.BuildFindings(ctx, s.Builds)
 	for _, finding := range aboutBuilds {
 		if finding.Remedy == "" {
@@ -86,6 +87,7 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
+
 	blockers, err := s.WakeFindings(ctx)
 	noteRemedies(env, blockers)
 	return err

@@ -15,11 +15,13 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
+
 	for _, finding := range status.NeedsUser {
 		line := findingOverview{"need", finding.Text, env.CommandLine(finding.Command...)}
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
 	noteRemedies(env, append(status.NeedsUser, status.WaitingMail...))
+
 	now := env.Clock.Now().Unix()
 	for _, sub := range status.Overview.Subscriptions {
 		if env.JSON {
@@ -31,6 +33,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 			env.Note("the rules of %s cannot be used: %s", sub.Subscription, sub.Broken)
 		}
 	}
+
 	for _, q := range status.Overview.Queues {
 		env.PrintResult(queueOverview{"queue", q},
 			"queue\t%s\titems=%d\tscheduled=%d\tnext_at=%d\n", domain.Escape(q.Queue), q.Items, q.Scheduled, q.NextAt)
@@ -51,6 +54,7 @@ func printSubscription(env *cli.Env, sub app.SubscriptionStatus, bounds service.
 		env.Print("subscriber\t%s\t%s\tunread=%d\tage=%d\tnext_at=%d%s\n", sub.Subscription, lag.Subscriber, lag.Unread, lag.Age, lag.NextAt,
 			bounds.Of(sub.Subscription, lag.Subscriber).Field())
 	}
+
 	for _, l := range sub.Leases {
 		owner := l.Owner
 		if owner == "" {
@@ -61,6 +65,7 @@ func printSubscription(env *cli.Env, sub app.SubscriptionStatus, bounds service.
 	if more := sub.Leased - int64(len(sub.Leases)); more > 0 {
 		env.Print("lease\t%s\tmore=%d\n", sub.Subscription, more)
 	}
+
 	for _, l := range sub.ParkedItems {
 		env.Print("parked\t%s\titem=%d\tattempts=%d\tsince=%d\n", sub.Subscription, l.Item, l.Attempts, l.Until)
 	}

@@ -25,12 +25,14 @@ func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool
 	defer stop()
 	ctx, keys := env.UntilQuit(ctx)
 	defer keys.Restore()
+
 	shown := ""
 	err := s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		text, err := statusText(ctx, env, s, all)
 		if err != nil || text == shown {
 			return app.Rest, err
 		}
+
 		keys.Restore()
 		defer keys.Listen()
 		if env.Colours() {
@@ -42,6 +44,7 @@ func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool
 		shown = text
 		return app.Rest, env.Flush()
 	})
+
 	if errors.Is(err, cli.ErrQuit) {
 		return nil
 	}
@@ -75,6 +78,7 @@ func AgentsText(env *cli.Env, agents []service.Agent) string {
 			}
 		}
 	}
+
 	text := env.TableText(agentTable(env, agents, env.Clock.Now()))
 	if len(sessions.Rows) > 0 {
 		text += "\n" + env.TableText(sessions)
@@ -156,6 +160,7 @@ func subscriptionTable(bindings []app.BindingStatus, all app.Overview, bounds se
 			unread[[2]string{sub.Subscription, lag.Subscriber}] = lag.Unread
 		}
 	}
+
 	t := cli.Table{
 		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "POSITION", "UNREAD", "DUE", "DEAD", "DROPPED", "ERRORS", "LAST ERROR"},
 		Prose: []int{9},
@@ -181,6 +186,7 @@ func leaseTable(subs []app.SubscriptionStatus, now time.Time) cli.Table {
 			t.Rows = append(t.Rows, []string{"…", sub.Subscription, number(left) + " more " + what, "", ""})
 		}
 	}
+
 	for _, sub := range subs {
 		for _, l := range sub.Leases {
 			add(l, l.Owner, humanize.Clock(l.Until, now))

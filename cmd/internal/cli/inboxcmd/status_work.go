@@ -149,6 +149,7 @@ func (s screen) branchRow(b builds.BranchStatus, state string) workRow {
 	if b.Pull != 0 {
 		pull = b.Verdict.Forge.Forge().Number(b.Pull) + " " + w.Label
 	}
+
 	checks := checksText(b.BranchSummary, w)
 	if s.IsSetAside(b.Upstream) {
 		result, _, _ := strings.Cut(checks, ":")
@@ -157,6 +158,7 @@ func (s screen) branchRow(b builds.BranchStatus, state string) workRow {
 		row.rank = rankUnfinished
 	}
 	row.cells = []string{b.Agent(), state, domain.Escape(b.Name), pull, domain.Escape(checks)}
+
 	switch {
 	case w.IsListed: // it is explained under NEEDS YOU
 	case w.Command != "":
@@ -176,6 +178,7 @@ func checksText(summary builds.BranchSummary, w waiting.Wait) string {
 	case summary.Checks == "pending" && len(summary.Verdict.Running) > 0:
 		return "running"
 	}
+
 	text := summary.Checks
 	if summary.Open.HasOldChecks && summary.Attempts.OnOldBase > 0 {
 		text += " (perhaps on its old base)"

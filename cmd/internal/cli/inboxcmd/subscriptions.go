@@ -79,11 +79,13 @@ func listSubscriptions(env *cli.Env, all []service.SubscriptionInfo) {
 			subscribers = append(subscribers, lag.Subscriber)
 		}
 		queue, rules := domain.Escape(info.Queue), domain.Escape(info.FlagText())
+
 		if !env.Tabular() {
 			env.PrintResult(info, "%s\tqueue=%s\tunread=%d\tleased=%d\tparked=%d\tsubscribers=%s\trules=%s%s\n",
 				info.Subscription, queue, info.Unread, info.Leased, info.Parked, strings.Join(subscribers, ","), rules, info.Field())
 			continue
 		}
+
 		if rules != "" {
 			notes = append(notes, humanize.OneLine(rules, maxListedRuleBytes))
 		}
@@ -93,6 +95,7 @@ func listSubscriptions(env *cli.Env, all []service.SubscriptionInfo) {
 		t.Rows = append(t.Rows, []string{info.Subscription, queue, info.Figure(info.Unread), number(info.Leased), number(info.Parked), strings.Join(subscribers, ", ")})
 		t.Notes = append(t.Notes, notes)
 	}
+
 	env.PrintTable(t)
 	if len(all) == 0 && env.Tabular() {
 		env.Note("there are no subscriptions; tundish subscribe NAME --as WHO --queue QUEUE creates one")

@@ -22,6 +22,7 @@ last until they expire. The subscription remains, even without subscribers.`,
 			if !cmd.Flags().Changed("as") {
 				return cli.Missing(cmd, "--as WHO")
 			}
+
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
 				unbind := func() (struct{}, error) { return struct{}{}, in.Unsubscribe(cmd.Context(), args[0], as) }
 				if _, err := session.WithRoleFallback(env.Caller(), &as, unbind); err != nil {
@@ -32,6 +33,7 @@ last until they expire. The subscription remains, even without subscribers.`,
 			})
 		},
 	}
+
 	cmd.Flags().StringVar(&as, "as", "", "the subscriber `WHO`")
 	env.AddJSON(cmd)
 	return cmd

@@ -63,6 +63,7 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 				return app.Rest, err
 			}
 		}
+
 		pending, err := watcher.Look(ctx)
 		notedSkips.note(env, pending.Skipped)
 		result.Items = pending.Items
@@ -76,6 +77,7 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 		}
 		return app.Rest, nil
 	})
+
 	result.Deliverable = err == nil
 	if env.JSON && (err == nil || domain.CodeOf(err) == domain.Deadline) {
 		env.PrintJSON(result)

@@ -57,6 +57,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 		waitCtx, stop = process.UntilEnd(waitCtx)
 		defer stop()
 	}
+
 	err := env.WithService(ctx, service.Waker, func(s *service.Service) error {
 		return s.Wait(waitCtx, func(_ context.Context, reopened bool) (app.Step, error) {
 			if reopened && !env.Absent(ctx) {
@@ -65,6 +66,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 			return waiter.ProbeInbox(ctx, s.Inbox, reopened)
 		})
 	})
+
 	switch {
 	case waiter.Printed:
 		return cli.Exit(host.ExitWithMail)

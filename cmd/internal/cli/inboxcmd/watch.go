@@ -107,6 +107,7 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 			_ = env.Flush() // polling goes on even if nobody reads this
 		},
 	}
+
 	if f.sessions { // any output of the background poller is reported as its failure
 		watch.Note, watch.Published = func(string, ...any) {}, func(int64, string) {}
 	}
@@ -117,11 +118,13 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 			}
 		}
 	}
+
 	if (!f.sessions || f.once) && f.repo == "" && f.record == "" {
 		// After a shutdown, nothing has closed the sessions whose hosts have ended, and until then
 		// their pushes are not polled (WATCH-14.9).
 		s.Sessions.Sweep(ctx, s.Inbox)
 	}
+
 	if f.record != "" {
 		return recordWatch(ctx, env, watch, f.record)
 	}

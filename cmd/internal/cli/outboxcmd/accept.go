@@ -83,6 +83,7 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 	case err != nil:
 		return err
 	}
+
 	sentence := fmt.Sprintf("accepted %s for %s in %s", entry.ID, entry.SessionID, entry.WorkspaceID)
 	printAnswer(env, sentence, acceptedJSON{ID: entry.ID, Status: entry.Status}, "%s\n", entry.ID)
 	return env.FlushStored("the prompt is accepted as "+entry.ID, "accept")

@@ -17,10 +17,12 @@ func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 		if len(args) >= operands {
 			return cobra.NoFileCompletions(cmd, args, begun)
 		}
+
 		lane := append(slices.Clone(args), "", "")
 		// The first operand may also be an id. The many ids would crowd out the workspaces, so they
 		// are offered only once the user has typed part of the word.
 		offersIDs := operands == 3 && len(args) == 0 && begun != ""
+
 		var names []string
 		err := withOutbox(cmd.Context(), env, func(box openedOutbox) error {
 			entries, err := box.List(cmd.Context(), lane[0], lane[1])

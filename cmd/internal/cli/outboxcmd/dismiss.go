@@ -24,6 +24,7 @@ used. If the prompt is being sent or verified, it is kept and the command exits
 				if err != nil {
 					return err
 				}
+
 				workspace, session, id := prompt.Entry.WorkspaceID, prompt.Entry.SessionID, prompt.Entry.ID
 				done, err := box.Dismiss(cmd.Context(), workspace, session, id)
 				switch {
@@ -34,11 +35,13 @@ used. If the prompt is being sent or verified, it is kept and the command exits
 				case done == outbox.DismissBusy:
 					return refuseBusy(env, prompt)
 				}
+
 				env.PrintResult(dismissedJSON{id, true}, "dismissed %s\n", id)
 				return nil
 			})
 		},
 	}
+
 	env.AddJSON(cmd)
 	return cmd
 }

@@ -151,17 +151,20 @@ func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, 
 	if err != nil {
 		return nil, err
 	}
+
 	sender := cli.Person(cmp.Or(env.Role(), env.Caller().Sender)) // as for tundish send
 	sessions := env.Sessions()
 	hasSession := func(name string) bool {
 		agent, _ := sessions.Agent(name, time.Now()) // after an error the send fails, and is tried again
 		return len(agent.Sessions) > 0 || agent.Elsewhere
 	}
+
 	builder := &routes.Builder{Receivers: env.Net.Receivers(routes.Local{Inbox: in, Sender: sender, HasSession: hasSession})}
 	all, err := builder.Routes(o.delivers, settings.Outbox)
 	if err != nil || !o.needsRoute {
 		return all, err
 	}
+
 	if len(all) == 0 {
 		return nil, cli.Usage("give --deliver, such as --deliver mail: or exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
 	}

@@ -61,6 +61,7 @@ func retryOne(ctx context.Context, env *cli.Env, box openedOutbox, args []string
 	if err != nil {
 		return err
 	}
+
 	workspace, session, id := prompt.Entry.WorkspaceID, prompt.Entry.SessionID, prompt.Entry.ID
 	done, err := box.RetryWith(ctx, workspace, session, id, outbox.RetryOptions{Resend: resend, Ask: true})
 	switch {
@@ -75,6 +76,7 @@ func retryOne(ctx context.Context, env *cli.Env, box openedOutbox, args []string
 	case done == outbox.RetryBusy:
 		return refuseBusy(env, prompt)
 	}
+
 	env.PrintResult(retriedJSON{id, true}, "retried %s\n", id)
 	return nil
 }

@@ -105,11 +105,13 @@ func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions,
 		}
 		o.workers = int(n)
 	}
+
 	if cmd.Flags().Changed("drain") {
 		if o.drain, err = cli.DurationFlag("drain", f.drain); err != nil {
 			return o, err
 		}
 	}
+
 	var level slog.Level
 	switch f.level {
 	case "debug", "info", "warn", "error":
@@ -177,6 +179,7 @@ const duplicateSignalWindow = 250 * time.Millisecond
 func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelFunc) (stop func()) {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, cli.EndSignals()...)
+
 	stopped := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -187,6 +190,7 @@ func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelF
 				return
 			case <-signals:
 			}
+
 			switch {
 			case first:
 				firstAt = env.Clock.Elapsed()
@@ -198,6 +202,7 @@ func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelF
 			}
 		}
 	})
+
 	return func() {
 		signal.Stop(signals)
 		close(stopped)

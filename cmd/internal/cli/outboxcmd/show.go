@@ -118,6 +118,7 @@ func (s promptStory) print(env *cli.Env) {
 			fields.Add(label, env.LocalTime(at.Unix()))
 		}
 	}
+
 	fields.AddVerbatim("Prompt", e.ID)
 	fields.AddVerbatim("Workspace", e.WorkspaceID)
 	fields.AddVerbatim("Session", e.SessionID)
@@ -129,6 +130,7 @@ func (s promptStory) print(env *cli.Env) {
 	default:
 		fields.Add("Status", fmt.Sprintf("%s (%s)", prompts.State(e.Status).Word(), diagnosis.State.Word()))
 	}
+
 	addTime("Accepted", e.AcceptedAt)
 	addTime("Delivered", s.DeliveredAt)
 	fields.Add("Receiver", e.Deliverer)
@@ -149,6 +151,7 @@ func (s promptStory) print(env *cli.Env) {
 			fields.Add("Last error", e.LastError)
 		}
 	}
+
 	fields.Add("Text", e.Text)
 	for i, mail := range s.mail {
 		label, about := "Reply", fmt.Sprintf("mail %d from %s, %s", mail.ID, mail.From, env.LocalTime(mail.At))
@@ -160,6 +163,7 @@ func (s promptStory) print(env *cli.Env) {
 	if len(s.mail) == 1 {
 		fields.Add("Reply", "none is stored")
 	}
+
 	env.PrintFields("", fields)
 	if showsSteps {
 		env.Print("\n%s", stepsText(env, "", diagnosis.Steps))

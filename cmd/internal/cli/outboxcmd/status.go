@@ -128,6 +128,7 @@ func timeTextOrEmpty(t time.Time) string {
 // for each parked workspace and each lease.
 func statusLines(status outbox.Status) [][]string {
 	formatDuration := func(d time.Duration) string { return d.Truncate(time.Second).String() }
+
 	oldest := []string{"oldest", "-"}
 	if status.OldestID != "" {
 		oldest = []string{"oldest", domain.Escape(status.OldestID), "accepted=" + timeText(status.OldestAt)}
@@ -138,6 +139,7 @@ func statusLines(status outbox.Status) [][]string {
 		countsLine("sweeps", status.Sweeps, sweepOutcomes()),
 		{"loop", timeText(status.LastLoopAt)},
 	}
+
 	for _, h := range status.Holds {
 		lines = append(lines, []string{"hold", domain.Escape(h.WorkspaceID), "for=" + formatDuration(h.For), "reason=" + cli.Quoted(h.Reason)})
 	}

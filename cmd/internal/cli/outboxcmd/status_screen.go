@@ -21,12 +21,14 @@ func printStatusScreen(ctx context.Context, env *cli.Env, box openedOutbox, all 
 	if err != nil {
 		return err
 	}
+
 	size, groups := env.ScreenSize(), survey.Groups()
 	maxRows := 2 * max(size.Rows, usualRows)
 	limit := len(groups)
 	if !all {
 		limit = min(limit, maxRows/2) // a group takes at least two rows
 	}
+
 	for ; ; limit-- {
 		text := size.Wrap("", service.OutboxSummary(survey)) + groupsText(env, prompts.Pick(groups, limit))
 		if omitted := len(groups) - limit; omitted > 0 {
@@ -59,6 +61,7 @@ func groupsText(env *cli.Env, groups []prompts.Group) string {
 			b.WriteString("\n" + env.Bold(heading) + "\n")
 			lastHeading = heading
 		}
+
 		b.WriteString(size.Wrap("  ", domain.Escape(service.GroupTitle(group))))
 		if group.Cause != "" {
 			b.WriteString(size.Wrap("    ", domain.Escape(group.ShortCause())))

@@ -61,6 +61,7 @@ func (r *Run) Record(try Try, lease time.Duration) Verdict {
 	case Interrupted, Lost:
 		return verdict
 	}
+
 	if r.Pauses++; verdict.Pause == 0 {
 		r.Pauses = 0
 	}

@@ -125,11 +125,13 @@ func (s *Survey) judgeUntaken(e outbox.Entry) (State, Urgency) {
 	if s.blockerOf(e) != "" {
 		return Queued, Fine
 	}
+
 	isOverdue := s.isOverdue(e)
 	state, urgency := judgeByAttempts(e)
 	// The worker may have a strict order that the configuration does not show.
 	mayBeBlocked := s.sessions[e.Lane()].firstID != e.ID && !s.sessions[e.Lane()].isFirstOverdue
 	lacksRoute := s.HasRoutes && !s.RouteOf(e.WorkspaceID).Exists && e.AttemptNo == 0 && !s.hasRecentDelivery(e.WorkspaceID)
+
 	switch {
 	case urgency != Fine && !isOverdue, s.served[e.WorkspaceID], s.WorkerRuns() && mayBeBlocked && isOverdue:
 		return state, urgency

@@ -46,6 +46,7 @@ func (s *Survey) explainWait(e outbox.Entry) string {
 	case s.WorkerRuns():
 		text = "A worker has run lately, and has not taken it."
 	}
+
 	if !s.RouteOf(e.WorkspaceID).Exists && e.AttemptNo == 0 {
 		text += " The configuration has no route for the workspace " + e.WorkspaceID + ", so only a worker with a matching --deliver sends it."
 	}

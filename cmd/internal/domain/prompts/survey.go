@@ -160,12 +160,14 @@ func (s *Survey) Groups() []Group {
 		}
 		groups = append(groups, group)
 	}
+
 	for workspace, hold := range s.Holds {
 		if s.groups[groupKey{workspace, Parked}] == nil && s.groups[groupKey{workspace, ParkedInDoubt}] == nil {
 			idle := Diagnosis{Parked, Passing, hold.Reason, unparkSteps(workspace, s.HasParkedInDoubt(workspace))}
 			groups = append(groups, Group{Diagnosis: idle, Example: outbox.Entry{WorkspaceID: workspace}})
 		}
 	}
+
 	slices.SortFunc(groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(b.Urgency, a.Urgency), cmp.Compare(a.Example.Seq, b.Example.Seq), cmp.Compare(a.Example.WorkspaceID, b.Example.WorkspaceID))
 	})

@@ -21,6 +21,7 @@ func (set *KnownSessions) Assignments(closed ClosedPushes, now int64) (all []Ass
 	isAssigned := func(branch Upstream) bool {
 		return slices.ContainsFunc(all, func(a Assignment) bool { return a.Same(branch) })
 	}
+
 	for _, s := range set.Open {
 		if s.Headless || !s.Polled() {
 			continue
@@ -31,6 +32,7 @@ func (set *KnownSessions) Assignments(closed ClosedPushes, now int64) (all []Ass
 			}
 		}
 	}
+
 	for _, push := range closed.Recent(now) {
 		if !isAssigned(push.Upstream) {
 			all = append(all, Assignment{Upstream: push.Upstream, Session: set.ownerOfMerge(push), Closed: push})

@@ -205,6 +205,7 @@ func (pushes ClosedPushes) AfterPolls(resultOf func(ClosedPush) PollResult, now 
 		if !keep {
 			continue
 		}
+
 		if result.Seen {
 			isDue := state != push.State || max(now-push.PolledAt, push.PolledAt-now) >= polledAtStep
 			if push.HasOpenPull = result.OpenPull; isDue {

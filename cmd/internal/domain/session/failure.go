@@ -103,6 +103,7 @@ func Stoppage(f Facts) WakeBlocker {
 	case !f.turnFailedUnnoticed() || f.Failure.Limit:
 		return WakeBlocker{}
 	}
+
 	// New mail would still wake this session. But its interrupted work resumes only if the mail of
 	// the failed turn is delivered again.
 	nextTurn := f.TurnMail.Delivered // mail has woken the session since, but the host may not show that turn yet

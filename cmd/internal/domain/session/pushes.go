@@ -175,6 +175,7 @@ func (p *Pushes) NoteItem(item inbox.Item, now int64) {
 	if now-item.CreatedAt > lookBack || now-p.Since > 2*lookBack {
 		p.Since = now - lookBack
 	}
+
 	if item.ID <= p.Seen[item.Queue] {
 		return
 	}
@@ -182,6 +183,7 @@ func (p *Pushes) NoteItem(item inbox.Item, now int64) {
 		p.Seen = map[string]int64{}
 	}
 	p.Seen[item.Queue] = item.ID
+
 	news := newsOf(item)
 	for _, push := range slices.Clone(p.Branches) {
 		// An item that is not the poller's, such as a webhook, may name the branch anywhere.

@@ -84,12 +84,14 @@ func (set *KnownSessions) CheckOut(s *Session, recipes []string, c Checkout) {
 func (set *KnownSessions) Reconcile(user string) Plan {
 	plan, changed := set.closeEnded()
 	set.keepOnlyLastPushers()
+
 	wanted := map[string]SubscriptionPlan{}
 	for _, s := range set.Open {
 		s.Rebind = s.Rebind || s.Polled() && !s.SelectsByServer
 		if s.Rebind {
 			s.SettledThrough = 0 // a restored or new database may have other open mail up to the same id
 		}
+
 		var names []string
 		forName := wanted[s.Name]
 		for _, subscription := range set.wantedSubscriptions(s) {
@@ -105,6 +107,7 @@ func (set *KnownSessions) Reconcile(user string) Plan {
 			}
 		}
 		wanted[s.Name] = forName
+
 		needsBindings := s.HasOwnName() || len(names) > 0
 		if !slices.Equal(names, s.BranchSubscriptions) || s.Rebind && needsBindings {
 			changed = append(changed, s.Name)
@@ -113,6 +116,7 @@ func (set *KnownSessions) Reconcile(user string) Plan {
 		s.Rebind, s.SelectsByServer = false, true
 		s.HasPushes, s.HasPushNews = s.Pushes.Any(), s.Pushes.HasUnread()
 	}
+
 	slices.Sort(changed)
 	for _, name := range slices.Compact(changed) {
 		plan.Bind = append(plan.Bind, SubscriptionPlan{name, wanted[name].Join, wanted[name].Keep})
@@ -135,6 +139,7 @@ func (set *KnownSessions) closeEnded() (plan Plan, roles []string) {
 		}
 	}
 	set.Open = slices.DeleteFunc(slices.Clone(set.Open), func(s *Session) bool { return s.Ended })
+
 	for _, n := range set.Elsewhere {
 		taken := set.isNameTaken(n.Name)
 		wasReplaced := taken && !n.Alive()

@@ -124,6 +124,7 @@ func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
 	case w.Only != nil && !slices.ContainsFunc(w.Only, sub.Called):
 		return WakeBlocker{Reason: NotInOnly, Detail: sub.Name}
 	}
+
 	isMessage := inbox.MailboxOwner(sub.Name) != ""
 	isUrgentNews := sub.IsRoute() && w.EagerRoutes
 	isNextJob := jobs.AreLeased(sub) && f.Worker.HasFinished

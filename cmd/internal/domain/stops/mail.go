@@ -25,6 +25,7 @@ func OriginOf(item inbox.Item, isBranchNews bool, isUsers func(inbox.Message) bo
 	case isMessage && message.Re != 0:
 		return Sequel
 	}
+
 	answer, isAnswer := answerOfCI(item)
 	switch {
 	case isAnswer && verdict.SaysNothingFailed(answer):

@@ -49,6 +49,7 @@ func (f Facts) whyForAgent(w Wait) string {
 	case Behind, Blocked:
 		return ": " + f.obstacleWords()
 	}
+
 	_, why := f.words(w.Reason)
 	return ": " + why
 }

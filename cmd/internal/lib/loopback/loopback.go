@@ -73,6 +73,7 @@ func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
 		Handler: handler, ConnState: idle.track,
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, WriteTimeout: time.Minute, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
 	}
+
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(l) }()
 	select {
@@ -80,12 +81,14 @@ func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
 		return &domain.Error{Code: domain.IO, Text: "the server has stopped", Err: err}
 	case <-ctx.Done():
 	}
+
 	shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 	defer cancel()
 	err := server.Shutdown(shutdownCtx)
 	if err != nil {
 		err = server.Close()
 	}
+
 	if served := <-ended; !errors.Is(served, http.ErrServerClosed) {
 		err = errors.Join(err, served)
 	}

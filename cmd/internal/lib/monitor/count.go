@@ -34,6 +34,7 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 	if soon {
 		c.pause = minQueryInterval
 	}
+
 	for waited := time.Duration(0); waited < maxInterval; {
 		if err := sleepFor(ctx, c.pause); err != nil {
 			return err
@@ -43,6 +44,7 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 		if soon {
 			return nil
 		}
+
 		commits, err := c.commits(ctx)
 		if err != nil {
 			return context.Cause(ctx)

@@ -73,6 +73,7 @@ func (w *Events) Next(ctx context.Context, soon bool) error {
 	if soon || w.monitorFolder() {
 		w.pause = burstDelay
 	}
+
 	timer := time.NewTimer(w.pause)
 	defer timer.Stop()
 	for notified := false; ; {
@@ -140,6 +141,7 @@ func (w *Events) monitorFolder() (changed bool) {
 	if w.notify == nil {
 		return false
 	}
+
 	file := w.path
 	if target, err := filepath.EvalSymlinks(file); err == nil {
 		file = target // SQLite's log is in the folder of the file itself
@@ -149,6 +151,7 @@ func (w *Events) monitorFolder() (changed bool) {
 	if err != nil || folder == w.folder && os.SameFile(info, w.folderInfo) {
 		return false
 	}
+
 	if w.folder != "" {
 		_ = w.notify.Remove(w.folder) // it may have gone with its folder
 	}
@@ -159,6 +162,7 @@ func (w *Events) monitorFolder() (changed bool) {
 		}
 		return false
 	}
+
 	w.folder, w.folderInfo, w.childName = folder, info, next
 	return true
 }

@@ -43,6 +43,7 @@ func (r *runner) syncFile(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		plan, err := private.InboxOf(r.service.Inbox).SyncTasks(ctx, private.TaskSync{
 			Rules: newRules(r.Queue), Subscriber: r.Subscriber, Owner: claim.Claimant, Version: claim.Queue.Version,
 			List: r.File.List, Path: pathForJobs(claim.Claimant),
@@ -50,6 +51,7 @@ func (r *runner) syncFile(ctx context.Context) error {
 		if errors.Is(err, app.ErrStateChanged) {
 			continue
 		}
+
 		if err == nil {
 			r.tasksAtStart = r.File.Tasks
 			r.noteOverview(plan, claim.Claimant)
@@ -63,6 +65,7 @@ func (r *runner) syncFile(ctx context.Context) error {
 // noteOverview prints the counts, and whatever the user may not expect of them.
 func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	o.Note("%s: %s", o.File.name, plan)
+
 	if unknown := o.File.Count(tasks.Unknown); unknown > 0 {
 		o.Note("skipping %s with a mark other than [ ] or [x]", humanize.Count(int64(unknown), "task"))
 	}
@@ -78,6 +81,7 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	if _, isInRepository := git.RepositoryOf(owner.Repository); isInRepository && owner.Repository != owner.Project.Folder {
 		o.Note("the file belongs to the repository in %s, but its tasks run in %s", owner.Repository, currentFolder())
 	}
+
 	o.noteChangedDoneTasks(plan)
 	o.noteDuplicates(tasks.AmbiguousTitles(o.File.List, plan))
 }
@@ -97,6 +101,7 @@ func (o Options) noteChangedDoneTasks(plan tasks.Plan) {
 			moved = append(moved, fmt.Sprintf("job %d stays done, although its task is now under %s: %s", step.Job, headingsOf(step.Task), title))
 		}
 	}
+
 	o.noteFirstFew(edited)
 	o.noteFirstFew(moved)
 	if len(edited)+len(moved) > 0 {
@@ -144,6 +149,7 @@ func (r *runner) notePlan(plan tasks.Plan) {
 			r.Note("job %d is cancelled, because its task has left the file", step.Job)
 		}
 	}
+
 	if hasWork := plan.Count(tasks.New, tasks.Edited, tasks.Waiting, tasks.Running) > 0; plan.Count(tasks.Done) > 0 && !hasWork {
 		r.Note("done tasks are skipped; to repeat one, reword its first line")
 		r.Note("to repeat all, first run %s", r.CommandLine("purge", r.Queue, "--yes"))
@@ -164,6 +170,7 @@ func (r *runner) cancelIfTicked(ctx context.Context, d app.Delivery) (isTicked b
 	if _, isTask := tasks.KeyOf(&d.Key); !isTask || r.File == nil || r.hasRunBefore(d) {
 		return false, nil
 	}
+
 	if hasChanged, unreadable := r.File.reread(); hasChanged && unreadable == nil { // an editor may be replacing it
 		r.ticks = nil
 	}
@@ -174,6 +181,7 @@ func (r *runner) cancelIfTicked(ctx context.Context, d app.Delivery) (isTicked b
 		}
 		r.ticks = tasks.NewTicks(r.tasksAtStart, r.File.Tasks, queue.Jobs)
 	}
+
 	if !r.ticks.Has(d.ID, titleOf(d)) {
 		return false, nil
 	}

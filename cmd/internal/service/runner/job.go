@@ -81,12 +81,14 @@ func (r *runner) admit(ctx context.Context, d app.Delivery) error {
 		r.end(r.newMovedError(d.Queue))
 		return trouble.ErrGivenBack
 	}
+
 	if r.Commits { // jobs keep their order, and an agent's tick is no evidence (WORK-8.6, WORK-8.7)
 		return nil
 	}
 	if delay := r.tries.Yield(d.ID); delay > 0 {
 		return app.RetryAfter(delay)
 	}
+
 	switch isTicked, err := r.cancelIfTicked(ctx, d); {
 	case err != nil && ctx.Err() == nil:
 		r.Note("%v", err)

@@ -162,6 +162,7 @@ func (r *runner) consume(ctx context.Context) error {
 		Subscription: r.Subscription, Subscriber: r.Subscriber, Drain: ShutdownTime, Log: r.logger(),
 		Backoff: func(int) time.Duration { return r.leaseLength() },
 	}
+
 	for ctx.Err() == nil {
 		taking, stopTaking := context.WithCancel(ctx)
 		err := r.service.Inbox.Consume(taking, consumer, func(lease context.Context, d app.Delivery) error {
@@ -175,6 +176,7 @@ func (r *runner) consume(ctx context.Context) error {
 			}
 			r.Note("%v", err)
 		}
+
 		if endsWithin(ctx, r.pause) {
 			break
 		}

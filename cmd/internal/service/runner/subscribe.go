@@ -27,6 +27,7 @@ func (r *runner) subscribe(ctx context.Context) error {
 	if err := r.prepareSubscription(ctx); err != nil {
 		return err
 	}
+
 	sub, exists, err := r.service.Inbox.Subscription(ctx, r.Subscription)
 	if err != nil {
 		return err
@@ -34,12 +35,14 @@ func (r *runner) subscribe(ctx context.Context) error {
 	if !exists {
 		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", r.Subscription), Remedy: r.adviseOnUnknownName(ctx)}
 	}
+
 	if err := r.checkSubscription(sub); err != nil {
 		return err
 	}
 	if sub.Rules.Template != "" {
 		r.Note("the template of %s has no effect: the program gets each payload", sub.Name)
 	}
+
 	if r.rules, r.Queue = sub.Rules, sub.Rules.Queue; r.File != nil {
 		return nil
 	}

@@ -42,6 +42,7 @@ func (r *runner) watch(ctx context.Context) {
 		w.awakeProgram = awake.Program(os.Getenv)
 	}
 	defer w.hold.Release()
+
 	for interval := minProbeInterval; ; {
 		jobEnded := r.jobEnded
 		if interval == minProbeInterval {

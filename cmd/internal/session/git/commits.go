@@ -32,10 +32,12 @@ func (h History) LastCommitOn(branch string, work session.Work) (_ session.Commi
 	if !isBranch(branch) {
 		return session.Commit{}, false
 	}
+
 	for _, e := range readLog(Repository(commonFolder(h.worktree)).path("logs", heads, branch)) {
 		if !e.createsCommit() || strings.HasPrefix(e.message, "branch: ") {
 			continue
 		}
+
 		made := h.Sighting(e.commit).Made
 		if made == (session.Moment{}) {
 			continue
@@ -43,6 +45,7 @@ func (h History) LastCommitOn(branch string, work session.Work) (_ session.Commi
 		if e.at.Latest-e.at.Earliest < made.Latest-made.Earliest { // the last entry of a log has the more exact time
 			made = e.at
 		}
+
 		if work.WasIn(h.worktree, made) {
 			return session.Commit{Repository: MainWorktree(h.worktree), Branch: branch, ID: e.commit, At: made}, true
 		}

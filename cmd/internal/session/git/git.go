@@ -192,6 +192,7 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 		}
 		return ""
 	}
+
 	fetchRemote := last("branch." + local + ".remote")
 	remote = cmp.Or(last("branch."+local+".pushremote"), last("remote.pushdefault"), fetchRemote, "origin")
 	for _, refspec := range settings["remote."+remote+".push"] {
@@ -203,6 +204,7 @@ func pushTarget(local string, settings map[string][]string, wasPushed func(remot
 			return remote, cmp.Or(strings.Replace(target, "*", rest, 1), local)
 		}
 	}
+
 	upstream, tracks := strings.CutPrefix(last("branch."+local+".merge"), heads)
 	mode := last("push.default")
 	keepsName := mode == "current" || mode == "matching"

@@ -50,6 +50,7 @@ func readLog(path string) (entries []reflogEntry) {
 		if len(fields) < 5 || !isCommit(fields[1]) {
 			continue
 		}
+
 		second, _ := strconv.ParseInt(fields[len(fields)-2], 10, 64)
 		at := session.Moment{Earliest: second * 1e6, Latest: second*1e6 + 999_999}
 		// The file's own time is more exact for the last entry, unless git gc has written it since.
@@ -58,6 +59,7 @@ func readLog(path string) (entries []reflogEntry) {
 		if len(entries) == 0 && hasExactTime {
 			at = session.Moment{Earliest: written.UnixMicro(), Latest: written.Add(clockTick).UnixMicro()}
 		}
+
 		entries = append(entries, reflogEntry{commit: fields[1], message: message, at: at})
 	}
 	return entries

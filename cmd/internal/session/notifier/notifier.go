@@ -124,6 +124,7 @@ func (n *Notifier) startDue(
 	if next, _ := decide(memory); next.Equal(memory) {
 		return nil
 	}
+
 	var due []notify.Notification
 	err := n.updateMemory(ctx, func(memory notify.Memory) notify.Memory {
 		memory, due = decide(memory)
@@ -132,6 +133,7 @@ func (n *Notifier) startDue(
 	if err != nil {
 		return err
 	}
+
 	for _, notification := range due {
 		n.running.Add(1)
 		n.commands.Go(func() {

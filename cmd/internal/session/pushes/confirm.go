@@ -21,10 +21,12 @@ func (f *Finder) Confirm(ctx context.Context, in *app.Inbox, query QueryHead, se
 	if !slices.ContainsFunc(sessions, func(s *rules.Session) bool { return len(s.Pushes.Candidates) > 0 }) {
 		return nil
 	}
+
 	now, err := in.Now(ctx)
 	if err != nil {
 		return err
 	}
+
 	changes := map[*rules.Session]func(*rules.KnownSessions, *rules.Session, int64){}
 	for _, s := range sessions {
 		if resolved := f.resolveCandidates(ctx, query, s, now); len(resolved) > 0 {

@@ -139,6 +139,7 @@ type Call struct {
 func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session, call Call) (err error) {
 	s.Pushes = f.sessions.Records.Pushes(s)
 	work, during := f.sessions.Records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
+
 	var foundPushes []rules.FoundPush
 	anyLogged := false
 	for _, r := range repositoriesOf(work) {
@@ -146,6 +147,7 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 		if len(worktrees) == 0 {
 			continue
 		}
+
 		names := slices.Concat(call.Pushes...)
 		for _, worktree := range worktrees {
 			names = append(names, git.CheckedOut(worktree))
@@ -155,10 +157,12 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 		anyLogged = anyLogged || len(logged) > 0
 	}
+
 	if !anyLogged {
 		found, failed := findUnlogged(ctx, work, call, during)
 		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 	}
+
 	err = errors.Join(err, f.store(ctx, in, map[*rules.Session][]rules.FoundPush{s: foundPushes}))
 	if !anyLogged {
 		err = errors.Join(err, f.FindPushes(ctx, in, s))
@@ -196,6 +200,7 @@ func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.S
 	if len(changes) == 0 {
 		return nil
 	}
+
 	renewed := map[*rules.Session]*rules.Session{}
 	err := f.sessions.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		now, err := in.Now(ctx)
@@ -212,6 +217,7 @@ func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.S
 	if err != nil {
 		return err
 	}
+
 	for s, stored := range renewed {
 		*s = *stored
 	}

@@ -28,6 +28,7 @@ func repositoriesOf(work rules.Work) (all []*repository) {
 			worktrees = append(worktrees, commit.Repository)
 		}
 	}
+
 	for n, worktree := range worktrees {
 		folder, ok := git.RepositoryOf(worktree)
 		if !ok {
@@ -37,6 +38,7 @@ func repositoriesOf(work rules.Work) (all []*repository) {
 		if isStandIn := n >= visited; isStandIn && i >= 0 {
 			continue
 		}
+
 		if i < 0 {
 			i, all = len(all), append(all, &repository{Repository: folder, histories: map[string]git.History{}, remotes: git.Remotes{}})
 		}
@@ -88,6 +90,7 @@ func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rule
 		if s.KnowsPush(push.Branch, push.Commit, push.At, evidence) {
 			continue
 		}
+
 		foundPush, err := r.locate(ctx, from, push, evidence)
 		if err != nil {
 			return foundPushes, err
@@ -159,6 +162,7 @@ func findUnlogged(ctx context.Context, work rules.Work, call Call, during rules.
 	if i < 0 {
 		return nil, nil
 	}
+
 	for _, operands := range call.Pushes[max(0, len(call.Pushes)-maxUnlogged):] {
 		pushes, failed := git.Unlogged(ctx, worktree, operands)
 		err = errors.Join(err, failed)

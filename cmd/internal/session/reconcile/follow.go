@@ -103,11 +103,13 @@ func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Sessi
 	if err != nil {
 		return next, bound, err
 	}
+
 	var read []rules.Upstream
 	if next.HasUnread() {
 		read, bound = r.fullyReadBranches(ctx, in, s)
 	}
 	next.MarkRead(read, now)
+
 	var queues []string
 	for _, recipe := range s.Recipes {
 		queues = append(queues, recipes.QueueOf(recipe))
@@ -135,6 +137,7 @@ func (r *Reconciler) fullyReadBranches(ctx context.Context, in *app.Inbox, s *ru
 			}
 		}
 	}
+
 	watcher, err := in.Watch(app.Pull{Due: true, Subscriber: s.Name, ItemsOnly: true, Wants: func(sub inbox.Subscription) bool {
 		branch, wanted := branches[sub.Name]
 		if wanted {

@@ -25,6 +25,7 @@ func (r *Reconciler) withBothLocks(ctx context.Context, in *app.Inbox, do func(c
 	if r.awaitDatabase(ctx, in, glance) == nil {
 		return r.Records.WithLock(ctx, do)
 	}
+
 	wasCutShort := false
 	err := r.Records.WithLock(ctx, func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, busyTry)
@@ -36,6 +37,7 @@ func (r *Reconciler) withBothLocks(ctx context.Context, in *app.Inbox, do func(c
 	if !wasCutShort || ctx.Err() != nil {
 		return err
 	}
+
 	if err := r.awaitDatabase(ctx, in, 10*time.Second); err != nil {
 		return err
 	}

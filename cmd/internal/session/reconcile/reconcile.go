@@ -107,6 +107,7 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 			return err
 		}
 	}
+
 	for _, b := range plan.Bind {
 		var subscriptions []inbox.Subscription
 		for _, subscription := range b.Join {
@@ -120,6 +121,7 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 			}
 			subscriptions = append(subscriptions, stored)
 		}
+
 		if err := in.OpenSession(ctx, b.Name, subscriptions, b.Keep...); err != nil {
 			return err
 		}
@@ -172,6 +174,7 @@ func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
 		_ = r.Run(ctx, in, func(context.Context, *rules.KnownSessions) (*rules.Session, error) { return nil, nil })
 		return
 	}
+
 	var ids []string
 	for _, s := range open {
 		if s.PIDNamespace == process.PIDNamespace() {

@@ -66,6 +66,7 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 		agentHost, _ := host.Find(name)
 		hosts = append(hosts, cmp.Or(agentHost.Sessions.ShortName, name))
 	}
+
 	agents = slices.DeleteFunc(agents, func(a app.Agent) bool {
 		stem := rules.StemOf(a.Name, hosts)
 		if stem == "" {
@@ -79,11 +80,13 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	if err != nil || len(agents) == 0 && !r.Records.Used() {
 		return err
 	}
+
 	return r.Run(ctx, in, func(ctx context.Context, set *rules.KnownSessions) (*rules.Session, error) {
 		kept, err := in.State(ctx, userStateName())
 		if err == nil && kept.Version != 0 {
 			err = r.Records.SetUser(string(kept.Data))
 		}
+
 		known := map[string]bool{}
 		for _, s := range append(r.Records.Closed(), set.Open...) {
 			known[rules.StemOf(s.Name, hosts)] = true
@@ -100,6 +103,7 @@ func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 				known[stem] = true
 			}
 		}
+
 		for _, s := range set.Open {
 			s.Rebind = true
 		}

@@ -90,6 +90,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 	if time.Since(modTime(r.file(tidiedFile))) < day {
 		return nil, false
 	}
+
 	for _, id := range r.olderThan(conversationsFolder, session.Week) {
 		if !exists(followLink(r.path(conversationsFolder, id))) {
 			_ = os.Remove(r.path(conversationsFolder, id)) // on failure, the next run removes it
@@ -100,6 +101,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(pushesFolder, key))
 		}
 	}
+
 	for folder, age := range map[string]time.Duration{
 		pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod,
 		scriptsFolder: session.Week, closingFolder: session.Week, lastWordsFolder: session.Week,
@@ -109,6 +111,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(folder, file))
 		}
 	}
+
 	for _, file := range r.olderThan(closedFolder, session.Week) {
 		path := r.path(closedFolder, file)
 		s := readRecord(path)
@@ -123,6 +126,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			return old, true
 		}
 	}
+
 	_ = r.replace(r.file(tidiedFile), nil) // on failure, the next session tidies again
 	return old, true
 }

@@ -41,12 +41,14 @@ func (r *Store) RecordEvent(event history.Event) {
 	if len(event.Detail) > maxDetailBytes {
 		event.Detail = strings.ToValidUTF8(event.Detail[:maxDetailBytes], "") + "…"
 	}
+
 	if !filepath.IsAbs(r.folder) || !r.Used() {
 		return
 	}
 	if event.Kind.IsState() && r.isRecorded(event) {
 		return
 	}
+
 	object, err := json.Marshal(event)
 	if err != nil {
 		return
@@ -161,6 +163,7 @@ func (q EventQuery) lineFilter() func(object []byte) bool {
 		}
 		return append([]byte(`"`+name+`":`), text...)
 	}
+
 	kind, agent := field("kind", string(q.Kind)), field("agent", q.Agent)
 	paused, unpaused := field("kind", string(history.Paused)), field("kind", string(history.Unpaused))
 	return func(object []byte) bool {
@@ -194,6 +197,7 @@ func linesBackward(path string) iter.Seq[[]byte] {
 			return
 		}
 		defer file.Close()
+
 		end, _ := file.Seek(0, io.SeekEnd)
 		var rest []byte // the end of a line that begins in an earlier block
 		for end > 0 {
@@ -202,6 +206,7 @@ func linesBackward(path string) iter.Seq[[]byte] {
 			if _, err := file.ReadAt(block, end); err != nil {
 				return
 			}
+
 			rest = slices.Concat(block, rest)
 			for i := bytes.LastIndexByte(rest, '\n'); i >= 0; i = bytes.LastIndexByte(rest, '\n') {
 				if !yield(rest[i+1:]) {

@@ -60,6 +60,7 @@ func body(s *session.Session) (text []byte) {
 				values = append(values, fmt.Sprintf("%d %s", subagent.DialogAt, subagent.Trace))
 			}
 		}
+
 		for _, value := range values {
 			text = fmt.Appendf(text, "%s %q\n", name, value)
 		}
@@ -75,8 +76,10 @@ func parse(text string) *session.Session {
 	if len(head) != 4 {
 		return nil
 	}
+
 	s := &session.Session{WorkedAt: number(head[0]), Working: head[1] == "true", ShownAt: number(head[2]), Greeted: head[3] == "true"}
 	s.HasCommandLine = strings.Contains(text, "\n"+commandLineField)
+
 	all := fields(s)
 	for line := range strings.SplitSeq(rest, "\n") {
 		name, quoted, _ := strings.Cut(line, " ")
@@ -96,6 +99,7 @@ func parse(text string) *session.Session {
 			*field = append(*field, session.Subagent{Trace: trace, DialogAt: number(dialogAt)})
 		}
 	}
+
 	if s.Key == "" {
 		return nil
 	}

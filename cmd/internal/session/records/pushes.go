@@ -53,12 +53,14 @@ func parsePushes(text string) (p session.Pushes) {
 	if text == "" {
 		return p
 	}
+
 	p.Seen, p.Branches = map[string]int64{}, make([]session.Push, 0, strings.Count(text, "\npush\t"))
 	for line := range strings.SplitSeq(text, "\n") {
 		var v pushLine
 		for i := range v {
 			v[i], line, _ = strings.Cut(line, "\t")
 		}
+
 		switch v[0] {
 		case "since":
 			p.Since = number(v[1])

@@ -37,6 +37,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 		return nil, false, registerError(err)
 	}
 	r.removeOldWaiterFiles(folder)
+
 	// The system does not report when another process releases a lock, so this loop polls.
 	path, previousPID, signaledPID := filepath.Join(folder, s.fileName()), 0, 0
 	for until := time.Now().Add(takeoverTimeout); ; time.Sleep(20 * time.Millisecond) {
@@ -49,6 +50,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 			_ = file.Close()
 			return nil, false, registerError(err)
 		}
+
 		before, _ := decodeWaiterInfo(file) // a new file is empty
 		if locked && IsAt(file, path) {
 			s.Woken, s.Notices, s.Progress = before.Woken, before.Notices, session.Progress{At: process.Now()}
@@ -57,6 +59,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 			_ = own.write() // the lock is what counts, even on a full disk; only status reads the text
 			return own, true, nil
 		}
+
 		holderPID := before.waiterPID
 		_ = file.Close()
 		existing := session.ExistingWaiter{Health: before.Health(), SameConversation: before.Conversation == s.Conversation, TimesOut: timesOut}
@@ -64,6 +67,7 @@ func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool,
 		if !locked && (existing.Stays() || time.Now().After(until)) {
 			return nil, false, nil
 		}
+
 		if holderPID == previousPID && holderPID != signaledPID { // the other waiter has had time to write its file
 			process.End(holderPID) // only once, because a second signal would not let it finish a wake-up
 			signaledPID, until = holderPID, time.Now().Add(exitTimeout)

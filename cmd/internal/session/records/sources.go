@@ -57,6 +57,7 @@ func parseSchedule(text string) (schedule source.Schedule) {
 		if len(fields) <= len(texts)+len(numbers) {
 			return source.Schedule{}
 		}
+
 		for j, text := range texts {
 			*text = fields[j]
 		}

@@ -61,11 +61,13 @@ func (l StartLog) Claim(byPrompt bool) (_ *os.File, before session.Starts, err e
 	if locked, err := filelock.Lock(file); !locked {
 		return nil, before, err
 	}
+
 	before = readStarts(file)
 	count, ok := before.Next(byPrompt)
 	if !ok {
 		return nil, before, nil
 	}
+
 	line := fmt.Appendf(nil, startsLine, min(count, 9999))
 	_, _ = file.WriteAt(line, 0) // a full disk is no reason to start nothing
 	_ = file.Truncate(int64(len(line)))

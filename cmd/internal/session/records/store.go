@@ -100,6 +100,7 @@ func newLockedError(file *os.File) error {
 func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
+
 	if !filepath.IsAbs(r.folder) {
 		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
 	}
@@ -108,6 +109,7 @@ func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) er
 			return r.WrapError(err)
 		}
 	}
+
 	file, err := os.OpenFile(r.file(lockFile), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return r.WrapError(err)
@@ -116,6 +118,7 @@ func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) er
 	if !filelock.Await(ctx, file) {
 		return newLockedError(file)
 	}
+
 	r.texts.Clear() // a shared folder may report old times, and a change must start from the latest text
 	return do(ctx)
 }

@@ -96,6 +96,7 @@ func (r *Store) Waiters() ([]WaiterInfo, error) {
 		}
 		return nil, &domain.Error{Code: domain.IO, Text: "the sessions cannot be listed", Err: err}
 	}
+
 	var sessions []WaiterInfo
 	for _, entry := range entries {
 		if !strings.HasSuffix(entry.Name(), waiterSuffix) {

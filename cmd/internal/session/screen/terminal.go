@@ -83,6 +83,7 @@ func likeliestTerminal(all []terminal, id, folder string, cleared bool, opened t
 			all = slices.DeleteFunc(all, func(t terminal) bool { return !likely(t) })
 		}
 	}
+
 	if len(all) == 0 {
 		return terminal{}, false
 	}
@@ -116,6 +117,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	if opening := agentHost.Sessions.Opening; opening != nil && opening(s.Trace) {
 		return ""
 	}
+
 	unseen := agentHost.Sessions.Loaded(s.Trace)
 	_, loaded := unseen[s.Conversation]
 	maps.DeleteFunc(unseen, func(id string, opened time.Time) bool {
@@ -125,6 +127,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	if len(unseen) == 0 {
 		return s.Conversation
 	}
+
 	folders := map[string]string{}
 	folderOf := func(id string) string {
 		if _, asked := folders[id]; !asked {
@@ -132,6 +135,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 		}
 		return folders[id]
 	}
+
 	seen := screen{terminals: terminals(store, agentHost), unseen: unseen, folderOf: folderOf, now: time.Now()}
 	if trace, err := os.Stat(s.Trace); err == nil {
 		seen.lastTurn = trace.ModTime()
@@ -169,12 +173,14 @@ func (c screen) conversationOf(s *session.Session, loaded bool) string {
 		if stayed || !slices.ContainsFunc(c.terminals, own) {
 			continue
 		}
+
 		if i := slices.IndexFunc(c.terminals, func(t terminal) bool { return slices.Contains(t.files, id+".lock") }); i >= 0 {
 			if own(c.terminals[i]) {
 				return id
 			}
 			continue
 		}
+
 		folder := c.folderOf(id)
 		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayHaveOpened(opened) || !t.mayShowFolder(folder) })
 		switch {

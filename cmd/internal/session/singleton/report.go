@@ -47,6 +47,7 @@ func (s Singleton) readReport() (r report, isLocked bool) {
 		return r, false
 	}
 	defer file.Close()
+
 	text, _ := io.ReadAll(io.LimitReader(file, maxReportBytes))
 	for i, line := range strings.Split(string(text), "\n") {
 		first, second, _ := strings.Cut(line, " ")

@@ -82,20 +82,24 @@ func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error
 		if !before.NeedsStart(true) {
 			return nil
 		}
+
 		if before.PID != 0 && !before.IsStuck() { // this start follows no failure
 			s.Files.Log.Settle()
 		}
 		s.evict(ctx)
+
 		file, err := lockWithText(s.Files.Lock, text)
 		if file == nil {
 			return s.Store.WrapError(err)
 		}
+
 		_ = os.Remove(s.Files.Program) // the last process may not have closed it yet
 		program, err := lockWithText(s.Files.Program, s.newReport("", nil).String())
 		if program == nil {
 			_ = file.Close()
 			return s.Store.WrapError(err)
 		}
+
 		_ = os.Remove(s.Files.Retired) // usually there is none
 		lock = &Lock{file: file, program: program, kind: s}
 		return nil

@@ -160,6 +160,7 @@ func leadsThrough(path string, folder os.FileInfo, depth int) bool {
 		if info, err := os.Stat(path); err == nil && os.SameFile(info, folder) {
 			return true
 		}
+
 		if target, err := os.Readlink(path); err == nil {
 			if !filepath.IsAbs(target) {
 				target = filepath.Join(git.Resolve(filepath.Dir(path)), target)
@@ -168,6 +169,7 @@ func leadsThrough(path string, folder os.FileInfo, depth int) bool {
 				return true
 			}
 		}
+
 		if path == filepath.Dir(path) {
 			return false
 		}

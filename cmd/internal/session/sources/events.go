@@ -21,6 +21,7 @@ func (r *Runner) list(ctx context.Context, now int64) ([]source.Event, error) {
 	if r.Source.IsTimer() {
 		return nil, nil
 	}
+
 	selection, err := compile(r.expressions, r.Source)
 	if err != nil {
 		return nil, err
@@ -29,10 +30,12 @@ func (r *Runner) list(ctx context.Context, now int64) ([]source.Event, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if domain.CheckEncoding("the output", output) != nil {
 		return nil, errors.New("the output is not UTF-8; make the command print UTF-8")
 	}
 	output = bytes.ToValidUTF8(domain.TrimBOM(output), []byte("\uFFFD"))
+
 	if selection == nil {
 		return eventsOfLines(string(output))
 	}
@@ -87,6 +90,7 @@ func (s *selection) eventsOf(ctx context.Context, output []byte, now int64) (eve
 		} else if err != nil {
 			return nil, fmt.Errorf("the output is not JSON: %w", err)
 		}
+
 		results, err := collect(ctx, s.events, domain.JSON(value), now, source.MaxEvents-len(events))
 		switch {
 		case errors.Is(err, errTooManyEvents):
@@ -94,6 +98,7 @@ func (s *selection) eventsOf(ctx context.Context, output []byte, now int64) (eve
 		case err != nil:
 			return nil, fmt.Errorf("jq: %w", err)
 		}
+
 		for _, result := range results {
 			event, err := s.eventOf(ctx, result, now)
 			if err != nil {
@@ -115,6 +120,7 @@ func (s *selection) eventOf(ctx context.Context, result string, now int64) (sour
 	if s.id == nil {
 		return event, nil
 	}
+
 	ids, err := collect(ctx, s.id, result, now, 1)
 	switch {
 	case errors.Is(err, errTooManyEvents), err == nil && len(ids) == 0:

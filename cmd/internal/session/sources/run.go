@@ -156,6 +156,7 @@ var errTooLong = errors.New("the run has lasted two minutes; the machine may hav
 func (r *Runner) listAndSend(ctx context.Context, in *app.Inbox) (id int64, _ source.Outcome, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, source.StuckAfter*time.Second, errTooLong)
 	defer cancel()
+
 	began, err := in.Now(ctx)
 	if err != nil {
 		return 0, source.Outcome{}, err
@@ -164,9 +165,11 @@ func (r *Runner) listAndSend(ctx context.Context, in *app.Inbox) (id int64, _ so
 	if err != nil {
 		return 0, source.Outcome{}, err
 	}
+
 	if schedule, _ := r.tracker.Schedule(); schedule.Of(r.Source.Name).Digest != r.Source.Digest() { // a wrong file has no entries
 		return 0, source.Outcome{}, errors.New("its entry was edited or removed during the run")
 	}
+
 	for {
 		id, outcome, err := r.send(ctx, in, events, began)
 		if !errors.Is(err, app.ErrStateChanged) { // otherwise another machine was faster

@@ -79,6 +79,7 @@ func (t Tracker) Tend(ctx context.Context, s *rules.Session, awakeFor time.Durat
 	if len(schedule.Runs) == 0 {
 		return nil
 	}
+
 	now := t.Now()
 	for _, runs := range schedule.Runs {
 		if !runs.IsDue(now.Unix) || !isRecipient(s, runs) {
@@ -88,6 +89,7 @@ func (t Tracker) Tend(ctx context.Context, s *rules.Session, awakeFor time.Durat
 		if err != nil { // as in a sandbox
 			continue
 		}
+
 		age := min(awakeFor, rules.Progress{At: rules.Instant{Unix: runs.Began, Awake: runs.BeganAwake}}.SilenceAt(now))
 		switch runs.ActionWhenDue(holder != 0, int64(age.Seconds())) {
 		case source.Start:
@@ -141,10 +143,12 @@ func (t Tracker) List() (all []Status, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var savedAt int64
 	if info, err := os.Stat(file.Path); err == nil {
 		savedAt = info.ModTime().Unix()
 	}
+
 	records, living := t.sessions.Records, t.sessions.Living()
 	for i, runs := range records.SourceSchedule().Follow(file.Digest, entries).Runs {
 		if runs.IsRunning {

@@ -27,6 +27,7 @@ func (t Tracker) LastWords(names []string) map[string]rules.LastWords {
 	for _, s := range t.sessions.Records.Sessions() {
 		sessions[s.Name] = append(sessions[s.Name], s)
 	}
+
 	latest := map[string]rules.LastWords{}
 	for _, name := range names {
 		for _, s := range sessions[name] {

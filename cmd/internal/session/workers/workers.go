@@ -22,6 +22,7 @@ func Review(ctx context.Context, in *app.Inbox, store *records.Store, s *rules.S
 	if len(worker.Held) == 0 || isResumedElsewhere(store, s) {
 		return worker, nil
 	}
+
 	var ended []jobs.Job
 	err := store.EditWorker(ctx, s, func(before jobs.Worker) (after jobs.Worker, err error) {
 		err = private.InboxOf(in).ReviewJobs(ctx, before.Held, func(claims []jobs.Claim, now int64) (changed []inbox.Lease) {
@@ -37,6 +38,7 @@ func Review(ctx context.Context, in *app.Inbox, store *records.Store, s *rules.S
 	if err != nil {
 		return worker, err
 	}
+
 	return worker, reportFinishedQueues(ctx, in, ended)
 }
 

@@ -155,6 +155,7 @@ func (d *diagnosis) checkInbox(ctx context.Context) {
 		d.bad("config", err.Error(), "")
 		return
 	}
+
 	d.path = path
 	d.good("config", "the configuration is valid; the database is "+address.Label(path))
 	for _, line := range configuration.Warnings {
@@ -163,6 +164,7 @@ func (d *diagnosis) checkInbox(ctx context.Context) {
 	for _, err := range configuration.Listen.Check() {
 		d.bad("webhooks", err.Error(), "")
 	}
+
 	var warnings []trouble.Warning
 	ctx = private.WithWarningHandler(ctx, func(w trouble.Warning) { warnings = append(warnings, w) })
 	since := len(d.findings)
@@ -174,6 +176,7 @@ func (d *diagnosis) checkInbox(ctx context.Context) {
 		d.addStoreError(err)
 		return
 	}
+
 	if !d.bindingsRead || address.Is(path) {
 		return
 	}
@@ -192,6 +195,7 @@ func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configu
 	if server, ok := store.(serverStore); ok && !d.checkServer(ctx, server) {
 		return nil
 	}
+
 	if d.options.Restored {
 		if err := d.prepareAfterRestore(ctx, store, in); err != nil {
 			return err
@@ -200,6 +204,7 @@ func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configu
 	if !d.checkDatabase(ctx, store, in) {
 		return nil
 	}
+
 	d.checkWriteLock(ctx, store)
 	if d.bindings, err = in.Status(ctx); err != nil {
 		return err
@@ -209,6 +214,7 @@ func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configu
 		return err
 	}
 	d.bindingsRead, d.usesOnlyQueues = true, usesOnlyQueues(names)
+
 	if err := d.checkClock(ctx, in); err != nil {
 		return err
 	}

@@ -38,6 +38,7 @@ func (d *diagnosis) checkLogins(ctx context.Context) {
 			d.tryLogin(ctx, listed.Server(name))
 		}
 	}
+
 	d.checkUnwatchedServers(listed)
 }
 

@@ -32,6 +32,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 		return err
 	}
 	d.checkSubscriptions(all.Subscriptions, limits)
+
 	sessions, now := d.deps.Database.Sessions(), d.deps.Now().Local()
 	given, _, _ := d.deps.Database.Configuration() // checkInbox has reported its error
 	watched := &builds.Builds{
@@ -45,10 +46,12 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	if d.contacts, err = watched.Contacts(ctx); err != nil {
 		return err
 	}
+
 	survey, err := service.OutboxView{Store: store, Settings: routes.WithoutReceivers(given.Outbox), Now: d.deps.Now}.Survey(ctx, "")
 	if err != nil {
 		return err
 	}
+
 	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, service.UndeliveredFindings(all, survey, now))...)
 	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
@@ -60,6 +63,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	if !slices.ContainsFunc(all.Subscriptions, hidesBacklog) {
 		d.goodIfNoneSince(since, "subscribers", "no subscriber is far behind")
 	}
+
 	for _, b := range d.bindings {
 		if b.Counts.Dropped > 0 {
 			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", humanize.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
@@ -67,6 +71,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 		}
 		d.checkExpressions(ctx, in, b)
 	}
+
 	d.goodIfNoneSince(since, "parked", "there are no dead letters")
 	d.goodIfNoneSince(since, "dropped", "no unread item was lost")
 	d.goodIfNoneSince(since, "expressions", "filters and templates work, and are quick")
@@ -177,6 +182,7 @@ func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 	for _, lease := range sub.ParkedItems[:min(most, len(sub.ParkedItems))] {
 		ids = append(ids, strconv.FormatInt(lease.Item, 10))
 	}
+
 	what := fmt.Sprintf("%s has %s on which every attempt failed: %s", sub.Subscription, humanize.Count(sub.Parked, "item"), strings.Join(ids, ", "))
 	if left := sub.Parked - int64(len(ids)); left > 0 {
 		what += fmt.Sprintf(" and %d more", left)
@@ -184,6 +190,7 @@ func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 	if sub.Rules.OrderByKey {
 		what += "; a failed job holds up the later ones with its key"
 	}
+
 	named := func(command string, more ...string) string {
 		return d.commandLine(slices.Concat([]string{command}, ids, []string{"--subscription", sub.Subscription}, more)...)
 	}
@@ -207,12 +214,14 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.B
 		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
 			"; then, to get all kept items again, also those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
 	}
+
 	const slow, longest = 300 * time.Millisecond, 2 * time.Second // gaff allows 400 ms
 	ctx, cancel := context.WithTimeout(ctx, longest)
 	defer cancel()
 	begun := time.Now()
 	pulled, err := in.Peek(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: 9000}, io.Discard)
 	took := time.Since(begun)
+
 	switch {
 	case ctx.Err() != nil, err == nil && took > slow:
 		d.bad("expressions", fmt.Sprintf("a pull of %s by %s takes %d ms, and a hook may have 400", b.Subscription, b.Subscriber, took.Milliseconds()),

@@ -23,6 +23,7 @@ func (d *diagnosis) prepareAfterRestore(ctx context.Context, store service.Store
 		d.bad("restored", "this kind of database cannot be restored", "leave out --restored")
 		return nil
 	}
+
 	held, err := restorable.AfterRestore(ctx, outbox.Hold{Reason: "restored from a backup", Since: d.deps.Now()})
 	if err != nil {
 		return err
@@ -31,6 +32,7 @@ func (d *diagnosis) prepareAfterRestore(ctx context.Context, store service.Store
 	if held > 0 {
 		d.add("restored", settings.Note, humanize.Count(held, "workspace")+" of the outbox paused until outbox unpark, because prompts may have been sent after the backup", "see "+d.commandLine("outbox", "list"))
 	}
+
 	if address.Is(d.path) {
 		return nil // its sessions may run on other machines
 	}

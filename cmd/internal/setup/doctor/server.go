@@ -20,6 +20,7 @@ func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 		d.addStoreError(err)
 		return false
 	}
+
 	d.roles = s.Roles
 	d.good("server", "PostgreSQL "+s.Version+" answers")
 	if s.Private {
@@ -27,15 +28,18 @@ func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 	} else {
 		d.bad("network", "the connection is not encrypted", "leave ?sslmode= out of the address, and switch TLS on in the server")
 	}
+
 	const slack = 2 * time.Second
 	if ahead := s.Ahead.Round(time.Second); ahead.Abs() > slack {
 		d.add("clock", settings.Note, fmt.Sprintf("this machine's clock differs from the server's by %s; tundish uses the server's", ahead.Abs()), "set this machine's clock")
 	}
+
 	for _, warning := range s.Warnings {
 		d.add("server", settings.Note, warning.Text, warning.Remedy)
 	}
 	d.checkOldTransactions(s)
 	d.checkDeadRows(s.Tables)
+
 	switch there, err := server.Exists(ctx); {
 	case err != nil:
 		d.addStoreError(err)

@@ -26,11 +26,13 @@ func (d *diagnosis) checkSessions() {
 		d.bad("wake", err.Error(), "")
 		return
 	}
+
 	now := d.deps.Now()
 	if now.IsZero() { // a server that could not be asked
 		now = time.Now()
 	}
 	wakeUps := d.deps.Database.Sessions().WakeUpsToday(now.Local())
+
 	for _, s := range found {
 		times := wakeUps[s.Subscriber]
 		waits := "waits for mail"
@@ -69,6 +71,7 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 	given, _, configErr := d.deps.Database.Configuration()
 	wanted, err := d.deps.Database.NotifySettings()
 	sessions := d.deps.Database.Sessions()
+
 	switch variable := notify.UnexpandedVariable(wanted.Command); {
 	case configErr != nil: // checkInbox has reported it
 	case err != nil:
@@ -87,6 +90,7 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 			return
 		}
 		d.good(about, wanted.Command[0]+" has sent a test; it will tell "+cmp.Or(wanted.As, sessions.Person())+" who is stuck")
+
 		if notify.UsesScriptEditor(wanted.Command) {
 			d.add(about, settings.Note, "macOS hides the notifications of osascript without an error, until Script Editor may send them", "if you saw no test, "+setup.AllowScriptEditor)
 		}

@@ -13,15 +13,18 @@ func (d *diagnosis) checkSources() {
 	if d.path == "" { // without a database, their runs are unknown
 		return
 	}
+
 	sessions := d.deps.Database.Sessions()
 	all, err := sessions.Sources.List()
 	if err != nil {
 		d.bad(service.AboutSource, "no source runs, because "+err.Error(), "")
 		return
 	}
+
 	for _, finding := range append(service.SourceFindings(sessions), service.StallFindings(all)...) {
 		d.addStatusFinding(finding)
 	}
+
 	withSession := 0
 	for _, s := range all {
 		for _, warning := range s.Warnings {

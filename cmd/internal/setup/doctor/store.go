@@ -35,6 +35,7 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 	if d.noteMaintenance(store) {
 		return true
 	}
+
 	found, err := in.Check(ctx)
 	if err != nil {
 		d.addStoreError(err)
@@ -47,6 +48,7 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 		d.good("database", address.Label(path)+" is sound")
 		d.good("schema", "this version of tundish can use it")
 	}
+
 	if address.Is(path) {
 		return true // it has no files here
 	}
@@ -55,6 +57,7 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 	if log, err := os.Stat(path + "-wal"); err == nil && log.Size() > much && !d.noteMaintenance(store) {
 		d.bad("database", fmt.Sprintf("the log of the database has %d MiB, because a program keeps reading from it", log.Size()>>20), "end that process, then run "+d.commandLine("vacuum"))
 	}
+
 	for _, left := range atomicfile.Abandoned(path) {
 		if info, err := os.Lstat(left); err == nil && info.Mode().IsRegular() && filepath.Ext(left) == ".part" {
 			d.bad("database", "a killed process left a copy of the mail in "+left, "remove it with "+d.commandLine("vacuum"))
@@ -118,6 +121,7 @@ func (d *diagnosis) addStoreWarnings(warnings []trouble.Warning) {
 // checkWriteLock checks whether the write lock is free. It writes nothing.
 func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 	const lockWait = 2 * time.Second
+
 	// In a sandbox, SQLite opens the file read-only but still grants the write lock, so taking the
 	// lock would prove nothing. Instead, pass Sandboxed a made-up write error. If it returns a
 	// different error, it has detected a sandbox.
@@ -129,6 +133,7 @@ func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 	if d.noteMaintenance(store) {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, lockWait)
 	defer cancel()
 	release := errors.New("only the lock was wanted")
@@ -157,10 +162,12 @@ func (d *diagnosis) checkClock(ctx context.Context, in *app.Inbox) error {
 		d.bad("clock", "the clock says "+now.UTC().Format(time.DateTime)+", which is long ago", "set the clock")
 		return nil
 	}
+
 	queues, err := in.Queues(ctx)
 	if err != nil {
 		return err
 	}
+
 	since := len(d.findings)
 	for _, q := range queues {
 		err := in.List(ctx, app.List{Queue: q.Queue, Limit: 1}, func(v app.ItemView) error {

@@ -42,11 +42,13 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	d.EnsureRoot()
 	at := d.Root
 	for a.ExistingDepth = 0; a.ExistingDepth < len(a.Key) && Member(at, a.Key[a.ExistingDepth]) != nil; a.ExistingDepth++ {
 		at = Member(at, a.Key[a.ExistingDepth])
 	}
+
 	missing := a.Key[a.ExistingDepth:]
 	needsObject := len(missing) > 0
 	needsArray := len(missing) == 0 && a.Table == nil
@@ -58,6 +60,7 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	case len(Items(at)) == 0:
 		a.Space = string(*TrailingSpace(at))
 	}
+
 	name, value := "", a.Value()
 	if len(missing) > 0 {
 		if name = missing[0]; a.Table == nil {
@@ -67,6 +70,7 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 			value = "{" + domain.JSON(inner) + ":" + value + "}"
 		}
 	}
+
 	d.Insert(at, name, value)
 	return d.Text(), nil
 }
@@ -77,16 +81,19 @@ func (a *Addition) RemoveJSON(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	at := At(d.Root, a.Key...)
 	var table map[string]any
 	whole := a.Table != nil && json.Unmarshal([]byte(Raw(at)), &table) == nil && domain.JSON(table) == a.Value()
 	if i := a.indexIn(at); a.Table == nil && i >= 0 {
 		d.Remove(at, i)
 	}
+
 	for n := len(a.Key) - 1; n >= a.ExistingDepth && (whole || d.RestoreAndCheckRemovable(at, nil)); n-- {
 		at, whole = At(d.Root, a.Key[:n]...), false
 		d.Remove(at, Index(at, a.Key[n]))
 	}
+
 	if inner := TrailingSpace(at); inner != nil && len(Items(at)) == 0 && slices.Equal(strings.Fields(string(*inner)), strings.Fields(a.Space)) {
 		*inner = []byte(a.Space)
 	}

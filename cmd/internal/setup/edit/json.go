@@ -36,11 +36,13 @@ func ParseJSON(text []byte) (*JSON, error) {
 	if bytes.Count(text, []byte{'{'})+bytes.Count(text, []byte{'['}) > maxBrackets {
 		return nil, errorAt(text, 0, fmt.Sprintf("there are more than %d opening brackets", maxBrackets))
 	}
+
 	text = append(bytes.Clone(text), '\n') // a comment may end the file
 	if hujson.Extra(text).IsValid() {
 		d.blank = text
 		return d, nil
 	}
+
 	root, err := hujson.Parse(text)
 	if err != nil {
 		var line, column int
@@ -53,6 +55,7 @@ func ParseJSON(text []byte) (*JSON, error) {
 		}
 		return nil, errorAt(text, at, what)
 	}
+
 	d.Root = &root
 	return d, nil
 }

@@ -67,6 +67,7 @@ func (d *JSON) Insert(c *Value, name, value string) {
 	} else {
 		before, value = d.ownLine(text, c, items, value)
 	}
+
 	fresh, err := hujson.Parse([]byte(value))
 	if err != nil {
 		panic(err) // callers pass only valid JSON
@@ -74,6 +75,7 @@ func (d *JSON) Insert(c *Value, name, value string) {
 	if len(items) > 0 && items[len(items)-1].Value.AfterExtra != nil {
 		fresh.AfterExtra = hujson.Extra{} // the last item has a trailing comma, so add one here too
 	}
+
 	switch is := c.Value.(type) {
 	case *hujson.Object:
 		fresh.BeforeExtra = gap
@@ -107,6 +109,7 @@ func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (befor
 		line := len(regexp.MustCompile(`^([ \t]*/\*[^\n]*?\*/)*([ \t]*//[^\r\n]*)?`).Find(*after))
 		before, *after = bytes.Clone((*after)[:line]), (*after)[line:]
 	}
+
 	var out bytes.Buffer
 	if err := json.Indent(&out, []byte(value), inner, step); err != nil {
 		panic(err) // callers pass only valid JSON
@@ -121,6 +124,7 @@ func (d *JSON) Remove(c *Value, i int) {
 	before := it.first.BeforeExtra
 	kept := bytes.TrimRight(before, " \t\r\n")
 	ownLine := bytes.Contains(before[len(kept):], []byte{'\n'})
+
 	switch last := len(items) - 1; {
 	case i < last:
 		if follow = &items[i+1].first.BeforeExtra; !ownLine {
@@ -135,6 +139,7 @@ func (d *JSON) Remove(c *Value, i int) {
 		*after = nil
 	}
 	*follow = slices.Concat(kept, it.Value.AfterExtra, *follow)
+
 	switch is := c.Value.(type) {
 	case *hujson.Object:
 		is.Members = slices.Delete(is.Members, i, i+1)

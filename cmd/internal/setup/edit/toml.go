@@ -43,6 +43,7 @@ func parseTOML(text []byte) (*tomlText, error) {
 		}
 		return nil, err
 	}
+
 	var parser unstable.Parser
 	var table []string
 	for parser.Reset(body); parser.NextExpression(); {
@@ -116,9 +117,11 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for a.ExistingDepth = len(a.Key); a.ExistingDepth > 0 && d.valueAt(a.Key[:a.ExistingDepth]) == nil; {
 		a.ExistingDepth--
 	}
+
 	last := len(a.Key) - 1
 	switch list, isList := d.valueAt(a.Key).([]any); {
 	case (a.Table != nil || a.Single) && a.ExistingDepth > last, slices.Contains(list, any(a.Element)):
@@ -137,6 +140,7 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 		}
 		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: value})
 	}
+
 	if d, err = parseTOML(text); err != nil || d.valueAt(a.Key) == nil {
 		return nil, errors.New("a value has the wrong type for " + strings.Join(a.Key, "."))
 	}
@@ -160,6 +164,7 @@ func (d *tomlText) insert(table []string, members map[string]any) []byte {
 		}
 		return lines
 	}
+
 	nl := Newline(d.text)
 	for _, p := range slices.Backward(d.parts) {
 		switch {
@@ -170,6 +175,7 @@ func (d *tomlText) insert(table []string, members map[string]any) []byte {
 			return Apply(d.text, Cut{end, end, nl + strings.Join(pairs(p.scope), nl)})
 		}
 	}
+
 	block := "[" + dottedKey(table) + "]" + nl + strings.Join(pairs(len(table)), nl)
 	if len(d.text) == d.begin {
 		return append(slices.Clone(d.text), block+nl...)
@@ -220,6 +226,7 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	whole := (a.Table != nil || a.Single) && domain.JSON(d.valueAt(a.Key)) == a.Value()
 	for i := len(d.parts) - 1; i >= 0; i-- { // so that the parts before it keep their places
 		p := d.parts[i]
@@ -228,6 +235,7 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 		bare := p.kind == unstable.Table && (i+1 == len(d.parts) || !hasKeyPrefix(d.parts[i+1].key, p.key))
 		addedParent := hasKeyPrefix(a.Key, p.key) && len(p.key) > a.ExistingDepth
 		emptied := addedParent && (bare || d.isEmpty(p.key))
+
 		if added || emptied {
 			if d, err = parseTOML(d.without(p)); err != nil {
 				return nil, err

@@ -26,6 +26,7 @@ func ParseYAML(text []byte) (YAML, error) {
 	if errors.Is(err, io.EOF) {
 		return d, nil
 	}
+
 	if err == nil {
 		err = decoder.Decode(&second)
 	}
@@ -43,6 +44,7 @@ func ParseYAML(text []byte) (YAML, error) {
 	case doc.Content[0].Kind != yaml.MappingNode:
 		return d, YAMLErrorAt(doc.Content[0], "the file is not a mapping")
 	}
+
 	d.Root = doc.Content[0]
 	return d, nil
 }

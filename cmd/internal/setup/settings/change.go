@@ -125,11 +125,13 @@ func (c *Change) Apply() error {
 	if err := c.file.checkUnchanged(); err != nil {
 		return err
 	}
+
 	if c.EditedCopy != "" {
 		if err := c.file.copyTo(c.EditedCopy); err != nil {
 			return err
 		}
 	}
+
 	switch {
 	case c.removesBackup:
 		return removeFile(c.Backup)
@@ -138,6 +140,7 @@ func (c *Change) Apply() error {
 	case c.Removes:
 		return removeFile(c.file.target)
 	}
+
 	folderMode := fs.FileMode(0o700)
 	if c.mode&0o044 != 0 {
 		folderMode = 0o755
@@ -145,6 +148,7 @@ func (c *Change) Apply() error {
 	if err := os.MkdirAll(filepath.Dir(c.file.target), folderMode); err != nil {
 		return ioError("the folder cannot be made", err)
 	}
+
 	if c.writesBackup {
 		if err := c.file.copyTo(c.Backup); err != nil {
 			return err

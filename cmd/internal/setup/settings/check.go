@@ -29,6 +29,7 @@ func (s Settings) Check(p Place, expected Expected) Report {
 	_, found, err := s.read(s.hookFile, p)
 	syntax, isSyntaxError := errors.AsType[*edit.PositionError](err)
 	plugin, hasPlugin := s.Plugin(p)
+
 	switch {
 	case isSyntaxError:
 		r.Add(bad("the file cannot be understood: "+syntax.Error(), "correct it"))
@@ -105,6 +106,7 @@ func (r *Report) checkEvents(s Settings, found []hook, repair string) {
 			r.Events = append(r.Events, installed.event)
 		}
 	}
+
 	var hooked []string
 	for _, event := range s.HookEvents() {
 		switch {
@@ -120,6 +122,7 @@ func (r *Report) checkEvents(s Settings, found []hook, repair string) {
 	if r.InPlace {
 		r.Add(good("hooks at " + strings.Join(hooked, ", ") + " in " + r.File))
 	}
+
 	if !r.InPlace || !s.Sessions.Detached {
 		return
 	}
@@ -140,6 +143,7 @@ func (r *Report) checkSubscriber(s Settings, found []hook, who, repair string) {
 	other := slices.IndexFunc(found, func(installed hook) bool {
 		return !served[installed.event] && slices.Contains(s.HookEvents(), installed.event)
 	})
+
 	switch {
 	case other >= 0:
 		what := " uses another database than another hook"

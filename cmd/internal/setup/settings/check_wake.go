@@ -20,6 +20,7 @@ func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool
 	if !required && !slices.ContainsFunc(found, hook.wakes) {
 		return
 	}
+
 	var there, missing []string
 	for _, event := range s.wakeEvents {
 		i := slices.IndexFunc(found, func(installed hook) bool { return isWakeCommand(installed.words) && installed.event == event })
@@ -37,6 +38,7 @@ func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool
 			return
 		}
 	}
+
 	r.Wakes = true
 	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions" + s.WakeCondition())) // the host may not run them
 	if i := slices.IndexFunc(found, hook.hasEarlierWakeLimit); i >= 0 {

@@ -84,6 +84,7 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	if value, file := lastSetting(managed, "allowManagedPermissionRulesOnly"); value == "true" {
 		filesWithRules, remedy = managed, "allowManagedPermissionRulesOnly in "+file+" ignores yours, so ask the administrator for one"
 	}
+
 	for _, file := range filesWithRules {
 		for _, rule := range listIn(file, "permissions", "allow") {
 			asked = slices.DeleteFunc(asked, claudeRuleMatcher(rule))
@@ -97,6 +98,7 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 			}
 		}
 	}
+
 	switch mode, file := lastSetting(files, "permissions", "defaultMode"); {
 	case mode == `"plan"`:
 		found = append(found, Finding{Note, "permissions.defaultMode in " + file + " is plan, in which an agent may not answer", "leave that mode before you leave the session"})
@@ -106,6 +108,7 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	case len(askedForReminders) > 0:
 		found = append(found, reminderObstacle(claudeCommand(askedForReminders[0]), remedy))
 	}
+
 	if on, file := lastSetting(files, "sandbox", "enabled"); on == "true" {
 		found = append(found, claudeSandboxObstacles(p, in, "the sandbox, which "+file+" turns on,")...)
 	}
@@ -120,6 +123,7 @@ func claudeSandboxObstacles(p Place, in Inbox, sandbox string) []Finding {
 		}
 		return []Finding{bad(sandbox+" keeps commands from the database, and there are no MCP tools", "")}
 	}
+
 	open := false
 	for _, file := range claudeFiles(p) {
 		for _, list := range []string{"denyWrite", "denyRead"} {

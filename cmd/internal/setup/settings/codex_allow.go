@@ -38,10 +38,12 @@ func codexGrants(p Place, in Inbox) (grants []grant) {
 			}
 		}
 	}
+
 	for _, root := range roots {
 		grants = append(grants, listGrant(root, "sandbox_workspace_write", "writable_roots"))
 	}
 	grants = append(grants, codexProfileGrants(p, in.Folder)...) // the roots count again if Codex is started with --sandbox
+
 	server := in.mcpServer("codex")
 	server["env_vars"] = []string{host.NameVariable}
 	server["tools"] = map[string]any{"unschedule": map[string]any{"approval_mode": "approve"}} // Codex asks before a tool that deletes

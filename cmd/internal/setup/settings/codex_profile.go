@@ -53,6 +53,7 @@ func resolveCodexProfile(layers []codexConfig, name string) (whole codexProfile,
 		}
 		name = parent
 	}
+
 	whole = codexProfile{Extends: name, Filesystem: map[string]any{}, Roots: map[string]bool{}}
 	for _, part := range slices.Backward(parts) {
 		maps.Copy(whole.Filesystem, part.Filesystem)

@@ -56,6 +56,7 @@ func codexSkippedHooks(path string, config codexConfig, found []hook) (findings 
 	const off = "switched off in Codex are the hooks at %s"
 	const untrusted = "Codex does not trust the hooks at %s and skips them without a word"
 	const edited = "Codex skips the hooks at %s, which were edited since it was told to trust them"
+
 	events := map[string][]string{}
 	for _, h := range found {
 		trusted, enabled := "", true
@@ -64,6 +65,7 @@ func codexSkippedHooks(path string, config codexConfig, found []hook) (findings 
 			trusted = cmp.Or(state.Hash, trusted)
 			enabled = enabled && (state.Enabled == nil || *state.Enabled)
 		}
+
 		skipped, loss := !enabled || trusted == "" || trusted != codexHash(h), lossWithout(host.Codex(), h.event)
 		switch {
 		case skipped && loss != "": // mail does not depend on it
@@ -76,6 +78,7 @@ func codexSkippedHooks(path string, config codexConfig, found []hook) (findings 
 			events[edited] = append(events[edited], h.event)
 		}
 	}
+
 	for _, what := range []string{off, untrusted, edited} {
 		if len(events[what]) > 0 {
 			findings = append(findings, bad(fmt.Sprintf(what, strings.Join(slices.Compact(events[what]), ", ")), TrustRemedy))

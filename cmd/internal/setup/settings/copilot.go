@@ -45,6 +45,7 @@ func checkCopilotSwitches(p Place, wakes bool) []Finding {
 	user := filepath.Join(p.folder("COPILOT_HOME", ".copilot"), "settings.json")
 	project := filepath.Join(p.Folder, ".github", "copilot")
 	files := []string{filepath.Join(project, "settings.json"), filepath.Join(project, "settings.local.json")}
+
 	found := slices.Concat(
 		checkDisableSetting([]string{copilot().Path(p)}, "disableAllHooks", "set it to false"),
 		checkDisableSetting(files, "disableAllHooks", "set it to false"),
@@ -55,6 +56,7 @@ func checkCopilotSwitches(p Place, wakes bool) []Finding {
 	if len(listIn(user, "disabledHooks")) > 0 { // its entries are hashes
 		found = append(found, unknown("whether disabledHooks in "+user+" lists a hook of tundish", "start copilot and type /plugins"))
 	}
+
 	if !wakes {
 		return found
 	}

@@ -34,6 +34,7 @@ func readFile(path string) (file, error) {
 	if err != nil {
 		return file{path: path}, ioError("the file cannot be looked at", err)
 	}
+
 	f := file{path: path, target: target}
 	info, err := os.Stat(f.target)
 	switch {
@@ -46,6 +47,7 @@ func readFile(path string) (file, error) {
 	case info.Size() > maxFile:
 		return f, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%s has %d bytes; a configuration has at most %d", path, info.Size(), maxFile)}
 	}
+
 	text, err := os.ReadFile(f.target)
 	if err != nil {
 		return f, ioError("the file cannot be read", err)

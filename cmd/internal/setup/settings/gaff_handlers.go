@@ -19,6 +19,7 @@ func (gaffHandlers) set(text []byte, options Options) ([]byte, error) {
 	if handlersComplete(d.ourHandlers(), words) {
 		return text, nil
 	}
+
 	after := d.withCommands(words)
 	if !isSoundEdit(text, after, words) {
 		if d, err = d.withoutOurs(); err != nil {
@@ -75,6 +76,7 @@ func (d handlersText) add(words []string) []byte {
 	for _, events := range [][]string{gaffWorkEvents(), {gaffStop}} {
 		entries = append(entries, d.format(gaffHandlerLines(d.freeName(events), events, words)))
 	}
+
 	if d.inBrackets() {
 		in, put := d.list, strings.Join(entries, ", ")
 		if in == nil {
@@ -86,6 +88,7 @@ func (d handlersText) add(words []string) []byte {
 		at := d.Start(in) + 1
 		return edit.Apply(d.Text, edit.Cut{Start: at, End: at, Put: put})
 	}
+
 	nl, put := edit.Newline(d.Text), strings.Join(entries, "")
 	if len(d.Text) > 0 && !bytes.HasSuffix(d.Text, []byte{'\n'}) {
 		d.Text = append(bytes.Clone(d.Text), nl...)

@@ -15,18 +15,21 @@ func (gaffHandlers) unset(text, base []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	after := d.Text
 	original, err := parseHandlers(base)
 	keyWasAdded := err != nil || original.key == nil
 	if keyWasAdded && d.list != nil && len(d.list.Content) == 0 {
 		after = d.withoutKey()
 	}
+
 	if all := edit.Lines(base); len(all) > 0 && !bytes.HasSuffix(base, []byte{'\n'}) {
 		last, end := all[len(all)-1], edit.Newline(base) // add has appended this line ending
 		if now := edit.Lines(after); len(now) > 0 && now[len(now)-1] == last+end {
 			after = bytes.TrimSuffix(after, []byte(end))
 		}
 	}
+
 	if base == nil && len(bytes.TrimSpace(bytes.TrimPrefix(after, []byte("\ufeff")))) == 0 {
 		return nil, nil
 	}

@@ -53,6 +53,7 @@ func checkGeminiDistrust(p Place) []Finding {
 	if asks, _ := lastSetting(geminiFiles(p), "security", "folderTrust", "enabled"); asks == "false" {
 		return nil
 	}
+
 	file := cmp.Or(p.Getenv("GEMINI_CLI_TRUSTED_FOLDERS_PATH"), filepath.Join(gemini().userFolder(p), "trustedFolders.json"))
 	var longest, decision string // the longest path that applies decides
 	for _, entry := range edit.Items(readJSON(file)) {
@@ -64,6 +65,7 @@ func checkGeminiDistrust(p Place) []Finding {
 			longest, decision = entry.Name(), trust
 		}
 	}
+
 	if decision != "DO_NOT_TRUST" {
 		return nil
 	}
@@ -135,6 +137,7 @@ func geminiObstacles(p Place, in Inbox) (found []Finding) {
 			found = append(found, bad("tools.exclude in "+file+" takes away the shell, in which an agent answers", "take "+geminiShell+" out of the list"))
 		}
 	}
+
 	asked, askedForReminders := in.prefixesInUse(answerCommands()), in.prefixesInUse(reminderCommands())
 	files, _ := filepath.Glob(filepath.Join(geminiPolicies(p), "*.toml"))
 	for _, file := range files {
@@ -150,6 +153,7 @@ func geminiObstacles(p Place, in Inbox) (found []Finding) {
 			}
 		}
 	}
+
 	if len(asked) > 0 {
 		found = append(found, bad("an agent's answer waits at a dialog: no policy allows "+asked[0], ""))
 	} else if len(askedForReminders) > 0 {

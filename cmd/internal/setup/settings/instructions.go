@@ -48,6 +48,7 @@ func (s Settings) readInstructions(p Place) (all []instructionsFile, err error) 
 	if !s.CanInstruct(p) {
 		return nil, nil
 	}
+
 	for _, path := range s.instructions.paths(p) {
 		f, err := readFile(path)
 		if err != nil {
@@ -57,6 +58,7 @@ func (s Settings) readInstructions(p Place) (all []instructionsFile, err error) 
 		if err != nil {
 			return nil, unusableFileError(path, err)
 		}
+
 		heading, _, _ := strings.Cut(instructionsText, "\n")
 		markersDeleted := !block.Found && bytes.Contains(f.text, []byte(heading))
 		if s.instructions.own && markersDeleted {

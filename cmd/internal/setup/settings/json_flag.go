@@ -48,14 +48,17 @@ func (s jsonFlag) unset(text, base []byte) ([]byte, error) {
 	if err != nil || base == nil && bytes.Equal(text, mine) {
 		return nil, err
 	}
+
 	before, err := edit.ParseJSON(base)
 	if err != nil || base == nil || edit.Raw(edit.Member(before.Root, s.member)) == "true" {
 		return text, err
 	}
+
 	d, err := edit.ParseJSON(text)
 	if err != nil {
 		return nil, err
 	}
+
 	for i, it := range edit.Items(d.Root) {
 		if i != edit.Index(d.Root, s.member) {
 			continue

@@ -49,12 +49,14 @@ func (h jsonHooks) handler(event, line string) string {
 	if h.named {
 		b.WriteString(`"name":"tundish",`)
 	}
+
 	words, _ := shell.Split(line)
 	command := domain.JSON(line)
 	if h.direct {
 		command = domain.JSON(words[0]) + `,"args":` + domain.JSON(words[1:])
 	}
 	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.commandKeys[0]), command, domain.JSON(h.timeoutKey), h.limitOf(event, line))
+
 	if h.rewake && isWakeCommand(words) {
 		b.WriteString(`,"asyncRewake":true`)
 		for _, label := range wakeLabels() {

@@ -64,6 +64,7 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 			return nil, err
 		}
 	}
+
 	all := edit.Member(d.Root, "hooks")
 	switch {
 	case d.Root != nil && !edit.IsObject(d.Root):
@@ -71,6 +72,7 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 	case all != nil && !edit.IsObject(all):
 		return nil, d.ErrorAt(all, "hooks is not an object")
 	}
+
 	var found []hook
 	for _, event := range edit.Items(all) {
 		if event.Value != edit.Member(all, event.Name()) {
@@ -195,6 +197,7 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	array := edit.Member(all, event)
 	found := h.listEvent(d, event, array)
 	i := slices.IndexFunc(found, func(installed hook) bool { return installed.samePurpose(event, words) })
+
 	switch {
 	case array == nil:
 		d.Insert(all, event, "["+h.entry(event, line)+"]")

@@ -19,6 +19,7 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	if err != nil {
 		before = &edit.JSON{}
 	}
+
 	d, err := edit.ParseJSON(text)
 	if err != nil {
 		return nil, err
@@ -27,9 +28,11 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, installed := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
 		h.drop(d, installed)
 	}
+
 	was := edit.Member(before.Root, "hooks")
 	for _, installed := range found {
 		prune(d, edit.Member(d.Root, "hooks"), installed.event, edit.Member(was, installed.event))
@@ -85,6 +88,7 @@ func (h jsonHooks) loses(before, after []byte) bool {
 	if errors.Join(beforeErr, afterErr) != nil {
 		return true // cannot happen, since both texts were parsed before
 	}
+
 	type purpose struct {
 		event string
 		wakes bool
@@ -93,6 +97,7 @@ func (h jsonHooks) loses(before, after []byte) bool {
 	for _, installed := range next {
 		stays[purpose{installed.event, isWakeCommand(installed.words)}] = installed.command
 	}
+
 	seen := map[purpose]bool{}
 	for _, installed := range found {
 		p := purpose{installed.event, isWakeCommand(installed.words)}
@@ -136,12 +141,15 @@ func (h jsonHooks) hookIsUnedited(installed hook) bool {
 			want = strings.Replace(want, label.asMember(), "", 1)
 		}
 	}
+
 	var b bytes.Buffer
 	err := json.Compact(&b, []byte(edit.Raw(is))) // takes no comments, which init does not write
+
 	events := h.pullEvents(namesSessions(installed.words))
 	if isWakeCommand(installed.words) {
 		events = h.wakeEvents
 	}
+
 	sameJSON := err == nil && b.String() == want
 	return sameJSON && h.commandIsUnedited(installed) && slices.Contains(events, installed.event)
 }

@@ -73,12 +73,14 @@ func checkPiSwitches(p Place, wakes bool) (found []Finding) {
 func piExcludingEntry(entries []string, home, folder, extension string) (excluding string) {
 	below, _ := filepath.Rel(folder, extension) // both are absolute
 	paths := []string{filepath.ToSlash(below), filepath.ToSlash(extension)}
+
 	included := false
 	for _, entry := range slices.DeleteFunc(entries, func(entry string) bool { return entry == "" }) {
 		sign, operand := entry[0], filepath.ToSlash(entry[1:])
 		if rest, ok := strings.CutPrefix(operand, "~/"); ok {
 			operand = filepath.ToSlash(home) + "/" + rest
 		}
+
 		namesIt := slices.Contains(paths, strings.TrimPrefix(operand, "./"))
 		switch {
 		case sign == '-' && namesIt:
@@ -89,6 +91,7 @@ func piExcludingEntry(entries []string, home, folder, extension string) (excludi
 			excluding = entry
 		}
 	}
+
 	if included {
 		return ""
 	}

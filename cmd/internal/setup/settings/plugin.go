@@ -44,12 +44,14 @@ func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
 	r.Events = s.HookEvents()
 	r.Wakes, r.InPlace, r.Delivers = true, true, true
 	r.Add(good(fmt.Sprintf("the plugin %s has the hooks that deliver mail and wake idle sessions, for %s in sessions without %s", plugin.ID, s.Name, host.NameVariable)))
+
 	binary, err := exec.LookPath("tundish")
 	if r.Binary = binary; err != nil {
 		r.Add(bad("the plugin finds no program tundish on the PATH", "install it there"))
 	} else {
 		r.Add(good(r.Binary + " is there and can be run"))
 	}
+
 	if win.Is {
 		state := Bad
 		if s.plugin.mayUseGitBash {
@@ -57,6 +59,7 @@ func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
 		}
 		r.Add(Finding{state, "the plugin's hooks need /bin/sh, and do not run in PowerShell", "run " + s.InitLine(p, "", nil)})
 	}
+
 	r.checkSwitches(s, p)
 	if s.plugin.checkHooksEnabled != nil {
 		r.Add(s.plugin.checkHooksEnabled(p, plugin.ID)...)

@@ -48,6 +48,7 @@ func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 	for _, r := range s.receipts(p) {
 		inboxes = append(inboxes, r.Flags)
 	}
+
 	p.Project = false
 	if inboxes == nil { // the rules may have come from another machine, without the receipt
 		text := s.permissionsText(p)
@@ -55,6 +56,7 @@ func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 			return nil
 		}
 	}
+
 	_, found, _ := s.read(s.hookFile, p)
 	for _, installed := range found {
 		in := Inbox{Flags: globalFlags(installed.words)}

@@ -115,6 +115,7 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	if !s.CanAllow(p) {
 		return changes, nil
 	}
+
 	f, err := readFile(s.receiptPath(p))
 	if err != nil {
 		return nil, err
@@ -126,6 +127,7 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	if err != nil || all == nil { // the JSON value null makes it nil
 		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
 	}
+
 	d := &draft{host: s, place: p, changes: changes}
 	var notes []string
 	key, others := all.partition(p)
@@ -138,6 +140,7 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 		}
 		granted = nil
 	}
+
 	for _, g := range wanted {
 		switch added := d.edit(g, g.add); {
 		case slices.ContainsFunc(granted, g.same):
@@ -148,11 +151,13 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 			notes = append(notes, "your own "+strings.Join(g.Key, ".")+" stays; for the names of sessions it needs "+g.Value())
 		}
 	}
+
 	if wanted == nil && others != nil {
 		notes = append(notes, "what --allow added to "+s.grantFile(p, grant{})+" on another machine or in a container stays; take it back there")
 	} else if wanted == nil && !s.Allowed(p) && s.hasAllRules(p, Inbox{Flags: s.Check(p, Expected{}).Flags}) {
 		notes = append(notes, "the rules for tundish in "+s.grantFile(p, grant{})+" stay, since init did not add them on this machine")
 	}
+
 	if !s.Sandboxed() {
 		in.Folder = ""
 	}
@@ -161,6 +166,7 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	} else {
 		all[key] = receipt{in, granted, p.Home}
 	}
+
 	record := &Change{Path: f.path, IsRecord: true, Notes: notes, file: f, mode: fileMode(Place{}, f, false)}
 	if len(all) > 0 {
 		record.setText([]byte(domain.JSON(all) + "\n"))
@@ -191,12 +197,14 @@ func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
 	if d.err != nil {
 		return false
 	}
+
 	c := d.changes[i]
 	text, err := do(c)
 	if err != nil {
 		d.err = unusableFileError(path, err)
 		return false
 	}
+
 	changed := !bytes.Equal(text, c.after)
 	c.setText(text)
 	return changed

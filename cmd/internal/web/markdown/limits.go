@@ -38,6 +38,7 @@ func tooComplex(message string) bool {
 			}
 		}
 	}
+
 	return items > maxListItems || strings.Count(message, "\n") > maxLines
 }
 

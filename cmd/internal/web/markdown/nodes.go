@@ -74,6 +74,7 @@ func codeHTML(block *ast.FencedCodeBlock, source []byte) string {
 	if !isUnfencedDiff && !isDeclaredDiff && !looksLikeDiff {
 		return verbatim(text)
 	}
+
 	var b strings.Builder
 	for line := range strings.Lines(verbatim(text)) {
 		switch {
