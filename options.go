@@ -71,6 +71,7 @@ func (o Options) check() error {
 	case o.Retention == nil:
 		return nil
 	}
+
 	for queue, limits := range *o.Retention {
 		if err := inbox.CheckQueue(queue); err != nil {
 			return &domain.Error{Code: domain.Invalid, Text: "Options.Retention cannot be used", Err: err}

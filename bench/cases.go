@@ -32,6 +32,7 @@ func cases() []testCase {
 	bound := step{args: []string{"subscribe", "s", "--as", "w", "--queue", "q"}}
 	pulled := step{args: []string{"pull", "s", "--as", "w"}}
 	accept := step{args: []string{"outbox", "accept", "w", "s", payload()}}
+
 	return []testCase{
 		{
 			name:    "publish of a small item",

@@ -29,6 +29,7 @@ func chatScenes() []chatScene {
 		}
 	}
 	file := func(r *chatRun) string { return r.events + ".db" }
+
 	return []chatScene{
 		{[]string{"requests for an accept, with 16 callers"}, measureAccepts},
 		{[]string{"requests for a delivery from a backlog, with 8 replicas", "deliveries a second from a backlog, with 8 replicas"},
@@ -53,10 +54,12 @@ func chatFleet(ctx context.Context, dir string, o options) error {
 	if err != nil {
 		return err
 	}
+
 	const head = "%s, medians of %d rounds in turn\n\n| the outbox | tundish | %s |\n|---|---:|---:|\n"
 	if _, err := fmt.Fprintf(os.Stdout, head, machine(), o.fleet, cmp.Or(o.beside, "-beside")); err != nil {
 		return err
 	}
+
 	for _, scene := range chatScenes() {
 		if !slices.ContainsFunc(scene.rows, only.MatchString) {
 			continue
@@ -80,11 +83,13 @@ func (s chatScene) print(ctx context.Context, dir string, programs []string, o o
 			if r.stop(); r.err != nil {
 				return r.err
 			}
+
 			for row, figure := range got {
 				figures[row][i] = append(figures[row][i], figure)
 			}
 		}
 	}
+
 	for row, name := range s.rows {
 		var cells [2]string
 		for i := range programs {
@@ -149,24 +154,29 @@ func measureIdleTick(ctx context.Context, r *chatRun) []float64 {
 		time.Sleep(time.Duration(ticks)*time.Second - time.Second/2) // the first tick is at once
 		r.stop()
 	}
+
 	r.fill(ctx, r.direct, 1)
 	work(2)
+
 	server, _, _ := strings.Cut(r.direct, "&schema=")
 	conn, err := pgx.Connect(ctx, server+"&search_path="+r.schema)
 	if r.err = errors.Join(r.err, err); err != nil {
 		return nil
 	}
 	defer func() { _ = conn.Close(ctx) }()
+
 	_, err = conn.Exec(ctx, `INSERT INTO outbox_entry OVERRIDING USER VALUE
 SELECT copy.* FROM outbox_entry AS e, generate_series(2, 100000) AS n, jsonb_populate_record(e, jsonb_build_object('id', n, 'session', n)) AS copy;
 ANALYZE outbox_entry; SELECT pg_stat_force_next_flush()`)
 	r.err = errors.Join(r.err, err)
+
 	rowsRead := func() (rows float64) {
 		time.Sleep(time.Second / 2) // a connection reports its counts after it has ended
 		r.err = errors.Join(r.err, conn.QueryRow(ctx, `SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables WHERE schemaname = $1)
   + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes WHERE schemaname = $1)`, r.schema).Scan(&rows))
 		return rows
 	}
+
 	before := rowsRead()
 	work(ticks)
 	return []float64{(rowsRead() - before) / ticks}

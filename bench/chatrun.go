@@ -91,6 +91,7 @@ func (r *chatRun) await(event string, n int) (times map[int]float64) {
 	for end := time.Now().Add(fleetPatience); r.err == nil && len(times) < n; time.Sleep(100 * time.Millisecond) {
 		var text []byte
 		text, r.err = os.ReadFile(r.events)
+
 		times = map[int]float64{}
 		for line := range strings.Lines(string(text)) {
 			var prompt, micros int
@@ -103,6 +104,7 @@ func (r *chatRun) await(event string, n int) (times map[int]float64) {
 			}
 			times[prompt] = float64(micros) / 1000
 		}
+
 		if time.Now().After(end) {
 			r.err = fmt.Errorf("only %d of %d prompts were %s", len(times), n, event)
 		}

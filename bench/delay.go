@@ -41,16 +41,19 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 	if err != nil {
 		return
 	}
+
 	type answer struct {
 		data []byte
 		due  time.Time
 	}
 	answers := make(chan answer, 256)
 	var writes atomic.Bool // the last transaction is not read-only
+
 	go func() {
 		defer close(answers)
 		readEach(server, func(data []byte) { answers <- answer{bytes.Clone(data), time.Now().Add(p.trip)} })
 	}()
+
 	go func() {
 		defer server.Close()
 		readEach(client, func(data []byte) {
@@ -61,6 +64,7 @@ func (p *delayProxy) serve(ctx context.Context, client net.Conn) {
 			_, _ = server.Write(data)
 		})
 	}()
+
 	for a := range answers {
 		time.Sleep(time.Until(a.due)) // the distance
 		const readyInTransaction = "Z\x00\x00\x00\x05T"

@@ -31,6 +31,7 @@ func (d desk) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	for i := range d.closed {
 		if err := d.fire("tree"+strconv.Itoa(i), event{Name: "SessionStart"}, event{Name: "SessionEnd"}); err != nil {
 			return err
@@ -39,6 +40,7 @@ func (d desk) open(ctx context.Context) error {
 	if err := d.fire("app", event{Name: "SessionStart"}, prompt()); err != nil {
 		return err
 	}
+
 	for i := range d.pushes {
 		line := fmt.Sprintf("git switch -c %s && git commit --allow-empty -m fix && git push -u origin HEAD", branch(i))
 		out, err := d.shell(ctx, "cd ~/app; "+line)
@@ -49,14 +51,17 @@ func (d desk) open(ctx context.Context) error {
 			return err
 		}
 	}
+
 	for range d.userMail {
 		if _, err := d.shell(ctx, `~/tundish --db "$1" send "$(id -un)" 'The build is fixed.' --as other`); err != nil {
 			return err
 		}
 	}
+
 	if err := d.defineSources(ctx); err != nil {
 		return err
 	}
+
 	// A publish empties SQLite's log. Reading a long one would hide a difference between two hooks.
 	_, err = d.shell(ctx, `~/tundish --db "$1" publish other {}`)
 	return err
@@ -156,6 +161,7 @@ func (d desk) hook(folder string, e event) (command, error) {
 	if err != nil {
 		return command{}, err
 	}
+
 	path, line := filepath.Join(d.home, folder), ":"
 	if len(hooks) > 0 {
 		line = hooks[0].Command
@@ -164,6 +170,7 @@ func (d desk) hook(folder string, e event) (command, error) {
 		args: []string{"/bin/sh", "-c", line}, stdin: filepath.Join(d.home, "input.json"),
 		env: append(d.env(), "CLAUDE_PROJECT_DIR="+path, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(os.Getpid())),
 	}
+
 	e.Session, e.Transcript, e.Folder = folder, path+".jsonl", path
 	text, err := json.Marshal(e)
 	if err == nil {

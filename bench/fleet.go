@@ -47,6 +47,7 @@ func fleetRows() (rows []fleetRow) {
 		{name: "5 ms, a mixed service", words: "publish mixed", replicas: 8, trip: far, river: true},
 		{name: "5 ms, a mixed service at 100 jobs a second", words: "publish mixed steady", replicas: 8, trip: far, river: true},
 	}
+
 	for _, trip := range []time.Duration{time.Millisecond, far} {
 		for _, row := range []fleetRow{
 			{name: "lone publishers", words: "publish alone", replicas: 16, river: true},
@@ -60,6 +61,7 @@ func fleetRows() (rows []fleetRow) {
 			rows = append(rows, row)
 		}
 	}
+
 	return append(rows,
 		fleetRow{name: "5 ms, through pgbouncer", words: "publish", replicas: 16, trip: far, pooled: true},
 		fleetRow{name: "5 ms, four replicas", words: "publish", replicas: 4, trip: far, river: true},
@@ -81,11 +83,13 @@ func fleet(ctx context.Context, dir string, o options) error {
 	if err != nil {
 		return err
 	}
+
 	columns := fleetColumns(cmp.Or(o.beside, "-beside"))
 	const head = "%s, medians of %d rounds in turn\n\n| jobs a second | %s |\n|---|%s\n"
 	if _, err := fmt.Fprintf(os.Stdout, head, machine(), o.fleet, strings.Join(columns, " | "), strings.Repeat("---:|", len(columns))); err != nil {
 		return err
 	}
+
 	for _, row := range slices.Concat(slowFleetRows(), fleetRows()) {
 		if !only.MatchString(row.name) {
 			continue
@@ -172,6 +176,7 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 	if r.river {
 		paths[pollingRiver], paths[shippedRiver] = programs.river, programs.river
 	}
+
 	var results [replicaKinds]fleetRounds
 	var rates [replicaKinds][]float64
 	for range o.fleet {
@@ -183,6 +188,7 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 			if kind == shippedRiver {
 				run.words += " shipped"
 			}
+
 			got, err := run.run(ctx, dir, o.server)
 			if err != nil && run.isRiver { // on an overloaded machine, it sometimes leaves jobs waiting for over a minute
 				fmt.Fprintf(os.Stderr, "bench: %s: repeating a round of River: %v\n", r.name, err)
@@ -191,9 +197,11 @@ func (r fleetRow) measure(ctx context.Context, dir string, programs fleetProgram
 			if err != nil {
 				return fmt.Errorf("%s: %w", filepath.Base(program), err)
 			}
+
 			results[kind], rates[kind] = append(results[kind], got), append(rates[kind], got.rate)
 		}
 	}
+
 	fmt.Fprintf(os.Stderr, "bench: %s: %.0f, at a load of %s\n", r.name, rates, load())
 	_, err := fmt.Fprintf(os.Stdout, "| %s | %s |\n", r.name, strings.Join(fleetCells(results), " | "))
 	return err

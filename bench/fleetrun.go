@@ -233,6 +233,7 @@ func (r *fleetRun) readEvents() (fleetLog, error) {
 		if !strings.HasSuffix(line, "\n") {
 			break
 		}
+
 		switch words := strings.Fields(line); words[0] {
 		case "ready":
 			log.ready++
@@ -250,6 +251,7 @@ func (r *fleetRun) readEvents() (fleetLog, error) {
 			log.handled[words[1]], _ = strconv.ParseInt(words[2], 10, 64)
 		}
 	}
+
 	if strings.Contains(r.words, "alone") { // without workers, a job ends with its publish
 		log.handled = log.published
 	}

@@ -66,6 +66,7 @@ func (p *pastInbox) fill(ctx context.Context, count int) error {
 	if err != nil {
 		return err
 	}
+
 	var events []byte
 	const batch = 100 // one command sends the messages of so many events
 	first, lastMessage := time.Now().Add(-time.Duration(count)*eventGap), int64(0)
@@ -76,6 +77,7 @@ func (p *pastInbox) fill(ctx context.Context, count int) error {
 		if out, err := send.CombinedOutput(); err != nil {
 			return fmt.Errorf("%w: %s", err, out)
 		}
+
 		for n := batch / 10; n < batch; n++ {
 			const commit = `"repo":"me/app","branch":"fix/login","commit":"cc1538a"`
 			fields := `"kind":"pushed",` + commit
@@ -89,6 +91,7 @@ func (p *pastInbox) fill(ctx context.Context, count int) error {
 			events = fmt.Appendf(events, "\n%d {%s,\"agent\":%q}", at.Add(time.Duration(n)*eventGap).UnixMilli(), fields, name)
 		}
 	}
+
 	return os.WriteFile(path, events, 0o600)
 }
 
@@ -126,6 +129,7 @@ func historyRows(ctx context.Context, dir string, p program, counts []int, runs 
 		defer stop()
 		inboxes = append(inboxes, past)
 	}
+
 	for range runs {
 		for _, past := range inboxes {
 			if err := past.measure(ctx); err != nil {
@@ -133,6 +137,7 @@ func historyRows(ctx context.Context, dir string, p program, counts []int, runs 
 			}
 		}
 	}
+
 	for i, past := range inboxes {
 		rows += fmt.Sprintf("| %s | %d | %.1f | %.1f |\n", p.name, counts[i], ms(median(past.logs)), ms(median(past.pages)))
 	}

@@ -55,6 +55,7 @@ func hooks(ctx context.Context, dir string, programs []program, o options) error
 			if !strings.Contains(c.name, o.only) {
 				continue
 			}
+
 			desks := [2]desk{c.desk.ofRelease(ctx, filepath.Join(o.hooks, "tundish-"+p.name)), c.desk}
 			desks[1].program = p.path
 			bound := hookBound
@@ -68,16 +69,19 @@ func hooks(ctx context.Context, dir string, programs []program, o options) error
 					desks[i].db = o.server + "&schema=" + filepath.Base(dir) + name
 				}
 			}
+
 			before, now, ratio, err := c.measure(ctx, desks, o.runs)
 			if err != nil {
 				return fmt.Errorf("%s, %s: %w", c.name, p.name, err)
 			}
+
 			if ratio > bound {
 				fmt.Fprintf(os.Stderr, "bench: %s, %s: the ratio %.3f is above %.2f\n", c.name, p.name, ratio, bound)
 			}
 			table = fmt.Appendf(table, "| %s | %s | %.2f | %.2f | %.3f |\n", c.name, p.name, before, now, ratio)
 		}
 	}
+
 	_, err := os.Stdout.Write(table)
 	return err
 }
@@ -129,6 +133,7 @@ func compareRuns(ctx context.Context, desks [2]desk, pair [2]command, runs int) 
 				return 0, 0, 0, err
 			}
 		}
+
 		for _, i := range rand.Perm(len(pair)) {
 			done, err := run(pair[i])
 			if err != nil {

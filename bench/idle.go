@@ -26,6 +26,7 @@ func idle(ctx context.Context, dir string, programs []program, o options) error 
 	if _, err := os.Stat("/proc/self/io"); err != nil {
 		return fmt.Errorf("-idle needs the counters of Linux: %w", err)
 	}
+
 	table := []byte("| build | sessions | for each: processor, ms a minute | wake-ups a second | reads a second | KB read a minute | for all: inotify instances |" +
 		" from a message to the wake-up, ms | extra processor for one item of news, ms |\n" +
 		"| --- |" + strings.Repeat(" ---: |", 8) + "\n")
@@ -33,6 +34,7 @@ func idle(ctx context.Context, dir string, programs []program, o options) error 
 		if !strings.Contains(p.name, o.only) {
 			continue
 		}
+
 		var desks [2]*idleDesk
 		for i, path := range []string{filepath.Join(o.idle, "tundish-"+p.name), p.path} {
 			name := fmt.Sprint(p.name, i)
@@ -42,12 +44,14 @@ func idle(ctx context.Context, dir string, programs []program, o options) error 
 			}
 			desks[i] = &idleDesk{desk: d}
 		}
+
 		rows, err := compareIdle(ctx, p.name, desks)
 		if err = errors.Join(err, desks[0].close(), desks[1].close()); err != nil {
 			return fmt.Errorf("%s: %w", p.name, err)
 		}
 		table = append(table, rows...)
 	}
+
 	_, err := os.Stdout.Write(table)
 	return err
 }
@@ -67,11 +71,13 @@ func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) (rows []
 			return nil, err
 		}
 	}
+
 	for _, size := range []int{1, 10, largestDesk} {
 		figures, err := measureIdle(ctx, desks, size)
 		if err != nil {
 			return nil, fmt.Errorf("%d sessions: %w", size, err)
 		}
+
 		cell := func(format string, of func(idleFigures) float64) string {
 			return fmt.Sprintf(format+" → "+format, of(figures[0]), of(figures[1]))
 		}
@@ -79,6 +85,7 @@ func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) (rows []
 		if size == largestDesk {
 			news = cell("%.0f", func(f idleFigures) float64 { return f.news })
 		}
+
 		row := fmt.Sprintf("| %s | %d | %s |\n", build, size, strings.Join([]string{
 			cell("%.0f", func(f idleFigures) float64 { return f.cost.milliseconds * 60 * perSession }),
 			cell("%.1f", func(f idleFigures) float64 { return f.cost.wakeUps * perSession }),
@@ -88,6 +95,7 @@ func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) (rows []
 			cell("%.0f", func(f idleFigures) float64 { return ms(f.wake) }),
 			news,
 		}, " | "))
+
 		fmt.Fprint(os.Stderr, "bench: ", row)
 		rows = append(rows, row...)
 	}
@@ -163,6 +171,7 @@ func timeWakeUps(ctx context.Context, desks [2]*idleDesk) (first, second time.Du
 	if err := pause(ctx, settleTime); err != nil {
 		return 0, 0, err
 	}
+
 	var took [2][]time.Duration
 	for n := range wakeSamples {
 		for i, d := range desks {
@@ -172,6 +181,7 @@ func timeWakeUps(ctx context.Context, desks [2]*idleDesk) (first, second time.Du
 			if err := pause(ctx, rest); err != nil {
 				return 0, 0, err
 			}
+
 			text := fmt.Sprint("message ", n)
 			one, err := d.wake(ctx, s, text, "send", s.folder+".claude", "--as", "ann", text)
 			if err = errors.Join(err, d.endTurn(ctx, s)); err != nil {

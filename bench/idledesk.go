@@ -98,12 +98,14 @@ func (d *idleDesk) tell(ctx context.Context, s *idleSession, events ...event) er
 		if err != nil {
 			return err
 		}
+
 		path := filepath.Join(d.home, s.folder)
 		e.Session, e.Transcript, e.Folder = s.folder, path+".jsonl", path
 		input, err := json.Marshal(e)
 		if err != nil {
 			return err
 		}
+
 		for _, hook := range hooks {
 			switch {
 			case !hook.AsyncRewake:
@@ -182,6 +184,7 @@ func (d *idleDesk) close() error {
 	if d.github != nil {
 		defer d.github.Close()
 	}
+
 	for end := time.Now().Add(time.Minute); len(programsOf(d.home)) > 0; {
 		if time.Now().After(end) {
 			return fmt.Errorf("the processes %v cannot be ended", programsOf(d.home))

@@ -30,12 +30,14 @@ func makeLarge(dir string, p program, embedded, db string) error {
 		return err
 	}
 	defer os.Remove(path)
+
 	w := bufio.NewWriterSize(file, 1<<20) // which keeps its first error for Flush
 	lines := 0
 	line := func(format string, args ...any) {
 		fmt.Fprintf(w, format+"\n", args...)
 		lines++
 	}
+
 	now := time.Now().Unix()
 	line(`{"type":"header","format":"tundish-export","version":1,"last_item":%d,"last_pull":1,"last_scheduled":0}`, largeItems)
 	for i := range largeSubscriptions {
@@ -52,10 +54,12 @@ func makeLarge(dir string, p program, embedded, db string) error {
 	if err := errors.Join(w.Flush(), file.Close()); err != nil {
 		return err
 	}
+
 	if _, err := run(command{args: []string{p.path, "--db", db, "import", path}, output: path + ".out"}); err != nil {
 		text, _ := os.ReadFile(path + ".out")
 		return fmt.Errorf("%w\n%s", err, text)
 	}
+
 	for i := range 20 {
 		who := []string{"ann", "a7"}
 		if _, err := run(command{args: []string{p.path, "--db", db, "send", who[i%2], "May I merge?", "--as", who[1-i%2]}}); err != nil {

@@ -30,6 +30,7 @@ func (y *yard) status(_ context.Context, b base) error {
 				return row{}, err
 			}
 		}
+
 		took, err := y.repeat(y.runs, at.command("status"))
 		return row{large: fmt.Sprintf("%.2f", ms(median(took))), aim: "50 ms"}, err
 	})
@@ -62,6 +63,7 @@ func (y *yard) trim(_ context.Context, b base) error {
 		if err := at.step("subscribe", "s", "--as", "w", "--queue", "q", "--start", "new"); err != nil {
 			return row{}, err
 		}
+
 		var took []time.Duration
 		for {
 			args := at.command(publishOne(at, 0)...)
@@ -70,6 +72,7 @@ func (y *yard) trim(_ context.Context, b base) error {
 				return row{}, err
 			}
 			took = append(took, more...)
+
 			kept, err := at.print("list")
 			if err != nil {
 				return row{}, err
@@ -77,11 +80,13 @@ func (y *yard) trim(_ context.Context, b base) error {
 			if strings.Contains("\n"+kept, fmt.Sprintf("\nq\t%d\n", left)) {
 				break
 			}
+
 			// What was published since holds the rest back until it has been read.
 			if err := at.step("pull", "s", "--as", "w", "--max-bytes", "1000000"); err != nil {
 				return row{}, err
 			}
 		}
+
 		return row{large: fmt.Sprintf("%.1f / %.1f", ms(slices.Max(took)), ms(median(took))), aim: "30 ms"}, nil
 	})
 }
@@ -95,6 +100,7 @@ func (y *yard) rare(_ context.Context, b base) error {
 		if err != nil {
 			return row{}, err
 		}
+
 		output := filepath.Join(y.dir, "output")
 		var total time.Duration
 		missed := 0
@@ -108,6 +114,7 @@ func (y *yard) rare(_ context.Context, b base) error {
 			if err != nil {
 				return row{}, err
 			}
+
 			text, err := os.ReadFile(output)
 			if err != nil {
 				return row{}, err
@@ -130,6 +137,7 @@ func (y *yard) memory(_ context.Context, b base) error {
 	if err := os.WriteFile(path, []byte(`"`+strings.Repeat("x", most-2)+`"`), 0o600); err != nil {
 		return err
 	}
+
 	subscribe := func(at *site, start, filter string) error {
 		return at.step("subscribe", "s", "--as", "w", "--queue", "q", "--start", start, "--filter", filter)
 	}
@@ -142,6 +150,7 @@ func (y *yard) memory(_ context.Context, b base) error {
 			return row{large: fmt.Sprintf("%.0f", float64(done.memory())/1e6), aim: "100 MB"}, err
 		})
 	}
+
 	pull := []string{"pull", "s", "--as", "w"}
 	return errors.Join(
 		measure("pull over all items", func(at *site) error { return subscribe(at, "all", "false") }, pull, ""),

@@ -57,13 +57,16 @@ func underLoad(ctx context.Context, dir string, o options) (err error) {
 	if o.soak > 0 {
 		return soak(ctx, dir, programs, o)
 	}
+
 	if programs.wasm, err = embeddedProgram(ctx, dir, "wasm", o); err != nil {
 		return err
 	}
+
 	const head = "| per second | SQLite | PostgreSQL | pgbouncer | River | PostgreSQL ÷ River | pgbouncer ÷ River |\n|---|---:|---:|---:|---:|---:|---:|\n"
 	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn (%d for files)\n\n"+head, machine(), loadRounds, fileRounds); err != nil {
 		return err
 	}
+
 	for i, row := range loadRows() {
 		if !strings.Contains(row.name, o.only) {
 			continue
@@ -80,6 +83,7 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 	const direct, river, pooled = 2, 3, 4
 	var rates, ratios [5][]float64
 	cgo, wasm, what := programs.cgo, programs.wasm, r.ours+":"+r.goroutines
+
 	for round := range loadRounds {
 		name := fmt.Sprint(prefix, "-", round)
 		for i, command := range [][]string{
@@ -99,9 +103,11 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 			rates[i] = append(rates[i], rate)
 		}
 	}
+
 	for round, rate := range rates[river] {
 		ratios[direct], ratios[pooled] = append(ratios[direct], rates[direct][round]/rate), append(ratios[pooled], rates[pooled][round]/rate)
 	}
+
 	onFiles, beside := "", "| |"
 	if rates[0] != nil { // bench/peers measures transactions on files
 		onFiles = rounded(rates[0]) + " / " + rounded(rates[1])
@@ -110,6 +116,7 @@ func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server
 		beside = fmt.Sprintf("%s | %.2f | %.2f", rounded(rates[river]), median(ratios[direct]), median(ratios[pooled]))
 		fmt.Fprintf(os.Stderr, "bench: %s: %.2f, through pgbouncer %.2f, at a load of %s\n", r.name, ratios[direct], ratios[pooled], load())
 	}
+
 	_, err := fmt.Fprintf(os.Stdout, "| %s | %s | %s | %s | %s |\n", r.name, onFiles, rounded(rates[direct]), rounded(rates[pooled]), beside)
 	return err
 }
@@ -138,6 +145,7 @@ func soak(ctx context.Context, dir string, programs loadPrograms, o options) err
 		if !strings.Contains(row.name, o.only) {
 			continue
 		}
+
 		out, err := exec.CommandContext(ctx, row.command[0], row.command[1:]...).Output()
 		if err != nil {
 			return errors.Join(err, stderr(err))
@@ -157,6 +165,7 @@ func totalRate(ctx context.Context, processes int, command []string) (total floa
 	}
 	defer input.Close()
 	defer start.Close()
+
 	outputs := map[*exec.Cmd]io.Reader{}
 	for range processes {
 		cmd := exec.CommandContext(ctx, command[0], command[1:]...)
@@ -168,12 +177,14 @@ func totalRate(ctx context.Context, processes int, command []string) (total floa
 		if err := cmd.Start(); err != nil {
 			return 0, err
 		}
+
 		output := bufio.NewReader(pipe)
 		if line, _ := output.ReadString('\n'); line != "ready\n" {
 			return 0, errors.New(line)
 		}
 		outputs[cmd] = output
 	}
+
 	err = start.Close()
 	for cmd, output := range outputs {
 		var rate float64

@@ -75,6 +75,7 @@ func main() {
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
 	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -load, -piles and -fleet also take embedded-cgo, embedded-wasm, replica and river from it")
 	flag.Parse()
+
 	// The folder of the databases may be large, and in memory: it must go.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := bench(ctx, o)
@@ -93,6 +94,7 @@ func bench(ctx context.Context, o options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	if o.load {
 		return underLoad(ctx, dir, o)
 	}
@@ -105,6 +107,7 @@ func bench(ctx context.Context, o options) (err error) {
 	if o.prompts != "" {
 		return prompts(ctx, dir, o.prompts, o.only)
 	}
+
 	programs := built(o.bin)
 	if o.bin == "" {
 		if programs, err = build(ctx, dir); err != nil {
@@ -142,6 +145,7 @@ func measurePrograms(ctx context.Context, dir string, programs []program, o opti
 	case o.server != "":
 		return server(ctx, dir, programs[0], o)
 	}
+
 	if o.peer != "" {
 		programs = append(programs, program{peerName, o.peer})
 	}

@@ -37,16 +37,19 @@ func piles(ctx context.Context, dir string, programs []program, o options) error
 	if o.server != "" {
 		programs = programs[:1]
 	}
+
 	for _, p := range programs {
 		if !strings.Contains(p.name, o.only) {
 			continue
 		}
+
 		all := []*pile{{name: "none", kind: "dead"}}
 		for _, kind := range [][2]string{{"dead letters", "dead"}, {"postponed jobs", "postponed"}, {"ended leases", "ended"}} {
 			for _, size := range []int{small, large} {
 				all = append(all, &pile{name: fmt.Sprint(size, " ", kind[0]), kind: kind[1], size: size})
 			}
 		}
+
 		for repeat := range pileRepeats {
 			if err := measurePiles(ctx, dir, p, all, repeat, o); err != nil {
 				return err
@@ -112,8 +115,10 @@ func reportPiles(p program, all []*pile, o options) error {
 		store = "PostgreSQL"
 	}
 	fmt.Fprintf(&b, "%s, %s, at a load of %s\n\n| pile | a job | a publish | a pull |\n|---|---:|---:|---:|\n", store, machine(), load())
+
 	none := all[0].times
 	fmt.Fprintf(&b, "| none, in ms | %.3f | %.1f | %.1f |\n", ms(median(none[0])), ms(median(none[1])), ms(median(none[2])))
+
 	for _, one := range all[1:] {
 		fmt.Fprintf(&b, "| %s |", one.name)
 		for column, times := range one.times {
@@ -125,6 +130,7 @@ func reportPiles(p program, all []*pile, o options) error {
 		}
 		b.WriteString("\n")
 	}
+
 	_, err := os.Stdout.WriteString(b.String() + "\n")
 	return err
 }

@@ -34,11 +34,13 @@ func run(c command) (done outcome, err error) {
 	if c.output == "" {
 		c.output = os.DevNull
 	}
+
 	in, err := os.Open(c.stdin)
 	if err != nil {
 		return done, err
 	}
 	defer in.Close()
+
 	// For writing only: tundish takes a null device that can be read too for a
 	// standard output that was closed.
 	out, err := os.OpenFile(c.output, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -46,8 +48,10 @@ func run(c command) (done outcome, err error) {
 		return done, err
 	}
 	defer out.Close()
+
 	env := exec.Cmd{Env: append(os.Environ(), c.env...)} // keeps the last value of each name
 	attr := &os.ProcAttr{Files: []*os.File{in, out, out}, Env: env.Environ()}
+
 	begun := time.Now()
 	process, err := os.StartProcess(c.args[0], c.args, attr)
 	if err != nil {
@@ -55,6 +59,7 @@ func run(c command) (done outcome, err error) {
 	}
 	done.state, err = process.Wait()
 	done.wall = time.Since(begun)
+
 	if err == nil && !done.state.Success() {
 		err = fmt.Errorf("%s: %s", brief(c.args), done.state)
 	}
@@ -77,16 +82,19 @@ func countSyncs(args []string) string {
 	if err != nil {
 		return "-"
 	}
+
 	trace, err := os.CreateTemp("", "tundish-bench-trace-")
 	if err != nil {
 		return "-"
 	}
 	defer os.Remove(trace.Name())
 	defer trace.Close()
+
 	full := append([]string{strace, "-f", "-qq", "-e", "trace=fsync,fdatasync", "-o", trace.Name()}, args...)
 	if _, err := run(command{args: full}); err != nil {
 		return "-"
 	}
+
 	count := 0
 	for lines := bufio.NewScanner(trace); lines.Scan(); {
 		if strings.Contains(lines.Text(), "sync(") {

@@ -34,6 +34,7 @@ func prompts(ctx context.Context, dir, commit, only string) error {
 	if err := unpackCommit(ctx, commit, earlier, "bench/prompts"); err != nil {
 		return err
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n\n| what | build | now | %s | aim |\n|---|---|---:|---:|---|\n", machine(), commit)
 	for _, build := range []string{"cgo", "wasm"} {
@@ -43,6 +44,7 @@ func prompts(ctx context.Context, dir, commit, only string) error {
 				return err
 			}
 		}
+
 		for _, f := range promptFigures() {
 			if !strings.Contains(f.name, only) {
 				continue
@@ -55,6 +57,7 @@ func prompts(ctx context.Context, dir, commit, only string) error {
 			fmt.Fprintf(&b, "| %s | %s | %.2f | %.2f | %s |\n", f.name, build, median(got[0]), median(got[1]), f.aim)
 		}
 	}
+
 	_, err := os.Stdout.WriteString(b.String())
 	return err
 }
@@ -68,6 +71,7 @@ func (f promptFigure) take(ctx context.Context, dir string, programs []string) (
 		if err != nil {
 			return nil, err
 		}
+
 		cmd := exec.CommandContext(ctx, programs[i], f.what, db)
 		cmd.Stderr = os.Stderr
 		out, err := cmd.Output()
@@ -75,6 +79,7 @@ func (f promptFigure) take(ctx context.Context, dir string, programs []string) (
 		if err != nil {
 			return nil, err
 		}
+
 		figure, err := strconv.ParseFloat(strings.TrimSpace(string(out)), 64)
 		if err != nil {
 			return nil, err

@@ -61,12 +61,14 @@ func (y *yard) makeBase(size int) (base, error) {
 	if err != nil {
 		return b, err
 	}
+
 	at := &site{program: y.programs[0], db: b.path, config: config}
 	for i := range min(size/2, y.runs+warmUp) {
 		if err := at.step("publish", "q", document(i), "--key", "repo1", "--now", fmt.Sprint(firstItem+i)); err != nil {
 			return b, err
 		}
 	}
+
 	bulk := size - min(size/2, y.runs+warmUp)
 	for i := range chunks {
 		first, last := bulk*i/chunks, bulk*(i+1)/chunks
@@ -77,6 +79,7 @@ func (y *yard) makeBase(size int) (base, error) {
 			return b, err
 		}
 	}
+
 	host, err := os.Hostname()
 	if err != nil {
 		return b, err
@@ -191,11 +194,13 @@ func scale(ctx context.Context, y *yard, small, large int) error {
 			return err
 		}
 	}
+
 	for _, c := range scaleCases() {
 		if err := y.compare(ctx, c, bases); err != nil {
 			return errors.Join(err, y.print(small, large))
 		}
 	}
+
 	for _, measure := range []func(context.Context, base) error{y.status, y.unacked, y.trim, y.rare, y.memory} {
 		if err := measure(ctx, bases[1]); err != nil {
 			return errors.Join(err, y.print(small, large))
@@ -209,6 +214,7 @@ func (y *yard) compare(ctx context.Context, c scaleCase, bases [2]base) error {
 	if !y.wants(c.name) {
 		return nil
 	}
+
 	for _, p := range y.programs {
 		var sites [2]*site
 		for i, b := range bases {
@@ -222,6 +228,7 @@ func (y *yard) compare(ctx context.Context, c scaleCase, bases [2]base) error {
 			}
 			sites[i] = at
 		}
+
 		var wall [2][]time.Duration
 		var ratio, cpu []float64
 		for i := range y.runs + warmUp {
@@ -233,12 +240,14 @@ func (y *yard) compare(ctx context.Context, c scaleCase, bases [2]base) error {
 				}
 				took[j], busy[j] = done.wall, done.cpu()
 			}
+
 			if i >= warmUp {
 				wall[0], wall[1] = append(wall[0], took[0]), append(wall[1], took[1])
 				ratio = append(ratio, float64(took[1])/float64(took[0]))
 				cpu = append(cpu, float64(busy[1])/float64(busy[0]))
 			}
 		}
+
 		y.add(row{
 			name: c.name, program: p.name, small: fmt.Sprintf("%.2f", ms(median(wall[0]))),
 			large: fmt.Sprintf("%.2f", ms(median(wall[1]))),

@@ -75,6 +75,7 @@ func pullCases() []scaleCase {
 	due := func(*site, int) []string { return []string{"pull", "--due", "--as", "w"} }
 	four := []string{"--limit", fmt.Sprint(perPull)}
 	all := func(rules ...string) func(*yard, *site) error { return subscribed(append(four, rules...)...) }
+
 	return []scaleCase{
 		{"pull of four", noLimits, all(), pull},
 		{"pull of four, on-ack", noLimits, all("--consume", "on-ack"), pull},

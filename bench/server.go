@@ -29,6 +29,7 @@ func server(ctx context.Context, dir string, p program, o options) error {
 	if err := buildGo(ctx, p.name == "cgo", embedded, "./bench/embedded"); err != nil {
 		return err
 	}
+
 	file := filepath.Join(dir, "x.db")
 	schema := "&schema=" + filepath.Base(dir)
 	systems := []system{
@@ -36,6 +37,7 @@ func server(ctx context.Context, dir string, p program, o options) error {
 		{"server", embedded, []string{"app", "", o.server + schema}, o.server + schema},
 		{"pgbouncer", embedded, []string{"app", "", o.server + "&port=6432" + schema}, o.server + "&port=6432" + schema},
 	}
+
 	build := exec.CommandContext(ctx, "go", "build", "-o", river, ".")
 	build.Dir = "bench/river"
 	if out, err := build.CombinedOutput(); err != nil {
@@ -43,12 +45,14 @@ func server(ctx context.Context, dir string, p program, o options) error {
 	} else {
 		systems = append(systems, system{name: "River", program: river, args: []string{o.server, ""}})
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, medians of %d rounds in turn\n\n| what |", machine(), serverRounds)
 	for _, s := range systems {
 		fmt.Fprintf(&b, " %s |", s.name)
 	}
 	b.WriteString(" server : River |\n|---|" + strings.Repeat("---:|", len(systems)+1) + "\n")
+
 	for _, row := range []struct{ name, what, clients, n string }{
 		{"publishes a second (p99 in ms), 1 client", "publish", "1", "1000"},
 		{"the same, 16 clients", "publish", "16", "1000"},
@@ -63,6 +67,7 @@ func server(ctx context.Context, dir string, p program, o options) error {
 			return err
 		}
 	}
+
 	if err := wholeProcesses(ctx, &b, dir, p.path, systems[:3], o); err != nil {
 		return err
 	}
@@ -83,6 +88,7 @@ func serverRow(ctx context.Context, b *strings.Builder, systems []system, name, 
 				args[1] = what
 				args = append(args, clients)
 			}
+
 			out, err := exec.CommandContext(ctx, s.program, append(args, n)...).Output()
 			var rate, middle, p99 float64
 			if err == nil {
@@ -97,6 +103,7 @@ func serverRow(ctx context.Context, b *strings.Builder, systems []system, name, 
 			ratios = append(ratios, rates[3][len(rates[3])-1]/rates[1][len(rates[1])-1])
 		}
 	}
+
 	fmt.Fprintf(b, "| %s |", name)
 	for i := range systems {
 		fmt.Fprintf(b, " %.0f (%.0f) |", median(rates[i]), median(late[i]))
@@ -124,6 +131,7 @@ func wholeProcesses(ctx context.Context, b *strings.Builder, dir, path string, s
 		if !strings.Contains(c.name, o.only) {
 			continue
 		}
+
 		var measures []*measure
 		for i, s := range systems {
 			p, db := program{s.name, path}, filepath.Join(dir, fmt.Sprintf("whole%d.db", n))
@@ -136,9 +144,11 @@ func wholeProcesses(ctx context.Context, b *strings.Builder, dir, path string, s
 			}
 			measures = append(measures, m)
 		}
+
 		if err := inTurn(measures, o.runs); err != nil {
 			return err
 		}
+
 		fmt.Fprintf(b, "| %s, the whole process, ms |", c.name)
 		for _, m := range measures {
 			fmt.Fprintf(b, " %.1f |", ms(median(m.wall)))

@@ -20,6 +20,7 @@ func times(ctx context.Context, dir string, programs []program, runs int, only s
 	if err := buildGo(ctx, false, printer, "./bench/bare"); err != nil {
 		return err
 	}
+
 	var measured []*measure
 	for _, c := range cases() {
 		if !strings.Contains(c.name, only) {
@@ -29,6 +30,7 @@ func times(ctx context.Context, dir string, programs []program, runs int, only s
 			if p.name == peerName && c.args[0] == "outbox" {
 				continue
 			}
+
 			db := filepath.Join(dir, fmt.Sprintf("%d-%s.db", len(measured), p.name))
 			m, err := prepare(ctx, db, db+".yml", p, c, runs+warmUp+1)
 			if err != nil {
@@ -37,6 +39,7 @@ func times(ctx context.Context, dir string, programs []program, runs int, only s
 			measured = append(measured, m)
 		}
 	}
+
 	bare := &measure{name: "a Go program that only prints", args: []string{printer}}
 	if err := inTurn(append([]*measure{bare}, measured...), runs); err != nil {
 		return err
@@ -66,11 +69,13 @@ func inTurn(all []*measure, runs int) error {
 			if i < warmUp {
 				continue
 			}
+
 			m.wall = append(m.wall, done.wall)
 			m.cpu = append(m.cpu, done.cpu())
 			m.ratio = append(m.ratio, float64(done.wall)/float64(all[0].wall[i-warmUp]))
 		}
 	}
+
 	for _, m := range all {
 		m.syncs = countSyncs(m.args)
 	}

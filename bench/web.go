@@ -43,6 +43,7 @@ func web(ctx context.Context, dir string, programs []program, o options) error {
 	if err := os.WriteFile(config, []byte(noLimit), 0o600); err != nil {
 		return err
 	}
+
 	embedded := filepath.Join(dir, "embedded")
 	if err := buildGo(ctx, programs[0].name == "cgo", embedded, "./bench/embedded"); err != nil {
 		return err
@@ -53,6 +54,7 @@ func web(ctx context.Context, dir string, programs []program, o options) error {
 			return err
 		}
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, load %s, %d rounds: median, 95th percentile and most in ms\n\n| page |", machine(), load(), o.runs)
 	columns := make([][]string, len(programs))
@@ -64,6 +66,7 @@ func web(ctx context.Context, dir string, programs []program, o options) error {
 		fmt.Fprintf(&b, " %s |", p.name)
 	}
 	b.WriteString("\n|---|" + strings.Repeat("---:|", len(programs)) + "\n")
+
 	names := []string{"first page after a start", "first agent after a start"}
 	for _, v := range visits() {
 		names = append(names, v.name)
@@ -75,6 +78,7 @@ func web(ctx context.Context, dir string, programs []program, o options) error {
 		}
 		b.WriteString("\n")
 	}
+
 	_, err := os.Stdout.WriteString(b.String())
 	return err
 }
@@ -97,6 +101,7 @@ func look(ctx context.Context, p program, db, config string, rounds int) (cells 
 			cells = append(cells, fmt.Sprintf("%.1f", ms(spent)/float64(2+rounds*len(visits()))))
 		}
 	}()
+
 	address, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
 		return nil, err
@@ -106,6 +111,7 @@ func look(ctx context.Context, p program, db, config string, rounds int) (cells 
 		return nil, err
 	}
 	client := &http.Client{Jar: jar}
+
 	entry := strings.TrimSpace(address)
 	address, _, _ = strings.Cut(address, "/?")
 	for _, page := range []string{entry, address + "/agent?name=a7"} {
@@ -115,6 +121,7 @@ func look(ctx context.Context, p program, db, config string, rounds int) (cells 
 		}
 		cells = append(cells, fmt.Sprintf("%.0f", ms(first)))
 	}
+
 	defer crowdOf(ctx, p, db, config)()
 	took := make([][]time.Duration, len(visits()))
 	for range rounds {
@@ -126,6 +133,7 @@ func look(ctx context.Context, p program, db, config string, rounds int) (cells 
 			took[i] = append(took[i], one)
 		}
 	}
+
 	for _, all := range took {
 		slices.Sort(all)
 		cells = append(cells, fmt.Sprintf("%.0f, %.0f, %.0f", ms(median(all)), ms(all[len(all)*95/100]), ms(all[len(all)-1])))
@@ -161,6 +169,7 @@ func crowdOf(ctx context.Context, p program, db, config string) (stop func()) {
 			<-time.After(time.Second * time.Duration(i) / publishers) // not all at once
 			again := time.NewTicker(time.Second)
 			defer again.Stop()
+
 			for ctx.Err() == nil {
 				_, err := run(command{args: []string{p.path, "--db", db, "--config", config, "publish", fmt.Sprint("q", i*10), document(i)}})
 				if err != nil {
@@ -173,6 +182,7 @@ func crowdOf(ctx context.Context, p program, db, config string) (stop func()) {
 			}
 		})
 	}
+
 	return func() { cancel(); all.Wait() }
 }
 

@@ -20,8 +20,10 @@ func work(dir string, programs []program, jobs int) error {
 	if err := cmp.Or(err, os.WriteFile(many, []byte(strings.Repeat("1\n", jobs)), 0o600), os.WriteFile(one, []byte("1\n"), 0o600)); err != nil {
 		return err
 	}
+
 	_, _ = fmt.Fprintf(os.Stdout, "%s; medians of %d rounds of %d jobs\n\n", machine(), workRounds, jobs)
 	_, _ = fmt.Fprintln(os.Stdout, "| build | `work`, ms a job | `xargs -n1`, ms a job | difference, ms | memory with 1 GB of output, MB |\n|---|---:|---:|---:|---:|")
+
 	for _, p := range programs {
 		var ours, theirs []time.Duration
 		for range workRounds {
@@ -35,10 +37,12 @@ func work(dir string, programs []program, jobs int) error {
 			}
 			ours, theirs = append(ours, worked.wall/time.Duration(jobs)), append(theirs, bare.wall/time.Duration(jobs))
 		}
+
 		loud, err := runJobs(dir, p, one, "head", "-c", "1000000000", "/dev/zero")
 		if err != nil {
 			return err
 		}
+
 		_, _ = fmt.Fprintf(os.Stdout, "| %s | %.1f | %.1f | %.1f | %d |\n",
 			p.name, ms(median(ours)), ms(median(theirs)), ms(median(ours)-median(theirs)), loud.memory()/1e6)
 	}

@@ -35,6 +35,7 @@ func prepare(folder string) error {
 		return fmt.Errorf("go env GOMOD: %w", err)
 	}
 	root := filepath.Dir(strings.TrimSpace(string(out)))
+
 	var replace []byte
 	for _, module := range []string{"github.com/itchyny/gojq", "github.com/yuin/goldmark"} {
 		name := filepath.Base(module)
@@ -47,6 +48,7 @@ func prepare(folder string) error {
 		}
 		replace = fmt.Appendf(replace, "\nreplace %s => %q\n", module, filepath.ToSlash(target))
 	}
+
 	for name, more := range map[string][]byte{"go.mod": replace, "go.sum": nil} {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		if err != nil {
@@ -67,16 +69,19 @@ func copyPatched(module, patch, target string) error {
 		return fmt.Errorf("go list %s: %w", module, err)
 	}
 	source, version, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+
 	diff, err := os.ReadFile(patch)
 	if err != nil {
 		return err
 	}
+
 	if err := os.RemoveAll(target); err != nil {
 		return err
 	}
 	if err := os.CopyFS(target, os.DirFS(source)); err != nil {
 		return err
 	}
+
 	if err := apply(string(diff), target); err != nil {
 		return fmt.Errorf("%s does not fit %s %s: %w; write the patch again for this version, or remove it", patch, module, version, err)
 	}
@@ -97,6 +102,7 @@ func apply(diff, folder string) error {
 		if err != nil {
 			return err
 		}
+
 		changed, err := applyHunks(strings.Split(hunks, "\n@@ -")[1:], strings.Split(string(text), "\n"))
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
@@ -120,6 +126,7 @@ func applyHunks(hunks, old []string) (changed []string, err error) {
 		if err != nil || start < next || start >= len(old) {
 			return nil, fmt.Errorf("there is no line %s", number)
 		}
+
 		changed = append(changed, old[next:start]...)
 		next = start
 		for _, line := range lines[1:] {

@@ -32,6 +32,7 @@ func Open(tb testing.TB, o tundish.Options) *tundish.Inbox {
 	if o.Log == nil {
 		o.Log = slog.New(slog.NewTextHandler(tb.Output(), nil))
 	}
+
 	box, err := tundish.Open(ctx, o)
 	if err != nil {
 		tb.Fatalf("cannot open the inbox: %v", err)

@@ -54,16 +54,19 @@ func run(ctx context.Context, args []string) (err error) {
 	if len(args) != 3 {
 		return errors.New("give a database, a file for events, and words")
 	}
+
 	r := &replica{words: args[2]}
 	if r.events, err = os.OpenFile(args[1], os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err != nil {
 		return err
 	}
 	defer r.events.Close()
+
 	box, err := tundish.Open(ctx, tundish.Options{Database: args[0], NoConfig: true, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err
 	}
 	defer box.Close()
+
 	if r.Service, err = box.Outbox(r.options()); err != nil {
 		return err
 	}
@@ -95,10 +98,12 @@ func (r *replica) serve(ctx context.Context) (err error) {
 	defer worker.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
 	for input := bufio.NewScanner(os.Stdin); err == nil && input.Scan(); {
 		var command string
 		var n [4]int
 		_, _ = fmt.Sscan(input.Text(), &command, &n[0], &n[1], &n[2], &n[3]) // most commands have fewer numbers
+
 		switch command {
 		case "run":
 			worker.Go(func() { _ = r.Run(ctx, r.deliver, 0) })
@@ -109,6 +114,7 @@ func (r *replica) serve(ctx context.Context) (err error) {
 				_, err = r.List(ctx, "w0", "s0")
 			}
 		}
+
 		if err == nil {
 			_, err = fmt.Fprintln(os.Stdout, "ok")
 		}
@@ -135,14 +141,17 @@ func (r *replica) acceptAll(ctx context.Context, first, count, callers, sessions
 func (r *replica) accept(ctx context.Context, n, session int) error {
 	id := fmt.Sprint(n)
 	r.report("accepting", id)
+
 	for try := 0; ; try++ {
 		impatient, patience := r.does("faults") && n%3 == 0 && try == 0, time.Minute
 		if impatient {
 			patience = rand.N(20 * time.Millisecond)
 		}
+
 		ctx, cancel := context.WithTimeout(ctx, patience)
 		_, err := r.Accept(ctx, fmt.Sprint("w", session%50), fmt.Sprint("s", session), "user", id, id+strings.Repeat(" Run the tests again.", 10), nil)
 		cancel()
+
 		if _, duplicate := errors.AsType[*outbox.Duplicate](err); err == nil || duplicate {
 			r.report("accepted", id)
 			return nil

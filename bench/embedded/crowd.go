@@ -45,6 +45,7 @@ func take(ctx context.Context, mail *app.Inbox, what string, n int) error {
 	if _, err := mail.Subscribe(ctx, app.Subscribe{Name: what, Subscriber: "w", Rules: &rules}); err != nil {
 		return err
 	}
+
 	drafts := make([]app.Draft, n)
 	for i := range drafts {
 		var err error
@@ -56,6 +57,7 @@ func take(ctx context.Context, mail *app.Inbox, what string, n int) error {
 	if err != nil {
 		return err
 	}
+
 	var took []time.Duration
 	first := time.Now()
 	for _, item := range items {
@@ -72,6 +74,7 @@ func take(ctx context.Context, mail *app.Inbox, what string, n int) error {
 		}
 		took = append(took, time.Since(begun))
 	}
+
 	return report(took, time.Since(first), nil)
 }
 

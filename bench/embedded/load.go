@@ -29,11 +29,13 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	if what == "tx" {
 		return publishInTransactions(ctx, path, clients, time.Duration(n)*time.Millisecond)
 	}
+
 	store, err := openPlace(ctx, path)
 	if err != nil {
 		return err
 	}
 	defer store.Close()
+
 	o := app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()}
 	queues, items := 1, int(inbox.DefaultRetention().MaxItems)
 	switch what {
@@ -42,10 +44,12 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	case "queues":
 		queues = 8
 	}
+
 	mail, err := app.New(o)
 	for q := 0; q < queues && err == nil; q++ {
 		err = fillQueue(ctx, mail, fmt.Sprint("q", q), items)
 	}
+
 	var sent atomic.Int64
 	publish := func(client, _ int) error {
 		m := app.Message{Queue: "q" + strconv.Itoa(client%queues), Payload: []byte(small())}
@@ -55,12 +59,14 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		_, err := mail.Publish(ctx, m)
 		return err
 	}
+
 	for i := 0; i < warmUp && err == nil && what != "work"; i++ {
 		err = publish(i, i)
 	}
 	if err != nil {
 		return err
 	}
+
 	awaitStart()
 	switch length := time.Duration(n) * time.Millisecond; what {
 	case "consume", "work": // the second publishes nothing first
@@ -123,6 +129,7 @@ func publishFor(length time.Duration, clients int, publish func(client, count in
 func consume(ctx context.Context, mail *app.Inbox, workers, n int) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
 	var handled atomic.Int64
 	var first, last time.Time
 	err := mail.Consume(ctx, app.Consumer{Subscription: "q0", Workers: workers, Log: slog.New(slog.DiscardHandler)}, func(context.Context, app.Delivery) error {
@@ -135,6 +142,7 @@ func consume(ctx context.Context, mail *app.Inbox, workers, n int) error {
 		}
 		return nil
 	})
+
 	if err == nil {
 		_, err = fmt.Fprintln(os.Stdout, float64(n-1)/last.Sub(first).Seconds())
 	}

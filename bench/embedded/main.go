@@ -37,6 +37,7 @@ func work(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	what, detail, _ := strings.Cut(args[1], ":")
 	switch database := args[2]; {
 	case what == "fill":

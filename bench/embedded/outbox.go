@@ -19,6 +19,7 @@ func fillOutbox(ctx context.Context, path string, n int) error {
 		return err
 	}
 	defer store.Close()
+
 	now := time.Now().UTC().Truncate(time.Millisecond)
 	for l := range n / perLane {
 		lane := outbox.Lane{Workspace: "w", Session: fmt.Sprint("ses_", l)}
@@ -37,6 +38,7 @@ func fillOutbox(ctx context.Context, path string, n int) error {
 				case 9:
 					e.Status, e.ParkedFrom = outbox.StatusParked, outbox.StatusPending
 				}
+
 				if err := w.Insert(e); err != nil {
 					return err
 				}

@@ -22,17 +22,20 @@ func (c *pageCounter) sample(ctx context.Context, jobs int64) error {
 	if !address.Is(c.database) {
 		return nil
 	}
+
 	schema, server := address.Schema(c.database)
 	conn, err := pgx.Connect(ctx, server)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close(ctx) }()
+
 	var visited, counterPages int64
 	err = conn.QueryRow(ctx, `
 SELECT sum(heap_blks_hit + heap_blks_read + coalesce(idx_blks_hit + idx_blks_read, 0))::bigint,
   max(pg_relation_size(relid)) FILTER (WHERE relname = 'counter') / current_setting('block_size')::bigint
 FROM pg_statio_user_tables WHERE schemaname = $1`, pgx.QueryExecModeExec, schema).Scan(&visited, &counterPages)
+
 	if jobs > 0 {
 		c.perJob += fmt.Sprintf(" %d |", (visited-c.visited)/jobs)
 		c.counter += fmt.Sprintf(" %d |", counterPages)

@@ -21,6 +21,7 @@ func soak(ctx context.Context, mail *app.Inbox, database string, length time.Dur
 	if err := pages.sample(ctx, 0); err != nil {
 		return err
 	}
+
 	ctx, stop := context.WithCancelCause(ctx)
 	var all sync.WaitGroup
 	var done, ahead atomic.Int64
@@ -35,6 +36,7 @@ func soak(ctx context.Context, mail *app.Inbox, database string, length time.Dur
 		})
 		ahead.Store(10_000)
 	}
+
 	for i := range clients {
 		all.Go(func() {
 			for ctx.Err() == nil {
@@ -50,6 +52,7 @@ func soak(ctx context.Context, mail *app.Inbox, database string, length time.Dur
 			}
 		})
 	}
+
 	for range 10 {
 		select {
 		case <-time.After(length / 10):
@@ -61,8 +64,10 @@ func soak(ctx context.Context, mail *app.Inbox, database string, length time.Dur
 		case <-ctx.Done():
 		}
 	}
+
 	stop(nil)
 	all.Wait()
+
 	_, _ = fmt.Fprint(os.Stdout, pages.rows())
 	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
 		return err

@@ -81,6 +81,7 @@ func (db database) measure(ctx context.Context, t task) (c cost, _ error) {
 	if err != nil {
 		return c, err
 	}
+
 	t.Database = db
 	worker := exec.CommandContext(ctx, program, "-worker", domain.JSON(t))
 	worker.Stderr = os.Stderr
@@ -91,6 +92,7 @@ func (db database) measure(ctx context.Context, t task) (c cost, _ error) {
 	if err != nil || !address.Is(string(db)) {
 		return c, err
 	}
+
 	after, err := db.visitedPages(ctx)
 	c.Pages = (after - before) / float64(t.Jobs)
 	return c, err
@@ -102,12 +104,14 @@ func (db database) visitedPages(ctx context.Context) (pages float64, _ error) {
 	if !address.Is(string(db)) {
 		return 0, nil
 	}
+
 	schema, server := address.Schema(string(db))
 	conn, err := pgx.Connect(ctx, server)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = conn.Close(ctx) }()
+
 	time.Sleep(300 * time.Millisecond) // the server's processes report their counts when they end
 	var vacuumOff string
 	err = conn.QueryRow(ctx, `

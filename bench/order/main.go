@@ -93,6 +93,7 @@ func (r *run) compareBacklogs(ctx context.Context, name string, keys func(jobs i
 		if err := db.fill(ctx, jobs, keys(jobs), true); err != nil {
 			return err
 		}
+
 		lining, err := db.measure(ctx, task{Jobs: jobs, OnlyLinesUp: true})
 		if err == nil {
 			err = db.unparkAll(ctx)
@@ -100,12 +101,14 @@ func (r *run) compareBacklogs(ctx context.Context, name string, keys func(jobs i
 		if err != nil {
 			return err
 		}
+
 		handling, err := db.measure(ctx, task{Jobs: smallBacklog})
 		if err != nil {
 			return err
 		}
 		pages[i], memory[i] = lining.Pages+handling.Pages, max(lining.Megabytes, handling.Megabytes)
 	}
+
 	r.printRow(name+": pages for each job", pages, pages[1] <= maxGrowth*pages[0])
 	r.printRow(name+": the worker's memory, MB", memory, memory[1] <= maxGrowth*memory[0])
 	return nil
@@ -126,9 +129,11 @@ func (r *run) compareRates(ctx context.Context) error {
 			}
 		}
 	}
+
 	ratio := func(round [2]cost) float64 { return round[1].Rate / round[0].Rate }
 	slices.SortFunc(rounds, func(a, b [2]cost) int { return cmp.Compare(ratio(a), ratio(b)) })
 	median := rounds[len(rounds)/2]
+
 	r.printRow("all keys differ: pages for each job", [2]float64{median[0].Pages, median[1].Pages}, true)
 	r.printRow("all keys differ: jobs a second", [2]float64{median[0].Rate, median[1].Rate}, ratio(median) >= minRate)
 	return nil

@@ -38,6 +38,7 @@ func work(ctx context.Context, text string) error {
 	if err := json.Unmarshal([]byte(text), &t); err != nil {
 		return err
 	}
+
 	var c cost
 	err := t.Database.withInbox(ctx, func(box *tundish.Inbox) (err error) {
 		if t.OnlyLinesUp {
@@ -46,11 +47,13 @@ func work(ctx context.Context, text string) error {
 		c.Rate, err = handle(ctx, box, int64(t.Jobs))
 		return err
 	})
+
 	written, writtenErr := processFigure("io", "wchar:")
 	kilobytes, memoryErr := processFigure("status", "VmHWM:")
 	if err := errors.Join(err, writtenErr, memoryErr); err != nil {
 		return err
 	}
+
 	c.Pages, c.Megabytes = written/sqlitePageBytes/float64(t.Jobs), kilobytes*1024/1e6
 	return json.NewEncoder(os.Stdout).Encode(c)
 }

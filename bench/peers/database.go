@@ -24,11 +24,13 @@ func openDatabase(ctx context.Context, s setup) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	db.SetMaxOpenConns(1) // as goqite and River advise; so the settings hold for every statement
 	_, err = db.ExecContext(ctx, "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON")
 	if err != nil || !s.isNew {
 		return db, err
 	}
+
 	if _, err := db.ExecContext(ctx, "CREATE TABLE filler (bytes BLOB)"); err != nil {
 		return nil, err
 	}

@@ -60,6 +60,7 @@ func run(ctx context.Context, o options) error {
 	case o.queue != "":
 		return printFigure(ctx, chosen[0], o)
 	}
+
 	fmt.Fprintf(os.Stdout, "On %s:\n\n", describeFileSystem(ctx, cmp.Or(o.dir, os.TempDir())))
 	fmt.Fprintf(os.Stdout, "| | %s | tundish ÷ best peer |\n|---|%s\n", strings.Join(queueNames(), " | "), strings.Repeat("---:|", len(queueNames())+1))
 	for _, r := range chosen {
@@ -76,6 +77,7 @@ func printRow(ctx context.Context, r row, o options) error {
 	if r.isRate {
 		rounds, best, format = o.rounds, slices.Max, "%.0f"
 	}
+
 	figures := map[string][]float64{}
 	for range rounds {
 		for _, name := range queueNames() {
@@ -90,6 +92,7 @@ func printRow(ctx context.Context, r row, o options) error {
 			figures[name] = append(figures[name], figure)
 		}
 	}
+
 	var medians []float64
 	var cells []string
 	for _, name := range queueNames() {
@@ -99,6 +102,7 @@ func printRow(ctx context.Context, r row, o options) error {
 		}
 		medians, cells = append(medians, figure), append(cells, cell)
 	}
+
 	ratio := "" // there is none to a figure near zero
 	if peer := best(medians[1:]); peer >= 0.1 {
 		ratio = fmt.Sprintf("%.2f", medians[0]/peer)
@@ -114,11 +118,13 @@ func printFigure(ctx context.Context, r row, o options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	s := setup{row: r, queue: o.queue, path: filepath.Join(dir, "queue.db"), isNew: true}
 	q, err := open(ctx, s)
 	if err != nil {
 		return err
 	}
+
 	if o.profile != "" {
 		file, err := os.Create(o.profile)
 		if err != nil {
@@ -130,6 +136,7 @@ func printFigure(ctx context.Context, r row, o options) (err error) {
 		}
 		defer pprof.StopCPUProfile()
 	}
+
 	figure, err := r.measure(context.WithoutCancel(ctx), q, s) // with a context that can end, cgo's driver starts a goroutine for each statement
 	if err == nil {
 		fmt.Fprintf(os.Stdout, "%.3f\n", figure)

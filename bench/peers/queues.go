@@ -93,6 +93,7 @@ func open(ctx context.Context, s setup) (q queue, err error) {
 	if err != nil {
 		return queue{}, err
 	}
+
 	switch s.queue {
 	case "tundish":
 		q, err = openTundish(ctx, db, s)
@@ -105,6 +106,7 @@ func open(ctx context.Context, s setup) (q queue, err error) {
 	default:
 		err = fmt.Errorf("the queue %q is none of %s", s.queue, strings.Join(queueNames(), ", "))
 	}
+
 	if err == nil && s.row.inTransaction {
 		q.publish = func(ctx context.Context, j job) error { return placeOrder(ctx, db, q, j) }
 		_, err = db.ExecContext(ctx, "CREATE TABLE IF NOT EXISTS orders (placed INTEGER)")
@@ -117,6 +119,7 @@ func openTundish(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 	if s.row.inTransaction {
 		options.AppDB = db
 	}
+
 	box, err := tundish.Open(ctx, options)
 	if err == nil && s.isNew {
 		err = growLog(func(filler []byte) error {
@@ -127,9 +130,11 @@ func openTundish(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 	if err != nil {
 		return queue{}, err
 	}
+
 	rules := inbox.DefaultRules(queueName)
 	rules.Share, rules.Consume, rules.Lease = inbox.One, inbox.OnAck, 30
 	_, err = box.Subscribe(ctx, app.Subscribe{Name: queueName, Subscriber: "worker", Rules: &rules})
+
 	return queue{
 		publish: func(ctx context.Context, j job) error {
 			_, err := box.Publish(ctx, tundish.Message{Queue: queueName, Payload: j.encode()})
@@ -150,11 +155,13 @@ func openGoqite(ctx context.Context, db *sql.DB, s setup) (_ queue, err error) {
 	if s.isNew {
 		err = createGoqiteTable(ctx, db)
 	}
+
 	q := goqite.New(goqite.NewOpts{DB: db, Name: queueName})
 	options := jobs.NewRunnerOpts{Queue: q, Limit: s.row.workers}
 	if s.row.isRate {
 		options.PollInterval = time.Microsecond
 	}
+
 	return queue{
 		publish: func(ctx context.Context, j job) error {
 			_, err := jobs.Create(ctx, q, queueName, goqite.Message{Body: j.encode()})
@@ -191,6 +198,7 @@ func openBacklite(db *sql.DB, s setup) (queue, error) {
 	if err == nil && s.isNew {
 		err = client.Install()
 	}
+
 	return queue{
 		publish: func(ctx context.Context, j job) error {
 			_, err := client.Add(j).Ctx(ctx).Save()
@@ -222,6 +230,7 @@ func openRiver(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 	if err != nil {
 		return queue{}, err
 	}
+
 	var handler func(job) // set before the client starts
 	config := &river.Config{
 		Logger: silent, Workers: river.NewWorkers(), Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: s.row.workers}},
@@ -233,6 +242,7 @@ func openRiver(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 	if s.row.isRate {
 		config.FetchCooldown, config.FetchPollInterval = river.FetchCooldownMin, river.FetchPollIntervalMin
 	}
+
 	client, err := river.NewClient(driver, config)
 	return queue{
 		publish: func(ctx context.Context, j job) error {

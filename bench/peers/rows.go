@@ -89,6 +89,7 @@ func handleRate(ctx context.Context, q queue, s setup) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	var handled atomic.Int64
 	first, last := make(chan time.Time, 1), make(chan struct{})
 	stop := startWorkers(ctx, q, func(job) {
@@ -99,12 +100,14 @@ func handleRate(ctx context.Context, q queue, s setup) (float64, error) {
 			close(last)
 		}
 	})
+
 	var began time.Time
 	select {
 	case began = <-first:
 	case <-time.After(10 * time.Second):
 		return 0, errors.Join(errors.New("no job was handled"), stop())
 	}
+
 	select {
 	case <-last:
 	case <-time.After(rateTime):
@@ -160,6 +163,7 @@ func delayAcrossProcesses(ctx context.Context, q queue, s setup) (float64, error
 	if err := worker.Start(); err != nil {
 		return 0, err
 	}
+
 	delays := make(chan float64, delaySamples)
 	go func() {
 		for {
@@ -170,6 +174,7 @@ func delayAcrossProcesses(ctx context.Context, q queue, s setup) (float64, error
 			delays <- delay
 		}
 	}()
+
 	delay, err := medianDelay(ctx, q, delays)
 	return delay, errors.Join(err, worker.Cancel(), worker.Wait())
 }

@@ -45,6 +45,7 @@ func work(ctx context.Context, args []string) (err error) {
 	if len(args) != 2 || figures[args[0]] == nil {
 		return fmt.Errorf("%q are not a figure and a database; see bench/prompts.go", args)
 	}
+
 	store, err := openStore(ctx, args[1])
 	if err != nil {
 		return err
@@ -54,6 +55,7 @@ func work(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	figure, err := figures[args[0]](site{args[1], store, service}, ctx)
 	if err == nil {
 		_, err = fmt.Fprintln(os.Stdout, figure)

@@ -52,12 +52,14 @@ func (s site) latency(ctx context.Context) (float64, error) {
 		return err
 	})
 	defer stop()
+
 	if err == nil {
 		err = s.child(ctx, "trickle").Run()
 	}
 	if err != nil {
 		return 0, err
 	}
+
 	took := make([]time.Duration, laneful)
 	for i := range took {
 		took[i] = <-sent
@@ -80,6 +82,7 @@ func idle(verifying, unrouted int) func(site, context.Context) (float64, error) 
 		if err != nil {
 			return 0, err
 		}
+
 		worker, err := outbox.New(outbox.Options{
 			Store: s.store, Routes: []outbox.Route{{Workspace: "routed-*", Deliverer: outbox.Deliverer(nothing)}},
 		})

@@ -62,6 +62,7 @@ func compare(ctx context.Context, o options, name string) error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
+
 			rate, err := strconv.ParseFloat(string(out), 64)
 			if err != nil {
 				return err
@@ -70,6 +71,7 @@ func compare(ctx context.Context, o options, name string) error {
 		}
 		ratios = append(ratios, rates[0][round]/rates[1][round])
 	}
+
 	_, err := fmt.Fprintf(os.Stdout, "| %s | %.0f | %.0f | %.2f (%.2f to %.2f) |\n",
 		name, median(rates[0]), median(rates[1]), median(ratios), slices.Min(ratios), slices.Max(ratios))
 	return err

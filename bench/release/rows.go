@@ -69,10 +69,12 @@ func open(ctx context.Context, folder, server string, hasAppDB bool) (s service,
 	if err != nil {
 		return s, err
 	}
+
 	s.db.SetMaxOpenConns(1)
 	if _, err := s.db.ExecContext(ctx, setup); err != nil {
 		return s, err
 	}
+
 	if hasAppDB && server == "" {
 		options.AppDB = s.db
 	}
@@ -130,10 +132,12 @@ func (s service) publish(ctx context.Context, number string, r row) error {
 	if r.textBytes > 0 {
 		m.Payload = []byte(`"` + strings.Repeat("x", r.textBytes) + `"`)
 	}
+
 	if !r.inTransaction {
 		_, err := s.box.Publish(ctx, m)
 		return err
 	}
+
 	tx, err := s.db.BeginTx(ctx, nil)
 	if err != nil {
 		return err

@@ -172,6 +172,7 @@ func (r replica) publish(ctx context.Context, first int, length time.Duration) e
 	if r.does("mixed") && r.conn == nil {
 		publishers = mixedPublishers
 	}
+
 	err := together(publishers, func(i int) error {
 		for job := first + i; r.does("publish") && time.Now().Before(end) && !r.stopsPublishing.Load(); job += publishers {
 			begun := time.Now()
@@ -180,6 +181,7 @@ func (r replica) publish(ctx context.Context, first int, length time.Duration) e
 			if goesOn := lockedOut || r.does("faults") && r.conn == nil; err != nil && !goesOn {
 				return err
 			}
+
 			switch {
 			case r.does("light"):
 				time.Sleep(rand.N(time.Duration(publishers) * time.Second)) // two jobs a second
@@ -191,6 +193,7 @@ func (r replica) publish(ctx context.Context, first int, length time.Duration) e
 		}
 		return nil
 	})
+
 	if err == nil {
 		report("done")
 	}
@@ -252,10 +255,12 @@ func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
 	if isPeriodic := d.Key != ""; isPeriodic {
 		return nil
 	}
+
 	begun, event := time.Now().UnixMicro(), "handled"
 	_, rest, _ := strings.Cut(string(d.Payload), `"number":`)
 	number, _, _ := strings.Cut(rest, ",")
 	job, err := strconv.Atoi(number)
+
 	if r.does("faults") && job%10 == 1 { // long enough to be renewed
 		select {
 		case <-ctx.Done():
@@ -268,12 +273,14 @@ func (r replica) handle(ctx context.Context, d tundish.Delivery) (err error) {
 			err = tundish.Park(errors.New("it cannot succeed"))
 		}
 	}
+
 	if r.does("fail") && job%20 == 0 && d.Attempt == 1 {
 		event, err = "failed", errors.New("the first attempt fails")
 	}
 	if ctx.Err() != nil {
 		event, err = "cancelled", ctx.Err()
 	}
+
 	report(event, job, time.Now().UnixMicro(), d.ID, d.Attempt, begun)
 	return err
 }

@@ -58,9 +58,11 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	if words, ok := strings.CutPrefix(args[1], "replica "); ok {
 		return replica(ctx, args[0], words, clients, n)
 	}
+
 	config, err := pgxpool.ParseConfig(args[0])
 	if err != nil {
 		return err
@@ -74,9 +76,11 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	defer pool.Close()
+
 	if err := emptyTables(ctx, pool); err != nil {
 		return err
 	}
+
 	if queues := map[string]int{"publish": 1, "queues": 8, "tx": 1}[args[1]]; queues > 0 {
 		return publish(ctx, pool, clients, queues, time.Duration(n)*time.Millisecond, args[1] == "tx")
 	}
@@ -123,6 +127,7 @@ func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, lengt
 	if err != nil {
 		return err
 	}
+
 	took, failed := make([][]time.Duration, clients), make([]error, clients)
 	var ready, all sync.WaitGroup
 	ready.Add(clients)
@@ -134,6 +139,7 @@ func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, lengt
 				failed[i] = insert(ctx, pool, client, small, to, inTransaction)
 			}
 			ready.Done()
+
 			<-start
 			for end := time.Now().Add(length); failed[i] == nil && time.Now().Before(end); {
 				begun := time.Now()
@@ -142,6 +148,7 @@ func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, lengt
 			}
 		})
 	}
+
 	ready.Wait()
 	awaitStart()
 	close(start)
@@ -165,6 +172,7 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 		worked <- time.Now()
 		return err
 	}))
+
 	client, err := clientWithJobs(ctx, pool, workers, clients, jobs)
 	if err != nil {
 		return err
@@ -172,10 +180,12 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 	if err := connectAll(ctx, pool); err != nil {
 		return err
 	}
+
 	awaitStart()
 	if err := client.Start(ctx); err != nil {
 		return err
 	}
+
 	first := <-worked
 	last := first
 	var took []time.Duration

@@ -84,6 +84,7 @@ func publishJobs(ctx context.Context, pool *pgxpool.Pool, client *river.Client[p
 	if isMixed {
 		failures = make([]error, mixedPublishers)
 	}
+
 	var publishers sync.WaitGroup
 	for i := range failures {
 		publishers.Go(func() {
@@ -92,12 +93,14 @@ func publishJobs(ctx context.Context, pool *pgxpool.Pool, client *river.Client[p
 				if isMixed {
 					job, options, isRepeated = mixedJob(number)
 				}
+
 				begun := time.Now()
 				failures[i] = insert(ctx, pool, client, job, options, inTransaction)
 				fmt.Println("published", number, time.Now().UnixMicro(), 0, 0, begun.UnixMicro())
 				if isRepeated && failures[i] == nil {
 					failures[i] = insert(ctx, pool, client, job, options, inTransaction)
 				}
+
 				if strings.Contains(words, "steady") {
 					time.Sleep(time.Until(begun.Add(rand.N(640 * time.Millisecond)))) // 12.5 jobs a second from four publishers
 				}
@@ -113,6 +116,7 @@ func fill(ctx context.Context, pool *pgxpool.Pool, client *river.Client[pgx.Tx],
 	if err := emptyTables(ctx, pool); err != nil {
 		return err
 	}
+
 	params := make([]river.InsertManyParams, jobs)
 	for i := range params {
 		params[i].Args = numbered(first + i)
@@ -123,6 +127,7 @@ func fill(ctx context.Context, pool *pgxpool.Pool, client *river.Client[pgx.Tx],
 	if _, err := client.InsertMany(ctx, params); err != nil {
 		return err
 	}
+
 	if _, err := pool.Exec(ctx, "UPDATE river_job SET state = 'completed', finalized_at = now() WHERE $1", finished); err != nil {
 		return err
 	}
