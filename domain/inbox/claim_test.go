@@ -36,8 +36,8 @@ func claimCases() []claimCase {
 		{name: "own, live, granted a minute ahead", lease: &Lease{Subscription: "s", Item: 5, Owner: "w", Granted: 1060, Until: 1120, Attempts: 2}},
 		{name: "own, ended this second", lease: leased("w", 1000, 1), code: domain.NotFound, says: "ended at 1000"},
 		{name: "own, of another clock", lease: ahead, code: domain.NotFound, says: "has no lease in s any more"}, // STO-7
-		{name: "own, last, ended", lease: leased("w", 1000, 3), code: domain.NotFound, says: "is parked in s"},
-		{name: "own, parked", lease: parked, code: domain.NotFound, says: "is parked in s"},
+		{name: "own, last, ended", lease: leased("w", 1000, 3), code: domain.NotFound, says: "is dead in s"},
+		{name: "own, parked", lease: parked, code: domain.NotFound, says: "is dead in s"},
 		{name: "another's, live", lease: leased("x", 1001, 1), outcome: "leased by x until 1001", code: domain.Claimed},
 		{name: "another's, ended", lease: leased("x", 1000, 1), code: domain.NotFound, says: "any more"},
 		{name: "nobody's, in its delay", lease: leased("", 1001, 1), code: domain.NotFound, says: "belongs to nobody until 1001"},

@@ -95,7 +95,7 @@ func TestPageActsForTheHolderOfAnItem(t *testing.T) {
 		t.Fatal(text)
 	}
 	r.post("nack", "item", item, "as", "fixer", "subscription", "jobs")
-	if text := r.get("/item?id=" + item); !strings.Contains(text, "parked in jobs after 1 attempt") {
+	if text := r.get("/item?id=" + item); !strings.Contains(text, "dead in jobs after 1 attempt") {
 		t.Error(text)
 	}
 	if text := r.get("/"); strings.Count(text, "Dead letter") != 2 {
@@ -137,11 +137,11 @@ func TestPageAsksBeforeRiskyActions(t *testing.T) {
 		t.Error(text)
 	}
 	r.post("park", "workspace", "web")
-	if text := r.get("/outbox"); !strings.Contains(text, "is parked") || !strings.Contains(text, "by ann") {
+	if text := r.get("/outbox"); !strings.Contains(text, "is paused") || !strings.Contains(text, "by ann") {
 		t.Error(text)
 	}
 	r.post("resume", "workspace", "web")
-	if text := r.get("/outbox"); strings.Contains(text, "is parked") {
+	if text := r.get("/outbox"); strings.Contains(text, "is paused") {
 		t.Error(text)
 	}
 }

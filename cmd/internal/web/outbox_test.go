@@ -32,7 +32,7 @@ func TestPageAsksBeforeItUnparksRestoredPrompts(t *testing.T) {
 	r.changedPrompt(func(e *outbox.Entry) { e.Unknown = true })
 	r.post("park", "workspace", "web")
 	_, question := r.post("resume", "workspace", "web")
-	inOrder(t, question+r.get("/outbox"), "they may arrive twice", "web: parked, in doubt")
+	inOrder(t, question+r.get("/outbox"), "they may arrive twice", "web: paused, in doubt")
 	if status, text := r.post("resume", "workspace", "web", "sure", "1"); status != http.StatusSeeOther || strings.Contains(r.get("/outbox"), "in doubt") {
 		t.Error(status, text)
 	}

@@ -60,8 +60,8 @@ func TestEveryActionWorksWithoutScript(t *testing.T) {
 	see("run the tests again")
 	press("retry", "Nobody knows whether this prompt arrived")
 	press("retry", "The worker sends it again.")
-	press("park", "The workspace is parked.")
-	press("resume", "not parked any more")
+	press("park", "The workspace is paused.")
+	press("resume", "not paused any more")
 	status, err := r.prompt.Status(t.Context())
 	r.must(err)
 	if status.Entries[outbox.StatusPending] != 1 {

@@ -113,7 +113,7 @@ func (f screenForm) counterSentences(batch inbox.Batch) (sentences []string) {
 	}
 	if n := status.Counts.Parked; n > 0 {
 		add("%s of %s failed on every attempt; to see the dead jobs, run %s", humanize.Count(n, "job"), name,
-			f.commandLine("list", "--dead", "--subscription", name))
+			f.commandLine("list", queue, "--dead", "--subscription", name))
 	}
 	if n := status.Counts.Errors; n > 0 {
 		add("%s skipped %s on which its filter failed; to see why, run %s", name, humanize.Count(n, "item"),

@@ -21,7 +21,7 @@ func Unpark(env *cli.Env) *cobra.Command {
 Either all the items are unparked or none is. --all works in batches, and
 prints what it has unparked even if it then fails.
 
-"tundish list QUEUE --parked --subscription NAME" shows parked items.`,
+"tundish list QUEUE --dead --subscription NAME" shows the dead letters.`,
 		Example: "  tundish unpark 17 18 --subscription builds\n  tundish unpark builds --all",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if all {
