@@ -74,6 +74,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
 		}
+
 		pollerReturns := hasInbox && s.Sessions.IsPollerNeeded() && s.Sessions.PollerTrouble() == nil
 		unfinished := pollerRuns || pollerReturns || n.Unfinished()
 		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() && !s.hasScheduledMail(ctx, cmp.Or(person(), s.Sessions.Person())) {

@@ -102,6 +102,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 			s.Recipes = last.Recipes
 		}
 	}
+
 	if a.Continued != nil {
 		s.Recipes = a.Continued.Recipes
 		r.Records.CarryJobs(a.Continued, s)

@@ -130,6 +130,7 @@ func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 		d.addStoreError(failedWrite)
 		return
 	}
+
 	if d.noteMaintenance(store) {
 		return
 	}
