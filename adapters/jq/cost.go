@@ -22,7 +22,8 @@ import (
 //   - clock: parsing or formatting a time
 //   - pairs: comparing each value in one with each value in the other
 //   - times: the operator *
-//   - path, paths: setting the values at one path or several
+//   - path: setting the value at a path
+//   - copies: copying a value as often as the argument says
 //   - reach, index: reading the value at a path or an index
 //   - caught: building the message of a caught error
 func guardCosts() map[string]func(m *meter, v, arg any) int {
@@ -51,8 +52,8 @@ func guardCosts() map[string]func(m *meter, v, arg any) int {
 			return 50_000 + 8*int(min(math.Abs(n), maxWork))
 		},
 		"times":  multiplyCost,
-		"path":   func(m *meter, v, arg any) int { return setPathsCost(m, v, []any{arg}) },
-		"paths":  setPathsCost,
+		"path":   func(m *meter, v, arg any) int { return predictAssignment(m, v, []any{arg}, false).cost },
+		"copies": func(m *meter, v, arg any) int { return cappedProduct(m.shallowCost(v), arg.(int)) },
 		"reach":  getPathCost,
 		"index":  indexCost,
 		"caught": func(m *meter, _, _ any) int { return max(m.previewCost-8192, 0) },
@@ -77,29 +78,6 @@ func multiplyCost(m *meter, a, b any) int {
 	return m.deepCost(a) + m.deepCost(b) + n
 }
 
-// setPathsCost returns the cost of setting a value at each of the paths in v. gojq copies each
-// object and array along a path. A prefix that a path shares with the previous path has been copied
-// already, so those copies are not charged again.
-func setPathsCost(m *meter, v, paths any) int {
-	cost := 0
-	list, _ := paths.([]any)
-	var previous []any
-	for _, p := range list {
-		path, _ := p.([]any)
-		inner, alreadyCopied := v, previous != nil
-		for i, step := range path {
-			if !alreadyCopied {
-				cost += m.shallowCost(inner)
-			}
-			alreadyCopied = alreadyCopied && i < len(previous) && gojq.Compare(previous[i], step) == 0
-			cost = min(cost+elementWork+indexCost(m, step, nil), maxCost)
-			inner = childAt(inner, step)
-		}
-		previous = path
-	}
-	return cost
-}
-
 // getPathCost returns the cost of reading the value at a path in v, which copies no objects or
 // arrays.
 func getPathCost(m *meter, v, path any) int {
@@ -114,22 +92,6 @@ func getPathCost(m *meter, v, path any) int {
 		v = childAt(v, step)
 	}
 	return cost
-}
-
-// childAt returns the element of an object or array at one step of a path, or nil if there is none.
-// For any other v, it returns v.
-func childAt(v, step any) any {
-	switch container := v.(type) {
-	case map[string]any:
-		key, _ := step.(string)
-		return container[key]
-	case []any:
-		if at, _ := gojq.ToInt(step); 0 <= at && at < len(container) {
-			return container[at]
-		}
-		return nil
-	}
-	return v
 }
 
 // indexCost returns the cost of an index operation. The index is arg, or v if arg is nil. If the
@@ -195,6 +157,10 @@ func nativeFunctions(m *meter) []gojq.CompilerOption {
 		gojq.WithFunction("__splice", 0, 0, func(v any, _ []any) any { return m.splice(v.([]any)) }),
 		gojq.WithFunction("__assemble", 0, 0, func(v any, _ []any) any { return m.assemble(v.([]any)) }),
 		gojq.WithFunction("__match", 3, 3, func(v any, args []any) any { return m.match(v, args[0], args[1], args[2].(string)) }),
+		gojq.WithFunction("__assignment", 2, 2, func(v any, args []any) any {
+			predicted := predictAssignment(m, v, args[0], args[1].(bool))
+			return cmp.Or[any](m.spend(predicted.cost), predicted.valueCopies)
+		}),
 	}
 
 	for name, cost := range guardCosts() {
