@@ -21,6 +21,7 @@ func newLineSite(t *testing.T, f Factory) *site {
 	t.Helper()
 	s, canOrder := newSite(t, f), false
 	s.view(func(r storage.Reader) { canOrder = private.LinesOf(r) != nil })
+	s.update(func(w storage.Writer) { canOrder = canOrder && private.LinesOf(w) != nil })
 	if !canOrder {
 		t.Skip("the store cannot order jobs by key, so OrderByKey will fail")
 	}
