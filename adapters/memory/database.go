@@ -119,7 +119,7 @@ type privateOffer = private.Offer[private.Store]
 
 // View implements [storage.Store].
 func (s *Store) View(ctx context.Context, fn func(storage.Reader) error) error {
-	private.ShareStore(ctx, s)
+	defer private.ShareStore(ctx, s)()
 	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ func Urgency(ctx context.Context) (start time.Time, ok bool) {
 // Inner is what one of our stores hands to the caller of View or Update. A user's wrapper around the store
 // may hide any optional port, and always hides [Schedule], but it passes the context on (RET-5, CARE-4.4, LIB-11).
 type Inner struct {
-	Store  storage.Store       // set by View, before it calls its function
+	Store  storage.Store       // set by View, while that runs
 	States storage.StateWriter // set by Update to its transaction, while that runs
 }
 
@@ -58,11 +58,17 @@ func ShareStates(ctx context.Context, tx storage.StateWriter, fn func() error) e
 	return fn()
 }
 
-// ShareStore hands store to the caller of [WithInner], if there is one.
-func ShareStore(ctx context.Context, store storage.Store) {
-	if inner, ok := ctx.Value(innerKey{}).(*Inner); ok {
-		inner.Store = store
+// ShareStore hands store to the caller of [WithInner], if there is one, until restore is called. A wrapper may
+// read a second store with the same context, and that must not be taken for the first.
+func ShareStore(ctx context.Context, store storage.Store) (restore func()) {
+	inner, ok := ctx.Value(innerKey{}).(*Inner)
+	if !ok {
+		return func() {}
 	}
+
+	before := inner.Store
+	inner.Store = store
+	return func() { inner.Store = before }
 }
 
 // WithWarningHandler makes a store that is opened with the returned context pass its warnings to

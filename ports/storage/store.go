@@ -63,7 +63,8 @@
 //
 // If View and Update pass on their context, or one derived from it, three things survive any wrapper around one of
 // this module's stores. A publish respects the limits of other publishers (RET-5), JobByKey is exact (LIB-11), and
-// Purge and Delete erase what they have removed (CARE-4).
+// Purge and Delete erase what they have removed (CARE-4). A wrapper that replaces the context loses those without any
+// error, so detach it with [context.WithoutCancel] instead.
 package storage
 
 import (

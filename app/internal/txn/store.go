@@ -78,10 +78,13 @@ const noStatesWarning = "tundish: the store keeps no states, so the errors of fa
 	"other publishers may be lost; " + statesRemedy
 
 // unwrap returns the one of our stores that is or lies behind the user's store, or nil if there is none.
-func (s *Store) unwrap(ctx context.Context) (storage.Store, error) {
+func (s *Store) unwrap(ctx context.Context) (store storage.Store, err error) {
 	var inner private.Inner
-	err := s.base.View(private.WithInner(ctx, &inner), func(storage.Reader) error { return nil })
-	return inner.Store, err
+	err = s.base.View(private.WithInner(ctx, &inner), func(storage.Reader) error {
+		store = inner.Store
+		return nil
+	})
+	return store, err
 }
 
 // DropRequests is that of [private.Store], also behind a wrapper. It does nothing if the store keeps no requests.

@@ -59,7 +59,7 @@ func (d *database) withAllPorts() Store {
 // would vacuum the whole file (CARE-4.4).
 func (d *database) View(ctx context.Context, fn func(storage.Reader) error) error {
 	return d.Store.View(ctx, func(r storage.Reader) error {
-		private.ShareStore(ctx, d)
+		defer private.ShareStore(ctx, d)()
 		return fn(r)
 	})
 }

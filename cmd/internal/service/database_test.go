@@ -57,7 +57,7 @@ func (*vacuumCounter) Maintained() bool { return false }
 
 func (s *vacuumCounter) View(ctx context.Context, fn func(storage.Reader) error) error {
 	return s.Store.View(ctx, func(r storage.Reader) error {
-		private.ShareStore(ctx, s)
+		defer private.ShareStore(ctx, s)()
 		return fn(r)
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -42,6 +43,17 @@ func (s ownStore) View(_ context.Context, fn func(storage.Reader) error) error {
 //nolint:contextcheck // as in View
 func (s ownStore) Update(_ context.Context, fn func(storage.Writer) error) error {
 	return s.Store.Update(context.Background(), func(w storage.Writer) error { return fn(struct{ storage.Writer }{w}) })
+}
+
+// shadowed reads a second store before and after each View of the first, as a wrapper does during a migration.
+type shadowed struct {
+	storage.Store
+	shadow storage.Store
+}
+
+func (s shadowed) View(ctx context.Context, fn func(storage.Reader) error) error {
+	readShadow := func() error { return s.shadow.View(ctx, func(storage.Reader) error { return nil }) }
+	return errors.Join(readShadow(), s.Store.View(ctx, fn), readShadow())
 }
 
 // standingClock moves only if a test sets it.
@@ -89,6 +101,7 @@ func TestJobByKeyComparesTimesOnlyOnAnOwnStore(t *testing.T) {
 			return string(must(box.JobByKey(t.Context(), "q", "k")).Payload)
 		}
 		equal(t, row.name+", on an own store", newest(ownStore{memory.New().Open()}), row.onOwnStore)
+		equal(t, row.name+", beside one of ours", newest(shadowed{ownStore{memory.New().Open()}, memory.New().Open()}), row.onOwnStore)
 		equal(t, row.name+", through a wrapper", newest(wrapper{memory.New().Open()}), "2")
 	}
 }
@@ -98,7 +111,7 @@ func TestWrapperThatHidesMaintenanceStillErases(t *testing.T) {
 	ctx, path := t.Context(), filepath.Join(t.TempDir(), "t.db")
 	store := must(sqlite.Open(ctx, path, sqlite.Options{}))
 	defer store.Close()
-	box := choose(app.Options{Store: struct{ storage.Store }{store}})
+	box := choose(app.Options{Store: shadowed{store, memory.New().Open()}})
 	isOnDisk := func(text string) bool {
 		log, _ := os.ReadFile(path + "-wal") // there may be none
 		return bytes.Contains(append(must(os.ReadFile(path)), log...), []byte(text))
