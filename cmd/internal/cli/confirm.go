@@ -20,9 +20,6 @@ func (env *Env) Confirm(yes bool, format string, args ...any) error {
 	if yes || !env.IsInteractive() {
 		return nil
 	}
-	if !env.CanAsk() { // a flag that chooses the form of the output must not stand for a yes
-		return Usage("leave out --human, or add --yes", "nothing was changed, because --human asks no questions")
-	}
 
 	if answer, _ := env.Ask(fmt.Sprintf(format, args...) + " [y/N] "); answer == "y" || answer == "yes" {
 		return nil
@@ -31,8 +28,14 @@ func (env *Env) Confirm(yes bool, format string, args ...any) error {
 }
 
 // Ask prints a prompt, and returns the next line of standard input in lower case, without the space
-// around it. ok is false if the input has ended, as after Ctrl-D.
+// around it. ok is false if the input has ended, as after Ctrl-D. With --human, it asks nothing and ok is
+// false too, because a flag that chooses the form of the output must not stand for a yes (VIEW-13.2).
 func (env *Env) Ask(prompt string) (answer string, ok bool) {
+	if env.global.human {
+		env.Note("--human asks no questions; to be asked, leave it out")
+		return "", false
+	}
+
 	env.noteIgnoredVariable()
 	_, _ = fmt.Fprint(env.Stderr, domain.Escape(prompt))
 	line, err := bufio.NewReader(env.Stdin).ReadString('\n')

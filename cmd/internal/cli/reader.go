@@ -31,9 +31,6 @@ func (env *Env) Colours() bool {
 	return !env.global.human && env.Getenv("NO_COLOR") == "" && kind != "" && kind != "dumb"
 }
 
-// CanAsk reports whether a person is at the terminal, and may be asked a question.
-func (env *Env) CanAsk() bool { return !env.global.human && env.IsInteractive() }
-
 // IsInteractive reports whether a person is at the terminal.
 func (env *Env) IsInteractive() bool { return IsTerminal(env.Stdin) && IsTerminal(env.Stderr) }
 

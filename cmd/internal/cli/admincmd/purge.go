@@ -121,7 +121,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 		if err != nil {
 			return err
 		}
-		if isMissing := noteIfNoQueue(ctx, env, in, request.Queue, plan); isMissing && env.CanAsk() {
+		if isMissing := noteIfNoQueue(ctx, env, in, request.Queue, plan); isMissing && env.IsInteractive() {
 			if !env.Tabular() {
 				printPurged(env, request.Queue, app.Purged{})
 			}

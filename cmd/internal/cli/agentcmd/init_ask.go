@@ -14,7 +14,7 @@ import (
 )
 
 // mayAsk reports whether a person is at the terminal, and has not given --yes.
-func (c *initCall) mayAsk() bool { return c.env.CanAsk() && !c.yes }
+func (c *initCall) mayAsk() bool { return c.env.IsInteractive() && !c.yes }
 
 // offer holds the texts with which init describes an optional feature to the user. Each text is
 // short enough for one line of the recommendation on an 80-column terminal.

@@ -113,7 +113,7 @@ func (f *sendFlags) buildRequest(env *cli.Env, cmd *cobra.Command, to string) (r
 // asked about each name that looks mistyped (MSG-6.5).
 func confirmRecipients(ctx context.Context, env *cli.Env, s *service.Service, request app.Send) (string, error) {
 	names, err := s.Recipients(request)
-	if err != nil || request.To == service.Everybody || !env.CanAsk() || env.IsInAgent() {
+	if err != nil || request.To == service.Everybody || !env.IsInteractive() || env.IsInAgent() {
 		return request.To, err
 	}
 

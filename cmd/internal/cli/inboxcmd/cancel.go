@@ -69,7 +69,7 @@ func cancelJobs(ctx context.Context, env *cli.Env, in *app.Inbox, items []int64,
 
 // confirmCancel returns an error unless the person at the terminal wants to cancel the jobs in spite of the doubts.
 func confirmCancel(env *cli.Env, unconfirmed *service.UnconfirmedError) error {
-	if !env.CanAsk() {
+	if !env.IsInteractive() {
 		return cli.Usage("to cancel anyway, add --yes", "nothing was cancelled: %v", unconfirmed)
 	}
 	for _, job := range unconfirmed.Jobs {
