@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -116,8 +117,14 @@ func (env *Env) unknownFlag(cmd *cobra.Command, name, shorts string) error {
 // adviceForLongFlag suggests a similar flag, or says that the flag's value is one of the command's operands.
 func (env *Env) adviceForLongFlag(cmd *cobra.Command, name string) string {
 	value := valueAfterFlag(env.Args, name)
-	given, near := tellingOperand([]string{value}), nearFlags(cmd, name)
-	isOperand := given.placeholder != "" && given.fits(cmd.Use)
+	given, near := env.tellingOperand([]string{value}), nearFlags(cmd, name)
+
+	// A number may be anything, so it is an id only if the flag says so.
+	namesItem := strings.HasSuffix(strings.TrimSuffix(name, "s"), "id") || slices.Contains([]string{"item", "job", "message"}, name)
+	isOtherNumber := isItemID(value) && !namesItem
+	isSecondJSON := isJSONDocument(value) && slices.ContainsFunc(env.Args, func(word string) bool { return word != value && isJSONDocument(word) })
+	isOperand := given.placeholder != "" && given.fits(cmd.Use) && !isOtherNumber && !isSecondJSON
+
 	mayBeValueOfNearFlag := len(near) > 0 && !isJSONDocument(value)
 	if isOperand && !mayBeValueOfNearFlag {
 		return "give the " + given.placeholder + " without a flag: " + cmd.UseLine()

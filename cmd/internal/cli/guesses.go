@@ -104,7 +104,7 @@ func (env *Env) adviceForCommand(parent *cobra.Command, name string) string {
 	}
 
 	rest := wordsAfter(env.Args, name)
-	given := tellingOperand(rest)
+	given := env.tellingOperand(rest)
 	known := adviceFor(name, commandMeanings())
 	if known != "" && given.fits(known) {
 		return known
@@ -113,12 +113,15 @@ func (env *Env) adviceForCommand(parent *cobra.Command, name string) string {
 		return "did you mean tundish " + owner + " " + name + "?"
 	}
 
-	near = slices.DeleteFunc(near, func(candidate string) bool {
+	fitting := slices.DeleteFunc(slices.Clone(near), func(candidate string) bool {
 		cmd, _, _ := parent.Find([]string{candidate}) // it is one of parent's commands
 		takesAnything := strings.Contains(cmd.Use, "[TEXT]") || strings.Contains(cmd.Use, "[JSON]")
 		return !given.fits(cmd.Use) && !takesAnything
 	})
-	return cmp.Or(didYouMean(near), given.advice, adviceForGuide(name, rest))
+	if len(fitting) > 0 && known == "" {
+		return didYouMean(fitting)
+	}
+	return cmp.Or(given.withAdvice(cmp.Or(known, didYouMean(near))), adviceForGuide(name, rest))
 }
 
 // adviceForGuide leads to the guide that an unknown command or its first operand names, or returns "".
