@@ -48,6 +48,11 @@ Without arguments, list the pauses.`,
 			if _, _, err := env.Configuration(); err != nil {
 				return err
 			}
+			if !cmd.Flags().Changed("subscription") {
+				// Each database has its own pauses. They are kept in files, so they work while a server is down.
+				defer func() { _ = env.NoteAbsent(cmd.Context()) }()
+			}
+
 			operands := append(args, "", "") // a missing operand is empty
 			switch {
 			case len(args) > 0 && args[len(args)-1] == "":
