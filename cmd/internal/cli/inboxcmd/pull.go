@@ -148,10 +148,11 @@ func (f *pullFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string
 }
 
 // setReplyProgram makes the reply commands in delivered messages name this pull's database.
-// Otherwise a reply would go to the default database (MSG-3). Items other than messages are
-// unaffected.
+// Otherwise a reply would go to the default database (MSG-3). On a screen, the same holds for
+// the command that shows a shortened item. A pipe gets the items of other queues unchanged.
 func setReplyProgram(env *cli.Env, request *app.Pull) {
-	request.Program, request.MessagesOnly = env.MailCommand(host.Host{}, request.MaxBytes), true
+	request.Program = env.MailCommand(host.Host{}, request.MaxBytes)
+	request.MessagesOnly = !env.Tabular()
 }
 
 // defaultMaxBytes is inbox.DefaultMaxBytes as the text of a flag.

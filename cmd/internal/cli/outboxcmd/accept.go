@@ -11,7 +11,6 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
-	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
@@ -101,7 +100,7 @@ func noteParked(ctx context.Context, env *cli.Env, box openedOutbox, entry outbo
 	if err != nil || survey.HasParkedInDoubt(entry.WorkspaceID) {
 		warning = ", but older ones may then arrive twice, so first see " + env.CommandLine("outbox", "status", "--all")
 	}
-	env.Note("workspace %q is paused%s; its prompts wait for %s%s", entry.WorkspaceID, because, shell.Call(nil, "outbox", "unpark", entry.WorkspaceID), warning)
+	env.Note("workspace %q is paused%s; its prompts wait for %s%s", entry.WorkspaceID, because, env.CommandLine("outbox", "unpark", entry.WorkspaceID), warning)
 }
 
 // invalidPromptError wraps an error about the prompt, so that its exit code differs from that of a
