@@ -88,7 +88,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string) (request app.List, err error) {
 	request = app.List{Unacked: f.unacked, Parked: f.parked, Subscription: f.subscription}
 	if f.parked && f.unacked {
-		return request, cli.Usage("leave one of them out", "--parked and --unacked were both given")
+		return request, cli.Usage("leave one of them out", "--dead (or --parked) and --unacked were both given")
 	}
 
 	if cmd.Flags().Changed("subscription") {

@@ -16,7 +16,7 @@ func Unpark(env *cli.Env) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "unpark ID... --subscription NAME",
-		Short: "Make parked items deliverable again",
+		Short: "Make dead letters deliverable again",
 		Long: `Make dead letters deliverable again and reset their attempts.
 Either all the items are unparked or none is. --all works in batches, and
 prints what it has unparked even if it then fails.
