@@ -80,7 +80,7 @@ def test_a_missing_method_names_the_one_to_call(path: pathlib.Path) -> None:
 
 def test_a_missing_function_leads_to_open() -> None:
     with pytest.raises(AttributeError, match=r"no attribute 'connect'; tundish.open\(\) returns a box"):
-        tundish.connect()
+        tundish.connect()  # type: ignore[attr-defined]
     assert not hasattr(tundish, "__wrapped__")
 
 

@@ -111,7 +111,7 @@ func (env *Env) unknownFlag(cmd *cobra.Command, name, shorts string) error {
 	if cmd.Example == "" {
 		return refuse(flagList(cmd))
 	}
-	return errorWithHelp{refuse(flagList(cmd)), "\nExamples:\n" + cmd.Example + "\n"}
+	return helpfulError{refuse(flagList(cmd)), "\nExamples:\n" + cmd.Example + "\n"}
 }
 
 // adviceForLongFlag suggests a similar flag, or says that the flag's value is one of the command's operands.

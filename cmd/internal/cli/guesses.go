@@ -91,7 +91,7 @@ func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
 	} else {
 		commands.WriteString("\nThe main commands:\n" + mainCommands)
 	}
-	return errorWithHelp{refuse(parent.CommandPath() + " --help lists the commands"), commands.String()}
+	return helpfulError{refuse(parent.CommandPath() + " --help lists the commands"), commands.String()}
 }
 
 func (env *Env) adviceForCommand(parent *cobra.Command, name string) string {

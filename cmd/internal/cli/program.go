@@ -186,18 +186,18 @@ func (env *Env) reportError(err error) {
 	}
 
 	env.Note("%v", env.ExplainSandbox(err))
-	if helped, ok := errors.AsType[errorWithHelp](err); ok && env.IsScreen(env.Stderr) {
+	if helped, ok := errors.AsType[helpfulError](err); ok && env.IsScreen(env.Stderr) {
 		fmt.Fprintf(env.Stderr, "%s", env.sizeOf(env.Stderr).Reflow(helped.help))
 	}
 }
 
-// errorWithHelp is an error that a screen shows together with a part of the help. A program gets only its line.
-type errorWithHelp struct {
+// helpfulError is an error that a screen shows together with a part of the help. A program gets only its line.
+type helpfulError struct {
 	error
 	help string
 }
 
-func (e errorWithHelp) Unwrap() error { return e.error }
+func (e helpfulError) Unwrap() error { return e.error }
 
 // printVersion prints the version without loading SQLite.
 func (env *Env) printVersion() error {

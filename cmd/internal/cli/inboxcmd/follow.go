@@ -49,15 +49,18 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 	return cmd
 }
 
+// noteFollowing tells a person why the screen stays empty.
+func noteFollowing(env *cli.Env) {
+	if env.Tabular() {
+		env.Note("waiting for new items; Ctrl-C stops")
+	}
+}
+
 // follow pulls whenever there are new items, until a signal arrives (WAIT-3).
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	request, noteLosses := withPullForm(env, request)
 	notedSkips := skipNotes{}
-	noteWaiting := sync.OnceFunc(func() {
-		if env.Tabular() {
-			env.Note("waiting for new items; Ctrl-C stops")
-		}
-	})
+	noteWaiting := sync.OnceFunc(func() { noteFollowing(env) })
 
 	out := &slowOutput{file: env.Stdout}
 	healthy := false // a pull has succeeded since the start, or since the last error
@@ -84,11 +87,12 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 
 			wasHealthy := healthy
 			healthy = err == nil
-			if healthy && pulled.Delivered == 0 {
-				noteWaiting()
-			}
-			if err != nil || pulled.Delivered == 0 {
+			if err != nil {
 				return app.Rest, err
+			}
+			if pulled.Delivered == 0 {
+				noteWaiting()
+				break
 			}
 
 			// Return after the first successful pull, because Wait outlasts an outage of the server

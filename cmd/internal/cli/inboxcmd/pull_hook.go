@@ -126,21 +126,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
-		if why == "" && hook.Input.Subagent {
-			ctx, cancel := limit.withDeadline(cmd.Context(), env.Begun)
-			defer cancel()
-			env.KeepLog = true
-			hook.Inbox = env.WithInbox
-			return env.Sessions().RecordSubagentWork(ctx, &hook)
-		}
-		if why == "" {
-			return nil
-		}
-		if err := limit.checkExpired(env.Begun); err != nil {
-			return err // the time limit may have cut standard input short
-		}
-		env.Note("nothing was pulled: %s", why)
-		return nil
+		return skipPull(cmd.Context(), env, &hook, limit, why)
 	}
 
 	if mayBeginTurnOrSession(h, event, hook.Input) {
@@ -155,6 +141,26 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 		})
 	})
 	return err
+}
+
+// skipPull ends a hook whose event delivers no mail. why is the reason, or empty if that is as it should be.
+func skipPull(ctx context.Context, env *cli.Env, hook *session.Hook, limit timeLimit, why string) error {
+	if why == "" && hook.Input.Subagent {
+		ctx, cancel := limit.withDeadline(ctx, env.Begun)
+		defer cancel()
+		env.KeepLog = true
+		hook.Inbox = env.WithInbox
+		return env.Sessions().RecordSubagentWork(ctx, hook)
+	}
+	if why == "" {
+		return nil
+	}
+
+	if err := limit.checkExpired(env.Begun); err != nil {
+		return err // the time limit may have cut standard input short
+	}
+	env.Note("nothing was pulled: %s", why)
+	return nil
 }
 
 func mayBeginTurnOrSession(h host.Host, event host.Event, in host.Input) bool {

@@ -57,27 +57,9 @@ signal twice.`,
   tundish outbox run --once`,
 		Args:              cli.Operands(),
 		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			options, err := flags.options(cmd, env.Stderr)
-			if err != nil {
-				return err
-			}
-			if env.JSON && !flags.once {
-				return cli.Usage("add --once, or read tundish outbox status --json", "--json was given without --once")
-			}
-			if flags.once && flags.metrics != "" {
-				return cli.Usage("leave one of them out", "--metrics was given with --once")
-			}
-			return withReceivers(cmd.Context(), env, options, func(box openedOutbox, _ []outbox.Route) error {
-				if flags.once {
-					_ = env.NoteAbsent(cmd.Context()) // the round reports a server that cannot be reached
-				}
-				return withMetrics(cmd.Context(), env, box.Service, flags.metrics, func() error {
-					return runOutbox(cmd.Context(), env, box.Service, flags.once)
-				})
-			})
-		},
+		RunE:              func(cmd *cobra.Command, _ []string) error { return flags.run(cmd, env) },
 	}
+
 	cmd.Flags().StringArrayVar(&flags.delivers, "deliver", nil, "a route `[GLOB=]SPEC`: prompts for workspaces that match GLOB, or for all, go to SPEC; repeatable")
 	cmd.Flags().StringVar(&flags.workers, "workers", "", "at most `N` sends and verifications at once, from 1 to 256; those that have run for 2s no longer count")
 	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
@@ -90,6 +72,29 @@ signal twice.`,
 		panic(err) // it is defined above
 	}
 	return cmd
+}
+
+// run starts the worker that the flags describe.
+func (f runFlags) run(cmd *cobra.Command, env *cli.Env) error {
+	options, err := f.options(cmd, env.Stderr)
+	if err != nil {
+		return err
+	}
+	if env.JSON && !f.once {
+		return cli.Usage("add --once, or read tundish outbox status --json", "--json was given without --once")
+	}
+	if f.once && f.metrics != "" {
+		return cli.Usage("leave one of them out", "--metrics was given with --once")
+	}
+
+	return withReceivers(cmd.Context(), env, options, func(box openedOutbox, _ []outbox.Route) error {
+		if f.once {
+			_ = env.NoteAbsent(cmd.Context()) // the round reports a server that cannot be reached
+		}
+		return withMetrics(cmd.Context(), env, box.Service, f.metrics, func() error {
+			return runOutbox(cmd.Context(), env, box.Service, f.once)
+		})
+	})
 }
 
 // options validates the flags, and converts them to a worker's options.

@@ -116,16 +116,9 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 		return changes, nil
 	}
 
-	f, err := readFile(s.receiptPath(p))
+	f, all, err := s.readReceiptsForChange(p)
 	if err != nil {
 		return nil, err
-	}
-	all := receipts{}
-	if f.exists {
-		err = json.Unmarshal(f.text, &all)
-	}
-	if err != nil || all == nil { // the JSON value null makes it nil
-		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
 	}
 
 	d := &draft{host: s, place: p, changes: changes}
@@ -174,6 +167,23 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 		record.setText(nil)
 	}
 	return append(d.changes, record), d.err
+}
+
+// readReceiptsForChange returns the file of receipts and its content. It refuses a damaged file.
+func (s Settings) readReceiptsForChange(p Place) (file, receipts, error) {
+	f, err := readFile(s.receiptPath(p))
+	if err != nil {
+		return f, nil, err
+	}
+
+	all := receipts{}
+	if f.exists {
+		err = json.Unmarshal(f.text, &all)
+	}
+	if err != nil || all == nil { // the JSON value null makes it nil
+		return f, nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
+	}
+	return f, all, nil
 }
 
 // draft collects edits, in one Change for each file. After the first error it ignores further edits.
