@@ -115,6 +115,10 @@ func listQueues(ctx context.Context, env *cli.Env, in *app.Inbox) error {
 	if err != nil {
 		return err
 	}
+
+	if env.Tabular() && len(queues) == 0 && !env.Absent(ctx) {
+		env.Note("no queue has items")
+	}
 	if env.Tabular() {
 		t := cli.Table{Head: []string{"QUEUE", "ITEMS"}}
 		for _, q := range queues {
