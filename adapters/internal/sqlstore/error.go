@@ -57,14 +57,22 @@ func (s *Store) describeError(ctx context.Context, op string, err error) error {
 		if better := s.diagnose(code); better != domain.Internal {
 			code = better
 		}
-		switch code { // replace the driver's message, which may only say "disk I/O error"
-		case domain.Full:
-			err = syscall.ENOSPC
-		case domain.Denied:
-			err = syscall.EACCES
-		}
 	}
-	return &domain.Error{Code: code, Text: cannot(op, s.path), Remedy: remedyFor(code, s.path), Err: err}
+	return &domain.Error{Code: code, Text: cannot(op, s.path), Remedy: remedyFor(code, s.path), Err: plainCause(code, err)}
+}
+
+// plainCause replaces a driver's error with the operating system's, if the disk is full or access is denied. The
+// drivers' messages differ between their versions, and may only say "disk I/O error".
+func plainCause(code domain.Code, err error) error {
+	switch {
+	case code == domain.Full && win.Errno(err) == syscall.EDQUOT:
+		return syscall.EDQUOT
+	case code == domain.Full:
+		return syscall.ENOSPC
+	case code == domain.Denied:
+		return syscall.EACCES
+	}
+	return err
 }
 
 func (s *Store) busyError(op string, err error) error {
