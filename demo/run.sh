@@ -134,7 +134,10 @@ fixer() {
 	scene fixer 'The pass wakes it again:'
 	shows "$out"
 	hook SessionEnd
-	sleep 2 # tundish watch ends at its next poll
+
+	# tundish watch would stay for the open pull request, and write to the folder while that is being removed.
+	# It ends at its next poll once its lock is gone.
+	find "$folder" -type f -name poller -exec rm {} +
 }
 
 # morning prints the history on a screen of its own.
