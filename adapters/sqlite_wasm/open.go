@@ -97,7 +97,11 @@ func newConnector(path string) (driver.Connector, error) { return withMode(path,
 func withMode(path, mode string) (driver.Connector, error) {
 	vfsName := registerVFS(sqlstore.FallbackTempFolder(path))
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
-	return (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + vfsName + "&mode=" + mode + "&_txlock=immediate&_pragma=busy_timeout(0)")
+	connector, err := (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + vfsName + "&mode=" + mode + "&_txlock=immediate&_pragma=busy_timeout(0)")
+	if err != nil {
+		return nil, err
+	}
+	return roomyConnector{connector}, nil
 }
 
 // classify returns the code for an SQLite error.
