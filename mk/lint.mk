@@ -10,8 +10,8 @@ check-modules:
 	$(GO) mod tidy -diff
 	$(GO) mod verify
 
-# With -trimpath, Go's cache sends vet to the C code of the folder that compiled it first, which may be
-# gone. A flag without effect gives each folder its own copy of the two packages with C code.
+# With -trimpath, Go's cache sends vet and the linter to the C code of the folder that compiled it first, which
+# may be gone. A flag without effect gives each folder its own copy of the two packages with C code.
 HERE := $(foreach package,adapters/sqlite_cgo cmd/internal/wiring,-gcflags=./$(package)=-I=$$(pwd | cksum | tr -d ' '))
 
 # Most packages are compiled here first.
@@ -56,7 +56,7 @@ check-tools: $(GOLANGCI) $(APIDIFF) $(VENV)/installed
 LIST_FILES = $(GO) list -e -f '{{.ImportPath}} {{.GoFiles}} {{.CgoFiles}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
 
 lint-go: $(GOLANGCI)
-	$(GOLANGCI) run ./...
+	GOFLAGS="$$GOFLAGS $(HERE)" $(GOLANGCI) run ./...
 	CGO_ENABLED=0 $(GOLANGCI) run $$(CGO_ENABLED=0 $(LIST_FILES) | grep -vxF "$$(CGO_ENABLED=1 $(LIST_FILES))" | sed "s| .*||; s|^$$($(GO) list -m)|.|")
 
 lint-python: $(VENV)/installed
