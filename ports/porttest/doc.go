@@ -80,6 +80,11 @@ type Factory func(t testing.TB) Place
 // implementation passes itself as the oracle.
 func Run(t *testing.T, subject, oracle Factory) {
 	t.Helper()
+
+	// This test runs alone. With the race detector it can stall the whole process for a second,
+	// and a server may end the transactions of other tests meanwhile.
+	t.Run("the largest payload is kept", func(t *testing.T) { testLargestPayload(t, subject) })
+
 	for _, topic := range topics() {
 		t.Run(topic.name, func(t *testing.T) {
 			t.Parallel()

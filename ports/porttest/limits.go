@@ -22,7 +22,6 @@ func limitTopics() []topic {
 		{"the largest values of a state are kept", testLargestStates},
 		{"similar dedupe ids stay apart", testSimilarDedupes},
 		{"payloads are kept byte for byte", testExactPayloads},
-		{"the largest payload is kept", testLargestPayload},
 	}
 }
 
