@@ -117,11 +117,16 @@ check-package-tests:
 	echo "with the race detector:"; \
 	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) && exit $$status
 
+# With the race detector, pgx takes about as long to encode 16 MiB as the server waits for it (PG-4.1).
+# That test has only one goroutine, so it runs without the detector.
+LARGEST_PAYLOAD := ^TestStorage$$/./^the_largest_payload
+
 # These tests nearly always have a transaction open, which the server ends if they stall for a second (PG-4).
 # So they run alone, and not beside compilers that fill the processor and the disk.
 check-postgres-race: export GOGC = 400
 check-postgres-race:
-	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) $(DOUBLE_TIMEOUT) -race -skip '$(NO_RACE)' ./adapters/postgres
+	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) -run '$(LARGEST_PAYLOAD)' ./adapters/postgres
+	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) $(DOUBLE_TIMEOUT) -race -skip '$(NO_RACE)|$(LARGEST_PAYLOAD)' ./adapters/postgres
 
 VENV   := $(BIN)/python
 PYTHON ?= python3
