@@ -44,14 +44,17 @@ Without arguments, list the pauses.`,
 			return cli.Operands("[DURATION]", "[NAME]")(cmd, args)
 		},
 		ValidArgsFunction: completeSessionNames(env),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if _, _, err := env.Configuration(); err != nil {
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if _, env.Database, err = env.Configuration(); err != nil {
 				return err
 			}
-			if !cmd.Flags().Changed("subscription") {
-				// Each database has its own pauses. They are kept in files, so they work while a server is down.
-				defer func() { _ = env.NoteAbsent(cmd.Context()) }()
-			}
+
+			// Each database has its own pauses. They are kept in files, so that they work while a server is down.
+			defer func() {
+				if err == nil && !cmd.Flags().Changed("subscription") {
+					err = env.NoteAbsent(cmd.Context())
+				}
+			}()
 
 			operands := append(args, "", "") // a missing operand is empty
 			switch {
