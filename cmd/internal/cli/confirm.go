@@ -21,19 +21,21 @@ func (env *Env) Confirm(yes bool, format string, args ...any) error {
 		return nil
 	}
 
-	if answer, _ := env.Ask(fmt.Sprintf(format, args...) + " [y/N] "); answer == "y" || answer == "yes" {
-		return nil
+	answer, err := env.Ask(fmt.Sprintf(format, args...) + " [y/N] ")
+	if err == nil && answer != "y" && answer != "yes" {
+		return errDeclined
 	}
-	return errDeclined
+	return err
 }
 
 // Ask prints a prompt, and returns the next line of standard input in lower case, without the space
-// around it. ok is false if the input has ended, as after Ctrl-D. With --human, it asks nothing and ok is
-// false too, because a flag that chooses the form of the output must not stand for a yes (VIEW-13.2).
-func (env *Env) Ask(prompt string) (answer string, ok bool) {
+// around it. It returns [Declined] if the input has ended, as after Ctrl-D. With --human, it asks nothing and
+// returns a usage error, because a flag that chooses the form of the output must not stand for an answer (VIEW-13.2).
+func (env *Env) Ask(prompt string) (answer string, err error) {
 	if env.global.human {
-		env.Note("--human asks no questions; to be asked, leave it out")
-		return "", false
+		question := prompt[:strings.LastIndex(prompt, "?")+1] // without the choices
+		env.Note("unanswered: %s", question)
+		return "", Usage("to be asked, leave it out", "nothing was changed, because --human asks no questions")
 	}
 
 	env.noteIgnoredVariable()
@@ -42,8 +44,12 @@ func (env *Env) Ask(prompt string) (answer string, ok bool) {
 	if err != nil {
 		_, _ = fmt.Fprintln(env.Stderr) // no Enter has ended the prompt's line
 	}
+
 	answer = strings.ToLower(strings.TrimSpace(line))
-	return answer, err == nil || answer != ""
+	if err != nil && answer == "" {
+		return "", errDeclined
+	}
+	return answer, nil
 }
 
 // Declined returns the error with which a command ends when the person has cancelled it.

@@ -2,6 +2,7 @@ package agentcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -72,7 +73,10 @@ func (c *initCall) ask(ctx context.Context) error {
 	}
 
 	for _, f := range q.Open {
-		_ = c.askAbout(q, f, false) // here, the end of the input just means no
+		err := c.askAbout(q, f, false)
+		if err != nil && !errors.Is(err, cli.Declined()) { // here, the end of the input just means no
+			return err
+		}
 	}
 	return nil
 }
@@ -98,9 +102,11 @@ func (c *initCall) recommend(q setup.Questions) error {
 
 	c.say(recommendation(q))
 	for {
-		answer, ok := c.env.Ask("Turn on all of it (y), choose (c), or cancel (n)? ")
+		answer, err := c.env.Ask("Turn on all of it (y), choose (c), or cancel (n)? ")
 		switch {
-		case !ok, slices.Contains([]string{"n", "no", "cancel", "q"}, answer):
+		case err != nil:
+			return err
+		case slices.Contains([]string{"n", "no", "cancel", "q"}, answer):
 			return cli.Declined()
 		case answer == "c", answer == "choose":
 			for _, f := range q.Open {
@@ -161,7 +167,7 @@ func recommendation(q setup.Questions) string {
 	return screen.String()
 }
 
-// askAbout asks whether to turn one feature on. It returns an error if the input has ended.
+// askAbout asks whether to turn one feature on. It returns an error if it gets no answer.
 func (c *initCall) askAbout(q setup.Questions, f setup.Feature, byDefault bool) error {
 	o := offerOf(f)
 	text := wrap(o.benefit+" "+o.price, "")
@@ -186,9 +192,9 @@ func (c *initCall) askAbout(q setup.Questions, f setup.Feature, byDefault bool) 
 	if byDefault {
 		choices = " [Y/n] "
 	}
-	answer, ok := c.env.Ask(o.title + ": turn on?" + choices)
-	if !ok {
-		return cli.Declined()
+	answer, err := c.env.Ask(o.title + ": turn on?" + choices)
+	if err != nil {
+		return err
 	}
 	if answer == "y" || answer == "yes" || answer == "" && byDefault {
 		c.request.TurnOn(q, f)

@@ -127,7 +127,12 @@ func confirmRecipients(ctx context.Context, env *cli.Env, s *service.Service, re
 		if likely == "" {
 			continue
 		}
-		switch answer, _ := env.Ask(fmt.Sprintf("There is no %s. Send to %s? [y/N, k keeps your spelling] ", name, likely)); answer {
+
+		answer, err := env.Ask(fmt.Sprintf("There is no %s. Send to %s? [y/N, k keeps your spelling] ", name, likely))
+		if err != nil {
+			return "", err
+		}
+		switch answer {
 		case "y", "yes":
 			names[i] = likely
 		case "k", "keep":
