@@ -62,7 +62,7 @@ func (env *Env) tellingOperand(words []string) operand {
 }
 
 func isPathOfProgram(word string) bool {
-	return regexp.MustCompile(`^\./.+\.(sh|py)$`).MatchString(word)
+	return regexp.MustCompile(`^\./[^.]+$|\.(sh|py)$`).MatchString(word)
 }
 
 func isJSONDocument(word string) bool {
