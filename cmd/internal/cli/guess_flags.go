@@ -120,10 +120,10 @@ func (env *Env) adviceForLongFlag(cmd *cobra.Command, name string) string {
 	given, near := env.tellingOperand([]string{value}), nearFlags(cmd, name)
 
 	// A number may be anything, so it is an id only if the flag says so.
-	namesItem := strings.HasSuffix(strings.TrimSuffix(name, "s"), "id") || slices.Contains([]string{"item", "job", "message"}, name)
+	noun := strings.TrimSuffix(name, "s")
+	namesItem := strings.HasSuffix(noun, "id") || slices.Contains([]string{"item", "job", "mail", "message"}, noun)
 	isOtherNumber := isItemID(value) && !namesItem
-	isSecondJSON := isJSONDocument(value) && slices.ContainsFunc(env.Args, func(word string) bool { return word != value && isJSONDocument(word) })
-	isOperand := given.placeholder != "" && given.fits(cmd.Use) && !isOtherNumber && !isSecondJSON
+	isOperand := given.placeholder != "" && given.fits(cmd.Use) && !isOtherNumber && !env.hasOperandLike(given)
 
 	mayBeValueOfNearFlag := len(near) > 0 && !isJSONDocument(value)
 	if isOperand && !mayBeValueOfNearFlag {

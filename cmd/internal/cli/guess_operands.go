@@ -61,6 +61,17 @@ func (env *Env) tellingOperand(words []string) operand {
 	return operand{}
 }
 
+// hasOperandLike reports whether the command line has a word of an operand's kind that does not follow a flag.
+func (env *Env) hasOperandLike(given operand) bool {
+	for i, word := range env.Args {
+		followsFlag := i > 0 && strings.HasPrefix(env.Args[i-1], "-")
+		if !followsFlag && !strings.HasPrefix(word, "-") && env.tellingOperand([]string{word}).placeholder == given.placeholder {
+			return true
+		}
+	}
+	return false
+}
+
 func isPathOfProgram(word string) bool {
 	return regexp.MustCompile(`^\./[^.]+$|\.(sh|py)$`).MatchString(word)
 }
