@@ -170,7 +170,7 @@ func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message a
 
 	published, err := s.Publish(ctx, message)
 	if err != nil {
-		return withHint(err, payloadHint(message.Queue, string(message.Payload), isArgument))
+		return withHint(err, payloadHint(env.CommandLine, message.Queue, string(message.Payload), isArgument))
 	}
 
 	times := ""

@@ -71,7 +71,7 @@ func hasLines(text []byte) bool {
 
 // payloadHint guesses why a payload is not JSON, and returns a remedy, or "" if it has none
 // (CMD-5). isArgument says that the payload came from the command line and not from standard input.
-func payloadHint(queue, text string, isArgument bool) string {
+func payloadHint(commandLine func(words ...string) string, queue, text string, isArgument bool) string {
 	text = strings.TrimSpace(text)
 	switch {
 	case text == "" && isArgument:
@@ -83,10 +83,10 @@ func payloadHint(queue, text string, isArgument bool) string {
 	case !isArgument:
 		return hintIfText(text)
 	case json.Valid([]byte(queue)) && strings.ContainsAny(queue[:1], `{["`):
-		return "the queue comes first: " + shell.Call(nil, "publish", text, queue)
+		return "the queue comes first: " + commandLine("publish", text, queue)
 	case looksLikeFile(strings.TrimPrefix(text, "@")):
 		text = strings.TrimPrefix(text, "@")
-		return "to publish what is in the file: " + shell.Call(nil, "publish", queue, "-") + " <" + shell.Quote(text)
+		return "to publish what is in the file: " + commandLine("publish", queue, "-") + " <" + shell.Quote(text)
 	case looksLikeJSON(text) && !strings.ContainsAny(text, `"'`) && strings.ContainsFunc(text, unicode.IsLetter):
 		return "the shell may have removed the quotation marks: put the JSON in single quotes"
 	case !strings.ContainsAny(text, "{}[]\"',"):
