@@ -178,12 +178,12 @@ func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target stri
 func (s *Store) copyError(target string, err error) error {
 	code := s.classify(err)
 	if code == domain.IO && platform.DiskFull(filepath.Dir(target)) {
-		code, err = domain.Full, errors.New("the disk is full") // some drivers report a general I/O error
+		code = domain.Full // some drivers report a general I/O error
 	}
 	switch code {
 	case domain.Full, domain.IO, domain.ReadOnly, domain.Denied:
 		return &domain.Error{
-			Code: code, Text: fmt.Sprintf("cannot write the copy %s", win.Quote(target)), Err: err,
+			Code: code, Text: fmt.Sprintf("cannot write the copy %s", win.Quote(target)), Err: plainCause(code, err),
 			Remedy: "free space on its disk, or name another file",
 		}
 	}
