@@ -94,7 +94,7 @@ func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string)
 	if cmd.Flags().Changed("subscription") {
 		showsStates := (env.JSON || env.Tabular()) && !f.scheduled
 		if !f.unacked && !f.parked && !showsStates {
-			return request, cli.Usage("add --unacked or --parked, or --json for the states of items", "--subscription %s selects nothing by itself", f.subscription)
+			return request, cli.Usage("add --unacked or --dead, or --json for the states of items", "--subscription %s selects nothing by itself", f.subscription)
 		}
 		if err := inbox.CheckSubscription(f.subscription); err != nil {
 			return request, err
@@ -158,7 +158,7 @@ func (f listFlags) applyFilters(env *cli.Env, cmd *cobra.Command, request *app.L
 		filters = append(filters, "--unacked")
 	}
 	if f.parked {
-		filters = append(filters, "--parked")
+		filters = append(filters, "--dead (or --parked)")
 	}
 
 	switch {

@@ -65,7 +65,7 @@ func listItems(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Lis
 	case foundAny, request.Limit == 0, env.Absent(ctx):
 	case request.Queue != "" && env.NoteIfQueueMissing(ctx, in, request.Queue):
 	case list.isTable && request.Parked:
-		env.Note("there are no such dead letters")
+		env.Note("there are no dead letters to list")
 	case list.isTable:
 		env.Note("there are no such items")
 	}

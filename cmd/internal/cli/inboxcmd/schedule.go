@@ -73,7 +73,11 @@ func listScheduled(ctx context.Context, env *cli.Env, in *app.Inbox, request app
 	if err != nil {
 		return err
 	}
+
 	if env.Tabular() {
+		if len(waiting) == 0 && request.Limit != 0 && !env.Absent(ctx) {
+			env.Note("there are no scheduled items to list")
+		}
 		now, err := in.Now(ctx)
 		if err == nil {
 			env.PrintTable(scheduledTable(waiting, time.Unix(now, 0)))
