@@ -1,14 +1,18 @@
 package jq
 
 import (
+	"math"
+	"slices"
+
 	"github.com/itchyny/gojq"
 )
 
 // assignment predicts what gojq copies when it sets the values at several paths of one value.
 //
 // gojq copies each object and array along a path, and then changes those copies in place for later paths.
-// There are two exceptions. Setting a slice copies its array each time. And when |= hands its right side a
-// slice or one of the copies, gojq gives up all copies, because the right side may keep what it gets.
+// There are three exceptions. A path through a slice copies that slice each time. Setting a slice copies its whole
+// array each time. And when |= hands its right side a slice or one of the copies, gojq gives up all copies,
+// because the right side may keep what it gets.
 type assignment struct {
 	meter    *meter
 	isUpdate bool // the operator is |=, or one that is built on it
@@ -28,7 +32,7 @@ type place struct {
 	length   int // the length to which indexes past its end have extended it
 }
 
-// anySlice is the key of the place of each slice of an array.
+// anySlice is what [keyOf] returns for each slice.
 type anySlice struct{}
 
 // predictAssignment returns the prediction for paths, which is an array of paths in v.
@@ -42,29 +46,64 @@ func predictAssignment(m *meter, v, paths any, isUpdate bool) *assignment {
 	return a
 }
 
+// deletionCost returns the cost of deleting paths from v. Without slices, that takes linear time.
+func deletionCost(m *meter, v, paths any) int {
+	linear := m.deepCost(v) + m.deepCost(paths)
+
+	a := &assignment{meter: m, round: 1}
+	list, _ := paths.([]any)
+	for _, path := range list {
+		if steps, _ := path.([]any); slices.ContainsFunc(steps, isSlice) {
+			a.set(v, steps)
+		}
+	}
+	return max(linear, a.cost)
+}
+
 // set adds the cost of one path.
 func (a *assignment) set(v any, path []any) {
-	at, endsInSlice := &a.root, false
-	for _, step := range path {
-		key := keyOf(v, step)
-		endsInSlice = key == anySlice{}
-		if at.copiedIn != a.round || endsInSlice {
+	at, setsSlice := &a.root, false
+	for len(path) > 0 {
+		step := path[0]
+		if index, ok := at.indexThroughSlice(v, path); ok {
+			a.charge(a.meter.shallowCost(childAt(v, step)))
+			step, path = index, path[1:]
+		}
+
+		if at.copiedIn != a.round || isSlice(step) {
 			a.charge(max(a.meter.shallowCost(v), elementWork*at.length))
 			at.copiedIn = a.round
 		}
 		a.charge(elementWork + indexCost(a.meter, step, nil))
 
-		if endsInSlice {
+		key := keyOf(v, step)
+		if isSlice(step) {
 			a.countSlice(at)
+			setsSlice = true
 		} else if index, ok := key.(int); ok {
 			a.extend(at, v, index)
 		}
-		at, v = at.child(key), childAt(v, step)
+		at, v, path = at.child(key), childAt(v, step), path[1:]
 	}
 
-	if a.isUpdate && (endsInSlice || at.copiedIn == a.round) {
+	if a.isUpdate && (setsSlice || at.copiedIn == a.round) {
 		a.round++
 	}
+}
+
+// indexThroughSlice returns an index into the array v, if path begins with a slice of v and an element of that slice.
+// Such a path leaves the array's length as it is. ok is false for other paths, and if earlier ones may have changed
+// that length.
+func (p *place) indexThroughSlice(v any, path []any) (index int, ok bool) {
+	elements, _ := v.([]any)
+	isResized := p.slices > 0 || p.length > 0
+	if len(path) < 2 || !isSlice(path[0]) || isResized {
+		return 0, false
+	}
+
+	start, end := sliceBounds(path[0], len(elements))
+	offset, isIndex := keyOf(elements[start:end], path[1]).(int)
+	return start + offset, isIndex && 0 <= offset && offset < end-start
 }
 
 // countSlice notes that a slice of an array is set. That copies the new elements, and those of the
@@ -89,7 +128,12 @@ func (a *assignment) extend(array *place, v any, index int) {
 
 func (a *assignment) charge(cost int) { a.cost = min(a.cost+min(cost, maxCost), maxCost) }
 
+// child returns the place at a key. Each slice is a new one, because different slices have different elements.
 func (p *place) child(key any) *place {
+	if key == (anySlice{}) {
+		return new(place)
+	}
+
 	if p.children == nil {
 		p.children = map[any]*place{}
 	}
@@ -119,19 +163,42 @@ func keyOf(v, step any) any {
 	return index
 }
 
-// childAt returns the element of an object or array at one step of a path, or nil if there is none.
-// For a slice, and for any other v, it returns v.
+func isSlice(step any) bool {
+	_, ok := step.(map[string]any)
+	return ok
+}
+
+// sliceBounds returns which elements a slice selects in an array of the given length.
+func sliceBounds(slice any, length int) (start, end int) {
+	bounds, _ := slice.(map[string]any)
+	position := func(name string, round func(float64) float64, byDefault int) int {
+		n, isNumber := gojq.ToFloat64(bounds[name])
+		if !isNumber || math.IsNaN(n) {
+			return byDefault
+		}
+		if n < 0 {
+			n += float64(length)
+		}
+		return int(min(max(round(n), 0), float64(length)))
+	}
+
+	start = position("start", math.Floor, 0)
+	return start, max(start, position("end", math.Ceil, length))
+}
+
+// childAt returns the part of an object or array at one step of a path, or nil if there is none.
+// For any other v, it returns v.
 func childAt(v, step any) any {
 	switch container := v.(type) {
 	case map[string]any:
 		key, _ := step.(string)
 		return container[key]
 	case []any:
-		key := keyOf(v, step)
-		if key == (anySlice{}) {
-			return v
+		if isSlice(step) {
+			start, end := sliceBounds(step, len(container))
+			return container[start:end]
 		}
-		if at, ok := key.(int); ok && 0 <= at && at < len(container) {
+		if at, ok := keyOf(v, step).(int); ok && 0 <= at && at < len(container) {
 			return container[at]
 		}
 		return nil

@@ -1,8 +1,11 @@
 package jq
 
 import (
+	"math"
 	"strings"
 	"testing"
+
+	"github.com/itchyny/gojq"
 )
 
 // Each of these would take gojq seconds, or hundreds of megabytes.
@@ -18,6 +21,15 @@ func TestAssignmentsPayForEachCopy(t *testing.T) {
 		`[range(1000)] as $x | [] | .[range(250):0] |= $x`,
 		`[range(50000)] as $x | [range(1000) | []] | .[][0:0] = $x`,
 		`[range(100) | []] | .[][999999] = 1`,
+		`[range(5000)] | .[1:][] = 1`,
+		`[range(5000)] | .[1:][1:][] = 1`,
+		`[range(5000)] | del(.[1:][])`,
+		`[range(50000)] | del(.[range(25000):])`,
+		`[range(50000)] as $x | [{a: $x} | .a[0] = range(500)]`,
+		`[range(50000)] as $x | [{a: $x} | setpath(["a", 0]; range(500))]`,
+		`[range(50000)] as $x | [range(500) | {} | setpath(["a", {start: 0, end: 0}]; $x)]`,
+		`[range(50000)] as $x | [range(500) | [[], $x] | .[1:][0][0] = 1]`,
+		`[range(50000)] as $x | [range(500) | [[], $x] | .[1:][:1][0][0] = 1]`,
 	} {
 		renderer, err := New().Template(text + " | length")
 		if err != nil {
@@ -34,14 +46,38 @@ func TestAssignmentsThatCopyOnceStayWithinTheBounds(t *testing.T) {
 	const row = `{"name":"build","tags":["a","b","c"]}`
 	rows := "[" + strings.Repeat(row+",", 2999) + row + "]"
 	renders(t, rows, map[string]string{
-		`.payload | .[].name = "x" | .[-1].name`:                "x",
-		`.payload | .[].tags[:2] = ["x"] | .[-1].tags`:          `["x","c"]`,
-		`.payload | .[].tags |= (.[:2] |= reverse) | .[0].tags`: `["b","a","c"]`,
-		`.payload | (.[] | (.tags[0], .name)) |= "x" | .[-1]`:   `{"name":"x","tags":["x","b","c"]}`,
-		`.payload | .[].state //= "new" | .[-1].state`:          "new",
-		`.payload | .[1:] |= [] | length`:                       "1",
-		`.payload | .[:1] |= empty | length`:                    "2999",
-		`[] | .[range(20000)] = 1 | length`:                     "20000",
-		`[1, 2, 3] | .[range(3):0] = [0]`:                       "[0,0,0,1,2,3]",
+		`.payload | .[].name = "x" | .[-1].name`:                  "x",
+		`.payload | .[].tags[:2] = ["x"] | .[-1].tags`:            `["x","c"]`,
+		`.payload | .[].tags |= (.[:2] |= reverse) | .[0].tags`:   `["b","a","c"]`,
+		`.payload | (.[] | (.tags[0], .name)) |= "x" | .[-1]`:     `{"name":"x","tags":["x","b","c"]}`,
+		`.payload | .[].state //= "new" | .[-1].state`:            "new",
+		`.payload | .[1:] |= [] | length`:                         "1",
+		`.payload | .[:1] |= empty | length`:                      "2999",
+		`.payload | .[-1000:][].name |= "x" | .[-1].name`:         "x",
+		`.payload | .[:1000][] = 1 | .[999]`:                      "1",
+		`.payload | .[1:] |= map(.name) | .[-1]`:                  "build",
+		`.payload | del(.[-1000:][].name) | .[-1] | length`:       "1",
+		`.payload | del(.[].tags[:2], .[].tags[999]) | .[0].tags`: `["c"]`,
+		`[null | setpath(["a"], ["b"]; 1, 2)]`:                    `[{"a":1},{"a":2},{"b":1},{"b":2}]`,
+		`[] | .[range(20000)] = 1 | length`:                       "20000",
+		`[1, 2, 3] | .[range(3):0] = [0]`:                         "[0,0,0,1,2,3]",
 	})
+}
+
+func TestSliceBoundsAreThoseOfGojq(t *testing.T) {
+	query, err := gojq.Parse(`. as $slice | [range(4)] | getpath([$slice])`)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	bounds := []any{nil, -9, -3, -1.5, -0.5, 0, 0.5, 2, 4, 9, 1e30, math.NaN(), math.Inf(-1)}
+	for _, start := range bounds {
+		for _, end := range bounds {
+			slice := map[string]any{"start": start, "end": end}
+			want, _ := query.Run(slice).Next()
+			if got := childAt([]any{0, 1, 2, 3}, slice); gojq.Compare(got, want) != 0 {
+				t.Errorf(".[%v:%v] selects %v, want %v", start, end, got, want)
+			}
+		}
+	}
 }

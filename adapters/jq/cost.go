@@ -22,7 +22,7 @@ import (
 //   - clock: parsing or formatting a time
 //   - pairs: comparing each value in one with each value in the other
 //   - times: the operator *
-//   - path: setting the value at a path
+//   - delete: deleting the values at several paths
 //   - copies: copying a value as often as the argument says
 //   - reach, index: reading the value at a path or an index
 //   - caught: building the message of a caught error
@@ -52,7 +52,7 @@ func guardCosts() map[string]func(m *meter, v, arg any) int {
 			return 50_000 + 8*int(min(math.Abs(n), maxWork))
 		},
 		"times":  multiplyCost,
-		"path":   func(m *meter, v, arg any) int { return predictAssignment(m, v, []any{arg}, false).cost },
+		"delete": deletionCost,
 		"copies": func(m *meter, v, arg any) int { return cappedProduct(m.shallowCost(v), arg.(int)) },
 		"reach":  getPathCost,
 		"index":  indexCost,
@@ -126,8 +126,8 @@ sort sort/0 unique/0
 pairs* contains/1 inside/1 join/1
 places* indices/1 index/1 rindex/1
 reach* getpath/1
-path* setpath/2
-walk* delpaths/1 startswith/1 endswith/1 ltrimstr/1 rtrimstr/1 trimstr/1 bsearch/1 flatten/1
+delete* delpaths/1
+walk* startswith/1 endswith/1 ltrimstr/1 rtrimstr/1 trimstr/1 bsearch/1 flatten/1
 clock* strftime/1 strflocaltime/1 strptime/1
 rounds builtins/0
 rounds* jn/2 yn/2
