@@ -14,12 +14,14 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/tundish-go/tundish/cmd/internal/lib/filecache"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Root is the folder that holds all stores, relative to the home folder.
@@ -129,7 +131,12 @@ func (r *Store) WrapError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded", Err: err, Remedy: "make " + filepath.Dir(r.folder) + " writable"}
+
+	remedy := "make " + filepath.Dir(r.folder) + " writable"
+	if errno := win.Errno(err); errno == syscall.ENOSPC || errno == syscall.EDQUOT {
+		remedy = "free space on the disk of " + filepath.Dir(r.folder)
+	}
+	return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded", Err: err, Remedy: remedy}
 }
 
 // User returns the random id of this user, or "" if there is none yet. All of a user's stores share
