@@ -46,6 +46,28 @@ func predictAssignment(m *meter, v, paths any, isUpdate bool) *assignment {
 	return a
 }
 
+// assigned charges for setting value at paths in v. It returns that value, or an error.
+func (m *meter) assigned(v, paths, value any) any {
+	predicted := predictAssignment(m, v, paths, false)
+	if err := m.spend(predicted.cost + cappedProduct(m.shallowCost(value), predicted.valueCopies)); err != nil {
+		return err
+	}
+	return value
+}
+
+// updated charges for what |= copies of v. It returns how often each result of the right side must still be
+// charged for, nil for never, or an error.
+func (m *meter) updated(v, paths any) any {
+	predicted := predictAssignment(m, v, paths, true)
+	if err := m.spend(predicted.cost); err != nil {
+		return err
+	}
+	if predicted.valueCopies == 0 {
+		return nil
+	}
+	return predicted.valueCopies
+}
+
 // deletionCost returns the cost of deleting paths from v. Without slices, that takes linear time.
 func deletionCost(m *meter, v, paths any) int {
 	linear := m.deepCost(v) + m.deepCost(paths)

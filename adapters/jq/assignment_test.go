@@ -64,6 +64,16 @@ func TestAssignmentsThatCopyOnceStayWithinTheBounds(t *testing.T) {
 	})
 }
 
+// Guards take steps too, so each one that is added makes some stored filter run out of them earlier.
+// Rules: PULL-15.4
+func TestLoopsHaveStepsForThousandsOfAssignments(t *testing.T) {
+	renders(t, "1", map[string]string{
+		`reduce range(8500) as $i ({}; .a = $i) | .a`:             "8499",
+		`reduce range(6000) as $i ({}; .a |= $i) | .a`:            "5999",
+		`reduce range(20000) as $i ({}; setpath(["a"]; $i)) | .a`: "19999",
+	})
+}
+
 func TestSliceBoundsAreThoseOfGojq(t *testing.T) {
 	query, err := gojq.Parse(`. as $slice | [range(4)] | getpath([$slice])`)
 	if err != nil {

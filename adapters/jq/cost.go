@@ -126,6 +126,7 @@ sort sort/0 unique/0
 pairs* contains/1 inside/1 join/1
 places* indices/1 index/1 rindex/1
 reach* getpath/1
+placed* setpath/2
 delete* delpaths/1
 walk* startswith/1 endswith/1 ltrimstr/1 rtrimstr/1 trimstr/1 bsearch/1 flatten/1
 clock* strftime/1 strflocaltime/1 strptime/1
@@ -157,10 +158,9 @@ func nativeFunctions(m *meter) []gojq.CompilerOption {
 		gojq.WithFunction("__splice", 0, 0, func(v any, _ []any) any { return m.splice(v.([]any)) }),
 		gojq.WithFunction("__assemble", 0, 0, func(v any, _ []any) any { return m.assemble(v.([]any)) }),
 		gojq.WithFunction("__match", 3, 3, func(v any, args []any) any { return m.match(v, args[0], args[1], args[2].(string)) }),
-		gojq.WithFunction("__assignment", 2, 2, func(v any, args []any) any {
-			predicted := predictAssignment(m, v, args[0], args[1].(bool))
-			return cmp.Or[any](m.spend(predicted.cost), predicted.valueCopies)
-		}),
+		gojq.WithFunction("__assigned", 2, 2, func(v any, args []any) any { return m.assigned(v, args[0], args[1]) }),
+		gojq.WithFunction("__placed", 2, 2, func(v any, args []any) any { return m.assigned(v, []any{args[0]}, args[1]) }),
+		gojq.WithFunction("__updated", 1, 1, func(v any, args []any) any { return m.updated(v, args[0]) }),
 	}
 
 	for name, cost := range guardCosts() {

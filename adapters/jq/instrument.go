@@ -168,13 +168,19 @@ func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	}
 
 	value := f.Args[0]
-	if _, literal := literalOf(value); literal {
+	wrapsSecondArgument := guard == "__placed" // setpath copies its input for each output of that argument
+	if _, literal := literalOf(value); literal && !wrapsSecondArgument {
 		return withSizeGuard(pipe(call(guard, value), q))
 	}
 
 	// Evaluate the argument only once: "value as $__value | guard($__value) | f($__value)".
 	f.Args[0] = call("$__value")
-	q = pipe(value, withSizeGuard(pipe(call(guard, f.Args[0]), q)))
+	if wrapsSecondArgument {
+		f.Args[1] = call(guard, f.Args[0], f.Args[1])
+	} else {
+		q = pipe(call(guard, f.Args[0]), q)
+	}
+	q = pipe(value, withSizeGuard(q))
 	q.Patterns = []*gojq.Pattern{{Name: "$__value"}}
 	return q
 }
