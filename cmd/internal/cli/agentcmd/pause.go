@@ -49,13 +49,6 @@ Without arguments, list the pauses.`,
 				return err
 			}
 
-			// Each database has its own pauses. They are kept in files, so that they work while a server is down.
-			defer func() {
-				if err == nil && !cmd.Flags().Changed("subscription") {
-					err = env.NoteAbsent(cmd.Context())
-				}
-			}()
-
 			operands := append(args, "", "") // a missing operand is empty
 			switch {
 			case len(args) > 0 && args[len(args)-1] == "":
@@ -109,7 +102,9 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 		env.Note("a longer pause holds already; to shorten it, first run %s", env.CommandLine(strings.Fields("pause --lift "+name)...))
 	}
 	printPauses(env, rules.Pauses{pause})
-	return nil
+
+	// Each database has its own pauses. They are kept in files, and this asks no server, which may be down.
+	return env.NoteAbsent(ctx)
 }
 
 // liftPause ends the pause of the named agent, or all pauses if name is empty. It then prints the

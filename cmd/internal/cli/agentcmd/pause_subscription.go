@@ -40,7 +40,7 @@ func notePausedSubscriptions(ctx context.Context, env *cli.Env) bool {
 	ctx, cancel := context.WithTimeout(ctx, pauseLookupTime)
 	defer cancel()
 	var names []string
-	err := env.WithInbox(ctx, func(in *app.Inbox) (err error) {
+	err := env.ReadInbox(ctx, func(in *app.Inbox) (err error) {
 		names, err = private.InboxOf(in).PausedSubscriptions(ctx)
 		return err
 	})
