@@ -10,12 +10,13 @@ import (
 // assignment predicts what gojq copies when it sets the values at several paths of one value.
 //
 // gojq copies each object and array along a path, and then changes those copies in place for later paths.
-// There are three exceptions. A path through a slice copies that slice each time. Setting a slice copies its whole
-// array each time. And when |= hands its right side a slice or one of the copies, gojq gives up all copies,
+// There are three exceptions. A path through a slice copies that slice each time. Setting a slice may copy its
+// whole array each time. And when |= hands its right side a slice or one of the copies, gojq gives up all copies,
 // because the right side may keep what it gets.
 type assignment struct {
-	meter    *meter
-	isUpdate bool // the operator is |=, or one that is built on it
+	meter      *meter
+	isUpdate   bool // the operator is |=, or one that is built on it
+	isDeletion bool
 
 	root  place
 	round int // begins at 1, and grows each time that gojq gives up its copies
@@ -72,7 +73,7 @@ func (m *meter) updated(v, paths any) any {
 func deletionCost(m *meter, v, paths any) int {
 	linear := m.deepCost(v) + m.deepCost(paths)
 
-	a := &assignment{meter: m, round: 1}
+	a := &assignment{meter: m, isDeletion: true, round: 1}
 	list, _ := paths.([]any)
 	for _, path := range list {
 		if steps, _ := path.([]any); slices.ContainsFunc(steps, isSlice) {
@@ -87,6 +88,10 @@ func (a *assignment) set(v any, path []any) {
 	at, setsSlice := &a.root, false
 	for len(path) > 0 {
 		step := path[0]
+		if a.isDeletion && len(path) == 1 && isSlice(step) { // gojq only marks these elements, and removes them at the end
+			a.charge(a.meter.shallowCost(childAt(v, step)))
+			return
+		}
 		if index, ok := at.indexThroughSlice(v, path); ok {
 			a.charge(a.meter.shallowCost(childAt(v, step)))
 			step, path = index, path[1:]

@@ -46,21 +46,23 @@ func TestAssignmentsThatCopyOnceStayWithinTheBounds(t *testing.T) {
 	const row = `{"name":"build","tags":["a","b","c"]}`
 	rows := "[" + strings.Repeat(row+",", 2999) + row + "]"
 	renders(t, rows, map[string]string{
-		`.payload | .[].name = "x" | .[-1].name`:                  "x",
-		`.payload | .[].tags[:2] = ["x"] | .[-1].tags`:            `["x","c"]`,
-		`.payload | .[].tags |= (.[:2] |= reverse) | .[0].tags`:   `["b","a","c"]`,
-		`.payload | (.[] | (.tags[0], .name)) |= "x" | .[-1]`:     `{"name":"x","tags":["x","b","c"]}`,
-		`.payload | .[].state //= "new" | .[-1].state`:            "new",
-		`.payload | .[1:] |= [] | length`:                         "1",
-		`.payload | .[:1] |= empty | length`:                      "2999",
-		`.payload | .[-1000:][].name |= "x" | .[-1].name`:         "x",
-		`.payload | .[:1000][] = 1 | .[999]`:                      "1",
-		`.payload | .[1:] |= map(.name) | .[-1]`:                  "build",
-		`.payload | del(.[-1000:][].name) | .[-1] | length`:       "1",
-		`.payload | del(.[].tags[:2], .[].tags[999]) | .[0].tags`: `["c"]`,
-		`[null | setpath(["a"], ["b"]; 1, 2)]`:                    `[{"a":1},{"a":2},{"b":1},{"b":2}]`,
-		`[] | .[range(20000)] = 1 | length`:                       "20000",
-		`[1, 2, 3] | .[range(3):0] = [0]`:                         "[0,0,0,1,2,3]",
+		`.payload | .[].name = "x" | .[-1].name`:                          "x",
+		`.payload | .[].tags[:2] = ["x"] | .[-1].tags`:                    `["x","c"]`,
+		`.payload | .[].tags |= (.[:2] |= reverse) | .[0].tags`:           `["b","a","c"]`,
+		`.payload | (.[] | (.tags[0], .name)) |= "x" | .[-1]`:             `{"name":"x","tags":["x","b","c"]}`,
+		`.payload | .[].state //= "new" | .[-1].state`:                    "new",
+		`.payload | .[1:] |= [] | length`:                                 "1",
+		`.payload | .[:1] |= empty | length`:                              "2999",
+		`.payload | .[-1000:][].name |= "x" | .[-1].name`:                 "x",
+		`.payload | .[:1000][] = 1 | .[999]`:                              "1",
+		`.payload | .[1:] |= map(.name) | .[-1]`:                          "build",
+		`.payload | del(.[-1000:][].name) | .[-1] | length`:               "1",
+		`.payload | del(.[].tags[:2], .[].tags[999]) | .[0].tags`:         `["c"]`,
+		`.payload | del(.[-1:], .[:1000][]) | length`:                     "1999",
+		`.payload | del(range(0; length; 2) as $i | .[$i:$i+1]) | length`: "1500",
+		`[null | setpath(["a"], ["b"]; 1, 2)]`:                            `[{"a":1},{"a":2},{"b":1},{"b":2}]`,
+		`[] | .[range(20000)] = 1 | length`:                               "20000",
+		`[1, 2, 3] | .[range(3):0] = [0]`:                                 "[0,0,0,1,2,3]",
 	})
 }
 
