@@ -69,3 +69,52 @@ func TestKilledRestoreOverDamageCanBeRepeated(t *testing.T) {
 		}
 	})
 }
+
+// TestRestoreOverDamageSetsALateLogAside plays a process that has begun to open the damaged database, and
+// starts a new log for it after restore has moved the old one away.
+// Rules: CARE-3.6
+func TestRestoreOverDamageSetsALateLogAside(t *testing.T) {
+	short.Skip(t)
+	needTracer(t)
+	onEach(t, func(t *testing.T, b binary) {
+		s := newSite(t)
+		s.private()
+		s.ok(b, "publish", "q", `"old"`)
+		s.ok(b, "vacuum")
+		s.ok(b, "backup", filepath.Join(s.dir, "b.db"))
+
+		leave := s.connect().close // so that nobody folds the log
+		s.ok(b, "publish", "q", `"later"`)
+		log, err := os.ReadFile(s.db + "-wal")
+		if err != nil {
+			t.Fatal(err)
+		}
+		leave()
+		whole, err := os.ReadFile(s.db)
+		if err != nil {
+			t.Fatal(err)
+		}
+		write(t, s.db, "damaged!"+string(whole[8:]))
+
+		started := false
+		startLog := func(c call) (kill bool) {
+			movesNewFile := strings.HasPrefix(c.name, "rename") && strings.Contains(c.path, ".part")
+			if movesNewFile {
+				write(t, s.db+"-wal", string(log))
+				started = true
+			}
+			return false
+		}
+		code, err := (&tracer{root: s.dir, enter: startLog}).run(s.command(b, "restore", filepath.Join(s.dir, "b.db")))
+		if err != nil || code != 0 || !started {
+			t.Fatalf("restore: exit %d, %v; a log was started: %t", code, err, started)
+		}
+
+		if found := s.run(b, "check"); found.stdout != "ok\n" || strings.Contains(s.ok(b, "list", "q"), "later") {
+			t.Errorf("the log of the damaged database is applied to the new one: %s", found.stderr)
+		}
+		if kept, _ := filepath.Glob(filepath.Join(filepath.Dir(s.db), "*.damaged.db-wal-late")); len(kept) != 1 {
+			t.Errorf("the late log is kept as %q, want one file", kept)
+		}
+	})
+}
