@@ -13,12 +13,14 @@ include mk/build.mk mk/test.mk mk/lint.mk mk/stress.mk mk/peers.mk mk/release.mk
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# The old programs are removed first: macOS kills a signed one that was overwritten in place.
+# The old programs are removed first: macOS kills a signed one that was overwritten in place. Unchanged ones stay,
+# because a new time of bin would end the cached results of tests that list the checkout.
 build: ## build bin/tundish and bin/tundish-net: cgo where a C compiler is, else wasm
 	@$(MAKE) --no-print-directory build-$(DRIVER)
-	@rm -f $(BIN)/tundish $(BIN)/tundish-net
-	@cp $(BIN)/tundish-$(DRIVER) $(BIN)/tundish
-	@cp $(BIN)/tundish-$(DRIVER)-net $(BIN)/tundish-net
+	@for suffix in "" -net; do \
+		built=$(BIN)/tundish-$(DRIVER)$$suffix copy=$(BIN)/tundish$$suffix; \
+		cmp -s $$built $$copy || { rm -f $$copy && cp $$built $$copy; } || exit; \
+	done
 	@echo "$(BIN)/tundish is the $(DRIVER) build"
 
 PREFIX ?= $(HOME)/.local

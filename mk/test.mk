@@ -8,7 +8,14 @@ TIMEOUT       ?= 10m
 DOUBLE_TIMEOUT = -timeout $(TIMEOUT)$(TIMEOUT)
 
 # This asks for the long tests too, unless a target adds -short.
-TEST = $(GO) test -vet=off -shuffle=on -short=false -timeout $(TIMEOUT)
+TEST = $(GO) test -vet=off $(SHUFFLE) -short=false -timeout $(TIMEOUT)
+
+# Go caches no result of a shuffled run. So make test and make quick keep the order, and skip unchanged packages.
+SHUFFLE := -shuffle=on
+check-tests quick: SHUFFLE :=
+
+# On a busy machine, the short tests of the command take longer than 10 minutes.
+check-tests: TIMEOUT = 1h
 
 # Tests run through SKIPS, which prints their progress, and notes in SKIPPED what did not run.
 SKIPS     := $(BIN)/tools/skips
@@ -66,6 +73,9 @@ JOBS     ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 RUN_TESTS = MAKEFLAGS= CGO_ENABLED=$(CGO) TUNDISH_BUILDS="$(abspath $(BIN))" $(NOTE_TEST) -p $(JOBS) -parallel $(JOBS) -toolexec "$(KEEP_LINKS)"
 NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"
 
+# A cached result of tests that run the programs holds only for the same programs (internal/test/testcache).
+BUILDS_SUM = $$(cksum $(BIN)/tundish-$(DRIVER) $(BIN)/tundish-$(DRIVER)-net)
+
 # make test does not compile SQLite a second time.
 OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 
@@ -73,7 +83,7 @@ OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 check-tests check-fleet-test check-postgres-race check-other-tests: export TMPDIR ?= $(MEMORY)
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
-	@GOGC=400 $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
+	@GOGC=400 TUNDISH_BUILDS_SUM="$(BUILDS_SUM)" $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
 # These tests overload the machine with sixteen replicas and over a hundred server processes, so they run alone.
 # A test beside them can wait so long for the processor that its server takes it for frozen (PG-4).

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/test/programs"
+	"github.com/tundish-go/tundish/internal/test/testcache"
 )
 
 // build is one build of the real program.
@@ -24,21 +25,19 @@ type build struct {
 var builds []build
 
 func TestMain(m *testing.M) {
-	code := 1
-	func() {
+	os.Exit(testcache.Run(func() int {
 		dir, err := os.MkdirTemp("", "tundish-builds-")
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
-			return
+			return 1
 		}
 		defer os.RemoveAll(dir)
 		if builds, err = makeBuilds(dir); err != nil {
 			fmt.Fprintln(os.Stderr, err)
-			return
+			return 1
 		}
-		code = m.Run()
-	}()
-	os.Exit(code)
+		return m.Run()
+	}))
 }
 
 func makeBuilds(dir string) (made []build, err error) {

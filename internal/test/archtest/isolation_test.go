@@ -51,3 +51,19 @@ func TestIsolationKeepsTheSettingsThatMakeGivesToTests(t *testing.T) {
 		}
 	}
 }
+
+// Go's cache does not see what another process reads, so such tests would pass although their program is broken.
+func TestTestsThatBuildProgramsWatchTheirSource(t *testing.T) {
+	tests := slices.DeleteFunc(sources(t), func(s source) bool { return !s.test() })
+	watches := map[string]bool{"internal/test/testcache": true}
+	for _, s := range containing(tests, "os.Exit(testcache.Run(") {
+		watches[path.Dir(s.path)] = true
+	}
+
+	usesSource := regexp.MustCompile(`exec\.Command\w*\((\S+, )?"(go|make)"|\bgo build -|programs\.(Put|Compile)\(|"TUNDISH_PROGRAM"\)`)
+	for _, s := range containing(tests, `"go"`, `"make"`, "go build -", "programs.", "TUNDISH_PROGRAM") {
+		if usesSource.MatchString(s.text) && !watches[path.Dir(s.path)] {
+			t.Errorf("%s builds or runs a program, so its package's TestMain must call os.Exit(testcache.Run(m.Run))", s.path)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/test/programs"
+	"github.com/tundish-go/tundish/internal/test/testcache"
 )
 
 // binary is one build of the program.
@@ -20,12 +21,14 @@ type binary struct{ name, path string }
 var binaries []binary
 
 func TestMain(m *testing.M) {
-	code, err := buildAndRun(m)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "interop:", err)
-		code = 1
-	}
-	os.Exit(code)
+	os.Exit(testcache.Run(func() int {
+		code, err := buildAndRun(m)
+		if err != nil {
+			fmt.Fprintln(os.Stderr, "interop:", err)
+			return 1
+		}
+		return code
+	}))
 }
 
 func buildAndRun(m *testing.M) (int, error) {

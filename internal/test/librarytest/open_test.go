@@ -20,13 +20,14 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/test/short"
+	"github.com/tundish-go/tundish/internal/test/testcache"
 )
 
 func TestMain(m *testing.M) {
 	if config := os.Getenv(clientVariable); config != "" {
 		client(config)
 	}
-	os.Exit(pgtest.Main(m))
+	os.Exit(testcache.Run(func() int { return pgtest.Main(m) }))
 }
 
 func check(err error) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/internal/test/programs"
+	"github.com/tundish-go/tundish/internal/test/testcache"
 )
 
 // builds are the paths of the workers that this machine can make, by the driver
@@ -18,12 +19,14 @@ import (
 var builds = map[string]string{}
 
 func TestMain(m *testing.M) {
-	code, err := buildAndRun(m)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "metamorphic:", err)
-		code = 1
-	}
-	os.Exit(code)
+	os.Exit(testcache.Run(func() int {
+		code, err := buildAndRun(m)
+		if err != nil {
+			fmt.Fprintln(os.Stderr, "metamorphic:", err)
+			return 1
+		}
+		return code
+	}))
 }
 
 func buildAndRun(m *testing.M) (int, error) {

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/testcache"
 )
 
 // tester is the user who runs the hosts. The number has no entry in /etc/passwd, so tundish
@@ -21,7 +23,7 @@ const tester = 54321
 
 func TestMain(m *testing.M) {
 	if os.Getenv("TUNDISH_HOSTS") == "" || os.Getenv("TUNDISH_HOSTS_ISOLATED") != "" {
-		os.Exit(m.Run())
+		os.Exit(testcache.Run(m.Run))
 	}
 	if err := isolate(); err != nil {
 		fmt.Fprintln(os.Stderr, "hosts:", err)
