@@ -71,10 +71,10 @@ func (h *oldHost) recordsFolder() string {
 func (h *oldHost) unpack(archive string) {
 	h.sh(`tar -xmzf "$1"; mv "$2" "$3"`, archive, records.Open(h.path, recordedHome+recordedDatabase).Folder(), h.recordsFolder())
 	h.sh(`[ ! -d .codex ] || tar -xzf "$1" .codex`, archive)
-	h.sh(`find "$1" -type f -exec sed -i "s|^transcript \"$2|transcript \"$HOME|" {} +`, h.recordsFolder(), recordedHome)
+	h.sh(`find "$1" -type f -exec sed -i "s|\(transcript\"\?[ :]\"\)$2|\1$HOME|g" {} +`, h.recordsFolder(), recordedHome)
 
 	// The recorded error must still follow the delivery.
-	h.sh(`[ ! -d .claude ] || sed -i "s/\"timestamp\":\"[^\"]*/\"timestamp\":\"$1/" .claude/projects/app/failed.jsonl`, time.Now().Format(time.RFC3339Nano))
+	h.sh(`[ ! -f .claude/projects/app/failed.jsonl ] || sed -i "s/\"timestamp\":\"[^\"]*/\"timestamp\":\"$1/" .claude/projects/app/failed.jsonl`, time.Now().Format(time.RFC3339Nano))
 }
 
 // start starts the shell, and returns its process id.

@@ -1,12 +1,14 @@
 #!/bin/sh
-# Records four home folders, each with a session whose mail is saved for a repeat, for upgrade_mail_linux_test.go.
+# Records home folders, each with a session whose mail is saved for a repeat, for upgrade_mail_linux_test.go.
 #
 # It needs Linux, bubblewrap, script and jq. Build the release from its commit, and run in this folder:
 #
 #     sh record-mail.sh RELEASE PATH/tundish
 set -eu
 if [ "$1" != inside ] && [ "$1" != terminal ]; then # a sandbox gives each recording the same paths, and ends its processes
-	for scene in turn-open turn-closed replay-saved replay-scheduled; do
+	scenes='replay-saved replay-scheduled'
+	[ "$1" != 0.9.0 ] || scenes="turn-open turn-closed $scenes" # for later releases, record-receipts.sh has a failed turn
+	for scene in $scenes; do
 		bwrap --ro-bind / / --dev /dev --tmpfs /srv --unshare-pid --unshare-net --unshare-uts --hostname example --proc /proc --die-with-parent \
 			--ro-bind "$2" /srv/bin/tundish --ro-bind "$2-net" /srv/bin/tundish-net --symlink /bin/sh /srv/bin/codex --ro-bind-data 4 /etc/passwd \
 			env -i HOME=/srv/ann PATH=/srv/bin:/usr/bin:/bin sh "$PWD/${0##*/}" inside $scene >"$1/$scene.tar.gz" 4<<-END
