@@ -28,6 +28,10 @@ type Inbox[StateChange, Job, Subscribed any] interface {
 	// NewestMail returns the id of the newest message to any of the names, or 0. It reads no item.
 	NewestMail(ctx context.Context, names []string) (int64, error)
 
+	// SettledQuestions returns those of the messages whose senders do not wait for an answer, including any that are
+	// gone. waits is as for [app.Inbox.Ask].
+	SettledQuestions(ctx context.Context, ids []int64, waits func(inbox.Question) bool) ([]int64, error)
+
 	// SendPrompt stores the outbox's entry with the given id as a message, unless the mailbox has got it
 	// before. If nobody has ever used the name to, the error has code NotFound (OUT-21).
 	SendPrompt(ctx context.Context, id, to string, m inbox.Message) error

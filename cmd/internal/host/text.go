@@ -60,6 +60,11 @@ func JobLead(subscriber string, queues []string) string {
 // JobNoteLead returns the first line of what tundish itself tells an agent about its jobs.
 func JobNoteLead(subscriber string) string { return leadStart + subscriber + ", about your jobs.\n" }
 
+// QuestionNoteLead is like JobNoteLead, for a note that is only about the senders who wait for the agent's answers.
+func QuestionNoteLead(subscriber string) string {
+	return leadStart + subscriber + ", about your answers.\n"
+}
+
 // MessageLead is like Lead, for mail that consists only of messages. Messages ask their reader to
 // do something, so the line does not call them data. It warns instead that senders are not
 // verified, because any process can send under any name, including the user's.

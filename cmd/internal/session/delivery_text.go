@@ -56,12 +56,17 @@ type textForm func(plan inbox.Plan, text string) ([]byte, error)
 //
 // A session's hooks and its waiter can run at the same time, so jobs are leased only under the lock of that
 // list. Most pulls find none, so the first try goes without it (JOB-1.1).
-func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form textForm) (app.Pulled, error) {
+func (l *deliveryText) pull(ctx context.Context, in *app.Inbox, p app.Pull, maxBytes int, out io.Writer, form textForm) (pulled app.Pulled, err error) {
 	if l.session.Key == "" {
 		return l.pullWithin(ctx, in, p, maxBytes, out, form)
 	}
+	defer func() {
+		if pulled.Delivered > 0 {
+			l.noteQuestions(ctx)
+		}
+	}()
 
-	pulled, err := l.pullWithin(withAllowance(ctx, l.records, l.session), in, p, maxBytes, out, func(plan inbox.Plan, text string) ([]byte, error) {
+	pulled, err = l.pullWithin(withAllowance(ctx, l.records, l.session), in, p, maxBytes, out, func(plan inbox.Plan, text string) ([]byte, error) {
 		if slices.ContainsFunc(plan.Batches, hasJobs) {
 			return nil, errHasJobs
 		}

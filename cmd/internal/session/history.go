@@ -134,8 +134,10 @@ func (w *Waiter) recordWakeUp(began time.Time, items []int64, repeated receipts.
 	switch {
 	case len(event.Items) > 0 && w.hook.Host.Sessions.Notify != nil:
 		event.Reason = history.WithNotice
-	case len(event.Items) == 0 && event.Cause == "" && w.worker.Has(jobs.NeedsNudge):
+	case len(event.Items) == 0 && event.Cause == "" && w.worker.Holds(jobs.NeedsNudge):
 		event.Reason = history.ForJob
+	case len(event.Items) == 0 && event.Cause == "" && w.worker.Has(jobs.NeedsNudge):
+		event.Reason = history.ForQuestion
 	}
 	w.registry.Records.RecordEvent(event)
 }

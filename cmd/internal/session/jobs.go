@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"errors"
 	"reflect"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 )
 
 // This file tells package workers what a session is doing, in its hooks and in its waiter, and tells the agent
-// what has become of its jobs.
+// what has become of its jobs, and which senders still wait for its answers.
 
 // Waits says what an idle session waits for.
 type Waits struct {
@@ -29,7 +30,7 @@ type Waits struct {
 // It must use the given registry, because a waiter would lose its lock if another one read its file.
 type WaitsFunc func(ctx context.Context, in *app.Inbox, r *Registry, s *Record, since int64) (Waits, error)
 
-// jobNote is what an agent must be told about its jobs. The zero value says nothing.
+// jobNote is what an agent must be told about its jobs and its questions. The zero value says nothing.
 type jobNote struct {
 	worker        jobs.Worker
 	occasion      jobs.Occasion
@@ -42,8 +43,13 @@ func (n jobNote) before(plan inbox.Plan) string {
 	for _, batch := range plan.Batches {
 		worker.Gone = worker.Take(batch.Leases).Gone
 	}
-	if text := worker.Note(n.occasion, n.program); text != "" {
-		return host.JobNoteLead(n.name) + text
+
+	onJobs, onQuestions := worker.Note(n.occasion, n.program), worker.NoteOnQuestions(n.program)
+	switch {
+	case onJobs != "":
+		return host.JobNoteLead(n.name) + onJobs + onQuestions
+	case onQuestions != "":
+		return host.QuestionNoteLead(n.name) + onQuestions
 	}
 	return ""
 }
@@ -61,7 +67,7 @@ func (r *Registry) editWorker(ctx context.Context, s *Record, edit func(jobs.Wor
 
 // afterTelling records that the agent has got the note of told, and a prompt or mail of some origin.
 func (r *Registry) afterTelling(ctx context.Context, s *Record, told jobs.Worker, origin stops.Origin) {
-	if len(told.Gone) == 0 && len(told.Held) == 0 && origin < stops.Sequel {
+	if len(told.Gone)+len(told.Held)+len(told.Questions) == 0 && origin < stops.Sequel {
 		return
 	}
 	r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker {
@@ -95,21 +101,31 @@ func (r *Registry) isWaiting(ctx context.Context, in *app.Inbox, h *Hook, s *Rec
 	return isWaiting, err
 }
 
+// reviewWorker is workers.Review, but also makes sure that the agent is nudged only for senders who still wait.
+func (r *Registry) reviewWorker(ctx context.Context, in *app.Inbox, s *Record, state jobs.State) (jobs.Worker, error) {
+	worker, err := workers.Review(ctx, in, r.Records, s, state)
+	if !worker.Has(jobs.NeedsNudge) {
+		return worker, err
+	}
+	worker, questionsErr := r.dropSettledQuestions(ctx, in, s, worker)
+	return worker, errors.Join(err, questionsErr)
+}
+
 // reviewJobs looks after the jobs of a session whose hook runs, and returns the note for the agent.
 // After an error, the hook still has half of its time to deliver mail.
 func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, state jobs.State) jobNote {
 	worker := r.Records.Worker(s)
-	if len(worker.Held) > 0 {
+	if len(worker.Held) > 0 || worker.Has(jobs.NeedsNudge) || state == jobs.AtRest {
 		ctx, cancel := git.HalfTime(ctx)
 		defer cancel()
 		var err error
-		worker, err = workers.Review(ctx, in, r.Records, s, state)
+		worker, err = r.reviewWorker(ctx, in, s, state)
 		r.warn(d, s, err)
 	}
 
 	occasion := jobs.InTurn
 	switch {
-	case d.Input.Subagent, len(worker.Held)+len(worker.Gone) == 0:
+	case d.Input.Subagent, len(worker.Held)+len(worker.Gone)+len(worker.Questions) == 0:
 		return jobNote{}
 	case d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero():
 		return jobNote{}
@@ -124,7 +140,8 @@ func (r *Registry) reviewJobs(ctx context.Context, in *app.Inbox, d *Delivery, s
 // reviewJobsAtTurnEnd is reviewJobs for a turn that no mail continues. Only a waiter can keep a job through a
 // wait, so a session without one has come to rest in any case.
 func (r *Registry) reviewJobsAtTurnEnd(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) jobNote {
-	worker := r.Records.Worker(s)
+	worker, err := r.dropSettledQuestions(ctx, in, s, r.Records.Worker(s))
+	r.warn(d, s, err)
 	if !worker.HasWork() || d.Input.HasBackgroundAgents || r.traces.Activity(s).HasBusySubagent {
 		return jobNote{}
 	}
@@ -151,12 +168,16 @@ type workTimes struct {
 // reviewJobs looks after the jobs of the waiter's session. An error only goes into the history, so that mail
 // still wakes the session.
 func (w *Waiter) reviewJobs(ctx context.Context, in *app.Inbox) {
-	if w.worker = w.registry.Records.Worker(w.session); len(w.worker.Held) == 0 {
+	var err error
+	w.worker, err = w.registry.dropSettledQuestions(ctx, in, w.session, w.registry.Records.Worker(w.session))
+	w.recordError(err)
+	if len(w.worker.Held)+len(w.worker.Questions) == 0 {
 		return
 	}
+
 	state, err := w.observeState(ctx, in)
 	w.recordError(err)
-	w.worker, err = workers.Review(ctx, in, w.registry.Records, w.session, state)
+	w.worker, err = w.registry.reviewWorker(ctx, in, w.session, state)
 	w.recordError(err)
 }
 
@@ -181,6 +202,8 @@ func (w *Waiter) observeState(ctx context.Context, in *app.Inbox) (state jobs.St
 	switch {
 	case !waiting.HasRested(now.Sub(times.atWork), false):
 		return jobs.AtWork, err
+	case usesPlugin && len(w.worker.Held) == 0: // this may be a long tool call, or follow Esc; only a hook reminds it of a question
+		return jobs.Interrupted, err
 	case s.EndedByHook() || usesPlugin:
 		return jobs.AtRest, err
 	}

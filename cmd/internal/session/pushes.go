@@ -21,7 +21,7 @@ func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
 	var trackErr error
 	if s != nil && r.ownsConversation(h, s) {
 		trackErr = r.Turns.TrackSubagents(ctx, h.ForTurns(), s)
-		if r.Records.Worker(s).HasWork() {
+		if r.Records.Worker(s).Holds(jobs.InHand, jobs.NeedsNudge, jobs.WasNudged) {
 			trackErr = errors.Join(trackErr, h.Inbox(ctx, func(in *app.Inbox) error {
 				_, err := workers.Review(ctx, in, r.Records, s, jobs.AtWork)
 				return err

@@ -102,7 +102,7 @@ func (w Worker) Review(claims []Claim, state State, now int64) (_ Worker, change
 		w.Awaited, w.AwaitsUntil = 0, 0
 	}
 	if state == AtRest {
-		w = w.withStage(WasNudged, IsLeftBehind).withStage(InHand, NeedsNudge)
+		w = w.withStage(WasNudged, IsLeftBehind).withStage(InHand, NeedsNudge).withQuestionsToNudge()
 	}
 	return w.withFailures(ended, now), append(changed, renewed...)
 }

@@ -103,10 +103,10 @@ func noteOnHeld(held []Job, program string) string {
 // AfterNote returns the worker after the agent has got the note of told, which is an earlier state of it.
 func (w Worker) AfterNote(told Worker) Worker {
 	w.Gone = slices.DeleteFunc(slices.Clone(w.Gone), func(gone GoneJob) bool { return slices.Contains(told.Gone, gone) })
-	if told.Has(NeedsNudge) {
+	if told.Holds(NeedsNudge) {
 		w = w.withStage(NeedsNudge, WasNudged)
 	}
-	return w
+	return w.WithoutQuestions(Worker{Questions: told.questionsOfNote()}.QuestionIDs())
 }
 
 // groupsOf returns the elements with equal keys together, in the order of their first appearance.

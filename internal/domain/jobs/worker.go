@@ -2,7 +2,8 @@
 // item that a hook or a wake-up has leased to a session, and a [Worker] lists those of one conversation.
 //
 // [Worker.AllowanceFor] says how many more jobs it may get, [Worker.Review] renews their leases and finds out
-// what has become of them, and [Worker.Note] tells the agent. All times are Unix seconds of the inbox's clock.
+// what has become of them, and [Worker.Note] tells the agent. A [Question] that the agent leaves unanswered gets the same
+// nudge as a job that it leaves behind. All times are Unix seconds of the inbox's clock.
 package jobs
 
 import (
@@ -29,6 +30,8 @@ type Worker struct {
 	// are any, it gets one job at a time, and each of them counts if it fails again. Otherwise an agent that loses
 	// whole batches would use up all their attempts before it was barred.
 	Uncounted []ID `json:"uncounted,omitempty"`
+
+	Questions []Question `json:"questions,omitempty"`
 
 	HasFinished bool  `json:"finished,omitempty"`    // it has acked or nacked a job, and got none since
 	FinishedAt  int64 `json:"finished_at,omitempty"` // when it was last seen to have acked or nacked one
@@ -152,20 +155,28 @@ func (w Worker) Take(leases []inbox.Lease) Worker {
 	return w
 }
 
-// Since returns when the worker got the oldest job that it holds, or 0.
+// Since returns when the worker got the oldest job that it holds, or else its oldest question, or 0.
 func (w Worker) Since() int64 {
-	if len(w.Held) == 0 {
-		return 0
+	switch {
+	case len(w.Held) > 0:
+		return w.Held[0].Since
+	case len(w.Questions) > 0:
+		return w.Questions[0].Since
 	}
-	return w.Held[0].Since
+	return 0
 }
 
-// Has reports whether the worker holds a job that is at one of the stages.
+// Has reports whether the worker has a job or a question that is at one of the stages.
 func (w Worker) Has(stages ...Stage) bool {
+	return w.Holds(stages...) || slices.ContainsFunc(w.Questions, func(question Question) bool { return slices.Contains(stages, question.Stage) })
+}
+
+// Holds is like Has, but only for jobs.
+func (w Worker) Holds(stages ...Stage) bool {
 	return slices.ContainsFunc(w.Held, func(job Job) bool { return slices.Contains(stages, job.Stage) })
 }
 
-// HasWork reports whether the worker holds a job that it has not left behind.
+// HasWork reports whether the worker has a question, or holds a job that it has not left behind.
 func (w Worker) HasWork() bool { return w.Has(InHand, NeedsNudge, WasNudged) }
 
 // AwaitReminder reports whether a wait for the agent's next reminder to itself counts as work, and adds it to

@@ -53,6 +53,9 @@ const (
 // ForJob is the reason of Woken if the agent was told to ack or nack a job.
 const ForJob = "job"
 
+// ForQuestion is the reason of Woken if the agent was told that a sender still waits for its answer.
+const ForQuestion = "question"
+
 // These are the reasons of Held that can be a side effect of a wake-up; see Entry.causedHold. They are
 // copies of values of session.Reason, because this package may not import that one. A test checks
 // that they are equal.

@@ -40,8 +40,11 @@ func (e Entry) words() string {
 	case Message:
 		return messageWords(e.Mail[0])
 	case Woken:
-		if e.Reason == ForJob {
+		switch e.Reason {
+		case ForJob:
 			return "was woken to ack or nack its job"
+		case ForQuestion:
+			return "was woken to answer a sender who waits"
 		}
 		return "was woken by " + e.deliveredMail("")
 	case Notice:

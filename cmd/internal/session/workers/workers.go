@@ -16,10 +16,11 @@ import (
 )
 
 // Review finds out what has become of a session's jobs, and renews or frees their leases as its state calls
-// for. It returns the worker afterwards. For a session without a job, it does not read the inbox.
+// for. It returns the worker afterwards. For a session at work without a job, it does not read the inbox.
 func Review(ctx context.Context, in *app.Inbox, store *records.Store, s *rules.Session, state jobs.State) (jobs.Worker, error) {
 	worker := store.Worker(s)
-	if len(worker.Held) == 0 || isResumedElsewhere(store, s) {
+	restsWithQuestions := state == jobs.AtRest && len(worker.Questions) > 0
+	if len(worker.Held) == 0 && !restsWithQuestions || isResumedElsewhere(store, s) {
 		return worker, nil
 	}
 

@@ -1,0 +1,40 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// This file keeps the list of the questions that a session has got from senders who wait. jobs.go reminds the agent of
+// those as it does of its jobs (MSG-5.11).
+
+// noteQuestions adds the questions that a pull has delivered to the session's list. If that fails, the agent is not
+// reminded of them.
+func (l *deliveryText) noteQuestions(ctx context.Context) {
+	ids := itemsOf(inbox.Plan{Batches: l.batches})
+	delivered := slices.DeleteFunc(slices.Clone(l.items), func(item inbox.Item) bool { return !slices.Contains(ids, item.ID) })
+	if hasQuestions := len(jobs.Worker{}.TakeQuestions(delivered).Questions) > 0; hasQuestions {
+		_ = l.records.EditWorker(ctx, l.session, func(worker jobs.Worker) (jobs.Worker, error) { return worker.TakeQuestions(delivered), nil })
+	}
+}
+
+// dropSettledQuestions returns a session's worker without the questions for whose answers nobody waits any more.
+// For a session without a question, it does not read the inbox.
+func (r *Registry) dropSettledQuestions(ctx context.Context, in *app.Inbox, s *Record, worker jobs.Worker) (jobs.Worker, error) {
+	if len(worker.Questions) == 0 {
+		return worker, nil
+	}
+
+	settled, err := private.InboxOf(in).SettledQuestions(ctx, worker.QuestionIDs(), r.MayWaitFor)
+	if err != nil {
+		worker.Questions = nil // they stay stored, but no reminder may claim that their senders wait
+		return worker, err
+	}
+	r.editWorker(ctx, s, func(worker jobs.Worker) jobs.Worker { return worker.WithoutQuestions(settled) })
+	return worker.WithoutQuestions(settled), nil
+}
