@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
@@ -38,8 +39,8 @@ type Options struct {
 
 // Deliverer posts each entry to one address. It is safe for concurrent use.
 type Deliverer struct {
-	address     string
-	safeAddress string // for errors: without the query, which may have secrets
+	address     *url.URL
+	safeAddress string // for errors: without the path and the query, which may have secrets
 	token       func() (string, error)
 	dialer      httpsend.Dialer
 	bodyTimeout time.Duration
@@ -56,7 +57,7 @@ func New(address string, options Options) (*Deliverer, error) {
 		return nil, err
 	}
 	return &Deliverer{
-		address: u.String(), safeAddress: safeAddress, token: options.Token, bodyTimeout: bodyTimeout, answerLimit: maxAnswerBytes,
+		address: u, safeAddress: safeAddress, token: options.Token, bodyTimeout: bodyTimeout, answerLimit: maxAnswerBytes,
 		dialer: httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTimeout},
 	}, nil
 }
@@ -102,13 +103,13 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	}
 
 	defer time.AfterFunc(d.bodyTimeout, cancel).Stop()
-	excerpt := d.readExcerpt(ctx, response.Body, token)
+	excerpt := d.readExcerpt(response.Body, token)
 	return classifyResponse(response, excerpt, d.safeAddress, token, time.Now())
 }
 
 // newRequest builds the POST. Its body cannot be rewound, so that the transport cannot repeat it.
 func (d *Deliverer) newRequest(ctx context.Context, id, token string, body []byte) (*http.Request, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.address, io.NopCloser(bytes.NewReader(body)))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.address.String(), io.NopCloser(bytes.NewReader(body)))
 	if err != nil {
 		return nil, err
 	}

@@ -200,12 +200,12 @@ func TestProxyVariablesAreIgnored(t *testing.T) {
 // Rules: OUT-15.24
 func TestRedirectNamesItsTargetWithoutSecrets(t *testing.T) {
 	for location, want := range map[string]string{
-		"https://ann:secret@127.0.0.1/in/?key=secret#secret": "Redirect (to https://127.0.0.1/in/;",
-		"/login;jsessionid=secret":                           "Redirect (to /login;",
-		"/a b\u202e":                                         "Redirect (to /a%20b%E2%80%AE;",
-		"/by/secret%5Etoken":                                 "",
+		"https://ann:secret@127.0.0.1/in/?key=secret#secret": "Redirect (to https://127.0.0.1/…/;",
+		"/login;jsessionid=secret":                           "Redirect (to /…;",
+		"/a b\u202e":                                         "Redirect (to /…;",
+		"/by/secret%5Etoken":                                 "Redirect (to /…;",
 		"/%secret":                                           "",
-		"?secret":                                            "",
+		"?secret":                                            "Redirect (to /…;",
 	} {
 		p := newPeer(t, sayAndCut("HTTP/1.1 307 Away\r\nLocation: "+location+"\r\n\r\nsee "+location))
 		d := deliverer(t, p.url(), Options{Token: func() (string, error) { return "secret^token", nil }})

@@ -2,7 +2,6 @@ package deliverhttp
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
 // maxQuote is how many bytes of a response body are quoted in an error.
@@ -40,16 +40,13 @@ func (d *Deliverer) discardAnswer(body io.Reader) error {
 	return err
 }
 
-// readExcerpt returns the beginning of the body for an error message. It also discards up to
-// maxBodyBytes more, so that the receiver can finish its response. Read errors are ignored, because
-// the status has already decided the outcome.
-func (d *Deliverer) readExcerpt(ctx context.Context, body io.Reader, token string) string {
-	first := make([]byte, maxQuote+len(token))
-	n, err := io.ReadFull(body, first)
-	if err == nil && ctx.Err() == nil {
-		_, _ = io.CopyN(io.Discard, body, maxBodyBytes)
-	}
-	return quoteBody(first[:n], token)
+// readExcerpt returns the beginning of the body for an error message, without what it repeats of
+// the address. It reads up to maxBodyBytes, so that the receiver can finish its response, and no secret
+// is cut in two. Read errors are ignored, because the status has already decided the outcome.
+func (d *Deliverer) readExcerpt(body io.Reader, token string) string {
+	content, _ := io.ReadAll(io.LimitReader(body, maxBodyBytes))
+	text := redact.Echoes(string(content), d.address)
+	return quoteBody([]byte(text[:min(len(text), maxQuote+len(token))]), token)
 }
 
 // quoteBody turns first, the beginning of a body, into one line. If first contains the token, it

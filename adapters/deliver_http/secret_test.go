@@ -22,14 +22,17 @@ func TestBadAddressIsRefusedWithoutItsPassword(t *testing.T) {
 	for address, names := range map[string]string{
 		"":                              `""`,
 		"ftp://host/":                   "ftp://host/",
-		"http:///path":                  "http:///path",
+		"http:///path":                  "http:/…",
 		"https://":                      "https:",
 		"http://host/#part":             "http://host/",
 		"http://ho st/":                 "ho st",
-		"http://ann:hunter2@host/in":    "http://host/in",
-		"https://hunter2@host/in":       "https://host/in",
+		"http://ann:hunter2@host/in":    "http://host/…",
+		"https://hunter2@host/in":       "https://host/…",
 		"http://ann:hunter2%zz@host/":   "not a URL",
 		"http://ann:hunter2@host:port/": "not a URL",
+		"http://ho st?hunter2":          "ho st",
+		"ho st:1/hunter2":               "not a URL",
+		"host/hunter2":                  "no HTTP server",
 		"http:hunter2@host":             "http:…",
 	} {
 		_, err := New(address, Options{})
@@ -138,5 +141,23 @@ func TestRetryAfterIsSecondsOrADateUpToAnHour(t *testing.T) {
 	outcome, after := outbox.OutcomeOf(deliverer(t, p.url(), Options{}).Deliver(t.Context(), mine(sample())))
 	if outcome != outbox.TransientOutcome || after != 2*time.Minute {
 		t.Errorf("outcome %d, after %v", outcome, after)
+	}
+}
+
+// Rules: OUT-15.17, OUT-15.26
+func TestErrorsHideThePathAndItsEchoes(t *testing.T) {
+	const secret = "q7Zk2madeUp9"
+	header := "HTTP/1.1 404 No\r\nConnection: close\r\n\r\n"
+	for name, answer := range map[string]string{
+		"no answer":     "",
+		"echo":          header + "Cannot POST /hooks/" + secret,
+		"echo at a cut": header + strings.Repeat("x", maxQuote-9) + secret,
+		"redirect":      "HTTP/1.1 307 Away\r\nLocation: /hooks/" + secret + "/\r\n\r\n",
+	} {
+		p := newPeer(t, sayAndCut(answer))
+		text := deliverer(t, p.url()+"/hooks/"+secret, Options{}).Deliver(t.Context(), mine(sample())).Error()
+		if strings.Contains(text, secret[:4]) || !strings.Contains(text, p.l.Addr().String()+"/… ") {
+			t.Errorf("%s: %s", name, text)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -37,14 +38,19 @@ type Options struct {
 // client sends requests to one opencode server.
 type client struct {
 	address string
+	base    *url.URL // address, parsed
 	login   func() (string, string, error)
 	dialer  httpsend.Dialer
 }
 
 func newClient(text string, options Options) (client, error) {
 	address, err := parseServerAddress(text)
+	if err != nil {
+		return client{}, err
+	}
+	base, err := url.Parse(address)
 	dialer := httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTimeout}
-	return client{address: address, login: options.Login, dialer: dialer}, err
+	return client{address: address, base: base, login: options.Login, dialer: dialer}, err
 }
 
 // response is an HTTP response whose body has been read.
@@ -54,6 +60,7 @@ type response struct {
 	body   []byte // up to maxBodyBytes, or until the connection broke
 
 	secrets []string // the request's credentials, which the server may have echoed
+	base    *url.URL // the server's address, whose path may be a secret too
 }
 
 // do sends one request, and returns its response within timeout. It calls checkLease right before
@@ -74,7 +81,7 @@ func (c client) do(ctx context.Context, method, path string, body []byte, timeou
 	}
 	defer raw.Body.Close()
 	content, _ := io.ReadAll(io.LimitReader(raw.Body, maxBodyBytes)) // an incomplete body fails when it is parsed
-	return response{raw.StatusCode, raw.Header, content, secrets}, nil
+	return response{raw.StatusCode, raw.Header, content, secrets, c.base}, nil
 }
 
 // newRequest builds a request. It also returns the secrets in it, which no error may show.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
 	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
 // maxQuote is how many bytes of a response are quoted in an error.
@@ -33,7 +34,7 @@ func (r response) err() error {
 		return err
 	}
 	if text := cmp.Or(body.Data.Message, body.Message); text != "" && !containsSecret(text, r.secrets) {
-		err = fmt.Errorf("%w: %s", err, quote.Shorten(text, maxQuote))
+		err = fmt.Errorf("%w: %s", err, quote.Shorten(redact.Echoes(text, r.base), maxQuote))
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
 // queryLedger queries the receiver's ledger about two attempts of an entry: the last attempt that
@@ -66,7 +67,7 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 		return err
 	}, nil)
 	if err != nil { // an abandoned query may still write to state, so it is not read
-		s.log.Warn("the ledger could not be asked", "entry", e.ID, "attempt", attempt, "err", err)
+		s.log.Warn("the ledger could not be asked", "entry", e.ID, "attempt", attempt, "err", redact.Text(err.Error()))
 		return outbox.Answer{Failed: true}
 	}
 

@@ -17,6 +17,7 @@ import (
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/internal/lib/shellsyntax"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/win"
@@ -71,7 +72,7 @@ func checkProgram(command string, allowQuotes bool) (warning string) {
 	if _, err := exec.LookPath(program); err != nil {
 		return fmt.Sprintf("the program %q cannot be run now: %v", domain.Shorten(program), errors.Unwrap(err))
 	}
-	return shellsyntax.Warning(words)
+	return redact.Text(shellsyntax.Warning(words))
 }
 
 // Deliverer implements [routes.Receivers].

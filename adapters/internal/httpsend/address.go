@@ -5,16 +5,17 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
 // ParseAddress parses and checks the URL of a receiver. Safe is the URL as errors may show it:
-// without the user, the password and the query, which may be secret. An error has code Invalid.
+// only its scheme and host, because the rest may be secret. An error has code Invalid.
 func ParseAddress(text string) (u *url.URL, safe string, err error) {
 	u, err = url.Parse(text)
 	if err != nil {
 		return nil, "", addressError("is not a URL", safePrefix(text))
 	}
-	safe = (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
+	safe = redact.Address(u)
 	if u.Opaque != "" {
 		safe = u.Scheme + ":…"
 	}
@@ -32,12 +33,14 @@ func ParseAddress(text string) (u *url.URL, safe string, err error) {
 // safePrefix returns what an error may show of a URL that cannot be parsed: its scheme and host, or
 // nothing if it may contain a password.
 func safePrefix(text string) string {
-	if strings.Contains(text, "@") {
+	scheme, rest, hasScheme := strings.Cut(text, "://")
+	if !hasScheme || strings.Contains(text, "@") {
 		return "…"
 	}
-	scheme, rest, _ := strings.Cut(text, "://")
-	host, _, _ := strings.Cut(rest, "/")
-	return scheme + "://" + host
+	if at := strings.IndexAny(rest, "/?#"); at >= 0 {
+		rest = rest[:at]
+	}
+	return scheme + "://" + rest
 }
 
 func addressError(why, safe string) error {

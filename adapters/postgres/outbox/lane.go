@@ -79,7 +79,7 @@ func (w *laneWriter) Held() (int, error) { return w.entryCount, nil }
 func (w *laneWriter) Heads() (heads []outbox.Entry, err error) {
 	if w.ahead.Heads {
 		for _, row := range w.ahead.entries {
-			heads = append(heads, row.Readable())
+			heads = append(heads, row.entry().Readable())
 		}
 		return heads, nil
 	}

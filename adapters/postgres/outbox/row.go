@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -62,9 +63,9 @@ func entryDest(r *entryRow) []any {
 	return append(stateFields(&r.Entry), &r.Seq, &r.Version, &r.prompt, &r.model)
 }
 
-// entry returns the entry as it was stored.
+// entry returns the entry as it was stored, except for the secrets in old errors.
 func (r entryRow) entry() outbox.Entry {
-	e := r.Entry
+	e := redact.Stored(r.Entry)
 	e.Text, e.Model = string(r.prompt), r.model
 	return e
 }

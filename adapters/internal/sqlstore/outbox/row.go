@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -73,7 +74,7 @@ func rowOf(e outbox.Entry) entryRow {
 	}
 }
 
-// entry returns an entry as it was stored.
+// entry returns an entry as it was stored, except for the secrets in old errors.
 func (r entryRow) entry() outbox.Entry {
 	e := outbox.Entry{
 		WorkspaceID: r.Workspace, SessionID: r.Session, Seq: r.Seq, Version: r.Version, ID: r.ID, Status: r.Status, Reason: r.Reason,
@@ -86,7 +87,7 @@ func (r entryRow) entry() outbox.Entry {
 	if r.Model != "" {
 		e.Model = json.RawMessage(r.Model)
 	}
-	return e
+	return redact.Stored(e)
 }
 
 // deliveredRow is a delivered record as it is stored.
