@@ -67,6 +67,7 @@ HOST_TESTS = $(if $(filter . Test%,$(ONLY)),,TestHosts/)$(ONLY)
 
 HOST_claude-code     := @anthropic-ai/claude-code@2.1.358
 HOST_claude-sdk      := @anthropic-ai/claude-agent-sdk@0.3.358
+HOST_claude-python   := claude-agent-sdk==0.2.205
 HOST_codex           := @openai/codex@0.177.3
 HOST_gemini          := @google/gemini-cli@0.72.0
 HOST_copilot         := @github/copilot@1.0.102
@@ -76,7 +77,7 @@ HOST_pi              := @earendil-works/pi-coding-agent@1.10.0
 HOST_pi-node         := nodejs=22
 HOST_gaff            := gaffr==0.1.4
 
-hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
+hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin pi) pi-node/bin/node gaff/bin/gaff claude-sdk-python) ## run agents in real hosts, which npm, pip and micromamba install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
 		$(TEST) -count=1 -timeout 2h -parallel 6 -v -run '$(HOST_TESTS)' ./cmd/internal/test/hosttest
 
@@ -86,6 +87,10 @@ $(HOSTS)/%/node_modules:
 # pi needs a later Node.js than the other hosts.
 $(HOSTS)/pi-node/bin/node:
 	micromamba create -y -p "$(abspath $(HOSTS))/pi-node" -c conda-forge $(HOST_pi-node)
+
+# For the system's Python, because the user who runs the hosts may be unable to read another.
+$(HOSTS)/claude-sdk-python:
+	python3 -m pip --python /usr/bin/python3 install --quiet --target $@ $(HOST_claude-python)
 
 $(HOSTS)/gaff/bin/gaff:
 	python3 -m venv $(HOSTS)/gaff

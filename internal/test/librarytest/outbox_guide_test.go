@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// backendClient calls the guide's handlers, about a prompt whose send has an unknown outcome.
+// backendClient calls the example's handlers, about a prompt whose send has an unknown outcome.
 const backendClient = `package main
 
 import ("context"; "encoding/json"; "errors"; "fmt"; "net/http"; "net/http/httptest"; "strings"; "time"
@@ -40,9 +40,9 @@ func main() {
 }
 `
 
-func TestBackendOfTheOutboxGuideAsksBeforeItResends(t *testing.T) {
+func TestBackendOfTheOutboxExampleAsksBeforeItResends(t *testing.T) {
 	short.Skip(t)
-	block := regexp.MustCompile("(?s)```go\n(.*?)```").FindSubmatch(must(os.ReadFile("../../../docs/guides/outbox.md")))[1]
+	block := regexp.MustCompile("(?s)func backend.*").Find(must(os.ReadFile("../../../example_outbox_test.go")))
 	source := filepath.Join(t.TempDir(), "main.go")
 	check(os.WriteFile(source, append([]byte(backendClient), block...), 0o600))
 	out, err := exec.CommandContext(t.Context(), "go", "run", "-buildvcs=false", source).CombinedOutput()

@@ -18,10 +18,10 @@ import (
 	"github.com/tundish-go/tundish/internal/routes"
 )
 
-// guide is the page on the outbox, which tundish docs prints too.
-func guide(t *testing.T) string {
+// guide returns the page on a topic, which tundish docs prints too.
+func guide(t *testing.T, topic string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../../docs/guides/outbox.md")
+	page, err := os.ReadFile("../../../../docs/guides/" + topic + ".md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +30,8 @@ func guide(t *testing.T) string {
 
 // OUT-16: the configuration in the guide holds every key with its default.
 func TestGuideListsEveryOutboxDefault(t *testing.T) {
-	_, after, _ := strings.Cut(guide(t), "```yaml\n")
+	_, section, _ := strings.Cut(guide(t, "configuration"), "## The outbox\n")
+	_, after, _ := strings.Cut(section, "```yaml\n")
 	text, _, ok := strings.Cut(after, "```")
 	path := filepath.Join(t.TempDir(), "config.yml")
 	if err := os.WriteFile(path, []byte(text), 0o600); !ok || err != nil {
@@ -54,7 +55,7 @@ func TestGuideListsEveryOutboxDefault(t *testing.T) {
 // OUT-15, OUT-16: the guide's entry is one as receivers get it, its fields are
 // explained, and so is how long a receiver that is away is waited for.
 func TestGuideShowsAnEntryAsReceiversGetIt(t *testing.T) {
-	page := guide(t)
+	page := guide(t, "outbox")
 	_, after, _ := strings.Cut(page, "```json\n")
 	line, _, _ := strings.Cut(after, "\n")
 	var e outbox.Entry
