@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -26,9 +27,10 @@ const (
 )
 
 // Deliverer sends entries as prompts to the sessions of a server. It is also the
-// verifier of its sends. It is safe for concurrent use.
+// verifier of its sends, and the only deliverer for a route with [outbox.OrderTurns]. It is safe for concurrent use.
 type Deliverer struct {
 	*Verifier
+	turnsOffer
 	idSequence    *sequence
 	storedTimeout time.Duration
 }
@@ -42,7 +44,8 @@ func New(address string, options Options) (*Deliverer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Deliverer{Verifier: verifier, idSequence: new(sequence), storedTimeout: storedTimeout}, nil
+	turns := private.OfferTurns(newTurnWatcher(verifier.client))
+	return &Deliverer{Verifier: verifier, turnsOffer: turns, idSequence: new(sequence), storedTimeout: storedTimeout}, nil
 }
 
 // PeerID returns the id of the message that a send will create. If the send repeats an unresolved
@@ -65,8 +68,8 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if !isMessageID(entry.PeerID) {
 		return errors.New("the send was staged without the id of its message")
 	}
-	if !strings.HasPrefix(entry.SessionID, sessionPrefix) {
-		return outbox.Pointless(fmt.Errorf("the session %q is not the id of an opencode session, which begins with ses", domain.Shorten(entry.SessionID)))
+	if err := checkSessionID(entry.SessionID); err != nil {
+		return err
 	}
 	model, err := parseModel(entry.Model)
 	if err != nil {
@@ -91,6 +94,13 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 		return err
 	}
 	return d.awaitStored(ctx, entry)
+}
+
+func checkSessionID(id string) error {
+	if strings.HasPrefix(id, sessionPrefix) {
+		return nil
+	}
+	return outbox.Pointless(fmt.Errorf("the session %q is not the id of an opencode session, which begins with ses", domain.Shorten(id)))
 }
 
 // awaitStored polls a server of version 1 until it has stored the entry's message. If that takes

@@ -16,6 +16,11 @@
 // entry's model, if it has one, is an object with providerID and modelID, or the string
 // "PROVIDER/MODEL".
 //
+// # Turns
+//
+// A prompt for a busy session enters the running turn. With [outbox.OrderTurns], the worker first asks
+// whether the session is listed as busy, or has a new prompt whose turn is about to begin (OUT-23).
+//
 // # Message ids of version 1
 //
 // The client chooses the id of the message, so that it can fetch the message later. The id is

@@ -22,6 +22,8 @@ type session struct {
 	Agent string   `json:"agent"`
 	Model modelRef `json:"model"`
 
+	Directory string `json:"directory"` // only in version 1
+
 	version2 bool // the server has version 2 or later
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -47,7 +48,7 @@ func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 	outcome, after := outbox.OutcomeOf(err)
 	text := ""
 	if err != nil {
-		text = err.Error()
+		text = redact.Text(err.Error())
 	}
 
 	switch outcome { // the other outcomes do not say whether the receiver can be reached
@@ -81,6 +82,10 @@ func (j *job) runStagedHook(ctx context.Context) {
 // send calls the deliverer. If the deliverer's context has ended, an error that would otherwise
 // mean "not delivered" is marked as ambiguous, because the prompt may have arrived.
 func (j *job) send(ctx context.Context) error {
+	if j.unreachable != nil {
+		return j.unreachable
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.DeliveryTimeout)
 	defer cancel()
 	send := delivery.Send{Entry: j.entry, Held: j.checkLease, Note: j.storePeerID}
@@ -110,7 +115,7 @@ func (j *job) warnOfCutAnswer(entryID string, cause error) {
 		remedy = fmt.Sprintf("have it end its answer, or raise the setting delivery_timeout, which is %v", j.s.config.DeliveryTimeout)
 	}
 	j.s.log.Warn("a prompt has arrived, but the answer was cut off, so the receiver may have dropped its work; "+remedy,
-		"entry", entryID, "workspace", j.lane.Workspace, "session", j.lane.Session, "err", cause)
+		"entry", entryID, "workspace", j.lane.Workspace, "session", j.lane.Session, "err", redact.Text(cause.Error()))
 }
 
 // recordLateSuccess handles the result of a deliverer that returns after runCallback has stopped
@@ -164,7 +169,7 @@ func (j *job) verify(ctx context.Context) eventResult {
 		var err error
 		verified.Verdict, err = j.callVerifier(ctx)
 		if err != nil {
-			verified.Err = err.Error()
+			verified.Err = redact.Text(err.Error())
 		}
 	}
 	provedNothing := !verified.NoVerifier && verified.Verdict == VerdictInconclusive

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -15,12 +16,12 @@ import (
 // List fills in the fields that say what blocks an entry (OUT-9).
 func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]Entry, error) {
 	entries, err := s.list(ctx, storage.EntryQuery{Workspace: workspaceID, Session: sessionID})
-	lanes := map[outbox.Lane][]Entry{}
+	byLane := map[outbox.Lane][]Entry{}
 	for _, e := range entries {
-		lanes[e.Lane()] = append(lanes[e.Lane()], e)
+		byLane[e.Lane()] = append(byLane[e.Lane()], e)
 	}
 	for i, e := range entries {
-		entries[i].BlockedBy = s.blockerOf(e, lanes[e.Lane()])
+		entries[i].BlockedBy = s.blockerOf(e, byLane[e.Lane()])
 	}
 	return entries, err
 }
@@ -29,7 +30,7 @@ func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]En
 func (s *Service) blockerOf(e Entry, lane []Entry) string {
 	route := s.routeOrDefault(e.WorkspaceID)
 	switch {
-	case route.Order == OrderStrict && e.ID != lane[0].ID:
+	case lanes.IsStrict(route.Order) && e.ID != lane[0].ID:
 		return lane[0].ID
 	case e.Status == StatusPending && !e.Unknown:
 		policy := s.policyFor(route)

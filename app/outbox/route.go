@@ -47,11 +47,11 @@ func (r Route) check() error {
 		}
 	}
 	switch r.Order {
-	case "", OrderDue, OrderStrict:
-		return nil
+	case "", OrderDue, OrderStrict, OrderTurns:
+		return r.checkTurns()
 	}
 	return &domain.Error{
-		Code: domain.Invalid, Text: fmt.Sprintf("the order %q of a route is unknown", r.Order), Remedy: "write due or strict",
+		Code: domain.Invalid, Text: fmt.Sprintf("the order %q of a route is unknown", r.Order), Remedy: "write due, strict or turns",
 	}
 }
 

@@ -123,8 +123,18 @@ func (s *Service) CancelSends() {
 	}
 }
 
-// requireDeliverer returns an error if nothing can deliver.
+// requireDeliverer returns an error if nothing can deliver, or if d would get a route whose order it cannot keep.
 func (s *Service) requireDeliverer(d Deliverer) error {
+	for _, r := range s.routes {
+		if r.Deliverer != nil || d == nil {
+			continue
+		}
+		r.Deliverer = d
+		if err := r.checkTurns(); err != nil {
+			return err
+		}
+	}
+
 	if d != nil || slices.ContainsFunc(s.routes, func(r Route) bool { return r.Deliverer != nil }) {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/failover"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -152,7 +153,7 @@ func (s *Service) forEachDueLane(r storage.OutboxReader, wanted func(workspace s
 // laneBlocked reports whether nothing can be done in a lane although it has a due entry: its
 // order is strict and its first entry is not due.
 func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Route, now time.Time) (bool, error) {
-	if route.Order != OrderStrict || s.offer.KeepsOrder {
+	if !lanes.IsStrict(route.Order) || s.offer.KeepsOrder {
 		return false, nil
 	}
 	first, ok, err := firstEntry(r, lane)

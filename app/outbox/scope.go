@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -36,7 +37,7 @@ func (w *worker) scanScope() private.OutboxScope {
 	scan := &private.OutboxScan{Now: w.s.now()}
 	hasStrict, hasOther := false, false
 	for _, r := range w.routes {
-		hasStrict, hasOther = hasStrict || r.Order == OrderStrict, hasOther || r.Order != OrderStrict
+		hasStrict, hasOther = hasStrict || lanes.IsStrict(r.Order), hasOther || !lanes.IsStrict(r.Order)
 		if matchesAll := r.Workspace == "" || r.Workspace == "*"; matchesAll {
 			break
 		}
@@ -45,7 +46,7 @@ func (w *worker) scanScope() private.OutboxScope {
 		scan.AllStrict = !hasOther
 		scan.IsStrict = func(workspace string) bool {
 			route, _ := w.s.findRoute(w.routes, workspace)
-			return route.Order == OrderStrict
+			return lanes.IsStrict(route.Order)
 		}
 	}
 	return private.OutboxScope{Scan: scan}

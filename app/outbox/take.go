@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/evidence"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -26,6 +27,7 @@ type job struct {
 	newAttempt       bool            // the entry was pending, so this send is not the repetition of an unresolved attempt
 	priorSendRunning bool            // the process of the last send is still running, so nothing can be verified yet
 	receiverChanged  bool            // the last send is unresolved, and went to another receiver
+	unreachable      error           // why the receiver could not say whether the session is free; then nothing is sent
 	callerCtx        context.Context // the context of DeliverOnce; nil in a worker
 	stopRenewing     func()          // ends the renewals of the lease; may be called twice
 	slot             *slot           // the job's place in the pool; nil in DeliverOnce
@@ -35,11 +37,17 @@ type job struct {
 var errLaneTaken = errors.New("another worker has the lane")
 
 // takeLane leases a lane, marks its interrupted sends for verification, and stores the start of its
-// next job, all in one commit (OUT-5, OUT-6). The job is nil if nothing is due, or if another
-// worker holds the lane. Recovered is the number of interrupted sends.
+// next job, all in one commit (OUT-5, OUT-6). The job is nil if nothing is due, if another
+// worker holds the lane, or if its prompt waits for a turn to end. Recovered is the number of
+// interrupted sends.
 func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (j *job, recovered int, err error) {
+	cleared, err := s.askForTurn(ctx, lane, route)
+	if err != nil || cleared.mustWait {
+		return nil, 0, err
+	}
+
 	err = s.updateLane(ctx, s.serverWork, lane, private.LaneReads{Heads: true}, 0, func(w storage.LaneWriter) (err error) {
-		j, recovered, err = s.takeLaneInTx(w, lane, route)
+		j, recovered, err = s.takeLaneInTx(w, lane, route, cleared)
 		return err
 	})
 	switch {
@@ -65,7 +73,7 @@ func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (
 func (j *job) isSending(e Entry) bool { return e.ID == j.entry.ID && e.SendToken == j.lease.Token }
 
 // takeLaneInTx is the body of takeLane's transaction, and has the same results.
-func (s *Service) takeLaneInTx(w storage.LaneWriter, lane outbox.Lane, route Route) (*job, int, error) {
+func (s *Service) takeLaneInTx(w storage.LaneWriter, lane outbox.Lane, route Route, cleared clearance) (*job, int, error) {
 	hasDeadLease, err := s.checkLaneFree(w, lane)
 	if err != nil {
 		return nil, 0, err
@@ -74,7 +82,7 @@ func (s *Service) takeLaneInTx(w storage.LaneWriter, lane outbox.Lane, route Rou
 	if err != nil {
 		return nil, 0, err
 	}
-	j, err := s.stageNextJob(w, lane, route, heads)
+	j, err := s.stageNextJob(w, lane, route, cleared, heads)
 	if err == nil && j == nil && hasDeadLease {
 		err = w.DropLease()
 	}
@@ -132,7 +140,7 @@ func (s *Service) recoverInterrupted(w storage.LaneWriter, route Route) (heads [
 
 // stageNextJob chooses the lane's next job, and stores its lease and, for a send, its start. It
 // returns nil if nothing is due.
-func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Route, heads []Entry) (*job, error) {
+func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Route, cleared clearance, heads []Entry) (*job, error) {
 	if route.Deliverer == nil {
 		return nil, nil
 	}
@@ -146,6 +154,9 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	entry, action, err := nextAction(w, policy, route.Order, heads, now)
 	if err != nil || action == outbox.Rest {
 		return nil, err
+	}
+	if action == outbox.StartSend && !cleared.permits(route, entry) {
+		return nil, nil
 	}
 
 	j := &job{
@@ -172,6 +183,9 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	}
 
 	if j.action == outbox.StartSend {
+		if j.newAttempt {
+			j.unreachable = cleared.failure
+		}
 		if err := j.stageSend(w, policy, heads, now); err != nil {
 			return nil, err
 		}
@@ -233,7 +247,7 @@ func (j *job) stageSend(w storage.LaneWriter, policy evidence.Policy, lane []Ent
 		}
 	}
 
-	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
+	next, _, err := policy.Next(lanes.Unmarked(j.entry), outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {
 		return err
 	}

@@ -66,6 +66,7 @@ const (
 
 	OrderDue    = outbox.OrderDue
 	OrderStrict = outbox.OrderStrict
+	OrderTurns  = outbox.OrderTurns // for the deliverer of opencode: each prompt gets a turn of its own
 )
 
 // Errors for errors.Is.

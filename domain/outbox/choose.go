@@ -7,9 +7,13 @@ type Order string
 
 // The values of Order. OrderDue sends the oldest entry that is due, so later entries can overtake
 // one that waits or is in error. OrderStrict sends only the first entry of the lane (OUT-2).
+//
+// OrderTurns is OrderStrict, and an entry also waits until its session's agent has finished its
+// turn. Only the deliverer for opencode can tell that (OUT-23).
 const (
 	OrderDue    Order = "due"
 	OrderStrict Order = "strict"
+	OrderTurns  Order = "turns"
 )
 
 // Action is what a worker does next in a lane.
@@ -38,7 +42,7 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 			}
 			return e, StartSend
 		}
-		if order == OrderStrict {
+		if order == OrderStrict || order == OrderTurns {
 			break
 		}
 	}

@@ -51,7 +51,7 @@ type Entry struct {
 	AcceptedAt      time.Time       `json:"acceptedAt"`
 
 	Status         string    `json:"status"`
-	Reason         string    `json:"reason,omitempty"`    // why it is parked or in error
+	Reason         string    `json:"reason,omitempty"`    // why it is parked or in error, or that it waits for a turn to end
 	LastError      string    `json:"lastError,omitempty"` // at most MaxErrorBytes, in one line
 	Unknown        bool      `json:"unknown,omitempty"`   // the last send may or may not have arrived; a pending entry has it only after a restore or a failover
 	Attempts       int       `json:"attempts"`            // failed sends since the last retry

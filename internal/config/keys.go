@@ -123,8 +123,8 @@ func (r *Route) keys() keys {
 		{"workspace", &r.Workspace}, {"deliver", &r.Deliver}, {"verify", &r.Verify}, {"ledger", &r.Ledger}, {"idempotent", &r.Idempotent},
 		{"order", func(v value) error {
 			r.Order = outbox.Order(v.node.Value)
-			if r.Order != outbox.OrderDue && r.Order != outbox.OrderStrict {
-				return v.errorf("%s is not an order; write due or strict", v.describe())
+			if r.Order != outbox.OrderDue && r.Order != outbox.OrderStrict && r.Order != outbox.OrderTurns {
+				return v.errorf("%s is not an order; write due, strict or turns", v.describe())
 			}
 			return nil
 		}},

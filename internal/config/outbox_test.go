@@ -99,7 +99,7 @@ func TestOutboxErrorNamesLineAndKey(t *testing.T) {
 		"ledger as a list":    {"\n  routes: [{deliver: x, ledger: []}]", 3, ".routes[0].ledger", "a list"},
 		"idempotent as text":  {"\n  routes: [{deliver: x, idempotent: 'true'}]", 3, ".routes[0].idempotent", "not true or false"},
 		"idempotent yes":      {"\n  routes: [{deliver: x, idempotent: yes}]", 3, ".routes[0].idempotent", "not true or false"},
-		"another order":       {"\n  routes: [{deliver: x, order: fifo}]", 3, ".routes[0].order", "due or strict"},
+		"another order":       {"\n  routes: [{deliver: x, order: fifo}]", 3, ".routes[0].order", "due, strict or turns"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := load(t, "format: 1\noutbox: "+test.text+"\n")

@@ -45,6 +45,9 @@ func lostSettings(flag outbox.Route, route config.Route) (lost []string) {
 	if route.Order == outbox.OrderStrict {
 		lost = append(lost, "strict order")
 	}
+	if route.Order == outbox.OrderTurns {
+		lost = append(lost, "setting order: turns")
+	}
 	return lost
 }
 

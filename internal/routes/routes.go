@@ -33,8 +33,24 @@ func CheckConfig(o config.Outbox) error {
 				return r.Wrong(part.key, err.Error())
 			}
 		}
+		if err := checkOrder(r); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// checkOrder returns an error if a route has the order turns, and a receiver that cannot keep it (OUT-23.6).
+func checkOrder(r config.Route) error {
+	receiver, err := parseSpec("receiver", r.Deliver, delivererForms()...)
+	if err != nil || r.Order != outbox.OrderTurns || receiver.form == FormOpencode {
+		return err
+	}
+	const problem = "turns works only with opencode:, because no other receiver tells the worker when a turn has ended; write strict"
+	if receiver.form == FormExec || receiver.form == FormHTTP {
+		return r.Wrong("order", problem+", and let the receiver answer at the end of the turn")
+	}
+	return r.Wrong("order", problem)
 }
 
 // keyError is an error in one key of a route: deliver, verify or ledger.

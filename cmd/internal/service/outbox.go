@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	rules "github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/internal/domain/overdue"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -141,7 +142,7 @@ func readFigure(r storage.OutboxReader, name string) (int64, error) {
 func (v OutboxView) routeOf(workspace string) prompts.Route {
 	for _, route := range v.Settings.Routes {
 		if route.Matches(workspace) {
-			return prompts.Route{Exists: true, IsStrict: route.Order == outbox.OrderStrict}
+			return prompts.Route{Exists: true, IsStrict: lanes.IsStrict(route.Order)}
 		}
 	}
 	return prompts.Route{}

@@ -88,11 +88,14 @@ func overdueText(survey *prompts.Survey, first prompts.Group, count int64) strin
 	return text + "; no worker runs"
 }
 
-// OutboxSummary says in two sentences how many prompts wait, and what is known of the workers.
+// OutboxSummary says how many prompts wait, how many agents they wait for, and what is known of the workers.
 func OutboxSummary(survey *prompts.Survey) string {
 	text := humanize.Count(survey.Total, "prompt") + " undelivered."
 	if survey.Total == 0 {
 		text = "No prompts are waiting."
+	}
+	if survey.BusySessions > 0 {
+		text += " In " + humanize.Count(survey.BusySessions, "session") + ", the next one waits until the agent has finished its turn."
 	}
 	switch ago := survey.Now.Unix() - survey.WorkerAt.Unix(); {
 	case survey.WorkerAt.IsZero():

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 )
 
 // Note begins the LastError of an unresolved entry whose text has been sent for another entry. It is
@@ -103,7 +104,7 @@ func (p Policy) Choose(lane []outbox.Entry, order outbox.Order, now time.Time) (
 		if p.BlockerOf(e, lane) == "" {
 			return e, action
 		}
-		if order == outbox.OrderStrict {
+		if lanes.IsStrict(order) {
 			return outbox.Entry{}, outbox.Rest
 		}
 

@@ -16,6 +16,9 @@ import (
 // reply is what the model answers to everything.
 const reply = "The model has answered."
 
+// endlessTask makes the model think until its client hangs up, the first time that it reads it.
+const endlessTask = "Think for ever."
+
 // model plays a language model that speaks OpenAI's chat completions.
 type model struct {
 	url string
@@ -47,6 +50,11 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		m.mu.Lock()
 		m.turns = append(m.turns, string(body))
 		m.mu.Unlock()
+
+		if turns, _ := m.turnsWith(endlessTask); turns == 1 && strings.Contains(string(body), endlessTask) {
+			<-r.Context().Done()
+			return
+		}
 	}
 	const usage = `"usage":{"prompt_tokens":10,"completion_tokens":5,"total_tokens":15}`
 	if !asked.Stream {

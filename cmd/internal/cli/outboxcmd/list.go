@@ -22,9 +22,9 @@ of a trouble appears once for each workspace.
 
 When piped, each prompt is one line with these fields: id, workspace, session,
 status, attempts= (failed sends), due=, unknown= (1 if the last send may have
-arrived), reason= (why it is in error or parked), blocked=, prior_since= (when
-the receiver began deciding on an earlier attempt) and last_error=. --json includes
-the text.
+arrived), reason= (why it is in error, is parked or awaits a turn), blocked=,
+prior_since= (when the receiver began deciding on an earlier attempt) and
+last_error=. --json includes the text.
 
 "outbox show ID" explains one prompt, also a delivered one.`,
 		Example:           "  tundish outbox list\n  tundish outbox list web ses_1 --json",

@@ -37,8 +37,10 @@ or inbox:QUEUE. mail: sends each prompt as a message to the agent whose name is
 the prompt's session. GLOB limits a route to matching workspaces. PROGRAM runs
 without a shell. Its arguments are split at spaces; only on Windows can double
 quotes join them. The first matching route wins, and --deliver takes precedence
-over the configuration. Its routes have no verifier, ledger or strict order, so
-the worker warns if they override one that has. Prompts without a route wait.
+over the configuration. Its routes have no verifier, ledger or order, so the
+worker warns if they override one that has. Prompts without a route wait. To
+give each prompt a turn of its own in opencode, configure a route with
+"order: turns".
 
 When piped, --once prints four counts. "sent" and "verified" count sends and
 verifications, including those that have failed. "delivered" counts the prompts

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 )
 
 func (s *Survey) causeOf(e outbox.Entry, state State) string {
@@ -22,10 +23,12 @@ func (s *Survey) causeOf(e outbox.Entry, state State) string {
 			return fmt.Sprintf("the worker %s has died or stalled", lease.Owner)
 		}
 		return "its send was interrupted"
+	case AwaitsTurn:
+		return e.Reason
 	case Delivered, Sending:
 		return ""
 	}
-	return cmp.Or(plainError(e.LastError), e.Reason)
+	return cmp.Or(plainError(e.LastError), lanes.Unmarked(e).Reason)
 }
 
 // plainError removes the line breaks and colors of a program's output, which LastError holds as escapes.

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/domain/evidence"
 	"github.com/tundish-go/tundish/internal/domain/failover"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
 	"github.com/tundish-go/tundish/internal/domain/overdue"
 )
 
@@ -17,10 +18,11 @@ type State string
 
 // These are the states of a prompt that has no trouble.
 const (
-	Queued    State = "queued"
-	Sending   State = "sending"
-	Verifying State = "verifying"
-	Delivered State = "delivered"
+	Queued     State = "queued"
+	AwaitsTurn State = "awaits turn"
+	Sending    State = "sending"
+	Verifying  State = "verifying"
+	Delivered  State = "delivered"
 )
 
 // These are the troubles.
@@ -125,6 +127,9 @@ func (s *Survey) judgeUntaken(e outbox.Entry) (State, Urgency) {
 	if s.blockerOf(e) != "" {
 		return Queued, Fine
 	}
+	if s.awaitsTurn(e) {
+		return AwaitsTurn, Fine
+	}
 
 	isOverdue := s.isOverdue(e)
 	state, urgency := judgeByAttempts(e)
@@ -201,10 +206,17 @@ func (s *Survey) hasRecentDelivery(workspace string) bool {
 
 // blockerOf returns the id of the prompt for which e waits, or "".
 func (s *Survey) blockerOf(e outbox.Entry) string {
-	if first := s.sessions[e.Lane()].firstID; first != e.ID && s.RouteOf(e.WorkspaceID).IsStrict {
-		return first
+	lane := s.sessions[e.Lane()]
+	isStrict := lane.awaitsTurn || s.RouteOf(e.WorkspaceID).IsStrict
+	if isStrict && lane.firstID != e.ID {
+		return lane.firstID
 	}
 	return e.BlockedBy
+}
+
+// awaitsTurn reports whether a running worker holds a prompt back until its agent has finished a turn (OUT-23.3).
+func (s *Survey) awaitsTurn(e outbox.Entry) bool {
+	return lanes.AwaitsTurn(e, s.Config.Tick, s.Now) && s.WorkerRuns() && !s.isParked(e)
 }
 
 func (s *Survey) isParked(e outbox.Entry) bool {

@@ -10,6 +10,8 @@ func (s *Survey) Explain(e outbox.Entry) string {
 	switch state {
 	case Delivered:
 		return "Its receiver has accepted it."
+	case AwaitsTurn:
+		return "It waits until the session's agent has finished its turn."
 	case Failed:
 		return "It is not sent again until you run outbox retry. outbox dismiss deletes it."
 	case MayHaveArrived:

@@ -32,7 +32,8 @@ type Route struct{ Exists, IsStrict bool }
 // of prompts. After the last call of Add, it is safe for concurrent use.
 type Survey struct {
 	Facts
-	Total int64 // the prompts that were added
+	Total        int64 // the prompts that were added
+	BusySessions int64 // the sessions whose first prompt waits for a turn to end
 
 	served     map[string]bool // the workspaces in which a worker is busy
 	inDoubt    map[string]bool // has each workspace with prompts; true if one is parked in doubt
@@ -46,6 +47,7 @@ type session struct {
 	firstID        string
 	isFirstOverdue bool
 	wasTried       bool // a worker has sent its first prompt
+	awaitsTurn     bool // its first prompt waits for a turn to end
 }
 
 type groupKey struct {
@@ -101,7 +103,10 @@ func (s *Survey) IsReusable(now time.Time) bool {
 func (s *Survey) Add(e outbox.Entry) {
 	lane, isKnown := s.sessions[e.Lane()]
 	if !isKnown {
-		lane = session{firstID: e.ID, isFirstOverdue: s.isOverdue(e), wasTried: e.AttemptNo > 0}
+		lane = session{firstID: e.ID, isFirstOverdue: s.isOverdue(e), wasTried: e.AttemptNo > 0, awaitsTurn: s.awaitsTurn(e)}
+		if lane.awaitsTurn {
+			s.BusySessions++
+		}
 	}
 	lane.prompts++
 	s.sessions[e.Lane()] = lane

@@ -1,0 +1,175 @@
+package deliveropencode
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// These are the requests about theSession, for both versions.
+const (
+	lastMessageURL = "/session/ses_1/message?limit=1"
+	statusURL      = "/session/status?directory=%2Fmy+app"
+	inboxURL       = "/api/session/ses_1/inbox"
+	activeURL      = "/api/session/active"
+)
+
+// serverNow is the time of a site, whose clock is far from ours.
+var serverNow = time.Unix(1_000_000, 0)
+
+type pages map[string]page
+
+// site is a server with a page for each URL.
+type site struct {
+	mu       sync.Mutex
+	pages    pages
+	requests int
+}
+
+func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.requests++
+	found, ok := s.pages[r.URL.RequestURI()]
+	if !ok {
+		found = missing()
+	}
+	w.Header().Set("Date", serverNow.UTC().Format(http.TimeFormat))
+	w.WriteHeader(found.status)
+	_, _ = io.WriteString(w, found.body)
+}
+
+// change replaces some pages, and returns the number of requests since the last change.
+func (s *site) change(changes pages) (requests int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.Copy(s.pages, changes)
+	requests, s.requests = s.requests, 0
+	return requests
+}
+
+func startSite(t *testing.T, initial pages) (*site, *turnWatcher) {
+	s := &site{pages: initial}
+	server := httptest.NewServer(s)
+	t.Cleanup(server.Close)
+	watcher, ok := private.TurnsOf(mustDeliverer(t, server.URL, Options{})).(*turnWatcher)
+	if !ok {
+		t.Fatal("the deliverer offers no turns")
+	}
+	return s, watcher
+}
+
+func idleVersion1() pages {
+	return pages{"/session/ses_1": {200, `{"id":"ses_1","directory":"/my app"}`}, lastMessageURL: {200, `[]`}, statusURL: {200, `{}`}}
+}
+
+func idleVersion2() pages {
+	return pages{
+		"/session/ses_1": {200, "<!doctype html>"}, "/api/info": {200, `{"version":"2.2.5"}`},
+		"/api/session/ses_1": {200, `{"data":{"id":"ses_1"}}`}, inboxURL: {200, `{"data":[]}`}, activeURL: {200, `{"data":{}}`},
+	}
+}
+
+func createdAgo(age time.Duration) string {
+	return fmt.Sprintf(`"time":{"created":%d}`, serverNow.Add(-age).UnixMilli())
+}
+
+func lastMessage(role string, age time.Duration, text string) pages {
+	return pages{lastMessageURL: {200, fmt.Sprintf(`[{"info":{"role":%q,%s},"parts":[{"text":%q}]}]`, role, createdAgo(age), text)}}
+}
+
+// Rules: OUT-23.2, OUT-23.4
+func TestWhenASessionIsBusy(t *testing.T) {
+	for name, test := range map[string]struct {
+		version func() pages
+		changes pages
+		isBusy  bool
+		fails   bool
+		outcome outbox.Outcome // of that failure
+	}{
+		"new":                  {version: idleVersion1},
+		"answered":             {version: idleVersion1, changes: lastMessage("assistant", 0, "")},
+		"listed as idle":       {version: idleVersion1, changes: pages{statusURL: {200, `{"ses_1":{"type":"idle"},"ses_2":{"type":"busy"}}`}}},
+		"working":              {version: idleVersion1, changes: pages{statusURL: {200, `{"ses_1":{"type":"busy"}}`}}, isBusy: true},
+		"asks its model again": {version: idleVersion1, changes: pages{statusURL: {200, `{"ses_1":{"type":"retry"}}`}}, isBusy: true},
+		"about to begin":       {version: idleVersion1, changes: lastMessage("user", time.Second, ""), isBusy: true},
+		"never began":          {version: idleVersion1, changes: lastMessage("user", startTime, "")},
+		"huge last message":    {version: idleVersion1, changes: lastMessage("user", 0, strings.Repeat("x", maxBodyBytes)), isBusy: true},
+		"parts come first":     {version: idleVersion1, changes: pages{lastMessageURL: {200, `[{"parts":[],"info":{"role":"user",` + createdAgo(0) + `}}]`}}, isBusy: true},
+		"status fails":         {version: idleVersion1, changes: pages{statusURL: {500, ""}}, fails: true, outcome: outbox.TransientOutcome},
+		"messages fail":        {version: idleVersion1, changes: pages{lastMessageURL: {502, "[]"}}, fails: true, outcome: outbox.TransientOutcome},
+		"status is a page":     {version: idleVersion1, changes: pages{statusURL: {200, "<html>"}}, fails: true, outcome: outbox.Definitive},
+		"deleted":              {version: idleVersion1, changes: pages{"/session/ses_1": missing()}, fails: true, outcome: outbox.PointlessOutcome},
+		"2: new":               {version: idleVersion2},
+		"2: working":           {version: idleVersion2, changes: pages{activeURL: {200, `{"data":{"ses_1":{"type":"running"}}}`}}, isBusy: true},
+		"2: about to begin":    {version: idleVersion2, changes: pages{inboxURL: {200, `{"data":[{` + createdAgo(0) + `}]}`}}, isBusy: true},
+		"2: left by an abort":  {version: idleVersion2, changes: pages{inboxURL: {200, `{"data":[{` + createdAgo(startTime) + `}]}`}}},
+		"2: list fails":        {version: idleVersion2, changes: pages{activeURL: {503, ""}}, fails: true, outcome: outbox.TransientOutcome},
+	} {
+		s, watcher := startSite(t, test.version())
+		s.change(test.changes)
+		isBusy, err := watcher.IsBusy(t.Context(), theSession)
+		got, _ := outbox.OutcomeOf(err)
+		if isBusy != test.isBusy || (err != nil) != test.fails || test.fails && got != test.outcome {
+			t.Errorf("%s: busy is %t, and the error %v has the outcome %d", name, isBusy, err, got)
+		}
+	}
+}
+
+// Rules: OUT-23.5
+func TestBusySessionsOfAFolderShareARequestButFreeIsNeverOutdated(t *testing.T) {
+	s, watcher := startSite(t, idleVersion1())
+	now := time.Now()
+	watcher.now = func() time.Time { return now }
+	expectBusy := func(ids ...string) {
+		t.Helper()
+		for _, id := range ids {
+			if isBusy, err := watcher.IsBusy(t.Context(), id); !isBusy || err != nil {
+				t.Errorf("%s is not busy (%v)", id, err)
+			}
+		}
+	}
+
+	if isBusy, err := watcher.IsBusy(t.Context(), theSession); isBusy || err != nil {
+		t.Fatalf("the idle session is busy (%v)", err)
+	}
+	s.change(pages{
+		statusURL:        {200, `{"ses_1":{"type":"busy"},"ses_2":{"type":"busy"}}`},
+		"/session/ses_2": {200, `{"id":"ses_2","directory":"/my app"}`},
+	})
+	expectBusy("ses_1") // although the shared list is still new, and lacks it
+
+	now = now.Add(time.Second)
+	expectBusy("ses_1", "ses_2")
+	s.change(nil)
+	now = now.Add(time.Second)
+	expectBusy("ses_1", "ses_2")
+	if requests := s.change(nil); requests != 1 {
+		t.Errorf("a tick has cost %d requests", requests)
+	}
+
+	now = now.Add(memoryTime)
+	expectBusy("ses_1")
+	if len(watcher.wasBusy) != 1 {
+		t.Errorf("the watcher remembers %v", watcher.wasBusy)
+	}
+}
+
+// Rules: OUT-15.26
+func TestErrorsHideThePathOfTheServer(t *testing.T) {
+	server := httptest.NewServer(&site{pages: pages{"/q7Zk2madeUp9/session/ses_1": {404, `{"message":"no route /q7Zk2madeUp9/session"}`}}})
+	defer server.Close()
+	err := mustDeliverer(t, server.URL+"/q7Zk2madeUp9", Options{}).Deliver(t.Context(), sendOf(anEntry()))
+	if err == nil || !strings.HasSuffix(err.Error(), "no route /…/session") {
+		t.Error(err)
+	}
+}

@@ -1,0 +1,32 @@
+package prompts
+
+import (
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/domain/lanes"
+)
+
+// Rules: OUT-23.3
+func TestAPromptThatAwaitsATurnIsNoTrouble(t *testing.T) {
+	marked := func(seconds int) change { return func(c *scene) { c.e = lanes.MarkBusy(c.e, ago(seconds)) } }
+	waiting := lanes.MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
+	for name, want := range map[string]struct {
+		changes  []change
+		state    State
+		cause    string
+		sessions int64
+	}{
+		"a long turn":             {changes: []change{marked(59)}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
+		"a route that is in Go":   {changes: []change{marked(59), unrouted}, state: AwaitsTurn, cause: lanes.BusyReason, sessions: 1},
+		"behind such a prompt":    {changes: []change{behind(waiting), unrouted}, state: Queued, sessions: 1},
+		"the worker is gone":      {changes: []change{marked(100), seen(150)}, state: NoWorker},
+		"no worker asks any more": {changes: []change{marked(600)}, state: Overdue},
+		"paused":                  {changes: []change{marked(0), held("deploy")}, state: Parked, cause: "deploy"},
+	} {
+		s, e := stage(append(want.changes, aged(9000))...)
+		if d := s.Diagnose(e); d.State != want.state || d.Cause != want.cause || s.BusySessions != want.sessions {
+			t.Errorf("%s: %+v, with %d busy sessions", name, d, s.BusySessions)
+		}
+	}
+}

@@ -1,0 +1,43 @@
+package lanes
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+// Rules: OUT-23.3
+func TestMarkIsRenewedBeforeItLapses(t *testing.T) {
+	type verdict struct{ needsMark, awaitsTurn bool }
+	now := time.Unix(1_000_000, 0)
+	marked := MarkBusy(outbox.Entry{Status: outbox.StatusPending}, now)
+	aged := func(age time.Duration) func(*outbox.Entry) {
+		return func(e *outbox.Entry) { e.NextAttemptAt = now.Add(-age) }
+	}
+
+	check := table.Of(t, marked, func(e outbox.Entry) verdict { return verdict{NeedsMark(e, now), AwaitsTurn(e, 10*time.Second, now)} })
+	check("it was just marked", verdict{awaitsTurn: true}, nil)
+	check("the mark is nearly a minute old", verdict{awaitsTurn: true}, aged(59*time.Second))
+	check("it is a minute old", verdict{needsMark: true, awaitsTurn: true}, aged(time.Minute))
+	check("the worker has missed one renewal", verdict{needsMark: true, awaitsTurn: true}, aged(139*time.Second))
+	check("it has missed two", verdict{needsMark: true}, aged(140*time.Second))
+	check("the clock has gone back", verdict{needsMark: true}, aged(-time.Hour))
+	check("the mark was removed", verdict{needsMark: true}, func(e *outbox.Entry) { *e = Unmarked(*e) })
+	check("the entry is parked", verdict{needsMark: true}, func(e *outbox.Entry) { e.Status = outbox.StatusParked })
+}
+
+// Rules: OUT-23.4
+func TestMarkEndsAnOutageButKeepsFailedSends(t *testing.T) {
+	now := time.Unix(1_000_000, 0)
+	if e := MarkBusy(outbox.Entry{TransientFails: 7, LastError: "refused"}, now); e.TransientFails != 0 || e.LastError != "" {
+		t.Errorf("after an outage: %+v", e)
+	}
+	if e := MarkBusy(outbox.Entry{Attempts: 1, LastError: "conflict"}, now); e.Attempts != 1 || e.LastError != "conflict" {
+		t.Errorf("after a failed send: %+v", e)
+	}
+	if e := Unmarked(outbox.Entry{Reason: outbox.ReasonFailed}); e.Reason != outbox.ReasonFailed {
+		t.Errorf("another reason became %q", e.Reason)
+	}
+}
