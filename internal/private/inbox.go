@@ -17,6 +17,7 @@ import (
 // of the same names in package app, which imports this one.
 type Inbox[StateChange, Job, Subscribed any] interface {
 	Subscriptions[Subscribed]
+	LostMail
 
 	// Store returns the store that was given to app.New.
 	Store() storage.Store
