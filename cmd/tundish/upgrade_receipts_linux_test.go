@@ -2,6 +2,7 @@ package main_test
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 )
 
@@ -49,4 +50,18 @@ func TestUpgradeBringsLostMailOnce(t *testing.T) {
 			h.repeats(h.loggedTurn("fourth", "third"))
 		})
 	}
+}
+
+// Rules: STO-6.7, WAKE-10.2
+func TestUpgradeAsksToGoOnWithTheAnsweredMailOfAFailedTurn(t *testing.T) {
+	eachOldHost(t, recordedClaude, "mail-answered-failed.tar.gz", func(h *oldHost) {
+		output := h.loggedTurn("third", "error")
+		h.repeats(output)
+		if !strings.Contains(output, "was in a turn that an error has ended") {
+			h.Errorf("the hooks do not ask the agent to go on:\n%s", output)
+		}
+		if output := h.loggedTurn("fourth", "third"); output != "" {
+			h.Errorf("the next turn gets:\n%s", output)
+		}
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -112,6 +113,8 @@ func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, 
 	})
 	if err == nil {
 		private.InboxOf(in).SetCaller(env.Advice())
+		sessions := sync.OnceValue(env.Sessions)
+		private.InboxOf(in).FindLostMailWith(func(ctx context.Context) { sessions().ReturnLostMail(ctx, in, time.Now()) })
 	}
 	return in, err
 }

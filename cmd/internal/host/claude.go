@@ -37,7 +37,7 @@ func ClaudeCode() Host {
 			ScriptArgs: []string{"--input-format"},
 			StartEvent: "SessionStart", EndEvent: EndEvent,
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, TurnBegan: claudeTurnBegan, Failure: claudeFailure, ToolSteps: claudeToolSteps,
-			ContinuesIn:   claudeContinuesIn,
+			InBackground: claudeInBackground, ContinuesIn: claudeContinuesIn,
 			WakesByStderr: true, TimesOut: true, HereDocuments: true, PollsTerminal: claudePollsTerminal,
 			MaxContinuations: 8, LimitVariable: "CLAUDE_CODE_STOP_HOOK_BLOCK_CAP", RecountEvents: []string{"PostToolUse", "PostToolBatch"},
 		},

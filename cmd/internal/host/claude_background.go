@@ -33,3 +33,8 @@ func claudeContinuesIn(transcript, conversation string) bool {
 	}
 	return false
 }
+
+// claudeInBackground implements Sessions.InBackground.
+func claudeInBackground(getenv func(string) string) bool {
+	return getenv("CLAUDE_CODE_ENTRYPOINT") == "cli" && getenv("CLAUDE_CODE_SESSION_ATTENDED") == "0"
+}

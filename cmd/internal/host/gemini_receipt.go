@@ -31,7 +31,7 @@ func readGeminiEvidence(lines transcriptLines) (evidence receipts.Evidence) {
 		switch {
 		case entry.Patch != nil:
 			if evidence.IsKept && slices.Contains(entry.Patch.RemoveIDs, message) {
-				evidence = receipts.Evidence{HasEnded: true, WasInterrupted: true}
+				evidence = receipts.Evidence{IsRolledBack: evidence.IsAnswered, HasEnded: true, WasInterrupted: true}
 			}
 		case entry.Type == "gemini":
 			evidence.IsAnswered = evidence.IsKept

@@ -63,7 +63,7 @@ func TestAWakeUpShowsTheUserTheFirstLineOfItsMail(t *testing.T) {
 	for mail, want := range map[string]string{
 		Lead("a", nil) + "[github-watch#1] me/app: CI failed.\nLog: x\n":                   "me/app: CI failed.",
 		MessageLead("a") + "[mail:a#2] from ann; to answer: tundish reply 2 '…'\nHi.\nBye": "from ann: Hi.",
-		failedTurnNote + Lead("a", nil) + "[builds] 1 new\n[builds#3] red\n":               "red",
+		"Some words before it.\n" + Lead("a", nil) + "[builds] 1 new\n[builds#3] red\n":    "red",
 		Lead("a", nil) + "own template":                                                    "own template",
 		Lead("a", nil) + strings.Repeat("é", 200):                                          strings.Repeat("é", 100) + "…",
 		leadStart:                   "",

@@ -2,15 +2,12 @@ package host
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"io"
 	"iter"
 	"os"
-	"strings"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
-	"github.com/tundish-go/tundish/domain"
 )
 
 // These limit how much of a transcript is read for one delivery. Together they are 1 MiB (RCPT-6.2).
@@ -19,27 +16,11 @@ const (
 	mailSearchBytes     = 1<<20 - greetingSearchBytes
 )
 
-// These limit the beginning of a text, by which it is found in a transcript.
-const (
-	maxBeginningLines = 6
-	maxBeginningWidth = 200 // in bytes
-)
-
 // transcriptLines yields each line of a transcript, and whether it has the text that is sought.
 type transcriptLines = iter.Seq2[[]byte, bool]
 
 // GivesReceipts reports whether the host's hooks and transcript show if its conversation has some mail.
 func (h Host) GivesReceipts() bool { return h.readEvidence != nil }
-
-// BeginningOf returns the part of a printed text by which [Host.Examine] finds it.
-func BeginningOf(text string) string {
-	lines := strings.SplitN(text, "\n", maxBeginningLines+1)
-	lines = lines[:min(len(lines), maxBeginningLines)]
-	for i, line := range lines {
-		lines[i] = domain.Truncate(line, maxBeginningWidth)
-	}
-	return strings.Join(lines, "\n")
-}
 
 // TranscriptEnd returns the offset after which a host will log the output of a hook that still runs.
 func TranscriptEnd(transcript string) int64 {
@@ -61,15 +42,15 @@ func (h Host) Examine(printed receipts.Printing) receipts.Evidence {
 		return receipts.Evidence{}
 	}
 
-	mail := search{file: file, offset: printed.Offset, limit: mailSearchBytes, marks: marksOf(printed.Beginning)}
+	mail := search{file: file, offset: printed.Offset, limit: mailSearchBytes, hasText: printed.Matcher()}
 	evidence := h.readEvidence(mail.lines)
 	evidence.ChangedAt = info.ModTime()
 	evidence.End = mail.offset
-	evidence.IsCutOff = info.Size()-printed.Offset > mailSearchBytes
+	evidence.IsWhole = info.Size()-printed.Offset <= mailSearchBytes && mail.err == nil
 
-	isMissing := !evidence.IsFound && !evidence.IsCutOff && mail.err == nil
+	isMissing := evidence.IsWhole && !evidence.IsFound
 	if isMissing && printed.GreetingAt != receipts.NoGreeting {
-		greeting := search{file: file, offset: printed.GreetingAt, limit: greetingSearchBytes, marks: marksOf(greetingWords)}
+		greeting := search{file: file, offset: printed.GreetingAt, limit: greetingSearchBytes, hasText: receipts.FingerprintOf(greetingWords).Matcher()}
 		evidence.IsAbsent = greeting.isFound()
 	}
 	return evidence
@@ -77,11 +58,11 @@ func (h Host) Examine(printed receipts.Printing) receipts.Evidence {
 
 // search reads the lines of a transcript from an offset on. It knows no format.
 type search struct {
-	file   *os.File
-	offset int64 // moves past each whole line
-	limit  int64 // in bytes
-	marks  [][]byte
-	err    error
+	file    *os.File
+	offset  int64 // moves past each whole line
+	limit   int64 // in bytes
+	hasText func(line []byte) bool
+	err     error
 }
 
 // lines implements transcriptLines.
@@ -95,7 +76,7 @@ func (s *search) lines(yield func(line []byte, hasText bool) bool) {
 			s.err = err
 		}
 
-		if len(line) == 0 || !yield(line, hasMarks(line, s.marks)) || err != nil {
+		if len(line) == 0 || !yield(line, s.hasText(line)) || err != nil {
 			return
 		}
 	}
@@ -108,26 +89,4 @@ func (s *search) isFound() bool {
 		}
 	}
 	return false
-}
-
-// marksOf splits a text at the characters that a host might escape or trim. A transcript has the parts as they are.
-func marksOf(text string) (marks [][]byte) {
-	mayBeEscaped := func(r rune) bool { return r < ' ' || r > '~' || strings.ContainsRune(`"'\<>&`, r) }
-	for part := range strings.FieldsFuncSeq(text, mayBeEscaped) {
-		if mark := strings.TrimSpace(part); mark != "" {
-			marks = append(marks, []byte(mark))
-		}
-	}
-	return marks
-}
-
-// hasMarks reports whether a line has all of the marks, in their order.
-func hasMarks(line []byte, marks [][]byte) bool {
-	for _, mark := range marks {
-		var isFound bool
-		if _, line, isFound = bytes.Cut(line, mark); !isFound {
-			return false
-		}
-	}
-	return len(marks) > 0
 }

@@ -52,7 +52,7 @@ func TestOnlyAWholeSearchBesideTheGreetingProvesMailAbsent(t *testing.T) {
 		"the end is too far":         {before: greetingLine, after: megabyte + logged},
 	} {
 		transcript := writeFile(t, filepath.Join(t.TempDir(), "transcript"), c.before+c.after)
-		printed := receipts.Printing{Beginning: BeginningOf(printedMail), Transcript: transcript, Offset: int64(len(c.before)), GreetingAt: c.greetingAt}
+		printed := receipts.Printing{Fingerprint: receipts.FingerprintOf(printedMail), Transcript: transcript, Offset: int64(len(c.before)), GreetingAt: c.greetingAt}
 		if e := ClaudeCode().Examine(printed); e.IsFound != c.isFound || e.IsAbsent != c.isAbsent {
 			t.Errorf("%s: the evidence is %+v", name, e)
 		}
@@ -63,7 +63,7 @@ func TestATranscriptThatCannotBeReadProvesNothing(t *testing.T) {
 	folder := t.TempDir()
 	shortened := writeFile(t, filepath.Join(folder, "shortened"), greetingLine)
 	for _, transcript := range []string{"", folder, filepath.Join(folder, "missing"), shortened} {
-		printed := receipts.Printing{Beginning: printedMail, Transcript: transcript, Offset: 1000}
+		printed := receipts.Printing{Fingerprint: receipts.FingerprintOf(printedMail), Transcript: transcript, Offset: 1000}
 		if e := Codex().Examine(printed); e != (receipts.Evidence{}) {
 			t.Errorf("for %q, the evidence is %+v", transcript, e)
 		}
@@ -76,7 +76,7 @@ func TestACompactionOfClaudeCodeKeepsOnlyWhatItNames(t *testing.T) {
 		transcript := writeFile(t, filepath.Join(t.TempDir(), "transcript"), `{"uuid":"mail","text":`+domain.JSON(printedMail)+"}\n"+
 			`{"type":"system","subtype":"compact_boundary","uuid":"boundary","compactMetadata":{"preservedMessages":{"uuids":["`+preserved+`"]}}}`+"\n"+
 			`{"type":"assistant","uuid":"answer","parentUuid":"boundary"}`+"\n")
-		e := ClaudeCode().Examine(receipts.Printing{Beginning: printedMail, Transcript: transcript})
+		e := ClaudeCode().Examine(receipts.Printing{Fingerprint: receipts.FingerprintOf(printedMail), Transcript: transcript})
 		if e.IsSummarized != isSummarized || e.IsAnswered == isSummarized {
 			t.Errorf("if it keeps %q, the evidence is %+v", preserved, e)
 		}

@@ -32,6 +32,9 @@ type Sessions struct {
 
 	// Mode reports whether the host is interactive, as far as the environment shows.
 	Mode func(getenv func(string) string) Mode
+	// InBackground reports whether the host's process runs without a terminal of its own. The host may keep such a
+	// process ready, with an empty conversation that nobody sees.
+	InBackground func(getenv func(string) string) bool
 	// PollsTerminal reports whether the host keeps querying its terminal while it is idle. The answers look
 	// like typing (SEE-8.11).
 	PollsTerminal func(getenv func(string) string) bool

@@ -4,7 +4,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -69,28 +68,6 @@ func QuestionNoteLead(subscriber string) string {
 // do something, so the line does not call them data. It warns instead that senders are not
 // verified, because any process can send under any name, including the user's.
 func MessageLead(subscriber string) string { return leadStart + subscriber + leadMessages }
-
-// These tell the agent that the mail after them is a repeat (RCPT-5.3).
-const (
-	failedTurnNote = "An error ended the turn that had this mail, so here it is again.\n"
-	offScreenNote  = "This mail went to a conversation that was left, so here it is again.\n"
-	lostNote       = "This mail may not have reached you, so here it is again.\n"
-
-	// RepeatNoteBytes is the most bytes that RepeatNote returns.
-	RepeatNoteBytes = max(len(failedTurnNote), len(offScreenNote), len(lostNote))
-)
-
-// RepeatNote returns the line that precedes repeated mail.
-func RepeatNote(cause receipts.Cause) string {
-	switch cause {
-	case receipts.FailedTurn:
-		return failedTurnNote
-	case receipts.OffScreen:
-		return offScreenNote
-	default:
-		return lostNote
-	}
-}
 
 // LeadBytes returns the most bytes that Lead can return for a subscriber.
 func LeadBytes(subscriber string) int {

@@ -105,13 +105,12 @@ func (s *Service) withSessions(subscribers []app.Agent) ([]Agent, error) {
 func joinAgents(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
 	rest := maps.Clone(present)
 	for _, a := range subscribers {
-		a.Unread += present[a.Name].DueItems
 		agents = append(agents, Agent{Agent: a, Wake: present[a.Name]})
 		delete(rest, a.Name)
 	}
 	for name, a := range rest {
 		if len(a.Sessions) > 0 {
-			agents = append(agents, Agent{Agent: app.Agent{Name: name, Unread: a.DueItems}, Wake: a})
+			agents = append(agents, Agent{Agent: app.Agent{Name: name}, Wake: a})
 		}
 	}
 	slices.SortFunc(agents, func(a, b Agent) int { return cmp.Compare(a.Name, b.Name) })

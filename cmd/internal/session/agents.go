@@ -18,10 +18,7 @@ type Agent struct {
 	CanWake      bool // a process waits for mail and would wake a session
 	Waits        bool // a process waits for mail, even if waking is paused or turned off
 	WakeUpsToday int  // the number of wake-ups since local midnight
-	// DueItems counts the items that must be repeated, because their turn has failed or the host has lost them. The
-	// inbox considers them read.
-	DueItems    int64
-	HasPageOpen bool // the name belongs to a person who has the web page open
+	HasPageOpen  bool // the name belongs to a person who has the web page open
 	// Elsewhere is set if a session in another container has this name. Sessions does not list that
 	// session.
 	Elsewhere bool
@@ -151,12 +148,10 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 // closed one.
 func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[string]Agent {
 	agents := map[string]Agent{}
-	var living, ended []*Record
+	var ended []*Record
 	for _, s := range r.Records.Sessions() {
 		if r.Alive(s) {
-			a := agents[s.Name]
-			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.summarize(s, now)), DueItems: a.DueItems + r.dueMail(s, now).Count()}
-			living = append(living, s)
+			agents[s.Name] = Agent{Sessions: append(agents[s.Name].Sessions, r.summarize(s, now))}
 		} else if !s.Headless {
 			s.WorkedAt, s.Branch = r.Records.TouchedAt(s).UnixMicro(), git.CheckedOut(s.Folder)
 			ended = append(ended, s)
@@ -170,12 +165,6 @@ func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[strin
 				Gone:     s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
 			}
 		}
-	}
-
-	for name, count := range r.leftItems(living, append(ended, closed...)) {
-		a := agents[name]
-		a.DueItems += count
-		agents[name] = a
 	}
 	return agents
 }

@@ -46,11 +46,13 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	}
 
 	coming := r.comingMail(ctx, in, s, f.Waiter.Only, now)
+	saved := r.savedMail(s, now)
+	coming.items = slices.DeleteFunc(slices.Clone(coming.items), isAmong(saved.Quiet()))
 	if f.SourcesBlocker().Reason != "" {
-		coming.items = slices.DeleteFunc(slices.Clone(coming.items), source.HasSent)
+		coming.items = slices.DeleteFunc(coming.items, source.HasSent)
 	}
 	return Availability{
-		MayGoOn: len(coming.items) > 0 || r.dueMail(s, now).Wakes(f.Waiter.Only) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
+		MayGoOn: len(coming.items) > 0 || saved.Wakes(f.Waiter.Only) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
 		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),
 	}
 }

@@ -98,16 +98,7 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 			all = append(all, r.blockedSession(s, blocker))
 		}
 	}
-	return slices.Concat(all, r.blockersOfLeftMail(set), r.Damaged())
-}
-
-// blockersOfLeftMail returns a blocker for each name whose mail waits for its next conversation (RCPT-5.1).
-func (r *Registry) blockersOfLeftMail(set *rules.KnownSessions) (all []BlockedSession) {
-	open, ended := set.SplitEnded()
-	for _, name := range slices.Sorted(maps.Keys(r.leftItems(open, ended))) {
-		all = append(all, BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.LeftBehind}, Record: Record{Name: name}})
-	}
-	return all
+	return append(all, r.Damaged()...)
 }
 
 // blockerOfClosed returns the reason why the mail of a name without an open session waits. ok is
@@ -149,8 +140,9 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 	f.PausedUntil = r.pausedUntil(s, now)
 
 	mail := slices.Concat(unread[s.Name], unread[s.Role])
-	due := r.dueMail(s, now)
-	if due.Wakes(f.Waiter.Only) {
+	saved := r.savedMail(s, now)
+	isHeldBack := len(saved.Quiet()) > 0 && len(mail) > 0 || len(saved.Due()) > 0 && !saved.Wakes(f.Waiter.Only)
+	if saved.Wakes(f.Waiter.Only) {
 		mail = append(mail, mailboxOf(s))
 	}
 	if len(mail) > 0 {
@@ -163,7 +155,7 @@ func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.KnownSe
 	}
 	add(rules.Stoppage(f))
 	add(f.JobsBlocker())
-	if len(due) > 0 && !due.Wakes(f.Waiter.Only) && !f.Busy {
+	if isHeldBack && !f.Busy {
 		add(rules.WakeBlocker{Reason: rules.AwaitsPrompt})
 	}
 	for _, sub := range mail {

@@ -16,9 +16,9 @@ import (
 // limit writes a transcript of Claude Code whose last turn has met a usage limit.
 func (w *window) limit(reset time.Time) { w.failTurn("rate_limit", reset.Unix()) }
 
-// failTurn writes one whose last turn has just ended with an error.
+// failTurn logs the error that has just ended a turn.
 func (w *window) failTurn(code string, reset int64) {
-	w.write(w.hook.Input.Transcript, fmt.Sprintf(`{"type":"assistant","timestamp":%q,"error":%q,"quotaLimits":{"resetsAt":%d}}`+"\n",
+	w.appendTo(w.hook.Input.Transcript, fmt.Sprintf(`{"type":"assistant","timestamp":%q,"error":%q,"quotaLimits":{"resetsAt":%d}}`,
 		time.Now().Format(time.RFC3339Nano), code, reset))
 }
 
@@ -81,16 +81,14 @@ func TestAWakeUpThatMetTheLimitIsRepeatedAfterAResume(t *testing.T) {
 	w.hook.Input.Transcript = closed.hook.Input.Transcript
 	w.fire("SessionStart")
 	d.clock.sleep(time.Hour)
-	again := w.woken()
-	d.has(again, "letter")
-	d.has(again, "[mail:")
+	d.has(w.woken(), goOnWords+" (item 2)")
 	w.fire("Stop")
 	d.clock.sleep(2 * time.Hour)
 	d.isEmpty(w.woken())
 }
 
 // Rules: WAKE-10.2
-func TestANoticeBringsTheMailThatMetTheLimit(t *testing.T) {
+func TestANoticeResumesTheTurnThatMetTheLimit(t *testing.T) {
 	d, notices := newDesk(t), 0
 	w := d.transcribed("claude-code")
 	w.hook.Host.Sessions.Notify = func(context.Context, string, string) error { notices++; return nil }
@@ -99,7 +97,7 @@ func TestANoticeBringsTheMailThatMetTheLimit(t *testing.T) {
 	d.has(w.woken()+w.fire("UserPromptSubmit"), "letter")
 	w.limit(d.clock.Now().Add(time.Hour))
 	d.clock.sleep(2 * time.Hour)
-	d.has(w.woken()+w.woken()+w.fire("UserPromptSubmit"), "letter")
+	d.has(w.woken()+w.woken()+w.fire("UserPromptSubmit"), goOnWords)
 	if d.isEmpty(w.woken() + w.fire("UserPromptSubmit")); notices != 2 {
 		t.Errorf("there were %d notices", notices)
 	}

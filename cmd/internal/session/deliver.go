@@ -33,7 +33,8 @@ type Delivery struct {
 
 	origin      stops.Origin  // of the mail that the hook has delivered
 	jobNote     jobNote       // is printed after the greeting
-	due         receipts.Mail // the saved mail that the hook should repeat
+	saved       receipts.Mail // with the verdicts of this hook
+	due         receipts.Mail // the part of that which the hook should print
 	hasRepeated bool          // it has printed some of that
 }
 
@@ -68,7 +69,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 
 	var result rules.HookResult
 	d.jobNote = r.reviewJobs(ctx, in, d, s, jobs.AtWork)
-	d.due = r.takeReceipts(ctx, in, d, s)
+	r.takeReceipts(ctx, in, d, s)
 	if showsMail {
 		pulled, result, err = r.tell(ctx, in, d, s)
 	}
@@ -111,6 +112,9 @@ func (r *Registry) tell(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	}
 	unwatched, hint := d.unwatchedHint(s)
 	pulled, err := r.print(ctx, in, d, s, greeting+hint)
+	if err == nil {
+		r.forgetReturned(ctx, d, s)
+	}
 	if hint != "" && err == nil {
 		_ = r.Edit(ctx, s, func(s *Record) error { s.ToldUnwatched = unwatched; return nil }) // on failure, it is told again
 	}

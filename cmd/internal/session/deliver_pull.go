@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
@@ -39,7 +40,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	p.Whole = mail.noteItem
 
 	form := func(plan inbox.Plan, rendered string) ([]byte, error) {
-		if err := r.checkPlan(d, s, plan, mail.anyWakes()); err != nil {
+		if err := r.checkPlan(d, s, plan, mail.anyWakes(d.saved.Quiet())); err != nil {
 			return nil, err
 		}
 		text = rendered
@@ -71,7 +72,10 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	}
 
 	d.origin = mail.origin(r.Turns)
-	r.recordDelivery(s, items, d.occasion(), "")
+	r.recordRepeat(s, mail.repeated, d.occasion())
+	if fresh := slices.DeleteFunc(items, func(id int64) bool { return slices.Contains(mail.repeated.Items(), id) }); len(fresh) > 0 {
+		r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: fresh, Reason: d.occasion()})
+	}
 	return pulled, nil
 }
 

@@ -33,6 +33,8 @@ type deliveryText struct {
 	items   []inbox.Item  // of each try of the pull
 	batches []inbox.Batch // of the last
 	begun   []jobs.ID     // the jobs that had a lease before the pull
+
+	repeated receipts.Mail // the lost mail that the pull has printed again
 }
 
 // leadBytes returns the most bytes that render puts before the items.
@@ -110,43 +112,31 @@ func withAllowance(ctx context.Context, store *records.Store, s *Record) context
 	return private.WithAllowance(ctx, func(sub inbox.Subscription, now int64) jobs.Allowance { return worker().AllowanceFor(sub, now) })
 }
 
-// toSave describes what the last plan prints: its items apart from jobs, and whether it tells of jobs. text is what
-// render has returned for it, and note precedes that.
+// toSave describes what the last plan prints: the items of each subscription apart from jobs, and whether it tells of
+// jobs. text is what render has returned for it, and note precedes that.
 func (l *deliveryText) toSave(text string, note jobNote, printing receipts.Printing) (saved receipts.Mail) {
-	printing.Beginning = host.BeginningOf(text)
-	withJobs := inbox.Plan{Batches: slices.DeleteFunc(slices.Clone(l.batches), func(b inbox.Batch) bool { return !hasJobs(b) })}
-	plain := inbox.Plan{Batches: slices.DeleteFunc(slices.Clone(l.batches), hasJobs)}
+	printing.Fingerprint = receipts.FingerprintOf(text)
 
-	if plain.Delivered() > 0 {
-		renderer := *l // render changes it
-		one := receipts.Delivery{Printing: printing, Content: receipts.Content{
-			Text: renderer.render(plain), Items: itemsOf(plain), Count: plain.Delivered(),
-			Subscriptions: subscriptionsWithItems(plain), IsQuiet: !l.anyWakes(), ExpiresAt: l.lastExpiry(plain),
-		}}
-		one.Uncommitted = receipts.Offer{Subscription: one.Subscriptions[0], Item: one.Items[0]}
-		saved = append(saved, one)
+	var withJobs []string
+	for _, batch := range l.batches {
+		switch name := batch.Subscription.Name; {
+		case hasJobs(batch):
+			withJobs = append(withJobs, name)
+		case len(batch.Items) > 0:
+			after := inbox.BoundSubscription{Subscription: batch.Subscription, Binding: batch.Binding}
+			saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{
+				Items: batch.Items, Subscriptions: []string{name}, IsQuiet: !l.anyWakes(nil),
+				Subscriber: batch.Binding.Subscriber, Through: after.Position(),
+			}})
+		}
 	}
-	if len(withJobs.Batches) > 0 || note.text() != "" {
+
+	if len(withJobs) > 0 || note.text() != "" {
 		saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{
-			IsAboutJobs: true, GoneJobs: note.worker.Gone, Subscriptions: subscriptionsWithItems(withJobs),
+			IsAboutJobs: true, GoneJobs: note.worker.Gone, Subscriptions: withJobs,
 		}})
 	}
 	return saved
-}
-
-// lastExpiry returns the Unix second at which all items of a plan have expired, or 0 if one of them never does.
-func (l *deliveryText) lastExpiry(plan inbox.Plan) (last int64) {
-	delivered := itemsOf(plan)
-	for _, item := range l.items {
-		if !slices.Contains(delivered, item.ID) {
-			continue
-		}
-		if item.ExpiresAt == 0 {
-			return 0
-		}
-		last = max(last, item.ExpiresAt)
-	}
-	return last
 }
 
 // pullWithin runs p, whose whole text may have maxBytes.
@@ -222,8 +212,10 @@ func (l *deliveryText) inherited(plan inbox.Plan) (messages []host.Inherited) {
 	return messages
 }
 
-// anyWakes reports whether one of the items would wake an idle session.
-func (l *deliveryText) anyWakes() bool { return slices.ContainsFunc(l.items, inbox.Item.Wakes) }
+// anyWakes reports whether one of the items would wake an idle session, apart from those with the quiet ids.
+func (l *deliveryText) anyWakes(quiet []int64) bool {
+	return slices.ContainsFunc(l.items, func(item inbox.Item) bool { return item.Wakes() && !slices.Contains(quiet, item.ID) })
+}
 
 // origin returns who puts the agent to work with this mail. It must be called after render.
 func (l *deliveryText) origin(tracker turns.Tracker) (highest stops.Origin) {

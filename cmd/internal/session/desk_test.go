@@ -17,6 +17,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // desk is a user's machine, with real repositories and a real process for each host.
@@ -33,7 +34,36 @@ func newDesk(t *testing.T) desk {
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	home := git.Resolve(t.TempDir())
-	return desk{newNight(t), Open(home, filepath.Join(home, "t.db"), false)}
+	d := desk{newNight(t), Open(home, filepath.Join(home, "t.db"), false)}
+	d.use(d.inbox)
+	return d
+}
+
+// use connects an inbox to the sessions, as the programs do.
+func (d desk) use(in *app.Inbox) {
+	d.inbox = in
+	private.InboxOf(in).FindLostMailWith(func(ctx context.Context) { d.ReturnLostMail(ctx, in, d.clock.Now()) })
+}
+
+// unread counts the unread items of an agent.
+func (d desk) unread(name string) int64 {
+	d.Helper()
+	all, err := d.inbox.FilteredOverview(d.Context())
+	d.must(err)
+	for _, agent := range all.Agents {
+		if agent.Name == name {
+			return agent.Unread
+		}
+	}
+	return 0
+}
+
+// hasUnread demands a number of unread items.
+func (d desk) hasUnread(name string, want int64) {
+	d.Helper()
+	if got := d.unread(name); got != want {
+		d.Fatalf("%s has %d unread items, want %d", name, got, want)
+	}
 }
 
 const day = 24 * time.Hour

@@ -14,7 +14,7 @@ func (r *Registry) DueWakeUps(ctx context.Context, overview app.Overview, now ti
 	unread := unreadBy(overview)
 	for _, s := range r.BlockedSessions(ctx, overview, now) {
 		endsByItself := !s.Until.IsZero() && s.Reason != rules.FolderGone
-		hasMail := len(unread[s.Name])+len(unread[s.Role]) > 0 || r.dueMail(&s.Record, now).Wakes(nil)
+		hasMail := len(unread[s.Name])+len(unread[s.Role]) > 0 || r.savedMail(&s.Record, now).Wakes(nil)
 		if endsByItself && hasMail {
 			times = append(times, s.Until.Unix())
 		}

@@ -55,26 +55,27 @@ func (d desk) agent(name string) Agent {
 // Rules: WAKE-10.2, WAKE-10.4, SEE-3.3
 func TestMailOfFailedTurnsComesThreeTimesMoreAndThenWithAPrompt(t *testing.T) {
 	d := newDesk(t)
-	w := d.transcribed("claude-code")
+	w := d.talk()
 	d.send("app.claude", "letter")
 	for turn := range 1 + rules.MaxRepeats {
 		d.clock.sleep(time.Hour)
-		d.has(w.woken(), "letter")
-		w.failTurn("error_"+strconv.Itoa(turn), 0)
+		d.has(w.wakeUp(), "letter") // the conversation does not keep it
+		w.logErrorOf("error_" + strconv.Itoa(turn))
 	}
 	d.send("app.claude", "another")
 	d.clock.sleep(day)
 	d.isEmpty(w.woken())
 	d.is(d.stopped(), "app.claude: API error")
 	d.is(d.reasons(), "app.claude: API error")
-	if a, logged := d.agent("app.claude"), d.reasonsIn(history.TurnFailed); a.DueItems != 1 || !slices.Equal(logged, slices.Repeat([]string{"API error"}, 4)) {
-		t.Errorf("it is listed as %+v, and the history has %q", a, logged)
+	d.hasUnread("app.claude", 2)
+	if logged := d.reasonsIn(history.TurnFailed); !slices.Equal(logged, slices.Repeat([]string{"API error"}, 4)) {
+		t.Errorf("the history has %q", logged)
 	}
 
-	prompt := w.typed()
+	prompt := w.begin()
 	d.has(prompt, "letter")
 	d.has(prompt, "another")
-	d.isEmpty(w.fire("Stop") + w.woken() + w.typed() + d.stopped())
+	d.isEmpty(w.answer(prompt) + w.woken() + w.begin() + d.stopped())
 }
 
 // Rules: WAKE-10.3, WAKE-10.4
@@ -94,9 +95,7 @@ func TestMailOutlastsARefusedLogin(t *testing.T) {
 		},
 		"a new session": func(w *window) string {
 			w.kill()
-			if a := w.agent("app.claude"); a.DueItems != 1 {
-				w.Errorf("the closed session is listed as %+v", a)
-			}
+			w.hasUnread("app.claude", 1)
 			next := w.start("claude-code", w.hook.Input.Folder)
 			next.hook.Input.Transcript = filepath.Join(w.Home, "next.jsonl")
 			return next.fire("SessionStart") + next.woken()
@@ -104,17 +103,20 @@ func TestMailOutlastsARefusedLogin(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDesk(t)
-			w := d.transcribed("claude-code")
+			w := d.talk()
 			d.send("app.claude", "letter")
-			d.has(w.woken(), "letter")
-			w.failTurn("authentication_failed", 0)
+			w.log("user", w.wakeUp())
+			w.logErrorOf("authentication_failed")
 			d.clock.sleep(day)
 			d.isEmpty(w.woken())
 			d.is(d.stopped(), "app.claude: login refused")
-			d.has(goOn(w), "letter")
-			if d.is(d.stopped(), ""); d.agent("app.claude").DueItems != 0 {
-				t.Error("the mail still counts as unread")
+			if isNew := strings.HasPrefix(name, "a new"); isNew {
+				d.has(goOn(w.window), "letter")
+			} else {
+				d.has(goOn(w.window), goOnWords)
 			}
+			d.is(d.stopped(), "")
+			d.hasUnread("app.claude", 0)
 		})
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/reconcile"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // judge corrects the health of another process for a time in which this one was suspended too, as in a
@@ -148,13 +149,15 @@ const sharedMailTime = 5 * time.Second
 
 // hasWakingMail reports whether mail waits for which a working waiter would wake a session.
 func (r *Registry) hasWakingMail(ctx context.Context, in *app.Inbox, s *Record, only []string, now time.Time) bool {
-	if r.dueMail(s, now).Wakes(only) {
+	saved := r.savedMail(s, now)
+	if saved.Wakes(only) {
 		return true
 	}
 	watcher, err := in.WatchWaking(r.pullOfWakingMail(s, only, now))
 	if err != nil {
 		return false
 	}
+	ctx = private.WithQuietItems(ctx, isAmong(saved.Quiet()))
 	pending, _ := watcher.Look(withAllowance(ctx, r.Records, s)) // the caller reads the inbox too, and reports its errors
 	if pending.Items == 0 {
 		return false

@@ -104,34 +104,44 @@ func (d *Delivery) occasion() string {
 	return history.InTurn
 }
 
-// recordDelivery records the items that were printed at an occasion. cause is empty for new mail.
-func (r *Registry) recordDelivery(s *Record, items []int64, occasion string, cause receipts.Cause) {
-	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion, Cause: string(cause)})
-}
-
-// recordRepeat records the saved mail that was printed again, with an event for each cause.
+// recordRepeat records the saved mail of which the agent was told again, with an event for each cause and form.
 func (r *Registry) recordRepeat(s *Record, mail receipts.Mail, occasion string) {
 	for len(mail) > 0 {
-		cause := mail[0].Cause
-		items := mail.Where(func(one receipts.Delivery) bool { return one.Cause == cause }).Items()
-		if isWakeUpRecorded := occasion == history.WithNotice && len(items) == 0; !isWakeUpRecorded {
-			r.recordDelivery(s, items, occasion, cause)
+		event := eventOfRepeat(mail[0])
+		alike := mail.Where(func(one receipts.Delivery) bool {
+			return one.Cause == mail[0].Cause && one.NextForm() == mail[0].NextForm()
+		})
+		event.Kind, event.Agent, event.Items, event.Reason = history.Delivered, s.Name, alike.Items(), occasion
+
+		hasOnlyWords := len(event.Items) == 0 || mail[0].Form == receipts.GoOn
+		if isWakeUpRecorded := occasion == history.WithNotice && hasOnlyWords; !isWakeUpRecorded {
+			r.Records.RecordEvent(event)
 		}
-		mail = mail.Where(func(one receipts.Delivery) bool { return one.Cause != cause })
+		mail = mail.Without(alike)
 	}
+}
+
+// eventOfRepeat returns an event that says why and how the agent was told of a delivery again.
+func eventOfRepeat(one receipts.Delivery) history.Event {
+	return history.Event{Cause: string(one.Cause), Detail: string(one.NextForm())}
 }
 
 // recordWakeUp records a wake-up for new items, for a repeat, or without either for a note about jobs. It takes the time
 // at which the wake-up began, because the host's hooks may have recorded later events by now.
 func (w *Waiter) recordWakeUp(began time.Time, items []int64, repeated receipts.Mail) {
 	w.lastRecorded = history.Event{}
-	event := history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: items}
-	if len(repeated) > 0 {
+	event := history.Event{Items: items}
+	if isOnlyRepeat := len(repeated) > 0 && len(items) <= len(repeated.Items()); isOnlyRepeat {
+		event = eventOfRepeat(repeated[0])
 		event.Items = repeated.Items()
-		event.Cause = string(repeated[0].Cause)
+	} else {
+		defer w.registry.recordRepeat(w.session, repeated, history.WithWakeUp)
+		event.Items = slices.DeleteFunc(slices.Clone(items), func(id int64) bool { return slices.Contains(repeated.Items(), id) })
 	}
+	event.At, event.Kind, event.Agent = began, history.Woken, w.session.Name
 
 	switch {
+	case event.Detail == string(receipts.GoOn): // the notice brings no mail
 	case len(event.Items) > 0 && w.hook.Host.Sessions.Notify != nil:
 		event.Reason = history.WithNotice
 	case len(event.Items) == 0 && event.Cause == "" && w.worker.Holds(jobs.NeedsNudge):

@@ -51,7 +51,7 @@ func (r *Registry) identifyByProcess(ctx context.Context, h *Hook, owner *Record
 		known = r.openRecordOf(s)
 	}
 
-	if h.Nameless() || h.isInUnloggedSideChat(known) {
+	if h.Nameless() || h.isInUnloggedSideChat(known) || known == nil && r.isSpare(h) {
 		return &Record{}, nil
 	}
 	if s.Headless && h.role() != "" && r.hasInheritedRole(h, s) {
@@ -126,6 +126,20 @@ func (h *Hook) isInUnloggedSideChat(shown *Record) bool {
 
 func (h *Hook) mayBeInSideThread() bool {
 	return h.Host.Sessions.IsSideThread != nil && !h.Input.Subagent
+}
+
+// isSpare reports whether a hook runs in a background process that has had neither a prompt nor a conversation. Mail
+// would put it to work where nobody sees it (SES-4.8).
+func (r *Registry) isSpare(h *Hook) bool {
+	inBackground := h.Host.Sessions.InBackground
+	isBeforePrompt := h.Input.Event == h.Host.Sessions.StartEvent || h.Input.Event == ""
+	if inBackground == nil || !inBackground(h.Getenv) || !isBeforePrompt {
+		return false
+	}
+
+	open, last := r.predecessor(h, r.Records.Sessions())
+	isResumed := h.Input.Source == "resume" || r.Records.Past(h.Host.Name, h.Input.Conversation) != nil
+	return open == nil && last == nil && !isResumed
 }
 
 // isAbandoned reports whether the hook's conversation is still running in the background, although
@@ -253,7 +267,7 @@ func (r *Registry) withFreeName(last *Record) *Record {
 
 // predecessor finds the conversation that the host has just moved into the hook's new session (SES-4.7). It returns the
 // session that is still open with it, or else its last record as lastRecord does. Both are nil if there is none.
-func (r *Registry) predecessor(h *Hook, set *rules.KnownSessions) (open, last *Record) {
+func (r *Registry) predecessor(h *Hook, sessions []*Record) (open, last *Record) {
 	continuesIn := h.Host.Sessions.ContinuesIn
 	mayBeCopy := h.Input.Source == "fork" || h.Input.Source == "" && h.Input.Event == "" // a waiter may have no input
 	if continuesIn == nil || !mayBeCopy || h.Input.Conversation == "" {
@@ -261,8 +275,8 @@ func (r *Registry) predecessor(h *Hook, set *rules.KnownSessions) (open, last *R
 	}
 
 	hasMovedHere := func(s *Record) bool { return s.Host == h.Host.Name && continuesIn(s.Transcript, h.Input.Conversation) }
-	if i := slices.IndexFunc(set.Open, hasMovedHere); i >= 0 {
-		return set.Open[i], nil
+	if i := slices.IndexFunc(sessions, hasMovedHere); i >= 0 {
+		return sessions[i], nil
 	}
 	closed := r.Records.Closed()
 	if i := slices.IndexFunc(closed, hasMovedHere); i >= 0 {

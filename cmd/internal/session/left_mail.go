@@ -10,42 +10,29 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 )
 
-// This file looks after the saved mail of conversations that no open session shows.
+// This file passes the saved mail of a conversation that was left to the next one under its name.
 
-// leftConversations returns the conversations that have saved mail, but that no open session of their name shows. name
-// selects one name, or all if it is empty. known has records that may be among them. They are preferred, and only they lead
-// to the mail of an earlier release.
+// isSameConversation returns a function that recognizes the records that share the saved mail of s.
+func isSameConversation(s *Record) func(*Record) bool {
+	return func(other *Record) bool {
+		return other.Name == s.Name && other.Host == s.Host && other.Conversation == s.Conversation
+	}
+}
+
+// leftConversations returns the conversations of a name that have saved mail, but that no open session shows. known has
+// records that may be among them. They are preferred, and only they lead to the mail of an earlier release.
 func (r *Registry) leftConversations(name string, open, known []*Record) (left []*Record) {
 	for _, s := range slices.Concat(known, r.Records.ConversationsWithSavedMail(name)) {
-		isSame := func(other *Record) bool {
-			return other.Name == s.Name && other.Host == s.Host && other.Conversation == s.Conversation
-		}
-		isLeft := (name == "" || s.Name == name) && !slices.ContainsFunc(open, isSame)
-		if isLeft && !slices.ContainsFunc(left, isSame) && len(r.Records.SavedMail(s)) > 0 {
+		isLeft := s.Name == name && !slices.ContainsFunc(open, isSameConversation(s))
+		if isLeft && !slices.ContainsFunc(left, isSameConversation(s)) && len(r.Records.SavedMail(s)) > 0 {
 			left = append(left, s)
 		}
 	}
 	return left
 }
 
-// leavingMoment describes a conversation that no open session shows, for the rules of receipts.
-func leavingMoment() receipts.Moment {
-	return receipts.Moment{Occasion: receipts.AfterLeaving, Now: time.Now()}
-}
-
-// leftItems counts, by name, the items that wait for the next conversation. The arguments are those of leftConversations.
-func (r *Registry) leftItems(open, known []*Record) map[string]int64 {
-	counts := map[string]int64{}
-	for _, left := range r.leftConversations("", open, known) {
-		if count := r.judgeMail(left, r.Records.SavedMail(left), leavingMoment(), true).ForNextConversation().Count(); count > 0 {
-			counts[left.Name] += count
-		}
-	}
-	return counts
-}
-
-// carrySavedMail gives a conversation that has just entered the mail that earlier ones of its name have lost, because a
-// user often begins a new conversation after Esc or an expired login (RCPT-4.1). before is the record that its session
+// carrySavedMail gives a conversation that has just entered what is saved about the mail that earlier ones of its name have
+// lost, so that it stays quiet after Esc, and hears of mail in doubt (RCPT-4.1). before is the record that its session
 // had until now, and is empty for a new session. movedFrom is the record of its predecessor, or nil. It runs under the
 // store's lock.
 func (r *Registry) carrySavedMail(ctx context.Context, h *Hook, set *rules.KnownSessions, before, movedFrom, s *Record) {
@@ -59,24 +46,25 @@ func (r *Registry) carrySavedMail(ctx context.Context, h *Hook, set *rules.Known
 	}
 
 	for _, left := range r.leftConversations(s.Name, open, known) {
-		m := leavingMoment()
+		m := leavingMoment(time.Now())
 		m.IsMoved = movedFrom != nil && left.Conversation == movedFrom.Conversation
 		m.IsCopied = m.IsMoved || left == before && h.Input.Source == "fork"
 
-		var carried receipts.Mail
+		var passing receipts.Mail
 		r.editSavedMail(ctx, left, func(mail receipts.Mail) receipts.Mail {
-			mail = r.judgeMail(left, mail, m, true)
+			mail = r.judgeMail(left, mail, m)
 			if left == before {
 				mail = mail.AfterSwitch(switchTo(h.Host, s))
 			}
-			carried = mail.ForNextConversation()
-			return carried
+			var staying receipts.Mail
+			passing, staying = mail.Bequeath()
+			return slices.Concat(passing, staying)
 		})
-		if len(carried) == 0 {
+		if len(passing) == 0 {
 			continue
 		}
-		if r.Records.EditSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return append(mail, carried...) }) == nil {
-			r.editSavedMail(ctx, left, func(receipts.Mail) receipts.Mail { return nil })
+		if r.Records.EditSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return append(mail, passing...) }) == nil {
+			r.forget(ctx, left, passing)
 		}
 	}
 

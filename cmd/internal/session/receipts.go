@@ -10,10 +10,11 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// This file gathers the facts by which package receipts judges the saved mail of an open session.
+// This file gathers the facts by which package receipts judges saved mail.
 
 // moment describes a hook for the rules of receipts.
 func (d *Delivery) moment(s *Record) receipts.Moment {
@@ -37,83 +38,10 @@ func (d *Delivery) moment(s *Record) receipts.Moment {
 	}
 
 	m.Turn = d.Input.Turn
-	if d.Host.Sessions.PromptsBeginTurns && s.Transcript != "" { // the hooks alone would repeat all mail of an interrupted turn
+	if d.Host.Sessions.PromptsBeginTurns && s.Transcript != "" { // the hooks alone would doubt all mail of an interrupted turn
 		m.Turn = receipts.UnnamedTurn
 	}
 	return m
-}
-
-// judgeMail decides which of a conversation's saved mail is received, and which must be repeated. If mayHaveFailed is
-// true, it also looks for an error that has ended the last turn.
-func (r *Registry) judgeMail(s *Record, mail receipts.Mail, m receipts.Moment, mayHaveFailed bool) receipts.Mail {
-	if len(mail) == 0 {
-		return nil
-	}
-	mail = mail.Edit(func(one *receipts.Delivery) {
-		// A waiter may not know the transcript yet, and /cd moves it to another folder.
-		if one.Transcript == "" || filepath.Base(one.Transcript) == filepath.Base(s.Transcript) {
-			one.Transcript = s.Transcript
-		}
-	})
-	mail = mail.After(m, func(printed receipts.Printing) receipts.Evidence { return r.traces.Examine(s, printed) })
-
-	if inTurn := mail.Where(func(one receipts.Delivery) bool { return one.MayFail }); mayHaveFailed && len(inTurn) > 0 {
-		logged := Record{Host: s.Host, Transcript: cmp.Or(s.Transcript, inTurn[len(inTurn)-1].Transcript)}
-		mail = mail.AfterFailure(r.traces.LastFailure(&logged).At)
-	}
-
-	hasNothingToSay := func(one receipts.Delivery) bool {
-		return one.IsAboutJobs && one.Cause != "" && r.noteOnJobs(s, receipts.Mail{one}, inbox.Program) == ""
-	}
-	return slices.DeleteFunc(mail, hasNothingToSay)
-}
-
-// takeReceipts stores what a hook shows about the saved mail, and returns the mail that the hook must repeat.
-func (r *Registry) takeReceipts(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) receipts.Mail {
-	if !savesMail(s) || d.Input.Subagent {
-		return nil
-	}
-	m := d.moment(s)
-	if m.Occasion == receipts.InTurn && (d.Host.Sessions.RollsBackTurns || !r.Records.HasOpenMail(s)) {
-		return nil // nearly all hooks end here
-	}
-	if len(r.Records.SavedMail(s)) == 0 {
-		return nil
-	}
-
-	due := r.settle(ctx, in, &d.Hook, s, m, d.Input.Typed || d.Input.Notice)
-	if d.Event.Continues && (!due.Wakes(nil) || !r.pausedUntil(s, m.Now).IsZero()) {
-		return nil
-	}
-	return due
-}
-
-// settle stores the result of judgeMail, and returns the mail that is due. It drops what the inbox will deliver itself, and
-// gives up what has been repeated too often.
-func (r *Registry) settle(ctx context.Context, in *app.Inbox, h *Hook, s *Record, m receipts.Moment, mayHaveFailed bool) (due receipts.Mail) {
-	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		mail = r.judgeMail(s, mail, m, mayHaveFailed)
-		due = mail.Due()
-		return mail
-	})
-
-	return r.giveUpExhausted(ctx, in, h, s, r.withoutUnread(ctx, in, h, s, due))
-}
-
-// withoutUnread drops the deliveries whose pull has failed to commit, from due and from the saved mail (RCPT-1.2).
-func (r *Registry) withoutUnread(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) receipts.Mail {
-	if !slices.ContainsFunc(due, func(one receipts.Delivery) bool { return one.Uncommitted != receipts.Offer{} }) {
-		return due
-	}
-	unread, err := peek(ctx, in, app.Pull{
-		Due: true, Subscriber: s.Name, Also: s.SharedRoles(), MaxBytes: maxComingBytes,
-		Wants: func(sub inbox.Subscription) bool { return readsSubscription(s, sub, h.worktrees) },
-	})
-	if err != nil {
-		return due // a second copy is better than none
-	}
-	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return mail.WithoutOffered(unread) })
-	return due.WithoutOffered(unread)
 }
 
 // restMoment describes an idle session for the rules of receipts.
@@ -131,37 +59,109 @@ func (w *Waiter) moment() receipts.Moment {
 	return m
 }
 
+// leavingMoment describes a conversation that no open session shows.
+func leavingMoment(now time.Time) receipts.Moment {
+	return receipts.Moment{Occasion: receipts.AfterLeaving, Now: now}
+}
+
+// judgeMail returns some saved mail of a conversation with the verdicts at a moment.
+func (r *Registry) judgeMail(s *Record, mail receipts.Mail, m receipts.Moment) receipts.Mail {
+	if len(mail) == 0 {
+		return nil
+	}
+	lastTranscript := ""
+	mail = mail.Edit(func(one *receipts.Delivery) {
+		// A waiter may not know the transcript yet, and /cd moves it to another folder.
+		if one.Transcript == "" || filepath.Base(one.Transcript) == filepath.Base(s.Transcript) {
+			one.Transcript = s.Transcript
+		}
+		lastTranscript = cmp.Or(one.Transcript, lastTranscript)
+	})
+
+	examine := func(printed receipts.Printing) receipts.Evidence { return r.traces.Examine(s, printed) }
+	failedAt := func() time.Time {
+		return r.traces.LastFailure(&Record{Host: s.Host, Transcript: cmp.Or(s.Transcript, lastTranscript)}).At
+	}
+	hasNothingToSay := func(one receipts.Delivery) bool {
+		isDueNote := one.IsAboutJobs && one.Cause != "" && one.Form != receipts.GoOn
+		return isDueNote && r.noteOnJobs(s, receipts.Mail{one}, inbox.Program) == ""
+	}
+	return slices.DeleteFunc(mail.After(m, examine, failedAt), hasNothingToSay).Pruned()
+}
+
+// settle stores the verdicts at a moment, makes the inbox agree with them, and returns the saved mail.
+func (r *Registry) settle(ctx context.Context, in *app.Inbox, s *Record, m receipts.Moment) receipts.Mail {
+	mail := r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return r.judgeMail(s, mail, m) })
+	return r.updateInbox(ctx, in, s, mail)
+}
+
+// settleIfChanged is settle for a moment without a hook. Such moments keep coming, so it writes only what is new.
+func (r *Registry) settleIfChanged(ctx context.Context, in *app.Inbox, s *Record, m receipts.Moment) receipts.Mail {
+	mail := r.Records.SavedMail(s)
+	if len(mail) == 0 || m.Occasion == receipts.AtRest && r.mayBeAtWork(s) {
+		return mail
+	}
+	if domain.JSON(r.judgeMail(s, mail, m)) != domain.JSON(mail) {
+		return r.settle(ctx, in, s, m)
+	}
+	return r.updateInbox(ctx, in, s, mail)
+}
+
+// mayBeAtWork reports whether only the hooks of an open session can judge its mail. An unattended run is never at rest.
+func (r *Registry) mayBeAtWork(s *Record) bool {
+	return s.Headless || r.traces.Activity(s).InTurn || r.traces.GoesOnAfterStop(s)
+}
+
+// takeReceipts settles the saved mail in a hook, and notes in d what that hook must do about it.
+func (r *Registry) takeReceipts(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
+	if !savesMail(s) || d.Input.Subagent {
+		return
+	}
+	m := d.moment(s)
+	if m.Occasion == receipts.InTurn && (d.Host.Sessions.RollsBackTurns || !r.Records.HasOpenMail(s)) {
+		return // nearly all hooks end here
+	}
+	if len(r.Records.SavedMail(s)) == 0 {
+		return
+	}
+
+	d.saved = r.settle(ctx, in, s, m)
+	d.due = r.stillDue(ctx, in, &d.Hook, s, d.saved.Due())
+	if d.Event.Continues && (!d.due.Wakes(nil) || !r.pausedUntil(s, m.Now).IsZero()) {
+		d.due = nil
+	}
+}
+
 // isAboutToFindLoss reports whether some mail will count as lost as soon as the session has rested. A wake-up waits for
 // that, so that it has the older mail first.
 func (w *Waiter) isAboutToFindLoss() bool {
+	countAt := func(m receipts.Moment) int {
+		return len(w.registry.savedMailAt(w.session, m).Where(func(one receipts.Delivery) bool { return one.Cause != "" }))
+	}
 	now, rested := w.moment(), w.moment()
 	rested.Now = now.Now.Add(receipts.RestTime)
-	return len(w.registry.dueMailAt(w.session, rested)) > len(w.registry.dueMailAt(w.session, now))
+	return countAt(rested) > countAt(now)
 }
 
-// dueMail returns the mail that an open session must get again. It stores nothing.
-func (r *Registry) dueMail(s *Record, now time.Time) receipts.Mail {
-	return r.dueMailAt(s, restMoment(s, now))
+// savedMail returns the saved mail of an open session with its present verdicts. It stores nothing.
+func (r *Registry) savedMail(s *Record, now time.Time) receipts.Mail {
+	return r.savedMailAt(s, restMoment(s, now))
 }
 
-// dueMailAt is dueMail with the moment that applies if the session is idle.
-func (r *Registry) dueMailAt(s *Record, atRest receipts.Moment) receipts.Mail {
+// savedMailAt is savedMail with the moment that applies if the session is idle.
+func (r *Registry) savedMailAt(s *Record, atRest receipts.Moment) receipts.Mail {
 	if s.Key == "" {
 		return nil
 	}
 	mail := r.Records.SavedMail(s)
-	if len(mail) == 0 || r.traces.Activity(s).InTurn || r.traces.GoesOnAfterStop(s) {
-		return mail.Due()
+	if len(mail) == 0 || r.mayBeAtWork(s) {
+		return mail
 	}
-	return r.judgeMail(s, mail, atRest, true).Due()
+	return r.judgeMail(s, mail, atRest)
 }
 
-// turnMail describes the mail that a session has received since its last successful turn.
-func (r *Registry) turnMail(s *Record) (turn rules.TurnMail) {
-	mail := r.Records.SavedMail(s).Where(func(one receipts.Delivery) bool { return one.MayFail })
-	turn.Delivered = mail.LastPrintedAt()
-	for _, one := range mail {
-		turn.Repeats = max(turn.Repeats, one.Failures)
-	}
-	return turn
+// turnMail describes the mail of a session's last turn, unless that has ended well.
+func (r *Registry) turnMail(s *Record) rules.TurnMail {
+	mail := r.Records.SavedMail(s).InTurn()
+	return rules.TurnMail{Delivered: mail.LastPrintedAt(), Repeats: mail.Failures()}
 }

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"os"
@@ -21,7 +20,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -114,11 +112,9 @@ func TestMailThatIsTakenBackTooOftenGoesToTheUser(t *testing.T) {
 
 	d.has(c.begin(), "letter")
 	d.is(c.woken()+c.begin(), "")
-	d.has(d.messagesForUser(), "letter")
+	d.has(d.messagesForUser(), "item 1. To read it: tundish show 1")
 	d.is(d.causes(), strings.Repeat("delivered interrupted; ", receipts.MaxLosses)+"given_up interrupted")
-	if a := d.agent("app.claude"); a.DueItems != 0 {
-		t.Errorf("it is listed as %+v", a)
-	}
+	d.hasUnread("app.claude", 0)
 }
 
 // Rules: RCPT-2.3, RCPT-4.3, RCPT-4.4
@@ -132,7 +128,7 @@ func TestATranscriptThatLacksAllMailIsNoLongerTrusted(t *testing.T) {
 		d.has(c.woken(), "letter")
 	}
 	d.is(c.answer("")+c.woken(), "")
-	d.has(d.messagesForUser(), "letter")
+	d.has(d.messagesForUser(), "item 1.")
 	d.is(d.causes(), "woken dropped; woken dropped; given_up dropped")
 
 	d.send("app.claude", "another")
@@ -179,14 +175,14 @@ func TestMailOfAKilledHookComesOnce(t *testing.T) {
 		want    string
 	}{
 		"after the commit":             {death: dyingStore{diesAfter: true}, want: "delivered dropped"},
-		"before the commit":            {death: dyingStore{diesBefore: true}},
+		"before the commit":            {death: dyingStore{diesBefore: true}, want: "delivered interrupted"},
 		"before the commit and a tool": {death: dyingStore{diesBefore: true}, hasTool: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d, store := newDesk(t), &dyingStore{Store: memory.New().Open()}
-			var err error
-			d.inbox, err = app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
+			in, err := app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
 			d.must(err)
+			d.use(in)
 			session := d.talk()
 			session.begin()
 			d.send("app.claude", "letter")
@@ -227,7 +223,7 @@ func (d desk) textOf(output string) string {
 }
 
 // Rules: RCPT-4.6
-func TestARepeatFitsIntoAHook(t *testing.T) {
+func TestLostMailComesAsItFirstDid(t *testing.T) {
 	d := newDesk(t)
 	c := d.talk()
 	for _, letter := range []string{"a", "b"} {
@@ -237,19 +233,9 @@ func TestARepeatFitsIntoAHook(t *testing.T) {
 
 	again := []string{d.textOf(c.begin()), d.textOf(c.fire("PostToolBatch"))}
 	for i, text := range again {
-		if len(text) > host.MaxTextBytes || text != host.RepeatNote(receipts.Interrupted)+first[i] {
+		if len(text) > host.MaxTextBytes || text != first[i] {
 			t.Errorf("repeat %d has %d bytes, and the first delivery had %d", i, len(text), len(first[i]))
 		}
-	}
-
-	var out bytes.Buffer
-	small := Delivery{Hook: c.hook, Pull: app.Pull{Due: true, MaxBytes: 1000}, Out: &out, Note: t.Logf}
-	small.Event, _ = small.Host.Event("UserPromptSubmit")
-	small.Input.Turn = "last"
-	_, err := d.Deliver(t.Context(), d.inbox, &small)
-	d.must(err)
-	if text := d.textOf(out.String()); len(text) > 1000 || !strings.HasSuffix(text, "tundish show ID\n") {
-		t.Errorf("with less room, it is %q", text)
 	}
 }
 
@@ -260,6 +246,7 @@ func TestTheNextUnattendedRunGetsTheMailThatTheLastHasLost(t *testing.T) {
 		c := &talk{window: d.start("claude-code", d.Home)}
 		c.env = map[string]string{"TUNDISH_AS": "fixer", "CLAUDE_CODE_ENTRYPOINT": "sdk-cli"}
 		c.hook.Input.Transcript = filepath.Join(d.Home, c.hook.Input.Conversation)
+		d.write(c.hook.Input.Transcript, "")
 		return c
 	}
 	d.send("fixer", "letter")
@@ -267,12 +254,11 @@ func TestTheNextUnattendedRunGetsTheMailThatTheLastHasLost(t *testing.T) {
 	refused := run()
 	d.has(refused.begin(), "letter")
 	beside := run()
+	d.clock.sleep(time.Minute)
 	d.is(beside.begin(), "")
+	d.hasUnread("fixer", 0)
 	refused.kill()
-	d.is(d.reasons(), "fixer: mail left behind")
-	if a := d.agent("fixer"); a.DueItems != 1 {
-		t.Errorf("it is listed as %+v", a)
-	}
+	d.hasUnread("fixer", 1)
 
 	next := run()
 	printed := next.begin()
@@ -435,41 +421,21 @@ func TestLostMailPrecedesTheNewMailOfAWakeUp(t *testing.T) {
 	d.is(d.causes(), "delivered interrupted")
 }
 
-// Rules: RCPT-4.1
+// Rules: RCPT-3.6
 func TestOnlyOneOfSeveralHooksPrintsARepeat(t *testing.T) {
 	d := newDesk(t)
 	c := d.talk()
 	d.send("app.claude", "letter")
 	c.begin()
+	d.must(os.Remove(c.hook.Input.Transcript))
 
 	s := d.Records.Sessions()[0]
-	due := d.settle(t.Context(), d.inbox, &c.hook, s, restMoment(s, time.Now().Add(time.Minute)), false)
-	again := d.newRepeat(s, due, "tundish", host.MaxTextBytes)
+	due := d.settle(t.Context(), d.inbox, s, receipts.Moment{Occasion: receipts.AtResume}).Due()
+	again := repeater{Registry: d.Registry, in: d.inbox, session: s, maxBytes: host.MaxTextBytes}.take(t.Context(), due)
 	claim := func() repeat { return d.claimRepeat(t.Context(), s, again, newPrinting(c.hook.Host, s)) }
 	first := claim()
-	d.has(first.text+claim().text, "letter")
+	d.has(first.text+claim().text, "tundish show 1")
 
 	d.releaseRepeat(t.Context(), s, first)
-	d.has(c.begin(), "letter")
-}
-
-// Rules: RCPT-4.7
-func TestLostMailIsDroppedOnceAllOfItHasExpired(t *testing.T) {
-	for _, hasLastingMail := range []bool{false, true} {
-		d := newDesk(t)
-		c := d.talk()
-		_, err := d.inbox.Send(t.Context(), app.Send{From: "ann", To: "app.claude", Text: "letter", Expires: inbox.When{At: d.clock.Now().Unix() + 600}})
-		d.must(err)
-		if hasLastingMail {
-			d.send("app.claude", "another")
-		}
-		d.has(c.begin(), "letter")
-
-		d.clock.sleep(time.Minute)
-		before := d.agent("app.claude").DueItems
-		d.clock.sleep(time.Hour)
-		if after := d.agent("app.claude").DueItems; before == 0 || (after > 0) != hasLastingMail {
-			t.Errorf("with lasting mail %v, %d items are due, and later %d", hasLastingMail, before, after)
-		}
-	}
+	d.has(c.begin(), "tundish show 1")
 }

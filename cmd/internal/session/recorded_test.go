@@ -69,7 +69,7 @@ var recordedOutcomes = map[string]string{
 	"copilot/prompt-then-tool":        "userPromptSubmitted",
 	"copilot/continuation":            "agentStop",
 	"copilot/esc-after-a-tool":        "postToolUse",
-	"copilot/esc-before-the-answer":   "userPromptSubmitted, userPromptSubmitted again",
+	"copilot/esc-before-the-answer":   "userPromptSubmitted, userPromptSubmitted names it",
 	"copilot/hook-refuses-the-prompt": "userPromptSubmitted, userPromptSubmitted again",
 }
 
@@ -79,10 +79,11 @@ type player struct {
 	host, folder, name string
 	garble             func(step, text string) string // may change each line's JSON
 
-	window  *window
-	byID    map[string]*window // the window in which each conversation has begun
-	notices int
-	outcome []string
+	window     *window
+	byID       map[string]*window // the window in which each conversation has begun
+	notices    int
+	hasPrinted bool
+	outcome    []string
 }
 
 // play plays the recording of a situation, such as "codex/review".
@@ -160,7 +161,7 @@ func (p *player) runHook(transcript, text string) {
 
 func (p *player) rest() {
 	p.clock.sleep(time.Minute)
-	if p.agent(p.name).DueItems > 0 {
+	if p.hasPrinted && p.unread(p.name) > 0 {
 		p.outcome = append(p.outcome, "unread")
 	}
 	if !p.window.hook.Host.Wakeable {
@@ -181,10 +182,13 @@ func (p *player) rest() {
 // note adds output to the outcome, if the model would get the mail from it.
 func (p *player) note(occasion, output string) {
 	switch {
+	case strings.Contains(output, "may not have reached you"):
+		p.outcome = append(p.outcome, occasion+" names it")
 	case !strings.Contains(output, "[mail:"):
-	case strings.Contains(output, "here it is again"):
+	case p.hasPrinted:
 		p.outcome = append(p.outcome, occasion+" again")
 	default:
+		p.hasPrinted = true
 		p.outcome = append(p.outcome, occasion)
 	}
 }

@@ -38,6 +38,7 @@ func (r *Registry) register(ctx context.Context, h *Hook, s *Record, isNew bool)
 		if err != nil {
 			return err
 		}
+		r.ReturnLostMail(ctx, in, time.Now()) // this session may read what a killed one has lost
 		if goesOn := h.Input.Source == "resume" || h.Input.Source == "compact"; !goesOn {
 			a.ConversationBegan = now
 		}
@@ -73,7 +74,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules
 	a.Last = r.lastRecord(h, &a.Session)
 	var movedFrom *Record
 	if known == nil && a.Last == nil {
-		a.Continued, a.Last = r.predecessor(h, set)
+		a.Continued, a.Last = r.predecessor(h, set.Open)
 		movedFrom = cmp.Or(a.Continued, a.Last)
 	}
 
@@ -135,8 +136,10 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
 	}
 
-	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.KnownSessions, s *Record) error {
+	err := r.Update(ctx, in, s, func(_ context.Context, _ *rules.KnownSessions, s *Record) error {
 		s.Ended = true
 		return nil
 	})
+	r.ReturnLostMail(ctx, in, time.Now())
+	return err
 }

@@ -3,35 +3,65 @@ package session
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
-// repeat is saved mail as one hook or wake-up prints it again, whatever the cause. The zero value is none.
+// This file prints what the inbox cannot deliver as unread mail: the lines about mail in doubt and about a failed turn,
+// notes about jobs, and mail that was overtaken or answered off the screen.
+
+// repeat is what one hook or wake-up prints for saved mail. The zero value is none.
 type repeat struct {
 	mail      receipts.Mail
 	text      string
 	printedAt time.Time // set by claimRepeat
 }
 
-// newRepeat takes as much of the due mail as fits into maxBytes, the oldest first. The rest waits for the next hook.
-func (r *Registry) newRepeat(s *Record, due receipts.Mail, program string, maxBytes int) (again repeat) {
-	for i := range due {
-		text := r.textOfRepeat(s, due[:i+1], program)
-		if len(text) > maxBytes {
-			if i == 0 {
-				again = repeat{mail: due[:1], text: cutRepeat(text, program, maxBytes)}
+// repeater makes the texts for the due mail of one session.
+type repeater struct {
+	*Registry
+	in       *app.Inbox
+	hook     *Hook
+	session  *Record
+	program  string
+	maxBytes int
+}
+
+// stillDue returns the due mail of which there is something to say. It forgets what the inbox no longer has, and gives up
+// what has come too often.
+func (r *Registry) stillDue(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) (rest receipts.Mail) {
+	p := repeater{Registry: r, in: in, hook: h, session: s, maxBytes: host.MaxTextBytes}
+	for _, one := range due {
+		switch {
+		case !one.IsAboutJobs && p.textOf(ctx, one) == "":
+			r.forget(ctx, s, receipts.Mail{one})
+		case one.IsExhausted():
+			r.giveUp(ctx, in, h, s, one)
+		default:
+			rest = append(rest, one)
+		}
+	}
+	return rest
+}
+
+// take returns as much of the due mail as fits, the oldest first, and the note on jobs last. The rest waits for the next
+// hook.
+func (p repeater) take(ctx context.Context, due receipts.Mail) (again repeat) {
+	texts := ""
+	for i, one := range due {
+		texts += p.textOf(ctx, one)
+		text := texts + p.noteOnJobs(p.session, due[:i+1], p.program)
+		if len(text) > p.maxBytes {
+			if i == 0 { // as with a small --max-bytes
+				again = repeat{mail: due[:1], text: domain.Truncate(text, max(0, p.maxBytes-len("…\n"))) + "…\n"}
 			}
 			break
 		}
@@ -40,24 +70,63 @@ func (r *Registry) newRepeat(s *Record, due receipts.Mail, program string, maxBy
 	return again
 }
 
-// textOfRepeat returns some saved mail after the notes that say why it comes again. The note on jobs is last.
-func (r *Registry) textOfRepeat(s *Record, mail receipts.Mail, program string) (text string) {
-	lastNote := ""
-	for _, one := range mail {
-		if note := host.RepeatNote(one.Cause); note != lastNote {
-			text += note
-			lastNote = note
-		}
-		text += one.Text
+// textOf returns what the agent is told of a due delivery, apart from its jobs. It is "" if the items are gone.
+func (p repeater) textOf(ctx context.Context, one receipts.Delivery) string {
+	name, form := p.session.Name, one.NextForm()
+	switch {
+	case form == receipts.GoOn:
+		return host.GoOnLine(name, p.program, one.Items)
+	case one.IsAboutJobs:
+		return ""
+	case form == receipts.Mention:
+		return p.mention(ctx, one.Items)
 	}
-	return text + r.noteOnJobs(s, mail, program)
+
+	preface := ""
+	if form == receipts.Answered {
+		preface = host.AnsweredLine(name)
+	}
+	if one.EarlierText != "" {
+		return preface + one.EarlierText
+	}
+
+	text, err := p.reread(ctx, one)
+	if err != nil || len(preface+text) > p.maxBytes {
+		text = p.mention(ctx, one.Items)
+	}
+	if text == "" {
+		return ""
+	}
+	return preface + text
 }
 
-// cutRepeat shortens a delivery that has fitted into a hook before. Each one leaves room for its note, so this is
-// needed only for the mail of an earlier release, or for a hook with a smaller --max-bytes.
-func cutRepeat(text, program string, maxBytes int) string {
-	end := "…\nThe rest does not fit. To read an item: " + cmp.Or(program, inbox.Program) + " show ID\n"
-	return domain.Truncate(text, max(0, maxBytes-len(end))) + end
+// mention returns the line that names those of some items that the inbox still has, or "".
+func (p repeater) mention(ctx context.Context, items []int64) string {
+	stored := slices.DeleteFunc(slices.Clone(items), func(id int64) bool {
+		_, err := p.in.Item(ctx, id)
+		return domain.CodeOf(err) == domain.NotFound
+	})
+	if len(stored) == 0 {
+		return ""
+	}
+	return host.MentionLine(p.session.Name, p.program, stored)
+}
+
+// reread returns what a pull would print now for the items of a delivery.
+func (p repeater) reread(ctx context.Context, one receipts.Delivery) (string, error) {
+	s := p.session
+	plan, items, err := private.InboxOf(p.in).Reread(ctx, private.Reread{
+		Items: one.Items, Subscriber: s.Name, Also: s.SharedRoles(), MaxBytes: p.maxBytes, Program: p.program,
+		Wants: func(sub inbox.Subscription) bool {
+			return slices.Contains(one.Subscriptions, sub.Name) && readsSubscription(s, sub, p.hook.worktrees)
+		},
+	})
+
+	mail := deliveryText{session: s, program: cmp.Or(p.program, inbox.Program)}
+	for _, item := range items {
+		mail.noteItem(item)
+	}
+	return mail.render(plan), err
 }
 
 // noteOnJobs returns what replaces the deliveries about jobs in some mail: the jobs that the session holds now, and
@@ -87,12 +156,12 @@ func (r *Registry) claimRepeat(ctx context.Context, s *Record, again repeat, pri
 	if len(again.mail) == 0 {
 		return repeat{}
 	}
-	printing.Beginning = host.BeginningOf(again.text)
+	printing.Fingerprint = receipts.FingerprintOf(again.text)
 	again.printedAt = printing.At
 
 	claimed = again // also if it cannot be recorded
 	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		if len(again.mail.Where(mail.Has)) < len(again.mail) {
+		if len(again.mail.Without(mail)) > 0 {
 			claimed = repeat{}
 			return mail
 		}
@@ -121,14 +190,14 @@ func (again repeat) leavesRoom(maxBytes int) bool { return len(again.text) <= ma
 
 // pullAfterRepeat prints the mail that is due to be repeated, and then new mail, in a hook.
 func (r *Registry) pullAfterRepeat(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
-	room := d.Pull.MaxBytes - len(d.jobNote.text())
-	if first := r.newRepeat(s, d.due[:1], d.Pull.Program, room); len(greeting+first.text) > room {
+	p := repeater{Registry: r, in: in, hook: &d.Hook, session: s, program: d.Pull.Program, maxBytes: d.Pull.MaxBytes - len(d.jobNote.text())}
+	if greeting != "" && len(greeting+p.take(ctx, d.due[:1]).text) > p.maxBytes {
 		return pulled, d.writeText(greeting, "") // the next hook has no greeting
 	}
 
-	room -= len(greeting)
-	again := r.claimRepeat(ctx, s, r.newRepeat(s, d.due, d.Pull.Program, room), d.printing(s))
-	if again.leavesRoom(room) {
+	p.maxBytes -= len(greeting)
+	again := r.claimRepeat(ctx, s, p.take(ctx, d.due), d.printing(s))
+	if again.leavesRoom(p.maxBytes) {
 		pulled, err = r.pull(ctx, in, d, s, greeting+again.text)
 	} else {
 		err = d.writeText(greeting, again.text)
@@ -141,56 +210,4 @@ func (r *Registry) pullAfterRepeat(ctx context.Context, in *app.Inbox, d *Delive
 	d.hasRepeated = again.text != ""
 	r.recordRepeat(s, again.mail, d.occasion())
 	return pulled, nil
-}
-
-// giveUpExhausted gives up the due mail that has been repeated too often, and returns the rest.
-func (r *Registry) giveUpExhausted(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) (rest receipts.Mail) {
-	for _, one := range due {
-		if one.IsExhausted() {
-			r.giveUp(ctx, in, h, s, one)
-		} else {
-			rest = append(rest, one)
-		}
-	}
-	return rest
-}
-
-// giveUp ends the repeats of a delivery, and passes it to the user (RCPT-4.4). If that fails, the delivery stays saved
-// for another try.
-func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record, lost receipts.Delivery) {
-	if person := cmp.Or(h.NotifiedName, r.Person()); person != "" && !lost.IsAboutJobs { // a job's lease runs out by itself
-		id := "lost " + strconv.FormatInt(lost.At.UnixNano(), 10) + " " + domain.Truncate(fmt.Sprint(lost.Items), 40) // a hook and the waiter may both be here
-		if _, err := TellUser(ctx, in, person, textOfLoss(h.Host, s, lost), id); err != nil {
-			r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
-			return
-		}
-	}
-
-	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		return mail.Where(func(one receipts.Delivery) bool { return !receipts.Mail{lost}.Has(one) })
-	})
-	r.Records.RecordEvent(history.Event{Kind: history.GivenUp, Agent: s.Name, Items: lost.Items, Cause: string(lost.Cause)})
-	if lost.DiscreditsTranscript() {
-		_ = r.Edit(ctx, s, func(s *Record) error { s.GreetingAt = receipts.NoGreeting; return nil }) // on failure, the next loss tries again
-	}
-}
-
-// textOfLoss returns the message that passes lost mail to the user. Listings show its beginning, so the first line of the
-// mail, which is always the same, is left out.
-func textOfLoss(agentHost host.Host, s *Record, lost receipts.Delivery) string {
-	_, items, _ := strings.Cut(lost.Text, "\n")
-	return fmt.Sprintf("Please pass this on to %s, which has not received it:\n\n%s\n%s has lost it %d times.", s.Name, items, agentHost.Title, 1+lost.Losses)
-}
-
-// TellUser sends a person a message, which status shows and the notifier announces. It has no sender, because nobody
-// would read a reply. dedupe is as in [app.Message].
-func TellUser(ctx context.Context, in *app.Inbox, person, text, dedupe string) (app.Published, error) {
-	mailbox, err := inbox.Mailbox(person)
-	if err != nil {
-		return app.Published{}, err
-	}
-	if err := in.OpenMailbox(ctx, person); err != nil { // otherwise the user could not ack the message
-		return app.Published{}, err
-	}
-	return in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text)), Dedupe: dedupe})
 }

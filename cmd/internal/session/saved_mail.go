@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// This file saves the mail that hooks and waiters print. receipts.go finds out what has become of it, and repeat.go
-// prints it again.
+// This file saves the ids of the mail that hooks and waiters print. receipts.go finds out what has become of it,
+// lost_mail.go gives it back to the inbox, and repeat.go prints what the inbox does not.
 
 // savesMail reports whether the mail of a session is saved until its conversation has it.
 func savesMail(s *Record) bool {
@@ -21,14 +21,23 @@ func savesMail(s *Record) bool {
 	return s.Key != "" && agentHost.GivesReceipts()
 }
 
-// editSavedMail changes the saved mail of a session. It ignores errors, which would make the host drop new mail too.
-// Mail that cannot be saved is delivered without a receipt.
-func (r *Registry) editSavedMail(ctx context.Context, s *Record, edit func(receipts.Mail) receipts.Mail) {
+// editSavedMail changes the saved mail of a session, and returns the result of edit. It ignores errors, which would make
+// the host drop new mail too. Mail that cannot be saved is delivered without a receipt.
+func (r *Registry) editSavedMail(ctx context.Context, s *Record, edit func(receipts.Mail) receipts.Mail) (edited receipts.Mail) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
 	_ = r.Records.EditSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		return edit(mail).Pruned(host.MaxTextBytes - host.RepeatNoteBytes)
+		edited = edit(mail).Pruned()
+		return edited
 	})
+	return edited
+}
+
+// forget removes some deliveries from the saved mail.
+func (r *Registry) forget(ctx context.Context, s *Record, done receipts.Mail) {
+	if len(done) > 0 {
+		r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return mail.Without(done) })
+	}
 }
 
 // newPrinting describes output that is about to be written for a session.
@@ -44,7 +53,8 @@ func (d *Delivery) printing(s *Record) receipts.Printing {
 	printing := newPrinting(d.Host, s)
 	printing.Turn = d.moment(s).Turn
 	printing.IsReceived = d.Input.Subagent || printing.Turn == "" && !d.isSessionStart()
-	printing.MayBeUnseen = d.mayRunOffScreen(s) && !d.Input.Typed
+	printing.IsDetached = d.mayRunOffScreen(s)
+	printing.MayBeUnseen = printing.IsDetached && !d.Input.Typed
 
 	if becomesPrompt := d.Event.Continues && d.Host.Sessions.PromptsBeginTurns; becomesPrompt {
 		printing.Turn = ""
@@ -71,38 +81,18 @@ type outputPull struct {
 	printing func() receipts.Printing
 }
 
-// pullAndSave runs a pull, and saves its output before it commits. So a process that is killed leaves the items unread,
-// saved or both (RCPT-1.1).
+// pullAndSave runs a pull, and saves the ids of its output before it commits. So a process that is killed leaves the items
+// unread, saved or both (RCPT-1.1).
 func (r *Registry) pullAndSave(ctx context.Context, in *app.Inbox, mail *deliveryText, p outputPull) (app.Pulled, error) {
-	s, form := mail.session, p.form
-	if !savesMail(s) {
-		return mail.pull(ctx, in, p.Pull, p.maxBytes, p.out, form)
-	}
-
-	var saved receipts.Mail
-	pulled, err := mail.pull(ctx, in, p.Pull, p.maxBytes-host.RepeatNoteBytes, p.out, func(plan inbox.Plan, text string) ([]byte, error) {
-		output, err := form(plan, text)
-		if err == nil && plan.Delivered() > 0 {
-			saved = mail.toSave(text, p.note, p.printing())
-			r.editSavedMail(ctx, s, func(older receipts.Mail) receipts.Mail { return append(older.WithoutOffered(plan), saved...) })
+	return mail.pull(ctx, in, p.Pull, p.maxBytes, p.out, func(plan inbox.Plan, text string) ([]byte, error) {
+		output, err := p.form(plan, text)
+		if err == nil && plan.Delivered() > 0 && savesMail(mail.session) {
+			r.editSavedMail(ctx, mail.session, func(saved receipts.Mail) receipts.Mail {
+				saved, mail.repeated = saved.WithPulled(mail.toSave(text, p.note, p.printing()))
+				return saved
+			})
 		}
 		return output, err
-	})
-
-	if err == nil && pulled.Delivered > 0 {
-		r.noteCommit(ctx, s, saved)
-	}
-	return pulled, err
-}
-
-// noteCommit records that the pull of some saved mail has committed.
-func (r *Registry) noteCommit(ctx context.Context, s *Record, committed receipts.Mail) {
-	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
-		return mail.Edit(func(one *receipts.Delivery) {
-			if committed.Has(*one) {
-				one.Uncommitted = receipts.Offer{}
-			}
-		})
 	})
 }
 
@@ -111,8 +101,8 @@ func (r *Registry) saveJobNote(ctx context.Context, s *Record, note jobNote, pri
 	if !savesMail(s) {
 		return
 	}
-	printing.Beginning = host.BeginningOf(note.text())
-	printing.MayFail = false // a failed turn comes again only for its mail
+	printing.Fingerprint = receipts.FingerprintOf(note.text())
+	printing.MayFail = false // only mail makes a failed turn go on
 	saved := receipts.Delivery{Content: receipts.Content{IsAboutJobs: true, GoneJobs: note.worker.Gone}, Printing: printing}
 	r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail { return append(mail, saved) })
 }

@@ -114,7 +114,7 @@ func TestAWakeUpByANoticeIsOneEventWithAllItsMail(t *testing.T) {
 }
 
 // Rules: LOG-1.1
-func TestTheHistoryShowsThatAPromptHasBroughtTheMailOfAFailedTurn(t *testing.T) {
+func TestTheHistoryShowsThatAPromptHasResumedAFailedTurn(t *testing.T) {
 	d := newDesk(t)
 	w := d.transcribed("claude-code")
 	d.send("app.claude", "letter")
@@ -122,7 +122,7 @@ func TestTheHistoryShowsThatAPromptHasBroughtTheMailOfAFailedTurn(t *testing.T) 
 	w.failTurn("authentication_failed", 0)
 	d.clock.sleep(time.Hour)
 	d.isEmpty(w.woken())
-	d.has(w.typed(), "letter")
+	d.has(w.typed(), goOnWords)
 	d.is(d.story(history.Woken, history.TurnFailed, history.Delivered), "app.claude woken 1; app.claude turn_failed login refused; app.claude delivered prompt 1")
 }
 

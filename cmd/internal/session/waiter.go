@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -33,6 +34,7 @@ type Waiter struct {
 	release   func(done bool) // unlocks the session's lock file
 	sleep     func(time.Duration)
 	written   writtenItems
+	repeated  receipts.Mail // the lost mail among those
 	keeper    *Keeper
 	pulse     rules.Pulse
 	startedAt time.Time
@@ -45,6 +47,7 @@ type Waiter struct {
 	nextBlocker        rules.WakeBlocker    // of the blockers that readyMail has met, the one that ends first
 	shown              string               // the conversation on the screen
 	hasMail            bool                 // the last complete probe has found mail
+	quiet              []int64              // the lost items that must not wake the session; the watchers cache their results
 	lastPushSearch     time.Time
 	lastAdvance        time.Time
 
@@ -74,6 +77,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 
 	if !w.reload(ctx) {
 		w.registry.Sweep(ctx, in)
+		w.registry.ReturnLostMail(ctx, in, w.hook.Now())
 		return app.Done, nil
 	}
 	if !w.beat() {
@@ -100,7 +104,7 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	w.registry.recordFailedTurn(ctx, w.session)
 	w.noteInterruption()
 	w.reviewJobs(ctx, in)
-	return w.probeMail(private.WithAllowance(ctx, w.allowanceFor), in)
+	return w.probeMail(private.WithQuietItems(private.WithAllowance(ctx, w.allowanceFor), w.isQuiet), in)
 }
 
 // probeMail wakes the session if mail is ready, and otherwise does the chores of an idle waiter.
@@ -195,11 +199,18 @@ type unreadMail struct {
 	due       receipts.Mail // the saved mail, if it is a repeat
 }
 
-// findUnread returns the mail that waits for the session. Saved mail that is due comes first. If that has been lost too
-// often, findUnread gives it up, because no hook would do so while the user is away.
+// findUnread returns the mail that waits for the session, after it has settled the saved mail, because no hook would do
+// so while the user is away. Saved mail that is due comes first.
 func (w *Waiter) findUnread(ctx context.Context, in *app.Inbox) (u unreadMail, err error) {
-	due := w.registry.dueMailAt(w.session, w.moment())
-	if due = w.registry.giveUpExhausted(ctx, in, &w.hook.Hook, w.session, due); due.Wakes(w.Only) {
+	saved := w.settle(ctx, in)
+	if quiet := saved.Quiet(); !slices.Equal(quiet, w.quiet) {
+		w.quiet = quiet
+		if err := w.createWatchers(in); err != nil {
+			return u, err
+		}
+	}
+
+	if due := w.registry.stillDue(ctx, in, &w.hook.Hook, w.session, saved.Due()); due.Wakes(w.Only) {
 		return unreadMail{key: records.MailKey(w.session.Key, due.LastPrintedAt().UnixMicro()), hasNoItem: true, due: due}, nil
 	}
 	if w.worker.Has(jobs.NeedsNudge) {
@@ -215,6 +226,16 @@ func (w *Waiter) findUnread(ctx context.Context, in *app.Inbox) (u unreadMail, e
 	}
 	return u, err
 }
+
+// settle returns the session's saved mail, after it has stored any new verdict.
+func (w *Waiter) settle(ctx context.Context, in *app.Inbox) receipts.Mail {
+	if w.session.Key == "" {
+		return nil
+	}
+	return w.registry.settleIfChanged(ctx, in, w.session, w.moment())
+}
+
+func (w *Waiter) isQuiet(item inbox.Item) bool { return slices.Contains(w.quiet, item.ID) }
 
 // wakingPull returns the pull for the mail that can wake a session.
 func wakingPull(s *Record, wants func(inbox.Subscription) bool) app.Pull {
@@ -268,7 +289,7 @@ func (w *Waiter) findReady(ctx context.Context) (app.Pending, error) {
 		return ready, err
 	}
 	w.noteBlocker(blocker)
-	return w.readyOtherMail.Look(private.WithQuietItems(ctx, source.HasSent))
+	return w.readyOtherMail.Look(private.WithQuietItems(ctx, func(item inbox.Item) bool { return w.isQuiet(item) || source.HasSent(item) }))
 }
 
 // wakeUnlessBlocked wakes the session for its mail, or records why it cannot. During a turn, hooks
@@ -285,6 +306,10 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 	if mail.key != w.Notices.Mail || isOtherConversation {
 		w.facts.Waiter.Notices = rules.Notices{}
 		_ = w.SaveNotices(rules.Notices{}) // on failure, the next beat stores it
+	}
+
+	if isOffScreen := w.shown != "" && w.shown != w.session.Conversation; isOffScreen && w.dropsGoOn(ctx, mail.due) {
+		return app.Soon, nil
 	}
 
 	if mail.hasNoItem {
@@ -307,4 +332,15 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 		return app.Soon, nil
 	}
 	return app.Rest, nil
+}
+
+// dropsGoOn forgets the line that asks a conversation to go on after its user has left it, and reports whether there was
+// one. It stays while that conversation has unanswered mail, which the wake-up then brings to the new one (WAKE-10.4).
+func (w *Waiter) dropsGoOn(ctx context.Context, due receipts.Mail) bool {
+	goOn := due.Where(func(one receipts.Delivery) bool { return one.Form == receipts.GoOn })
+	if len(goOn) == 0 || slices.ContainsFunc(w.registry.Records.SavedMail(w.session), receipts.Delivery.IsUnconfirmed) {
+		return false
+	}
+	w.registry.forget(ctx, w.session, goOn)
+	return true
 }

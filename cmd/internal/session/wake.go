@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -97,7 +98,8 @@ func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter
 // host accepts no notices. cause is what the history records as the cause of a notice: the id of the first item that is
 // due, or nothing for a repeat and for a note about jobs.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail unreadMail, cause []int64) (app.Step, error) {
-	if w.hook.Host.Sessions.Notify == nil && w.isAboutToFindLoss() {
+	hasMissedLoss := !slices.Equal(w.quiet, w.settle(ctx, in).Quiet()) // another process may have returned the mail just now
+	if hasMissedLoss || w.hook.Host.Sessions.Notify == nil && w.isAboutToFindLoss() {
 		return app.Soon, nil
 	}
 	release, reserved := w.registry.Records.ReserveWake(ctx, w.session, mail.key)
@@ -116,7 +118,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail unreadMail, cause
 	}
 	_ = w.SaveWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
 	if len(w.written) > 0 {
-		w.recordWakeUp(time.Now(), w.written, nil)
+		w.recordWakeUp(time.Now(), w.written, w.repeated)
 		w.registry.recordRepeat(w.session, again.mail, history.WithWakeUp)
 	} else {
 		w.recordWakeUp(time.Now(), nil, again.mail)
@@ -151,11 +153,8 @@ func (w *Waiter) wakeByNotice(ctx context.Context, in *app.Inbox, mailKey string
 // mail, which may correct it.
 func (w *Waiter) claimRepeat(ctx context.Context, in *app.Inbox) repeat {
 	r, s := w.registry, w.session
-	if len(r.dueMailAt(s, w.moment())) == 0 {
-		return repeat{}
-	}
-	due := r.settle(ctx, in, &w.hook.Hook, s, w.moment(), true)
-	return r.claimRepeat(ctx, s, r.newRepeat(s, due, w.hook.Program, w.hook.Host.MaxBytes-len(w.jobNote().text())), w.printing())
+	p := repeater{Registry: r, in: in, hook: &w.hook.Hook, session: s, program: w.hook.Program, maxBytes: w.hook.Host.MaxBytes - len(w.jobNote().text())}
+	return r.claimRepeat(ctx, s, p.take(ctx, r.stillDue(ctx, in, p.hook, s, w.settle(ctx, in).Due())), w.printing())
 }
 
 func (w *Waiter) jobNote() jobNote {
@@ -201,6 +200,7 @@ func (w *Waiter) printNewMail(ctx context.Context, in *app.Inbox, note jobNote, 
 		return false, err
 	}
 
+	w.repeated = mail.repeated
 	origin := mail.origin(r.Turns)
 	r.Turns.AfterWakeUp(s, origin)
 	r.afterTelling(ctx, s, w.worker, origin)

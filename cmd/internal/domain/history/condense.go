@@ -42,6 +42,7 @@ func Condense(entries []Entry) []Entry {
 				condensed[i].Kind = Woken
 				condensed[i].Items = entry.Items
 				condensed[i].Cause = entry.Cause
+				condensed[i].Detail = entry.Detail
 				continue
 			}
 		}

@@ -46,11 +46,14 @@ func (e Entry) words() string {
 		case ForQuestion:
 			return "was woken to answer a sender who waits"
 		}
+		if receipts.Form(e.Detail) == receipts.GoOn {
+			return "was woken to go on with " + e.mailNames("its work") + ", because " + e.causeWords()
+		}
 		return "was woken by " + e.deliveredMail("")
 	case Notice:
 		return "was sent a notice of " + e.mailNames("its mail") + ", which has not brought it that mail"
 	case Delivered:
-		return "got " + e.deliveredMail(" "+occasions()[e.Reason])
+		return e.deliveryWords(" " + occasions()[e.Reason])
 	case GivenUp:
 		return "has not received " + e.mailNames("the note about its jobs") + ", and tundish has stopped repeating it; the last time, " + e.causeWords()
 	case Held:
@@ -74,6 +77,18 @@ func (e Entry) words() string {
 	return string(e.Kind) + prefixed(": ", e.Reason) + e.quotedDetail() // a later release has stored it
 }
 
+// deliveryWords says what a hook has printed at an occasion.
+func (e Entry) deliveryWords(occasion string) string {
+	switch receipts.Form(e.Detail) {
+	case receipts.GoOn:
+		return "was asked" + occasion + " to go on with " + e.mailNames("its work") + ", because " + e.causeWords()
+	case receipts.Mention:
+		return "was told" + occasion + " how to read " + e.mailNames("its mail") + ", which may not have reached it"
+	default:
+		return "got " + e.deliveredMail(occasion)
+	}
+}
+
 // deliveredMail names the mail of a wake-up or a delivery, followed by its occasion and the cause of a repeat. Earlier
 // releases have recorded the repeat of a failed turn with neither items nor a cause.
 func (e Entry) deliveredMail(occasion string) string {
@@ -92,6 +107,7 @@ func (e Entry) causeWords() string {
 		receipts.Dropped:     "its host had dropped it",
 		receipts.NoTurn:      "its wake-up had begun no turn",
 		receipts.Compacted:   "a compaction had removed it before any answer",
+		receipts.InDoubt:     "nothing showed whether it had arrived",
 	}[receipts.Cause(e.Cause)], "of this: "+e.Cause)
 }
 

@@ -22,9 +22,8 @@ const (
 	NoCredit      Reason = "usage limit without a reset"
 	LoginRefused  Reason = "login refused"
 	APIError      Reason = "API error"
-	AwaitsRepeat  Reason = "failed turn"      // the turn's mail is repeated at WakeBlocker.Until
-	AwaitsPrompt  Reason = "mail lost"        // its host has lost mail that must not begin a turn
-	LeftBehind    Reason = "mail left behind" // a conversation has ended without its mail, which waits for the next
+	AwaitsRepeat  Reason = "failed turn" // the session is woken to go on at WakeBlocker.Until
+	AwaitsPrompt  Reason = "mail lost"   // its host has lost mail that must not begin a turn
 	Paused        Reason = "paused"
 	WakingOff     Reason = "waking off"
 	Dialog        Reason = "dialog"

@@ -16,7 +16,7 @@ const (
 	conversationsFolder = "conversations" // a link to the record for each conversation
 	pastFolder          = "past"          // the last record of each conversation that may be resumed
 	scriptsFolder       = "scripts"       // an empty file for each script that has ended a turn
-	savedMailFolder     = "saved-mail"    // the mail that may have to be repeated; see Store.SavedMail
+	savedMailFolder     = "saved-mail"    // the ids of mail that may not have arrived; see Store.SavedMail
 	replayFolder        = "replay"        // earlier releases' mail that may have gone to a conversation off the screen
 	turnFolder          = "turn"          // earlier releases' mail of a turn that has not succeeded yet
 	lastWordsFolder     = "last-words"    // the end of the answer with which each agent has ended its turn

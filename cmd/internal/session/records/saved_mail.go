@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// The mail that may have to be repeated has a file for each name and conversation, which exists only while there is such
-// mail. Its suffix says whether each hook must read it, so that most hooks of a turn open nothing (RCPT-6.1).
+// The ids of mail that may not have arrived have a file for each name and conversation, which exists only while there is
+// such mail. Its suffix says whether each hook must read it, so that most hooks of a turn open nothing (RCPT-6.1).
 const (
-	openMailSuffix     = ".open"     // some of it is unconfirmed, or due to be repeated
+	openMailSuffix     = ".open"     // some of it is unconfirmed or lost
 	receivedMailSuffix = ".received" // it is kept only in case its turn fails or was off the screen
 )
 
@@ -58,6 +58,7 @@ func parseSavedMail(text string) (saved savedMail) {
 	if json.Unmarshal([]byte(text), &saved) != nil {
 		return savedMail{} // damaged mail cannot be repeated
 	}
+	saved.Mail = saved.Mail.Edit(dropEarlierText)
 	return saved
 }
 

@@ -11,6 +11,25 @@ import (
 // Releases up to 0.9.0 saved the mail of a turn in turnFolder, and mail that may have gone off the screen in
 // replayFolder. It counts as saved mail until Store.EditSavedMail moves it to the current file.
 
+// dropEarlierText converts a delivery that 0.10.0 has saved with its text. That release also repeated the received mail of
+// a failed turn, which now needs only the line that the rules add for it.
+func dropEarlierText(d *receipts.Delivery) {
+	if len(d.Parts) == 0 {
+		d.Fingerprint = receipts.FingerprintOf(d.FirstLine)
+	}
+
+	switch {
+	case d.EarlierText == "":
+	case len(d.Items) > 0:
+		d.EarlierText = ""
+		if d.IsReceived && d.Cause == receipts.FailedTurn {
+			d.Cause = ""
+		}
+	case d.FirstLine == "": // it has come from 0.9.0, and has not been printed since
+		d.IsLostWithTurn = true
+	}
+}
+
 // turnCountsSuffix ends the name of the file with the counts of a turn's mail. The oldest releases have none.
 const turnCountsSuffix = ".json"
 
@@ -33,19 +52,18 @@ func (r *Store) earlierTurnMail(s *session.Session) receipts.Mail {
 		return nil
 	}
 	var counts struct {
-		Items   int64 `json:"items"`
-		Repeats int   `json:"repeats"`
-		Carried bool  `json:"carried"` // from a failed turn of the previous conversation
+		Repeats int  `json:"repeats"`
+		Carried bool `json:"carried"` // from a failed turn of the previous conversation
 	}
 	_ = json.Unmarshal([]byte(r.cachedText(path+turnCountsSuffix)), &counts) // without the file, all counts are zero
 
 	d := receipts.Delivery{
 		Content:  receipts.Content{IsAboutJobs: true},
-		Printing: receipts.Printing{At: deliveredAt, Transcript: s.Transcript, IsReceived: true, MayFail: true},
+		Printing: receipts.Printing{At: deliveredAt, Transcript: s.Transcript, IsReceived: true, MayFail: true, IsLostWithTurn: true},
 		Failures: counts.Repeats,
 	}
 	if text := r.cachedText(path); text != "" {
-		d.Content = receipts.Content{Text: text, Count: max(counts.Items, 1)}
+		d.Content = receipts.Content{EarlierText: text}
 	}
 	if counts.Carried {
 		d.Cause = receipts.FailedTurn
@@ -67,7 +85,7 @@ func (r *Store) earlierReplays(s *session.Session) (mail receipts.Mail) {
 
 	for _, replay := range replays {
 		d := receipts.Delivery{
-			Content:  receipts.Content{Text: replay.Text, Count: 1},
+			Content:  receipts.Content{EarlierText: replay.Text},
 			Printing: receipts.Printing{At: replay.At, IsReceived: true, MayBeUnseen: true},
 		}
 		if replay.IsDue {

@@ -177,7 +177,7 @@ func (t *Traces) LastFailure(s *session.Session) session.Failure {
 
 // Examine returns what a transcript says about a text that was printed for a session.
 func (t *Traces) Examine(s *session.Session, printed receipts.Printing) receipts.Evidence {
-	question := fmt.Sprintln(printed.Offset, printed.GreetingAt, printed.Beginning)
+	question := fmt.Sprintln(printed.Offset, printed.GreetingAt, printed.Fingerprint)
 	return t.evidence.Get(filecache.Key{Path: printed.Transcript, Question: question}, func() (receipts.Evidence, time.Duration) {
 		agentHost, _ := host.Find(s.Host)
 		return agentHost.Examine(printed), filecache.Forever

@@ -34,6 +34,8 @@ func (s *session) notifying() (notified func() string) {
 	return func() string { return r.read(log) }
 }
 
+const goOnWords = "was in a turn that an error has ended"
+
 // TestAnExpiredLoginKeepsTheMailAndNotifiesOnce lets a wake-up meet an expired login.
 // Rules: WAKE-10.3, WAKE-10.4, SEE-3.3
 func TestAnExpiredLoginKeepsTheMailAndNotifiesOnce(t *testing.T) {
@@ -49,11 +51,11 @@ func TestAnExpiredLoginKeepsTheMailAndNotifiesOnce(t *testing.T) {
 		if more := len(s.refused()) - refused; more != 0 {
 			t.Errorf("%d more requests have met the expired login", more)
 		}
-		r.contains(r.tundish("agents", "--json"), `"unread":2`, `"stopped_by":"login refused"`)
+		r.contains(r.tundish("agents", "--json"), `"unread":1`, `"stopped_by":"login refused"`)
 
 		s.expire(false)
 		s.prompt("I have logged in.")
-		r.contains(s.last().text(), "so here it is again", "MAIL-first", "MAIL-second")
+		r.contains(s.last().text(), goOnWords, "MAIL-second")
 		r.until("the session is idle", func() bool { return strings.Contains(r.tundish("agents", "--json"), `"state":"idle"`) })
 		r.tundish("send", s.name, "MAIL-third")
 		s.reads("MAIL-third")
@@ -62,7 +64,7 @@ func TestAnExpiredLoginKeepsTheMailAndNotifiesOnce(t *testing.T) {
 		}
 
 		log := r.tundish("log", "--since", "1h")
-		r.contains(log, "because its login had expired or was refused", "you were notified", "(mail 1) again with a prompt, because an error had ended its turn")
+		r.contains(log, "because its login had expired or was refused", "you were notified", "to go on with a message from")
 		if strings.Count(log, "was woken by a message from") != 2 || strings.Contains(log, "with a wake-up") {
 			t.Errorf("the log should have two wake-ups, on one line each:\n%s", log)
 		}
@@ -70,9 +72,9 @@ func TestAnExpiredLoginKeepsTheMailAndNotifiesOnce(t *testing.T) {
 	})
 }
 
-// TestMailComesAgainAfterAnAPIError lets one wake-up meet an error that passes.
+// TestAnAgentGoesOnAfterAnAPIError lets one wake-up meet an error that passes.
 // Rules: WAKE-10.2
-func TestMailComesAgainAfterAnAPIError(t *testing.T) {
+func TestAnAgentGoesOnAfterAnAPIError(t *testing.T) {
 	inEach(t, terminals(), func(t *testing.T, at seat) {
 		r, s := subscriber(t, at)
 		notified := s.notifying()
@@ -80,7 +82,7 @@ func TestMailComesAgainAfterAnAPIError(t *testing.T) {
 		r.tundish("send", s.name, "MAIL-question")
 		r.until("the turn has failed", func() bool { return s.shows("the model has had enough") })
 		s.expect()
-		s.reads("so here it is again")
+		s.reads(goOnWords)
 		r.until("the mail is read", func() bool { return strings.Contains(r.tundish("agents", "--json"), `"name":"`+s.name+`","unread":0`) })
 		if rest(); notified() != "" {
 			t.Errorf("the user was notified of %s", notified())

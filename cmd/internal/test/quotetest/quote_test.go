@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -86,7 +85,7 @@ func ownLines(t *testing.T) []string {
 			t.Fatalf("the mail lacks %q:\n%s", kind, mail)
 		}
 	}
-	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.RepeatNote(receipts.FailedTurn) +
+	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.GoOnLine("fixer", "", nil) +
 		"tundish: subscription=ci subscriber=fixer delivered=1 more=0\n" +
 		"[mail:fixer#2] from ann; to answer: tundish reply 2 '…'\n"
 	lines := strings.Split(frame+unmarked(mail+"\n"+strings.ReplaceAll(mail, "[github-watch#1] ", "")), "\n")

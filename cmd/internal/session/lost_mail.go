@@ -1,0 +1,135 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/history"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
+	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// This file gives lost mail back to the inbox, where it is unread like any other, or else gives it up.
+
+// ReturnLostMail makes the mail unread that the sessions of this machine have lost. No hook runs after Esc, so whoever
+// counts or withdraws unread items must call it first (RCPT-5.1). What fails is left to the next call.
+func (r *Registry) ReturnLostMail(ctx context.Context, in *app.Inbox, now time.Time) {
+	owners := r.Records.ConversationsWithSavedMail("")
+	if len(owners) == 0 {
+		return
+	}
+
+	open := r.Living()
+	for _, owner := range owners {
+		if i := slices.IndexFunc(open, isSameConversation(owner)); i >= 0 {
+			r.settleIfChanged(ctx, in, open[i], restMoment(open[i], now))
+		} else {
+			r.settleIfChanged(ctx, in, owner, leavingMoment(now))
+		}
+	}
+}
+
+// updateInbox makes the items of a conversation's lost deliveries unread, and those that were wrongly taken for lost read
+// again. It returns the saved mail, which is unchanged after an error.
+//
+// The saved mail is updated after the commit, so that a kill can only make this happen twice.
+func (r *Registry) updateInbox(ctx context.Context, in *app.Inbox, s *Record, mail receipts.Mail) receipts.Mail {
+	misplaced := mail.Where(receipts.Delivery.IsMisplaced)
+	if len(misplaced) == 0 {
+		return mail
+	}
+
+	pulls := make([]private.PastPull, len(misplaced))
+	for i, one := range misplaced {
+		pulls[i] = private.PastPull{
+			Subscription: one.Subscriptions[0], Subscriber: one.Subscriber, Items: one.Items, Through: one.Through, IsLost: one.BelongsInInbox(),
+		}
+	}
+	isCurrent := func() bool { // another process may have been faster, and a hook may have printed the items since
+		return len(misplaced.Without(r.Records.SavedMail(s).Where(receipts.Delivery.IsMisplaced))) == 0
+	}
+
+	limited, cancel := git.HalfTime(ctx)
+	defer cancel()
+	isOvertaken, err := private.InboxOf(in).SetUnread(limited, pulls, isCurrent)
+	if err != nil {
+		return mail
+	}
+
+	return r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
+		return mail.Edit(func(one *receipts.Delivery) {
+			switch i := misplaced.Index(*one); {
+			case i < 0:
+			case isOvertaken[i]:
+				one.Place = receipts.Overtaken
+			case pulls[i].IsLost:
+				one.Place = receipts.Unread
+			default:
+				one.Place = receipts.Read
+			}
+		})
+	})
+}
+
+// forgetReturned forgets the lost mail that a prompt or a tool call could have brought. What is left of it is ordinary
+// mail, since the agent is at work again.
+func (r *Registry) forgetReturned(ctx context.Context, d *Delivery, s *Record) {
+	if !d.Event.Continues && !d.isSessionStart() {
+		r.forget(ctx, s, d.saved.Returned())
+	}
+}
+
+// isAmong returns a function for [private.WithQuietItems].
+func isAmong(ids []int64) func(inbox.Item) bool {
+	return func(item inbox.Item) bool { return slices.Contains(ids, item.ID) }
+}
+
+// giveUp ends the repeats of a delivery, and tells the user (RCPT-4.4). If that fails, the delivery stays saved for
+// another try.
+func (r *Registry) giveUp(ctx context.Context, in *app.Inbox, h *Hook, s *Record, lost receipts.Delivery) {
+	if person := cmp.Or(h.NotifiedName, r.Person()); person != "" && !lost.IsAboutJobs { // a job's lease runs out by itself
+		id := "lost " + strconv.FormatInt(lost.At.UnixNano(), 10) + " " + domain.Truncate(fmt.Sprint(lost.Items), 40) // a hook and the waiter may both be here
+		if _, err := TellUser(ctx, in, person, textOfLoss(h.Host, s, lost), id); err != nil {
+			r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
+			return
+		}
+	}
+
+	r.forget(ctx, s, receipts.Mail{lost})
+	r.Records.RecordEvent(history.Event{Kind: history.GivenUp, Agent: s.Name, Items: lost.Items, Cause: string(lost.Cause)})
+	if lost.DiscreditsTranscript() {
+		_ = r.Edit(ctx, s, func(s *Record) error { s.GreetingAt = receipts.NoGreeting; return nil }) // on failure, the next loss tries again
+	}
+}
+
+// textOfLoss returns the message that tells the user of lost mail. It has only the ids, because a purge would not reach
+// a copy.
+func textOfLoss(agentHost host.Host, s *Record, lost receipts.Delivery) string {
+	mail := lost.EarlierText
+	if mail == "" {
+		mail = host.NameItems(lost.Items) + ". To read it: " + host.ShowCommand(inbox.Program, lost.Items)
+	}
+	return fmt.Sprintf("Please pass this on to %s, which has not received it: %s\n\n%s has lost it %d times.", s.Name, mail, agentHost.Title, 1+lost.Losses)
+}
+
+// TellUser sends a person a message, which status shows and the notifier announces. It has no sender, because nobody
+// would read a reply. dedupe is as in [app.Message].
+func TellUser(ctx context.Context, in *app.Inbox, person, text, dedupe string) (app.Published, error) {
+	mailbox, err := inbox.Mailbox(person)
+	if err != nil {
+		return app.Published{}, err
+	}
+	if err := in.OpenMailbox(ctx, person); err != nil { // otherwise the user could not ack the message
+		return app.Published{}, err
+	}
+	return in.Publish(ctx, app.Message{Queue: mailbox, Payload: []byte(domain.JSON(text)), Dedupe: dedupe})
+}
