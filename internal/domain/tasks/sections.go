@@ -13,6 +13,7 @@ import (
 type section struct {
 	task                  Task // without its details
 	hasBox                bool
+	depth                 int
 	firstLine, headingEnd int // the numbers of the heading's lines
 }
 
@@ -46,8 +47,29 @@ func ParseSections(name string, content []byte) (List, error) {
 		}
 	}
 
+	list.SkippedHeadings = skippedHeadings(r.sections)
 	list.addKeys()
 	return list, nil
+}
+
+// skippedHeadings returns those without a checkbox, even below their subheadings. The ones that name a task come first.
+func skippedHeadings(sections []section) []string {
+	var tasks, others []string
+	for i, s := range sections {
+		end := i + 1
+		for end < len(sections) && sections[end].depth > s.depth {
+			end++
+		}
+
+		switch hasBox := slices.ContainsFunc(sections[i:end], func(s section) bool { return s.hasBox }); {
+		case hasBox:
+		case namesATask(s.task.Title):
+			tasks = append(tasks, s.task.Title)
+		default:
+			others = append(others, s.task.Title)
+		}
+	}
+	return append(tasks, others...)
 }
 
 // beginSection reads a heading, which ends in the present line.
@@ -55,7 +77,7 @@ func (r *checklistReader) beginSection(heading label, firstLine int) {
 	r.headings = above(r.headings, heading.depth)
 	if !isBlank(heading.text) {
 		task := Task{Mark: Ticked, Title: heading.text, Section: r.section()}
-		r.sections = append(r.sections, section{task: task, firstLine: firstLine, headingEnd: r.lineNumber})
+		r.sections = append(r.sections, section{task: task, depth: heading.depth, firstLine: firstLine, headingEnd: r.lineNumber})
 	}
 	r.headings = append(r.headings, heading)
 }

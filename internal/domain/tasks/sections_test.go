@@ -58,6 +58,20 @@ func TestBoxesAboveTheFirstHeadingAreSkipped(t *testing.T) {
 }
 
 // Rules: TASK-5.1
+func TestHeadingsWithoutBoxesAreCounted(t *testing.T) {
+	for text, want := range map[string]string{
+		"# Shop\n## A\n- [ ] a\n## B\n- [x] b":              "",
+		"# Shop\n## Goal\n## A\n- [ ] a\n### Notes":         "Goal|Notes",
+		"## Task 1\n### Steps\n- [ ] a":                     "",
+		"## Goal\n## Task 1\n1. Test\n## Criteria\n- [ ] a": "Task 1|Goal",
+	} {
+		if got := strings.Join(parseSections(t, text).SkippedHeadings, "|"); got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+// Rules: TASK-5.1
 func TestTickedStepIsNoEditOfItsSection(t *testing.T) {
 	for after, want := range map[string]Status{
 		"# 1. A\n- [x] a\n- [ ] b": Waiting,

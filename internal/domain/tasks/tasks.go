@@ -40,6 +40,8 @@ type List struct {
 	// StrayBoxes has the line number of each empty checkbox that will not run, although it is no example in a comment or
 	// a fenced code block.
 	StrayBoxes []int
+	// SkippedHeadings has those that are no task and contain none, if the tasks are headings. The most doubtful comes first.
+	SkippedHeadings []string
 	// LooksStructured says that the lines of a plain file seem to be parts of one document.
 	LooksStructured bool
 }

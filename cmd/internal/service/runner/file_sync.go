@@ -72,6 +72,9 @@ func (o Options) noteOverview(plan tasks.Plan, owner tasks.Owner) {
 	if stray := o.File.StrayBoxes; len(stray) > 0 {
 		o.Note("skipping %s outside of any open task, from line %d on", humanize.Count(int64(len(stray)), "open item"), stray[0])
 	}
+	if skipped := o.File.SkippedHeadings; len(skipped) > 0 {
+		o.Note("skipping %s without a checkbox, such as %q", humanize.Count(int64(len(skipped)), "heading"), humanize.OneLine(skipped[0], lineBytes))
+	}
 	if o.File.HasTaskHeadings {
 		o.Note("each checkbox is a task of its own; to make each heading one task, add --sections")
 	}
