@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -13,10 +14,13 @@ import (
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
-// killingGit counts its calls, and kills the runner before or after the one that KILL_AT names.
+// killingGit counts its calls, and kills the runner before or after the one that KILL_AT names. That number leaves out
+// the questions about the set-up, because a kill at one of them is the same as a kill at the next call.
 const killingGit = `#!/bin/sh
 echo >>"$TOP/calls"
-call=$(wc -l <"$TOP/calls")
+case "$* " in *" version "* | *" rev-parse "* | *" var "* | *" config "* | *" check-attr "*) exec "$REAL_GIT" "$@" ;; esac
+echo >>"$TOP/moments"
+call=$(wc -l <"$TOP/moments")
 [ "before $call" != "$KILL_AT" ] || { kill -9 $PPID; exit 1; }
 "$REAL_GIT" "$@"
 code=$?
@@ -89,18 +93,55 @@ func (s gitShop) wantUsersFiles(checklist string) {
 	}
 }
 
+// fillFragileFiles gives a notebook the results and a script the line ends that git does not store.
+const fillFragileFiles = `grep -q RESULT notebook || echo 'out RESULT' >>notebook
+	awk '{ sub(/\r$/, ""); printf "%s\r\n", $0 }' run.bat >../run.bat; cp ../run.bat .; git add notebook run.bat`
+
+// addFragileFiles adds those, and a folder with a secret that only the given file tells git to ignore.
+func (s gitShop) addFragileFiles(ignoreFile string) {
+	s.write("shop/.gitattributes", "notebook filter=strip\nrun.bat text=auto\n")
+	s.write("shop/notebook", "cell\n")
+	s.write("shop/run.bat", "SCRIPT\n")
+	s.write("shop/backend/app", "import backend\n")
+	s.write("shop/backend/local.key", "secret of the backend\n")
+	rule := map[string]string{".gitignore": "/backend/local.key", "backend/.gitignore": "local.key"}[ignoreFile]
+	s.sh(`git config filter.strip.clean 'sed /^out/d'; echo ` + rule + ` >>` + ignoreFile + `; ` + fillFragileFiles + `
+		git add .gitignore .gitattributes backend; git commit -q --amend --no-edit -- . ':!TODO.md'`)
+}
+
+// wantFragileFiles demands that their bytes are in the folder or in a place that the log names, and that no commit has
+// those of an ignored file.
+func (s gitShop) wantFragileFiles() {
+	s.Helper()
+	for _, content := range []string{"out RESULT", "SCRIPT\r", "secret of the"} {
+		files := strings.Fields(s.sh("grep -rlF --exclude-dir=objects --exclude-dir=logs --exclude='t.db*' '" + content + "' . || true"))
+		isFindable := func(file string) bool {
+			return !strings.HasPrefix(file, "./.git/") || strings.HasPrefix(file, "./.git/tundish-undone/") && strings.Contains(s.read("log"), ".git/tundish-undone")
+		}
+		if !slices.ContainsFunc(files, isFindable) {
+			s.Errorf("%q is only in %q:\n%s", content, files, s.read("log"))
+		}
+	}
+	if found := s.sh("git grep -l -e secret -e OUTPUT $(git rev-list --all --reflog) || true"); found != "" {
+		s.Errorf("these have the content of an ignored file:\n%s", found)
+	}
+}
+
 // randomTasks returns two tasks that pass the check and one that fails it. Each notes in ../written which file it has
 // made.
 func randomTasks(random *rand.Rand) (tasks []string) {
 	for _, name := range []string{"one", "two", "broken"} {
 		steps := []string{fmt.Sprintf("echo %[1]s >%[1]s; echo %[1]s >>../written", name)}
-		for _, step := range []string{`"$REAL_GIT" add ` + name, "echo " + name + " >>cart"} {
+		for _, step := range []string{`"$REAL_GIT" add ` + name, "echo " + name + " >>cart", "echo cell >>notebook"} {
 			if random.IntN(2) == 0 {
 				steps = append(steps, step)
 			}
 		}
 		if name == "broken" {
-			steps = append(steps, `echo >.gitignore; "$REAL_GIT" add .env`)
+			steps = append(steps,
+				`echo dist >.gitignore; mkdir -p dist; echo OUTPUT >dist/app; "$REAL_GIT" add -f .env dist`,
+				`echo cell >>notebook; printf 'more\r\n' >>run.bat`,
+				`[ -d server ] || { mv backend server; sed -i s/backend/server/ server/*; }`)
 		}
 		tasks = append(tasks, strings.Join(steps, "; "))
 	}
@@ -108,7 +149,7 @@ func randomTasks(random *rand.Rand) (tasks []string) {
 	return tasks
 }
 
-// Rules: WORK-8.1, WORK-8.5, WORK-8.7, WORK-8.11
+// Rules: WORK-8.1, WORK-8.5, WORK-8.7, WORK-8.11, WORK-8.13
 func TestKillAtAnyCallOfGitLosesNoFileAndRepeatsNoCommit(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
@@ -116,8 +157,13 @@ func TestKillAtAnyCallOfGitLosesNoFileAndRepeatsNoCommit(t *testing.T) {
 		t.Run(moment, func(t *testing.T) {
 			t.Parallel()
 			tasks := randomTasks(rand.New(rand.NewPCG(uint64(seed), 0)))
+			newShop := func() gitShop {
+				s := newGitShop(t, tasks...)
+				s.addFragileFiles([]string{".gitignore", "backend/.gitignore"}[seed])
+				return s
+			}
 			call := 1
-			for killAndGoOn(newGitShop(t, tasks...), fmt.Sprint(moment, " ", call)) {
+			for killAndGoOn(newShop(), fmt.Sprint(moment, " ", call)) {
 				if t.Failed() {
 					t.Fatalf("the kill came %s call %d, with the tasks %q", moment, call, tasks)
 				}
@@ -148,12 +194,16 @@ func killAndGoOn(s gitShop, killAt string) (wasKilled bool) {
 		"$TUNDISH" --db t.db nack $job --as worker || [ $? = 2 ]; done`) // this saves waiting for the lease, unless that has just ended
 	if s.sh("git status --porcelain -- . ':!TODO.md' ':!t.db*'") != "" {
 		s.wantExit(s.startRunner(""), 2)
-		s.sh("git reset -q -- . ':!TODO.md'; rm -f one two broken; git checkout -q -- . ':!TODO.md'")
+		s.wantFragileFiles()
+		s.sh(`[ ! -e server/local.key ] || { mkdir -p backend; mv server/local.key backend; }
+			git reset -q -- . ':!TODO.md'; rm -rf one two broken dist server; git checkout -q -- . ':!TODO.md'; ` + fillFragileFiles)
 	}
 	s.wantExit(s.startRunner(""), 1)
 
 	s.wantUsersFiles(checklist)
-	if got := s.sh("git log --format=%s | cut -d' ' -f2 | sort; git ls-tree --name-only HEAD"); got != "Start\none\ntwo\n.gitignore\ncart\none\ntwo" {
+	s.wantFragileFiles()
+	const wantBranch = "Start one two .gitattributes .gitignore backend cart notebook one run.bat two"
+	if got := s.sh("{ git log --format=%s | cut -d' ' -f2 | sort; git ls-tree --name-only HEAD; } | xargs"); got != wantBranch {
 		s.Errorf("the branch has these commits and files:\n%s", got)
 	}
 	if got := s.sh(`"$TUNDISH" --db t.db list night --jq '.deliveries[0].state' | sort | uniq -c | xargs`); got != "1 dead 2 done" {
@@ -228,5 +278,50 @@ func TestEditBetweenJobsStopsTheRunner(t *testing.T) {
 	s.await("log", `job 2 cannot begin, because these changes are not committed: "cart"`)
 	if got := s.sh("cat cart; git branch --format='%(refname:short)'"); got != "mine\nnight" {
 		t.Errorf("the file and the branches are:\n%s", got)
+	}
+}
+
+// Rules: WORK-8.13
+func TestFilesReturnIfGitCannotRestoreTheFolder(t *testing.T) {
+	t.Parallel()
+	s := newGitShop(t, "echo full >cart; touch broken")
+	s.write("bin/git", `#!/bin/sh
+case $* in *read-tree*) echo the disk is full >&2; exit 128 ;; esac
+exec "$REAL_GIT" "$@"
+`)
+	s.wantExit(s.startRunner(""), 1)
+
+	s.await("log", "stays in the folder, because git read-tree has failed: the disk is full")
+	if got := s.sh("cat cart; ls broken; ls .git | grep undone || true"); got != "full\nbroken" {
+		t.Errorf("the folder has:\n%s", got)
+	}
+}
+
+// The stand-in only gives its version. So the hook is tried as with a git that lacks the command for that.
+// Rules: WORK-8.12, WORK-8.17
+func TestOldGitIsRefusedOrServed(t *testing.T) {
+	t.Parallel()
+	s := newGitShop(t, "touch one")
+	s.write("shop/.git/hooks/commit-msg", "#!/bin/sh\necho \"no type in $(head -n 1 $1)\"\nexit 1\n")
+	for version, want := range map[string]string{"2.21.0": "needs git 2.22 or newer, but this is 2.21", "2.34.1": "no type in touch one"} {
+		s.write("bin/git", `#!/bin/sh
+case $* in *" version") echo git version `+version+`; exit ;; *" hook run "*) exit 1 ;; esac
+exec "$REAL_GIT" "$@"
+`)
+		s.wantExit(s.startRunner(""), 2)
+		s.await("log", want)
+	}
+}
+
+// One of the calls is needed only because the checklist is staged.
+// Rules: WORK-8.2
+func TestJobThatSucceedsCallsGitThirteenTimes(t *testing.T) {
+	t.Parallel()
+	const task = `touch $TUNDISH_ITEM; wc -l <../calls >>../counts # `
+	s := newGitShop(t, task+"one", task+"two")
+	s.wantExit(s.startRunner(""), 0)
+
+	if got := s.sh("echo $(($(tail -n 1 ../counts) - $(head -n 1 ../counts)))"); got != "13" {
+		t.Errorf("got %s calls", got)
 	}
 }

@@ -47,7 +47,8 @@ job back.
 With --commit, a job is done only if it has changed something, --check passes,
 and git accepts the commit. After a failed check, the next attempt repairs the
 work. Work that stays unfinished goes to a branch below unfinished/. The check
-and git's hooks run what the agent has written, outside its sandbox.
+and git's hooks run what the agent has written, outside its sandbox. No agent
+starts if a hook rejects the job's first line as the subject of a commit.
 
 Exits 1 if dead letters remain, or after three jobs in a row have failed.
 The guide is "tundish docs jobs".`
@@ -89,6 +90,7 @@ func Work(env *cli.Env) *cobra.Command {
 	cmd.Flags().BoolVar(&flags.KeepsGoing, "keep-going", false, "do not stop after three jobs in a row have failed")
 	cmd.Flags().BoolVar(&flags.Commits, "commit", false, "make a git commit of each job, and move failed work to a branch")
 	cmd.Flags().StringVar(&flags.Check, "check", "", "commit a job only if this shell `COMMAND` succeeds")
+	cmd.Flags().BoolVar(&flags.SkipsHookTrial, "no-hook-trial", false, "do not try the commit messages with git's hooks beforehand")
 
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		operands := cmd.Flags().Args()
@@ -111,6 +113,8 @@ func (f *workFlags) complete(cmd *cobra.Command, args []string) (err error) {
 		return cli.Usage("add --commit, which undoes the work that fails it", "--check needs --commit")
 	case hasCheck && strings.TrimSpace(f.Check) == "":
 		return cli.Usage("give it a command, as in --check 'make test', or leave it out", "--check is empty")
+	case f.SkipsHookTrial && !f.Commits:
+		return cli.Usage("add --commit, or leave it out", "--no-hook-trial needs --commit")
 	}
 
 	f.OtherFlags = otherFlags(cmd)

@@ -11,14 +11,21 @@ import (
 // the worktree.
 type Change struct {
 	Path         string
-	Old          Entry // in the commit
+	Old, New     Entry // in the commit, and in the later one if two are compared
 	IsStaged     bool  // the index differs from the commit
 	IsUnstaged   bool  // the folder differs from the index
+	IsUntracked  bool  // the index lacks it
 	IsDeleted    bool  // the later of the things that are compared lacks it
 	IsRepository bool  // it is a submodule or a nested repository
+	IsOnlyBuilt  bool  // it is a submodule whose only change is that it has untracked files
 	IsUsers      bool  // it is the checklist, the database or a file that takes the runner's output
-	WasIgnored   bool  // the job has moved an ignored file here, or an ignored folder above it
+	IsChecklist  bool
+	WasIgnored   bool // the job has moved an ignored file here, or an ignored folder above it
+	IsIgnored    bool // it is new, and was staged or committed although git now ignores it
 }
+
+// IsNew reports whether the commit lacks the path.
+func (c Change) IsNew() bool { return c.Old == Entry{} }
 
 // Entry is a file in a commit. The zero value stands for none.
 type Entry struct{ Mode, Object string }
@@ -32,6 +39,8 @@ type Status struct {
 	Ignored   []string // a folder ends with a slash
 	// Skipped has a digest of each file that git was told to skip. It is empty for one that is absent.
 	Skipped map[string]string
+	// Filters has the filter of each file that may be encrypted in git. It is read only when a job begins.
+	Filters map[string]string
 }
 
 // Baseline is the worktree as a job has found it.
@@ -40,31 +49,64 @@ type Baseline struct {
 
 	ignored map[string]bool // files and folders
 	skipped map[string]string
+	filters map[string]string
 	staged  map[string]bool // by the user
+	built   map[string]bool // the submodules that had untracked files
 }
 
 // Next returns the baseline of a job that begins now. The first is made from a Baseline that has only its Branch. A file
-// stays spared although an earlier job has taken it out of .gitignore.
+// stays spared although an earlier job has taken it out of .gitignore, or has moved it.
 func (b Baseline) Next(now Status) Baseline {
-	next := Baseline{Head: now.Head, Branch: b.Branch, ignored: map[string]bool{}, skipped: now.Skipped, staged: map[string]bool{}}
-	for _, name := range now.Ignored {
-		next.ignored[strings.TrimSuffix(name, "/")] = true
+	next := Baseline{
+		Head: now.Head, Branch: b.Branch, ignored: SetOf(now.Ignored), skipped: now.Skipped, filters: now.Filters,
+		staged: map[string]bool{}, built: map[string]bool{},
 	}
 	for _, change := range now.Changes {
-		if b.isHidden(change) {
+		if b.isHidden(change) || change.IsUsers && change.IsNew() {
 			next.ignored[change.Path] = true
 		}
 		if change.IsStaged {
 			next.staged[change.Path] = true
 		}
+		if change.IsOnlyBuilt {
+			next.built[change.Path] = true
+		}
 	}
 	return next
 }
 
-// isHidden reports whether git was told to ignore or to skip a file when the job began.
+// AfterUndoing returns the baseline that also spares what only the undone job's rules have hidden, and names those
+// files. ignored is Status.Ignored at the end of that job (WORK-8.13).
+func (b Baseline) AfterUndoing(ignored []string, now Status) (_ Baseline, uncovered []string) {
+	hidden := SetOf(ignored)
+	work, _ := b.Split(now.Changes)
+	uncovered = pathsOf(work, func(change Change) bool { return change.IsUntracked && IsWithin(change.Path, hidden) })
+
+	spared := SetOf(uncovered)
+	maps.Copy(spared, b.ignored)
+	b.ignored = spared
+	return b, uncovered
+}
+
+// isSpared is the one definition of a file that is no job's work (WORK-8.7).
+func (b Baseline) isSpared(change Change) bool {
+	wasBuiltBefore := change.IsOnlyBuilt && b.built[change.Path]
+	return change.IsUsers || b.isHidden(change) || wasBuiltBefore
+}
+
+// isHidden reports whether git was told to skip a file, or to ignore it at either end of the job.
 func (b Baseline) isHidden(change Change) bool {
 	_, isSkipped := b.skipped[change.Path]
-	return isSkipped || change.WasIgnored || IsWithin(change.Path, b.ignored)
+	return isSkipped || change.WasIgnored || change.IsIgnored || IsWithin(change.Path, b.ignored)
+}
+
+// SetOf returns a set of files and folders for IsWithin.
+func SetOf(names []string) map[string]bool {
+	set := map[string]bool{}
+	for _, name := range names {
+		set[strings.TrimSuffix(name, "/")] = true
+	}
+	return set
 }
 
 // IsWithin reports whether a set has a path, or one of the folders above it.
@@ -77,11 +119,10 @@ func IsWithin(name string, set map[string]bool) bool {
 	return false
 }
 
-// Split divides changes into the job's work, and those that the runner never commits, restores or removes (WORK-8.5,
-// WORK-8.7).
+// Split divides changes into the job's work, and those that the runner never commits, restores or removes.
 func (b Baseline) Split(changes []Change) (work, spared []Change) {
 	for _, change := range changes {
-		if change.IsUsers || b.isHidden(change) {
+		if b.isSpared(change) {
 			spared = append(spared, change)
 		} else {
 			work = append(work, change)
@@ -119,113 +160,21 @@ func (b Baseline) Stage(now Status) (staging Staging) {
 // SparedEdits returns the spared files that a commit has, and that differ from it (WORK-8.9).
 func (b Baseline) SparedEdits(now Status) []string {
 	_, spared := b.Split(now.Changes)
-	return pathsOf(spared, func(change Change) bool { return change.Old != Entry{} })
+	return pathsOf(spared, func(change Change) bool { return !change.IsNew() && !change.IsRepository })
 }
 
-// Exposed returns the files that were ignored when the job began, and no longer are.
+// Exposed returns the files that stay out of git only because they are or were ignored, although git shows them.
 func (b Baseline) Exposed(now Status) []string {
 	return pathsOf(now.Changes, func(change Change) bool { return !change.IsUsers && b.isHidden(change) })
 }
 
 // KeepsCommits reports whether the agent's own commits stay (WORK-8.10). changes has those of each commit. Otherwise
-// only their result does, because they have rewritten earlier work, or would put an ignored file into the history.
+// only their result does, because they have rewritten earlier work, or would put a spared file into the history. A
+// checklist that git already has is allowed, or each tick would cost the agent its commits.
 func (b Baseline) KeepsCommits(descendFromHead bool, changes []Change) bool {
-	hasHiddenFile := slices.ContainsFunc(changes, b.isHidden)
-	return descendFromHead && !hasHiddenFile
-}
-
-// Cause is a kind of Obstacle.
-type Cause uint8
-
-// The values of Cause.
-const (
-	NoObstacle Cause = iota
-	NoCommit
-	Merging
-	Detached
-	OtherBranch
-	Uncommitted
-	ChangedRepository
-	ChangedSkippedFile
-	IgnoredInTheWay // restoring the folder would remove an ignored file
-)
-
-// Obstacle is a reason why the runner stops, and leaves the folder as it is.
-type Obstacle struct {
-	Cause Cause
-	Paths []string
-}
-
-func obstacleIf(cause Cause, paths []string) Obstacle {
-	if len(paths) == 0 {
-		return Obstacle{}
-	}
-	return Obstacle{cause, paths}
-}
-
-// ObstacleToStart returns why no job may begin (WORK-8.1, WORK-8.8).
-func (b Baseline) ObstacleToStart(now Status) Obstacle {
-	if cause := b.obstacleInHead(now); cause != NoObstacle {
-		return Obstacle{Cause: cause}
-	}
-	work, _ := b.Split(now.Changes)
-	return obstacleIf(Uncommitted, pathsOf(work, func(Change) bool { return true }))
-}
-
-// ObstacleToStaging returns why the job's work can neither be committed nor set aside (WORK-8.5). committed has the
-// changes in the agent's own commits.
-func (b Baseline) ObstacleToStaging(now Status, committed []Change) Obstacle {
-	if cause := b.obstacleInHead(now); cause != NoObstacle {
-		return Obstacle{Cause: cause}
-	}
-
-	work, _ := b.Split(slices.Concat(now.Changes, committed))
-	if repositories := pathsOf(work, func(change Change) bool { return change.IsRepository }); len(repositories) > 0 {
-		return Obstacle{ChangedRepository, repositories}
-	}
-
-	var changed []string
-	for _, name := range slices.Sorted(maps.Keys(now.Skipped)) {
-		if now.Skipped[name] != b.skipped[name] {
-			changed = append(changed, name)
-		}
-	}
-	return obstacleIf(ChangedSkippedFile, changed)
-}
-
-func (b Baseline) obstacleInHead(now Status) Cause {
-	switch {
-	case now.IsMerging:
-		return Merging
-	case now.Branch != b.Branch:
-		return OtherBranch
-	case now.Branch == "":
-		return Detached
-	case now.Head == "":
-		return NoCommit
-	}
-	return NoObstacle
-}
-
-// ObstacleToRestoring returns the ignored files that git would remove to bring back the deleted ones, because a file has
-// become a folder or the other way round.
-func ObstacleToRestoring(deleted, ignored []string) Obstacle {
-	files, folders := map[string]bool{}, map[string]bool{}
-	for _, name := range deleted {
-		files[name] = true
-		for folder := path.Dir(name); folder != "."; folder = path.Dir(folder) {
-			folders[folder] = true
-		}
-	}
-
-	var inTheWay []string
-	for _, name := range ignored {
-		isBelowFile := IsWithin(path.Dir(name), files) // the Dir of "a/" is "a"
-		if isBelowFile || folders[name] {
-			inTheWay = append(inTheWay, name)
-		}
-	}
-	return obstacleIf(IgnoredInTheWay, inTheWay)
+	_, spared := b.Split(changes)
+	isForbidden := func(change Change) bool { return !change.IsChecklist || change.IsNew() }
+	return descendFromHead && !slices.ContainsFunc(spared, isForbidden)
 }
 
 // pathsOf returns those of the selected changes, each once and in order.

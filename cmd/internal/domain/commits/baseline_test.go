@@ -14,7 +14,8 @@ import (
 func cleanStatus() Status {
 	return Status{
 		Head: "abc", Branch: "night", Ignored: []string{".env", "cache/"}, Skipped: map[string]string{"local.ini": "1"},
-		Changes: []Change{{Path: "TODO.md", IsUsers: true, IsStaged: true}},
+		Filters: map[string]string{"secrets/key": "crypt"},
+		Changes: []Change{{Path: "TODO.md", IsUsers: true, IsStaged: true}, {Path: "built", IsRepository: true, IsOnlyBuilt: true}},
 	}
 }
 
@@ -41,6 +42,7 @@ func TestObstaclesToAStart(t *testing.T) {
 	row("one in an ignored folder", obstacle(NoObstacle), changing(Change{Path: "cache/a/b"}))
 	row("a similar name", obstacle(Uncommitted, "cache2"), changing(Change{Path: "cache2"}))
 	row("a file that was skipped", obstacle(NoObstacle), changing(Change{Path: "local.ini"}))
+	row("a build's output in a submodule", obstacle(NoObstacle), changing(Change{Path: "lib", IsRepository: true, IsOnlyBuilt: true}))
 
 	if got := (Baseline{}).ObstacleToStart(Status{Head: "abc"}); got.Cause != Detached {
 		t.Errorf("without a branch, got %+v", got)
@@ -55,16 +57,20 @@ func TestSparedEdits(t *testing.T) {
 	})
 	row("an edited checklist", "TODO.md", nil)
 	row("no commit has it", "", func(c *Change) { c.Old = Entry{} })
-	row("it is the job's work", "", func(c *Change) { c.IsUsers = false })
+	row("it is the job's work", "", func(c *Change) { c.Path, c.IsUsers = "cart", false })
+	row("it is a submodule", "", func(c *Change) { c.IsRepository = true })
 }
 
-// Rules: WORK-8.5, WORK-8.8
+// Rules: WORK-8.8, WORK-8.14
 func TestObstaclesToStaging(t *testing.T) {
 	row := table.Of(t, cleanStatus(), func(s Status) string { return describe(firstBaseline().ObstacleToStaging(s, nil)) })
 	row("a new file", obstacle(NoObstacle), changing(Change{Path: "a"}))
 	row("a detached head", obstacle(OtherBranch), func(s *Status) { s.Branch = "" })
 	row("a repository", obstacle(ChangedRepository, "lib"), changing(Change{Path: "lib", IsRepository: true}))
 	row("one that was ignored", obstacle(NoObstacle), changing(Change{Path: "cache/lib", IsRepository: true}))
+	row("one that was built before", obstacle(NoObstacle), changing(Change{Path: "built", IsRepository: true, IsOnlyBuilt: true}))
+	row("an edit in that", obstacle(ChangedRepository, "built"), changing(Change{Path: "built", IsRepository: true}))
+	row("a new file in another", obstacle(ChangedRepository, "lib"), changing(Change{Path: "lib", IsRepository: true, IsOnlyBuilt: true}))
 	row("a skipped file", obstacle(ChangedSkippedFile, "local.ini"), func(s *Status) { s.Skipped = map[string]string{"local.ini": "2"} })
 
 	if got := firstBaseline().ObstacleToStaging(cleanStatus(), []Change{{Path: "lib", IsRepository: true}}); got.Cause != ChangedRepository {
@@ -72,20 +78,43 @@ func TestObstaclesToStaging(t *testing.T) {
 	}
 }
 
-// Rules: WORK-8.5
-func TestIgnoredFilesInTheWayOfRestoring(t *testing.T) {
-	for ignored, want := range map[string]Cause{
-		"a/b/log": IgnoredInTheWay,
-		"a/b/":    IgnoredInTheWay,
-		"a":       IgnoredInTheWay,
-		"a/b":     NoObstacle, // it is saved like other work
-		"a/":      NoObstacle,
-		"a/log":   NoObstacle,
-	} {
-		if got := ObstacleToRestoring([]string{"a/b"}, []string{ignored}); got.Cause != want {
-			t.Errorf("%s: got %+v", ignored, got)
-		}
-	}
+// Rules: WORK-8.13
+func TestFilesThatAnUndoneJobHasHiddenAreSpared(t *testing.T) {
+	row := table.Of(t, Change{Path: "dist/app.js", IsUntracked: true}, func(change Change) string {
+		now := cleanStatus()
+		now.Changes = []Change{change}
+		baseline, uncovered := firstBaseline().AfterUndoing([]string{"dist/", ".env"}, now)
+		return fmt.Sprint(uncovered, " ", baseline.Next(now).ObstacleToStart(now).Paths)
+	})
+	row("its output", "[dist/app.js] []", nil)
+	row("a file that it has not hidden", "[] [notes]", func(c *Change) { c.Path = "notes" })
+	row("a tracked file", "[] [dist/app.js]", func(c *Change) { c.IsUntracked = false })
+	row("one that was spared before", "[] []", func(c *Change) { c.Path = ".env" })
+}
+
+// Rules: WORK-8.7
+func TestMovedChecklistStaysSparedInLaterJobs(t *testing.T) {
+	row := table.Of(t, Change{Path: "docs/TODO.md", IsUsers: true}, func(change Change) bool {
+		return firstBaseline().Next(Status{Changes: []Change{change}}).isSpared(Change{Path: change.Path})
+	})
+	row("it is untracked", true, nil)
+	row("git has it", false, func(c *Change) { c.Old = Entry{Object: "abc"} })
+	row("it is another file", false, func(c *Change) { c.IsUsers = false })
+}
+
+// Rules: WORK-8.14
+func TestNameThatGitRefusesIsAnObstacle(t *testing.T) {
+	type facts struct{ before, staged, after Change }
+	file := Change{Path: "git~1", IsUntracked: true}
+	row := table.Of(t, facts{before: file, after: file}, func(f facts) string {
+		unconfirmed := firstBaseline().Unconfirmed(Status{Changes: []Change{f.before}}, []Change{f.staged})
+		return describe(ObstacleInNames(unconfirmed, Status{Changes: []Change{f.after}}))
+	})
+	row("it stays untracked", obstacle(RefusedName, "git~1"), nil)
+	row("it was staged", obstacle(NoObstacle), func(f *facts) { f.staged = file })
+	row("it is as in the commit", obstacle(NoObstacle), func(f *facts) { f.after.IsUntracked = false })
+	row("it was tracked", obstacle(NoObstacle), func(f *facts) { f.before.IsUntracked = false })
+	row("it is spared", obstacle(NoObstacle), func(f *facts) { f.before.IsUsers = true })
 }
 
 // Rules: WORK-8.2, WORK-8.7
@@ -105,6 +134,7 @@ func TestStagingOfAChange(t *testing.T) {
 	row("an ignored file", "leave", func(c *Change) { c.Path = ".env" })
 	row("one that the agent has moved", "leave", func(c *Change) { c.WasIgnored = true })
 	row("the agent has staged an ignored file", "reset to old", func(c *Change) { c.Path, c.IsStaged = ".env", true })
+	row("it has staged one that it ignores", "reset to old", func(c *Change) { c.IsIgnored, c.IsStaged = true, true })
 	row("the agent has staged the log", "reset to old", func(c *Change) { c.IsUsers, c.IsStaged = true, true })
 	row("the user has staged the checklist", "leave", func(c *Change) { c.Path, c.IsUsers, c.IsStaged = "TODO.md", true, true })
 }
@@ -117,13 +147,16 @@ func TestWhichCommitsOfAnAgentStay(t *testing.T) {
 	}
 	row := table.Of(t, facts{true, Change{Path: "a"}}, func(f facts) bool { return firstBaseline().KeepsCommits(f.descends, []Change{f.change}) })
 	row("an ordinary one", true, nil)
-	row("one with the checklist", true, func(f *facts) { f.change.IsUsers = true })
+	checklist := Change{Path: "TODO.md", Old: Entry{Object: "abc"}, IsUsers: true, IsChecklist: true}
+	row("one with a tick", true, func(f *facts) { f.change = checklist })
+	row("one that adds the checklist", false, func(f *facts) { f.change, f.change.Old = checklist, Entry{} })
+	row("one with the log", false, func(f *facts) { f.change, f.change.IsChecklist = checklist, false })
 	row("an amended one", false, func(f *facts) { f.descends = false })
 	row("one with an ignored file", false, func(f *facts) { f.change.Path = ".env" })
 }
 
 // Each job ignores and exposes the files at random.
-// Rules: WORK-8.5
+// Rules: WORK-8.7
 func TestFileThatWasIgnoredIsNeverStagedInTheRun(t *testing.T) {
 	files := []string{".env", "cache/a", "cache/b/c", "src/key"}
 	for seed := range uint64(200) {

@@ -4,6 +4,8 @@ package commits
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -51,8 +53,11 @@ func (j Job) UnfinishedMessage() string { return "Unfinished: " + j.Subject() + 
 
 // UnfinishedBranch returns the name of the branch for such a commit.
 func (j Job) UnfinishedBranch(commit string) string {
-	return fmt.Sprintf("%s/%d-%s", UnfinishedFolder, j.ID, Short(commit))
+	return UnfinishedFolder + "/" + j.UnfinishedName(commit)
 }
+
+// UnfinishedName returns the end of that name, which is also the name of the folder for the files that the commit lacks.
+func (j Job) UnfinishedName(commit string) string { return fmt.Sprintf("%d-%s", j.ID, Short(commit)) }
 
 // Commit is one in the history of the runner's branch.
 type Commit struct {
@@ -83,7 +88,11 @@ const (
 	ProgramFailed              // it has also exceeded its time
 	CheckFailed                // or a hook has rejected the commit
 	ChangedNothing
+	MessageRejected // by a hook, before the program has run
 )
+
+// IsFinal reports whether further attempts would end in the same way, so that the job is dead at once.
+func (f Fault) IsFinal() bool { return f == ChangedNothing || f == MessageRejected }
 
 // Sequel is what follows a try.
 type Sequel uint8
@@ -117,4 +126,18 @@ func RepairRequest(step, state, output string) string {
 		return request
 	}
 	return request + " Its output ends with:\n\n" + output
+}
+
+// FailedTests returns the first few lines of a check's output in which common test runners name a failure. Those are
+// often far from its end (WORK-8.3).
+func FailedTests(lines []string) (failed []string) {
+	const maxLines = 3
+	namesFailure := regexp.MustCompile(`\bFAIL(ED)?\b|^(not ok|✕|✖|×) `)
+	for _, line := range lines {
+		line = strings.TrimSpace(line)
+		if len(failed) < maxLines && namesFailure.MatchString(line) && !slices.Contains(failed, line) {
+			failed = append(failed, line)
+		}
+	}
+	return failed
 }

@@ -54,3 +54,28 @@ func TestSequelOfATry(t *testing.T) {
 	row("no change", End, func(f *facts) { f.fault = ChangedNothing })
 	row("an interruption", End, func(f *facts) { f.fault = NoFault })
 }
+
+// Rules: WORK-8.4, WORK-8.12
+func TestFaultsThatEndAJobAtOnce(t *testing.T) {
+	for fault, want := range map[Fault]bool{ProgramFailed: false, CheckFailed: false, ChangedNothing: true, MessageRejected: true} {
+		if got := fault.IsFinal(); got != want {
+			t.Errorf("fault %d: got %t", fault, got)
+		}
+	}
+}
+
+// Rules: WORK-8.3
+func TestLinesThatNameFailedTests(t *testing.T) {
+	for output, want := range map[string]string{
+		"ok cart\n  --- FAIL: TestCoupon\nok till": "--- FAIL: TestCoupon",
+		"FAILED test_cart.py::test_coupon":         "FAILED test_cart.py::test_coupon",
+		"test coupon ... FAILED":                   "test coupon ... FAILED",
+		"not ok 2 - coupon\n ✕ total":              "not ok 2 - coupon|✕ total",
+		"FAIL a\nFAIL a\nFAIL b\nFAIL c\nFAIL d":   "FAIL a|FAIL b|FAIL c",
+		"0 failed\nXFAIL a\nFAILURES\n2 × 3":       "",
+	} {
+		if got := strings.Join(FailedTests(strings.Split(output, "\n")), "|"); got != want {
+			t.Errorf("%q: got %q", output, got)
+		}
+	}
+}

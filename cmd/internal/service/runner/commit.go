@@ -5,29 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 	"github.com/tundish-go/tundish/cmd/internal/domain/exits"
 	"github.com/tundish-go/tundish/cmd/internal/service/runner/worktree"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/child"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
-	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // commitRounds is how often the work of one try is offered to the hooks, which may reformat it the first time.
 const commitRounds = 2
-
-// stepFailure describes a check or a git commit that has not succeeded. Its texts show no secret.
-type stepFailure struct {
-	step   string // as the agent and the user read it
-	state  string // such as "exit status 1"
-	output string // its end
-}
 
 // committedJob is a job of a runner with --commit, through all the attempts for which the runner keeps it.
 type committedJob struct {
@@ -50,14 +41,26 @@ func (j *committedJob) runAndCommit(run, ctx context.Context) (result programRes
 		return programResult{commit: commit, note: "commit " + commits.Short(commit)}, err
 	}
 
+	if failure, err := j.tryMessage(ctx, j.facts()); err != nil {
+		return result, err
+	} else if failure != nil {
+		return result.failedAt(ctx, failure, commits.MessageRejected), nil
+	}
+
 	for {
+		if err := j.checkAfterUndoing(ctx); err != nil && ctx.Err() != nil {
+			return result.stoppedBy(context.Cause(ctx)), nil
+		} else if err != nil {
+			return result, err
+		}
 		if result, err = j.try(run, ctx); err != nil || result.commit != "" {
 			return result, err
 		}
+
 		j.rereadRules(ctx)
 		sequel := commits.SequelOf(result.fault, j.Attempt, j.rules.MaxAttempts)
 		if sequel != commits.Repair {
-			if result.branches, err = j.setAside(ctx); err != nil || sequel == commits.End {
+			if result.branch, err = j.setAside(ctx, result); err != nil || sequel == commits.End {
 				return result, err
 			}
 		}
@@ -92,6 +95,7 @@ func (j *committedJob) explainLeftovers(err error) error {
 
 // try runs the program once. If that succeeds, it checks and commits the work.
 func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
+	j.worktree.BeginTry()
 	result, err := j.runner.try(run, ctx, j.Delivery, j.repair)
 	if result.Outcome() == exits.Failed {
 		result.fault = commits.ProgramFailed
@@ -105,13 +109,11 @@ func (j *committedJob) try(run, ctx context.Context) (programResult, error) {
 	case err != nil:
 	case outcome.commit != "":
 		result.commit, result.note = outcome.commit, j.noteOf(outcome, result.note)
-	case ctx.Err() != nil:
-		result = result.stoppedBy(context.Cause(ctx))
 	case failure != nil:
 		j.repair = commits.RepairRequest(failure.step, failure.state, failure.output)
-		result.fault = commits.CheckFailed
-		result.state = humanize.OneLine(failure.step, lineBytes) + ": " + failure.state
-		result.lastLines = humanize.Ending(failure.output, excerptBytes)
+		result = result.failedAt(ctx, failure, commits.CheckFailed)
+	case ctx.Err() != nil:
+		result = result.stoppedBy(context.Cause(ctx))
 	default:
 		result.fault = commits.ChangedNothing
 		result.state = "nothing was changed"
@@ -127,33 +129,68 @@ type commitOutcome struct {
 	failure *stepFailure
 }
 
+// isSettled reports whether there is nothing to offer to git.
+func (o commitOutcome) isSettled() bool {
+	return o.commit != "" || o.failure != nil || len(o.work.Changes) == 0
+}
+
 // checkAndCommit commits the job's work if the check and the hooks accept it. What a hook rewrites is checked again.
-func (j *committedJob) checkAndCommit(ctx context.Context) (outcome commitOutcome, err error) {
-	for round := 1; ; round++ {
-		if outcome, err = j.stageAndCheck(ctx); err != nil || outcome.failure != nil || len(outcome.work.Changes) == 0 {
-			return outcome, err
+func (j *committedJob) checkAndCommit(ctx context.Context) (commitOutcome, error) {
+	outcome, err := j.stageAndCheck(ctx)
+	for round := 1; err == nil && !outcome.isSettled(); round++ {
+		made, rejection, commitErr := j.commit(ctx, outcome.work)
+		switch {
+		case commitErr != nil:
+			return outcome, commitErr
+		case made.ID != "" && !made.IsRewritten:
+			outcome.commit = made.ID
+		case made.ID != "":
+			outcome, err = j.checkRewritten(ctx, made)
+		case made.IsRewritten && round < commitRounds:
+			outcome, err = j.stageAndCheck(ctx)
+		default:
+			outcome.failure = rejection
 		}
 
-		isLastRound := round == commitRounds
-		hooks, stop := withTimeLimit(ctx, j.Timeout)
-		stdout, stderr := newOutput(), newOutput()
-		made, err := j.worktree.Commit(hooks, j.facts().Message(), isLastRound, stdout, stderr)
-		state := "it was rejected"
-		if hooks.Err() != nil {
-			state = context.Cause(hooks).Error()
-		} else if made.IsRewritten {
-			state = "a hook changes files each time"
-		}
-		stop()
-
-		if outcome.commit = made.ID; err != nil || made.ID != "" {
-			return outcome, err
-		}
-		if !made.IsRewritten || isLastRound {
-			outcome.failure = newStepFailure("git commit", state, stdout, stderr)
-			return outcome, nil
+		if !outcome.isSettled() && round == commitRounds {
+			outcome.failure = rejection
 		}
 	}
+	return outcome, err
+}
+
+// commit runs git commit. rejection describes that for the case that no commit comes of it.
+func (j *committedJob) commit(ctx context.Context, work worktree.Work) (made worktree.CommitResult, rejection *stepFailure, err error) {
+	ctx, stop := withTimeLimit(ctx, j.Timeout)
+	defer stop()
+
+	stdout, stderr := newOutput(), newOutput()
+	made, err = j.worktree.Commit(ctx, work, j.facts().Message(), io.MultiWriter(stdout, j.Stdout), io.MultiWriter(stderr, j.Stderr))
+	j.endLine(stdout, stderr)
+
+	state := "it was rejected"
+	if ctx.Err() != nil {
+		state = context.Cause(ctx).Error()
+	} else if made.IsRewritten {
+		state = "a hook changes files each time"
+	}
+	return made, newStepFailure("git commit", state, stdout, stderr), err
+}
+
+// checkRewritten checks a commit that has a hook's changes. It undoes one that fails, has become empty, or lacks what
+// the check has changed in turn.
+func (j *committedJob) checkRewritten(ctx context.Context, made worktree.CommitResult) (commitOutcome, error) {
+	outcome, err := j.stageAndCheck(ctx)
+	if err == nil && !outcome.isSettled() && outcome.work.IsCommitted {
+		outcome.commit = made.ID
+		return outcome, nil
+	}
+
+	if undoErr := j.worktree.Uncommit(ctx, made); err != nil || undoErr != nil || outcome.isSettled() {
+		return outcome, cmp.Or(err, undoErr)
+	}
+	outcome.work, err = j.stage(ctx)
+	return outcome, err
 }
 
 // stageAndCheck stages the work before the check, so that it sees new files as git would, and again after it, because it
@@ -178,44 +215,8 @@ func (j *committedJob) stage(ctx context.Context) (worktree.Work, error) {
 // noteDropped names a commit that no branch has any longer, because it may be the user's. commit is empty for none.
 func (j *committedJob) noteDropped(commit string) {
 	if commit != "" {
-		j.Note("the commits of job %d become one, because they rewrite earlier ones or contain ignored files; the last was %s", j.ID, commits.Short(commit))
+		j.Note("the commits of job %d become one, because they rewrite earlier ones or may contain files that must stay out of git; the last was %s", j.ID, commits.Short(commit))
 	}
-}
-
-// runCheck returns nil if the check passes. Its output never means an outage (WORK-8.3).
-func (r *runner) runCheck(ctx context.Context, env []string) (*stepFailure, error) {
-	ctx, stop := withTimeLimit(ctx, r.Timeout)
-	defer stop()
-
-	command := []string{"/bin/sh", "-c", r.Check}
-	if win.Is {
-		command[0] = "sh" // that of Git for Windows
-	}
-	stdout, stderr := newOutput(), newOutput()
-	process, err := child.Start(ctx, child.Options{
-		Command: command, Env: env, Stdout: stdout, Stderr: stderr, KillAfter: killAfter, DrainOutput: time.Second, Guard: r.guard,
-	})
-	exit := child.Exit{WasStopped: true}
-	switch {
-	case err == nil:
-		process.WriteInput(nil)
-		exit = process.Wait()
-	case ctx.Err() == nil:
-		return nil, &domain.Error{Code: domain.Invalid, Text: "the shell for --check cannot be started", Err: err, Remedy: "install sh, or leave out --check"}
-	}
-
-	step := fmt.Sprintf("the check `%s`", r.Check)
-	switch {
-	case exit.WasStopped:
-		return newStepFailure(step, context.Cause(ctx).Error(), stdout, stderr), nil
-	case exit.Code != 0:
-		return newStepFailure(step, exit.State, stdout, stderr), nil
-	}
-	return nil, nil
-}
-
-func newStepFailure(step, state string, stdout, stderr *output) *stepFailure {
-	return &stepFailure{step: step, state: state, output: strings.TrimSpace(stdout.longExcerpt() + "\n" + stderr.longExcerpt())}
 }
 
 // noteOf returns the note of a job that has a commit, and warns of what the user may not expect in that. words are the
@@ -223,7 +224,7 @@ func newStepFailure(step, state string, stdout, stderr *output) *stepFailure {
 func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
 	if exposed := outcome.work.Exposed; len(exposed) > 0 && !slices.Equal(exposed, j.notedExposed) {
 		j.notedExposed = exposed
-		j.Note("these files are no longer ignored, but stay out of this run's commits: %s", listOf(exposed))
+		j.Note("these files stay out of this run's commits, because they are or were ignored: %s", listOf(exposed))
 	}
 
 	note := "commit " + commits.Short(outcome.commit)
@@ -235,17 +236,29 @@ func (j *committedJob) noteOf(outcome commitOutcome, words string) string {
 	return strings.TrimSpace(note + "\n" + words)
 }
 
-func (j *committedJob) setAside(ctx context.Context) (branches []string, _ error) {
+// setAside undoes the job's last try, and says where everything is. branch is empty if that has changed nothing.
+func (j *committedJob) setAside(ctx context.Context, result programResult) (branch string, _ error) {
 	unfinished, err := j.worktree.SetAside(ctx, j.facts())
 	j.noteDropped(unfinished.DroppedCommit)
-	for _, branch := range unfinished.Branches {
-		j.Note("unfinished work of job %d is on the branch %s", j.ID, branch)
+	if unfinished.Branch != "" {
+		j.Note("unfinished work of job %d is on the branch %s", j.ID, unfinished.Branch)
 	}
 	if unfinished.HasCommits {
-		j.Note("the commits that were made during job %d, also any of yours, have moved from %s to %s", j.ID, j.worktree.Branch(), unfinished.Branches[0])
+		j.Note("the commits that were made during job %d, also any of yours, have moved from %s to %s", j.ID, j.worktree.Branch(), unfinished.Branch)
 	}
-	if missing := j.worktree.MissingIgnored(); len(missing) > 0 {
-		j.Note("job %d has moved or removed ignored files, which the runner does not put back: %s", j.ID, listOf(missing))
+	if unfinished.Place != "" {
+		j.Note("undoing job %d has replaced files whose exact content no commit has; they are kept in %s", j.ID, unfinished.Place)
 	}
-	return unfinished.Branches, j.explainLeftovers(err)
+	if len(unfinished.Uncovered) > 0 {
+		j.Note("only job %d had git ignore these files, which stay in the folder and out of this run's commits: %s", j.ID, listOf(unfinished.Uncovered))
+	}
+	if missing := j.worktree.MissingSpared(); len(missing) > 0 {
+		j.Note("job %d has moved or removed files that the runner does not put back: %s", j.ID, listOf(missing))
+	}
+
+	// An agent that meets a limit is started each minute, and does nothing.
+	if hasOnlyWaited := result.fault == commits.NoFault && result.Stop == exits.NotStopped && unfinished.Branch == ""; !hasOnlyWaited {
+		j.undoneJob = j.ID
+	}
+	return unfinished.Branch, j.explainLeftovers(err)
 }

@@ -22,6 +22,12 @@ const maxNamedPaths = 5
 // openWorktree refuses a folder in which the runner cannot commit (WORK-8.1).
 func (r *runner) openWorktree(ctx context.Context) (err error) {
 	options := worktree.Options{Folder: currentFolder(), UserPaths: r.userPaths(), Guard: r.guard, KillAfter: killAfter}
+	options.NoteKept = func(folder string) {
+		r.Note("files of undone jobs are kept in %s; delete that folder when you no longer need them", folder)
+	}
+	if r.File != nil {
+		options.Checklist = r.File.path
+	}
 	for _, output := range []io.Writer{r.Stdout, r.Stderr} {
 		if file, isFile := output.(*os.File); isFile {
 			if info, err := file.Stat(); err == nil {
@@ -62,6 +68,14 @@ func (r *runner) prepareCommits(ctx context.Context) error {
 	if err != nil || !hasOpenJobs && !r.Follows {
 		return err
 	}
+	if err := r.worktree.CheckIndex(ctx); err != nil {
+		return err
+	}
+	if r.triesMessages() {
+		if err := r.tryMessages(ctx); err != nil {
+			return err
+		}
+	}
 	if r.Check != "" {
 		if err := r.checkBeforeJobs(ctx); err != nil {
 			return err
@@ -76,31 +90,6 @@ func (r *runner) prepareCommits(ctx context.Context) error {
 		r.awaitAbandonedJob(ctx)
 	}
 	return nil
-}
-
-// checkBeforeJobs refuses a check that no job could pass, or whose files would enter each commit.
-func (r *runner) checkBeforeJobs(ctx context.Context) error {
-	r.Note("running the check before the first job")
-	failure, err := r.runCheck(ctx, environment())
-	switch {
-	case ctx.Err() != nil:
-		return context.Cause(ctx)
-	case err != nil:
-		return err
-	case failure != nil:
-		if failure.output != "" {
-			_, _ = fmt.Fprintln(r.Stderr, failure.output)
-		}
-		return newRefusal(fmt.Sprintf("the check %q fails before any job has run (%s)", r.Check, failure.state),
-			"commit a repair, or choose a check that passes")
-	}
-
-	err = r.worktree.Begin(ctx)
-	if obstacle, ok := errors.AsType[*worktree.ObstacleError](err); ok && obstacle.Cause == commits.Uncommitted {
-		return newRefusal(fmt.Sprintf("the check %q leaves changes that would enter each commit: %s", r.Check, listOf(obstacle.Paths)),
-			"add them to .gitignore and commit that, or commit the changes")
-	}
-	return r.explain(err, "--commit cannot begin")
 }
 
 // awaitAbandonedJob waits until the lease of a killed runner has ended, so that its job goes first (WORK-8.6).
@@ -141,13 +130,17 @@ func (r *runner) explain(err error, consequence string) error {
 			remedy = "to go on there, first run git switch " + shell.Quote(r.worktree.Branch())
 		}
 	case commits.Uncommitted:
-		cause, remedy = "these changes are not committed: "+paths, "commit, undo or ignore them, and start the runner again"
+		cause = "these changes are not committed: " + paths // a job may have uncovered a secret
+		remedy = "commit or undo your own work, ignore or move away files such as secrets and a build's output, and start the runner again"
 	case commits.ChangedRepository:
 		cause, remedy = "it has changed a submodule or a nested repository: "+paths, "commit, undo or ignore its changes, and start the runner again"
 	case commits.ChangedSkippedFile:
 		cause, remedy = "it has changed a file that git was told to skip: "+paths, "look at that, commit or undo the other changes, and start the runner again"
-	case commits.IgnoredInTheWay:
-		cause, remedy = "undoing it would remove ignored files: "+paths, "commit or undo its changes, and start the runner again"
+	case commits.LostFilter:
+		cause = "git may no longer apply the filter that encrypts or cleans these files: " + paths
+		remedy = "undo the job's changes, or correct .gitattributes before you stage them, and start the runner again"
+	case commits.RefusedName:
+		cause, remedy = "git does not accept these names: "+paths, "rename or remove those files, commit or undo the other changes, and start the runner again"
 	}
 	return newRefusal(consequence+", because "+cause, remedy)
 }

@@ -202,8 +202,7 @@ func (r *runner) noteDone(d app.Delivery, result programResult) {
 // fail reports a failed attempt, and returns the job's error. It ends the run if the program seems broken.
 func (r *runner) fail(d app.Delivery, result programResult) error {
 	sequel := "it returns in " + humanize.Span(r.rules.Lease)
-	changedNothing := result.fault == commits.ChangedNothing
-	if changedNothing || int64(d.Attempt) >= r.rules.MaxAttempts {
+	if result.fault.IsFinal() || int64(d.Attempt) >= r.rules.MaxAttempts {
 		sequel = "it is now a dead letter"
 		r.deaths.add(d.ID, titleOf(d), result.describe())
 		r.record(history.Event{Kind: history.JobDied, Items: []int64{d.ID}, Detail: result.state})
@@ -213,7 +212,7 @@ func (r *runner) fail(d app.Delivery, result programResult) error {
 		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
 			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
 	}
-	if changedNothing {
+	if result.fault.IsFinal() {
 		return app.Park(errors.New(result.describe()))
 	}
 	return errors.New(result.describe())

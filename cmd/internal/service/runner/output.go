@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/tundish-go/tundish/cmd/internal/host"
@@ -28,6 +29,8 @@ func (o *output) Write(p []byte) (int, error) {
 	}
 	return o.Tail.Write(p)
 }
+
+func (o *output) isBlank() bool { return len(bytes.TrimSpace(o.end)) == 0 }
 
 func (o *output) ends() host.Output { return host.Output{Head: linesOf(o.head), End: linesOf(o.end)} }
 

@@ -48,9 +48,9 @@ type programResult struct {
 	conversation host.Conversation // zero if it is not known
 
 	// These are set only if the runner commits.
-	commit   string
-	fault    commits.Fault
-	branches []string // those that keep the work of the last attempt
+	commit string
+	fault  commits.Fault
+	branch string // the one that keeps the work of the last attempt
 }
 
 // Outcome judges the try. A fault in the work overrules the program's success.
@@ -63,8 +63,8 @@ func (p programResult) Outcome() exits.Outcome {
 
 func (p programResult) describe() string {
 	state := p.state
-	if len(p.branches) > 0 {
-		state += " (see the branch " + p.branches[0] + ")"
+	if p.branch != "" {
+		state += " (see the branch " + p.branch + ")"
 	}
 	return strings.TrimSuffix(state+": "+p.lastLines, ": ")
 }
@@ -72,6 +72,24 @@ func (p programResult) describe() string {
 func (p programResult) stoppedBy(cause error) programResult {
 	p.Stop, p.state, p.fault = stopFor(cause), cause.Error(), commits.NoFault
 	return p
+}
+
+// failedAt returns the result after a step has failed, or was stopped by the end of ctx.
+func (p programResult) failedAt(ctx context.Context, failure *stepFailure, fault commits.Fault) programResult {
+	if ctx.Err() != nil {
+		return p.stoppedBy(context.Cause(ctx))
+	}
+	p.fault = fault
+	p.state = humanize.OneLine(failure.step, lineBytes) + ": " + failure.state
+	p.lastLines = failure.excerpt
+	return p
+}
+
+// endLine makes the runner's next note begin a line, whatever a program has printed.
+func (r *runner) endLine(stdout, stderr *output) {
+	if stdout.EndsInMidLine() || stderr.EndsInMidLine() {
+		_, _ = fmt.Fprintln(r.Stderr)
+	}
 }
 
 // runProgram runs the program until it exits, its time is up or ctx ends (WORK-2). It returns an error only if the
@@ -95,9 +113,7 @@ func (r *runner) runProgram(ctx context.Context, d app.Delivery, input string) (
 	case ctx.Err() == nil:
 		return result, newStartError(r.Command[0], err)
 	}
-	if stdout.EndsInMidLine() || stderr.EndsInMidLine() {
-		_, _ = fmt.Fprintln(r.Stderr) // so that the runner's next note begins a line
-	}
+	r.endLine(stdout, stderr)
 
 	result.Code, result.state, result.took = exit.Code, exit.State, time.Since(began)
 	if exit.WasStopped {

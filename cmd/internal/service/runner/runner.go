@@ -46,6 +46,7 @@ type Options struct {
 	KeepsGoing               bool          // failures in a row do not end the run
 	Commits                  bool          // each job must end in a commit
 	Check                    string        // a shell command that the work must pass first; empty for none
+	SkipsHookTrial           bool          // git's hooks see a commit's message only with that commit
 	KeepAwake                time.Duration // the length of one hold on the machine's sleep; 0 for none
 
 	// File has the tasks for Queue, which is then the same as Subscription. It is nil if others fill the queue.
@@ -84,8 +85,11 @@ type runner struct {
 	tasksAtStart []tasks.Task   // the file may have changed since
 	ticks        *tasks.Ticks   // nil after a change of the file
 	deaths       deaths
-	notedExposed []string // the files of which the user knows that they are no longer ignored
+	notedExposed []string // the files of which the user knows that they stay out of git
+	undoneJob    int64    // the last job that was undone since the check has passed; 0 for none
 	pauseMessage int64    // the id of the message about the present pause; 0 for none
+
+	hasAcceptedMessage map[int64]bool // by job; git's hooks have seen it
 
 	mu       sync.Mutex // guards activity
 	activity activity
@@ -102,7 +106,7 @@ type activity struct {
 // Run works through a subscription until no job is open, and prints the counts (WORK-5). It returns an error if
 // dead letters remain or it has given up. If ctx ends first, the error is its cause. s must be in the mode Server.
 func Run(ctx context.Context, s *service.Service, options Options) (err error) {
-	r := &runner{Options: options, service: s, jobEnded: make(chan struct{}, 1), postponed: map[int64]bool{}}
+	r := &runner{Options: options, service: s, jobEnded: make(chan struct{}, 1), postponed: map[int64]bool{}, hasAcceptedMessage: map[int64]bool{}}
 	if r.guard, err = child.NewGuard(ctx, killAfter); err != nil {
 		return err
 	}

@@ -8,8 +8,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-
-	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 )
 
 func (w *Worktree) pathOf(name string) string { return filepath.Join(w.top, filepath.FromSlash(name)) }
@@ -26,63 +24,68 @@ func (w *Worktree) digestsOf(names []string) map[string]string {
 	return digests
 }
 
-// filesByTime finds files and folders again after a move. It is indexed by the time of their last change, in nanoseconds,
-// because a new file can get the identity of a deleted one.
-type filesByTime map[int64][]fs.FileInfo
+// knownFile is a file or a folder as a job has found it.
+type knownFile struct {
+	name string
+	info fs.FileInfo
+}
 
-func (w *Worktree) identify(names []string) filesByTime {
-	files := filesByTime{}
+// stamp is the same after a move, but not after an edit.
+type stamp struct{ changedAtNanoseconds, bytes int64 }
+
+func stampOf(info fs.FileInfo) stamp { return stamp{info.ModTime().UnixNano(), info.Size()} }
+
+// knownFiles finds files and folders again after a move. A new file can get the identity of a deleted one, so either its
+// stamp or the end of its path must be the same too.
+type knownFiles struct {
+	all     []knownFile
+	byStamp map[stamp][]knownFile
+	byBase  map[string][]knownFile
+}
+
+func (w *Worktree) identify(names []string) knownFiles {
+	files := knownFiles{byStamp: map[stamp][]knownFile{}, byBase: map[string][]knownFile{}}
 	for _, name := range names {
-		if file, err := os.Lstat(w.pathOf(name)); err == nil {
-			changedAt := file.ModTime().UnixNano()
-			files[changedAt] = append(files[changedAt], file)
+		info, err := os.Lstat(w.pathOf(name))
+		if err != nil {
+			continue
 		}
+		os.SameFile(info, info) // Windows looks up the identity at its first use, by the path
+
+		file, base := knownFile{name, info}, path.Base(name)
+		files.all = append(files.all, file)
+		files.byStamp[stampOf(info)] = append(files.byStamp[stampOf(info)], file)
+		files.byBase[base] = append(files.byBase[base], file)
 	}
 	return files
 }
 
-// MissingIgnored returns the ignored files and folders that have left their places since the job began.
-func (w *Worktree) MissingIgnored() (names []string) {
-	for _, name := range w.ignoredNames {
-		if _, err := os.Lstat(w.pathOf(name)); err != nil {
-			names = append(names, name)
+// originOf returns the name that a file or a folder had when the job began, or "" if it is not among the known ones.
+func (w *Worktree) originOf(name string, known knownFiles) string {
+	info, err := os.Lstat(w.pathOf(name))
+	if err != nil {
+		return ""
+	}
+	isSame := func(file knownFile) bool { return os.SameFile(info, file.info) }
+	for _, candidates := range [][]knownFile{known.byStamp[stampOf(info)], known.byBase[path.Base(name)]} {
+		if i := slices.IndexFunc(candidates, isSame); i >= 0 {
+			return candidates[i].name
+		}
+	}
+	return ""
+}
+
+// missingAmong returns the known files and folders that have left their places.
+func (w *Worktree) missingAmong(files []knownFile) (names []string) {
+	for _, file := range files {
+		if isMissing(w.pathOf(file.name)) {
+			names = append(names, file.name)
 		}
 	}
 	return names
 }
 
-func isAmong(file fs.FileInfo, others []fs.FileInfo) bool {
-	return slices.ContainsFunc(others, func(other fs.FileInfo) bool { return os.SameFile(file, other) })
-}
-
-// markSpared sets IsUsers and WasIgnored. It also compares the user's files themselves, because an output has no name, and
-// a file system may ignore the case of one.
-func (w *Worktree) markSpared(changes []commits.Change) {
-	names, files := map[string]bool{}, slices.Clone(w.Outputs)
-	for _, userPath := range w.UserPaths {
-		if name, err := filepath.Rel(w.top, userPath); err == nil {
-			names[filepath.ToSlash(name)] = true
-		}
-		if file, err := os.Lstat(userPath); err == nil {
-			files = append(files, file)
-		}
-	}
-
-	wasIgnored := map[string]bool{".": false}
-	for i, change := range changes {
-		file, err := os.Lstat(w.pathOf(change.Path))
-		changes[i].IsUsers = commits.IsWithin(change.Path, names) || err == nil && isAmong(file, files)
-		changes[i].WasIgnored = w.wasIgnored(change.Path, wasIgnored)
-	}
-}
-
-// wasIgnored reports whether a file, or a folder above it, was ignored under any name when the job began. known has the
-// earlier answers.
-func (w *Worktree) wasIgnored(name string, known map[string]bool) bool {
-	if _, isKnown := known[name]; !isKnown {
-		file, err := os.Lstat(w.pathOf(name))
-		isSame := err == nil && isAmong(file, w.ignored[file.ModTime().UnixNano()])
-		known[name] = isSame || w.wasIgnored(path.Dir(name), known)
-	}
-	return known[name]
+func isMissing(fullPath string) bool {
+	_, err := os.Lstat(fullPath)
+	return err != nil
 }

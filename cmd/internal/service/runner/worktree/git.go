@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +18,7 @@ import (
 
 const (
 	// maxErrorBytes limits git's words in an error.
-	maxErrorBytes = 400
+	maxErrorBytes = 600
 
 	// An editor or a shell's prompt can hold the lock of the index for a moment. It gets five seconds.
 	maxLockWaits = 20
@@ -29,23 +28,50 @@ const (
 	submoduleMode = "160000"
 )
 
+// settings returns those of git on which the runner's guarantees rest. They overrule the user's, also in hooks
+// (WORK-8.17). A git that does not know one ignores it.
+func settings(runsHooks bool) (flags []string) {
+	all := []string{
+		"core.ignoreStat=false",                    // or git would miss each later change of a file that it has staged
+		"sparse.expectFilesOutsideOfPatterns=true", // or a sparse checkout would undo hideSparedEdits
+		"gc.auto=0",              // it would see only our index, and prune what the user has staged
+		"maintenance.auto=false", // the same
+		"splitIndex.sharedIndexExpire=2.weeks.ago", // or writing our index could delete a part of the user's
+		"i18n.commitEncoding=UTF-8",                // that of a job
+		"i18n.logOutputEncoding=UTF-8",
+		"log.diffMerges=separate", // the only format that differences reads
+	}
+	if !runsHooks { // those in the configuration do not depend on the path
+		all = append(all, "core.hooksPath="+os.DevNull, "hook.reference-transaction.enabled=false", "hook.post-index-change.enabled=false")
+	}
+
+	for _, setting := range all {
+		flags = append(flags, "-c", setting)
+	}
+	return flags
+}
+
 // call is one run of git.
 type call struct {
-	args   []string
-	input  string
-	index  string // the file that replaces the index; empty for none
-	folder string // empty for the top of the worktree
+	args      []string
+	input     string
+	index     string // the file that replaces the index; empty for none
+	folder    string // empty for the top of the worktree
+	runsHooks bool   // or asks where they are
 }
 
 // run is the only function that starts git. Like a job's program, git gets no Ctrl-C from the terminal, and does not
 // outlive the runner.
 func (w *Worktree) run(ctx context.Context, c call, stdout, stderr io.Writer, drain time.Duration) (child.Exit, error) {
-	env := append(os.Environ(), "GIT_OPTIONAL_LOCKS=1") // git status must refresh the index, which read-tree relies on
+	env := append(os.Environ(),
+		"GIT_OPTIONAL_LOCKS=1", // git status must refresh the index, or each call would read the changed files again
+		"GIT_EDITOR=:",         // as git commit tells its hooks
+	)
 	if c.index != "" {
-		env = append(env, "GIT_INDEX_FILE="+c.index)
+		env = append(env, "GIT_INDEX_FILE="+w.pathForHooks(c.index))
 	}
 	process, err := child.Start(ctx, child.Options{
-		Command: append([]string{"git"}, c.args...), Dir: cmp.Or(c.folder, w.top), Env: env,
+		Command: slices.Concat([]string{"git"}, settings(c.runsHooks), c.args), Dir: cmp.Or(c.folder, w.top), Env: env,
 		Stdout: stdout, Stderr: stderr, KillAfter: w.KillAfter, DrainOutput: drain, Guard: w.Guard,
 	})
 	if err != nil {
@@ -55,11 +81,9 @@ func (w *Worktree) run(ctx context.Context, c call, stdout, stderr io.Writer, dr
 	return process.Wait(), nil
 }
 
-// output runs a command without hooks, and returns what it prints. It goes on after the end of ctx, because an
+// output runs a command, and returns what it prints. It goes on after the end of ctx, because an
 // interrupted runner must still put the folder in order. It waits for a locked index (WORK-8.8).
 func (w *Worktree) output(ctx context.Context, c call) (string, error) {
-	command := c.args[0]
-	c.args = append([]string{"-c", "core.hooksPath=" + os.DevNull}, c.args...)
 	for waits := 0; ; waits++ {
 		var stdout, stderr bytes.Buffer
 		exit, err := w.run(context.WithoutCancel(ctx), c, &stdout, &stderr, time.Minute) // a part of the output would mislead
@@ -69,7 +93,7 @@ func (w *Worktree) output(ctx context.Context, c call) (string, error) {
 
 		isLocked := strings.Contains(stderr.String(), "index.lock") // git names the file in every language
 		if !isLocked || waits == maxLockWaits {
-			return "", &gitError{command: command, words: cmp.Or(humanize.OneLine(stderr.String(), maxErrorBytes), exit.State)}
+			return "", &gitError{command: c.args[0], words: cmp.Or(humanize.OneLine(stderr.String(), maxErrorBytes), exit.State)}
 		}
 		time.Sleep(lockWait) // git has no way to wait for this lock
 	}
@@ -88,134 +112,34 @@ func records(output string) []string {
 	return strings.FieldsFunc(output, func(r rune) bool { return r == 0 })
 }
 
-// status describes the worktree. Its Skipped has the files that the job's baseline lists.
-func (w *Worktree) status(ctx context.Context) (commits.Status, error) {
-	output, err := w.git(ctx, "status", "--porcelain=v2", "-z", "--branch", "--no-ahead-behind", "--no-renames",
-		"--untracked-files=all", "--ignored=matching", "--ignore-submodules=none")
-	if err != nil {
-		return commits.Status{}, err
-	}
+func joinRecords(names []string) string { return strings.Join(names, "\x00") + "\x00" }
 
-	status := parseStatus(output)
-	status.IsMerging = status.IsMerging || w.hasUnfinishedOperation()
-	status.Skipped = w.digestsOf(w.skipped)
-	w.markSpared(status.Changes)
-	return status, nil
-}
-
-func parseStatus(output string) (status commits.Status) {
-	for _, record := range records(output) {
-		switch kind, rest, _ := strings.Cut(record, " "); kind {
-		case "#":
-			if head, found := strings.CutPrefix(rest, "branch.oid "); found && head != "(initial)" {
-				status.Head = head
-			}
-			if branch, found := strings.CutPrefix(rest, "branch.head "); found && branch != "(detached)" {
-				status.Branch = branch
-			}
-		case "1":
-			status.Changes = append(status.Changes, parseTrackedChange(rest))
-		case "u":
-			status.IsMerging = true
-		case "?":
-			name, isRepository := strings.CutSuffix(rest, "/") // git lists the files of any other folder
-			status.Changes = append(status.Changes, commits.Change{Path: name, IsUnstaged: true, IsRepository: isRepository})
-		case "!":
-			status.Ignored = append(status.Ignored, rest)
-		}
-	}
-	return status
-}
-
-// parseTrackedChange reads two letters for the index and the folder, the state of a submodule, three modes, two objects
-// and the path.
-func parseTrackedChange(record string) commits.Change {
-	fields := strings.SplitN(record, " ", 8)
-	inIndex, inFolder := fields[0][0], fields[0][1]
-	return commits.Change{
-		Path:         fields[7],
-		Old:          entryOf(fields[2], fields[5]),
-		IsStaged:     inIndex != '.',
-		IsUnstaged:   inFolder != '.',
-		IsDeleted:    fields[4] == absentMode,
-		IsRepository: fields[1][0] == 'S',
-	}
-}
-
-func entryOf(mode, object string) commits.Entry {
-	if mode == absentMode {
-		return commits.Entry{}
-	}
-	return commits.Entry{Mode: mode, Object: object}
-}
-
-// differences runs a command that compares commits or the index, and reads its raw format.
-func (w *Worktree) differences(ctx context.Context, command string, args ...string) (changes []commits.Change, _ error) {
-	format := []string{command, "--raw", "-z", "--no-abbrev", "--no-renames", "--ignore-submodules=none"}
-	output, err := w.git(ctx, slices.Concat(format, args, []string{"--"})...)
-	if err != nil {
-		return nil, err
-	}
-
-	for pair := range slices.Chunk(records(output), 2) {
-		fields := strings.Fields(strings.TrimLeft(pair[0], "\n:")) // two modes, two objects and a letter
-		if len(pair) != 2 || len(fields) != 5 {
-			return nil, fmt.Errorf("git %s has printed %q, which is no change of a file", command, pair[0])
-		}
-		changes = append(changes, commits.Change{
-			Path:         pair[1],
-			Old:          entryOf(fields[0], fields[2]),
-			IsStaged:     true,
-			IsDeleted:    fields[1] == absentMode,
-			IsRepository: slices.Contains(fields[:2], submoduleMode),
-		})
-	}
-	w.markSpared(changes)
-	return changes, nil
-}
-
-func (w *Worktree) hasUnfinishedOperation() bool {
-	return slices.ContainsFunc([]string{"MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD", "rebase-merge", "rebase-apply"}, func(name string) bool {
-		_, err := os.Stat(filepath.Join(w.gitFolder, name))
-		return err == nil
-	})
-}
-
-// skippedFiles returns those with the flag skip-worktree or assume-unchanged, whose changes git does not show.
-func (w *Worktree) skippedFiles(ctx context.Context) (names []string, _ error) {
-	output, err := w.git(ctx, "ls-files", "-v", "-z")
-	for record := range strings.SplitSeq(output, "\x00") {
-		tag, name, _ := strings.Cut(record, " ")
-		if isAssumedUnchanged := tag >= "a"; tag == "S" || isAssumedUnchanged {
-			names = append(names, name)
-		}
-	}
-	return names, err
-}
-
-// updateIndex changes an index file, or the real one if that is empty.
-func (w *Worktree) updateIndex(ctx context.Context, index string, staging commits.Staging) error {
-	if len(staging.Reset) > 0 {
-		var entries strings.Builder
-		noObject := strings.Repeat("0", len(w.baseline.Head))
-		for _, change := range staging.Reset {
-			entries.WriteString(cmp.Or(change.Old.Mode, absentMode) + " " + cmp.Or(change.Old.Object, noObject) + "\t" + change.Path + "\x00")
-		}
-		if _, err := w.output(ctx, call{args: []string{"update-index", "-z", "--index-info"}, input: entries.String(), index: index}); err != nil {
-			return err
-		}
-	}
-	if len(staging.Add) == 0 {
+// resetEntries gives each path its Old entry, in an index file or in the real one if that is empty.
+func (w *Worktree) resetEntries(ctx context.Context, index string, changes []commits.Change) error {
+	if len(changes) == 0 {
 		return nil
 	}
+	var entries strings.Builder
+	noObject := strings.Repeat("0", len(w.baseline.Head))
+	for _, change := range changes {
+		entries.WriteString(cmp.Or(change.Old.Mode, absentMode) + " " + cmp.Or(change.Old.Object, noObject) + "\t" + change.Path + "\x00")
+	}
+	_, err := w.output(ctx, call{args: []string{"update-index", "-z", "--index-info"}, input: entries.String(), index: index})
+	return err
+}
 
-	names := strings.Join(staging.Add, "\x00") + "\x00"
-	_, err := w.output(ctx, call{args: []string{"update-index", "--add", "--remove", "--replace", "-z", "--stdin"}, input: names, index: index})
+// updateIndex runs that command with some flags for each of the names, of which there may be none.
+func (w *Worktree) updateIndex(ctx context.Context, index string, names []string, flags ...string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	args := slices.Concat([]string{"update-index"}, flags, []string{"-z", "--stdin"})
+	_, err := w.output(ctx, call{args: args, input: joinRecords(names), index: index})
 	return err
 }
 
 // moveHead points the branch to another commit, and leaves the index and the folder alone.
 func (w *Worktree) moveHead(ctx context.Context, from, to string) error {
-	_, err := w.git(ctx, "update-ref", "-m", "tundish work", "HEAD", to, from)
+	_, err := w.git(ctx, "update-ref", "-m", "tundish work", "refs/heads/"+w.Branch(), to, from)
 	return err
 }

@@ -2,15 +2,17 @@
 // Package commits decides which files are work. Begin at [Open].
 //
 // No command here removes or restores files in general. The only one that writes to the folder goes from a tree that
-// a branch already holds back to the commit at which the job began.
+// a branch already holds back to the commit at which the job began, after a shelter has taken the files in its way.
 package worktree
 
 import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,10 +26,13 @@ import (
 // Options are the arguments of Open.
 type Options struct {
 	Folder    string        // anywhere in the worktree; like UserPaths, it has no symbolic link among its folders
+	Checklist string        // its real path, which is also among UserPaths; empty for none
 	UserPaths []string      // the files and folders that are never a job's work
 	Outputs   []fs.FileInfo // the same for files that are open, and may have any name
 	Guard     *child.Guard
 	KillAfter time.Duration
+	// NoteKept is told of the folder with the files of undone jobs, if earlier runners have left one.
+	NoteKept func(folder string)
 }
 
 // Worktree is the folder of a runner, which no other runner commits in. Only one goroutine may use it at a time.
@@ -37,15 +42,27 @@ type Worktree struct {
 	WasLeftOpen bool   // the runner before this one was killed
 	WantsSigned bool   // the user has told git to sign commits
 
-	top, gitFolder string
-	lock           *os.File // it is not empty while a runner has it
+	version                      gitVersion
+	top, gitFolder, commonFolder string
+	usersIndex, hooksFolder      string
+	messageHooks                 []string // those that exist, in the order in which git runs them
+	lock                         *os.File // it is not empty while a runner has it
+	tablesWithoutPick            string   // see hasUnfinishedOperation
 
-	baseline     commits.Baseline // of the present job
-	skipped      []string         // the files that git was told to skip when that began
-	ignored      filesByTime      // those that it was told to ignore
-	ignoredNames []string         // the paths that those had
-	head         string           // the commit on which the index was last staged
-	edited       []string         // the spared files that then differed from it
+	// These describe the beginning of the present job.
+	baseline     commits.Baseline
+	skipped      []string   // the files that git was told to skip
+	ignored      knownFiles // those that it was told to ignore
+	filtered     knownFiles // those that it may encrypt
+	stagedByUser []commits.Change
+	checklist    heldFile
+
+	// These describe the last look at its work.
+	head       string           // the commit on which the index was staged
+	committed  []commits.Change // those of each commit from the baseline's to that one
+	edited     []string         // the spared files that differed from it
+	ignoredNow map[string]bool  // untracked files and folders
+	isIgnored  map[string]bool  // for each new file that was seen since the program last ran
 }
 
 // ObstacleError says why the runner leaves the folder as it is.
@@ -62,19 +79,22 @@ func errorOf(obstacle commits.Obstacle) error {
 
 // Open locks a worktree, and checks that a job can begin in it (WORK-8.1). The caller must close it.
 func Open(ctx context.Context, options Options) (*Worktree, error) {
-	w := &Worktree{Options: options}
-	folders, err := w.output(ctx, call{args: []string{"rev-parse", "--show-toplevel", "--absolute-git-dir"}, folder: options.Folder})
-	if _, hasRun := errors.AsType[*gitError](err); hasRun {
-		return nil, newRefusal("--commit needs a git repository", err, "run git init and commit your files, or leave out --commit")
-	} else if err != nil {
-		return nil, newRefusal("--commit needs git", err, "install it, or leave out --commit")
+	w := &Worktree{Options: options, isIgnored: map[string]bool{}}
+	if err := w.checkVersion(ctx); err != nil {
+		return nil, err
 	}
-	w.top, w.gitFolder, _ = strings.Cut(filepath.FromSlash(folders), "\n")
-
+	if err := w.findFolders(ctx); err != nil {
+		return nil, err
+	}
 	if err := w.takeLock(); err != nil {
 		return nil, err
 	}
+
+	if kept := filepath.Join(w.commonFolder, undoneFolder); !isMissing(kept) { // a killed runner has not named it
+		w.NoteKept(kept)
+	}
 	if err := w.checkSetUp(ctx); err != nil {
+		w.checklist.release()
 		_ = w.lock.Close() // the mark of a killed runner stays
 		return nil, err
 	}
@@ -82,6 +102,34 @@ func Open(ctx context.Context, options Options) (*Worktree, error) {
 		return nil, errors.Join(err, w.lock.Close())
 	}
 	return w, nil
+}
+
+func (w *Worktree) findFolders(ctx context.Context) error {
+	args := []string{"rev-parse", "--show-toplevel", "--absolute-git-dir", "--git-common-dir", "--git-path", "index"}
+	output, err := w.output(ctx, call{args: args, folder: w.Folder})
+	paths := strings.Split(output, "\n")
+	switch {
+	case err != nil && strings.Contains(err.Error(), "safe.directory"): // git's words have the remedy
+		return newRefusal("--commit cannot use this repository", err, "")
+	case err != nil:
+		return newRefusal("--commit needs a git repository", err, "if the folder has none, run git init and commit your files, or leave out --commit")
+	case len(paths) != 4:
+		return newRefusal("--commit cannot use a repository with a line break in its path", nil, "rename that folder")
+	}
+
+	w.top = absolute(w.Folder, paths[0])
+	w.gitFolder = absolute(w.Folder, paths[1])
+	w.commonFolder = absolute(w.Folder, paths[2])
+	w.usersIndex = absolute(w.Folder, paths[3])
+	return nil
+}
+
+// absolute completes a path that git has printed in a folder.
+func absolute(folder, gitPath string) string {
+	if filepath.IsAbs(gitPath) {
+		return filepath.Clean(gitPath)
+	}
+	return filepath.Join(folder, gitPath)
 }
 
 func newRefusal(text string, cause error, remedy string) error {
@@ -124,12 +172,13 @@ func (w *Worktree) checkSetUp(ctx context.Context) (err error) {
 
 	signs, _ := w.git(ctx, "config", "--bool", "commit.gpgsign") // it fails if that is not set
 	w.WantsSigned = signs == "true"
-	return nil
+	return w.findMessageHooks(ctx)
 }
 
 // Close lets another runner use the worktree.
 func (w *Worktree) Close() {
 	os.Remove(w.ownIndexPath())
+	w.checklist.release()
 	_ = w.lock.Truncate(0) // at worst, the next runner waits for a job of another
 	_ = w.lock.Close()
 }
@@ -138,10 +187,12 @@ func (w *Worktree) Close() {
 func (w *Worktree) Branch() string { return w.baseline.Branch }
 
 // Begin notes the state in which a job finds the folder. It fails if somebody has changed files or the branch.
-func (w *Worktree) Begin(ctx context.Context) (err error) {
-	if w.skipped, err = w.skippedFiles(ctx); err != nil {
+func (w *Worktree) Begin(ctx context.Context) error {
+	shown, skipped, err := w.trackedFiles(ctx)
+	if err != nil {
 		return err
 	}
+	w.skipped = skipped
 	status, err := w.status(ctx)
 	if err != nil {
 		return err
@@ -149,13 +200,23 @@ func (w *Worktree) Begin(ctx context.Context) (err error) {
 	if err := errorOf(w.baseline.ObstacleToStart(status)); err != nil {
 		return err
 	}
+	if status.Filters, err = w.filtersOf(ctx, shown); err != nil {
+		return err
+	}
 
 	w.baseline = w.baseline.Next(status)
-	w.ignored = w.identify(status.Ignored)
-	w.ignoredNames = status.Ignored
+	w.ignored = w.identify(slices.Concat(status.Ignored, w.baseline.Exposed(status)))
+	w.filtered = w.identify(slices.Collect(maps.Keys(status.Filters)))
+	w.holdChecklist()
+
 	w.head = status.Head
+	w.edited = w.baseline.SparedEdits(status)
+	w.stagedByUser = slices.DeleteFunc(status.Changes, func(change commits.Change) bool { return !change.IsStaged })
 	return nil
 }
+
+// BeginTry must precede each run of the job's program, which may change the rules for ignored files.
+func (w *Worktree) BeginTry() { clear(w.isIgnored) }
 
 // FindCommit returns the commit that an earlier runner has made for a job, or "". It reads only the history since the
 // job was published.
