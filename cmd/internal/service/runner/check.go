@@ -106,24 +106,37 @@ func (r *runner) checkBeforeJobs(ctx context.Context) error {
 // checkAfterUndoing returns an error if an undone job has left the folder in a state in which no job could pass, such as
 // without a package that it has uninstalled (WORK-8.16). One failure could be a flaky test's.
 func (j *committedJob) checkAfterUndoing(ctx context.Context) error {
-	if j.undoneJob == 0 || j.Check == "" {
+	if j.undoneJob == 0 {
 		return nil
 	}
 
-	j.Note("running the check, because job %d was undone", j.undoneJob)
-	failure, err := j.runCheck(ctx, environment())
+	failure, err := j.repeatTrials(ctx)
 	if failure != nil && ctx.Err() == nil {
-		j.Note("the check has failed (%s); running it once more", failure.state)
-		failure, err = j.runCheck(ctx, environment())
+		j.Note("%s has failed (%s); running it once more", failure.step, failure.state)
+		failure, err = j.repeatTrials(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	if failure != nil {
-		return newRefusal(fmt.Sprintf("the check %q fails since job %d was undone (%s)", j.Check, j.undoneJob, failure.state),
+		return newRefusal(fmt.Sprintf("%s fails since job %d was undone (%s)", failure.step, j.undoneJob, failure.state),
 			"repair what that job has changed outside of git, such as installed packages or ignored files, and start the runner again")
 	}
 
 	j.undoneJob = 0
 	return j.begin(ctx) // the check may have written ignored files
+}
+
+// repeatTrials runs what has passed before the first job: the check, and the hooks for this job's message.
+func (j *committedJob) repeatTrials(ctx context.Context) (*stepFailure, error) {
+	if j.Check != "" {
+		j.Note("running the check, because job %d was undone", j.undoneJob)
+		if failure, err := j.runCheck(ctx, environment()); err != nil || failure != nil {
+			return failure, err
+		}
+	}
+	if !j.hasAcceptedMessage[j.ID] {
+		return nil, nil
+	}
+	return j.askHooks(ctx, j.facts())
 }

@@ -30,9 +30,6 @@ func (r *runner) tryMessages(ctx context.Context) error {
 		case err != nil:
 			return err
 		case failure != nil:
-			if failure.output != "" {
-				_, _ = fmt.Fprintln(r.Stderr, failure.output)
-			}
 			return r.newRejectionError(job, failure)
 		}
 	}
@@ -74,14 +71,23 @@ func (r *runner) tryMessage(ctx context.Context, job commits.Job) (*stepFailure,
 	if !r.triesMessages() || r.hasAcceptedMessage[job.ID] {
 		return nil, nil
 	}
+	failure, err := r.askHooks(ctx, job)
+	r.hasAcceptedMessage[job.ID] = failure == nil && err == nil
+	return failure, err
+}
+
+// askHooks prints their words only if they reject the message.
+func (r *runner) askHooks(ctx context.Context, job commits.Job) (*stepFailure, error) {
 	ctx, stop := withTimeLimit(ctx, r.Timeout)
 	defer stop()
 
 	words := newOutput()
 	hook, err := r.worktree.TryMessage(ctx, job.Message(), words)
 	if err != nil || hook == "" {
-		r.hasAcceptedMessage[job.ID] = err == nil
 		return nil, err
+	}
+	if !words.isBlank() {
+		_, _ = fmt.Fprintln(r.Stderr, words.longExcerpt())
 	}
 
 	state := "the message was rejected"
