@@ -34,6 +34,10 @@ type Input struct {
 	Turn     string     // the host's id of the turn
 	WakeMail []Headline // the mail with which a waiter has begun this turn
 
+	// A plugin of tundish sets these.
+	TakesNoText      bool    // it would drop any output, as after Esc
+	UnconfirmedItems []int64 // it has passed these to its host, and has not seen them stored
+
 	// These are set at the end of a turn.
 	LastAnswer          string // what the agent has said last; it can hold secrets
 	WasContinued        bool   // a hook has kept this turn from ending before

@@ -20,7 +20,14 @@ func Opencode() Host {
 }
 
 func readOpencodeMember(in *Input, name string, value json.RawMessage) {
-	if name == "is_subagent" && string(value) == "true" {
-		in.Subagent = true
+	switch name {
+	case "is_subagent":
+		in.Subagent = in.Subagent || string(value) == "true"
+	case "takes_no_text":
+		in.TakesNoText = string(value) == "true"
+	case "unconfirmed_items":
+		if json.Unmarshal(value, &in.UnconfirmedItems) != nil {
+			in.UnconfirmedItems = nil
+		}
 	}
 }

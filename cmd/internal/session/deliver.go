@@ -141,6 +141,7 @@ func (d *Delivery) isSessionStart() bool {
 // print writes the hook's output. A hook can print only once, so print chooses among a welcome
 // notice, a bare greeting, repeated mail and new mail.
 func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
+	greeting += r.mentionUnconfirmed(ctx, in, d, s)
 	notice := ""
 	if d.isSessionStart() && d.Plugin {
 		notice, err = welcome(ctx, in, d.Pull.Program, s)

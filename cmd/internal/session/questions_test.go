@@ -113,10 +113,8 @@ func TestAQuestionDoesNotWakeAnAgentThatItsUserHasStopped(t *testing.T) {
 // Its waiter cannot see whether a turn still runs, and the reminder might arrive after the reply.
 // Rules: MSG-5.11
 func TestAHostWithAPluginIsRemindedOnlyAtTheEndOfATurn(t *testing.T) {
-	d := newDesk(t)
-	w := d.start("opencode", d.clone("app", "me/app", "main"))
-	w.fire("chat.message")
-	d.ask(w.Records.ByConversation("opencode", w.hook.Input.Conversation).Name)
+	w, name := withPlugin(t)
+	w.ask(name)
 	w.has(w.fire("tool.execute.after"), "migration")
 
 	w.isEmpty(w.idles(3 * time.Minute))

@@ -59,17 +59,19 @@ func (h Hook) PromptOrigin(s *rules.Session) stops.Origin {
 }
 
 // BeforeMail records the session's subagents and timers, and settles its messages if the user has typed. It
-// reports whether the host would show mail that the hook prints (HOOK-5.3).
+// reports whether the host would show mail that the hook prints (HOOK-5.3, HOOK-5.4).
 func (t Tracker) BeforeMail(ctx context.Context, in *app.Inbox, h Hook, s *rules.Session) (showsMail bool, err error) {
+	takesText := !h.Input.TakesNoText
 	if s.Key == "" {
-		return true, nil
+		return takesText, nil
 	}
 	err = errors.Join(t.TrackSubagents(ctx, h, s), t.trackTimers(ctx, h, s))
 	if h.PromptOrigin(s) == stops.User {
 		t.settleMessages(ctx, in, h, s)
 	}
 	t.trackRecount(h, s)
-	return !h.endsOwnTurn() || t.sessions.Records.Task(s).MayContinue(h.Host.ContinuationLimit(h.Getenv), h.Input.WasContinued), err
+	isAtLimit := h.endsOwnTurn() && !t.sessions.Records.Task(s).MayContinue(h.Host.ContinuationLimit(h.Getenv), h.Input.WasContinued)
+	return takesText && !isAtLimit, err
 }
 
 // trackRecount records that the host has reset its count of a turn's continuations. The time of the last hook could not

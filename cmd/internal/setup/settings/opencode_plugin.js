@@ -1,17 +1,18 @@
 // Written by "tundish init opencode", which overwrites it each time: a file that was
 // edited is kept beside it.
 // It runs the command below when a prompt is sent, when a tool has answered, and when
-// the session goes idle, and gives the model what the command printed. Text that
-// opencode drops, as when another plugin refuses the prompt, comes with the next prompt.
+// the session goes idle, and gives the model what the command printed. If opencode
+// does not store that, as when another plugin refuses the prompt, the next prompt names its items.
 import { spawn } from "node:child_process"
 
 const command = ["tundish"]
 const timeout = 5000 // milliseconds
 
-const maxRepeats = 5
-const repeatNote = "This mail may not have reached you, so here it is again.\n"
-// A job is never repeated, because it may be done or with another agent by then.
-const aboutJobs = /^Mail from the tundish inbox of .*(Apart from jobs|about your jobs)/m
+// A job is never named again, because it may be done or with another agent by then.
+const aboutJobs = /^Mail from the tundish inbox of .*Apart from jobs/m
+const itemTag = /^\[[^\]\n]*#(\d+)\]/gm
+
+const itemsIn = (text) => (aboutJobs.test(text) ? [] : [...text.matchAll(itemTag)].map((found) => Number(found[1])))
 
 // end kills the command with all that it started: it leads a process group.
 function end(child) {
@@ -23,7 +24,7 @@ function end(child) {
   }
 }
 
-// mail resolves to what the command printed; to nothing when it failed or was too slow.
+// mail resolves to what the command printed; to undefined when it failed or was too slow.
 function mail(folder, event) {
   return new Promise((resolve) => {
     const child = spawn(command[0], command.slice(1), {
@@ -37,8 +38,8 @@ function mail(folder, event) {
       clearTimeout(timer)
       resolve(text)
     }
-    child.once("error", () => answer(""))
-    child.once("close", (code) => answer(code === 0 ? Buffer.concat(printed).toString("utf8").trim() : ""))
+    child.once("error", () => answer(undefined))
+    child.once("close", (code) => answer(code === 0 ? Buffer.concat(printed).toString("utf8").trim() : undefined))
     child.stdout.on("data", (part) => printed.push(part))
     child.stdin.once("error", () => {}) // the command need not read
     child.stdin.end(JSON.stringify(event))
@@ -46,52 +47,61 @@ function mail(folder, event) {
 }
 
 export const TundishPlugin = async ({ client, directory }) => {
-  // unconfirmed has the texts that no stored part of their session has shown yet. Until one
-  // has been confirmed, opencode may not report its parts at all, so none is repeated.
+  // unconfirmed has the outputs that no stored part of their session has shown yet. Another plugin
+  // may only have reworded one, so its text is never given to the model again. Until one has been
+  // confirmed, opencode may not report its parts at all, so none is named.
   let unconfirmed = []
   let hasConfirmed = false
 
   const confirm = (part) => {
     const stored = part?.text ?? part?.state?.output
     if (typeof stored !== "string") return
-    const rest = unconfirmed.filter(({ session, text }) => session !== part.sessionID || !stored.includes(text))
-    hasConfirmed ||= rest.length < unconfirmed.length
-    unconfirmed = rest
+    const isStored = (one) => one.session === part.sessionID && (stored.includes(one.text) || (one.partID && one.partID === part.id))
+    hasConfirmed ||= unconfirmed.some(isStored)
+    unconfirmed = unconfirmed.filter((one) => !isStored(one))
   }
 
-  // repeat returns what a session has lost, apart from the text of the prompt that brings it.
-  const repeat = (session, parts) => {
-    const isInPrompt = (text) => parts.some((part) => part.text?.includes(text))
-    const earlier = unconfirmed.filter((one) => one.session === session && !isInPrompt(one.text))
-    const lost = earlier.filter((one) => one.repeats++ < maxRepeats)
-    unconfirmed = unconfirmed.filter((one) => !earlier.includes(one) || lost.includes(one))
-    return hasConfirmed ? lost.map(({ text }) => `${repeatNote}${text}\n`).join("") : ""
-  }
-
-  // ask tells the command where it is; a session with a parent is a subagent's.
-  const ask = async (name, session) => {
-    const event = { hook_event_name: name, session_id: session, cwd: directory }
+  // ask tells the command where it is; a session with a parent is a subagent's. members are further ones of the
+  // event. The command names the items of the outputs in doubt, and then its own output stands for those.
+  const ask = async (name, session, { members, inDoubt = [], partID } = {}) => {
+    const event = { hook_event_name: name, session_id: session, cwd: directory, ...members }
+    const named = hasConfirmed ? inDoubt.flatMap((one) => one.items) : []
+    if (named.length > 0) event.unconfirmed_items = named
     try {
       const known = await client.session.get({ path: { id: session } })
       if (known.data?.parentID) event.agent_id = session
       const text = await mail(directory, event)
-      if (text !== "" && !aboutJobs.test(text)) unconfirmed.push({ session, text, repeats: 0 })
+      if (text === undefined) return ""
+      unconfirmed = unconfirmed.filter((one) => !inDoubt.includes(one))
+      if (text !== "") unconfirmed.push({ session, text, partID, items: [...named, ...itemsIn(text)] })
       return text
     } catch {
       return ""
     }
   }
+
+  // hasEndedWell reports whether the model has finished its last answer. It has not if the user has stopped the turn
+  // or refused a tool, or after an error.
+  const hasEndedWell = async (id) => {
+    const messages = await client.session.messages({ path: { id }, query: { limit: 1 } }).catch(() => ({}))
+    const last = messages.data?.at(-1)?.info
+    return last?.role === "assistant" && Boolean(last.time?.completed) && !last.error && last.finish !== "tool-calls"
+  }
+
   return {
     "chat.message": async ({ sessionID }, output) => {
-      const text = repeat(sessionID, output.parts) + (await ask("chat.message", sessionID))
-      if (text === "") return
       const messageID = output.message.id
       const id = messageID.replace(/^msg/, "prt") + "tundish"
-      output.parts.push({ id, sessionID, messageID, type: "text", text, synthetic: true })
+      const isInPrompt = (one) => output.parts.some((part) => part.text?.includes(one.text))
+      const inDoubt = unconfirmed.filter((one) => one.session === sessionID && !isInPrompt(one))
+      const text = await ask("chat.message", sessionID, { inDoubt, partID: id })
+      if (text !== "") output.parts.push({ id, sessionID, messageID, type: "text", text, synthetic: true })
     },
     "tool.execute.after": async ({ sessionID }, output) => {
-      const text = await ask("tool.execute.after", sessionID)
-      if (text !== "") output.output = `${output.output}\n\n${text}`
+      // The result of an MCP tool has another form, so its mail waits for the next tool or the end of the turn.
+      const takesText = typeof output?.output === "string"
+      const text = await ask("tool.execute.after", sessionID, { members: { takes_no_text: !takesText } })
+      if (text !== "" && takesText) output.output = `${output.output}\n\n${text}`
     },
     event: async ({ event }) => {
       if (event.type === "message.part.updated") confirm(event.properties.part)
@@ -102,8 +112,9 @@ export const TundishPlugin = async ({ client, directory }) => {
       if (!session) return
       const { agent, model } = session
       const chosen = model && { model: { providerID: model.providerID, modelID: model.id }, variant: model.variant }
-      const text = await ask("session.idle", id)
-      if (text === "") return
+      const mayGoOn = await hasEndedWell(id)
+      const text = await ask("session.idle", id, { members: { takes_no_text: !mayGoOn } })
+      if (text === "" || !mayGoOn) return
       await client.session.prompt({ path: { id }, body: { agent, ...chosen, parts: [{ type: "text", text }] } })
     },
   }

@@ -3,6 +3,7 @@
 package settings
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,52 +13,108 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/host"
 )
 
-// opencodeDriver plays opencode for the plugin. Each argument is a prompt, which is stored or refused, and the driver
-// prints how many copies of the mail the plugin has added to each. The stored parts are reported as opencode 1.19.5 does.
+// opencodeDriver plays opencode for the plugin, with the events of version 1.19.5. Each argument is a step. For each, the
+// driver prints what the model has got: "mail", the ids that were named, or "-". Mail waits from the second step on.
 const opencodeDriver = `
 import { TundishPlugin } from "./plugin.mjs"
 import { writeFileSync } from "node:fs"
 
-const hooks = await TundishPlugin({ client: { session: { get: async () => ({ data: {} }) } }, directory: process.cwd() })
-const copies = []
-for (const [i, fate] of process.argv.slice(2).entries()) {
-  writeFileSync("output", ["greeting", process.env.MAIL][i] ?? "")
-  const output = { message: { id: "msg_" + i }, parts: [{ type: "text", text: "Go on." }] }
-  await hooks["chat.message"]({ sessionID: "ses_1" }, output)
-  copies.push(JSON.stringify(output.parts).split("letter").length - 1)
-  for (const part of fate === "stored" ? output.parts : []) {
-    await hooks.event({ event: { type: "message.part.updated", properties: { part: { sessionID: "ses_1", ...part } } } })
-  }
+const sessionID = "ses_1"
+const answer = { role: "assistant", time: { completed: 1 }, finish: "stop" }
+const lastMessages = {
+  "idle": answer,
+  "idle-after-esc": { ...answer, error: { name: "MessageAbortedError" } },
+  "idle-before-the-abort-is-stored": { role: "assistant", time: {} },
+  "idle-before-an-answer": { role: "user", time: {} },
+  "idle-after-a-refused-tool": { ...answer, finish: "tool-calls" },
 }
-console.log(copies.join(" "))
+let step, got
+const hooks = await TundishPlugin({ directory: process.cwd(), client: { session: {
+  get: async () => ({ data: {} }),
+  messages: async () => ({ data: [{ info: lastMessages[step] }] }),
+  prompt: async ({ body }) => (got = body.parts[0].text),
+} } })
+const store = (part) => hooks.event({ event: { type: "message.part.updated", properties: { part: { sessionID, ...part } } } })
+
+const results = []
+for (const [i, name] of process.argv.slice(2).entries()) {
+  step = name
+  got = ""
+  if (i < 2) writeFileSync("unread", ["greeting", process.env.MAIL][i])
+
+  if (step in lastMessages) {
+    await hooks.event({ event: { type: "session.idle", properties: { sessionID } } })
+  } else if (step.includes("tool")) {
+    const output = step === "mcp-tool" ? { content: [] } : { output: "result" }
+    await hooks["tool.execute.after"]({ sessionID }, output)
+    if (step !== "mcp-tool") got = output.output
+    await store({ state: { output: step === "reworded-tool" ? "censored" : got } })
+  } else {
+    const output = { message: { id: "msg_" + i }, parts: [] }
+    await hooks["chat.message"]({ sessionID }, output)
+    got = output.parts[0]?.text ?? ""
+    if (step === "stored" || step === "reworded") await store({ ...output.parts[0], text: step === "stored" ? got : "censored" })
+  }
+  results.push(got.includes("letter") ? "mail" : (got.match(/named (.*)/)?.[1] ?? "-"))
+}
+console.log(results.join(" "))
 `
 
-// Rules: RCPT-7.2
-func TestThePluginOfOpencodeRepeatsWhatWasNotStored(t *testing.T) {
+// opencodeHook stands for tundish pull.
+const opencodeHook = `input=$(cat)
+case $input in *'"takes_no_text":true'*) exit ;; esac
+echo "$input" | sed -n 's/.*"unconfirmed_items":\(\[[0-9,]*\]\).*/named \1/p'
+cat unread
+: >unread
+`
+
+// playOpencode fails unless the steps of opencodeDriver have these results.
+func playOpencode(t *testing.T, mail, steps, want string) {
+	t.Helper()
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("node is not installed")
 	}
 	folder := t.TempDir()
-	for name, text := range map[string][]byte{"plugin.mjs": withCommand(opencodePluginText, []string{"cat", "output"}), "driver.mjs": []byte(opencodeDriver)} {
-		if err := os.WriteFile(filepath.Join(folder, name), text, 0o600); err != nil {
+
+	// A stall of the machine must not end the hook.
+	plugin := strings.Replace(string(withCommand(opencodePluginText, []string{"sh", "hook.sh"})), "const timeout = 5000", "const timeout = 600000", 1)
+	for name, text := range map[string]string{"plugin.mjs": plugin, "driver.mjs": opencodeDriver, "hook.sh": opencodeHook} {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	message := host.MessageLead("fixer") + "letter"
-	for _, c := range []struct{ mail, prompts, want string }{
-		{message, "stored,stored,stored", "0 1 0"},
-		{message, "stored,refused,stored,stored", "0 1 1 0"},
-		{message, "stored" + strings.Repeat(",refused", 7), "0 1 1 1 1 1 1 0"},
-		{message, "unreported,unreported,unreported", "0 1 0"},
-		{host.JobLead("fixer", []string{"todo"}) + "letter", "stored,refused,stored", "0 1 0"},
-		{host.JobNoteLead("fixer") + "letter", "stored,refused,stored", "0 1 0"},
-	} {
-		cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Split(c.prompts, ",")...)...)
-		cmd.Dir = folder
-		cmd.Env = append(os.Environ(), "MAIL="+c.mail)
-		if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != c.want {
-			t.Errorf("for %q and %q, the copies are %q (%v), want %q", c.mail, c.prompts, out, err, c.want)
-		}
+	cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Fields(steps)...)...)
+	cmd.Dir = folder
+	cmd.Env = append(os.Environ(), "MAIL="+mail)
+	if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != want {
+		t.Errorf("for %q, the model gets %q (%v), want %q", steps, out, err, want)
 	}
+}
+
+func twoLetters(lead string) string {
+	return fmt.Sprintf("%s[mail:fixer#3] from ann\nletter about [ci#9]\n[mail:fixer#4] from ann\nletter", lead)
+}
+
+// Rules: RCPT-7.2
+func TestThePluginOfOpencodeNamesWhatWasNotStored(t *testing.T) {
+	for steps, want := range map[string]string{
+		"stored stored stored":                 "- mail -",
+		"stored refused stored stored":         "- mail [3,4] -",
+		"stored refused refused stored stored": "- mail [3,4] [3,4] -",
+		"stored reworded stored":               "- mail -",
+		"stored tool stored":                   "- mail -",
+		"stored reworded-tool stored stored":   "- mail [3,4] -",
+		"stored idle stored stored":            "- mail [3,4] -",
+		"unreported unreported unreported":     "- mail -",
+	} {
+		playOpencode(t, twoLetters(host.MessageLead("fixer")), steps, want)
+	}
+	playOpencode(t, twoLetters(host.JobLead("fixer", []string{"todo"})), "stored refused stored", "- mail -")
+}
+
+// Rules: HOOK-5.4
+func TestThePluginOfOpencodeLeavesMailThatItCannotPassOn(t *testing.T) {
+	steps := "stored mcp-tool idle-after-esc idle-before-the-abort-is-stored idle-before-an-answer idle-after-a-refused-tool idle"
+	playOpencode(t, twoLetters(host.MessageLead("fixer")), steps, "- - - - - - mail")
 }
