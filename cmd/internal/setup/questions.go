@@ -97,13 +97,30 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (q Questions, err 
 	offer(Servers, len(q.Servers) > 0)
 	offer(TrustedApps, (offersWatch || r.Watch == settings.On) && mayUseGitHub && trustIsUndecided(deps.Database, r.Place))
 	offer(Notifications, canNotify(deps))
-	offer(Permissions, isOpen(r.Allow, func(p *HostPlan) bool { return p.Host.CanAllow(r.Place) && !p.Host.Allowed(r.Place) }))
+	offer(Permissions, isOpen(r.Allow, plan.lacksPermissions))
 	offer(Instructions, isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place) }))
 	if !slices.Contains(q.Open, Instructions) { // a yes to those also renews them
 		text := deps.InstructionsText(deps.Database.GlobalFlags())
 		offer(NewInstructions, isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.OutdatedInstructions(r.Place, text) != "" }))
 	}
 	return q, nil
+}
+
+// lacksPermissions reports whether --allow has something to add for a host. The receipt alone does not tell, because
+// it is written first, and init may have failed after that (SETUP-4.8).
+func (plan *Plan) lacksPermissions(p *HostPlan) bool {
+	h, place := p.Host, plan.Request.Place
+	if !h.CanAllow(place) || !h.Allowed(place) {
+		return h.CanAllow(place)
+	}
+
+	binary, err := plan.deps.hookBinary()
+	in, _ := AgentInbox(plan.deps.Database, place, binary)
+	if err != nil || h.AllowedElsewhere(place, in) { // NewPlan reports both
+		return false
+	}
+	changes, _ := h.PlanAllow(place, in, nil) // nothing can be added to a file that cannot be used
+	return slices.ContainsFunc(changes, func(c *settings.Change) bool { return !c.IsRecord && !c.IsEmpty() })
 }
 
 // findLogins fills in the fields of q about logins. lacksWatch says that init would offer Watching with one.

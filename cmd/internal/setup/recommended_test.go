@@ -122,3 +122,32 @@ func TestPlainInitOffersToRenewOnlyOutdatedInstructions(t *testing.T) {
 		t.Error("a yes has not renewed them")
 	}
 }
+
+// Rules: SETUP-4.8
+func TestPlainInitOffersThePermissionsThatAFailedRunHasOnlyRecorded(t *testing.T) {
+	m := newMachine(t)
+	request := m.request(Request{Host: "claude-code", Allow: on})
+	applyPlan := func(wanted func(*settings.Change) bool) (isOffered bool) {
+		plan, err := NewPlan(t.Context(), m.deps, request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, change := range plan.Changes() {
+			if wanted(change) {
+				err = errors.Join(err, change.Apply())
+			}
+		}
+		q, openErr := OpenQuestions(t.Context(), m.deps, m.request(Request{Host: "claude-code"}))
+		if err := errors.Join(err, openErr); err != nil {
+			t.Fatal(err)
+		}
+		return slices.Contains(q.Open, Permissions)
+	}
+
+	if !applyPlan(func(c *settings.Change) bool { return c.IsRecord }) {
+		t.Error("it does not offer the missing permissions")
+	}
+	if applyPlan(func(*settings.Change) bool { return true }) {
+		t.Error("it offers permissions that are there")
+	}
+}

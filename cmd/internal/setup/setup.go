@@ -112,7 +112,9 @@ func Hosts(r Request) ([]settings.Settings, error) {
 		h, err := namedHost(r)
 		return []settings.Settings{h}, err
 	case r.Remove:
-		return ConfiguredHosts(r.Place), nil
+		return slices.DeleteFunc(settings.All(), func(h settings.Settings) bool {
+			return !isConfigured(h, r.Place) && !h.HasUnfinishedRemoval(r.Place)
+		}), nil
 	}
 	installed := slices.DeleteFunc(settings.All(), func(h settings.Settings) bool {
 		return h.Path(r.Place) == "" || !h.Installed(r.Place)
@@ -124,16 +126,16 @@ func Hosts(r Request) ([]settings.Settings, error) {
 }
 
 // ConfiguredHosts returns the hosts that have hooks, permissions or instructions of tundish in a place.
-func ConfiguredHosts(p settings.Place) (configured []settings.Settings) {
-	for _, h := range settings.All() {
-		if h.Path(p) == "" {
-			continue
-		}
-		if report := h.Check(p, settings.Expected{}); !report.Absent() || h.Allowed(p) || hasOwnInstructions(h, p) {
-			configured = append(configured, h)
-		}
+func ConfiguredHosts(p settings.Place) []settings.Settings {
+	return slices.DeleteFunc(settings.All(), func(h settings.Settings) bool { return !isConfigured(h, p) })
+}
+
+func isConfigured(h settings.Settings, p settings.Place) bool {
+	if h.Path(p) == "" {
+		return false
 	}
-	return configured
+	report := h.Check(p, settings.Expected{})
+	return !report.Absent() || h.Allowed(p) || hasOwnInstructions(h, p)
 }
 
 // namedHost returns the host of a request, or an error if it cannot do what the request asks for.

@@ -23,6 +23,9 @@ type Options struct {
 	Mode       fs.FileMode // 0 stands for 0600
 	Like       fs.FileInfo // if set, the new file gets this file's owner and group, as far as possible
 	LinkBeside string      // if set, a link to the temporary file is put beside this path, for Abandoned
+
+	// LastCheck, if set, runs between the sync and the rename. Commit returns its error unchanged.
+	LastCheck func() error
 }
 
 // File is a file that is being written.
@@ -31,6 +34,8 @@ type File struct {
 	target  string
 	replace bool
 	link    string // the symbolic link that was created for Options.LinkBeside
+
+	lastCheck func() error
 }
 
 // Create starts writing the file at path. The caller must call Discard in the end, even after
@@ -48,7 +53,7 @@ func Create(path string, o Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{File: temp, target: target, replace: o.Replace}
+	f := &File{File: temp, target: target, replace: o.Replace, lastCheck: o.LastCheck}
 
 	if o.LinkBeside != "" {
 		f.linkBeside(o.LinkBeside)
@@ -86,16 +91,30 @@ func createLocked(folder, pattern string) (*os.File, error) {
 
 // Commit syncs the file and renames it to its final name. It fails with fs.ErrExist if that name
 // exists and Options.Replace was not set.
-func (f *File) Commit() error {
+func (f *File) Commit() error { return f.CommitAs(f.target) }
+
+// CommitAs is Commit for another name in the same folder.
+func (f *File) CommitAs(name string) error {
 	if err := f.Sync(); err != nil {
 		return err
 	}
 	f.Release()
-	if err := Rename(f.Name(), f.target, f.replace); err != nil {
+	if f.lastCheck != nil {
+		if err := f.lastCheck(); err != nil {
+			return err
+		}
+	}
+	if err := Rename(f.Name(), name, f.replace); err != nil {
 		return err
 	}
-	SyncFolder(filepath.Dir(f.target))
+	SyncFolder(filepath.Dir(name))
 	return nil
+}
+
+// HasOwnerOf reports whether the file has the same owner as other. That may fail despite Options.Like.
+func (f *File) HasOwnerOf(other fs.FileInfo) bool {
+	info, err := f.Stat()
+	return err == nil && sameOwner(info, other)
 }
 
 // Release prepares the file for being renamed or removed. On Windows that requires closing it;
@@ -117,7 +136,8 @@ func (f *File) Discard() {
 }
 
 // Rename moves a file. Unless replace is set, it fails with fs.ErrExist if the new name exists. On
-// a file system without hard links, it ensures that by reserving the name with an empty file first.
+// a file system without hard links, it looks for the name just before the rename, and so misses a file that appears
+// in between. Reserving the name would leave an empty file there if the process were killed.
 func Rename(from, to string, replace bool) error {
 	if replace {
 		return Retry(func() error { return os.Rename(from, to) })
@@ -131,14 +151,10 @@ func Rename(from, to string, replace bool) error {
 		return err
 	}
 
-	reserved, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
+	if _, err := os.Lstat(to); err == nil {
+		return &os.LinkError{Op: "rename", Old: from, New: to, Err: fs.ErrExist}
 	}
-	if err = errors.Join(reserved.Close(), os.Rename(from, to)); err != nil {
-		_ = os.Remove(to)
-	}
-	return err
+	return Rename(from, to, true)
 }
 
 // SyncFolder makes the names in a folder survive a power cut, on systems that can sync folders.

@@ -143,6 +143,17 @@ func (s Settings) planWakeFilesRemoval(p Place, changes []*Change) ([]*Change, e
 	return changes, nil
 }
 
+// HasUnfinishedRemoval reports whether a command has ended while the file of hooks was the same as its backup, so
+// that only the backup is left to remove (SETUP-4.7).
+func (s Settings) HasUnfinishedRemoval(p Place) bool {
+	if s.Path(p) == "" {
+		return false
+	}
+	f, _ := readFile(s.Path(p)) // a file that cannot be read counts as missing
+	original, _ := readFile(f.originalPath())
+	return f.isPutBackFrom(original)
+}
+
 // planFileRemoval plans how to remove tundish's entries from one file. If a change of that file is
 // already planned, pass it as earlier, and it is extended. Otherwise pass nil.
 func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Change, error) {
@@ -158,9 +169,10 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 	c := cmp.Or(earlier, &Change{Path: f.path, file: f, after: f.text, mode: f.mode})
 	c.Undoes = true
 	if len(found) == 0 {
-		copyLeftByCrash := original.exists && f.exists && bytes.Equal(original.text, f.text)
-		if copyLeftByCrash && earlier == nil {
-			c.removesBackup, c.Backup = true, f.originalPath()
+		if earlier == nil && f.isPutBackFrom(original) {
+			c.Backup, c.after = f.originalPath(), original.text
+			c.removesBackup = bytes.Equal(original.text, f.text)
+			c.restoresBackup = !c.removesBackup
 		}
 		return c, nil
 	}
