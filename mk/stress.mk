@@ -34,5 +34,6 @@ monkey: ## use one database in every way at random, with kills and full disks, f
 	TUNDISH_MONKEY=$(MONKEYTIME) TUNDISH_MONKEY_SEED=$(SEED) TUNDISH_MONKEY_STEPS='$(STEPS)' \
 		$(TEST) -count=1 -timeout 24h -v -run 'TestMonkey$$/$(ONLY)' ./internal/test/interop
 
-faults: ## inflict each fault on the background processes, and twenty random mixes from SEED; ONLY selects by name
+faults: ## inflict a fault at each system call that writes a user's file, each on the background processes, and twenty random mixes from SEED; ONLY selects by name
+	TUNDISH_LONG=1 $(TEST) -count=1 -timeout 2h -run '(FaultAtEachCall|SaysThatItMayBe|RepeatNoID)$$/$(ONLY)' ./internal/test/interop
 	TUNDISH_LONG=1 TUNDISH_HEAL_SEED=$(SEED) $(TEST) -count=1 -timeout 1h -v -run 'TestAFailedBuildGetsThroughRandomFaults/$(ONLY)' ./cmd/tundish

@@ -57,9 +57,10 @@ type Options = sqlstore.Options
 // until the first View or Update. See [sqlstore.Open].
 func Open(ctx context.Context, path string, opts Options) (*Store, error) {
 	return sqlstore.Open(ctx, sqlstore.Driver{
-		Connector: newConnector,
-		WithMode:  withMode,
-		Classify:  classify,
+		Connector:    newConnector,
+		WithMode:     withMode,
+		Classify:     classify,
+		ExtendedCode: extendedCode,
 	}, path, opts)
 }
 
@@ -130,4 +131,10 @@ func classify(err error) domain.Code {
 		return domain.Internal
 	}
 	return sqlstore.PrimaryCode(int(e.Code))
+}
+
+// extendedCode implements [sqlstore.Driver.ExtendedCode].
+func extendedCode(err error) int {
+	e, _ := errors.AsType[sqlite3.Error](err)
+	return int(e.ExtendedCode)
 }

@@ -63,9 +63,10 @@ func Open(ctx context.Context, path string, opts Options) (*Store, error) {
 		}
 	}
 	return sqlstore.Open(ctx, sqlstore.Driver{
-		Connector: newConnector,
-		WithMode:  withMode,
-		Classify:  classify,
+		Connector:    newConnector,
+		WithMode:     withMode,
+		Classify:     classify,
+		ExtendedCode: extendedCode,
 	}, path, opts)
 }
 
@@ -111,4 +112,13 @@ func classify(err error) domain.Code {
 		return domain.Internal
 	}
 	return sqlstore.PrimaryCode(int(code))
+}
+
+// extendedCode implements [sqlstore.Driver.ExtendedCode].
+func extendedCode(err error) int {
+	var code sqlite3.ExtendedErrorCode
+	if !errors.As(err, &code) {
+		return 0
+	}
+	return int(code)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// ErrUnknown is in the chain of an error after which it is unknown whether a change was stored. The
-// SQLite stores never return it. See [OutboxUnits] for the meaning of their errors.
+// ErrUnknown is in the chain of an error after which it is unknown whether a change was stored. A server's
+// connection was lost during the commit, or an SQLite file could not be synced. See [OutboxUnits] for the meaning of their errors.
 var ErrUnknown = errors.New("it is unknown whether the change was stored")
 
 // Operated is a store on a database server, whose backups and access rights are managed by an

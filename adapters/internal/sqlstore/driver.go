@@ -20,6 +20,17 @@ type Driver struct {
 	// Classify maps an error of the driver to a [domain.Code], based on SQLite's primary result
 	// code. It returns Internal for an error that does not come from the driver.
 	Classify func(err error) domain.Code
+	// ExtendedCode returns SQLite's extended result code of an error, or 0 for one that does not come from the
+	// driver. It may be nil.
+	ExtendedCode func(err error) int
+}
+
+// mayHaveCommitted reports whether a COMMIT that has failed with err may be whole in the log. Only a failed write
+// shows that it is not, and SQLite reports a write to a full disk with a code of its own.
+func (d Driver) mayHaveCommitted(err error) bool {
+	const failedWrite = 778 // SQLITE_IOERR_WRITE
+	isFailedWrite := d.ExtendedCode != nil && d.ExtendedCode(err) == failedWrite
+	return d.Classify(err) == domain.IO && !isFailedWrite
 }
 
 // Options configures a store. The zero value is valid.

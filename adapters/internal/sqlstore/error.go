@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"syscall"
 	"time"
@@ -164,6 +165,9 @@ func systemCause(err error) error {
 	var e *fs.PathError
 	if errors.As(err, &e) {
 		return e.Err
+	}
+	if failedRename, ok := errors.AsType[*os.LinkError](err); ok {
+		return failedRename.Err
 	}
 	return err
 }

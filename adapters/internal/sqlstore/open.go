@@ -41,6 +41,7 @@ type Store struct {
 	reportedMissing    atomic.Bool   // the database has disappeared, and the user was warned
 	warnedOfFileSystem atomic.Bool
 	closed             atomic.Bool
+	overwrites         overwriteWatch
 
 	// locklessFS holds the file system's name if a container and its host share the folder but not
 	// their locks. The store is then read-only. Otherwise it holds nil.
@@ -104,6 +105,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 
 func newStore(driver Driver, opts Options, path string) *Store {
 	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1)}
+	s.watchForOverwrites()
 	s.outboxStore = outbox.New(outboxDB{s})
 	s.privateOffer = private.New(private.Store{Self: s, Outbox: outbox.Offer(s.outboxStore), ReportWrites: s.reportWrites})
 	return s
@@ -164,6 +166,7 @@ func (s *Store) closeIdle() {
 		conn.close()
 	}
 	s.idle = nil
+	s.overwrites.timer.Stop()
 }
 
 // connect opens a new connection. The store keeps idle connections itself, so the sql.DB keeps
@@ -219,6 +222,10 @@ func (s *Store) lazyPool() (*sqlx.DB, error) {
 
 // acquire returns the most recently used idle connection, or opens a new one.
 func (s *Store) acquire(ctx context.Context) (*connection, error) {
+	if err := s.yieldToOverwrite(); err != nil {
+		return nil, err
+	}
+
 	s.mu.Lock()
 	if n := len(s.idle); n > 0 {
 		conn := s.idle[n-1]
@@ -239,6 +246,7 @@ func (s *Store) putBack(conn *connection) {
 	keep := reusable && !s.closed.Load() && len(s.idle) < maxIdle
 	if keep {
 		s.idle = append(s.idle, conn)
+		s.overwrites.timer.Reset(idleLookInterval)
 	}
 	s.mu.Unlock()
 	if !keep {

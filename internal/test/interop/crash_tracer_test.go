@@ -26,6 +26,8 @@ type tracer struct {
 	// there. leave is told of every call that succeeded. Either may be nil.
 	enter func(call) (kill bool)
 	leave func(call)
+	// tamper may change the registers of a thread, after enter and at the end of the same call. It may be nil.
+	tamper func(tid int, isEnd bool) error
 
 	names  map[uint64]string
 	pid    int
@@ -141,6 +143,9 @@ func (t *tracer) atCall(tid int) error {
 			c.result = int64(info.nr)
 			t.leave(*c)
 		}
+		if c != nil && t.tamper != nil {
+			return t.tamper(tid, true)
+		}
 		return nil
 	case info.op != 1:
 		return fmt.Errorf("a call that neither begins nor ends: %+v", info)
@@ -152,6 +157,9 @@ func (t *tracer) atCall(tid int) error {
 	t.inside[tid] = c
 	if t.enter != nil && t.enter(*c) {
 		return unix.Kill(t.pid, unix.SIGKILL)
+	}
+	if t.tamper != nil {
+		return t.tamper(tid, false)
 	}
 	return nil
 }

@@ -1,0 +1,75 @@
+package sqlstore
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
+	"github.com/tundish-go/tundish/domain"
+)
+
+// A restore can overwrite a damaged database only while no connection has it open. It announces that as
+// platform.Overwrite, and each store then closes its connections and waits (CARE-3.12).
+
+// A store in use looks for the announcement before a transaction, but at most once in busyLookInterval. Otherwise a
+// timer looks. Its interval is longer than that of a waiting process's probes, so that it never wakes one.
+const (
+	busyLookInterval = 250 * time.Millisecond
+	idleLookInterval = 4 * time.Second
+)
+
+// overwriteWatch is what a store knows of restores that overwrite its file.
+type overwriteWatch struct {
+	timer     *time.Timer  // runs while the store has idle connections; guarded by Store.mu
+	begun     time.Time    // when the store was opened
+	nextLook  atomic.Int64 // the time.Duration after begun from which a transaction looks again
+	departure atomic.Int64 // grows whenever the store lets go of the file
+}
+
+// watchForOverwrites prepares s.overwrites. The timer starts with the first idle connection.
+func (s *Store) watchForOverwrites() {
+	s.overwrites.begun = time.Now()
+	s.overwrites.nextLook.Store(int64(busyLookInterval))
+	s.overwrites.timer = time.AfterFunc(idleLookInterval, s.lookWhileIdle)
+	s.overwrites.timer.Stop()
+}
+
+// lookWhileIdle is the function of the timer.
+func (s *Store) lookWhileIdle() {
+	s.letGoIfAsked()
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.idle) > 0 {
+		s.overwrites.timer.Reset(idleLookInterval)
+	}
+}
+
+// yieldToOverwrite returns an error with code Busy while a restore wants the file for itself. The file's locks
+// alone would not stop a new connection, because the C library shares those of an open one with it.
+func (s *Store) yieldToOverwrite() error {
+	now := time.Since(s.overwrites.begun)
+	if int64(now) < s.overwrites.nextLook.Load() {
+		return nil
+	}
+	if s.letGoIfAsked() {
+		return &domain.Error{Code: domain.Busy, Text: "a restore is repairing the database"}
+	}
+	s.overwrites.nextLook.Store(int64(now + busyLookInterval))
+	return nil
+}
+
+// letGoIfAsked closes the idle connections if a restore has announced that it will overwrite the file.
+func (s *Store) letGoIfAsked() (isAsked bool) {
+	if !platform.WorkLocked(s.path+"-wal", platform.Overwrite) {
+		return false
+	}
+	s.letGo()
+	return true
+}
+
+// letGo closes the idle connections to a file that is about to get another content.
+func (s *Store) letGo() {
+	s.overwrites.departure.Add(1)
+	s.closeIdle()
+}
