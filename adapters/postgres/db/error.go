@@ -191,7 +191,7 @@ func connectionProblem(err error, requiresTLS bool) problem {
 	case errors.As(err, &unknownAuthority):
 		return problem{domain.Denied, "the server's certificate is signed by an unknown authority", "name the file of its authority with ?sslrootcert=FILE"}
 	case errors.As(err, &wrongHostname):
-		return problem{domain.Denied, "the server's certificate is for another host", "use the name that is in the certificate"}
+		return problem{domain.Denied, "the server's certificate is for another host", "use the name that is in the certificate, or check only its authority with ?sslmode=verify-ca&sslrootcert=FILE"}
 	case errors.As(err, &unverified):
 		return problem{domain.Denied, "the server's certificate is not valid", "renew it"}
 	case requiresTLS && strings.Contains(err.Error(), "server refused TLS connection"):

@@ -100,6 +100,20 @@ func writeCommands(b *strings.Builder, title string, cmd *cobra.Command, group s
 func writeFlags(b *strings.Builder, title string, flags *pflag.FlagSet) {
 	if flags.HasAvailableFlags() {
 		bare := strings.NewReplacer(`(default "`, "(default ", "\")\n", ")\n")
-		fmt.Fprintf(b, "\n%s:\n%s", title, bare.Replace(flags.FlagUsages()))
+		fmt.Fprintf(b, "\n%s:\n%s", title, bare.Replace(withPlainSwitches(flags).FlagUsages()))
 	}
+}
+
+// withPlainSwitches returns a copy of flags in which pflag does not show switches as --name[=true|false].
+func withPlainSwitches(flags *pflag.FlagSet) *pflag.FlagSet {
+	plain := pflag.NewFlagSet("", pflag.ContinueOnError)
+	plain.SortFlags = flags.SortFlags
+	flags.VisitAll(func(flag *pflag.Flag) {
+		shown := *flag
+		if flag.Value.Type() == "bool" {
+			shown.Value = struct{ pflag.Value }{flag.Value} // hides the method IsBoolFlag
+		}
+		plain.AddFlag(&shown)
+	})
+	return plain
 }
