@@ -293,8 +293,8 @@ func (p poisoned) Match(ctx context.Context, doc ports.Document) (bool, error) {
 	return p.Matcher.Match(ctx, doc)
 }
 
-// The time limit ends a scan in front of the item, unless it is the first of a scan.
-// Rules: PULL-11.3, PULL-15.7, PULL-15.8
+// The time limit ends a scan in front of the item, even if that is the first of a scan.
+// Rules: PULL-11.3, PULL-15.7, PULL-15.9
 func TestScanOutOfTimeStopsBeforeTheItem(t *testing.T) {
 	synctest.Test(t, outOfTime)
 }
@@ -318,8 +318,9 @@ func outOfTime(t *testing.T) {
 	out.Reset()
 	_, err = h.Pull(ctx, app.Pull{Subscription: "s", Subscriber: "w"}, &out)
 	h.must(err)
-	h.want(out.String(), s(0, 1, 0, 0, 1, 0, 0))
-	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), "[q#3] 0")
+	if line := h.line("s", "w"); out.Len() > 0 || line.Cursor != 1 || line.Counts.Errors != 0 {
+		t.Errorf("the pull prints %q, and leaves %+v", &out, line)
+	}
 }
 
 // TestNoExpressionRunsUnderTheLock watches every evaluation.

@@ -1,10 +1,15 @@
 package app_test
 
 import (
+	"context"
+	"io"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/ports"
 )
 
 // Rules: PULL-15.8
@@ -34,4 +39,60 @@ func TestASuspendedProcessFailsNoItem(t *testing.T) {
 		h.publish("q", "[1]")
 		h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), "[q#1] [1]")
 	})
+}
+
+// slowExpressions makes the filter "true" take some time for each item, and counts how often it begins.
+type slowExpressions struct {
+	ports.Expressions
+	takes time.Duration
+	begun *int
+}
+
+type slowFilter struct {
+	ports.Matcher
+	slowExpressions
+}
+
+func (e slowExpressions) Filter(text string) (ports.Matcher, error) {
+	filter, err := e.Expressions.Filter(text)
+	if text != "true" {
+		return filter, err
+	}
+	return slowFilter{filter, e}, err
+}
+
+func (f slowFilter) Match(ctx context.Context, doc ports.Document) (bool, error) {
+	*f.begun++
+	select {
+	case <-ctx.Done():
+		return false, context.Cause(ctx)
+	case <-time.After(f.takes):
+		return f.Matcher.Match(ctx, doc)
+	}
+}
+
+// Rules: PULL-15.7, PULL-15.8, PULL-15.13
+func TestHooksLeaveASlowItemToAPullWithoutADeadline(t *testing.T) {
+	for _, changes := range []string{"", "share=one", "select=latest limit=2", "select=latest_per_key"} {
+		synctest.Test(t, func(t *testing.T) {
+			begun := 0
+			h := newHouseWith(t, slowExpressions{Expressions: newEngine(), takes: 10 * time.Second, begun: &begun})
+			slow, quick := rules(changes), rules("")
+			slow.Filter, quick.Filter, quick.Queue = "true", ".payload > 0", "other"
+			h.subscribe("s", "w", slow)
+			h.subscribe("z", "w", quick)
+			h.publish("q", "0")
+
+			for hook, wantBegun := range []int{1, 2, 2, 2} {
+				h.publish("other", "1")
+				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+				pulled, err := h.Pull(ctx, app.Pull{Due: true, Subscriber: "w"}, io.Discard)
+				cancel()
+				if err != nil || pulled.Delivered != 1 || len(pulled.Skipped) != 1 || begun != wantBegun {
+					t.Errorf("%q, hook %d: %+v, %v; the filter has begun %d times, want %d", changes, hook, pulled, err, begun, wantBegun)
+				}
+			}
+			h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), "[q#1] 0")
+		})
+	}
 }

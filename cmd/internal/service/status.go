@@ -94,6 +94,7 @@ const (
 	AboutNotifier    = "notify"
 	AboutBuild       = "builds"
 	AboutSource      = "sources"
+	AboutExpressions = "expressions"
 )
 
 // Weight says how serious a finding is.
@@ -146,12 +147,13 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
 	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, UndeliveredFindings(all, survey, now), SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
 
-	status := StatusOf(all, bounds, present, findings...)
+	slow, slowErr := s.SlowItemFindings(ctx)
+	status := StatusOf(all, bounds, present, append(findings, slow...)...)
 	status.Branches, status.SetAside, status.Outbox = report.branches, report.setAside, survey
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)
 	s.addReminders(ctx, status.Agents, all.Queues)
-	err = cmp.Or(err, buildErr, stopErr, s.offerUnsend(ctx, &status))
+	err = cmp.Or(err, buildErr, slowErr, stopErr, s.offerUnsend(ctx, &status))
 	return status, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -176,6 +177,7 @@ func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (
 		request, noteLosses := withPullForm(env, request)
 		pulled, err := in.Pull(ctx, request, env.Out)
 		noteLosses(err)
+		tellOfSlowItems(ctx, env, in, pulled, request)
 		return pulled, err
 	})
 }
@@ -209,6 +211,13 @@ func withTimeLimit(
 		return err
 	})
 	return pulled, err
+}
+
+// tellOfSlowItems tells the reader of a pull of the items that hooks now leave unread (PULL-15.14).
+func tellOfSlowItems(ctx context.Context, env *cli.Env, in *app.Inbox, pulled app.Pulled, request app.Pull) {
+	if err := service.TellOfSlowItems(ctx, in, pulled.Skipped, request.Program); err != nil {
+		env.Note("%v", err) // the next pull tries again
+	}
 }
 
 func noteSkip(env *cli.Env, skip app.Skip) {

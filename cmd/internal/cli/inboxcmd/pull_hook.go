@@ -135,10 +135,12 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	_, err = withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		settings, _, _ := env.Configuration() // the inbox was opened with it
 		hook.NotifiedName = settings.Notify.As
-		return env.Sessions().Deliver(ctx, in, &session.Delivery{
+		pulled, err := env.Sessions().Deliver(ctx, in, &session.Delivery{
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Servers: settings.Watch.Hosts, Out: env.Out, Note: env.Note,
 			NoLastWords: settings.NoLastWords,
 		})
+		tellOfSlowItems(ctx, env, in, pulled, request)
+		return pulled, err
 	})
 	return err
 }

@@ -88,6 +88,12 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 		return err
 	}
 
+	slow, err := s.SlowItemFindings(ctx)
+	noteRemedies(env, slow)
+	if err != nil {
+		return err
+	}
+
 	blockers, err := s.WakeFindings(ctx)
 	noteRemedies(env, blockers)
 	return err

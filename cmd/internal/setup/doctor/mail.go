@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/builds"
@@ -18,7 +16,6 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/forges"
-	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/routes"
@@ -52,7 +49,12 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 		return err
 	}
 
-	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, service.UndeliveredFindings(all, survey, now))...)
+	slow, err := service.SlowItemFindings(ctx, in, d.commandLine())
+	if err != nil {
+		return err
+	}
+
+	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, slow, service.UndeliveredFindings(all, survey, now))...)
 	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
 		if need.About == service.AboutWaking && need.Weight == service.Wrong {
@@ -199,37 +201,4 @@ func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 		remedy += "; to give up: " + named("ack", "--as", sub.Subscribers[0].Subscriber)
 	}
 	d.bad("parked", what, remedy)
-}
-
-// checkExpressions checks that a subscription's filter and template work, and that a pull is fast enough
-// for a hook. It marks nothing as delivered.
-func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
-	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) + "; to change one, add --filter or --template"
-	switch {
-	case b.Broken != "":
-		change = "set all of them again: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber, "--queue", b.Queue)
-		d.bad("expressions", "the rules of "+b.Subscription+" cannot be used: "+b.Broken, cmp.Or(ruleflags.UpgradeAdvice(b.Broken), change))
-		return
-	case b.LastError != "":
-		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
-			"; then, to get all kept items again, also those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
-	}
-
-	const slow, longest = 300 * time.Millisecond, 2 * time.Second // gaff allows 400 ms
-	ctx, cancel := context.WithTimeout(ctx, longest)
-	defer cancel()
-	begun := time.Now()
-	pulled, err := in.Peek(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: 9000}, io.Discard)
-	took := time.Since(begun)
-
-	switch {
-	case ctx.Err() != nil, err == nil && took > slow:
-		d.bad("expressions", fmt.Sprintf("a pull of %s by %s takes %d ms, and a hook may have 400", b.Subscription, b.Subscriber, took.Milliseconds()),
-			"make the filter simpler, or let "+b.Subscriber+" pull more often")
-	case err != nil:
-		d.bad("expressions", "a pull of "+b.Subscription+" by "+b.Subscriber+" fails: "+err.Error(), change)
-	}
-	for _, skip := range pulled.Skipped {
-		d.bad("expressions", "a pull skips "+skip.Subscription+": "+fmt.Sprint(skip.Reason), change)
-	}
 }

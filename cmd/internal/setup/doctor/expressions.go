@@ -1,0 +1,81 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// checkExpressions checks that a subscription's filter and template work, and that a pull is fast enough
+// for a hook. It marks nothing as delivered.
+func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
+	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) + "; to change one, add --filter or --template"
+	switch {
+	case b.Broken != "":
+		change = "set all of them again: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber, "--queue", b.Queue)
+		d.bad("expressions", "the rules of "+b.Subscription+" cannot be used: "+b.Broken, cmp.Or(ruleflags.UpgradeAdvice(b.Broken), change))
+		return
+	case b.LastError != "":
+		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
+			"; then, to get all kept items again, also those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
+	}
+
+	const slow, longest = 300 * time.Millisecond, 2 * time.Second // gaff allows 400 ms
+	ctx, cancel := context.WithTimeout(ctx, longest)
+	defer cancel()
+	begun := time.Now()
+	pulled, err := in.Peek(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: 9000}, io.Discard)
+	took := time.Since(begun)
+
+	switch {
+	case ctx.Err() != nil, err == nil && took > slow:
+		d.bad("expressions", fmt.Sprintf("a pull of %s by %s takes %d ms, and a hook may have 400", b.Subscription, b.Subscriber, took.Milliseconds()),
+			"make the filter simpler, or let "+b.Subscriber+" pull more often")
+	case err != nil:
+		d.bad("expressions", "a pull of "+b.Subscription+" by "+b.Subscriber+" fails: "+err.Error(), change)
+	}
+	if err == nil {
+		d.checkWaitingMail(ctx, in, b, change)
+	}
+	for _, skip := range pulled.Skipped {
+		d.bad("expressions", "a pull skips "+skip.Subscription+": "+fmt.Sprint(skip.Reason), change)
+	}
+}
+
+// waitingMailBytes is the size of the pull that checkWaitingMail tries. It covers many hooks.
+const waitingMailBytes = 4 << 20
+
+// checkWaitingMail reports a filter or template that fails on unread items, before a pull has passed them
+// (PULL-15.15). change says how to change the rules.
+func (d *diagnosis) checkWaitingMail(ctx context.Context, in *app.Inbox, b app.BindingStatus, change string) {
+	var next inbox.Batch
+	peek := app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: waitingMailBytes, Form: func(plan inbox.Plan) ([]byte, error) {
+		next = plan.Batches[0]
+		return nil, nil
+	}}
+	if _, err := in.Peek(ctx, peek, io.Discard); err != nil { // the smaller pull has shown what a hook would meet
+		return
+	}
+
+	if failed := next.Status.Counts.Errors - b.Counts.Errors; failed > 0 {
+		cause := domain.Escape(cmp.Or(next.Binding.LastError, next.Subscription.LastError))
+		d.bad("expressions", fmt.Sprintf("the filter of %s fails on %s that %s has not read, which a pull would skip: %s",
+			b.Subscription, humanize.Count(failed, "item"), b.Subscriber, cause), change)
+	}
+	for i, text := range next.Texts {
+		if _, cause, hasFailed := strings.Cut(text, " (template error: "); hasFailed && next.Subscription.Rules.Template != "" {
+			d.bad("expressions", fmt.Sprintf("the template of %s fails on item %d, which %s has not read: %s",
+				b.Subscription, next.Items[i], b.Subscriber, strings.TrimSuffix(cause, ")")), change)
+			return
+		}
+	}
+}
