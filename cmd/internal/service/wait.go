@@ -88,6 +88,7 @@ func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error
 	code := domain.CodeOf(err)
 	mayBeDeleted := code == domain.Corrupt || code == domain.NotFound // these occur while the files are being deleted
 	isTemporary := mayBeDeleted || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
+	hasLostHeader := code == domain.Foreign && w.hasConnected.Load() // a restore can repair that (CARE-3.12)
 	switch {
 	case w.db.isServer && ctx.Err() != nil:
 		if errors.Is(err, storage.ErrUnknown) {
@@ -100,7 +101,7 @@ func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error
 		return app.Rest, nil
 	case w.options.Mode == Waker && code == domain.Full:
 		return retryAfterFullDisk(ctx)
-	case w.options.Mode == Waker && isTemporary:
+	case w.options.Mode == Waker && (isTemporary || hasLostHeader):
 		return app.Rest, nil
 	case w.isServerOutage(err) && (w.options.Mode == Waker || w.hasConnected.Load()):
 		if !w.outageNoted {

@@ -93,3 +93,16 @@ func TestOnlyAWakerOutlastsAFullDisk(t *testing.T) {
 		})
 	}
 }
+
+// Rules: CARE-3.12
+func TestAWaiterOutlastsADamagedHeaderButNotAForeignFile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var foreign error = &domain.Error{Code: domain.Foreign, Text: "no database"}
+		if _, err := waitThrough(t, Waker, []error{nil, foreign, foreign}); err != nil {
+			t.Errorf("after a first answer, the wait ends with %v", err)
+		}
+		if _, err := waitThrough(t, Waker, []error{foreign}); !errors.Is(err, foreign) {
+			t.Errorf("without a first answer, the wait ends with %v", err)
+		}
+	})
+}
