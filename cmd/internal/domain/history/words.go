@@ -40,16 +40,7 @@ func (e Entry) words() string {
 	case Message:
 		return messageWords(e.Mail[0])
 	case Woken:
-		switch e.Reason {
-		case ForJob:
-			return "was woken to ack or nack its job"
-		case ForQuestion:
-			return "was woken to answer a sender who waits"
-		}
-		if receipts.Form(e.Detail) == receipts.GoOn {
-			return "was woken to go on with " + e.mailNames("its work") + ", because " + e.causeWords()
-		}
-		return "was woken by " + e.deliveredMail("")
+		return e.wokenWords()
 	case Notice:
 		return "was sent a notice of " + e.mailNames("its mail") + ", which has not brought it that mail"
 	case Delivered:
@@ -75,6 +66,20 @@ func (e Entry) words() string {
 		return "tundish's " + e.Reason + " failed: " + e.Detail
 	}
 	return string(e.Kind) + prefixed(": ", e.Reason) + e.quotedDetail() // a later release has stored it
+}
+
+// wokenWords says what has woken a session.
+func (e Entry) wokenWords() string {
+	switch e.Reason {
+	case ForJob:
+		return "was woken to ack or nack its job"
+	case ForQuestion:
+		return "was woken to answer a sender who waits"
+	}
+	if receipts.Form(e.Detail) == receipts.GoOn {
+		return "was woken to go on with " + e.mailNames("its work") + ", because " + e.causeWords()
+	}
+	return "was woken by " + e.deliveredMail("")
 }
 
 // deliveryWords says what a hook has printed at an occasion.

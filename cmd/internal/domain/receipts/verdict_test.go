@@ -1,7 +1,6 @@
 package receipts
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -55,6 +54,15 @@ func (h *hearing) inOwnTurn(occasion Occasion) {
 	h.m.Turn = "first"
 }
 
+// What can become of mail.
+const (
+	has   = "received"
+	open  = "unconfirmed"
+	named = "named"
+	lost  = "lost"
+	wakes = "lost, and wakes the session"
+)
+
 // Each cell is reached from real facts, so a row or a column that no facts select fails too.
 // Rules: RCPT-1.3, RCPT-2.1, RCPT-3.1, RCPT-3.4, RCPT-3.6, RCPT-7.1
 func TestEachCellOfTheRule(t *testing.T) {
@@ -70,19 +78,19 @@ func TestEachCellOfTheRule(t *testing.T) {
 	}
 	rows := [traces]struct {
 		change func(*Evidence)
-		want   string // one word for each column; a star marks mail that wakes the session
+		want   [courses]string
 	}{
-		answered:   {func(e *Evidence) { e.IsAnswered = true }, "has has has has has has has has"},
-		rolledBack: {func(e *Evidence) { e.IsRolledBack = true }, "named named named named named named named named"},
-		summarized: {func(e *Evidence) { e.IsSummarized = true }, "lost lost* lost* lost* lost lost lost lost"},
-		kept:       {func(e *Evidence) { e.IsKept = true }, "open open has has open open open open"},
-		absent:     {func(e *Evidence) { e.IsAbsent = true }, "open open open lost* lost lost lost* lost*"},
-		lacking:    {func(*Evidence) {}, "open has has has lost lost open lost"},
-		unreadable: {func(e *Evidence) { e.IsWhole = false }, "open has has named open named open named"},
+		answered:   {func(e *Evidence) { e.IsAnswered = true }, [courses]string{has, has, has, has, has, has, has, has}},
+		rolledBack: {func(e *Evidence) { e.IsRolledBack = true }, [courses]string{named, named, named, named, named, named, named, named}},
+		summarized: {func(e *Evidence) { e.IsSummarized = true }, [courses]string{lost, wakes, wakes, wakes, lost, lost, lost, lost}},
+		kept:       {func(e *Evidence) { e.IsKept = true }, [courses]string{open, open, has, has, open, open, open, open}},
+		absent:     {func(e *Evidence) { e.IsAbsent = true }, [courses]string{open, open, open, wakes, lost, lost, wakes, wakes}},
+		lacking:    {func(*Evidence) {}, [courses]string{open, has, has, has, lost, lost, open, lost}},
+		unreadable: {func(e *Evidence) { e.IsWhole = false }, [courses]string{open, has, has, named, open, named, open, named}},
 	}
 
 	for row, r := range rows {
-		for column, want := range strings.Fields(r.want) {
+		for column, want := range r.want {
 			h := nextPrompt()
 			r.change(&h.e)
 			columns[column](&h)
@@ -99,15 +107,15 @@ func TestEachCellOfTheRule(t *testing.T) {
 func wordFor(d Delivery) string {
 	switch {
 	case d.IsReceived:
-		return "has"
+		return has
 	case d.IsUnconfirmed():
-		return "open"
+		return open
 	case d.Wakes(nil):
-		return "lost*"
+		return wakes
 	case d.isLost():
-		return "lost"
+		return lost
 	}
-	return "named"
+	return named
 }
 
 // Rules: RCPT-3.5
