@@ -36,6 +36,7 @@ type Input struct {
 
 	// A plugin of tundish sets these.
 	TakesNoText      bool    // it would drop any output, as after Esc
+	ListsItems       bool    // it reads the ids of the delivered items from standard error
 	UnconfirmedItems []int64 // it has passed these to its host, and has not seen them stored
 
 	// These are set at the end of a turn.

@@ -25,6 +25,8 @@ func readOpencodeMember(in *Input, name string, value json.RawMessage) {
 		in.Subagent = in.Subagent || string(value) == "true"
 	case "takes_no_text":
 		in.TakesNoText = string(value) == "true"
+	case "lists_items":
+		in.ListsItems = string(value) == "true"
 	case "unconfirmed_items":
 		if json.Unmarshal(value, &in.UnconfirmedItems) != nil {
 			in.UnconfirmedItems = nil

@@ -72,6 +72,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	}
 
 	d.origin = mail.origin(r.Turns)
+	d.listItems(mail.batches)
 	r.recordRepeat(s, mail.repeated, d.occasion())
 	if fresh := slices.DeleteFunc(items, func(id int64) bool { return slices.Contains(mail.repeated.Items(), id) }); len(fresh) > 0 {
 		r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: fresh, Reason: d.occasion()})

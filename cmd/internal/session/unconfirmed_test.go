@@ -1,10 +1,13 @@
 package session
 
 import (
+	"fmt"
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/host"
 )
 
 // withPlugin returns a session of opencode that is in a turn, and its name.
@@ -32,6 +35,23 @@ func TestItemsThatAPluginHasNotSeenStoredAreOnlyNamed(t *testing.T) {
 
 	w.hook.Input.UnconfirmedItems = []int64{2}
 	w.isEmpty(w.fire("chat.message"))
+}
+
+// Rules: RCPT-7.2
+func TestAPluginIsToldWhichItemsItHasGot(t *testing.T) {
+	w, name := withPlugin(t)
+	w.share(1, 1, name)
+	w.send(name, "letter")
+
+	notes := ""
+	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: host.MaxTextBytes}, Out: io.Discard}
+	d.Note = func(format string, args ...any) { notes += fmt.Sprintf(format+";", args...) }
+	d.Event, _ = d.Host.Event("chat.message")
+	d.Input.ListsItems = true
+	pulled, err := w.Deliver(t.Context(), w.inbox, &d)
+	if err != nil || pulled.Delivered != 2 || notes != "delivered item 2;" {
+		t.Errorf("of %d items, it is told %q (%v)", pulled.Delivered, notes, err)
+	}
 }
 
 // Rules: HOOK-5.4

@@ -8,11 +8,8 @@ import { spawn } from "node:child_process"
 const command = ["tundish"]
 const timeout = 5000 // milliseconds
 
-// A job is never named again, because it may be done or with another agent by then.
-const aboutJobs = /^Mail from the tundish inbox of .*Apart from jobs/m
-const itemTag = /^\[[^\]\n]*#(\d+)\]/gm
-
-const itemsIn = (text) => (aboutJobs.test(text) ? [] : [...text.matchAll(itemTag)].map((found) => Number(found[1])))
+// The command lists the items that it has delivered on standard error, because a template may leave out their ids.
+const itemsIn = (notes) => [...notes.matchAll(/^tundish: delivered item (\d+)$/gm)].map((found) => Number(found[1]))
 
 // end kills the command with all that it started: it leads a process group.
 function end(child) {
@@ -24,23 +21,25 @@ function end(child) {
   }
 }
 
-// mail resolves to what the command printed; to undefined when it failed or was too slow.
+// mail resolves to what the command printed, with its items. The text is undefined if it failed or was too slow.
 function mail(folder, event) {
   return new Promise((resolve) => {
     const child = spawn(command[0], command.slice(1), {
       cwd: folder,
       detached: process.platform !== "win32",
-      stdio: ["pipe", "pipe", "ignore"],
+      stdio: ["pipe", "pipe", "pipe"],
     })
     const printed = []
+    let notes = ""
     const timer = setTimeout(() => end(child), timeout)
     const answer = (text) => {
       clearTimeout(timer)
-      resolve(text)
+      resolve({ text, items: itemsIn(notes) })
     }
     child.once("error", () => answer(undefined))
     child.once("close", (code) => answer(code === 0 ? Buffer.concat(printed).toString("utf8").trim() : undefined))
     child.stdout.on("data", (part) => printed.push(part))
+    child.stderr.on("data", (part) => (notes += part))
     child.stdin.once("error", () => {}) // the command need not read
     child.stdin.end(JSON.stringify(event))
   })
@@ -64,16 +63,16 @@ export const TundishPlugin = async ({ client, directory }) => {
   // ask tells the command where it is; a session with a parent is a subagent's. members are further ones of the
   // event. The command names the items of the outputs in doubt, and then its own output stands for those.
   const ask = async (name, session, { members, inDoubt = [], partID } = {}) => {
-    const event = { hook_event_name: name, session_id: session, cwd: directory, ...members }
+    const event = { hook_event_name: name, session_id: session, cwd: directory, lists_items: true, ...members }
     const named = hasConfirmed ? inDoubt.flatMap((one) => one.items) : []
     if (named.length > 0) event.unconfirmed_items = named
     try {
       const known = await client.session.get({ path: { id: session } })
       if (known.data?.parentID) event.agent_id = session
-      const text = await mail(directory, event)
+      const { text, items } = await mail(directory, event)
       if (text === undefined) return ""
       unconfirmed = unconfirmed.filter((one) => !inDoubt.includes(one))
-      if (text !== "") unconfirmed.push({ session, text, partID, items: [...named, ...itemsIn(text)] })
+      if (text !== "") unconfirmed.push({ session, text, partID, items: [...named, ...items] })
       return text
     } catch {
       return ""

@@ -3,14 +3,11 @@
 package settings
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/tundish-go/tundish/cmd/internal/host"
 )
 
 // opencodeDriver plays opencode for the plugin, with the events of version 1.19.5. Each argument is a step. For each, the
@@ -40,7 +37,7 @@ const results = []
 for (const [i, name] of process.argv.slice(2).entries()) {
   step = name
   got = ""
-  if (i < 2) writeFileSync("unread", ["greeting", process.env.MAIL][i])
+  if (i < 2) writeFileSync("unread", ["greeting", "letters"][i])
 
   if (step in lastMessages) {
     await hooks.event({ event: { type: "session.idle", properties: { sessionID } } })
@@ -64,12 +61,13 @@ console.log(results.join(" "))
 const opencodeHook = `input=$(cat)
 case $input in *'"takes_no_text":true'*) exit ;; esac
 echo "$input" | sed -n 's/.*"unconfirmed_items":\(\[[0-9,]*\]\).*/named \1/p'
+grep -q letter unread && printf 'tundish: delivered item %s\n' 3 4 >&2
 cat unread
 : >unread
 `
 
 // playOpencode fails unless the steps of opencodeDriver have these results.
-func playOpencode(t *testing.T, mail, steps, want string) {
+func playOpencode(t *testing.T, steps, want string) {
 	t.Helper()
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("node is not installed")
@@ -86,14 +84,9 @@ func playOpencode(t *testing.T, mail, steps, want string) {
 
 	cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Fields(steps)...)...)
 	cmd.Dir = folder
-	cmd.Env = append(os.Environ(), "MAIL="+mail)
 	if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != want {
 		t.Errorf("for %q, the model gets %q (%v), want %q", steps, out, err, want)
 	}
-}
-
-func twoLetters(lead string) string {
-	return fmt.Sprintf("%s[mail:fixer#3] from ann\nletter about [ci#9]\n[mail:fixer#4] from ann\nletter", lead)
 }
 
 // Rules: RCPT-7.2
@@ -108,13 +101,12 @@ func TestThePluginOfOpencodeNamesWhatWasNotStored(t *testing.T) {
 		"stored idle stored stored":            "- mail [3,4] -",
 		"unreported unreported unreported":     "- mail -",
 	} {
-		playOpencode(t, twoLetters(host.MessageLead("fixer")), steps, want)
+		playOpencode(t, steps, want)
 	}
-	playOpencode(t, twoLetters(host.JobLead("fixer", []string{"todo"})), "stored refused stored", "- mail -")
 }
 
 // Rules: HOOK-5.4
 func TestThePluginOfOpencodeLeavesMailThatItCannotPassOn(t *testing.T) {
 	steps := "stored mcp-tool idle-after-esc idle-before-the-abort-is-stored idle-before-an-answer idle-after-a-refused-tool idle"
-	playOpencode(t, twoLetters(host.MessageLead("fixer")), steps, "- - - - - - mail")
+	playOpencode(t, steps, "- - - - - - mail")
 }
