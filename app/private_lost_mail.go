@@ -72,8 +72,9 @@ func setUnread(tx txn.Writer, pull private.PastPull, now int64) (isOvertaken boo
 	if err != nil {
 		return false, err
 	}
-	if missing := int64(len(pull.Items) - len(stored)); missing > 0 && pull.IsLost && b.Position() >= pull.Through {
-		if b, err = countDropped(tx, b, missing); err != nil {
+	untold := pull.Counts.Plus(inbox.Counts{Dropped: int64(len(pull.Items) - len(stored))})
+	if isFirstCall := b.Position() >= pull.Through; pull.IsLost && isFirstCall && untold != (inbox.Counts{}) {
+		if b, err = addUnreported(tx, b, untold); err != nil {
 			return false, err
 		}
 	}
@@ -89,13 +90,13 @@ func setUnread(tx txn.Writer, pull private.PastPull, now int64) (isOvertaken boo
 	return false, movePast(tx, b, pull, now)
 }
 
-// countDropped adds to the dropped items that a binding's next status line reports.
-func countDropped(tx txn.Writer, b inbox.BoundSubscription, items int64) (inbox.BoundSubscription, error) {
+// addUnreported adds to the counts that a binding's next status line reports.
+func addUnreported(tx txn.Writer, b inbox.BoundSubscription, counts inbox.Counts) (inbox.BoundSubscription, error) {
 	if b.Subscription.Rules.Share == inbox.One {
-		b.Subscription.Unreported.Dropped += items
+		b.Subscription.Unreported = b.Subscription.Unreported.Plus(counts)
 		return b, tx.PutProgress(b.Subscription)
 	}
-	b.Binding.Unreported.Dropped += items
+	b.Binding.Unreported = b.Binding.Unreported.Plus(counts)
 	return b, tx.PutBinding(b.Binding)
 }
 
@@ -184,6 +185,16 @@ func (in *Inbox) rereadBatch(ctx context.Context, r txn.Reader, b inbox.BoundSub
 		}
 		if !exists || item.Queue != b.Subscription.Rules.Queue || id > b.Position() {
 			continue
+		}
+
+		if request.SkipsAnswered && b.OwnMailbox() && b.Subscription.Rules.Share == inbox.All {
+			ack, isAcked, err := r.Ack(b.Subscription.Name, id)
+			if err != nil {
+				return batch, nil, err
+			}
+			if isAcked && ack.Owner == b.Binding.Subscriber {
+				continue
+			}
 		}
 
 		text, err := evaluator.TextOf(ctx, r, item)

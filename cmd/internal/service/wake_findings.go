@@ -84,6 +84,8 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		say("it is woken again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", s.Name)
 	case rules.AwaitsPrompt:
 		say(prompt, "mail for %s waits for its next prompt, because its turn has ended without it, as after Esc", s.Name)
+	case rules.LeftBehind:
+		say("it comes with the next conversation or run of "+s.Name, "mail for %s waits, because its conversation has ended before answering it", s.Name)
 	case rules.Paused:
 		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", s.Name)
 	case rules.WakingOff:

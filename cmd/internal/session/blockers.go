@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/screen"
@@ -98,7 +99,21 @@ func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, n
 			all = append(all, r.blockedSession(s, blocker))
 		}
 	}
-	return append(all, r.Damaged()...)
+	return slices.Concat(all, r.blockersOfLeftMail(set), r.Damaged())
+}
+
+// blockersOfLeftMail returns a blocker for each name whose lost mail only its next conversation can get (RCPT-4.7).
+func (r *Registry) blockersOfLeftMail(set *rules.KnownSessions) (all []BlockedSession) {
+	open, _ := set.SplitEnded()
+	isWaiting := func(one receipts.Delivery) bool { return !one.IsAboutJobs && one.Cause != receipts.InDoubt }
+	for _, owner := range r.Records.ConversationsWithSavedMail("") {
+		isListed := slices.ContainsFunc(all, func(blocked BlockedSession) bool { return blocked.Name == owner.Name })
+		isLeft := !slices.ContainsFunc(open, isSameConversation(owner))
+		if isLeft && !isListed && slices.ContainsFunc(r.Records.SavedMail(owner).Due(), isWaiting) {
+			all = append(all, BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.LeftBehind}, Record: Record{Name: owner.Name}})
+		}
+	}
+	return all
 }
 
 // blockerOfClosed returns the reason why the mail of a name without an open session waits. ok is

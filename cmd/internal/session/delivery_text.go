@@ -126,7 +126,7 @@ func (l *deliveryText) toSave(text string, note jobNote, printing receipts.Print
 			after := inbox.BoundSubscription{Subscription: batch.Subscription, Binding: batch.Binding}
 			saved = append(saved, receipts.Delivery{Printing: printing, Content: receipts.Content{
 				Items: batch.Items, Subscriptions: []string{name}, IsQuiet: !l.anyWakes(nil),
-				Subscriber: batch.Binding.Subscriber, Through: after.Position(),
+				Subscriber: batch.Binding.Subscriber, Through: after.Position(), Counts: batch.Status.Counts,
 			}})
 		}
 	}

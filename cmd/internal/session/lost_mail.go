@@ -33,39 +33,51 @@ func (r *Registry) ReturnLostMail(ctx context.Context, in *app.Inbox, now time.T
 		if i := slices.IndexFunc(open, isSameConversation(owner)); i >= 0 {
 			r.settleIfChanged(ctx, in, open[i], restMoment(open[i], now))
 		} else {
-			r.settleIfChanged(ctx, in, owner, leavingMoment(now))
+			due := r.settleIfChanged(ctx, in, owner, leavingMoment(now)).Due()
+			r.forget(ctx, owner, due.Where(func(one receipts.Delivery) bool { return len(one.Items) > 0 && len(storedOf(ctx, in, one.Items)) == 0 }))
 		}
 	}
 }
 
 // updateInbox makes the items of a conversation's lost deliveries unread, and those that were wrongly taken for lost read
-// again. It returns the saved mail, which is unchanged after an error.
-//
-// The saved mail is updated after the commit, so that a kill can only make this happen twice.
+// again. It returns the saved mail.
 func (r *Registry) updateInbox(ctx context.Context, in *app.Inbox, s *Record, mail receipts.Mail) receipts.Mail {
-	misplaced := mail.Where(receipts.Delivery.IsMisplaced)
-	if len(misplaced) == 0 {
+	if !slices.ContainsFunc(mail, receipts.Delivery.IsMisplaced) {
 		return mail
+	}
+
+	ctx, cancel := git.HalfTime(ctx)
+	defer cancel()
+	_ = r.Records.WithReturnLock(ctx, s.Name, func() error { // on failure, the next look tries again
+		return r.moveMisplaced(ctx, in, s, r.Records.SavedMail(s).Where(receipts.Delivery.IsMisplaced))
+	})
+	return r.Records.SavedMail(s)
+}
+
+// moveMisplaced does the work of updateInbox. It updates the saved mail after the commit, so that a kill can only make
+// this happen twice.
+func (r *Registry) moveMisplaced(ctx context.Context, in *app.Inbox, s *Record, misplaced receipts.Mail) error {
+	if len(misplaced) == 0 {
+		return nil
 	}
 
 	pulls := make([]private.PastPull, len(misplaced))
 	for i, one := range misplaced {
 		pulls[i] = private.PastPull{
-			Subscription: one.Subscriptions[0], Subscriber: one.Subscriber, Items: one.Items, Through: one.Through, IsLost: one.BelongsInInbox(),
+			Subscription: one.Subscriptions[0], Subscriber: one.Subscriber, Items: one.Items, Through: one.Through,
+			Counts: one.Counts, IsLost: one.BelongsInInbox(),
 		}
 	}
-	isCurrent := func() bool { // another process may have been faster, and a hook may have printed the items since
+	isCurrent := func() bool { // a hook may have printed the items since
 		return len(misplaced.Without(r.Records.SavedMail(s).Where(receipts.Delivery.IsMisplaced))) == 0
 	}
 
-	limited, cancel := git.HalfTime(ctx)
-	defer cancel()
-	isOvertaken, err := private.InboxOf(in).SetUnread(limited, pulls, isCurrent)
+	isOvertaken, err := private.InboxOf(in).SetUnread(ctx, pulls, isCurrent)
 	if err != nil {
-		return mail
+		return err
 	}
 
-	return r.editSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
+	r.editSavedMail(context.WithoutCancel(ctx), s, func(mail receipts.Mail) receipts.Mail {
 		return mail.Edit(func(one *receipts.Delivery) {
 			switch i := misplaced.Index(*one); {
 			case i < 0:
@@ -77,6 +89,15 @@ func (r *Registry) updateInbox(ctx context.Context, in *app.Inbox, s *Record, ma
 				one.Place = receipts.Read
 			}
 		})
+	})
+	return nil
+}
+
+// storedOf returns those of some items that the inbox may still have.
+func storedOf(ctx context.Context, in *app.Inbox, items []int64) []int64 {
+	return slices.DeleteFunc(slices.Clone(items), func(id int64) bool {
+		_, err := in.Item(ctx, id)
+		return domain.CodeOf(err) == domain.NotFound
 	})
 }
 

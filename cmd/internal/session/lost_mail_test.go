@@ -114,6 +114,10 @@ func TestWhateverRemovesUnreadMailRemovesLostMail(t *testing.T) {
 			}
 		},
 		"a purge": func(d desk) { d.purge("mail:app.claude") },
+		"a seek": func(d desk) {
+			_, err := d.inbox.Seek(d.Context(), app.Seek{Subscription: "mail:app.claude", Subscriber: "app.claude", To: inbox.Place{New: true}})
+			d.must(err)
+		},
 		"a pull by hand": func(d desk) {
 			d.hasUnread("app.claude", 1)
 			_, err := d.inbox.Pull(d.Context(), app.Pull{Due: true, Subscriber: "app.claude"}, io.Discard)
@@ -142,6 +146,7 @@ func TestLostMailThatHasExpiredOrWasRemovedCountsAsDropped(t *testing.T) {
 	d.send("app.claude", "another")
 	c.takeBack("letter")
 	d.clock.sleep(time.Hour)
+	c.takeBack("dropped=1")
 	printed := c.say()
 	d.has(printed, "dropped=1")
 	d.has(printed, "another")
@@ -210,6 +215,29 @@ func TestOvertakenMailComesWithoutTheLaterMail(t *testing.T) {
 			d.lacks(printed, "second")
 			c.act(printed)
 			d.isEmpty(c.fire("Stop") + c.say())
+		})
+	}
+}
+
+// Rules: RCPT-4.7, RCPT-5.1
+func TestOvertakenMailOfAClosedSessionIsReportedUntilItIsDealtWith(t *testing.T) {
+	for name, dealWith := range map[string]func(c *talk){
+		"a new session": func(c *talk) { c.has(c.claude(c.hook.Input.Folder, "app.claude ").typed(), "first") },
+		"a purge":       func(c *talk) { c.purge("mail:app.claude") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			c := d.talk()
+			c.act(c.begin())
+			d.send("app.claude", "first")
+			d.has(c.typed(), "first")
+			d.send("app.claude", "second")
+			c.answer(c.fire("PostToolBatch"))
+			c.kill()
+			d.is(d.reasons(), "app.claude: mail left behind")
+
+			dealWith(c)
+			d.isEmpty(d.reasons())
 		})
 	}
 }
@@ -338,6 +366,22 @@ func TestWorkThatTheUserHasStoppedIsNotStartedAgain(t *testing.T) {
 			d.isEmpty(c.woken() + c.say())
 		})
 	}
+}
+
+// Rules: WAKE-10.2
+func TestAnErrorAfterTheUsersPromptDoesNotResumeTheTurnBeforeIt(t *testing.T) {
+	d := newDesk(t)
+	c := d.talk()
+	d.send("app.claude", "letter")
+	c.act(c.begin())
+	c.logError()
+
+	printed := c.begin() // the user says not to do it
+	d.has(printed, goOnWords)
+	c.log("attachment", printed)
+	c.logError()
+	d.clock.sleep(time.Hour)
+	d.isEmpty(c.woken() + c.say())
 }
 
 // Rules: WAKE-10.4

@@ -75,7 +75,7 @@ func (p repeater) textOf(ctx context.Context, one receipts.Delivery) string {
 	name, form := p.session.Name, one.NextForm()
 	switch {
 	case form == receipts.GoOn:
-		return host.GoOnLine(name, p.program, one.Items)
+		return host.GoOnLine(name, p.program, storedOf(ctx, p.in, one.Items))
 	case one.IsAboutJobs:
 		return ""
 	case form == receipts.Mention:
@@ -102,10 +102,7 @@ func (p repeater) textOf(ctx context.Context, one receipts.Delivery) string {
 
 // mention returns the line that names those of some items that the inbox still has, or "".
 func (p repeater) mention(ctx context.Context, items []int64) string {
-	stored := slices.DeleteFunc(slices.Clone(items), func(id int64) bool {
-		_, err := p.in.Item(ctx, id)
-		return domain.CodeOf(err) == domain.NotFound
-	})
+	stored := storedOf(ctx, p.in, items)
 	if len(stored) == 0 {
 		return ""
 	}
@@ -117,6 +114,7 @@ func (p repeater) reread(ctx context.Context, one receipts.Delivery) (string, er
 	s := p.session
 	plan, items, err := private.InboxOf(p.in).Reread(ctx, private.Reread{
 		Items: one.Items, Subscriber: s.Name, Also: s.SharedRoles(), MaxBytes: p.maxBytes, Program: p.program,
+		SkipsAnswered: one.NextForm() != receipts.Answered,
 		Wants: func(sub inbox.Subscription) bool {
 			return slices.Contains(one.Subscriptions, sub.Name) && readsSubscription(s, sub, p.hook.worktrees)
 		},
@@ -196,7 +194,9 @@ func (r *Registry) pullAfterRepeat(ctx context.Context, in *app.Inbox, d *Delive
 	}
 
 	p.maxBytes -= len(greeting)
-	again := r.claimRepeat(ctx, s, p.take(ctx, d.due), d.printing(s))
+	printing := d.printing(s)
+	printing.MayFail = printing.MayFail && !d.Input.Typed // the prompt may tell the agent to leave that work
+	again := r.claimRepeat(ctx, s, p.take(ctx, d.due), printing)
 	if again.leavesRoom(p.maxBytes) {
 		pulled, err = r.pull(ctx, in, d, s, greeting+again.text)
 	} else {

@@ -34,8 +34,9 @@ type Content struct {
 	IsQuiet       bool     `json:"quiet,omitempty"`         // it must not wake an idle session
 
 	// These let the inbox make Items unread again. Earlier releases have not saved them.
-	Subscriber string `json:"subscriber,omitempty"`
-	Through    int64  `json:"through,omitempty"` // the position after the pull
+	Subscriber string       `json:"subscriber,omitempty"`
+	Through    int64        `json:"through,omitempty"` // the position after the pull
+	Counts     inbox.Counts `json:"counts,omitzero"`   // what its status line has reported
 
 	IsAboutJobs bool           `json:"jobs,omitempty"`
 	GoneJobs    []jobs.GoneJob `json:"gone,omitempty"` // the jobs of which it has said that they are no longer held

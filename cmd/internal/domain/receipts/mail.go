@@ -161,6 +161,7 @@ func (d Delivery) withCountsOf(earlier Mail) Mail {
 	}
 	again.Items, d.Items = d.Items[:firstNew], d.Items[firstNew:]
 	again.Through = d.Items[0] - 1
+	again.Counts = inbox.Counts{}
 	return Mail{again, d}
 }
 

@@ -22,8 +22,9 @@ const (
 	NoCredit      Reason = "usage limit without a reset"
 	LoginRefused  Reason = "login refused"
 	APIError      Reason = "API error"
-	AwaitsRepeat  Reason = "failed turn" // the session is woken to go on at WakeBlocker.Until
-	AwaitsPrompt  Reason = "mail lost"   // its host has lost mail that must not begin a turn
+	AwaitsRepeat  Reason = "failed turn"      // the session is woken to go on at WakeBlocker.Until
+	AwaitsPrompt  Reason = "mail lost"        // its host has lost mail that must not begin a turn
+	LeftBehind    Reason = "mail left behind" // a conversation has ended without mail that only the next one can get
 	Paused        Reason = "paused"
 	WakingOff     Reason = "waking off"
 	Dialog        Reason = "dialog"

@@ -86,6 +86,12 @@ func (r *Store) EditSavedMail(ctx context.Context, s *session.Session, edit func
 	})
 }
 
+// WithReturnLock calls do while no other process gives the lost mail of a name back to the inbox. do may take the inbox's
+// lock, and call EditSavedMail.
+func (r *Store) WithReturnLock(ctx context.Context, name string, do func() error) error {
+	return withOwnLock(ctx, r.path(savedMailFolder, hash(name)+"-return"), do)
+}
+
 // ConversationsWithSavedMail returns the conversations of a name, or of all names if that is empty, for which mail is
 // saved. Each has only its Name, Host and Conversation.
 func (r *Store) ConversationsWithSavedMail(name string) (all []*session.Session) {
