@@ -74,15 +74,20 @@ func safePrefix(text string) string {
 		return text[:first+1]
 	}
 
-	from, separators := 0, " ?#&="
-	if at := strings.Index(text, "://"); at >= 0 { // an address also ends with its host
-		from = at + len("://")
-		separators += "/"
+	if at := strings.IndexAny(text, " ?#&="); at >= 0 {
+		text = text[:at]
 	}
-	if at := strings.IndexAny(text[from:], separators); at >= 0 {
-		return text[:from+at]
+
+	// Unless it is the path of a file, it may be an address, with or without a scheme.
+	first, rest, _ := strings.Cut(text, "/")
+	if isFile := strings.Trim(first, ".~") == ""; isFile {
+		return text
 	}
-	return text
+	if hasScheme := strings.HasSuffix(first, ":") && strings.HasPrefix(rest, "/"); hasScheme {
+		host, _, _ := strings.Cut(rest[1:], "/")
+		return first + "//" + host
+	}
+	return first
 }
 
 // listForms shows how to write each of the forms, for an error message.
@@ -124,7 +129,7 @@ func splitDeliver(text string) (glob, rest string) {
 			return text[:i], text[i+1:]
 		}
 	}
-	if glob, rest, ok := strings.Cut(text, "="); ok && !strings.Contains(glob, ":") {
+	if glob, rest, ok := strings.Cut(text, "="); ok && !strings.ContainsAny(glob, ":/") { // not the query of an address
 		return glob, rest
 	}
 	return "", text

@@ -28,6 +28,7 @@ func TestSpecIsParsedOrRefused(t *testing.T) {
 	for text, want := range map[string][2]string{
 		"exec:a=b": {"", "exec:a=b"}, "web-*=exec:a=inbox:b": {"web-*", "exec:a=inbox:b"}, "a=b=https://h/?x=y": {"a=b", "https://h/?x=y"},
 		"web=smtp:x": {"web", "smtp:x"}, "smtp:x=y": {"", "smtp:x=y"}, "=exec:a": {"", "exec:a"}, "a:b=mail:": {"a:b", "mail:"},
+		"host/hook?key=secret": {"", "host/hook?key=secret"}, "team/*=mail:": {"team/*", "mail:"},
 	} {
 		if glob, rest := splitDeliver(text); glob != want[0] || rest != want[1] {
 			t.Errorf("%q is split into %q and %q", text, glob, rest)
@@ -42,8 +43,17 @@ func TestInvalidSpecIsShownWithoutSecrets(t *testing.T) {
 		"": "", "exe:cat": "exe:cat", "smtp:ann": "smtp:ann", "opencode:x": "opencode:x", "htp://host:80": "htp://host:80",
 		"htp://ann:secret@host/": "htp:…", "ann:secret@host": "ann:…", "secret@host:80": "…", "exec": "exec",
 		"htps://host/hook/secret": "htps://host…", "htps://host?key=secret": "htps://host…", "exce:curl -H secret": "exce:curl…",
-		"x?secret": "x…", "key=secret": "key…", "opencode:host/?auth=secret": "opencode:host/…",
+		"x?secret": "x…", "key=secret": "key…", "opencode:host/?auth=secret": "opencode:host…",
 		"opencode:http:/ann:secret@host": "opencode:…",
+
+		"hooks.example.com/services/secret": "hooks.example.com…",
+		"opencode:host:80/secret":           "opencode:host:80…",
+		"https:/host/secret":                "https:…",
+		"host/secret/https://other":         "host…",
+		"exce:curl -H secret https://host":  "exce:curl…",
+		"./bin/send.sh":                     "./bin/send.sh",
+		"/bin/send secret":                  "/bin/send…",
+		"~/send":                            "~/send",
 	} {
 		if got := redact(text); got != want {
 			t.Errorf("%q is shown as %q, want %q", text, got, want)
