@@ -8,6 +8,7 @@ package rest
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"net/url"
@@ -52,7 +53,8 @@ type Client struct {
 	Server forges.Server
 
 	dialect    Dialect
-	api        string // the base URL, ending in a slash
+	api        string   // the base URL, ending in a slash
+	apiURL     *url.URL // api, parsed
 	httpClient *http.Client
 	pace       pacer
 	memory     serverMemory
@@ -81,18 +83,19 @@ type serverMemory struct {
 
 // New returns the client for a server, and sends no request.
 func New(transport http.RoundTripper, server forges.Server, process builds.Process, dialect Dialect) (*Client, error) {
-	if _, err := url.Parse(server.API); err != nil {
+	apiURL, err := url.Parse(server.API)
+	if err != nil {
 		return nil, &domain.Error{
 			Code:   domain.Invalid,
 			Text:   "the API of " + server.Name + " has no valid address",
-			Err:    err,
+			Err:    errors.Unwrap(err), // without the address
 			Remedy: "correct watch.hosts in the configuration",
 		}
 	}
 	// The HTTP client follows no redirects, so that send and openLog control where the token goes.
 	plain := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	c := &Client{
-		Process: process, Server: server, dialect: dialect, api: server.API + "/", httpClient: plain,
+		Process: process, Server: server, dialect: dialect, api: server.API + "/", apiURL: apiURL, httpClient: plain,
 		processPages: map[string]Page{}, mentioned: map[string]bool{}, identities: map[string]*identity{}, readers: map[string]string{},
 		preferredAt: map[string]int64{},
 	}

@@ -3,6 +3,7 @@ package rest
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -43,6 +44,31 @@ func TestTrustingAnAuthorityIsAdvisedOnlyIfItHelps(t *testing.T) {
 		client.BeginRound(nil)
 		if _, err = client.User(t.Context()); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "authority") {
 			t.Errorf("the error is %v, want %q", err, says)
+		}
+	}
+}
+
+// Rules: WATCH-5.9
+func TestServersReasonLacksThePathOfItsAddress(t *testing.T) {
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusUnauthorized)
+		fmt.Fprintf(w, `{"message":"no route for %s"}`, r.URL.Path)
+	}))
+	defer proxy.Close()
+	process := builds.Process{Now: time.Now, Getenv: func(string) string { return "made-up" }}
+
+	for path, want := range map[string]string{
+		"/s3cret-k3y/api/v3": `says: "no route for /…/user"`,
+		"/api/v3":            `says: "no route for /api/v3/user"`,
+		"/s3cret-k3y/%zz":    "has no valid address",
+	} {
+		server := forges.Servers{"git.test": {API: proxy.URL + path}}.Server("git.test")
+		_, err := Account(t.Context(), server, process)
+		if err == nil {
+			t.Fatalf("%s gives no error", path)
+		}
+		if got := forges.TextForPerson(err); !strings.Contains(got, want) || strings.Contains(got, "s3cret") {
+			t.Errorf("%s gives %q, want %q and no secret", path, got, want)
 		}
 	}
 }

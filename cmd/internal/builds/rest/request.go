@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/redact"
 )
 
 // fetch returns the header and the body for a path. The body is nil if etag still matches.
@@ -30,7 +31,8 @@ func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []b
 		return resp.Header, nil, nil
 	}
 	if resp.StatusCode != http.StatusOK {
-		return nil, nil, forges.WithWords(c.unexpectedStatusError(path, resp), c.Server.Name, c.Redact(reasonIn(resp.Body)))
+		reason := redact.Echoes(c.Redact(reasonIn(resp.Body)), c.apiURL)
+		return nil, nil, forges.WithWords(c.unexpectedStatusError(path, resp), c.Server.Name, reason)
 	}
 
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes+1))
