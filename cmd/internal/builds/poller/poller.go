@@ -124,18 +124,23 @@ func newPoller(watch builds.Watch, adapters Adapters) *poller {
 	}
 }
 
-// run runs a round at each interval. It survives temporary errors of the database. With Once, it
-// runs one round and fails if any branch could not be polled.
+// run runs a round at each interval. It survives temporary errors of the database, and damage to one that has
+// worked, which a restore can repair (CARE-3.12). With Once, it runs one round and fails if any branch could not
+// be polled.
 func (p *poller) run(ctx context.Context) error {
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	defer p.hold.Release()
 
+	hasWorked := false
 	for {
 		problems, err := p.round(ctx)
 		p.RoundEnded()
 
-		isFatal := err != nil && (p.Once || !trouble.Temporary(err))
+		hasWorked = hasWorked || err == nil
+		isDamage := domain.CodeOf(err) == domain.Corrupt || domain.CodeOf(err) == domain.Foreign
+		mayRecover := trouble.Temporary(err) || isDamage && hasWorked
+		isFatal := err != nil && (p.Once || !mayRecover)
 		switch {
 		case p.Once && ctx.Err() != nil:
 			return context.Cause(ctx)
