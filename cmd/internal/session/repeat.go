@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/receipts"
 	"github.com/tundish-go/tundish/cmd/internal/host"
+	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
@@ -39,9 +40,12 @@ type repeater struct {
 // what has come too often.
 func (r *Registry) stillDue(ctx context.Context, in *app.Inbox, h *Hook, s *Record, due receipts.Mail) (rest receipts.Mail) {
 	p := repeater{Registry: r, in: in, hook: h, session: s, maxBytes: host.MaxTextBytes}
+	forTexts, cancel := git.HalfTime(ctx)
+	defer cancel()
+
 	for _, one := range due {
 		switch {
-		case !one.IsAboutJobs && p.textOf(ctx, one) == "":
+		case !one.IsAboutJobs && p.textOf(forTexts, one) == "":
 			r.forget(ctx, s, receipts.Mail{one})
 		case one.IsExhausted():
 			r.giveUp(ctx, in, h, s, one)
@@ -55,6 +59,9 @@ func (r *Registry) stillDue(ctx context.Context, in *app.Inbox, h *Hook, s *Reco
 // take returns as much of the due mail as fits, the oldest first, and the note on jobs last. The rest waits for the next
 // hook.
 func (p repeater) take(ctx context.Context, due receipts.Mail) (again repeat) {
+	ctx, cancel := git.HalfTime(ctx)
+	defer cancel()
+
 	texts := ""
 	for i, one := range due {
 		texts += p.textOf(ctx, one)
@@ -71,6 +78,8 @@ func (p repeater) take(ctx context.Context, due receipts.Mail) (again repeat) {
 }
 
 // textOf returns what the agent is told of a due delivery, apart from its jobs. It is "" if the items are gone.
+// It only names them if ctx ends before their filter or template does. So callers keep half of their time, and a slow
+// item holds up no other mail (RCPT-4.7).
 func (p repeater) textOf(ctx context.Context, one receipts.Delivery) string {
 	name, form := p.session.Name, one.NextForm()
 	switch {
