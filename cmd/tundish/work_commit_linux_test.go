@@ -325,3 +325,22 @@ func TestJobThatSucceedsCallsGitThirteenTimes(t *testing.T) {
 		t.Errorf("got %s calls", got)
 	}
 }
+
+// Husky installs both hooks, and their trials count as the job's calls.
+// Rules: WORK-8.2, WORK-8.10, WORK-8.12
+func TestJobWhoseAgentCommitsUnderHooksCallsGitFifteenTimes(t *testing.T) {
+	t.Parallel()
+	const count = `wc -l <../calls >>../counts`
+	const task = `touch $TUNDISH_ITEM; "$REAL_GIT" add $TUNDISH_ITEM; "$REAL_GIT" commit -qnm Mine $TUNDISH_ITEM; ` + count + ` # `
+	s := newGitShop(t, task+"one", task+"two")
+	s.write("shop/.git/hooks/prepare-commit-msg", "#!/bin/sh\n")
+	s.write("shop/.git/hooks/commit-msg", "#!/bin/sh\n"+count+"\n")
+	s.wantExit(s.startRunner(""), 0)
+
+	if got := s.sh(`set -- $(cat ../counts); echo $(($2 - $1)) for the trial and $(($4 - $3)) for the job`); got != "2 for the trial and 13 for the job" {
+		t.Errorf("got these calls: %s", got)
+	}
+	if names := s.sh("git log --format= --name-only -- TODO.md 't.db*'; git diff --name-only HEAD^ HEAD"); names != "" {
+		t.Errorf("the runner has committed these:\n%s", names)
+	}
+}

@@ -22,6 +22,10 @@ type CommitResult struct {
 // Commit commits the work that was last staged, without a signature, and lets the hooks print (WORK-8.9). The end of ctx
 // stops them.
 func (w *Worktree) Commit(ctx context.Context, work Work, message string, stdout, stderr io.Writer) (CommitResult, error) {
+	if work.IsCommitted {
+		return w.commitNothing(ctx, message)
+	}
+
 	uncommitted, spared := work.Changes, work.spared
 	if hasOwnCommits := w.head != w.baseline.Head; hasOwnCommits {
 		changes, err := w.differences(ctx, "diff-index", "--cached", w.head)
@@ -30,22 +34,14 @@ func (w *Worktree) Commit(ctx context.Context, work Work, message string, stdout
 		}
 		uncommitted, spared = w.baseline.Split(changes)
 	}
+	if len(uncommitted) == 0 {
+		return w.commitNothing(ctx, message)
+	}
+
 	index, err := w.indexWithout(ctx, spared)
 	if err != nil {
 		return CommitResult{}, err
 	}
-
-	if len(uncommitted) == 0 { // hooks expect changes: one that stashes and pops would pop an old stash of the user's
-		commit, err := w.commitIndex(ctx, index, message)
-		if err == nil {
-			err = w.moveHead(ctx, w.head, commit)
-		}
-		if err != nil {
-			return CommitResult{}, err
-		}
-		return CommitResult{ID: commit}, nil
-	}
-
 	if err := w.hideSparedEdits(ctx, index); err != nil {
 		return CommitResult{}, err
 	}
@@ -54,6 +50,19 @@ func (w *Worktree) Commit(ctx context.Context, work Work, message string, stdout
 		return CommitResult{}, err
 	}
 	return w.afterHooks(ctx, index)
+}
+
+// commitNothing adds an empty commit to the agent's own. It runs no hook, because hooks expect changes: one that stashes
+// and pops would pop an old stash of the user's.
+func (w *Worktree) commitNothing(ctx context.Context, message string) (CommitResult, error) {
+	commit, err := w.commitTree(ctx, w.head+"^{tree}", message)
+	if err != nil {
+		return CommitResult{}, err
+	}
+	if err := w.moveHead(ctx, w.head, commit); err != nil {
+		return CommitResult{}, err
+	}
+	return CommitResult{ID: commit}, nil
 }
 
 // afterHooks finds out what git commit has done. Its exit code would not tell whether an interrupted git has committed.

@@ -36,11 +36,8 @@ func (w *Worktree) HasMessageHooks() bool { return len(w.messageHooks) > 0 }
 // TryMessage gives a message to the hooks that would judge it, and returns the name of one that rejects it, or "". It
 // commits nothing (WORK-8.12). It must follow Begin, and the end of ctx counts as a rejection.
 func (w *Worktree) TryMessage(ctx context.Context, message string, output io.Writer) (rejecter string, _ error) {
-	index, err := w.indexWithout(ctx, w.stagedByUser)
+	index, err := w.indexForTrials(ctx)
 	if err != nil {
-		return "", err
-	}
-	if err := w.hideSparedEdits(ctx, index); err != nil {
 		return "", err
 	}
 	file := filepath.Join(w.gitFolder, "COMMIT_EDITMSG") // some hooks read that whatever their argument is
@@ -66,4 +63,21 @@ func (w *Worktree) TryMessage(ctx context.Context, message string, output io.Wri
 		}
 	}
 	return "", nil
+}
+
+// indexForTrials returns an index in which nothing is staged. All trials after one Begin share it.
+func (w *Worktree) indexForTrials(ctx context.Context) (string, error) {
+	if w.trialIndex != "" {
+		return w.trialIndex, nil
+	}
+
+	index, err := w.indexWithout(ctx, w.stagedByUser)
+	if err != nil {
+		return "", err
+	}
+	if err := w.hideSparedEdits(ctx, index); err != nil {
+		return "", err
+	}
+	w.trialIndex = index
+	return index, nil
 }

@@ -45,6 +45,10 @@ func (w *Worktree) commitIndex(ctx context.Context, index, message string) (comm
 	if err != nil {
 		return "", err
 	}
+	return w.commitTree(ctx, tree, message)
+}
+
+func (w *Worktree) commitTree(ctx context.Context, tree, message string) (commit string, _ error) {
 	return w.output(ctx, call{args: []string{"commit-tree", "--no-gpg-sign", "-p", w.head, tree}, input: message})
 }
 

@@ -56,6 +56,7 @@ type Worktree struct {
 	filtered     knownFiles // those that it may encrypt
 	stagedByUser []commits.Change
 	checklist    heldFile
+	trialIndex   string // empty until a message is tried
 
 	// These describe the last look at its work.
 	head       string           // the commit on which the index was staged
@@ -208,6 +209,7 @@ func (w *Worktree) Begin(ctx context.Context) error {
 	w.ignored = w.identify(slices.Concat(status.Ignored, w.baseline.Exposed(status)))
 	w.filtered = w.identify(slices.Collect(maps.Keys(status.Filters)))
 	w.holdChecklist()
+	w.trialIndex = ""
 
 	w.head = status.Head
 	w.edited = w.baseline.SparedEdits(status)
