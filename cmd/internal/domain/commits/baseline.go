@@ -100,6 +100,10 @@ func (b Baseline) isHidden(change Change) bool {
 	return isSkipped || change.WasIgnored || change.IsIgnored || IsWithin(change.Path, b.ignored)
 }
 
+// MayNameSecret reports whether a new file can be taken for an ignored one with this base name that has vanished. Tools
+// such as pytest and uv put the excepted names into their caches, which jobs delete freely (WORK-8.7).
+func MayNameSecret(base string) bool { return base != ".gitignore" && base != "README.md" }
+
 // SetOf returns a set of files and folders for IsWithin.
 func SetOf(names []string) map[string]bool {
 	set := map[string]bool{}

@@ -21,17 +21,22 @@ func (b Baseline) MayLoseFilter(changes []Change) bool {
 	})
 }
 
-// ObstacleInFilters returns the files that might enter git in clear text (WORK-8.15). present has the filter that each
-// file of the baseline has now, wherever it is, under its old name. It lacks those that were not found, each of which
-// may have become any new file.
-func (b Baseline) ObstacleInFilters(changes []Change, present map[string]string) Obstacle {
+// ObstacleInFilters returns the files that might enter git in clear text (WORK-8.15). places has the present path of each
+// file of the baseline, under its old one. It lacks those that were not found, each of which may have become any new
+// file. filters has the present filter of those paths and of the changed ones.
+func (b Baseline) ObstacleInFilters(changes []Change, places, filters map[string]string) Obstacle {
 	work, _ := b.Split(changes)
-	hasNewFile := slices.ContainsFunc(work, Change.IsNew)
+	newFiles := pathsOf(work, Change.IsNew)
 
 	var lost []string
 	for _, name := range slices.Sorted(maps.Keys(b.filters)) {
-		filter, isFound := present[name]
-		if isFound && filter != b.filters[name] || !isFound && hasNewFile {
+		candidates := newFiles
+		if place, isFound := places[name]; isFound {
+			candidates = []string{place}
+		}
+
+		lacksFilter := func(candidate string) bool { return filters[candidate] != b.filters[name] }
+		if slices.ContainsFunc(candidates, lacksFilter) {
 			lost = append(lost, name)
 		}
 	}

@@ -31,16 +31,23 @@ func TestChangesThatMayLoseAFilter(t *testing.T) {
 // Rules: WORK-8.15
 func TestFileWithoutItsFilterIsAnObstacle(t *testing.T) {
 	type facts struct {
-		change  Change
-		present map[string]string
+		changes         []Change
+		places, filters map[string]string
 	}
-	row := table.Of(t, facts{change: Change{Path: "config/key"}}, func(f facts) string {
-		return describe(firstBaseline().ObstacleInFilters([]Change{f.change}, f.present))
+	row := table.Of(t, facts{changes: []Change{{Path: "config/key"}}}, func(f facts) string {
+		return describe(firstBaseline().ObstacleInFilters(f.changes, f.places, f.filters))
 	})
-	lost, edited := obstacle(LostFilter, "secrets/key"), Entry{Object: "abc"}
+	lost, none := obstacle(LostFilter, "secrets/key"), obstacle(NoObstacle)
+	edited := []Change{{Path: "config/key", Old: Entry{Object: "abc"}}}
+	two := []Change{{Path: "config/key"}, {Path: "cart"}}
+	moved, covered := map[string]string{"secrets/key": "config/key"}, map[string]string{"config/key": "crypt"}
+
 	row("it may have become a new file", lost, nil)
-	row("there is no new file", obstacle(NoObstacle), func(f *facts) { f.change.Old = edited })
-	row("the new file is spared", obstacle(NoObstacle), func(f *facts) { f.change.IsUsers = true })
-	row("it has kept its filter", obstacle(NoObstacle), func(f *facts) { f.present = map[string]string{"secrets/key": "crypt"} })
-	row("it has lost it", lost, func(f *facts) { f.change.Old, f.present = edited, map[string]string{"secrets/key": ""} })
+	row("there is no new file", none, func(f *facts) { f.changes = edited })
+	row("the new file is spared", none, func(f *facts) { f.changes = []Change{{Path: "config/key", IsUsers: true}} })
+	row("the new file has its filter", none, func(f *facts) { f.filters = covered })
+	row("the new file has another filter", lost, func(f *facts) { f.filters = map[string]string{"config/key": "strip"} })
+	row("only one of two new files has its filter", lost, func(f *facts) { f.changes, f.filters = two, covered })
+	row("it was found with its filter", none, func(f *facts) { f.changes, f.places, f.filters = two, moved, covered })
+	row("it was found without", lost, func(f *facts) { f.changes, f.places = edited, moved })
 }

@@ -39,21 +39,19 @@ func (w *Worktree) checkFilters(ctx context.Context, changes []commits.Change) e
 			places[file.name] = file.name
 		}
 	}
+	var names []string
 	for _, change := range changes {
+		names = append(names, change.Path)
 		if origin := w.originOf(change.Path, w.filtered); origin != "" {
 			places[origin] = change.Path
 		}
 	}
 
-	filters, err := w.filtersOf(ctx, slices.Collect(maps.Values(places)))
+	filters, err := w.filtersOf(ctx, slices.AppendSeq(names, maps.Values(places)))
 	if err != nil {
 		return err
 	}
-	present := map[string]string{}
-	for origin, place := range places {
-		present[origin] = filters[place]
-	}
-	obstacle := errorOf(w.baseline.ObstacleInFilters(changes, present))
+	obstacle := errorOf(w.baseline.ObstacleInFilters(changes, places, filters))
 	if obstacle == nil {
 		return nil
 	}

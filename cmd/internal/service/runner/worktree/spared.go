@@ -95,7 +95,7 @@ func (w *Worktree) markMoved(changes []commits.Change) {
 	for i, change := range changes {
 		base := path.Base(change.Path)
 		if _, isKnown := hasVanished[base]; !isKnown {
-			hasVanished[base] = slices.ContainsFunc(w.missingAmong(w.ignored.byBase[base]), isFile)
+			hasVanished[base] = commits.MayNameSecret(base) && slices.ContainsFunc(w.missingAmong(w.ignored.byBase[base]), isFile)
 		}
 		changes[i].WasIgnored = w.wasIgnored(change.Path, wasIgnored) || change.IsNew() && hasVanished[base]
 	}
