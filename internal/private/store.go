@@ -42,6 +42,10 @@ type Store struct {
 	// also calls poll, within 200 ms of a commit and at each whole second. It returns when ctx ends, or at once
 	// if the system reports no writes.
 	ReportWrites func(ctx context.Context, written, poll func())
+
+	// WatchWhileIdle makes a store on a file let go of it when a restore asks, even while nothing uses the store. That
+	// costs a look every few seconds (CARE-3.12). Call it once, before the store is used.
+	WatchWhileIdle func()
 }
 
 // Preparation is what [Store.Prepare] has done.

@@ -11,8 +11,9 @@ import (
 // A restore can overwrite a damaged database only while no connection has it open. It announces that as
 // platform.Overwrite, and each store then closes its connections and waits (CARE-3.12).
 
-// A store in use looks for the announcement before a transaction, but at most once in busyLookInterval. Otherwise a
-// timer looks. Its interval is longer than that of a waiting process's probes, so that it never wakes one.
+// A store in use looks for the announcement before a transaction, but at most once in busyLookInterval. In our own
+// programs, a timer looks while the store is idle. Its interval is longer than that of a waiting process's probes, so
+// that it never wakes one. A user's program gets no timer, which would also keep a test with a fake clock from skipping time.
 const (
 	busyLookInterval = 250 * time.Millisecond
 	idleLookInterval = 4 * time.Second
@@ -20,18 +21,34 @@ const (
 
 // overwriteWatch is what a store knows of restores that overwrite its file.
 type overwriteWatch struct {
-	timer     *time.Timer  // runs while the store has idle connections; guarded by Store.mu
+	timer     *time.Timer  // nil, or runs while the store has idle connections; guarded by Store.mu
 	begun     time.Time    // when the store was opened
 	nextLook  atomic.Int64 // the time.Duration after begun from which a transaction looks again
 	departure atomic.Int64 // grows whenever the store lets go of the file
 }
 
-// watchForOverwrites prepares s.overwrites. The timer starts with the first idle connection.
+// watchForOverwrites prepares s.overwrites.
 func (s *Store) watchForOverwrites() {
 	s.overwrites.begun = time.Now()
 	s.overwrites.nextLook.Store(int64(busyLookInterval))
+}
+
+// watchWhileIdle implements private.Store.WatchWhileIdle.
+func (s *Store) watchWhileIdle() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.overwrites.timer = time.AfterFunc(idleLookInterval, s.lookWhileIdle)
-	s.overwrites.timer.Stop()
+}
+
+// setIdleTimer restarts the timer if there are idle connections, and stops it otherwise. The caller holds s.mu.
+func (s *Store) setIdleTimer() {
+	switch timer := s.overwrites.timer; {
+	case timer == nil:
+	case len(s.idle) > 0:
+		timer.Reset(idleLookInterval)
+	default:
+		timer.Stop()
+	}
 }
 
 // lookWhileIdle is the function of the timer.
@@ -40,9 +57,7 @@ func (s *Store) lookWhileIdle() {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.idle) > 0 {
-		s.overwrites.timer.Reset(idleLookInterval)
-	}
+	s.setIdleTimer()
 }
 
 // yieldToOverwrite returns an error with code Busy while a restore wants the file for itself. The file's locks

@@ -107,7 +107,7 @@ func newStore(driver Driver, opts Options, path string) *Store {
 	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1)}
 	s.watchForOverwrites()
 	s.outboxStore = outbox.New(outboxDB{s})
-	s.privateOffer = private.New(private.Store{Self: s, Outbox: outbox.Offer(s.outboxStore), ReportWrites: s.reportWrites})
+	s.privateOffer = private.New(private.Store{Self: s, Outbox: outbox.Offer(s.outboxStore), ReportWrites: s.reportWrites, WatchWhileIdle: s.watchWhileIdle})
 	return s
 }
 
@@ -166,7 +166,7 @@ func (s *Store) closeIdle() {
 		conn.close()
 	}
 	s.idle = nil
-	s.overwrites.timer.Stop()
+	s.setIdleTimer()
 }
 
 // connect opens a new connection. The store keeps idle connections itself, so the sql.DB keeps
@@ -246,7 +246,7 @@ func (s *Store) putBack(conn *connection) {
 	keep := reusable && !s.closed.Load() && len(s.idle) < maxIdle
 	if keep {
 		s.idle = append(s.idle, conn)
-		s.overwrites.timer.Reset(idleLookInterval)
+		s.setIdleTimer()
 	}
 	s.mu.Unlock()
 	if !keep {

@@ -217,6 +217,10 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 		return nil, err
 	}
 
+	if watch := private.StoreOf(store).WatchWhileIdle; watch != nil {
+		watch()
+	}
+
 	file, ok := store.(interface{ Path() string })
 	isLink := ok && file.Path() != Label(path)
 	if !isLink {
