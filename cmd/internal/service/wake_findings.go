@@ -80,12 +80,8 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", s.Name)
 	case rules.UsageLimit, rules.LoginRefused, rules.NoCredit, rules.APIError, rules.Dialog:
 		explainStoppage(&finding, s, until)
-	case rules.AwaitsRepeat:
-		say("it is woken again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", s.Name)
-	case rules.AwaitsPrompt:
-		say(prompt, "mail for %s waits for its next prompt, because its turn has ended without it, as after Esc", s.Name)
-	case rules.LeftBehind:
-		say("it comes with the next conversation or run of "+s.Name, "mail for %s waits, because its conversation has ended before answering it", s.Name)
+	case rules.AwaitsRepeat, rules.AwaitsPrompt, rules.LeftBehind:
+		explainRepeat(say, s, until, prompt)
 	case rules.Paused:
 		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", s.Name)
 	case rules.WakingOff:
@@ -104,6 +100,18 @@ func explainBlocker(s session.BlockedSession, now time.Time) Finding {
 		explainWaiter(say, s, until, prompt)
 	}
 	return finding
+}
+
+// explainRepeat says why mail that was printed before waits. Its arguments are those of explainWaiter.
+func explainRepeat(say func(remedy, format string, args ...any), s session.BlockedSession, until, prompt string) {
+	switch s.Reason {
+	case rules.AwaitsRepeat:
+		say("it is woken again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", s.Name)
+	case rules.AwaitsPrompt:
+		say(prompt, "mail for %s waits for its next prompt, because its turn has ended without it, as after Esc", s.Name)
+	case rules.LeftBehind:
+		say("it comes with the next conversation or run of "+s.Name, "mail for %s waits, because its conversation has ended before answering it", s.Name)
+	}
 }
 
 // explainPacing says how earlier wake-ups hold back a session's mail. Its arguments are those of explainWaiter.

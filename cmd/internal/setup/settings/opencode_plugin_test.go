@@ -54,7 +54,7 @@ for (const [i, name] of process.argv.slice(2).entries()) {
   }
   results.push(got.includes("letter") ? "mail" : (got.match(/named (.*)/)?.[1] ?? "-"))
 }
-console.log(results.join(" "))
+console.log(results.join("|"))
 `
 
 // opencodeHook stands for tundish pull.
@@ -82,7 +82,7 @@ func playOpencode(t *testing.T, steps, want string) {
 		}
 	}
 
-	cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Fields(steps)...)...)
+	cmd := exec.CommandContext(t.Context(), "node", append([]string{"driver.mjs"}, strings.Split(steps, ",")...)...)
 	cmd.Dir = folder
 	if out, err := cmd.CombinedOutput(); err != nil || strings.TrimSpace(string(out)) != want {
 		t.Errorf("for %q, the model gets %q (%v), want %q", steps, out, err, want)
@@ -92,14 +92,14 @@ func playOpencode(t *testing.T, steps, want string) {
 // Rules: RCPT-7.2
 func TestThePluginOfOpencodeNamesWhatWasNotStored(t *testing.T) {
 	for steps, want := range map[string]string{
-		"stored stored stored":                 "- mail -",
-		"stored refused stored stored":         "- mail [3,4] -",
-		"stored refused refused stored stored": "- mail [3,4] [3,4] -",
-		"stored reworded stored":               "- mail -",
-		"stored tool stored":                   "- mail -",
-		"stored reworded-tool stored stored":   "- mail [3,4] -",
-		"stored idle stored stored":            "- mail [3,4] -",
-		"unreported unreported unreported":     "- mail -",
+		"stored,stored,stored":                 "-|mail|-",
+		"stored,refused,stored,stored":         "-|mail|[3,4]|-",
+		"stored,refused,refused,stored,stored": "-|mail|[3,4]|[3,4]|-",
+		"stored,reworded,stored":               "-|mail|-",
+		"stored,tool,stored":                   "-|mail|-",
+		"stored,reworded-tool,stored,stored":   "-|mail|[3,4]|-",
+		"stored,idle,stored,stored":            "-|mail|[3,4]|-",
+		"unreported,unreported,unreported":     "-|mail|-",
 	} {
 		playOpencode(t, steps, want)
 	}
@@ -107,6 +107,6 @@ func TestThePluginOfOpencodeNamesWhatWasNotStored(t *testing.T) {
 
 // Rules: HOOK-5.4
 func TestThePluginOfOpencodeLeavesMailThatItCannotPassOn(t *testing.T) {
-	steps := "stored mcp-tool idle-after-esc idle-before-the-abort-is-stored idle-before-an-answer idle-after-a-refused-tool idle"
-	playOpencode(t, steps, "- - - - - - mail")
+	steps := "stored,mcp-tool,idle-after-esc,idle-before-the-abort-is-stored,idle-before-an-answer,idle-after-a-refused-tool,idle"
+	playOpencode(t, steps, "-|-|-|-|-|-|mail")
 }
