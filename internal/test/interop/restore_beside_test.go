@@ -5,12 +5,12 @@ package interop_test
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/test/short"
@@ -128,12 +128,12 @@ func TestRestoresOverDamageBesideAPublisherRepeatNoID(t *testing.T) {
 	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s, backup := backedUpSite(t, b)
-		ctx, stop := context.WithCancel(t.Context())
+		var isDone atomic.Bool
 		var publisher sync.WaitGroup
 		var printed []string
 		publisher.Go(func() {
 			for isLast := false; !isLast; {
-				isLast = ctx.Err() != nil
+				isLast = isDone.Load()
 				if r := s.run(b, "publish", "side", "1"); r.code == 0 {
 					printed = append(printed, r.stdout)
 				}
@@ -147,7 +147,7 @@ func TestRestoresOverDamageBesideAPublisherRepeatNoID(t *testing.T) {
 				break
 			}
 		}
-		stop()
+		isDone.Store(true)
 		publisher.Wait()
 
 		highest := int64(8)
