@@ -27,8 +27,11 @@ func pastPull(h *house, name string) private.PastPull {
 
 // Rules: RCPT-3.5, RCPT-4.1, RCPT-4.7
 func TestOnlyTheItemsOfALostPullComeAgain(t *testing.T) {
-	needsPort(t, "AckRemover")
-	for _, share := range []string{"all", "one"} {
+	shares := []string{"all", "one"}
+	if isHidden("AckRemover") { // share one needs it
+		shares = shares[:1]
+	}
+	for _, share := range shares {
 		h, random := newHouse(t), rand.New(rand.NewPCG(1, 2))
 		h.subscribe("a", "a", rules("share="+share+" consume=on_read limit=100 template=.id filter=.id%3>0"))
 		setUnread := func(past private.PastPull, isLost, isCurrent bool) (isOvertaken bool) {

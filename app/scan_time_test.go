@@ -83,7 +83,11 @@ func TestHooksLeaveASlowItemToAPullWithoutADeadline(t *testing.T) {
 			h.subscribe("z", "w", quick)
 			h.publish("q", "0")
 
-			for hook, wantBegun := range []int{1, 2, 2, 2} {
+			tries := []int{1, 2, 2, 2}
+			if isHidden("StateWriter") { // nothing remembers the timeouts, so each hook tries again
+				tries = []int{1, 2, 3, 4}
+			}
+			for hook, wantBegun := range tries {
 				h.publish("other", "1")
 				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 				pulled, err := h.Pull(ctx, app.Pull{Due: true, Subscriber: "w"}, io.Discard)

@@ -45,7 +45,7 @@ check-builds: check-build
 # in which goroutines of ours share memory, and not the long tests of theirs that repeat what others do.
 # The driver without cgo runs the same tests as the one with it.
 RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|bench|ports/porttest|internal/(cli|cli/outboxcmd|lib/(awake|child|loopback|monitor|stdio|walwatch)|mcpserver|relay|service.*|session|session/(notifier|process)|test/(ordertest|shoptest|skips)|web|webhooks))$$
-NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows|TestOptimisticTransactionsStoreWhatUsualOnesDo|TestIDsStayExactInJavaScriptAfterHundredsOfRestores
+NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows|TestOptimisticTransactionsStoreWhatUsualOnesDo|TestIDsStayExactInJavaScriptAfterHundredsOfRestores|TestNoSequenceRepeatsAnsweredMailOrLosesOther|TestAChangedFormatRepeatsNoMailWithoutEnd
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
 # fifth of the processor's time, and most of the waiting. The long tests use the disk.
@@ -123,7 +123,7 @@ check-package-tests:
 	if [ -z "$(HAVE_CC)" ]; then $(NO_CC); $(RUN_TESTS) $$all; exit; fi; \
 	status=0; \
 	$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
-	$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
+	$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo ./cmd/internal/session || status=1; \
 	echo "with the race detector:"; \
 	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) && exit $$status
 
