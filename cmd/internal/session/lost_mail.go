@@ -20,8 +20,8 @@ import (
 
 // This file gives lost mail back to the inbox, where it is unread like any other, or else gives it up.
 
-// ReturnLostMail makes the mail unread that the sessions of this machine have lost. No hook runs after Esc, so whoever
-// counts or withdraws unread items must call it first (RCPT-5.1). What fails is left to the next call.
+// ReturnLostMail finds the mail that the sessions of this machine have lost, and makes it unread again. No hook runs after
+// Esc, so the inbox calls it before it counts or withdraws unread items (RCPT-5.1). What fails is left to the next call.
 func (r *Registry) ReturnLostMail(ctx context.Context, in *app.Inbox, now time.Time) {
 	owners := r.Records.ConversationsWithSavedMail("")
 	if len(owners) == 0 {

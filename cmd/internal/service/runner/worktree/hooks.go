@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// runHookFile is an alias that stands in for git hook run, which git lacks before 2.36.
+// runHookFile is a git alias that runs the file of a hook. Git before 2.36 needs it, because it lacks git hook run.
 const runHookFile = `alias.tundish-hook=!f() { test ! -x "$1" || "$@" >&2; }; f`
 
 // findMessageHooks notes which of the hooks that judge a commit's message exist, as files or in the configuration.
