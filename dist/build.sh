@@ -36,8 +36,7 @@ for platform in $PLATFORMS; do
 		case $arch in amd64) cc=x86_64-linux-gnu-gcc ;; arm64) cc=aarch64-linux-gnu-gcc ;; esac
 	fi
 	[ "$os" != linux ] || if static "$cc"; then cgo=1; else missing="$missing $cc"; fi
-	GOOS=$os GOARCH=$arch CGO_ENABLED=$cgo CC=$cc $MAKE --no-print-directory build \
-		BIN="$work/$platform" PATCHED=bin/patched/go.mod
+	GOOS=$os GOARCH=$arch CGO_ENABLED=$cgo CC=$cc $MAKE --no-print-directory build BIN="$work/$platform"
 done
 
 # What all packages have besides the programs.

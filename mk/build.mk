@@ -24,8 +24,8 @@ TAGS_other     := netgo,osusergo,sqlite_omit_load_extension
 TAGS           := $(or $(TAGS_$(SYSTEM)),$(TAGS_other))
 export GOFLAGS := -gcflags=all=-dwarf=false $(GOFLAGS) -trimpath -buildvcs=false -ldflags=-s -tags=$(TAGS)
 
-BUILD_CGO  = CGO_ENABLED=1 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)$(STATIC_CC)'
-BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)'
+BUILD_CGO  = CGO_ENABLED=1 $(GO) build -ldflags '-s $(STAMP)$(STATIC_CC)'
+BUILD_WASM = CGO_ENABLED=0 $(GO) build -ldflags '-s $(STAMP)'
 
 # tundish version prints the commit, which is the same in every clone. With changed files, or
 # without git, it prints the program's checksum.
@@ -35,25 +35,19 @@ STAMP  = -X github.com/tundish-go/tundish/cmd/internal/cli/admincmd.commit=$(COM
 # By the time of its commit, a program knows whether it is newer than the poller that runs.
 STAMP_TIME = -X github.com/tundish-go/tundish/cmd/internal/session/singleton.committed=$(shell [ -e .git ] && git log -1 --no-show-signature --format=%ct 2>/dev/null)
 
-# Uses copies of gojq and goldmark with the patches in patches/ (decision 14).
-PATCHED := $(BIN)/patched/go.mod
-
 # What a short process never fills: SQLite's memory for pages and small objects
-# that is set aside at every open, and its counts of memory (decision 0014).
+# that is set aside at every open, and its counts of memory (decision 14).
 export CGO_CFLAGS ?= -O2 -DSQLITE_DEFAULT_PCACHE_INITSZ=0 -DSQLITE_DEFAULT_LOOKASIDE=512,16 -DSQLITE_DEFAULT_MEMSTATUS=0
 
-build-cgo: $(PATCHED) ## build bin/tundish-cgo and bin/tundish-cgo-net, SQLite in C
+build-cgo: ## build bin/tundish-cgo and bin/tundish-cgo-net, SQLite in C
 	$(BUILD_CGO) -o $(BIN)/tundish-cgo ./cmd/tundish
 	$(BUILD_CGO) -o $(BIN)/tundish-cgo-net ./cmd/tundish-net
 
-build-wasm: $(PATCHED) ## build bin/tundish-wasm and bin/tundish-wasm-net, with Go alone
+build-wasm: ## build bin/tundish-wasm and bin/tundish-wasm-net, with Go alone
 	$(BUILD_WASM) -o $(BIN)/tundish-wasm ./cmd/tundish
 	$(BUILD_WASM) -o $(BIN)/tundish-wasm-net ./cmd/tundish-net
 
 # The demo has programs of its own, because SQLite's C code compiles several times sooner without
 # optimization. The Go packages get the usual flags, so make install and make test find them in the cache.
-demo-tundish demo-tundish-net: demo-%: $(PATCHED)
-	CGO_ENABLED=$(CGO) CGO_CFLAGS='$(CGO_CFLAGS) -O0' GOGC=400 $(GO) build -modfile $(PATCHED) -o $(BIN)/demo/$* ./cmd/$*
-
-$(PATCHED): go.mod go.sum $(wildcard patches/*)
-	$(GO) run ./patches $(@D)
+demo-tundish demo-tundish-net: demo-%:
+	CGO_ENABLED=$(CGO) CGO_CFLAGS='$(CGO_CFLAGS) -O0' GOGC=400 $(GO) build -o $(BIN)/demo/$* ./cmd/$*

@@ -34,4 +34,4 @@ completions: build ## write the shell completions to bin/completions
 
 api: lint-api ## for a release: record today's Go API as one that must not break
 	CGO_ENABLED=1 $(APIDIFF) -m -w api/go-$(SOURCE_VERSION).zip $$($(GO) list -m)
-	zip -qd api/go-$(SOURCE_VERSION).zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*' '*/patches*'
+	zip -qd api/go-$(SOURCE_VERSION).zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*'

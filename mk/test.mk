@@ -27,15 +27,15 @@ skip-log:
 	@CGO_ENABLED=0 GOGC=400 $(GO) build -o $(SKIPS) ./internal/test/skips
 	@: >$(SKIPPED)
 
-# These tests import no patched module, so go test finds them in the cache after check-build.
+# These tests can be compiled before SQLite is, and go test then finds them in the cache.
 COMPILED_EARLY := ./domain/... ./internal/domain/... ./cmd/internal/domain/... ./cmd/internal/setup/... ./internal/lib/... \
 	./cmd/internal/lib/... ./internal/test/archtest ./internal/test/interop
 
 # The tests expect programs that are not stamped with a commit. SQLite keeps one core busy for a minute, so go list
 # compiles the programs' other packages and some tests meanwhile. With less garbage collection, that takes a tenth less.
-check-build: $(PATCHED)
+check-build:
 	@echo "building the programs (the first run compiles SQLite, which takes a minute or two)"
-	@CGO_ENABLED=$(CGO) GOGC=400 $(GO) list -modfile $(PATCHED) -export -test ./cmd/tundish-net $(COMPILED_EARLY) >/dev/null
+	@CGO_ENABLED=$(CGO) GOGC=400 $(GO) list -export -test ./cmd/tundish-net $(COMPILED_EARLY) >/dev/null
 	@GOGC=400 $(MAKE) --no-print-directory COMMIT= build
 
 check-builds: check-build
@@ -200,7 +200,7 @@ test-386: ## test the store, the rules and the recorded scripts with 32 bits, on
 	GOARCH=386 CGO_ENABLED=0 GOGC=400 $(TEST) $(SHORT) $(PORTABLE)
 	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish
 
-# What a service links, and the tests of the whole. The programs are left out: their patches fit only the versions in go.mod.
+# What a service links, and the tests of the whole. The programs always have the versions in go.mod.
 LIBRARY = . ./adapters/... ./app/... ./domain/... ./ports/... ./tundishtest/... ./internal/test/librarytest \
 	$(addsuffix ...,$(filter-out ./internal/test/,$(wildcard ./internal/*/)))
 

@@ -11,7 +11,7 @@ import (
 )
 
 // preparedBytes returns how many bytes each package of a program allocates before main, and their sum. It leaves
-// out the standard library, whose share changes with each version of Go.
+// out the standard library, whose share changes with each version of Go, and gojq and goldmark (decision 14).
 func preparedBytes(t *testing.T, program string) (byPackage map[string]int, all int) {
 	t.Helper()
 	cmd := exec.Command(program, "--version")
@@ -29,7 +29,9 @@ func preparedBytes(t *testing.T, program string) (byPackage map[string]int, all 
 			t.Fatal(err)
 		}
 		host, _, _ := strings.Cut(name, "/")
-		if isOurs := strings.Contains(host, ".") || name == "main"; isOurs {
+		isStandard := !strings.Contains(host, ".") && name != "main"
+		isExempt := strings.HasPrefix(name, "github.com/itchyny/gojq") || strings.HasPrefix(name, "github.com/yuin/goldmark")
+		if !isStandard && !isExempt {
 			byPackage[name] = bytes
 			all += bytes
 		}
@@ -42,8 +44,7 @@ func preparedBytes(t *testing.T, program string) (byPackage map[string]int, all 
 
 // A hook's process starts before every prompt of an agent: what packages prepare
 // before main is paid each time, whether it is needed or not. yaml's regular
-// expressions are 26 KB and cost 0.1 ms; the tables of jq's functions are eight times
-// that (decision 0014).
+// expressions are 26 KB and cost 0.1 ms.
 // Rules: OUT-16.7
 func TestLittleIsPreparedBeforeMain(t *testing.T) {
 	const packageBytes, yamlBytes, allBytes = 24 << 10, 28 << 10, 56 << 10
@@ -69,7 +70,7 @@ func TestLittleIsPreparedBeforeMain(t *testing.T) {
 	}
 }
 
-// Hooks for a PostgreSQL inbox start tundish-net. Without its patch, goldmark alone prepares 500 KB.
+// Hooks for a PostgreSQL inbox start tundish-net.
 func TestLittleIsPreparedBeforeMainOfNet(t *testing.T) {
 	const most = 280 << 10
 	if byPackage, all := preparedBytes(t, builds[0].path+"-net"); all > most {

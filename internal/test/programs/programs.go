@@ -45,20 +45,10 @@ func Put(path, driver string) error {
 		return errors.Join(duplicate(built, path), duplicate(built+"-net", path+"-net"))
 	}
 
-	patched, err := os.MkdirTemp("", "tundish-patched-")
-	if err != nil {
+	if err := build(path, module+"/cmd/tundish", driver); err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(patched) }()
-	if out, err := exec.CommandContext(context.Background(), "go", "run", module+"/patches", patched).CombinedOutput(); err != nil {
-		return fmt.Errorf("patches: %w\n%s", err, out)
-	}
-
-	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
-	if err := build(path, module+"/cmd/tundish", driver, modfile); err != nil {
-		return err
-	}
-	return build(path+"-net", module+"/cmd/tundish-net", driver, modfile)
+	return build(path+"-net", module+"/cmd/tundish-net", driver)
 }
 
 // Compile builds a tool of the tests. Under make test it is kept, so that go links it only
@@ -76,13 +66,12 @@ func Compile(path, pkg, driver string) error {
 }
 
 // build leaves the compiler's flags to GOFLAGS, so that it finds in the cache what go test has compiled.
-func build(path, pkg, driver string, flags ...string) error {
+func build(path, pkg, driver string) error {
 	cgo := "CGO_ENABLED=0"
 	if driver == "cgo" {
 		cgo = "CGO_ENABLED=1"
 	}
-	args := append([]string{"build", "-buildvcs=false", "-ldflags=-s", "-o", path}, flags...)
-	cmd := exec.CommandContext(context.Background(), "go", append(args, pkg)...)
+	cmd := exec.CommandContext(context.Background(), "go", "build", "-buildvcs=false", "-ldflags=-s", "-o", path, pkg)
 	cmd.Env = append(os.Environ(), cgo)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("building %s with %s: %w\n%s", pkg, cgo, err, out)

@@ -23,7 +23,7 @@ func Version(env *cli.Env) *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			sqlite := env.Driver.SQLite()
 			if env.JSON {
-				env.PrintJSON(versionJSON{env.Version, env.Driver.Name, sqlite, runtime.Version(), patchedModules(), currentBuildName()})
+				env.PrintJSON(versionJSON{env.Version, env.Driver.Name, sqlite, runtime.Version(), []string{}, currentBuildName()})
 				return nil
 			}
 			env.Print("tundish %s\ndriver %s\nsqlite %s\ngo %s\nbuild %s\n", env.Version, env.Driver.Name, sqlite, runtime.Version(), currentBuildName())
@@ -39,7 +39,7 @@ type versionJSON struct {
 	Driver  string `json:"driver"`
 	SQLite  string `json:"sqlite"`
 	Go      string `json:"go"`
-	// Patched lists the modules that were built with our patches (decision 0014).
+	// Patched is always empty, because no module is patched. Scripts may still read the field.
 	Patched []string `json:"patched"`
 	Build   string   `json:"build"`
 }
@@ -70,16 +70,4 @@ func buildName(commit, module, program string) string {
 		return "unknown"
 	}
 	return fmt.Sprintf("sha256:%.6x", sha256.Sum256(data))
-}
-
-func patchedModules() []string {
-	names := []string{}
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, module := range info.Deps {
-			if module.Replace != nil {
-				names = append(names, module.Path)
-			}
-		}
-	}
-	return names
 }
