@@ -21,7 +21,7 @@ type ackInput struct {
 
 type ackOutput struct {
 	Acked []app.Acked `json:"acked"`
-	owner string
+	Notes []string    `json:"notes,omitempty"`
 }
 
 func (s *server) addAck(to *sdk.Server) {
@@ -35,17 +35,26 @@ An error that says "already acked by WHO at SECONDS" or "leased by WHO until SEC
 }
 
 func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err error) {
+	done, err := s.ackItems(ctx, input)
+	for _, one := range done {
+		out.Acked = append(out.Acked, one.Acked)
+		out.Notes = append(out.Notes, one.Notes...)
+	}
+	return out, err
+}
+
+func (s *server) ackItems(ctx context.Context, input ackInput) (done []service.Acked, err error) {
 	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {
-		return out, err
+		return nil, err
 	}
+
+	request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
 	err = s.withService(ctx, func(svc *service.Service) error {
-		request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
-		out.Acked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Acked, error) { return svc.Inbox.AckMany(ctx, request) })
-		out.owner = request.Subscriber
+		done, err = service.Ack(ctx, svc.Inbox, who, request)
 		return err
 	})
-	return out, err
+	return done, err
 }
 
 type nackInput struct {
@@ -58,6 +67,7 @@ type nackInput struct {
 
 type nackOutput struct {
 	Nacked []app.Nacked `json:"nacked"`
+	Notes  []string     `json:"notes,omitempty"`
 }
 
 func (s *server) addNack(to *sdk.Server) {
@@ -68,16 +78,21 @@ Only a subscription with share one and consume on-ack leases items.`,
 	}, s.nack)
 }
 
-func (s *server) nack(ctx context.Context, input nackInput) (nackOutput, error) {
-	return s.nackAttempt(ctx, input, 0)
+func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err error) {
+	done, err := s.nackAttempt(ctx, input, 0)
+	for _, one := range done {
+		out.Nacked = append(out.Nacked, one.Nacked)
+		out.Notes = append(out.Notes, one.Notes...)
+	}
+	return out, err
 }
 
 // nackAttempt releases the caller's leases on items, so that they can be delivered again. If
 // attempt is not 0, it releases only leases with that attempt number.
-func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (out nackOutput, err error) {
+func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (done []service.Nacked, err error) {
 	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {
-		return out, err
+		return nil, err
 	}
 
 	request := app.Nack{
@@ -89,15 +104,15 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 	}
 	if input.Delay != "" {
 		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
-			return out, argumentError("delay", err)
+			return nil, argumentError("delay", err)
 		}
 	}
 
 	err = s.withService(ctx, func(svc *service.Service) error {
-		out.Nacked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
+		done, err = service.Nack(ctx, svc.Inbox, who, request)
 		return err
 	})
-	return out, err
+	return done, err
 }
 
 // checkClaim validates the item ids of an ack, nack or extend, and returns the call's subscriber.

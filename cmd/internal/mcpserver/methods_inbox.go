@@ -47,20 +47,22 @@ type versionRow struct {
 	Version string `json:"version"`
 }
 
-// The row types in this file match what the corresponding commands print with --json.
+// The row types in this file match what the corresponding commands print with --json. The notes that a command
+// prints on standard error are in the row of their item.
 
 type ackRow struct {
-	Item         int64  `json:"item"`
-	Subscription string `json:"subscription"`
-	Acked        bool   `json:"acked"`
-	Owner        string `json:"owner"`
+	Item         int64    `json:"item"`
+	Subscription string   `json:"subscription"`
+	Acked        bool     `json:"acked"`
+	Owner        string   `json:"owner"`
+	Notes        []string `json:"notes,omitempty"`
 }
 
 func (s *methodServer) ackRows(ctx context.Context, input ackInput) ([]ackRow, error) {
-	done, err := s.ack(ctx, input)
+	done, err := s.ackItems(ctx, input)
 	rows := []ackRow{}
-	for _, one := range done.Acked {
-		rows = append(rows, ackRow{one.Item, one.Subscription, true, done.owner})
+	for _, one := range done {
+		rows = append(rows, ackRow{Item: one.Item, Subscription: one.Subscription, Acked: true, Owner: one.Owner, Notes: one.Notes})
 	}
 	return rows, err
 }
@@ -70,11 +72,16 @@ type nackRowsInput struct {
 	Attempt int64 `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
 }
 
-func (s *methodServer) nackRows(ctx context.Context, input nackRowsInput) ([]app.NackRow, error) {
+type nackRow struct {
+	app.NackRow
+	Notes []string `json:"notes,omitempty"`
+}
+
+func (s *methodServer) nackRows(ctx context.Context, input nackRowsInput) ([]nackRow, error) {
 	done, err := s.nackAttempt(ctx, input.nackInput, input.Attempt)
-	rows := []app.NackRow{}
-	for _, one := range done.Nacked {
-		rows = append(rows, one.Row())
+	rows := []nackRow{}
+	for _, one := range done {
+		rows = append(rows, nackRow{NackRow: one.Row(), Notes: one.Notes})
 	}
 	return rows, err
 }

@@ -63,3 +63,20 @@ func (h *house) notesOf(name string, arguments args) []string {
 	h.must(json.Unmarshal([]byte(h.good(name, arguments)), &result))
 	return result.Notes
 }
+
+// Rules: MCP-3.5
+func TestAckAndNackReturnTheNotesOfTheCommands(t *testing.T) {
+	h := newHouse(t, "w").connect()
+	h.good("subscribe", args{"name": "jobs", "queue": "jobs", "share": "one", "consume": "on-ack", "max_attempts": 1})
+	h.good("publish", args{"queue": "jobs", "payload": 1})
+	h.good("pull", args{"subscription": "jobs"})
+
+	for _, call := range []struct{ tool, note string }{
+		{"nack", "item 1 is dead in jobs: attempt 1 was its last"},
+		{"ack", "item 1 was a dead letter of jobs"},
+	} {
+		if got := h.notesOf(call.tool, args{"ids": []int{1}}); !slices.Equal(got, []string{call.note}) {
+			t.Errorf("%s gives %q", call.tool, got)
+		}
+	}
+}

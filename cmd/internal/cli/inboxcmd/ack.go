@@ -7,7 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
-	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -107,10 +107,10 @@ func (f *ackFlags) buildRequest(cmd *cobra.Command, args []string) (request app.
 }
 
 func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
-	done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Acked, error) { return in.AckMany(ctx, request) })
+	done, err := service.Ack(ctx, in, env.Caller(), request)
 	for _, one := range done {
-		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: request.Subscriber}, "acked %d\n", one.Item)
-		noteAcked(env, one)
+		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: one.Owner}, "acked %d\n", one.Item)
+		env.Notes(one.Notes)
 	}
 	if err != nil {
 		err = withAdviceToSetAside(ctx, env, in, request, err)
@@ -120,17 +120,4 @@ func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) 
 		env.Note("nothing was acked: %s has no items to ack up to %d", request.Subscriber, request.Through)
 	}
 	return nil
-}
-
-// noteAcked prints a note for each fact about an ack that may surprise the subscriber.
-func noteAcked(env *cli.Env, done app.Acked) {
-	if done.WasParked {
-		env.Note("item %d was a dead letter of %s", done.Item, done.Subscription)
-	}
-	if done.NeverPulled && inbox.MailboxOwner(done.Subscription) == "" { // people read messages without a pull
-		env.Note("item %d had not been pulled in %s yet", done.Item, done.Subscription)
-	}
-	if done.NoteLost {
-		env.Note("item %d was acked before in %s; the new note is not stored", done.Item, done.Subscription)
-	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
-	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 )
 
 // Nack returns the command tundish nack.
@@ -38,14 +38,12 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 				}
 			}
 			return WithCheckedTags(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
-				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Nacked, error) { return in.Nack(cmd.Context(), request) })
+				done, err := service.Nack(cmd.Context(), in, env.Caller(), request)
 				if err != nil {
 					return reportClaimed(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Nacked: new(false)})
 				}
 				for _, one := range done {
-					if one.Parked {
-						env.Note("item %d is dead in %s: attempt %d was its last", one.Item, one.Subscription, one.Attempts)
-					}
+					env.Notes(one.Notes)
 					env.PrintResult(one.Row(), "nacked %d\n", one.Item)
 				}
 				return nil
