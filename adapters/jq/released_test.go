@@ -35,6 +35,16 @@ func TestReleasedExpressionsKeepTheirResults(t *testing.T) {
 }
 
 // Rules: PULL-15.1
+func TestOrdinaryRemaindersAreCheap(t *testing.T) {
+	renders(t, `{"a":7,"b":4}`, map[string]string{
+		`last(range(50000) | fmod(.; 2))`:                            "1",
+		`.payload | [fmod(.a; .b), remainder(.a; .b), drem(.a; .b)]`: "[3,-1,-1]",
+		`[fmod(7, 8; 4, 5)]`:                                         "[3,0,2,3]",
+		`def fmod(a; b): a + b; fmod(7; 4)`:                          "11",
+	})
+}
+
+// Rules: PULL-15.1
 func TestValueParametersCanBeCalledAsFilters(t *testing.T) {
 	renders(t, `{"a":1}`, map[string]string{
 		`def f($a): [$a, a]; f(1, 2)`:               "[1,1,2]\n[2,1,2]",
