@@ -21,7 +21,10 @@ const (
 	startTime = 10 * time.Second
 	// shareTime is how long a list of busy sessions answers further questions, provided that it says "busy".
 	shareTime = 500 * time.Millisecond
-	// memoryTime is how long a busy session is remembered after the last question about it.
+	// requestInterval is the least mean time between the requests about sessions that stay busy. With many
+	// folders, each list therefore serves those sessions for longer than shareTime.
+	requestInterval = 25 * time.Millisecond
+	// memoryTime is how long a busy session or a list is remembered after its last use.
 	memoryTime = time.Minute
 )
 
@@ -72,7 +75,7 @@ func (w *turnWatcher) IsBusy(ctx context.Context, id string) (bool, error) {
 	if err := checkSessionID(id); err != nil {
 		return false, err
 	}
-	if known, wasBusy := w.takeRemembered(id); wasBusy && w.isListedAsBusy(ctx, known) {
+	if known, wasBusy := w.takeRemembered(id); wasBusy && w.isListedAsBusy(ctx, known, w.refreshInterval()) {
 		return true, nil
 	}
 
@@ -80,7 +83,7 @@ func (w *turnWatcher) IsBusy(ctx context.Context, id string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	if w.isListedAsBusy(ctx, target) {
+	if w.isListedAsBusy(ctx, target, shareTime) {
 		return true, nil
 	}
 
@@ -102,10 +105,20 @@ func (w *turnWatcher) takeRemembered(id string) (known session, wasBusy bool) {
 	return found.session, wasBusy
 }
 
+// refreshInterval returns how often to ask again about a session that was busy.
+func (w *turnWatcher) refreshInterval() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	// There are no more folders with a busy session than lists, nor than busy sessions.
+	busyFolders := min(len(w.requests), len(w.wasBusy))
+	return min(max(shareTime, time.Duration(busyFolders)*requestInterval), memoryTime)
+}
+
 // isListedAsBusy reports whether a recent list has a session as busy, and if so remembers the session. False
 // proves nothing, because the list may be outdated, or its request may have failed.
-func (w *turnWatcher) isListedAsBusy(ctx context.Context, target session) bool {
-	recent, err := w.sharedRequest(ctx, target).result()
+func (w *turnWatcher) isListedAsBusy(ctx context.Context, target session, maxAge time.Duration) bool {
+	recent, err := w.sharedRequest(ctx, target, maxAge).result()
 	if err != nil || !recent.isBusy(target.ID) {
 		return false
 	}
@@ -116,16 +129,16 @@ func (w *turnWatcher) isListedAsBusy(ctx context.Context, target session) bool {
 	return true
 }
 
-// sharedRequest returns a request for the list that would have a session. It is at most shareTime old.
-func (w *turnWatcher) sharedRequest(ctx context.Context, target session) listRequest {
+// sharedRequest returns a request for the list that would have a session. It is younger than maxAge.
+func (w *turnWatcher) sharedRequest(ctx context.Context, target session, maxAge time.Duration) listRequest {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now, path := w.now(), statesPath(target)
-	if request, ok := w.requests[path]; ok && now.Sub(request.began) < shareTime {
+	if request, ok := w.requests[path]; ok && now.Sub(request.began) < maxAge {
 		return request
 	}
 
-	maps.DeleteFunc(w.requests, func(_ string, r listRequest) bool { return now.Sub(r.began) >= shareTime })
+	maps.DeleteFunc(w.requests, func(_ string, r listRequest) bool { return now.Sub(r.began) >= memoryTime })
 	maps.DeleteFunc(w.wasBusy, func(_ string, s busySession) bool { return now.Sub(s.askedAt) >= memoryTime })
 
 	w.requests[path] = listRequest{now, sync.OnceValues(func() (states, error) { return w.client.getStates(ctx, target) })}

@@ -164,6 +164,56 @@ func TestBusySessionsOfAFolderShareARequestButFreeIsNeverOutdated(t *testing.T) 
 	}
 }
 
+// Rules: OUT-23.5
+func TestManyBusyFoldersCostFewRequestsAndDelayNoFreeSession(t *testing.T) {
+	const folders, seconds = 100, 12
+	initial := idleVersion1()
+	for n := range folders {
+		initial[fmt.Sprintf("/session/ses_b%d", n)] = page{200, fmt.Sprintf(`{"id":"ses_b%d","directory":"%[1]d"}`, n)}
+		initial[fmt.Sprintf("/session/status?directory=%d", n)] = page{200, fmt.Sprintf(`{"ses_b%d":{"type":"busy"}}`, n)}
+	}
+	s, watcher := startSite(t, initial)
+	now := time.Now()
+	watcher.now = func() time.Time { return now }
+	tick := func() (busy int) {
+		t.Helper()
+		now = now.Add(time.Second)
+		for n := range folders {
+			isBusy, err := watcher.IsBusy(t.Context(), fmt.Sprintf("ses_b%d", n))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if isBusy {
+				busy++
+			}
+		}
+		return busy
+	}
+
+	tick()
+	s.change(nil)
+	for range seconds {
+		tick()
+	}
+	if requests := s.change(nil); requests > 40*seconds {
+		t.Errorf("%d seconds have cost %d requests", seconds, requests)
+	}
+
+	// A session that had no waiting prompt is asked about anew, although a recent list has it as busy.
+	s.change(pages{"/session/ses_1": {200, `{"id":"ses_1","directory":"0"}`}, "/session/status?directory=0": {200, `{"ses_b0":{"type":"busy"},"ses_1":{"type":"busy"}}`}})
+	tick()
+	tick()
+	tick()
+	s.change(pages{"/session/status?directory=0": {200, `{}`}, "/session/ses_b0/message?limit=1": {200, `[]`}})
+	now = now.Add(shareTime)
+	if isBusy, err := watcher.IsBusy(t.Context(), theSession); isBusy || err != nil {
+		t.Errorf("the free session is busy (%v)", err)
+	}
+	if busy := tick(); busy != folders-1 {
+		t.Errorf("%d sessions are busy after one has ended its turn", busy)
+	}
+}
+
 // Rules: OUT-15.26
 func TestErrorsHideThePathOfTheServer(t *testing.T) {
 	server := httptest.NewServer(&site{pages: pages{"/q7Zk2madeUp9/session/ses_1": {404, `{"message":"no route /q7Zk2madeUp9/session"}`}}})
