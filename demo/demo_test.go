@@ -273,7 +273,7 @@ func TestModuleCanBeRequiredAsDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	edit := regexp.MustCompile(`(?m)^    (go mod edit .*)$`).FindSubmatch(page)
+	edit := regexp.MustCompile(`(?m)^(go mod edit .*)$`).FindSubmatch(page)
 	if edit == nil {
 		t.Fatal("docs/guides/go.md does not say how to require the module")
 	}

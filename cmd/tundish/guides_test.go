@@ -16,19 +16,12 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 )
 
-// TestExamplesInTheGuidesWork runs what the guides show, page by page, in the order of the page:
-// every block of sh has to succeed, and to print what a block of text right behind
-// it says; a console has to print what it shows. Times and ids that are made up do
-// not count, and a last line "…" stands for the rest. Programs in Python have to run too; librarytest runs those in Go.
-// What needs a host or a
-// server, and pieces of programs, are in blocks of other kinds.
+// TestExamplesInTheGuidesWork runs the blocks of each guide in their order. A block of sh must succeed, and print what a
+// block of text right behind it shows, in which a last line "…" stands for the rest. A console must print what it shows.
+// Times and random ids do not count. A program in Python must succeed, and a configuration must be valid.
 func TestExamplesInTheGuidesWork(t *testing.T) {
-	pages, err := filepath.Glob("../../docs/guides/*.md")
-	if err != nil || len(pages) < 5 {
-		t.Fatalf("%d guides (%v)", len(pages), err)
-	}
-	for i, page := range pages {
-		t.Run(strings.TrimSuffix(filepath.Base(page), ".md"), func(t *testing.T) {
+	for i, page := range guidePages(t) {
+		t.Run(topicOf(page), func(t *testing.T) {
 			t.Parallel()
 			if os.Getenv("TUNDISH_SLOW") != "" {
 				eachDriver(t, func(t *testing.T, b build) { runGuide(t, b, page) })
@@ -45,12 +38,16 @@ func runGuide(t *testing.T, b build, page string) {
 		t.Fatal(err)
 	}
 	needTools(t, fences(string(text)))
-	if strings.Contains(string(text), guideServer) {
+	needsServer := strings.Contains(string(text), guideServer)
+	if needsServer {
 		server := pgtest.Start(t, pgtest.Settings{})
 		b.env = clientEnv(t, server.Address(""))
 		text = onServer(text, b.env)
 	}
 	g := newGuide(t, b)
+	if needsServer {
+		g.must(t, "psql", "-c", "CREATE ROLE ann LOGIN", "-c", "CREATE DATABASE app OWNER ann")
+	}
 	for _, block := range fences(string(text)) {
 		g.run(t, block)
 	}
@@ -81,10 +78,12 @@ func needTools(t *testing.T, blocks []fence) {
 // guideServer is a server in a guide.
 const guideServer = "db.example.com"
 
-// onServer puts the server of a test in the place of the one in a guide.
+// onServer puts the server of a test, and its administrator, in the place of those in a guide.
 func onServer(text []byte, env []string) []byte {
 	host := strings.TrimPrefix(env[0], "PGHOST=")
-	return bytes.ReplaceAll(text, []byte(guideServer+"/mail?"), []byte("/mail?host="+host+"&"))
+	text = regexp.MustCompile(`@\w+\.example\.com(/\w+)\?`).ReplaceAll(text, []byte("@$1?host="+host+"&"))
+	text = regexp.MustCompile(`@\w+\.example\.com(/\w+)`).ReplaceAll(text, []byte("@$1?host="+host))
+	return bytes.ReplaceAll(text, []byte("//ADMIN@"), []byte("//"+pgtest.User+"@"))
 }
 
 // TestCommandReferenceIsUpToDate compares the committed reference with the commands' help.
@@ -106,8 +105,8 @@ func TestCommandReferenceIsUpToDate(t *testing.T) {
 	}
 }
 
-// fence is a block of a page. Output is the text block after a block of
-// commands, if there is one.
+// fence is a block of a page. Its kind is the rest of its first line. Output is the text block right behind it, if there
+// is one.
 type fence struct{ kind, body, output string }
 
 func fences(page string) []fence {
@@ -190,15 +189,27 @@ func (g guide) run(t *testing.T, block fence) {
 				t.Errorf("$ %s\nprints\n%s\nand not\n%s", command, out, want)
 			}
 		}
-	case "yaml": // a configuration with a database, which the wrapper uses then
-		if strings.Contains(block.body, "database: postgres") {
-			if err := os.WriteFile(filepath.Join(g.folder, "c.yml"), []byte(block.body), 0o600); err != nil {
-				t.Fatal(err)
-			}
+	case "yaml":
+		if isConfiguration(block) {
+			g.tryConfiguration(t, block.body)
 		}
 	case "python":
 		g.must(t, "python3", "-c", block.body)
 	}
+}
+
+// tryConfiguration demands that tundish accepts a configuration. If that names a server, the next blocks use it.
+func (g guide) tryConfiguration(t *testing.T, text string) {
+	t.Helper()
+	name := "shown.yml"
+	if strings.Contains(text, "database: postgres") {
+		name = "c.yml"
+	}
+	if err := os.WriteFile(filepath.Join(g.folder, name), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	g.must(t, filepath.Join(g.folder, "bin", "tundish"), "--config", name, "--db", "none.db", "list")
 }
 
 func (g guide) must(t *testing.T, name string, args ...string) string {

@@ -11,6 +11,20 @@
 // milliseconds. Slices have the order that the method's comment describes. If nothing is found, the
 // result is empty, and there is no error.
 //
+// # Choosing a store
+//
+// tundish.Open chooses a store for you. To choose one in code, open it, pass it to app.New, and close it when you are
+// done. These packages are in the folder adapters, as are jq and payload, which app.New needs too.
+//
+//	package       opens its store with
+//	sqlite_cgo    sqlitecgo.Open(ctx, path, sqlitecgo.Options{Expressions: jq.New()})
+//	sqlite_wasm   sqlitewasm.Open(ctx, path, sqlitewasm.Options{Expressions: jq.New()})
+//	postgres      postgres.Open(url)
+//	memory        memory.New().Open()
+//
+// Such an inbox reads no configuration. To get Cancel, PublishEvery and Outbox, write &tundish.Inbox{Inbox: chosen}.
+// That can publish in your transaction only on an unwrapped PostgreSQL store.
+//
 // # What a store must hold
 //
 // A store returns each value byte for byte, and compares names bytewise. It must not decode and encode JSON.

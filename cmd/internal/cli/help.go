@@ -40,7 +40,12 @@ func (env *Env) helpCommand() *cobra.Command {
 
 func isGuide(topic string) bool {
 	_, err := fs.Stat(guides.Pages, topic+".md")
-	return err == nil
+	return err == nil || GuideThatHas(topic) != ""
+}
+
+// GuideThatHas returns the guide of which a topic is a section, or "".
+func GuideThatHas(topic string) string {
+	return map[string]string{"gaff": "others", "mcp": "hosts", "notifications": "web"}[topic]
 }
 
 // rejectHelpForUnknownCommand makes an unknown command an error even with --help. cobra's help

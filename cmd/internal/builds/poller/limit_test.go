@@ -57,7 +57,7 @@ func TestShortIntervalKeepsThePace(t *testing.T) {
 	})
 }
 
-// TestRequestsAnHourStayFew logs the table of bench/README.md.
+// TestRequestsAnHourStayFew logs the requests of each scene, as bench/README.md describes.
 // Rules: WATCH-4.1
 func TestRequestsAnHourStayFew(t *testing.T) {
 	for i, c := range []struct {

@@ -35,7 +35,7 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 	const released = `getting-started how-to-ci how-to-messages how-to-sources how-to-web how-to-sessions how-to-wake security
 		troubleshooting hosts how-to-claude-code how-to-codex how-to-gemini how-to-opencode how-to-gaff how-to-pi
 		how-to-others how-to-mcp how-to-publish acknowledge how-to-python how-to-workers outbox how-to-webhooks
-		maintenance how-to-team what-is-tundish cli-reference expressions claims care`
+		maintenance how-to-team what-is-tundish cli-reference expressions claims care notifications`
 	for topic := range strings.FieldsSeq(released) {
 		for _, name := range []string{topic, topic + ".md", strings.TrimPrefix(topic, "how-to-")} {
 			if !slices.ContainsFunc(topics(), func(g guide) bool { return g.topic == currentTopic(name) }) {
@@ -48,7 +48,7 @@ func TestReleasedTopicsStillOpen(t *testing.T) {
 func TestLinksReadWellOffline(t *testing.T) {
 	for page, want := range map[string]string{
 		"read [Security](security.md) first":  "read Security (tundish docs security) first",
-		"[the\nsteps](upgrading.md#from-070)": "the\nsteps (see \"From 0.7.0\" in tundish docs upgrading)",
+		"[the\nsteps](upgrading.md#from-080)": "the\nsteps (see \"From 0.8.0\" in tundish docs upgrading)",
 		"[its recipes](go.md#recipes)":        "its recipes (tundish docs go)",
 		"[Rules](../rules.md#the-outbox)":     "Rules (docs/rules.md in the repository)",
 		"![The page](../web.png)":             "Picture: The page (docs/web.png in the repository)",

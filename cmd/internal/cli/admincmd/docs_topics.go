@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/tundish-go/tundish/cmd/internal/cli"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/docs/guides"
 )
@@ -32,12 +33,10 @@ func chapters() []chapter {
 			{"messages", "Send messages between agents, and ask questions"},
 			{"sessions", "Run several sessions: names, roles and branches"},
 			{"wake", "Wake idle agents, and limit the cost"},
-			{"web", "See your agents and their history in a browser"},
-			{"notifications", "Get notified on your desktop or phone"},
+			{"web", "The web page, and notifications on your desktop or phone"},
 			{"sources", "Send issues, alerts and chat messages to an agent"},
 			{"webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
-			{"mcp", "Give agents mail tools through MCP"},
-			{"hosts", "Install hooks or the plugin; what an agent sees"},
+			{"hosts", "Install hooks, the plugin or MCP tools"},
 		}, hostGuides()...)},
 		{"Jobs", []guide{
 			{"jobs", "Let agents work through a list of tasks or a queue"},
@@ -71,7 +70,7 @@ func hostGuides() (all []guide) {
 			all = append(all, guide{h.Name, "Deliver mail to " + h.Title})
 		}
 	}
-	return append(all, guide{"others", "Deliver mail to Copilot, Cursor and other hosts"})
+	return append(all, guide{"others", "Deliver mail to Copilot, Cursor, gaff and other hosts"})
 }
 
 // topics returns the guides of all chapters.
@@ -89,5 +88,5 @@ func currentTopic(topic string) string {
 		"acknowledge": "jobs", "claims": "jobs", "care": "maintenance", "cli-reference": "configuration",
 		"library": "go", "publish": "queues", "team": "postgres",
 	}
-	return cmp.Or(renamed[name], name)
+	return cmp.Or(renamed[name], cli.GuideThatHas(name), name)
 }

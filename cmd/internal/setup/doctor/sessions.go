@@ -67,7 +67,7 @@ func (d *diagnosis) checkPoller() {
 // checkNotifications checks the notify settings, and runs the notification command with a test
 // message (NOTIFY-5).
 func (d *diagnosis) checkNotifications(ctx context.Context) {
-	const about, guide = "notify", `see tundish docs notifications`
+	const about, guide = "notify", `see "Get notified" in tundish docs web`
 	given, _, configErr := d.deps.Database.Configuration()
 	wanted, err := d.deps.Database.NotifySettings()
 	sessions := d.deps.Database.Sessions()
