@@ -13,33 +13,41 @@ import (
 
 func isSearch(args []string) bool { return len(args) > 0 && args[0] == "search" }
 
-// searchDocs lists the guides that contain a text, or else those that contain all of its words.
+// searchDocs lists the guides that contain a text, or else those that contain all of its words, each with its best headings.
 func searchDocs(env *cli.Env, text string) error {
 	if strings.TrimSpace(text) == "" {
 		return &domain.Error{Text: "docs search needs a text", Remedy: "give one, such as tundish docs search lease; put -- before a text with a flag"}
 	}
-	found := guidesWith(text)
+	found := findGuides(text)
 	if words := strings.Fields(text); len(found) == 0 && len(words) > 1 {
-		if found = guidesWith(words...); len(found) > 0 {
+		if found = findGuides(words...); len(found) > 0 {
 			env.Note("no guide contains that phrase, but these contain all of its words")
 		}
 	}
 	if len(found) == 0 {
 		return &domain.Error{Text: "no guide contains \"" + domain.Shorten(text) + "\"", Remedy: "tundish docs list names them"}
 	}
-	listDocs(env, found)
+	for _, result := range found {
+		listDocs(env, []guide{result.guide})
+		for _, heading := range result.headings {
+			env.Print("    %s\n", heading)
+		}
+	}
 	return nil
 }
 
-// guidesWith returns the guides that contain all of the phrases.
-func guidesWith(phrases ...string) (found []guide) {
+// findGuides returns the guides that contain all of the phrases, the most relevant first.
+func findGuides(phrases ...string) (found []searchResult) {
 	for _, g := range topics() {
-		page := g.topic + "\n" + g.about + "\n" + g.text()
-		isMissing := func(phrase string) bool { return !containsPhrase(page, phrase) }
+		page := g.text()
+		searched := flatten(g.topic + "\n" + g.about + "\n" + page)
+		isMissing := func(phrase string) bool { return !strings.Contains(searched, flatten(phrase)) }
 		if !slices.ContainsFunc(phrases, isMissing) {
-			found = append(found, g)
+			found = append(found, rateGuide(g, page, phrases))
 		}
 	}
+
+	slices.SortStableFunc(found, func(a, b searchResult) int { return compareRelevance(a.best, b.best) })
 	return found
 }
 
@@ -55,9 +63,11 @@ func topicsAbout(text string) (found []string) {
 
 // containsPhrase ignores case, and the places at which lines break.
 func containsPhrase(text, phrase string) bool {
-	flatten := func(s string) string { return strings.ToLower(strings.Join(strings.Fields(s), " ")) }
 	return strings.Contains(flatten(text), flatten(phrase))
 }
+
+// flatten returns a text in lower case, with one space between its words.
+func flatten(text string) string { return strings.ToLower(strings.Join(strings.Fields(text), " ")) }
 
 // docsFlagError says how to search for a word that looks like a flag.
 func docsFlagError(env *cli.Env, cmd *cobra.Command, err error) error {
