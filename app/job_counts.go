@@ -8,9 +8,9 @@ import (
 
 	"github.com/tundish-go/tundish/app/internal/cputime"
 	"github.com/tundish-go/tundish/app/internal/parking"
-	"github.com/tundish-go/tundish/app/internal/selection"
 	"github.com/tundish-go/tundish/app/internal/txn"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/lines"
 	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/tracking"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -18,16 +18,13 @@ import (
 
 // jobCounter counts the jobs of one subscription on a snapshot (JOB-5).
 type jobCounter struct {
-	reader txn.Reader
-	sub    inbox.Subscription
-	filter *selection.Evaluator // nil if there is none, or if it is broken, so that all items wait
-	now    int64
+	walk       // it has no filter if that is broken, so that all items wait
 	limit  int // the most rows that one query counts
 	counts progress.Counts
 }
 
 func (in *Inbox) newJobCounter(r txn.Reader, sub inbox.Subscription) *jobCounter {
-	c := &jobCounter{reader: r, sub: sub, now: in.now()}
+	c := &jobCounter{walk: walk{reader: r, sub: sub, now: in.now()}}
 	if filter := in.evaluators.For(inbox.Rules{Filter: sub.Rules.Filter}, c.now); sub.Rules.Filter != "" && filter.Compile() == nil {
 		c.filter = filter
 	}
@@ -122,7 +119,6 @@ func (c *jobCounter) countOpen(ctx context.Context) error {
 }
 
 func (c *jobCounter) add(facts tracking.Facts, isBehindDeadLetter bool) {
-	facts.Subscription, facts.Now = c.sub, c.now
 	if state := facts.State(); state == tracking.Waiting && isBehindDeadLetter {
 		c.counts.HeldUp++
 	} else {
@@ -148,7 +144,7 @@ func (c *jobCounter) addLeased() error {
 	}
 	expiries, err := c.reader.Expiries(ids)
 	for _, lease := range leases {
-		c.add(tracking.Facts{Item: inbox.Item{ID: lease.Item, ExpiresAt: expiries[lease.Item]}, Lease: &lease}, false)
+		c.add(c.factsOf(inbox.Item{ID: lease.Item, ExpiresAt: expiries[lease.Item]}, &lease), false)
 	}
 	return err
 }
@@ -160,18 +156,13 @@ func (c *jobCounter) addUnread(ctx context.Context) error {
 		filter        tracking.FilterOutcome
 	}
 	var unread []unreadItem
-	scan := storage.Scan{Queue: c.sub.Rules.Queue, After: c.sub.Scan, Limit: c.limit + 1, HeadsOnly: !c.hasFilter()}
-	err := c.reader.Scan(scan, func(item inbox.Item) (_ bool, err error) {
-		var outcome tracking.FilterOutcome
-		if c.hasFilter() {
-			outcome, err = c.filter.Judge(ctx, c.reader, item)
-		}
-		if outcome.IsUntried || len(unread) == c.limit {
+	err := c.visitItems(ctx, storage.Scan{After: c.sub.Scan, Limit: c.limit + 1}, nil, func(facts tracking.Facts) bool {
+		if facts.Filter.IsUntried || len(unread) == c.limit {
 			c.counts.MoreWaiting = true
-			return false, err
+			return false
 		}
-		unread = append(unread, unreadItem{item.ID, item.ExpiresAt, outcome})
-		return true, err
+		unread = append(unread, unreadItem{facts.Item.ID, facts.Item.ExpiresAt, facts.Filter})
+		return true
 	})
 	if err != nil || len(unread) == 0 {
 		return err
@@ -187,7 +178,9 @@ func (c *jobCounter) addUnread(ctx context.Context) error {
 	}
 	for _, item := range unread {
 		if _, isClaimed := slices.BinarySearch(claimed, item.id); !isClaimed {
-			c.add(tracking.Facts{Item: inbox.Item{ID: item.id, ExpiresAt: item.expiresAt}, Filter: item.filter}, isHeldUp[item.id])
+			facts := c.factsOf(inbox.Item{ID: item.id, ExpiresAt: item.expiresAt}, nil)
+			facts.Filter = item.filter
+			c.add(facts, isHeldUp[item.id])
 		}
 	}
 	leases, err := c.leasesOn(claimed)
@@ -197,28 +190,16 @@ func (c *jobCounter) addUnread(ctx context.Context) error {
 
 // addDue counts the scheduled messages that the next pull will turn into jobs.
 func (c *jobCounter) addDue(ctx context.Context) error {
-	dueBy, seen := inbox.DueAt(c.now), 0
-	query := storage.ScheduleQuery{Queue: c.sub.Rules.Queue, DueBy: &dueBy, Limit: c.limit + 1, HeadsOnly: !c.hasFilter()}
-	return c.reader.Scheduled(query, func(message inbox.Scheduled) (bool, error) {
-		item := message.Released(c.now)
-		isJob, isUntried := !item.Expired(c.now), false
-		if isJob && c.hasFilter() {
-			result, _ := c.filter.Filter(ctx, item) // pulls skip an item on which the filter fails
-			isJob, isUntried = result == inbox.Matched, ctx.Err() != nil
-		}
-
-		if seen++; seen > c.limit || isUntried {
+	seen := 0
+	return c.visitDue(ctx, c.limit+1, func(facts tracking.Facts) bool {
+		if seen++; seen > c.limit || facts.Filter.IsUntried {
 			c.counts.MoreWaiting = true
-			return false, nil
+			return false
 		}
-		if isJob {
-			c.counts.Waiting++
-		}
-		return true, nil
+		c.add(facts, false)
+		return true
 	})
 }
-
-func (c *jobCounter) hasFilter() bool { return c.filter != nil }
 
 // claimsBetween returns how many items with after < id ≤ through are acked, and the leases on the others. isBound says
 // that it has read only the newest of those items.
@@ -248,15 +229,6 @@ func (c *jobCounter) claimsBetween(after, through int64) (acked int64, leases []
 	return int64(len(claimed) - len(leases)), leases, isBound, err
 }
 
-// leasesOn returns the subscription's leases on some items, ascending.
-func (c *jobCounter) leasesOn(items []int64) ([]inbox.Lease, error) {
-	if len(items) == 0 {
-		return nil, nil
-	}
-	leases, err := c.reader.LeasesOn(items)
-	return slices.DeleteFunc(leases, func(lease inbox.Lease) bool { return lease.Subscription != c.sub.Name }), err
-}
-
 // addLines counts the jobs that the position has passed, and that wait for their keys. Those behind a dead letter are held up (KEY-2.3).
 func (c *jobCounter) addLines() error {
 	if !isOrdered(c.reader, c.sub) {
@@ -277,8 +249,44 @@ func (c *jobCounter) addLines() error {
 	}
 
 	heldUp, err := c.reader.Lines().CountBehind(c.sub.Name, ids)
+	if err != nil {
+		return err
+	}
 	c.counts.HeldUp += heldUp
 	c.counts.Waiting += waiting - heldUp
+	return c.subtractExpiredInLines(ids)
+}
+
+// subtractExpiredInLines takes back the jobs that addLines has counted although they have expired. dead has the ids of
+// the dead letters, ascending.
+func (c *jobCounter) subtractExpiredInLines(dead []int64) error {
+	expired, err := c.expiredItems()
+	if err != nil {
+		return err
+	}
+	leases, err := c.leasesOn(expired)
+	if err != nil {
+		return err
+	}
+
+	var waiting []int64
+	for _, lease := range leases {
+		if lines.IsWaiting(lease) {
+			waiting = append(waiting, lease.Item)
+		}
+	}
+	if len(waiting) == 0 {
+		return nil
+	}
+
+	jobs, err := c.reader.Lines().JobsOf(c.sub.Name, waiting)
+	for _, job := range jobs {
+		if _, isHeldUp := slices.BinarySearch(dead, job.Holder); isHeldUp {
+			c.counts.HeldUp--
+		} else {
+			c.counts.Waiting--
+		}
+	}
 	return err
 }
 

@@ -12,20 +12,6 @@ func isOrdered(r txn.Reader, sub inbox.Subscription) bool {
 	return sub.Rules.OrderByKey && r.Lines() != nil
 }
 
-// withWaiting adds the jobs that wait for their keys to a lag, so that a key that is held up raises the usual alert (KEY-2.1).
-func (s *snapshotStats) withWaiting(sub inbox.Subscription, total lag) (lag, error) {
-	if !isOrdered(s.reader, sub) {
-		return total, nil
-	}
-	count, lowest, err := s.reader.Lines().CountWaiting(sub.Name)
-	if err != nil || count == 0 {
-		return total, err
-	}
-	age, err := s.firstUnclaimedAge(sub, lowest-1, nil)
-	total.unread, total.age = total.unread+count, max(total.age, age)
-	return total, err
-}
-
 // keyHolders returns, by item, the job that holds the item's key in a subscription.
 func keyHolders(r txn.Reader, sub inbox.Subscription, items []inbox.Item) (map[int64]int64, error) {
 	if !isOrdered(r, sub) {

@@ -23,7 +23,7 @@ type BindingStatus struct {
 
 // Status returns all bindings, by subscription, then subscriber. It changes nothing.
 func (in *Inbox) Status(ctx context.Context) (lines []BindingStatus, err error) {
-	err = in.viewStats(ctx, func(stats *snapshotStats) error {
+	err = in.viewStats(ctx, false, func(stats *snapshotStats) error {
 		lines = nil
 		for _, sub := range stats.subs {
 			statuses, err := stats.bindingStatuses(sub)
@@ -38,7 +38,7 @@ func (in *Inbox) Status(ctx context.Context) (lines []BindingStatus, err error) 
 }
 
 func (s *snapshotStats) bindingStatuses(sub inbox.Subscription) (lines []BindingStatus, err error) {
-	lags, _, err := s.lags(sub)
+	lags, _, err := s.lagsOf(sub)
 	if err != nil {
 		return nil, err
 	}

@@ -67,6 +67,13 @@ type Inbox[StateChange, Job, Subscribed any] interface {
 	// commit (LIB-4.3).
 	Expect(queue string)
 
+	// DueMessages counts the due messages in the queues of the subscriptions of some subscribers, sorted by queue. Unless
+	// subscription is empty, it takes only the subscriptions that are called so.
+	DueMessages(ctx context.Context, subscribers []string, subscription string) ([]DueTotal, error)
+	// ForgetDedupe frees the dedupe id with which a message was sent, if there is one. A prompt of the outbox keeps
+	// its id, so that no worker sends it again.
+	ForgetDedupe(ctx context.Context, message inbox.Item) error
+
 	// ScheduledQueue returns the queue of a scheduled message, or "" if there is no such message.
 	ScheduledQueue(ctx context.Context, number int64) (string, error)
 
@@ -84,6 +91,8 @@ type Inbox[StateChange, Job, Subscribed any] interface {
 	// Deliveries says what has become of some items of one queue in the wanted subscriptions, by item.
 	// The filters get the time of VIEW-9.6.
 	Deliveries(ctx context.Context, items []inbox.Item, wanted func(inbox.Subscription) bool) (map[int64][]tracking.Delivery, error)
+	// ExpiringRetries returns the leases on the items for which [tracking.Facts.ExpiresBeforeRetry] holds, in any subscription.
+	ExpiringRetries(ctx context.Context, items []int64) ([]inbox.Lease, error)
 	// CountLeases counts the items that are running, retrying or dead in a subscription, or wait for their keys.
 	CountLeases(ctx context.Context, subscription string) (int64, error)
 	// Rehearse runs the expressions of some rules on up to limit of the newest items, for the same time.

@@ -40,6 +40,9 @@ type Reader interface {
 
 	// BoundByEach returns the bindings of different subscribers, in any order.
 	BoundByEach(subscribers []string) ([]inbox.BoundSubscription, error)
+	// DedupeOfItem returns the dedupe record that points to an item. It reads all records of the queue, and finds none in
+	// a store that cannot be exported.
+	DedupeOfItem(queue string, item int64) (record inbox.Dedupe, found bool, err error)
 	// EndedLeases returns leases that have ended and are not parked: at least limit, if so many exist.
 	// With longestDue, they include those that ended first, which some stores find only by reading all.
 	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int, longestDue bool) ([]inbox.Lease, error)

@@ -47,27 +47,24 @@ type unparkInput struct {
 }
 
 type unparkRow struct {
-	Item         int64  `json:"item"`
-	Subscription string `json:"subscription"`
-	Unparked     bool   `json:"unparked"`
+	Item         int64    `json:"item"`
+	Subscription string   `json:"subscription"`
+	Unparked     bool     `json:"unparked"`
+	Notes        []string `json:"notes,omitempty"`
 }
 
 func (s *methodServer) unpark(ctx context.Context, input unparkInput) ([]unparkRow, error) {
 	if input.All && len(input.IDs) > 0 {
 		return nil, invalid.Errorf("give one of them", "ids and all exclude each other")
 	}
-	var done []int64
+	var done []service.Unparked
 	err := s.withService(ctx, func(svc *service.Service) (err error) {
-		if input.All {
-			done, err = service.UnparkAll(ctx, svc.Inbox, input.Subscription)
-		} else {
-			done, err = svc.Inbox.Unpark(ctx, app.Unpark{Subscription: input.Subscription, Items: input.IDs})
-		}
+		done, err = service.Unpark(ctx, svc.Inbox, app.Unpark{Subscription: input.Subscription, Items: input.IDs}, input.All)
 		return err
 	})
 	rows := []unparkRow{}
-	for _, item := range done {
-		rows = append(rows, unparkRow{item, input.Subscription, true})
+	for _, one := range done {
+		rows = append(rows, unparkRow{Item: one.Item, Subscription: input.Subscription, Unparked: true, Notes: one.Notes})
 	}
 	return rows, err
 }

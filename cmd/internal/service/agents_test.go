@@ -13,7 +13,7 @@ import (
 // Rules: SES-8.11
 func TestLongClosedSessionIsListedOnlyWithUnreadMail(t *testing.T) {
 	closed := []session.Session{{State: session.Closed}}
-	status := StatusOf(app.Overview{Agents: []app.Agent{{Name: "gone"}, {Name: "owed", Unread: 1}, {Name: "recent"}, {Name: "role"}}}, nil, map[string]session.Agent{
+	status := StatusOf(app.Overview{Agents: []app.Agent{{Name: "gone"}, {Name: "owed", Unread: 1}, {Name: "recent"}, {Name: "role"}}}, nil, 0, map[string]session.Agent{
 		"gone": {Gone: true, Sessions: closed}, "owed": {Gone: true, Sessions: closed}, "recent": {Sessions: closed},
 		"new": {Sessions: []session.Session{{State: session.Waiting, Dialog: "permission prompt"}}},
 	}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.Dialog, Detail: "permission prompt"}, Record: session.Record{Name: "new"}}, time.Time{}))

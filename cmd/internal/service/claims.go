@@ -3,10 +3,12 @@ package service
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Acked is the result of Ack for one item.
@@ -51,17 +53,40 @@ type Nacked struct {
 // if no pull will deliver it again.
 func Nack(ctx context.Context, in *app.Inbox, caller session.Caller, request app.Nack) ([]Nacked, error) {
 	done, err := session.WithRoleFallback(caller, &request.Subscriber, func() ([]app.Nacked, error) { return in.Nack(ctx, request) })
+	if err != nil {
+		return nil, err
+	}
 
+	expiring := expiringRetries(ctx, in, request.Items)
 	results := make([]Nacked, len(done))
 	for i, one := range done {
-		results[i] = Nacked{Nacked: one, Notes: nackNotes(one)}
+		expiresFirst := slices.ContainsFunc(expiring[one.Item], func(lease inbox.Lease) bool { return lease.Subscription == one.Subscription })
+		results[i] = Nacked{Nacked: one, Notes: nackNotes(one, expiresFirst)}
 	}
-	return results, err
+	return results, nil
 }
 
-func nackNotes(done app.Nacked) []string {
-	if !done.Parked {
+func nackNotes(done app.Nacked, expiresFirst bool) []string {
+	switch {
+	case done.Parked:
+		return []string{fmt.Sprintf("item %d is dead in %s: attempt %d was its last", done.Item, done.Subscription, done.Attempts)}
+	case expiresFirst:
+		return []string{fmt.Sprintf("item %d expires before its retry in %s, so no pull delivers it again", done.Item, done.Subscription)}
+	}
+	return nil
+}
+
+// expiringRetries returns, by item, the leases of items that were just given back or unparked, but will not
+// be delivered again (ACK-3.18). It hides an error, because a caller would take that for a failure of the change itself.
+func expiringRetries(ctx context.Context, in *app.Inbox, items []int64) map[int64][]inbox.Lease {
+	if len(items) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("item %d is dead in %s: attempt %d was its last", done.Item, done.Subscription, done.Attempts)}
+
+	leases, _ := private.InboxOf(in).ExpiringRetries(ctx, items)
+	byItem := map[int64][]inbox.Lease{}
+	for _, lease := range leases {
+		byItem[lease.Item] = append(byItem[lease.Item], lease)
+	}
+	return byItem
 }

@@ -87,6 +87,34 @@ func listParked(ctx context.Context, in *app.Inbox, sub app.SubscriptionStatus, 
 	})
 }
 
+// Unparked is the result of Unpark for one item.
+type Unparked struct {
+	Item  int64
+	Notes []string
+}
+
+// Unpark unparks the items of a request, or else, if all is set, those of UnparkAll. The result for an item has a note if
+// it has expired. With all, it can return results together with an error.
+func Unpark(ctx context.Context, in *app.Inbox, request app.Unpark, all bool) (results []Unparked, err error) {
+	var done []int64
+	if all {
+		done, err = UnparkAll(ctx, in, request.Subscription)
+	} else {
+		done, err = in.Unpark(ctx, request)
+	}
+
+	expiring := expiringRetries(ctx, in, done)
+	isUnparked := func(lease inbox.Lease) bool { return lease.Attempts == 0 } // and not the retry of another subscription
+	for _, item := range done {
+		result := Unparked{Item: item}
+		if slices.ContainsFunc(expiring[item], isUnparked) {
+			result.Notes = []string{fmt.Sprintf("item %d has expired, so no pull delivers it; to run it, publish it again", item)}
+		}
+		results = append(results, result)
+	}
+	return results, err
+}
+
 // unparkBatch is the number of items in one transaction. It is small, so that other writers do not
 // time out.
 const unparkBatch = 100

@@ -21,7 +21,7 @@ func TestMostUrgentMessagesComeFirst(t *testing.T) {
 	late := []app.Lag{{Subscriber: "ann", Unread: 7, Age: 7200}}
 	g := StatusOf(app.Overview{Subscriptions: []app.SubscriptionStatus{
 		{Subscription: "builds", Queue: "ci", Subscribers: late}, {Subscription: "mail:ann", Queue: "mail:ann", Subscribers: late},
-	}}, nil, nil)
+	}}, nil, now.Unix(), nil)
 	var letters []app.Letter
 	for id := range int64(7) {
 		letters = append(letters, app.Letter{ID: id + 1, To: "ann", At: now.Unix() - 60, Message: inbox.Message{From: "fixer", Text: fmt.Sprint("a\n\x1bb ", id+1)}})

@@ -3,17 +3,14 @@ package service
 import (
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// UndeliveredFindings reports the scheduled messages that have long been due, and the outbox's troubles
-// that need the user. All workspaces with the same trouble share a finding (SEE-1.11).
-func UndeliveredFindings(all app.Overview, survey *prompts.Survey, now time.Time) []Finding {
-	findings := overdueMailFindings(all.Queues, now.Unix())
+// UndeliveredFindings reports the outbox's troubles that need the user. All workspaces with the same trouble
+// share a finding (SEE-1.11).
+func UndeliveredFindings(survey *prompts.Survey) (findings []Finding) {
 	groups := survey.Groups()
 	for len(groups) > 0 && groups[0].NeedsUser() {
 		first := groups[0]

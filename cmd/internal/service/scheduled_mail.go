@@ -2,11 +2,8 @@ package service
 
 import (
 	"context"
-	"fmt"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -41,19 +38,4 @@ func (s *Service) hasScheduledMail(ctx context.Context, name string) bool {
 	}
 	next, _ := s.Inbox.ListScheduled(ctx, mailbox, 1)
 	return len(next) > 0
-}
-
-// overdueMailFindings reports the mailboxes in which a scheduled message has been due for backlogAge.
-// Nobody has pulled since then, so it is no item yet, and no backlog counts it (MSG-10.3).
-func overdueMailFindings(queues []app.QueueStatus, now int64) (findings []Finding) {
-	for _, q := range queues {
-		owner, age := inbox.MailboxOwner(q.Queue), now-q.NextAt
-		if owner != "" && q.Scheduled > 0 && age >= backlogAge {
-			findings = append(findings, Finding{
-				About: AboutOverdue, Agent: owner, Command: []string{"list", q.Queue, "--scheduled"},
-				Text: fmt.Sprintf("%s has not read a scheduled message that has been due for %s", owner, humanize.Span(age)),
-			})
-		}
-	}
-	return findings
 }

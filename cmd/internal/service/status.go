@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/builds"
+	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
 	"github.com/tundish-go/tundish/cmd/internal/domain/prompts"
 	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
 	"github.com/tundish-go/tundish/cmd/internal/session"
@@ -40,10 +41,9 @@ type Finding struct {
 	Remedy string
 	About  string // one of the constants below, or empty
 	Weight Weight
-	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Lag for a backlog that is Wrong.
+	// Subscription is set for AboutDeadLetters, AboutPause and AboutBacklog, and Backlog for the last.
 	Subscription app.SubscriptionStatus
-	Lag          app.Lag
-	Bound        Bound // of Lag
+	Backlog      backlog.Backlog
 	// Trouble is set if the finding concerns the outbox. Prompts counts as [prompts.Group.Count] does.
 	Trouble prompts.State
 	Prompts int64
@@ -73,6 +73,15 @@ func (f Finding) NotificationText() string {
 		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
 	}
 	return humanize.OneLine(f.EntryText(), 3*maxGistBytes)
+}
+
+// ScriptCommand returns Command for pipes and JSON, which keep the released name of the flag --dead (VIEW-15.1).
+func (f Finding) ScriptCommand() []string {
+	command := slices.Clone(f.Command)
+	if at := slices.Index(command, "--dead"); at >= 0 && f.About == AboutDeadLetters {
+		command[at] = "--parked"
+	}
+	return command
 }
 
 // EntryText returns Text as a person reads it (SEE-4.15).
@@ -113,9 +122,6 @@ type Queue struct {
 	Readers []string
 }
 
-// backlogAge is the age of unread mail, in seconds, from which it is reported.
-const backlogAge = 3600
-
 // Status reads the whole inbox, and collects all findings. If person is not empty, the open
 // messages to that name come first (SEE-1).
 func (s *Service) Status(ctx context.Context, person string) (Status, error) {
@@ -145,10 +151,10 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	present, err := s.Sessions.Agents(now)
 	report, buildErr := readBuildReport(ctx, s.Builds)
 	sources, _ := s.Sessions.Sources.List() // SourceFindings reports the error
-	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, UndeliveredFindings(all, survey, now), SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
+	findings := slices.Concat(WakeFindings(ctx, s.Sessions, all, now), report.listed, UndeliveredFindings(survey), SourceFindings(s.Sessions), StallFindings(sources), cutRequestFindings(sources))
 
 	slow, slowErr := s.SlowItemFindings(ctx)
-	status := StatusOf(all, bounds, present, append(findings, slow...)...)
+	status := StatusOf(all, bounds, now.Unix(), present, append(findings, slow...)...)
 	status.Branches, status.SetAside, status.Outbox = report.branches, report.setAside, survey
 	stopped, stopErr := s.plainStops(ctx, report.branches, person)
 	status.Stops, status.StopsAside = ListedStops(stopped), stopsAside(stopped)
@@ -157,10 +163,10 @@ func (s *Service) StatusWithoutMessages(ctx context.Context, person string) (Sta
 	return status, err
 }
 
-// StatusOf derives the status from an overview of the inbox and the agents that have sessions. It
-// merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
+// StatusOf derives the status at a Unix second from an overview of the inbox and the agents that have sessions.
+// It merges the given findings, such as those of WakeFindings and BuildFindings, with its own. Texts
 // are not escaped.
-func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent, findings ...Finding) Status {
+func StatusOf(all app.Overview, bounds Bounds, now int64, sessions map[string]session.Agent, findings ...Finding) Status {
 	status := Status{Overview: all, Bounds: bounds, Agents: joinAgents(all.Agents, sessions), Outbox: prompts.NewSurvey(prompts.Facts{})}
 	bounds.markAgents(status.Agents)
 	for _, sub := range all.Subscriptions {
@@ -170,36 +176,30 @@ func StatusOf(all app.Overview, bounds Bounds, sessions map[string]session.Agent
 		status.addRuleError(sub)
 	}
 	for _, sub := range all.Subscriptions {
-		switch {
-		case sub.Paused:
+		if sub.Paused {
 			status.addPause(sub)
-		case isBranchSubscription(sub): // most of its unread items are for other branches
-		case isWorkingOffBacklog(sub):
-			status.addBacklogInProgress(sub)
-		default:
-			status.addBacklogs(sub)
+		}
+		for _, b := range backlogsOf(sub, bounds) {
+			status.addBacklog(sub, b, now)
 		}
 	}
 
 	alarms, findings := SplitNotifiable(findings)
 	status.NeedsUser = append(alarms, status.NeedsUser...)
 	for _, finding := range findings {
-		if finding.Weight == Transient {
-			status.WaitingMail = append(status.WaitingMail, finding)
-		} else {
-			status.NeedsUser = append(status.NeedsUser, finding)
-		}
+		status.add(finding)
 	}
 
-	readers, hasBranchSubs := map[string][]string{}, map[string]bool{}
+	readers, isAwaited := map[string][]string{}, map[string]bool{}
 	for _, sub := range all.Subscriptions {
-		hasBranchSubs[sub.Queue] = hasBranchSubs[sub.Queue] || isBranchSubscription(sub)
+		// The items of a branch wait for its next session, and addBacklog has reported those of workers that are gone.
+		isAwaited[sub.Queue] = isAwaited[sub.Queue] || isBranchSubscription(sub) || sub.Unread > 0
 		for _, lag := range sub.Subscribers {
 			readers[sub.Queue] = append(readers[sub.Queue], lag.Subscriber)
 		}
 	}
 	for _, q := range all.Queues {
-		status.addQueue(q, readers[q.Queue], hasBranchSubs[q.Queue])
+		status.addQueue(q, readers[q.Queue], isAwaited[q.Queue])
 	}
 	return status
 }
@@ -208,7 +208,13 @@ func isBranchSubscription(sub app.SubscriptionStatus) bool {
 	return inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}.IsRoute()
 }
 
-func (status *Status) add(finding Finding) { status.NeedsUser = append(status.NeedsUser, finding) }
+func (status *Status) add(finding Finding) {
+	if finding.Weight == Transient {
+		status.WaitingMail = append(status.WaitingMail, finding)
+	} else {
+		status.NeedsUser = append(status.NeedsUser, finding)
+	}
+}
 
 // addDeadLetters reports a subscription's items on which every attempt has failed.
 func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
@@ -220,7 +226,7 @@ func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 		status.add(Finding{
 			About: AboutDeadLetters, Queue: sub.Queue, Subscription: sub,
 			Text:    text,
-			Command: []string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
+			Command: []string{"list", sub.Queue, "--dead", "--subscription", sub.Subscription},
 		})
 	}
 }
@@ -250,52 +256,15 @@ func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 	}
 }
 
-// addBacklogs reports the subscribers whose oldest unread item has reached backlogAge.
-func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
-	for _, lag := range sub.Subscribers {
-		whoHasNot := lag.Subscriber
-		if sub.Share == inbox.One {
-			whoHasNot = "nobody has" // the same for all of them
-		} else {
-			whoHasNot += " has not"
-		}
-
-		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
-			format := "%s read %s; the oldest waits for %s"
-			bound := status.Bounds.Of(sub.Subscription, lag.Subscriber)
-			if bound.UnreadIsBound {
-				format = "%s read up to %s, of which the filter may reject some; the oldest waits for up to %s"
-			}
-			status.add(Finding{
-				About: AboutBacklog, Agent: lag.Subscriber, Subscription: sub, Lag: lag, Bound: bound,
-				Text:    fmt.Sprintf(format, whoHasNot, itemsOf(sub, lag.Unread), humanize.Span(lag.Age)),
-				Command: []string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
-			})
-		}
-		if sub.Share == inbox.One {
-			return
-		}
-	}
-}
-
-// itemsOf returns words for n items of a subscription, such as "2 messages" or "3 items of builds".
-func itemsOf(sub app.SubscriptionStatus, n int64) string {
-	if inbox.MailboxOwner(sub.Queue) != "" {
-		return humanize.Count(n, "message")
-	}
-	return humanize.Count(n, "item") + " of " + sub.Subscription
-}
-
 // addQueue adds a queue that is not a mailbox, and reports it if it has items but no readers. The
-// poller's queue and one with branch subscriptions are not reported, because their items wait for the
-// next session on their branch.
-func (status *Status) addQueue(q app.QueueStatus, readers []string, hasBranchSubs bool) {
+// poller's queue is not reported, and neither is one whose items a subscription still awaits.
+func (status *Status) addQueue(q app.QueueStatus, readers []string, isAwaited bool) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return
 	}
 	slices.Sort(readers)
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
-	if len(row.Readers) == 0 && q.Items > 0 && !hasBranchSubs && q.Queue != inbox.WatchQueue {
+	if len(row.Readers) == 0 && q.Items > 0 && !isAwaited && q.Queue != inbox.WatchQueue {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
 		status.add(Finding{
 			About: AboutQueue, Queue: q.Queue,

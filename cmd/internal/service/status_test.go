@@ -22,7 +22,7 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 			}},
 			{Subscription: "left", Queue: "events"},
 			{Subscription: "mail:planner", Queue: "mail:planner", Subscribers: []app.Lag{{Subscriber: "planner", Unread: 1, Age: 86400 * 3}}},
-			{Subscription: "work", Queue: "jobs", Share: inbox.One, Parked: 2, Subscribers: []app.Lag{
+			{Subscription: "work", Queue: "jobs", Rules: inbox.Rules{Share: inbox.One}, Parked: 2, Subscribers: []app.Lag{
 				{Subscriber: "w1", Unread: 1, Age: 4000}, {Subscriber: "w2", Unread: 1, Age: 4000},
 			}},
 		},
@@ -31,13 +31,13 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 		},
 	}
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
-	g := StatusOf(all, nil, map[string]session.Agent{"fixer": {CanWake: true, WakeUpsToday: 70}}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.RateLimit}, Record: session.Record{Name: "fixer"}}, time.Time{}))
+	g := StatusOf(all, nil, 0, map[string]session.Agent{"fixer": {CanWake: true, WakeUpsToday: 70}}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.RateLimit}, Record: session.Record{Name: "fixer"}}, time.Time{}))
 	var needs []string
 	for _, n := range g.NeedsUser {
 		needs = append(needs, n.Text+" > "+strings.Join(n.Command, " "))
 	}
 	want := []string{
-		"2 items of work failed on every attempt > list jobs --parked --subscription work",
+		"2 items of work failed on every attempt > list jobs --dead --subscription work",
 		"the rules of builds fail: no number > doctor",
 		"fixer has not read 3 items of builds; the oldest waits for 2 hours > pull builds --as fixer --peek",
 		"planner has not read 1 message; the oldest waits for 3 days > pull mail:planner --as planner --peek",
@@ -71,7 +71,7 @@ func TestABacklogNeedsNobodyWhileItsJobsAreRunning(t *testing.T) {
 			}
 			return strings.Join(texts, "\n")
 		}
-		if status := StatusOf(all, bounds, nil); textOf(status.NeedsUser) != needsUser || textOf(status.WaitingMail) != waits {
+		if status := StatusOf(all, bounds, 0, nil); textOf(status.NeedsUser) != needsUser || textOf(status.WaitingMail) != waits {
 			t.Errorf("%q needs the user, and %q waits", textOf(status.NeedsUser), textOf(status.WaitingMail))
 		}
 	}

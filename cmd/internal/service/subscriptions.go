@@ -41,7 +41,7 @@ func DescribeSubscriptions(all app.Overview, bounds Bounds, queue string) (infos
 		}
 		info := SubscriptionInfo{
 			Subscription: sub.Subscription, Queue: sub.Queue, Subscribers: append([]app.Lag{}, sub.Subscribers...),
-			Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Paused: sub.Paused, Notes: subscriptionNotes(sub, withItems),
+			Unread: sub.Unread, Age: sub.Age, Leased: sub.Running, Parked: sub.Parked, Paused: sub.Paused, Notes: subscriptionNotes(sub, withItems),
 			Bound: bounds.OfSubscription(sub.Subscription),
 		}
 		if sub.Broken == "" {

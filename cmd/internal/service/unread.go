@@ -42,7 +42,7 @@ func (b Bounds) markAgents(agents []Agent) {
 
 // Bound says whether a count of unread items may be too high (VIEW-9.8). The JSON of all front ends embeds it.
 type Bound struct {
-	UnreadIsBound bool `json:"unread_is_bound,omitempty" jsonschema:"unread may be too high, because a filter was not tried on all items"`
+	UnreadIsBound bool `json:"unread_is_bound,omitempty" jsonschema:"unread may be too high, because a pull may skip some of the items"`
 }
 
 // Figure returns a count as a person reads it, such as "12" or "at most 12".

@@ -9,11 +9,12 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Unsend takes back a message that its recipient has not read, and returns the recipient's name. If
 // the message was all that existed of that name, as after a typing error, the name goes too (MSG-6.6).
-// from is the caller's name. If it is not empty, only a message from that name is taken back.
+// Its dedupe id is free again. from is the caller's name. If it is not empty, only a message from that name is taken back.
 func (s *Service) Unsend(ctx context.Context, id int64, from string) (to string, err error) {
 	item, err := s.Inbox.Item(ctx, id)
 	if err != nil {
@@ -37,7 +38,7 @@ func (s *Service) Unsend(ctx context.Context, id int64, from string) (to string,
 	if !wasUnread {
 		return "", cmp.Or[error](err, errRead)
 	}
-	return to, err
+	return to, cmp.Or(private.InboxOf(s.Inbox).ForgetDedupe(ctx, item.Item), err)
 }
 
 // Withdraw removes an item from a mailbox if it is still unread, and then the mailbox if nobody uses it.

@@ -109,8 +109,17 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	if to := s.recipientOf(r.Context(), action, f); to != "" && s.IsClosed(to) {
 		values.Set("done", "closed")
 	}
+	if (action == "nack" || action == "unpark") && s.hasExpired(r.Context(), f.item) {
+		values.Set("done", "expired")
+	}
 	back.RawQuery = values.Encode()
 	http.Redirect(w, r, back.String(), http.StatusSeeOther)
+}
+
+// hasExpired reports whether no pull delivers an item any more.
+func (s *server) hasExpired(ctx context.Context, id int64) bool {
+	item, _ := s.Inbox.Item(ctx, id) // after an error, the notice is only less specific
+	return item.Expired(s.Now().Unix())
 }
 
 // recipientOf returns the name to which a form has sent a message, or "".

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
 	"github.com/tundish-go/tundish/cmd/internal/lib/loopback"
 	"github.com/tundish-go/tundish/cmd/internal/netprogram"
 	"github.com/tundish-go/tundish/cmd/internal/service"
@@ -80,8 +81,7 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		all.writeInbox(state)
-		all.writeSingle("unread_is_bound", "1 if unread counts and ages may be too high, because a filter was not tried on all items.", int64(min(len(bounds), 1)))
+		all.writeInbox(state, service.Backlogs(state, bounds))
 	}
 
 	prompts, err := m.outbox.Status(r.Context())
@@ -118,30 +118,34 @@ func (g *gauges) writeLabelled(name, label, text string, value int64) {
 	fmt.Fprintf(&g.Buffer, "tundish_%s{%s=\"%s\"} %d\n", name, label, text, value)
 }
 
-func (g *gauges) writeInbox(state app.Overview) {
-	var items, unread, oldest, dead, leases int64
+func (g *gauges) writeInbox(state app.Overview, backlogs []backlog.Backlog) {
+	var items, unread, oldest, dead, leases, isBound int64
 	for _, q := range state.Queues {
 		items += q.Items
 	}
 	for _, sub := range state.Subscriptions {
-		dead, leases = dead+sub.Parked, leases+sub.Leased
+		dead, leases = dead+sub.Parked, leases+sub.Running
 	}
-	for _, a := range state.Agents {
-		unread, oldest = unread+a.Unread, max(oldest, a.Age)
+	for _, b := range backlogs {
+		unread, oldest = unread+b.Unread, max(oldest, b.Age)
+		if b.IsBound {
+			isBound = 1
+		}
 	}
 
 	g.writeSingle("items", "Items in all queues.", items)
 	g.writeSingle("dead_letters", "Items on which every attempt failed.", dead)
 	g.writeSingle("leases", "Items that a subscriber holds now.", leases)
 	g.writeSingle("subscribers", "Subscribers.", int64(len(state.Agents)))
-	g.writeSingle("unread_items", "Unread items of all subscribers, without those that filters reject.", unread)
+	g.writeSingle("unread_items", "Unread items, without those that have expired or that filters reject. One that workers share counts once.", unread)
 	g.writeSingle("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
+	g.writeSingle("unread_is_bound", "1 if unread counts and ages may be too high, because a pull may skip some of the items.", isBound)
 	g.writeQueues(state.Subscriptions)
 
 	if len(state.Agents) > maxSeries {
 		return
 	}
-	g.declareGauge("subscriber_unread_items", "Unread items of a subscriber, without those that filters reject.")
+	g.declareGauge("subscriber_unread_items", "Unread items of a subscriber, without those that have expired or that filters reject.")
 	for _, a := range state.Agents {
 		g.writeLabelled("subscriber_unread_items", "subscriber", a.Name, a.Unread)
 	}

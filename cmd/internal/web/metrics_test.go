@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
 )
 
 // figures parses the text format of Prometheus. Each value comes after the type of its gauge.
@@ -84,20 +85,22 @@ func TestMetricsShowTheInboxToTheToken(t *testing.T) {
 func TestMetricsEscapeNamesAndSumManyOfThem(t *testing.T) {
 	hostile := "a\"} 1\ntundish_items 9\\n\\"
 	var one, many gauges
-	one.writeInbox(app.Overview{Agents: []app.Agent{{Name: hostile, Unread: 7, Age: 8}}})
+	one.writeInbox(app.Overview{Agents: []app.Agent{{Name: hostile, Unread: 7, Age: 8}}}, []backlog.Backlog{{Reader: hostile, Unread: 7, Age: 8, IsBound: true}})
 	want := map[string]int64{
-		"items ": 0, "dead_letters ": 0, "leases ": 0, "subscribers ": 1, "unread_items ": 7, "oldest_unread_seconds ": 8,
+		"items ": 0, "dead_letters ": 0, "leases ": 0, "subscribers ": 1, "unread_items ": 7, "oldest_unread_seconds ": 8, "unread_is_bound ": 1,
 		"subscriber_unread_items " + hostile: 7, "subscriber_oldest_unread_seconds " + hostile: 8,
 	}
 	if diff := cmp.Diff(want, figures(t, one.String())); diff != "" {
 		t.Error(diff)
 	}
 	var all app.Overview
+	var backlogs []backlog.Backlog
 	for i := range maxSeries + 1 {
 		all.Agents = append(all.Agents, app.Agent{Name: fmt.Sprint("a", i), Unread: 2})
+		backlogs = append(backlogs, backlog.Backlog{Unread: 2})
 	}
-	many.writeInbox(all)
-	if got := figures(t, many.String()); len(got) != 6 || got["unread_items "] != 2*(maxSeries+1) {
+	many.writeInbox(all, backlogs)
+	if got := figures(t, many.String()); len(got) != 7 || got["unread_items "] != 2*(maxSeries+1) {
 		t.Error(got)
 	}
 }

@@ -10,14 +10,15 @@ import (
 
 // setNotice sets the notice that tells the user the result of the last action, which the URL
 // parameter "done" names. After messages were marked as done, the notice has an Undo button. Such a
-// notice stays on the page, as does the warning that a recipient's session is closed. All other
-// notices disappear by themselves (WEB-3).
+// notice stays on the page, as do the warnings that a recipient's session is closed or that an item has
+// expired. All other notices disappear by themselves (WEB-3).
 func (s *server) setNotice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{
 		"send": "Your message was sent.", "reply": "Your answer was sent.", "ack": "Done: it is acked.", "undo": "Open again.",
 		"closed": "Sent, but that session is closed. The next one of its name gets your message.",
 		"nack":   "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
+		"expired": "It has expired, so no pull delivers it. To run it, publish it again.",
 		"dismiss": "The prompt was deleted.", "park": "The workspace is paused.", "resume": "The workspace is not paused any more.",
 		"aside": "Set aside until it changes.", "relist": "It is listed again.", "cancel": "The job was cancelled.",
 		"pause": "Paused. Running jobs finish, and the others wait.", "unpause": "Resumed. Workers get its jobs again.",
@@ -25,7 +26,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {
-		p.NoticeFades = action != "closed"
+		p.NoticeFades = action != "closed" && action != "expired"
 		return
 	}
 

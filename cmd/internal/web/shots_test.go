@@ -128,6 +128,6 @@ func (r *rig) sessions(present map[string]session.Agent, findings ...service.Fin
 		if err != nil {
 			return nil, err
 		}
-		return r.page.buildSnapshot(ctx, service.StatusOf(all, nil, present, findings...))
+		return r.page.buildSnapshot(ctx, service.StatusOf(all, nil, r.page.Now().Unix(), present, findings...))
 	}
 }

@@ -15,6 +15,12 @@ func (f Facts) explain(d Delivery) string {
 	if f.IsPaused && (d.State == Waiting || d.State == Retrying) {
 		text += " The subscription is paused."
 	}
+	if d.State == Retrying && f.ExpiresBeforeRetry() {
+		text += " It expires before its retry, so no pull delivers it again."
+	}
+	if d.State == Dead && !d.CanRetry {
+		text += " It has expired too, so no pull delivers it even if it is unparked."
+	}
 	if d.State == Dead && f.KeyHolder != 0 {
 		text += " It holds up the later jobs with its key until it is unparked or acked."
 	}

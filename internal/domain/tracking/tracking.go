@@ -36,6 +36,15 @@ func (s State) Word() string {
 	return strings.ReplaceAll(string(s), "_", " ")
 }
 
+// OfJob returns the word that the library has for the state (LIB-11.1). It has one word for all items that no worker will get.
+func (s State) OfJob() string {
+	switch s {
+	case Done, Dead, Running, Retrying, Waiting:
+		return string(s)
+	}
+	return string(Skipped)
+}
+
 // FilterOutcome is what the present filter makes of an item. The zero value is a match.
 type FilterOutcome struct {
 	Rejects   bool
@@ -47,7 +56,7 @@ type FilterOutcome struct {
 type Facts struct {
 	Subscription inbox.Subscription
 	Bindings     []inbox.Binding
-	Item         inbox.Item
+	Item         inbox.Item   // its ID is 0 while it is a scheduled message
 	Ack          *inbox.Ack   // nil if there is none
 	Lease        *inbox.Lease // nil if there is none
 	LastError    string       // of the last attempt that gave a reason
@@ -62,6 +71,7 @@ type Delivery struct {
 	Subscription string   `json:"subscription"`
 	State        State    `json:"state"`
 	IsJob        bool     `json:"-"`               // the subscription leases its items
+	CanRetry     bool     `json:"-"`               // it is dead, and would be delivered if it were unparked
 	Owner        string   `json:"owner,omitempty"` // who has acked it, or had its last lease
 	At           int64    `json:"at,omitempty"`    // when it was acked, leased, given back or parked
 	Until        int64    `json:"until,omitempty"` // when its lease or the delay of its retry ends
@@ -113,6 +123,37 @@ func (f Facts) State() State {
 	return Waiting
 }
 
+// IsUnread reports whether the item counts as unread: a pull could deliver it now, if its key were free and the
+// subscription's rules worked (VIEW-9.5).
+func (f Facts) IsUnread() bool {
+	switch f.State() {
+	case Waiting, Broken, FilterError:
+		return true
+	case Retrying:
+		return !f.Lease.Live(f.Now)
+	}
+	return false
+}
+
+// ExpiresBeforeRetry reports whether an item that was given back or unparked will not be delivered again, because it
+// has expired by the time that its retry is due (ACK-3.18).
+func (f Facts) ExpiresBeforeRetry() bool {
+	state := f.State()
+	return f.Lease != nil && (state == Expired || state == Retrying && f.Item.Expired(f.Lease.Until))
+}
+
+// MaySupersede reports whether pulls under these rules may skip some of a number of unread items for newer ones, so that
+// the number is only a bound (VIEW-9.8).
+func MaySupersede(rules inbox.Rules, unread int64) bool {
+	switch rules.Select {
+	case inbox.Latest:
+		return unread > max(rules.Limit, 1)
+	case inbox.LatestPerKey:
+		return unread > 1
+	}
+	return false
+}
+
 // GrantsLeases reports whether a pull under these rules leases its items (PULL-5).
 func GrantsLeases(rules inbox.Rules) bool {
 	return rules.Share == inbox.One && rules.Consume == inbox.OnAck
@@ -124,6 +165,9 @@ func TracksWork(sub inbox.Subscription) bool {
 }
 
 func (f Facts) isPassed() bool {
+	if isScheduled := f.Item.ID == 0; isScheduled {
+		return false
+	}
 	if f.Subscription.Rules.Share == inbox.One {
 		return f.Item.ID <= f.Subscription.Scan
 	}
@@ -159,7 +203,7 @@ func (f Facts) Delivery() Delivery {
 	case Done:
 		d.Owner, d.At, d.Note = f.Ack.Owner, f.Ack.At, f.Ack.Note
 	case Dead:
-		d.At = f.Lease.Until
+		d.At, d.CanRetry = f.Lease.Until, !f.Item.Expired(f.Now)
 	case Broken:
 		d.Error = f.Subscription.Broken
 	case FilterError:

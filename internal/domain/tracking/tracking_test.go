@@ -72,3 +72,56 @@ func TestExplanationSaysWhatTheRecordsCannotTell(t *testing.T) {
 		}
 	}
 }
+
+// Rules: VIEW-9.5
+func TestWhichItemsAreUnread(t *testing.T) {
+	row := table.Of(t, waitingJob(), Facts.IsUnread)
+	row("waiting", true, nil)
+	row("scheduled and due", true, func(f *Facts) { f.Item.ID = 0 })
+	row("unusable rules", true, func(f *Facts) { f.Subscription.Broken = "x" })
+	row("the filter fails", true, func(f *Facts) { f.Filter.Error = "x" })
+	row("its retry is due", true, leased("", 100, 1))
+	row("its retry is delayed", false, leased("", 101, 1))
+	row("running", false, leased("ann", 101, 1))
+	row("dead", false, leased("ann", 100, 3))
+	row("rejected", false, func(f *Facts) { f.Filter.Rejects = true })
+	row("expired", false, func(f *Facts) { f.Item.ExpiresAt = 100 })
+}
+
+// Rules: ACK-3.18
+func TestWhichRetriesComeTooLate(t *testing.T) {
+	delayed := waitingJob()
+	leased("", 200, 1)(&delayed)
+	delayed.Item.ExpiresAt = 200
+
+	row := table.Of(t, delayed, Facts.ExpiresBeforeRetry)
+	row("it expires when the delay ends", true, nil)
+	row("it has expired", true, func(f *Facts) { f.Item.ExpiresAt = 100 })
+	row("it expires a second later", false, func(f *Facts) { f.Item.ExpiresAt = 201 })
+	row("it is running", false, leased("ann", 200, 1))
+	row("it has expired without a lease", false, func(f *Facts) { f.Item.ExpiresAt, f.Lease = 100, nil })
+
+	if text := delayed.Delivery().Explanation; !strings.Contains(text, "It expires before its retry") {
+		t.Errorf("the explanation is %q", text)
+	}
+}
+
+// Rules: VIEW-9.8
+func TestOnlySeveralItemsCanSupersedeEachOther(t *testing.T) {
+	for _, c := range []struct {
+		selection     inbox.Select
+		limit, unread int64
+		want          bool
+	}{
+		{selection: inbox.SinceLastRead, limit: 1, unread: 9},
+		{selection: inbox.Latest, unread: 1},
+		{selection: inbox.Latest, limit: 2, unread: 2},
+		{selection: inbox.Latest, limit: 2, unread: 3, want: true},
+		{selection: inbox.LatestPerKey, unread: 1},
+		{selection: inbox.LatestPerKey, limit: 5, unread: 2, want: true},
+	} {
+		if MaySupersede(inbox.Rules{Select: c.selection, Limit: c.limit}, c.unread) != c.want {
+			t.Errorf("wrong for %+v", c)
+		}
+	}
+}

@@ -184,7 +184,14 @@ func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (
 
 func peek(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (app.Pulled, error) {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
-		return in.Peek(ctx, withPeekForm(ctx, env, in, request), cmd.OutOrStdout())
+		pulled, err := in.Peek(ctx, withPeekForm(ctx, env, in, request), cmd.OutOrStdout())
+		if err != nil {
+			return pulled, err
+		}
+
+		notes, _ := service.PeekNotes(ctx, in, request, env.CommandLine) // the peek has succeeded, even if its time is up now
+		env.Notes(notes)
+		return pulled, nil
 	})
 }
 

@@ -63,7 +63,7 @@ func printDeliveries(ctx context.Context, env *cli.Env, in *app.Inbox, item inbo
 		if d.Resume != "" {
 			env.Print("  To resume: %s\n", domain.Escape(d.Resume))
 		}
-		if d.State == tracking.Dead {
+		if d.CanRetry {
 			env.PrintCommand("  To retry: ", "unpark", number(item.ID), "--subscription", d.Subscription)
 		}
 	}

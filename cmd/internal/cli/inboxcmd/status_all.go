@@ -17,7 +17,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	}
 
 	for _, finding := range status.NeedsUser {
-		line := findingOverview{"need", finding.Text, env.CommandLine(finding.Command...)}
+		line := findingOverview{"need", finding.Text, env.CommandLine(finding.ScriptCommand()...)}
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
 	noteRemedies(env, append(status.NeedsUser, status.WaitingMail...))
@@ -48,7 +48,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 
 func printSubscription(env *cli.Env, sub app.SubscriptionStatus, bounds service.Bounds, now int64) {
 	env.Print("subscription\t%s\tqueue=%s\tshare=%s\tsubscribers=%d\tunread=%d\tage=%d\tleased=%d\tparked=%d%s\n",
-		sub.Subscription, domain.Escape(sub.Queue), string(sub.Share), len(sub.Subscribers), sub.Unread, sub.Age, sub.Leased, sub.Parked,
+		sub.Subscription, domain.Escape(sub.Queue), string(sub.Share), len(sub.Subscribers), sub.Unread, sub.Age, sub.Running, sub.Parked,
 		bounds.OfSubscription(sub.Subscription).Field())
 	for _, lag := range sub.Subscribers {
 		env.Print("subscriber\t%s\t%s\tunread=%d\tage=%d\tnext_at=%d%s\n", sub.Subscription, lag.Subscriber, lag.Unread, lag.Age, lag.NextAt,
@@ -90,7 +90,7 @@ type subscriptionOverview struct {
 	Leased       int64         `json:"leased"`
 	Parked       int64         `json:"parked"`
 	Subscribers  []app.Lag     `json:"subscribers"`
-	Leases       []leaseHolder `json:"leases"`                 // at most 1,000; Leased is the total
+	Leases       []leaseHolder `json:"leases"`                 // at most 1,000, including those that only delay a retry
 	ParkedItems  []parkedItem  `json:"parked_items,omitempty"` // the first 100; Parked is the total
 	Broken       string        `json:"broken,omitempty"`
 	Paused       bool          `json:"paused,omitempty"`
@@ -126,7 +126,7 @@ type queueOverview struct {
 func overviewOf(sub app.SubscriptionStatus, bounds service.Bounds, now int64) subscriptionOverview {
 	all := subscriptionOverview{
 		Kind: "subscription", Subscription: sub.Subscription, Queue: sub.Queue, Share: string(sub.Share),
-		Unread: sub.Unread, Age: sub.Age, Leased: sub.Leased, Parked: sub.Parked, Broken: sub.Broken, Paused: sub.Paused,
+		Unread: sub.Unread, Age: sub.Age, Leased: sub.Running, Parked: sub.Parked, Broken: sub.Broken, Paused: sub.Paused,
 		Subscribers: append([]app.Lag{}, sub.Subscribers...), Leases: []leaseHolder{}, Bound: bounds.OfSubscription(sub.Subscription),
 	}
 	for _, l := range sub.Leases {

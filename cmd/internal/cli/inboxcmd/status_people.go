@@ -165,12 +165,33 @@ func subscriptionTable(bindings []app.BindingStatus, all app.Overview, bounds se
 		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "POSITION", "UNREAD", "DUE", "DEAD", "DROPPED", "ERRORS", "LAST ERROR"},
 		Prose: []int{9},
 	}
+	var remarks []string
 	for _, b := range bindings {
-		figure := bounds.Of(b.Subscription, b.Subscriber).Figure(unread[[2]string{b.Subscription, b.Subscriber}])
 		t.Rows = append(t.Rows, []string{
-			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), figure, humanize.Distance(max(b.NextAt, now), now),
-			number(dead[b.Subscription]), number(b.Counts.Dropped), number(b.Counts.Errors), statusError(b),
+			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), number(unread[[2]string{b.Subscription, b.Subscriber}]),
+			humanize.Distance(max(b.NextAt, now), now), number(dead[b.Subscription]), number(b.Counts.Dropped), number(b.Counts.Errors), statusError(b),
 		})
+
+		remark := ""
+		if bounds.Of(b.Subscription, b.Subscriber).UnreadIsBound {
+			remark = "or fewer"
+		}
+		remarks = append(remarks, remark)
+	}
+	return withRemarksOnUnread(t, remarks)
+}
+
+// withRemarksOnUnread adds a column after UNREAD, unless all of its cells would be empty. So the figures stay aligned.
+func withRemarksOnUnread(t cli.Table, remarks []string) cli.Table {
+	if strings.Join(remarks, "") == "" {
+		return t
+	}
+
+	at := slices.Index(t.Head, "UNREAD") + 1
+	t.Head = slices.Insert(t.Head, at, "NOTE")
+	t.Prose = []int{len(t.Head) - 1}
+	for i, remark := range remarks {
+		t.Rows[i] = slices.Insert(t.Rows[i], at, remark)
 	}
 	return t
 }

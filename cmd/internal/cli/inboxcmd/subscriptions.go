@@ -184,7 +184,7 @@ func subscriberLines(env *cli.Env, info service.SubscriptionInfo, bounds service
 		bound := bounds.Of(info.Subscription, lag.Subscriber)
 		fmt.Fprintf(&b, "%s has %s unread", lag.Subscriber, bound.Figure(lag.Unread))
 		if bound.UnreadIsBound {
-			b.WriteString(" (the filter was not tried on all of them)")
+			b.WriteString(" (a pull may skip some of them)")
 		} else if lag.Unread > 0 {
 			b.WriteString(", the oldest for " + humanize.Span(lag.Age))
 		}

@@ -43,14 +43,10 @@ prints what it has unparked even if it then fails.
 				return err
 			}
 			return WithCheckedTags(cmd.Context(), env, tags, func(in *app.Inbox) error {
-				var done []int64
-				if all {
-					done, err = service.UnparkAll(cmd.Context(), in, request.Subscription)
-				} else {
-					done, err = in.Unpark(cmd.Context(), request)
-				}
-				for _, item := range done {
-					env.PrintResult(unparkJSON{item, request.Subscription, true}, "unparked %d\n", item)
+				done, err := service.Unpark(cmd.Context(), in, request, all)
+				for _, one := range done {
+					env.Notes(one.Notes)
+					env.PrintResult(unparkJSON{one.Item, request.Subscription, true}, "unparked %d\n", one.Item)
 				}
 				return err
 			})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/builds"
+	"github.com/tundish-go/tundish/cmd/internal/domain/backlog"
 	"github.com/tundish-go/tundish/cmd/internal/recipes"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
@@ -28,7 +29,10 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 	if err != nil {
 		return err
 	}
-	d.checkSubscriptions(all.Subscriptions, limits)
+	for _, b := range service.Backlogs(all, bounds) {
+		d.checkLimit(b, limits(b.Subscription.Rules.Queue).MaxItems)
+	}
+	d.checkSubscriptions(all.Subscriptions)
 
 	sessions, now := d.deps.Database.Sessions(), d.deps.Now().Local()
 	given, _, _ := d.deps.Database.Configuration() // checkInbox has reported its error
@@ -54,7 +58,7 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 		return err
 	}
 
-	status := service.StatusOf(all, bounds, nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, slow, service.UndeliveredFindings(all, survey, now))...)
+	status := service.StatusOf(all, bounds, now.Unix(), nil, slices.Concat(service.WakeFindings(ctx, sessions, all, now), aboutBuilds, slow, service.UndeliveredFindings(survey))...)
 	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
 		if need.About == service.AboutWaking && need.Weight == service.Wrong {
@@ -66,36 +70,42 @@ func (d *diagnosis) checkMail(ctx context.Context, store service.Store, in *app.
 		d.goodIfNoneSince(since, "subscribers", "no subscriber is far behind")
 	}
 
-	for _, b := range d.bindings {
-		if b.Counts.Dropped > 0 {
-			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", humanize.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
-				"pull more often, or raise max_items and max_age of the queue "+domain.Escape(b.Queue))
-		}
-		d.checkExpressions(ctx, in, b)
-	}
-
+	d.checkBindings(ctx, in, all)
 	d.goodIfNoneSince(since, "parked", "there are no dead letters")
 	d.goodIfNoneSince(since, "dropped", "no unread item was lost")
 	d.goodIfNoneSince(since, "expressions", "filters and templates work, and are quick")
 	return d.checkRememberedLimits(ctx, in, limits)
 }
 
-// checkSubscriptions checks the backlog and the recipe of each subscription that the user has made, and
-// reports those without subscribers.
-func (d *diagnosis) checkSubscriptions(subscriptions []app.SubscriptionStatus, limits func(queue string) inbox.Retention) {
-	var deserted []string // subscriptions without subscribers, as for merged branches
+// checkBindings reports the items that subscribers have missed, and checks their expressions.
+func (d *diagnosis) checkBindings(ctx context.Context, in *app.Inbox, all app.Overview) {
+	lastErrors := map[[2]string]string{} // unlike a binding, the overview leaves out an error whose cause is gone
+	for _, sub := range all.Subscriptions {
+		for _, lag := range sub.Subscribers {
+			lastErrors[[2]string{sub.Subscription, lag.Subscriber}] = lag.LastError
+		}
+	}
+
+	for _, b := range d.bindings {
+		if b.Counts.Dropped > 0 { // no record says which of the two it was
+			d.bad("dropped", fmt.Sprintf("%s has missed %s of %s, which expired or which retention removed", b.Subscriber, humanize.Count(b.Counts.Dropped, "item"), b.Subscription),
+				"pull more often; for items without an expiry, you can also raise max_items and max_age of the queue "+domain.Escape(b.Queue))
+		}
+		b.LastError = lastErrors[[2]string{b.Subscription, b.Subscriber}]
+		d.checkExpressions(ctx, in, b)
+	}
+}
+
+// checkSubscriptions checks the recipe of each subscription that the user has made, and reports those with
+// neither subscribers nor a backlog.
+func (d *diagnosis) checkSubscriptions(subscriptions []app.SubscriptionStatus) {
+	var deserted []string // as for merged branches
 	for _, sub := range subscriptions {
 		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions manage these
 			continue
 		}
-		if len(sub.Subscribers) == 0 {
+		if len(sub.Subscribers) == 0 && sub.Unread == 0 {
 			deserted = append(deserted, sub.Subscription)
-		}
-		for _, lag := range sub.Subscribers {
-			d.checkBacklog(sub, lag, limits(sub.Queue).MaxItems)
-			if sub.Share == inbox.One { // the subscribers share one backlog
-				break
-			}
 		}
 		d.checkRecipeVersion(sub)
 	}
@@ -134,12 +144,10 @@ func (d *diagnosis) addStatusFinding(n service.Finding) {
 	case n.About == service.AboutDeadLetters:
 		d.addParked(n.Subscription)
 	case n.About == service.AboutBacklog && n.Weight == service.Wrong:
-		format := "%s has left %s of %s unread, the oldest for %s"
-		if n.Bound.UnreadIsBound {
-			format = "%s has left at most %s of %s unread, the oldest for at most %s"
-		}
-		d.bad(n.About, fmt.Sprintf(format,
-			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Subscription.Subscription, humanize.Span(n.Lag.Age)), d.backlogRemedy(n.Subscription, n.Agent))
+		d.addLateBacklog(n.Backlog)
+	case n.About == service.AboutBacklog && n.Backlog.Reader == "":
+		d.add(n.About, settings.Note, n.Text, "start a worker, or run "+d.commandLine(n.Command...)+
+			"; only to give these items up, run "+d.commandLine("delete", n.Subscription.Subscription))
 	default:
 		state := settings.Note
 		if n.Weight == service.Wrong {
@@ -149,23 +157,44 @@ func (d *diagnosis) addStatusFinding(n service.Finding) {
 	}
 }
 
-// backlogRemedy returns the remedy for a subscriber that leaves its items unread.
-func (d *diagnosis) backlogRemedy(sub app.SubscriptionStatus, subscriber string) string {
-	if sub.Paused {
-		return "run " + d.commandLine(service.ResumeCommand(sub.Subscription)...)
+// addLateBacklog reports items that have been unread for too long.
+func (d *diagnosis) addLateBacklog(b backlog.Backlog) {
+	format := "%s left %s of %s unread, the oldest for %s"
+	if b.IsBound {
+		format = "%s left at most %s of %s unread, the oldest for at most %s"
 	}
-	if inbox.MailboxOwner(sub.Queue) == subscriber { // unsubscribing would lose messages
-		return "let it pull; to look at them, run " + d.commandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
-	}
-	return "let it pull, or run " + d.commandLine("unsubscribe", sub.Subscription, "--as", subscriber)
+	d.bad(service.AboutBacklog, fmt.Sprintf(format, whoHas(b), humanize.Count(b.Unread, "item"), b.Subscription.Name, humanize.Span(b.Age)), d.backlogRemedy(b))
 }
 
-// checkBacklog reports a subscriber whose unread items keep retention from limiting the queue.
-func (d *diagnosis) checkBacklog(sub app.SubscriptionStatus, lag app.Lag, most int64) {
-	if lag.NextAt != inbox.Suspended && most > 0 && lag.Unread+lag.Rejected > most {
-		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
-			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), d.backlogRemedy(sub, lag.Subscriber))
+// checkLimit reports a backlog that keeps retention from limiting its queue.
+func (d *diagnosis) checkLimit(b backlog.Backlog, maxItems int64) {
+	if b.DefeatsLimit(maxItems) {
+		d.bad(service.AboutBacklog, fmt.Sprintf("%s left %s of %s unread, so that retention cannot cut %s to %d",
+			whoHas(b), humanize.Count(b.Unread+b.Rejected, "item"), b.Subscription.Name, domain.Escape(b.Subscription.Rules.Queue), maxItems), d.backlogRemedy(b))
 	}
+}
+
+// whoHas begins a sentence about those who read a backlog.
+func whoHas(b backlog.Backlog) string {
+	if b.IsShared() {
+		return "the subscribers have"
+	}
+	return b.Reader + " has"
+}
+
+// backlogRemedy returns the remedy for unread items. Unsubscribing would only hide shared jobs, and would lose messages.
+func (d *diagnosis) backlogRemedy(b backlog.Backlog) string {
+	name := b.Subscription.Name
+	peek := "; to look at them, run " + d.commandLine("pull", name, "--as", b.Reader, "--peek")
+	switch {
+	case b.IsPaused:
+		return "run " + d.commandLine(service.ResumeCommand(name)...)
+	case inbox.MailboxOwner(b.Subscription.Rules.Queue) == b.Reader:
+		return "let it pull" + peek
+	case b.IsShared():
+		return "start a worker, or let " + b.Reader + " pull" + peek
+	}
+	return "let it pull; only to give these items up, run " + d.commandLine("unsubscribe", name, "--as", b.Reader)
 }
 
 // checkRecipeVersion reports a subscription whose rules are still those of a recipe from an earlier

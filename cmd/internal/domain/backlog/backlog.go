@@ -1,0 +1,77 @@
+// Package backlog says when the unread items of a position need somebody (SEE-1.14). status, doctor, the page and the
+// metrics all read the same backlogs.
+package backlog
+
+import "github.com/tundish-go/tundish/domain/inbox"
+
+// Ages of the oldest unread item, in seconds.
+const (
+	// LateAge is the age from which a backlog is reported.
+	LateAge = 3600
+	// overdueAge is the age from which it needs the user although its readers are at work. They may hang, or be too slow.
+	overdueAge = 24 * 3600
+)
+
+// Backlog is what waits after one position: that of a subscriber, or under share one that of the whole subscription.
+type Backlog struct {
+	Subscription inbox.Subscription // only its name and rules
+	// Reader is the subscriber. Under share one, it is the one that may pull first, or empty if there is none.
+	Reader string
+	NextAt int64 // the Unix second from which Reader may pull again, or inbox.Suspended
+
+	Unread   int64
+	Age      int64 // of the oldest unread item, in seconds
+	IsBound  bool  // Unread and Age may be too high
+	Rejected int64 // further items after the position, which the filter rejects
+	Running  int64 // jobs of the subscription that workers hold now
+	IsPaused bool
+}
+
+// Standing says whether somebody must act on a backlog.
+type Standing string
+
+// The values of Standing.
+const (
+	Fine       Standing = "fine"
+	InProgress Standing = "in progress" // its old jobs only wait for their turn, as those of a night do
+	HeldBack   Standing = "held back"   // by the rule Every
+	Deserted   Standing = "deserted"    // the subscription has no subscriber
+	Late       Standing = "late"
+)
+
+// IsShared reports whether all subscribers of the subscription have this backlog together.
+func (b Backlog) IsShared() bool { return b.Subscription.Rules.Share == inbox.One }
+
+// StandingAt judges the backlog at a Unix second. A pause is reported in its place, and sessions manage branch subscriptions.
+func (b Backlog) StandingAt(now int64) Standing {
+	switch {
+	case b.Unread == 0, b.IsPaused, b.Subscription.IsRoute():
+		return Fine
+	case b.Reader == "":
+		return Deserted
+	case b.Age < LateAge:
+		return Fine
+	case b.Running > 0 && b.Age < overdueAge:
+		return InProgress
+	case b.NextAt == inbox.Suspended:
+		return Fine
+	case b.obeysInterval(now) && b.Age < b.Subscription.Rules.Every+overdueAge:
+		return HeldBack
+	}
+	return Late
+}
+
+// obeysInterval reports whether the reader has been free to pull for less than LateAge.
+func (b Backlog) obeysInterval(now int64) bool {
+	every := b.Subscription.Rules.Every
+	isDue := inbox.Due(b.NextAt, every, now)
+	hasJustBecomeDue := b.NextAt <= now && now-b.NextAt < LateAge
+	return every > 0 && (!isDue || hasJustBecomeDue)
+}
+
+// DefeatsLimit reports whether the items after the position keep retention from cutting the queue to maxItems, which is 0
+// for no limit.
+func (b Backlog) DefeatsLimit(maxItems int64) bool {
+	holdsItems := b.Reader != "" && b.NextAt != inbox.Suspended && !b.Subscription.IsRoute()
+	return holdsItems && maxItems > 0 && b.Unread+b.Rejected > maxItems
+}

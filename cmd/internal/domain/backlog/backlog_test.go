@@ -1,0 +1,57 @@
+package backlog
+
+import (
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/table"
+)
+
+const now, day = 1_000_000, 24 * 3600
+
+func lateBacklog() Backlog {
+	return Backlog{Subscription: inbox.Subscription{Name: "s", Rules: inbox.DefaultRules("q")}, Reader: "ann", Unread: 2, Age: LateAge}
+}
+
+func ofBranch(b *Backlog) {
+	b.Subscription = inbox.Route("ann", "github-ci", "me/app", "main", b.Subscription.Rules)
+}
+
+// Rules: SEE-1.13, SEE-1.14
+func TestStandingOfABacklog(t *testing.T) {
+	daily := func(nextAt, age int64) func(*Backlog) {
+		return func(b *Backlog) { b.Subscription.Rules.Every, b.NextAt, b.Age = day, nextAt, age }
+	}
+
+	row := table.Of(t, lateBacklog(), func(b Backlog) Standing { return b.StandingAt(now) })
+	row("an hour old", Late, nil)
+	row("a second younger", Fine, func(b *Backlog) { b.Age-- })
+	row("empty", Fine, func(b *Backlog) { b.Unread = 0 })
+	row("paused", Fine, func(b *Backlog) { b.IsPaused = true })
+	row("of a branch", Fine, ofBranch)
+	row("its session is closed", Fine, func(b *Backlog) { b.NextAt = inbox.Suspended })
+	row("no subscriber", Deserted, func(b *Backlog) { b.Reader, b.Age = "", 0 })
+	row("a job is running", InProgress, func(b *Backlog) { b.Running = 1 })
+	row("a job is running, but it is a day old", Late, func(b *Backlog) { b.Running, b.Age = 1, day })
+	row("its reader has just pulled, without an interval", Late, func(b *Backlog) { b.NextAt = now })
+	row("the next delivery is tomorrow", HeldBack, daily(now+day, LateAge))
+	row("the delivery has just become due", HeldBack, daily(now-LateAge+1, day))
+	row("the delivery has been due for an hour", Late, daily(now-LateAge, day))
+	row("the time of the delivery comes from a wrong clock", Late, daily(now+9*day, LateAge))
+	row("the deliveries do not keep up", Late, daily(now+day, 2*day))
+}
+
+// Rules: SEE-1.14
+func TestWhichBacklogDefeatsALimitOfOneItem(t *testing.T) {
+	row := table.Of(t, lateBacklog(), func(b Backlog) bool { return b.DefeatsLimit(1) })
+	row("two unread items", true, nil)
+	row("one", false, func(b *Backlog) { b.Unread = 1 })
+	row("one, and a rejected one", true, func(b *Backlog) { b.Unread, b.Rejected = 1, 1 })
+	row("no subscriber", false, func(b *Backlog) { b.Reader = "" })
+	row("its session is closed", false, func(b *Backlog) { b.NextAt = inbox.Suspended })
+	row("of a branch", false, ofBranch)
+
+	if lateBacklog().DefeatsLimit(0) {
+		t.Error("0 is taken for a limit")
+	}
+}
