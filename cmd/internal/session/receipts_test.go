@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -210,6 +211,34 @@ func TestMailOfAKilledHookComesOnce(t *testing.T) {
 			d.is(d.causes(), c.want)
 		})
 	}
+}
+
+// observedStore calls a function after each commit.
+type observedStore struct {
+	storage.Store
+	afterCommit func()
+}
+
+func (s *observedStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
+	defer s.afterCommit()
+	return s.Store.Update(ctx, fn)
+}
+
+// Rules: RCPT-1.1
+func TestMailKeepsItsReceiptIfSavingFailsOnce(t *testing.T) {
+	d, store := newDesk(t), &observedStore{Store: memory.New().Open(), afterCommit: func() {}}
+	in, err := app.New(app.Options{Store: store, Clock: d.clock, Expressions: jq.New(), Payloads: payload.New()})
+	d.must(err)
+	d.use(in)
+	session := d.talk()
+	d.send("app.claude", "letter")
+
+	obstacle := filepath.Join(d.Records.Folder(), "saved-mail")
+	d.must(os.WriteFile(obstacle, nil, 0o600))
+	store.afterCommit = sync.OnceFunc(func() { d.must(os.Remove(obstacle)) })
+
+	d.has(session.begin(), "letter")
+	d.has(session.begin(), "letter")
 }
 
 // textOf returns what a hook's output gives to the model.

@@ -23,14 +23,20 @@ func savesMail(s *Record) bool {
 
 // editSavedMail changes the saved mail of a session, and returns the result of edit. It ignores errors, which would make
 // the host drop new mail too. Mail that cannot be saved is delivered without a receipt.
-func (r *Registry) editSavedMail(ctx context.Context, s *Record, edit func(receipts.Mail) receipts.Mail) (edited receipts.Mail) {
+func (r *Registry) editSavedMail(ctx context.Context, s *Record, edit func(receipts.Mail) receipts.Mail) receipts.Mail {
+	edited, _ := r.tryEditSavedMail(ctx, s, edit)
+	return edited
+}
+
+// tryEditSavedMail is editSavedMail, and also reports whether the result has been stored.
+func (r *Registry) tryEditSavedMail(ctx context.Context, s *Record, edit func(receipts.Mail) receipts.Mail) (edited receipts.Mail, isStored bool) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
-	_ = r.Records.EditSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
+	err := r.Records.EditSavedMail(ctx, s, func(mail receipts.Mail) receipts.Mail {
 		edited = edit(mail).Pruned()
 		return edited
 	})
-	return edited
+	return edited, err == nil
 }
 
 // forget removes some deliveries from the saved mail.
@@ -82,18 +88,31 @@ type outputPull struct {
 }
 
 // pullAndSave runs a pull, and saves the ids of its output before it commits. So a process that is killed leaves the items
-// unread, saved or both (RCPT-1.1).
+// unread, saved or both (RCPT-1.1). If saving fails, it tries once more after the commit.
 func (r *Registry) pullAndSave(ctx context.Context, in *app.Inbox, mail *deliveryText, p outputPull) (app.Pulled, error) {
-	return mail.pull(ctx, in, p.Pull, p.maxBytes, p.out, func(plan inbox.Plan, text string) ([]byte, error) {
+	var unsaved receipts.Mail
+	save := func() {
+		_, isStored := r.tryEditSavedMail(ctx, mail.session, func(saved receipts.Mail) receipts.Mail {
+			saved, mail.repeated = saved.WithPulled(unsaved)
+			return saved
+		})
+		if isStored {
+			unsaved = nil
+		}
+	}
+
+	pulled, err := mail.pull(ctx, in, p.Pull, p.maxBytes, p.out, func(plan inbox.Plan, text string) ([]byte, error) {
 		output, err := p.form(plan, text)
 		if err == nil && plan.Delivered() > 0 && savesMail(mail.session) {
-			r.editSavedMail(ctx, mail.session, func(saved receipts.Mail) receipts.Mail {
-				saved, mail.repeated = saved.WithPulled(mail.toSave(text, p.note, p.printing()))
-				return saved
-			})
+			unsaved = mail.toSave(text, p.note, p.printing())
+			save()
 		}
 		return output, err
 	})
+	if err == nil && pulled.Delivered > 0 && len(unsaved) > 0 {
+		save()
+	}
+	return pulled, err
 }
 
 // saveJobNote saves a note about a session's jobs that was printed without new mail.
