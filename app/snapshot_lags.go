@@ -247,6 +247,10 @@ func (s *snapshotStats) claimedOrExpired(w walk, reader inbox.BoundSubscription)
 
 	expired, err := s.expiredItems(w)
 	first, _ := slices.BinarySearch(expired, reader.Position()+1)
+	if len(ids) == 0 { // many readers can share the list
+		return expired[first:], err
+	}
+
 	ids = append(ids, expired[first:]...)
 	slices.Sort(ids)
 	return slices.Compact(ids), err

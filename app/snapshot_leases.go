@@ -38,12 +38,12 @@ func (s *snapshotStats) countLeased(w walk) (lag, error) {
 			return lag{}, err
 		}
 	}
-	total := lag{unread: count}
-	err = s.reader.Scan(storage.Scan{Queue: w.sub.Rules.Queue, After: first - 1, Limit: 1, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
-		total.age = s.now - item.CreatedAt
-		return false, nil
-	})
-	return total, err
+
+	backlogs, err := s.reader.Backlogs([]storage.QueuePosition{{Queue: w.sub.Rules.Queue, After: first - 1}})
+	if err != nil || backlogs[0].Count == 0 {
+		return lag{unread: count}, err
+	}
+	return lag{unread: count, age: s.now - backlogs[0].CreatedAt}, nil
 }
 
 // countUnreadLeases counts the leases of jobs that are unread unless they have expired, and returns the lowest of those jobs.

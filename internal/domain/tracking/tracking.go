@@ -147,7 +147,7 @@ func (f Facts) ExpiresBeforeRetry() bool {
 func MaySupersede(rules inbox.Rules, unread int64) bool {
 	switch rules.Select {
 	case inbox.Latest:
-		return unread > max(rules.Limit, 1)
+		return unread > rules.Limit
 	case inbox.LatestPerKey:
 		return unread > 1
 	}

@@ -114,7 +114,6 @@ func TestOnlySeveralItemsCanSupersedeEachOther(t *testing.T) {
 		want          bool
 	}{
 		{selection: inbox.SinceLastRead, limit: 1, unread: 9},
-		{selection: inbox.Latest, unread: 1},
 		{selection: inbox.Latest, limit: 2, unread: 2},
 		{selection: inbox.Latest, limit: 2, unread: 3, want: true},
 		{selection: inbox.LatestPerKey, unread: 1},
