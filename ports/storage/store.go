@@ -67,7 +67,8 @@
 //
 // Content and Version are methods that return (any, error). The ports that are not exported exist only in this
 // module's stores. [BulkReader], [BulkWriter], [BindingPairReader], [EndedLeaseReader] and [SubscribedReader] only add
-// speed, as do the optional ports of [Outbox].
+// speed, as do the optional ports of [Outbox]. Only the command unsend asks whether a transaction is an
+// [ArchiveReader], to free a dedupe id.
 //
 // # Wrapping a store
 //
