@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/jq"
@@ -203,7 +204,9 @@ func (s *tardy) Update(ctx context.Context, fn func(storage.Writer) error) error
 // TestALongReleaseStopsNobody: what cannot be released in time keeps a pull from
 // nothing else.
 // Rules: TIME-4.2
-func TestALongReleaseStopsNobody(t *testing.T) {
+func TestALongReleaseStopsNobody(t *testing.T) { synctest.Test(t, testALongReleaseStopsNobody) }
+
+func testALongReleaseStopsNobody(t *testing.T) {
 	h := newHouse(t)
 	h.delay("1", 10)
 	h.publish("other", "2")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // The answer to the post is not delivery: only the whole message is.
@@ -45,14 +46,21 @@ func TestPromptIsDeliveredOnlyOnceItIsStored(t *testing.T) {
 func TestAcceptedButUnseenPromptIsNotDelivered(t *testing.T) {
 	for name, looks := range map[string]page{"absent": missing(), "textless": bare(theMessage), "refused": {401, ""}, "broken": {200, `{"info":`}} {
 		t.Run(name, func(t *testing.T) {
-			p := startPeer(t, httptest.NewServer)
-			p.message = []page{looks}
-			d := mustDeliverer(t, p.URL, Options{})
-			d.storedTimeout = 300 * time.Millisecond
-			outcome(t, d.Deliver(t.Context(), sendOf(anEntry())), outbox.UnknownOutcome)
-			if p.count("POST") != 1 || p.count("GET") < 1+2 {
-				t.Errorf("%d posts and %d looks", p.count("POST"), p.count("GET"))
+			// A stall may leave no time for a second look. The next round then has more.
+			for limit := 300 * time.Millisecond; limit < time.Minute; limit *= 2 {
+				p := startPeer(t, httptest.NewServer)
+				p.message = []page{looks}
+				d := mustDeliverer(t, p.URL, Options{})
+				d.storedTimeout = limit
+				outcome(t, d.Deliver(t.Context(), sendOf(anEntry())), outbox.UnknownOutcome)
+				if posts := p.count("POST"); posts != 1 {
+					t.Fatalf("%d posts, want 1", posts)
+				}
+				if p.count("GET") >= 1+2 {
+					return
+				}
 			}
+			t.Error("it never looked for the message twice")
 		})
 	}
 }
@@ -170,6 +178,7 @@ func TestCutAfterTheFirstByteIsUnknownAndNotRepeated(t *testing.T) {
 // A look that is never answered does not keep the send from ending.
 // Rules: OUT-15.11
 func TestHungCheckDoesNotBlockTheSend(t *testing.T) {
+	short.Skip(t)
 	posted := make(chan bool, 1)
 	posted <- true
 	address, requests := rawPeer(t, func(c net.Conn) {

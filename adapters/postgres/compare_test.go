@@ -68,7 +68,6 @@ func connectTo(t *testing.T, p place) *pgx.Conn {
 func newProgram(t *testing.T, at place, seed uint64, limits inbox.Retention, wrapped bool) *program {
 	p := &program{t: t, store: at.Open(t).(*postgres.Store), conn: connectTo(t, at), random: rand.New(rand.NewPCG(seed, 0))}
 	t.Cleanup(func() { _ = p.store.Close() })
-	postgres.LetWritersIdle(p.store)
 	p.clock = &movedClock{Clock: p.store.Clock(), Offer: private.New(private.ExtraTime(time.Hour))}
 	p.clock.now.Store(100_000)
 	withoutTime := func(_ []string, a slog.Attr) slog.Attr { return map[bool]slog.Attr{true: a}[a.Key != slog.TimeKey] }

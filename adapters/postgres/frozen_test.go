@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/porttest"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -21,6 +22,7 @@ import (
 // One process freezes with the lock, and others freeze while they wait for it.
 // Rules: PG-4.1
 func TestFrozenProcessesLoseTheLock(t *testing.T) {
+	short.Skip(t)
 	const waiters = 4
 	for name, factory := range map[string]porttest.Factory{"direct": direct, "pgbouncer": pooled} {
 		t.Run(name, func(t *testing.T) {
@@ -60,10 +62,14 @@ func TestFrozenProcessesLoseTheLock(t *testing.T) {
 // A process that is only slow keeps its lock. The test waits longer than both limits.
 // Rules: PG-4.2
 func TestSlowProcessKeepsItsLock(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
-	store := direct(t).Open(t)
+	store, err := open(direct(t).(place).address)
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer store.Close()
-	err := store.Update(t.Context(), func(w storage.Writer) error {
+	err = store.Update(t.Context(), func(w storage.Writer) error {
 		<-time.After(1500 * time.Millisecond) // slow work, by the server's real clock
 		_, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte("1")})
 		return err
@@ -85,6 +91,7 @@ func (slowArgument) Value() (driver.Value, error) {
 // No heartbeat can be sent while a batch is being encoded.
 // Rules: PG-4.2
 func TestAProcessThatEncodesALargeWriteSlowlyKeepsItsLock(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	const insert, size = "INSERT INTO note VALUES ($1::text, $2)", 200 << 10
 	for name, write := range map[string]func(*db.Tx) error{
@@ -112,6 +119,7 @@ func TestAProcessThatEncodesALargeWriteSlowlyKeepsItsLock(t *testing.T) {
 // A server that accepts connections and says nothing is given up.
 // Rules: PG-4.3
 func TestSilentServerIsGivenUp(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -136,6 +144,7 @@ func TestSilentServerIsGivenUp(t *testing.T) {
 // The first of two hosts accepts connections and says nothing.
 // Rules: PG-4.3
 func TestSecondHostIsTriedIfTheFirstIsSilent(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -166,6 +175,7 @@ func TestSecondHostIsTriedIfTheFirstIsSilent(t *testing.T) {
 // The process that creates the tables freezes before it has sent them.
 // Rules: PG-4.1
 func TestFrozenSchemaCreatorDoesNotBlockOthers(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	p := direct(t).(place)
 	proxy := p.server.Proxy(t)

@@ -59,6 +59,7 @@ func TestClientsFollowThePrimary(t *testing.T) {
 
 // Rules: PG-15.1
 func TestASilentFirstHostLeavesAHookItsTime(t *testing.T) {
+	short.Skip(t)
 	silent := listen(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	host, _, _ := strings.Cut(silent[strings.LastIndex(silent, "127.0.0.1"):], "/")
 	_, port, _ := net.SplitHostPort(host)

@@ -68,10 +68,7 @@ type client struct {
 
 func newClient(t *testing.T, address string) client {
 	t.Helper()
-	store, err := postgres.Open(address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	store := openPatiently(t, address)
 	t.Cleanup(func() { _ = store.Close() })
 	in, err := app.New(app.Options{
 		Store: store, Expressions: jq.New(), Payloads: payload.New(), Retention: func(string) inbox.Retention { return inbox.Retention{} },

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/porttest"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -18,7 +19,19 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(porttest.Main(func() int { return pgtest.Main(m) }, open)) }
 
+// open returns a store with the limit of PG-4.1, which the processes that tests freeze need.
 func open(address string) (storage.Store, error) { return postgres.Open(address) }
+
+// openPatiently returns a store whose transactions outlast a stall of the test.
+func openPatiently(t testing.TB, address string) *postgres.Store {
+	t.Helper()
+	store, err := postgres.Open(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	postgres.LetWritersIdle(store)
+	return store
+}
 
 // place is a schema of the shared server.
 type place struct {
@@ -38,11 +51,7 @@ func (p place) Open(t testing.TB) storage.Store {
 	if strings.HasSuffix(t.Name(), "/many_views_keep_their_snapshots_at_once") {
 		address += "&pool_max_conns=18" // it nests 16 views and a write, and one connection is reserved for leases
 	}
-	store, err := open(address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return store
+	return openPatiently(t, address)
 }
 
 func (p place) Name() string { return p.address }
@@ -74,7 +83,13 @@ func mixed(t testing.TB) porttest.Place {
 	return fresh(t, (*pgtest.Server).Pooled, (*pgtest.Server).Address)
 }
 
+// fresh makes its caller a long test.
 func fresh(t testing.TB, address, other func(*pgtest.Server, string) string) place {
+	short.Skip(t)
+	return newPlace(t, address, other)
+}
+
+func newPlace(t testing.TB, address, other func(*pgtest.Server, string) string) place {
 	server, schema := pgtest.Shared(t), fmt.Sprintf("t%x", rand.Uint64())
 	named := "&application_name=" + schema
 	p := place{server: server, schema: schema, address: address(server, schema) + named, opened: new(atomic.Int32)}
@@ -105,6 +120,32 @@ func TestStorage(t *testing.T) {
 	short.Skip(t)
 	for name, factory := range kinds() {
 		t.Run(name, func(t *testing.T) { porttest.Run(t, factory, inMemory) })
+	}
+}
+
+// This is the sample that make test runs.
+func TestAJobGoesFromOneClientToAnother(t *testing.T) {
+	p := newPlace(t, (*pgtest.Server).Address, nil)
+	publisher, worker := newClient(t, p.address), newClient(t, p.server.Pooled(p.schema))
+	if _, err := worker.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "worker", Rules: new(leasing("q", 5))}); err != nil {
+		t.Fatal(err)
+	}
+	id := publisher.publish(t)
+
+	var out strings.Builder
+	pulled, err := worker.Pull(t.Context(), app.Pull{Subscription: "s", Subscriber: "worker"}, &out)
+	if err != nil || pulled.Delivered != 1 || !strings.Contains(out.String(), "[q#1] 1") {
+		t.Fatalf("the worker got %q: %v", &out, err)
+	}
+	if _, err := worker.Ack(t.Context(), app.Ack{Item: id, Subscriber: "worker"}); err != nil {
+		t.Fatal(err)
+	}
+
+	if leases := p.server.Query(t, "SELECT count(*) FROM "+p.schema+".lease"); leases != "0" {
+		t.Errorf("%s leases are left after the ack", leases)
+	}
+	if found, err := publisher.store.Check(t.Context()); err != nil || len(found) > 0 {
+		t.Errorf("Check found %q: %v", found, err)
 	}
 }
 

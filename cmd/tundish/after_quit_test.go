@@ -16,6 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -75,7 +76,7 @@ func (e *evening) run(script string) string {
 func (e *evening) hook(input string) {
 	e.Helper()
 	line := startLine(e.T, filepath.Join(e.guide.folder, "home", ".claude", "settings.json"), false)
-	e.run("export CLAUDE_CODE_ENTRYPOINT=cli CLAUDE_CODE_SESSION_ID=one CLAUDE_PID=" + strconv.Itoa(e.host.Process.Pid) +
+	e.run("export " + isolated.PatientHooks + " CLAUDE_CODE_ENTRYPOINT=cli CLAUDE_CODE_SESSION_ID=one CLAUDE_PID=" + strconv.Itoa(e.host.Process.Pid) +
 		fmt.Sprintf(`; echo '{"session_id":"one","cwd":%q,%s}' | %s`, e.guide.folder, input, line))
 }
 

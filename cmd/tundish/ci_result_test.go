@@ -16,6 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // The test plays GitHub, and Claude Code, which runs the hooks. Its branch has a generated name.
@@ -45,7 +46,7 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 		says(`mkdir "$HOME/.claude"; git init -qb tree-1; git remote add origin git@github.com:me/app.git; tundish init --wake --yes`, "exit 0")
 		says("tundish ci", "no agent's session that mail can wake; follow the checks with gh pr checks --watch\nexit 2")
 
-		g.env = append(g.env, "CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID=one")
+		g.env = append(g.env, "CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID=one", isolated.PatientHooks)
 		home := filepath.Join(g.folder, "home")
 		settings, sessions := filepath.Join(home, ".claude", "settings.json"), session.Open(home, filepath.Join(g.folder, "t.db"), false)
 		hook := func(input string) {

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // What gh prints: in older versions two lines of text, then a ping at each new connection, and
@@ -71,7 +73,7 @@ func TestFailedBuildWakesAgent(t *testing.T) {
 		g.must(t, "sh", "-ec", `mkdir -p "$HOME/.claude"; git init -qb fix/login; git remote add origin git@example.com:me/app.git; `+commands[1])
 
 		settings := filepath.Join(g.folder, "home", ".claude", "settings.json")
-		session := []string{"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()), "CLAUDE_CODE_SESSION_ID=one"}
+		session := []string{"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()), "CLAUDE_CODE_SESSION_ID=one", isolated.PatientHooks}
 		pull, _ := start(`echo '{"session_id":"one","hook_event_name":"SessionStart"}' | `+startLine(t, settings, false), session...)
 		hook, _ := start(startLine(t, settings, true), session...)
 		pull.end(t, 0)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // Getting started shows the morning's status. This test plays the three agents on that screen, and
@@ -69,7 +70,7 @@ func (u *unattended) startIdleAgent(folder, lastWords, command string) {
 	}
 	host := start("exec sleep 600")
 	inBackground(host)
-	session := []string{"CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_CODE_SESSION_ID=" + folder, "CLAUDE_PID=" + strconv.Itoa(host.Process.Pid)}
+	session := []string{"CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_CODE_SESSION_ID=" + folder, "CLAUDE_PID=" + strconv.Itoa(host.Process.Pid), isolated.PatientHooks}
 	hook := func(event string, wakes bool) *exec.Cmd {
 		line := startLine(u.T, u.path("home/.claude/settings.json"), wakes)
 		input := fmt.Sprintf(`{"session_id":%q,"cwd":%q,"hook_event_name":%q,"last_assistant_message":%q}`, folder, u.path(folder), event, lastWords)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
 )
 
 // The guide to builds has the command. The test plays GitHub, and Claude Code, which runs the hooks.
@@ -46,7 +47,7 @@ func TestSessionsRunThePoller(t *testing.T) {
 
 		host := exec.CommandContext(t.Context(), "sleep", "600")
 		check(host.Start())
-		g.env = append(g.env, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID=one")
+		g.env = append(g.env, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID=one", isolated.PatientHooks)
 		home := filepath.Join(g.folder, "home")
 		settings, sessions := filepath.Join(home, ".claude", "settings.json"), session.Open(home, filepath.Join(g.folder, "t.db"), false)
 		g.must(t, "sh", "-c", `echo '{"session_id":"one","hook_event_name":"SessionStart"}' | `+startLine(t, settings, false))

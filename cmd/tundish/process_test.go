@@ -9,9 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/internal/test/isolated"
 	"github.com/tundish-go/tundish/internal/test/short"
 )
 
@@ -40,6 +42,9 @@ func command(t *testing.T, b build, dir string, args ...string) *exec.Cmd {
 	}
 	cmd := exec.CommandContext(t.Context(), b.path, append([]string{"--config", config}, args...)...)
 	cmd.Env = append(os.Environ(), "HOME="+dir, "GAFF_TIMEOUT_MS=", "TURNS_FILE="+filepath.Join(dir, "turns"))
+	if slices.Contains(args, "--hook") {
+		cmd.Env = append(cmd.Env, isolated.PatientHooks)
+	}
 	cmd.Env = append(cmd.Env, b.env...)
 	return cmd
 }

@@ -28,24 +28,44 @@ func TestReference(t *testing.T) {
 	if len(all) != 66 {
 		t.Fatalf("there are %d recorded scripts", len(all))
 	}
-	// A thousand processes fill the queue of one script. Those of both builds do it in turn.
-	quick := slices.DeleteFunc(slices.Clone(all), func(path string) bool { return filepath.Base(path) == "scan-window.txtar" })
-	each(t, func(t *testing.T, b build) {
-		if b.driver == "turns" || len(builds) == 1 && !testing.Short() {
+	if testing.Short() { // a thousand processes fill this script's queue
+		all = slices.DeleteFunc(all, func(path string) bool { return filepath.Base(path) == "scan-window.txtar" })
+	}
+
+	// The last build alternates between the drivers, if there are two.
+	chosen := builds[len(builds)-1:]
+	if isSlowRun() {
+		chosen = builds
+	}
+	for _, b := range chosen {
+		t.Run(b.driver, func(t *testing.T) { runScripts(t, b, all) })
+	}
+}
+
+// The scripts in testdata/script cover every command, exit code and kind of bad input beyond the recorded ones.
+// The second driver runs only those in which it can make a difference.
+func TestScript(t *testing.T) {
+	t.Parallel()
+	all := scripts(t, "script")
+	aboutDrivers := slices.DeleteFunc(slices.Clone(all), func(path string) bool { return !mayDependOnDriver(path) })
+	eachDriver(t, func(t *testing.T, b build) {
+		if b.driver == builds[0].driver || isSlowRun() {
 			runScripts(t, b, all)
 		} else {
-			runScripts(t, b, quick)
+			runScripts(t, b, aboutDrivers)
 		}
 	})
 }
 
-// The scripts in testdata/script cover every command, exit code and kind of bad
-// input beyond the recorded ones.
-func TestScript(t *testing.T) {
-	t.Parallel()
-	all := scripts(t, "script")
-	eachDriver(t, func(t *testing.T, b build) { runScripts(t, b, all) })
+// mayDependOnDriver reports whether a script asks for the driver, or needs the database to be a file.
+func mayDependOnDriver(script string) bool {
+	return mentions(script, "driver:", "$DRIVER") || aboutFiles()[scriptName(script)] != ""
 }
+
+func scriptName(file string) string { return strings.TrimSuffix(filepath.Base(file), ".txtar") }
+
+// isSlowRun reports whether make test-slow has started the tests. It runs every script on every build.
+func isSlowRun() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 
 // scripts lists those of a folder.
 func scripts(t *testing.T, folder string) []string {
@@ -61,6 +81,10 @@ func runScripts(t *testing.T, b build, files []string) {
 	if err := os.WriteFile(lingers, []byte(linger), 0o700); err != nil {
 		t.Fatal(err)
 	}
+	sources := map[string]string{} // by the script's name
+	for _, file := range files {
+		sources[scriptName(file)] = file
+	}
 	testscript.Run(t, testscript.Params{
 		Files: slices.DeleteFunc(slices.Clone(files), func(script string) bool { return hangsHere(t, script) }),
 		Setup: func(env *testscript.Env) error {
@@ -73,6 +97,9 @@ func runScripts(t *testing.T, b build, files []string) {
 			env.Setenv("DRIVER", b.driver)
 			env.Setenv("TURNS_FILE", filepath.Join(bin, "turns"))
 			env.Vars = append(append(env.Vars, isolated.HiddenConfiguration()), b.env...)
+			if mentions(sources[strings.TrimPrefix(filepath.Base(env.WorkDir), "script-")], "--hook") {
+				env.Vars = append(env.Vars, isolated.PatientHooks)
+			}
 			return nil
 		},
 		Condition: func(cond string) (bool, error) {
@@ -117,19 +144,25 @@ func edit(ts *testscript.TestScript, not bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[len(args)-1]), []byte(ts.ReadFile("stdout")), 0o600))
 }
 
+// mentions reports whether a script's file contains one of the words.
+func mentions(script string, words ...string) bool {
+	text, _ := os.ReadFile(script) // testscript reports the error
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(string(text), word) })
+}
+
 // hangsHere reports whether a script cannot run on this system, and records it as skipped.
 func hangsHere(t *testing.T, script string) bool {
-	if text, _ := os.ReadFile(script); runtime.GOOS != "darwin" || !strings.Contains(string(text), "ttyin") {
+	if runtime.GOOS != "darwin" || !mentions(script, "ttyin") {
 		return false
 	}
 	t.Run(filepath.Base(script), func(t *testing.T) { t.Skip("testscript's terminal hangs on macOS") })
 	return true
 }
 
-// linger is a program for scripts with a terminal: it runs a command, and stays for a
-// moment. testscript closes the terminal when the program ends, and what nobody has
-// read of it by then is gone.
-const linger = "#!/bin/sh\n\"$@\"; code=$?; sleep 0.3; exit $code\n"
+// linger is a program for scripts with a terminal: it runs a command, and stays until the output has been read.
+// testscript closes the terminal when the program ends, and drops what is unread. So linger adds more null bytes
+// than a terminal holds, which it can finish only after everything before them has been read.
+const linger = "#!/bin/sh\n\"$@\"; code=$?; head -c 131072 /dev/zero >/dev/tty; exit $code\n"
 
 // link makes dir with the program in it, and under a second name that scripts
 // look for when they may take minutes.
@@ -137,7 +170,7 @@ func link(dir, program string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
-	if os.Getenv("TUNDISH_SLOW") != "" {
+	if isSlowRun() {
 		if err := os.Symlink(program, filepath.Join(dir, "tundish-slow")); err != nil {
 			return err
 		}

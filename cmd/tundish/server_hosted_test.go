@@ -35,7 +35,7 @@ func (h hosted) setPassword(password string) {
 
 func (h hosted) command(words string) *exec.Cmd {
 	cmd := exec.CommandContext(h.Context(), builds[0].path, append(strings.Fields(words), "--config", h.config)...)
-	cmd.Dir, cmd.Env = h.home, []string{"HOME=" + h.home, isolated.HiddenConfiguration(), "PATH=" + os.Getenv("PATH"), "CLAUDE_CODE_ENTRYPOINT=cli", fmt.Sprint("CLAUDE_PID=", os.Getpid())}
+	cmd.Dir, cmd.Env = h.home, []string{"HOME=" + h.home, isolated.HiddenConfiguration(), isolated.PatientHooks, "PATH=" + os.Getenv("PATH"), "CLAUDE_CODE_ENTRYPOINT=cli", fmt.Sprint("CLAUDE_PID=", os.Getpid())}
 	return cmd
 }
 

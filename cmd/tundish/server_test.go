@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
@@ -28,7 +27,7 @@ func TestServer(t *testing.T) {
 	}
 	files := slices.Concat(scripts(t, "reference"), scripts(t, "script"))
 	files = slices.DeleteFunc(files, func(path string) bool {
-		name := strings.TrimSuffix(filepath.Base(path), ".txtar")
+		name := scriptName(path)
 		return aboutFiles()[name] != "" || os.Getenv("TUNDISH_SLOW") == "" && !slices.Contains(sample(), name)
 	})
 	for name, address := range map[string]string{"direct": server.Address(""), "pooled": server.Pooled("")} {

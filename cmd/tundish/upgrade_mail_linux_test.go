@@ -90,7 +90,7 @@ func (h *oldHost) start() int {
 	cmd.Args[0] = h.kind.program
 	cmd.Dir = h.path
 	cmd.Env = append([]string{
-		"HOME=" + h.path, "PATH=" + filepath.Dir(h.build.path) + ":" + os.Getenv("PATH"), isolated.HiddenConfiguration(),
+		"HOME=" + h.path, "PATH=" + filepath.Dir(h.build.path) + ":" + os.Getenv("PATH"), isolated.HiddenConfiguration(), isolated.PatientHooks,
 	}, h.build.env...)
 	cmd.Stdin = terminal
 	cmd.ExtraFiles = []*os.File{reader}

@@ -57,7 +57,7 @@ func (h oldHome) sh(script string, args ...string) string {
 	cmd.Dir = h.path
 	cmd.Env = append([]string{
 		"HOME=" + h.path, "PATH=" + filepath.Dir(h.build.path) + ":" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", isolated.HiddenConfiguration(),
-		"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()),
+		"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()), isolated.PatientHooks,
 	}, h.build.env...)
 	out, err := cmd.CombinedOutput()
 	if err != nil {

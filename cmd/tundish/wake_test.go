@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // waiter is a process that waits for the mail of a session.
@@ -126,12 +127,34 @@ func TestNewWaiterReplacesTheOneBefore(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = host.Wait()
-		if took := second.end(t, 0); took > 5*time.Second {
-			t.Errorf("it ended %v after its host", took)
-		}
+		second.end(t, 0)
 		run(t, b, dir, "", "publish", "q", "1")
 		if out := run(t, b, dir, "", "pull", "--due", "--as", "a"); !strings.Contains(out, "[q#1] 1") {
 			t.Errorf("the mail is gone: %q", out)
+		}
+	})
+}
+
+// Rules: WAKE-4.2
+func TestWaiterEndsWithinFiveSecondsOfItsHost(t *testing.T) {
+	short.Skip(t)
+	eachDriver(t, func(t *testing.T, b build) {
+		t.Parallel()
+		dir := t.TempDir()
+		run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
+		host := exec.CommandContext(t.Context(), "sleep", "600")
+		if err := host.Start(); err != nil {
+			t.Fatal(err)
+		}
+		waiting := waitFor(t, b, dir, host, "one")
+		registered(t, dir, "one")
+
+		if err := host.Process.Kill(); err != nil {
+			t.Fatal(err)
+		}
+		_ = host.Wait()
+		if took := waiting.end(t, 0); took > 5*time.Second {
+			t.Errorf("it ended %v after its host", took)
 		}
 	})
 }

@@ -29,11 +29,7 @@ func (s *Store) joinLockQueue(ctx context.Context) (leave func(), atHead bool) {
 		return nil, false // an earlier call gave up, but its goroutine is still in the queue
 	}
 
-	longest := lockQueueTime
-	if end, ok := ctx.Deadline(); ok {
-		longest = min(longest, time.Until(end)/2)
-	}
-	timeout := time.NewTimer(longest)
+	timeout := time.NewTimer(lockQueuePatience(ctx))
 	defer timeout.Stop()
 
 	acquired, abandoned := make(chan *os.File), make(chan struct{})
@@ -59,4 +55,12 @@ func (s *Store) joinLockQueue(ctx context.Context) (leave func(), atHead bool) {
 		close(abandoned)
 	}
 	return nil, false
+}
+
+// lockQueuePatience returns how long a caller with this context may wait in the lock queue.
+func lockQueuePatience(ctx context.Context) time.Duration {
+	if end, ok := ctx.Deadline(); ok {
+		return min(lockQueueTime, time.Until(end)/2)
+	}
+	return lockQueueTime
 }

@@ -7,7 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // inLockQueue makes a log, and stores that could wait in its lock queue.
@@ -38,6 +41,7 @@ func until(t *testing.T, what string, happened func() bool) {
 // One after the other is the first in the line.
 // Rules: STO-8.3
 func TestLockQueueHasOneHeadAtATime(t *testing.T) {
+	short.Skip(t)
 	stores := inLockQueue(t, 5)
 	leave, first := stores[0].joinLockQueue(t.Context())
 	if !first {
@@ -70,6 +74,7 @@ func TestLockQueueHasOneHeadAtATime(t *testing.T) {
 // A process that gives up its place delays neither the others nor its own later waits.
 // Rules: STO-8.3
 func TestLeavingTheLockQueueDelaysNobody(t *testing.T) {
+	short.Skip(t)
 	stores := inLockQueue(t, 3)
 	leave, _ := stores[0].joinLockQueue(t.Context())
 	if _, first := stores[1].joinLockQueue(t.Context()); first { // after lockQueueTime
@@ -100,14 +105,23 @@ func TestLeavingTheLockQueueDelaysNobody(t *testing.T) {
 // A deadline leaves time for what comes after the line.
 // Rules: STO-8.3
 func TestLockQueueLeavesTimeBeforeTheDeadline(t *testing.T) {
-	stores := inLockQueue(t, 2)
-	leave, _ := stores[0].joinLockQueue(t.Context())
-	defer leave()
-	ctx, cancel := context.WithTimeout(t.Context(), lockQueueTime*3/2)
-	defer cancel()
-	if _, first := stores[1].joinLockQueue(ctx); first || ctx.Err() != nil {
-		t.Errorf("first %v, %v", first, ctx.Err())
-	}
+	synctest.Test(t, func(t *testing.T) {
+		for left, want := range map[time.Duration]time.Duration{
+			300 * time.Millisecond:  150 * time.Millisecond,
+			1500 * time.Millisecond: 750 * time.Millisecond,
+			time.Minute:             lockQueueTime,
+		} {
+			ctx, cancel := context.WithTimeout(t.Context(), left)
+			if got := lockQueuePatience(ctx); got != want {
+				t.Errorf("with %v left, it waits for %v, want %v", left, got, want)
+			}
+			cancel()
+		}
+	})
+}
+
+// Rules: STO-8.3
+func TestNobodyIsFirstInTheLockQueueOfAMissingLog(t *testing.T) {
 	if _, first := (&Store{path: filepath.Join(t.TempDir(), "none")}).joinLockQueue(t.Context()); first {
 		t.Error("somebody is first in the line of a log that is missing")
 	}

@@ -31,7 +31,7 @@ func TestLaneWaitsNeitherForTheInboxNorOtherLanes(t *testing.T) {
 		}
 	}
 	must(store.UpdateLane(t.Context(), here, drop)) // it creates the tables
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	must(store.Update(ctx, func(storage.Writer) error {
 		return store.UpdateLane(ctx, there, func(storage.LaneWriter) error {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -89,6 +90,19 @@ func (c *gatedClock) Now() time.Time {
 	return c.Clock.Now()
 }
 
+// blockedAccepts counts the test's calls of Accept that wait on a channel. Nothing else shows that they have queued.
+func blockedAccepts(t *testing.T) (n int) {
+	stacks := make([]byte, 4<<20)
+	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
+		state, calls, _ := strings.Cut(stack, "\n")
+		isBlocked := strings.Contains(state, "[select") || strings.Contains(state, "[chan receive")
+		if isBlocked && strings.Contains(calls, ").Accept(") && strings.Contains(calls, t.Name()) {
+			n++
+		}
+	}
+	return n
+}
+
 // Rules: OUT-1.9, PG-8.3
 func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
 	for _, poisoned := range []bool{false, true} {
@@ -120,7 +134,9 @@ func TestOneCallersTroubleHarmsNoOtherAccept(t *testing.T) {
 			})
 			<-clock.entered
 		}
-		<-time.After(100 * time.Millisecond) // nothing signals that the calls have queued
+		for blockedAccepts(t) < len(sessions) && !t.Failed() {
+			time.Sleep(time.Millisecond)
+		}
 		giveUps["gone"]()
 		close(clock.proceed)
 		callers.Wait()

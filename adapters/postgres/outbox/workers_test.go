@@ -50,8 +50,10 @@ func newSite(t *testing.T, address string) *site {
 	return s
 }
 
+// open makes its caller a long test.
 func open(t *testing.T, address string) *postgres.Store {
 	t.Helper()
+	short.Skip(t)
 	store, err := postgres.Open(address)
 	if err != nil {
 		t.Fatal(err)

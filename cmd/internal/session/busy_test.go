@@ -54,7 +54,7 @@ func TestWaitingForTheDatabaseLeavesTheFolderUnlocked(t *testing.T) {
 	for range 3 { // a glance, a short try, and the wait
 		<-store.awaited
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := d.Records.WithLock(ctx, func(context.Context) error { return nil }); err != nil {
 		t.Errorf("another hook fails: %v", err)

@@ -6,12 +6,15 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Mail from one host wakes an agent on another one, also if it came while the agent's host
 // had lost its network. The agent reads it once.
 // Rules: SRV-3.1, WAKE-6.2
 func TestMailFromAnotherHostWakesAnAgent(t *testing.T) {
+	short.Skip(t)
 	n := newNetwork(t)
 	p := newPost(t)
 	ann, bob := n.host(p, n.machines[0], "ann", "woken"), n.host(p, n.machines[1], "bob", "woken")

@@ -57,6 +57,10 @@ const hiddenVariable = "TUNDISH_TEST_HIDDEN_FOLDER"
 // HiddenConfiguration returns the entry that a test must add if it runs tundish in an environment of its own.
 func HiddenConfiguration() string { return hiddenVariable + "=" + os.Getenv(hiddenVariable) }
 
+// PatientHooks is the entry with which a host gives its hooks a minute. Their default of two seconds would let a
+// stall fail the test. It limits other pulls too, so only tests that run hooks add it.
+const PatientHooks = "GAFF_TIMEOUT_MS=60000"
+
 func hideConfiguration() error {
 	home := os.Getenv("HOME")
 	if account, err := user.LookupId(strconv.Itoa(os.Getuid())); err == nil {

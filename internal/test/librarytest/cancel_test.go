@@ -158,6 +158,7 @@ func (r *cancelRace) waitUntilIdle(t *testing.T) {
 
 // Rules: LIB-13.1
 func TestCancelStopsAJobOfAPostgreSQLTransaction(t *testing.T) {
+	short.Skip(t)
 	ctx, database := t.Context(), pgtest.Shared(t).Address(fmt.Sprint("cancel", rand.Uint32()))
 	box := open(t, database)
 	_, server := address.Schema(database)

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -44,6 +45,7 @@ func promptsInFile(t *testing.T) promptPlace {
 // A restore puts the rows back and replaces the table tundish, as a dump does. The store must notice
 // that by itself.
 func promptsOnServer(t *testing.T) promptPlace {
+	short.Skip(t)
 	server, schema := pgtest.Shared(t), "s"+strings.ToLower(rand.Text())
 	store := must(postgres.Open(server.Address(schema)))
 	t.Cleanup(func() { check(store.Close()) })

@@ -16,11 +16,13 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/tundishtest"
 )
 
 // Rules: LIB-4.1, LIB-4.2
 func TestPublishInATransactionCountsOnlyIfItCommits(t *testing.T) {
+	short.Skip(t)
 	ctx, database := t.Context(), pgtest.Shared(t).Address(rand.Text())
 	box := open(t, database)
 	_, server := address.Schema(database)

@@ -76,7 +76,7 @@ func crews(t *testing.T) []*crew {
 	}
 	first, last := all[0].paths[0], all[len(all)-1].paths[0]
 	all = append(all, &crew{name: "alternating", paths: []string{last, first}})
-	if server := pgtest.Optional(t); server != nil {
+	if server := pgtest.Optional(t); server != nil && !testing.Short() { // a stall would end its transactions (PG-4.1)
 		all = append(all, &crew{name: "postgres", paths: []string{first, first}, server: server})
 	}
 	t.Cleanup(func() {

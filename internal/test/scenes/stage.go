@@ -133,7 +133,7 @@ func (s *stage) holds(command string) bool {
 // hook returns what the model reads of a hook.
 func (s *stage) hook(event string) string {
 	out := s.run(`echo '{"hook_event_name":"` + event + `","session_id":"scene","source":"startup","cwd":"'$PWD'"}' |
-		tundish pull --due --auto --hook claude-code --recipe github-watch`)
+		tundish pull --due --auto --hook claude-code --recipe github-watch --timeout 1m`)
 	var printed struct {
 		HookSpecificOutput struct{ AdditionalContext string }
 	}
