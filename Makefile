@@ -47,12 +47,14 @@ test: check-format check-build skip-log ## check the format, and run the short t
 	@echo "Left to make test-all: the long tests, the other build, the race detector, and vet"
 	@echo "make test: passed"
 
-# The first and last parts run alone. The others run two at a time, so that one has work for the processor while the other waits.
+# mk/test.mk has the parts. The first and the last run alone. The others run two at a time, the longest first, so that
+# one has work for the processor while the other waits.
 test-all: check-format check-vet check-builds skip-log ## run every test on both builds, with the race detector, and vet for all systems
 	@status=0; \
-	$(MAKE) --no-print-directory check-fleet-test || status=1; \
-	$(MAKE) --no-print-directory -j2 check-other-tests check-python check-modules check-vet-wasm check-systems SHORT= || status=1; \
-	$(MAKE) --no-print-directory check-postgres-race && exit $$status
+	$(MAKE) --no-print-directory check-fleet || status=1; \
+	$(MAKE) --no-print-directory -j2 check-command check-packages check-scenarios \
+		check-systems check-python check-vet-wasm check-modules SHORT= || status=1; \
+	$(MAKE) --no-print-directory check-postgres && exit $$status
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
 

@@ -1,11 +1,10 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
-.PHONY: skip-log check-build check-builds check-tests check-other-tests check-python python test-root test-windows
-.PHONY: check-fleet-test check-postgres-race check-process-tests check-package-tests check-script-tests test-386 test-newest
+.PHONY: skip-log check-build check-builds check-tests check-python python test-root test-windows test-386 test-newest
+.PHONY: check-fleet check-command check-packages check-scenarios check-postgres
 
-# TIMEOUT is how long the tests of one package may take. The three longest packages get it twice: Go reads 10m10m as a sum.
-TIMEOUT       ?= 10m
-DOUBLE_TIMEOUT = -timeout $(TIMEOUT)$(TIMEOUT)
+# TIMEOUT is how long the tests of one package may take. Only a test that hangs should reach it, even on a busy machine.
+TIMEOUT ?= 1h
 
 # This asks for the long tests too, unless a target adds -short.
 TEST = $(GO) test -vet=off $(SHUFFLE) -short=false -timeout $(TIMEOUT)
@@ -13,9 +12,6 @@ TEST = $(GO) test -vet=off $(SHUFFLE) -short=false -timeout $(TIMEOUT)
 # Go caches no result of a shuffled run. So make test and make quick keep the order, and skip unchanged packages.
 SHUFFLE := -shuffle=on
 check-tests quick: SHUFFLE :=
-
-# On a busy machine, the short tests of the command take longer than 10 minutes.
-check-tests: TIMEOUT = 1h
 
 # Tests run through SKIPS, which prints their progress, and notes in SKIPPED what did not run.
 SKIPS     := $(BIN)/tools/skips
@@ -40,12 +36,6 @@ check-build:
 
 check-builds: check-build
 	@GOGC=400 $(MAKE) --no-print-directory COMMIT= build-wasm
-
-# The race detector needs cgo, and compiles everything again. So it runs only the packages
-# in which goroutines of ours share memory, and not the long tests of theirs that repeat what others do.
-# The driver without cgo runs the same tests as the one with it.
-RACE := /(tundish-go/tundish|adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|bench|ports/porttest|internal/(cli|cli/outboxcmd|lib/(awake|child|loopback|monitor|stdio|walwatch)|mcpserver|relay|service.*|session|session/(notifier|process)|test/(ordertest|shoptest|skips)|web|webhooks))$$
-NO_RACE := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows|TestOptimisticTransactionsStoreWhatUsualOnesDo|TestIDsStayExactInJavaScriptAfterHundredsOfRestores|TestNoSequenceRepeatsAnsweredMailOrLosesOther|TestAChangedFormatRepeatsNoMailWithoutEnd
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
 # fifth of the processor's time, and most of the waiting. The long tests use the disk.
@@ -80,63 +70,70 @@ BUILDS_SUM = $$(cksum $(BIN)/tundish-$(DRIVER) $(BIN)/tundish-$(DRIVER)-net)
 OTHER_DRIVER = $(if $(HAVE_CC),./adapters/sqlite_wasm)
 
 # These and check-python run through test or test-all, which build what they need.
-check-tests check-fleet-test check-postgres-race check-other-tests: export TMPDIR ?= $(MEMORY)
+check-tests check-fleet check-command check-packages check-scenarios check-postgres: export TMPDIR ?= $(MEMORY)
+
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
 	@GOGC=400 TUNDISH_BUILDS_SUM="$(BUILDS_SUM)" $(RUN_TESTS) -short $(filter-out $(OTHER_DRIVER),$(WITH_TESTS))
 
-# These tests overload the machine with sixteen replicas and over a hundred server processes, so they run alone.
-# A test beside them can wait so long for the processor that its server takes it for frozen (PG-4).
-FLEET := ^TestFleetOfTwoReleases
+# make test-all puts each package into one of four groups: COMMAND, SCENARIOS, RACE, or else PLAIN.
+COMMAND   := ./cmd/tundish
+SCENARIOS := ./internal/test/interop ./internal/test/librarytest
 
-# Each has its own TIMEOUT.
-check-fleet-test:
-	@$(RUN_TESTS) -run '$(FLEET)' -skip SlowCommits ./internal/test/librarytest
-	@$(RUN_TESTS) -run '$(FLEET).*SlowCommits' ./internal/test/librarytest
+# The race detector needs cgo, and compiles everything again. So it gets only the packages in which goroutines of ours
+# share memory. % matches any text.
+RACE := ./adapters/deliver_% ./adapters/internal/httpsend ./adapters/internal/sqlstore ./adapters/jq ./adapters/memory \
+	./adapters/postgres% ./adapters/sqlite_cgo ./app% ./bench ./ports/porttest \
+	./cmd/internal/cli ./cmd/internal/cli/outboxcmd ./cmd/internal/mcpserver ./cmd/internal/service% \
+	./cmd/internal/lib/awake ./cmd/internal/lib/loopback ./cmd/internal/lib/monitor ./cmd/internal/web ./cmd/internal/webhooks \
+	./cmd/internal/session ./cmd/internal/session/notifier ./cmd/internal/session/process \
+	./internal/lib/child ./internal/lib/stdio ./internal/lib/walwatch ./internal/relay \
+	./internal/test/ordertest ./internal/test/shoptest ./internal/test/skips
+RACED = $(if $(HAVE_CC),$(filter $(RACE),$(WITH_TESTS)))
+PLAIN = $(filter-out $(COMMAND) $(SCENARIOS) $(RACED),$(WITH_TESTS))
 
-# The other tests of make test-all come in three parts, the longest first.
-check-other-tests: check-process-tests check-package-tests check-script-tests
+# These long tests of RACE run without the detector, which would only slow them. With it, the largest payload would
+# take as long to encode as the server waits (PG-4.1).
+NO_RACE_PACKAGES := ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo ./cmd/internal/session
+NO_RACE_TESTS    := \
+	TestEveryEvaluationEnds \
+	TestHostileExpressionsHaveFixedOutcomes \
+	TestBacklogWithoutStatisticsReadsFewRows \
+	TestOptimisticTransactionsStoreWhatUsualOnesDo \
+	TestStorage/(mixed|direct|pgbouncer|distant)/the_largest_payload \
+	TestEachDriverFaultIsHandled \
+	TestIDsStayExactInJavaScriptAfterHundredsOfRestores \
+	TestNoSequenceRepeatsAnsweredMailOrLosesOther \
+	TestAChangedFormatRepeatsNoMailWithoutEnd
+NO_RACE = $(subst $() ,|,$(NO_RACE_TESTS))
 
-# These packages start thousands of processes. On two cores, the command's tests would reach TIMEOUT beside
-# the other two packages, or in one piece. So they run before those, and their scripts are a part of their own,
-# together with the scenarios of runners, servers, guides and earlier releases.
-COMMAND_TESTS := ./cmd/tundish
-PROCESS_TESTS := ./internal/test/interop ./internal/test/librarytest
-SCRIPTS       := ^(TestScript|TestReference)$$
-SCENARIOS     := Runner|Server|Guides|Advice|Release|Upgrade
+# These scenarios overload the machine with sixteen replicas and over a hundred server processes, so they run alone.
+FLEET := TestFleetOfTwoReleases
 
-check-process-tests:
-	@status=0; \
-	$(RUN_TESTS) -skip '$(SCRIPTS)|$(SCENARIOS)' $(COMMAND_TESTS) || status=1; \
-	$(RUN_TESTS) $(DOUBLE_TIMEOUT) -skip '$(FLEET)' $(PROCESS_TESTS) && exit $$status
+check-fleet:
+	@$(RUN_TESTS) -run $(FLEET) ./internal/test/librarytest
 
-check-script-tests:
-	@status=0; \
-	$(RUN_TESTS) -run '$(SCRIPTS)' $(COMMAND_TESTS) || status=1; \
-	$(RUN_TESTS) -run '$(SCENARIOS)' $(COMMAND_TESTS) && exit $$status
+check-command:
+	@$(RUN_TESTS) $(COMMAND)
+
+check-scenarios:
+	@$(RUN_TESTS) -skip $(FLEET) $(SCENARIOS)
 
 # With less garbage collection, linking and running these tests takes up to a fifth less.
-# The other two parts keep Go's default, which is what users' programs have.
-check-package-tests: export GOGC = 400
-check-package-tests:
-	@all=$$(printf '%s\n' $(filter-out $(COMMAND_TESTS) $(PROCESS_TESTS),$(WITH_TESTS))); \
-	if [ -z "$(HAVE_CC)" ]; then $(NO_CC); $(RUN_TESTS) $$all; exit; fi; \
-	status=0; \
-	$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
-	$(RUN_TESTS) -run '$(NO_RACE)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo ./cmd/internal/session || status=1; \
+# The other parts keep Go's default, which is what users' programs have.
+check-packages check-postgres: export GOGC = 400
+
+check-packages:
+	@status=0; \
+	$(RUN_TESTS) $(PLAIN) || status=1; \
+	if [ -z "$(HAVE_CC)" ]; then $(NO_CC); exit $$status; fi; \
+	$(RUN_TESTS) -run '$(NO_RACE)' $(NO_RACE_PACKAGES) || status=1; \
 	echo "with the race detector:"; \
-	$(RUN_TESTS) -race -skip '$(NO_RACE)' $$(echo "$$all" | grep -E '$(RACE)' | grep -vx ./adapters/postgres) && exit $$status
+	$(RUN_TESTS) -race -skip '$(NO_RACE)' $(filter-out ./adapters/postgres,$(RACED)) && exit $$status
 
-# With the race detector, pgx takes about as long to encode 16 MiB as the server waits for it (PG-4.1).
-# That test has only one goroutine, so it runs without the detector.
-LARGEST_PAYLOAD := ^TestStorage$$/./^the_largest_payload
-
-# These tests nearly always have a transaction open, which the server ends if they stall for a second (PG-4).
-# So they run alone, and not beside compilers that fill the processor and the disk.
-check-postgres-race: export GOGC = 400
-check-postgres-race:
-	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) -run '$(LARGEST_PAYLOAD)' ./adapters/postgres
-	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) $(DOUBLE_TIMEOUT) -race -skip '$(NO_RACE)|$(LARGEST_PAYLOAD)' ./adapters/postgres
+# This package of RACE runs alone, because it tests the server's limits of a second and less (PG-4).
+check-postgres:
+	@[ -z "$(HAVE_CC)" ] || $(RUN_TESTS) -race -skip '$(NO_RACE)' ./adapters/postgres
 
 VENV   := $(BIN)/python
 PYTHON ?= python3
@@ -188,7 +185,6 @@ WINE ?= wine
 # So they start here, and stay until ten minutes after the last test. The server needs its folder to exist.
 START_WINE = mkdir -p "$${WINEPREFIX:-$$HOME/.wine}"; $(WINE:64=)server -p600 >/dev/null 2>&1; $(WINE) wineboot >/dev/null 2>&1 || true
 
-test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
 	$(if $(WINE),$(START_WINE))
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
@@ -206,9 +202,9 @@ LIBRARY = . ./adapters/... ./app/... ./domain/... ./ports/... ./tundishtest/... 
 
 # go get changes go.mod, so it gets a copy of the tree.
 test-newest: export TMPDIR ?= $(MEMORY)
-test-newest: ## run the library's short tests in a temporary copy, with the newest versions of its modules
+test-newest: ## run the library's short tests, and all of PostgreSQL's, in a temporary copy, with the newest versions of its modules
 	@copy=$$(mktemp -d) && trap 'rm -rf "$$copy"' EXIT && \
 	tar -c -f - --exclude ./.git --exclude ./$(BIN) . | tar -x -f - -C "$$copy" && cd "$$copy" && \
 	$(GO) get -u -t $(LIBRARY) && $(GO) version && \
-	GOGC=400 $(TEST) -short $(LIBRARY)
+	GOGC=400 $(TEST) -short $(LIBRARY) && GOGC=400 $(TEST) ./adapters/postgres/...
 	@echo "make test-newest: passed"

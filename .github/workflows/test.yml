@@ -49,9 +49,9 @@ jobs:
           echo "$(brew --prefix postgresql@17)/bin" >>"$GITHUB_PATH"
           echo LC_ALL=en_US.UTF-8 >>"$GITHUB_ENV"
       # With CI=true, only the skips in .ci/skips pass, which are those of Debian.
-      - run: CI=false make --keep-going test-all TIMEOUT=30m
+      - run: CI=false make --keep-going test-all
       - if: runner.os == 'Linux'
-        run: make test-386 TIMEOUT=30m
+        run: make test-386
 
   # What a new user does on a Mac: the README's commands, and a message from Codex's real sandbox.
   mac:

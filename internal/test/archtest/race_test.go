@@ -55,6 +55,11 @@ func TestPackagesWithGoroutinesRunUnderTheRaceDetector(t *testing.T) {
 	if !found {
 		t.Fatal("mk/test.mk has no RACE")
 	}
-	pattern, _, _ := strings.Cut(rest, "\n")
-	report(t, unchecked(sources(t), regexp.MustCompile(strings.ReplaceAll(pattern, "$$", "$"))))
+	list, _, _ := strings.Cut(strings.ReplaceAll(rest, "\\\n", ""), "\n")
+
+	packages := []string{regexp.QuoteMeta(module)} // internal/test/shoptest tests the goroutine of the root package
+	for folder := range strings.FieldsSeq(list) {
+		packages = append(packages, strings.ReplaceAll(regexp.QuoteMeta(path.Join(module, folder)), "%", ".*"))
+	}
+	report(t, unchecked(sources(t), regexp.MustCompile("^("+strings.Join(packages, "|")+")$")))
 }

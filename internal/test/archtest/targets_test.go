@@ -86,7 +86,10 @@ func testsOf(t *testing.T, b build) map[string][]string {
 func TestMakeTestAllRunsEachTestOnce(t *testing.T) {
 	short.Skip(t)
 	for haveCC, cgo := range map[string]string{"yes": "CGO_ENABLED=1", "": "CGO_ENABLED=0"} {
-		commands := slices.Concat(goTests(t, "check-fleet-test", haveCC), goTests(t, "check-other-tests", haveCC), goTests(t, "check-postgres-race", haveCC))
+		var commands []goTest
+		for _, part := range []string{"check-fleet", "check-command", "check-packages", "check-scenarios", "check-postgres"} {
+			commands = append(commands, goTests(t, part, haveCC)...)
+		}
 		for folder, tests := range testsOf(t, build{env: []string{cgo}}) {
 			for _, test := range tests {
 				if n := runs(commands, folder, test); n != 1 {
