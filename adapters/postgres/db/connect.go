@@ -151,6 +151,7 @@ func (conn *connection) awaitRollback() error {
 // otherwise send a cancel request.
 func (conn *connection) roundTrip(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
 	conn.socket.setTimeout(limit)
+	conn.socket.inTransaction.Store(conn.pendingRollback == nil && conn.inTransaction())
 	interrupted := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
 		conn.socket.interrupt()

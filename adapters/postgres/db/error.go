@@ -136,7 +136,7 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	case "22012": // division_by_zero, which our SQL raises for a missing row; see FailIfNone
 		return problem{domain.NotFound, "the subscription or prompt to change does not exist", ""}
 	case "25P03": // idle_in_transaction_session_timeout
-		return problem{domain.Busy, "the server heard nothing from this process for too long and gave its lock to others", "try again"}
+		return problem{domain.Busy, "the server heard nothing from this process for too long, as happens when it stalls, and has ended its transaction", "try again"}
 	case "42P07", "42710", "42723": // the name of a table, another object or a function is taken
 		return problem{domain.Foreign, db.redact(e.Message), unversioned.ClashRemedy}
 	case "42703", "42P01", "42804", "42883": // a column, table or function is missing, or a type is wrong

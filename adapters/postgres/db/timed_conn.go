@@ -3,6 +3,7 @@ package db
 import (
 	"errors"
 	"net"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +16,7 @@ type timedConn struct {
 	net.Conn
 	opened        time.Time
 	firstResponse atomic.Int64 // nanoseconds from opened until the first response; 0 before that
+	inTransaction atomic.Bool  // the current round trip continues a transaction
 
 	mu          sync.Mutex    // guards timeout and interrupted
 	timeout     time.Duration // 0 during the handshake, where pgx applies its own timeouts
@@ -82,14 +84,23 @@ func (c *timedConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// Write implements [net.Conn].
+// Write implements [net.Conn]. A server that has ended a transaction says why before it hangs up. So inside a
+// transaction, Write hides that the connection is closed, and the read that follows gets that reason (PG-4.4).
 func (c *timedConn) Write(b []byte) (sent int, err error) {
 	for {
 		c.extendDeadline()
 		n, err := c.Conn.Write(b[sent:min(len(b), sent+writeChunkBytes)])
 		sent += n
+		if err != nil && c.hasEndedTransaction(err) {
+			return len(b), nil
+		}
 		if err != nil || sent == len(b) {
 			return sent, err
 		}
 	}
+}
+
+// hasEndedTransaction reports whether a write has failed because the server hung up during a transaction.
+func (c *timedConn) hasEndedTransaction(writeErr error) bool {
+	return c.inTransaction.Load() && !errors.Is(writeErr, os.ErrDeadlineExceeded) && c.hasUnreadInput()
 }
