@@ -106,6 +106,21 @@ func TestJobByKeyComparesTimesOnlyOnAnOwnStore(t *testing.T) {
 	}
 }
 
+// Rules: LIB-11.4
+func TestJobByKeyOnAnOwnStoreFindsAMessageThatABatchHasScheduled(t *testing.T) {
+	const start = 1_800_000_000
+	clock := &standingClock{start}
+	box := choose(app.Options{Store: ownStore{memory.New().Open()}, Clock: clock})
+	must(box.Publish(t.Context(), app.Message{Queue: "q", Key: new("k"), Payload: []byte("1")}))
+
+	clock.second++
+	later := app.Message{Queue: "q", Key: new("k"), Payload: []byte("2"), Release: inbox.When{At: start + 3600}}
+	drafts := []app.Draft{must(box.Prepare(t.Context(), later)), must(box.Prepare(t.Context(), message("q", "3")))}
+	must(box.PublishAll(t.Context(), "q", drafts))
+
+	equal(t, "the newest job", string(must(box.JobByKey(t.Context(), "q", "k")).Payload), "2")
+}
+
 // Rules: CARE-4.4
 func TestWrapperThatHidesMaintenanceStillErases(t *testing.T) {
 	ctx, path := t.Context(), filepath.Join(t.TempDir(), "t.db")
