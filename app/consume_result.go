@@ -112,7 +112,7 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 
 // runHandler calls the handler once the item is complete, unless its lease has ended by then. It sends the job
 // to c.returned even after a panic or runtime.Goexit, and runs in the job's own goroutine.
-func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem, lease inbox.Lease) {
+func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem, lease inbox.Lease, maxAttempts int64) {
 	if !item.await(ctx) || errors.Is(context.Cause(ctx), ErrLeaseLost) {
 		j.handlerResult = handlerResult{disposition: deferred, reason: "it did not arrive in time", delay: 1, neverBegan: true}
 		j.cancel(nil)
@@ -128,13 +128,22 @@ func (c *consumerRun) runHandler(ctx context.Context, j *job, item *pendingItem,
 			c.Log.ErrorContext(ctx, "the handler panicked", "item", d.ID, "panic", value, "stack", string(debug.Stack()))
 		}
 		if j.disposition == failed && ctx.Err() == nil { // an interrupted item is retried without a backoff
-			j.delay = wholeSeconds(c.Backoff(d.Attempt))
+			j.delay = wholeSeconds(c.pauseAfter(lease.Attempts, maxAttempts))
 		}
 		j.cancel(nil)
 		c.returned <- j
 	}()
 
 	j.handlerResult = c.callHandler(ctx, d)
+}
+
+// pauseAfter returns the pause after a failed attempt. It does not ask Backoff about the last one (LIB-2.2), whose
+// pause matters only if the subscription's limit has been raised while the handler ran.
+func (c *consumerRun) pauseAfter(attempt, maxAttempts int64) time.Duration {
+	if attempt >= maxAttempts {
+		return defaultBackoff(int(attempt))
+	}
+	return c.Backoff(int(attempt))
 }
 
 // callHandler calls the handler within the consumer's time limit. An attempt that fails after that limit

@@ -135,3 +135,21 @@ func TestSeveralWorkersAreSharedEvenlyBetweenRetriesAndNewItems(t *testing.T) {
 		})
 	}
 }
+
+// Rules: LIB-2.2
+func TestBackoffIsNotCalledAfterTheLastAttempt(t *testing.T) {
+	inBubble(t, func(h *house, _ *slowStore) {
+		var asked []int
+		c := app.Consumer{MaxAttempts: 3, Backoff: func(attempt int) time.Duration {
+			asked = append(asked, attempt)
+			return time.Second
+		}}
+		stop := h.consume(c, func(context.Context, app.Delivery) error { return errors.New("down") })
+		id := h.publish("q", "1")
+		elapse(time.Minute)
+		h.must(stop())
+
+		h.equal("the attempts that needed a pause", asked, []int{1, 2})
+		h.equal("the item", h.fate(id), "3 parked: down")
+	})
+}
