@@ -262,7 +262,8 @@ func TestKeySelectorTakesKeysFromPayloads(t *testing.T) {
 	}{
 		{app.Message{Payload: []byte(`{"repo":"a/b"}`), KeySelector: ".repo"}, 0, `"a/b"`},
 		{app.Message{Payload: []byte(`{}`), KeySelector: ".repo"}, 0, `null`},
-		{app.Message{Payload: []byte(`{"repo":7}`), KeySelector: ".repo"}, domain.Expression, ""},
+		{app.Message{Payload: []byte(`{"repo":7}`), KeySelector: ".repo"}, 0, `"7"`},
+		{app.Message{Payload: []byte(`{"repo":true}`), KeySelector: ".repo"}, domain.Expression, ""},
 		{app.Message{Payload: []byte(`{"repo":""}`), KeySelector: ".repo"}, domain.Expression, ""},
 		{app.Message{Payload: []byte(`{}`), KeySelector: "1, 2"}, domain.Expression, ""},
 		{app.Message{Payload: []byte(`{}`), KeySelector: "(("}, domain.Expression, ""},

@@ -55,8 +55,8 @@ type Renderer interface {
 // (PUB-3).
 type KeySelector interface {
 	// Select evaluates the expression with the document's payload as its input. Of the
-	// other fields, it uses only Now. The expression must return one string, or null
-	// for no key.
+	// other fields, it uses only Now. The expression must return one string, one number,
+	// whose text is the key, or null for no key.
 	Select(ctx context.Context, doc Document) (*string, error)
 }
 

@@ -108,10 +108,13 @@ func explainCompileError(text string, err error) error {
 
 	bare, _, _ := strings.Cut(name, "/")
 	problem := errorAtToken(text, bare, "unknown "+kind+" "+name, "")
+	quotedPath := quoteHyphenatedField(text, problem.Offset)
 	switch {
 	case kind == "variable":
 		problem.Hint = "bind it first: … as " + name + " | …"
 	case !strings.HasSuffix(name, "/0") || problem.Offset < 0: // the hints below are for a bare word
+	case quotedPath != "":
+		problem.Hint = "a name with a hyphen needs double quotes: " + quotedPath
 	case strings.Contains(itemFields, " "+bare+" "):
 		problem.Hint = "did you mean ." + bare + "?"
 	case strings.Contains(" True TRUE False FALSE None nil NULL undefined ", " "+bare+" "):
@@ -122,6 +125,18 @@ func explainCompileError(text string, err error) error {
 		problem.Hint = "a field needs its path, such as .payload." + bare
 	}
 	return problem
+}
+
+// quoteHyphenatedField returns the path in which the word at offset follows a hyphen, with double quotes around
+// each name that has one. jq reads such a hyphen as a minus. It returns "" if the word is in no such path.
+func quoteHyphenatedField(text string, offset int) string {
+	paths := regexp.MustCompile(`(\.[a-zA-Z_]\w*(-\w+)*)+`)
+	for _, at := range paths.FindAllStringIndex(text, -1) {
+		if at[0] < offset && offset < at[1] {
+			return regexp.MustCompile(`\w+(-\w+)+`).ReplaceAllString(text[at[0]:at[1]], `"$0"`)
+		}
+	}
+	return ""
 }
 
 // standsForValue reports whether an unknown word stands where a string literal would fit. Before

@@ -40,6 +40,11 @@ func TestCommonMistakesGetAHint(t *testing.T) {
 		".payload.a is true":                "a function needs |",
 		".a = = 1":                          "compare with ==",
 
+		`.payload.detail.build-status == "FAILED"`: `double quotes: .payload.detail."build-status"`,
+		".payload.run-id":                          `double quotes: .payload."run-id"`,
+		".payload.x-github-event.kind":             `double quotes: .payload."x-github-event".kind`,
+		".payload.a - status == 1":                 "a field needs its path",
+
 		".payload | flattn":  "",
 		"flattn | .":         "",
 		"nosuch(1)":          "",

@@ -202,9 +202,12 @@ func (p *program) Render(ctx context.Context, doc ports.Document) (string, error
 // Select implements ports.KeySelector (PUB-3).
 func (p *program) Select(ctx context.Context, doc ports.Document) (*string, error) {
 	var values []any
-	err := p.run(ctx, doc, false, func(_ *meter, v any) (bool, error) {
+	err := p.run(ctx, doc, false, func(m *meter, v any) (_ bool, err error) {
+		if gojq.TypeOf(v) == "number" {
+			v, err = m.format(v)
+		}
 		values = append(values, v)
-		return len(values) < 2, nil
+		return len(values) < 2, err
 	})
 
 	got := "more than one value"
@@ -219,7 +222,7 @@ func (p *program) Select(ctx context.Context, doc ports.Document) (*string, erro
 		}
 		got = "the " + gojq.TypeOf(values[0]) + " " + gojq.Preview(values[0])
 	}
-	return nil, fmt.Errorf("the key expression gives %s; it must give one string, or null for no key", got)
+	return nil, fmt.Errorf("the key expression gives %s; it must give one string or number, or null for no key", got)
 }
 
 // Run implements ports.Query (VIEW-4). An output over 1 MiB is an error.
