@@ -61,7 +61,12 @@ func (s *Service) setRules(ctx context.Context, request app.Subscribe, store fun
 
 // subscriberCommand returns the command line that applies verb to a subscription in the name of a subscriber.
 func (s *Service) subscriberCommand(verb, name, subscriber string, flags ...string) string {
-	return s.options.Program + strings.TrimPrefix(shell.Call(nil, append([]string{verb, name, "--as", subscriber}, flags...)...), inbox.Program)
+	return s.commandLine(append([]string{verb, name, "--as", subscriber}, flags...)...)
+}
+
+// commandLine returns the command line that runs tundish with some arguments on this database.
+func (s *Service) commandLine(args ...string) string {
+	return s.options.Program + strings.TrimPrefix(shell.Call(nil, args...), inbox.Program)
 }
 
 func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (lines []string) {

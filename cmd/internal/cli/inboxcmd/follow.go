@@ -23,7 +23,11 @@ func Follow(env *cli.Env) *cobra.Command {
 		Long: `Print new items for a subscriber as they arrive, until interrupted.
 
 A batch counts as delivered once it is fully written. An interrupt lets the
-current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
+current batch finish. On a broken pipe, follow marks nothing more and exits 1.
+
+If the subscription leases its items and has a --limit, follow holds at most
+that many, and waits until one is acked or nacked, or its lease ends. It renews
+no lease. To run a command for each job, use "tundish work".`,
 		Example: `  tundish follow builds --as reviewer
   tundish follow --due --as reviewer --jq '{item, payload}' | your-program`,
 		Args: cli.Operands("[NAME]"),
@@ -58,7 +62,8 @@ func noteFollowing(env *cli.Env) {
 
 // follow pulls whenever there are new items, until a signal arrives (WAIT-3).
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
-	request, noteLosses := withPullForm(env, request)
+	request, noteHidden := withPullForm(env, request, following)
+	follower := s.NewFollower()
 	notedSkips := skipNotes{}
 	noteWaiting := sync.OnceFunc(func() { noteFollowing(env) })
 
@@ -66,7 +71,8 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 	healthy := false // a pull has succeeded since the start, or since the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
-			out.unmarked = nil // that text came from the replaced database
+			out.unmarked = nil // that text came from the replaced database, as did the jobs
+			follower = s.NewFollower()
 		}
 
 		for ctx.Err() == nil || out.unmarked != nil {
@@ -76,8 +82,8 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				return app.Soon, nil
 			}
 
-			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
-			noteLosses(err)
+			pulled, err := follower.Pull(context.WithoutCancel(ctx), request, out)
+			noteHidden(err)
 			notedSkips.note(env, pulled.Skipped)
 			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
 			if errors.Is(err, errSlowReader) || writeTimedOut {

@@ -174,9 +174,9 @@ func checkOutputOpen(env *cli.Env) error {
 
 func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (app.Pulled, error) {
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
-		request, noteLosses := withPullForm(env, request)
+		request, noteHidden := withPullForm(env, request, pullingOnce)
 		pulled, err := in.Pull(ctx, request, env.Out)
-		noteLosses(err)
+		noteHidden(err)
 		tellOfSlowItems(ctx, env, in, pulled, request)
 		return pulled, err
 	})

@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,9 +38,17 @@ type jsonForm struct {
 	item  func(id int64) (inbox.Item, error)
 }
 
-// withPullForm returns a request that prints JSON or a screen, if its reader needs that. Call noteLosses with the error
+// reading says whether a command ends after one pull.
+type reading uint8
+
+const (
+	pullingOnce reading = iota
+	following           // it fetches the remaining items by itself
+)
+
+// withPullForm returns a request that prints JSON or a screen, if its reader needs that. Call noteHidden with the error
 // of each pull. The form cannot print those notes, because it runs under the lock, and may run again.
-func withPullForm(env *cli.Env, request app.Pull) (_ app.Pull, noteLosses func(error)) {
+func withPullForm(env *cli.Env, request app.Pull, how reading) (_ app.Pull, noteHidden func(error)) {
 	if env.Tabular() {
 		request.Form = newScreenForm(env, false).render
 	}
@@ -47,7 +56,7 @@ func withPullForm(env *cli.Env, request app.Pull) (_ app.Pull, noteLosses func(e
 		return request, func(error) {}
 	}
 
-	var losses []string
+	var notes []string
 	items := map[int64]inbox.Item{}
 	form := jsonForm{env, env.JQFields(), func(id int64) (inbox.Item, error) { return items[id], nil }}
 	if form.needsItems() {
@@ -55,14 +64,14 @@ func withPullForm(env *cli.Env, request app.Pull) (_ app.Pull, noteLosses func(e
 	}
 	request.Form = func(plan inbox.Plan) ([]byte, error) {
 		defer clear(items)
-		losses = form.hiddenLosses(plan)
+		notes = form.hiddenStatusNotes(plan, how)
 		return form.render(plan)
 	}
 	return request, func(err error) {
 		if err == nil { // otherwise the next pull reports them
-			env.Notes(losses)
+			env.Notes(notes)
 		}
-		losses = nil
+		notes = nil
 	}
 }
 
@@ -90,16 +99,38 @@ func (f jsonForm) readsStatus() bool {
 	return f.namesAny("subscriber", "delivered", "more", "unacked", "parked", "errors", "dropped", "lease")
 }
 
-// skipsStatus reports whether the expression is only about items. It would make a null or an error of a status line.
-func (f jsonForm) skipsStatus() bool { return f.needsItems() && !f.readsStatus() }
+// hidesStatus reports whether a status line is left out, because the expression is only about items (VIEW-2.2).
+// An expression can also read item or text to select status lines. So that one is tried, and the line is left out if
+// the result is nothing, an error, or a null that an empty object gives too.
+func (f jsonForm) hidesStatus(row app.StatusRow) bool {
+	switch {
+	case f.readsStatus():
+		return false
+	case f.needsItems():
+		return true
+	case !f.namesAny("item", "text"):
+		return false
+	}
 
-// hiddenLosses returns notes for the lost items that only the skipped status lines would report (VIEW-2.2).
-func (f jsonForm) hiddenLosses(plan inbox.Plan) (notes []string) {
+	output, err := f.env.JSONLines([]byte(domain.JSON(row)))
+	if err != nil || len(output) == 0 {
+		return true
+	}
+	withoutFields, _ := f.env.JSONLines([]byte("{}")) // an error gives no output, which differs
+	return bytes.Contains(output, []byte("null")) && bytes.Equal(output, withoutFields)
+}
+
+// hiddenStatusNotes returns notes for what a reader must know from the status lines that are left out (VIEW-2.5).
+func (f jsonForm) hiddenStatusNotes(plan inbox.Plan, how reading) (notes []string) {
 	for _, b := range plan.Batches {
-		if !b.Printed || !f.skipsStatus() {
+		row := app.RowOf(b)
+		if !b.Printed || !f.hidesStatus(row) {
 			continue
 		}
-		row := app.RowOf(b)
+
+		if row.More && how == pullingOnce {
+			notes = append(notes, fmt.Sprintf("more items wait in %s; pull again to get them", row.Subscription))
+		}
 		if row.Dropped > 0 {
 			notes = append(notes, fmt.Sprintf("%s has missed items that were removed unread (dropped=%d)", row.Subscription, row.Dropped))
 		}
@@ -117,8 +148,8 @@ func (f jsonForm) render(plan inbox.Plan) (out []byte, err error) {
 		if !b.Printed {
 			continue
 		}
-		if !f.skipsStatus() {
-			values = append(values, app.RowOf(b))
+		if status := app.RowOf(b); !f.hidesStatus(status) {
+			values = append(values, status)
 		}
 		for i, text := range b.Texts {
 			row := pullItemJSON{

@@ -1,0 +1,106 @@
+package service
+
+import (
+	"context"
+	"io"
+	"strconv"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/private"
+)
+
+// Follower makes the pulls of tundish follow. Its reader takes jobs from a pipe, in which their leases would run
+// out. So like a session, it holds no more jobs of a subscription than the limit in its rules (JOB-1.6). Unlike a
+// session, it renews no lease. It belongs to one goroutine.
+type Follower struct {
+	service *Service
+	held    []jobs.Job      // only those of subscriptions with a limit
+	noted   map[string]bool // the subscriptions about which it has printed a note
+
+	// hasFailed says that the last pull has failed. It may have written a part of its text, so the next one
+	// must not get more jobs than it did (WAIT-3.4).
+	hasFailed bool
+}
+
+// NewFollower returns a follower that holds no jobs.
+func (s *Service) NewFollower() *Follower { return &Follower{service: s, noted: map[string]bool{}} }
+
+// Pull is [app.Inbox.Pull] within the limits on jobs.
+func (f *Follower) Pull(ctx context.Context, request app.Pull, out io.Writer) (app.Pulled, error) {
+	if !f.hasFailed {
+		if err := f.forgetEndedJobs(ctx); err != nil {
+			return app.Pulled{}, err
+		}
+	}
+
+	var batches []inbox.Batch
+	form := request.Form
+	request.Form = func(plan inbox.Plan) ([]byte, error) {
+		batches = plan.Batches
+		if form == nil {
+			return plan.Output(), nil
+		}
+		return form(plan)
+	}
+
+	pulled, err := f.service.Inbox.Pull(private.WithAllowance(ctx, f.allowanceFor), request, out)
+	f.hasFailed = err != nil
+	if err == nil && pulled.Delivered > 0 {
+		for _, batch := range batches {
+			f.take(batch)
+		}
+	}
+	return pulled, err
+}
+
+// forgetEndedJobs drops the jobs that were acked, nacked or removed, or whose leases have run out.
+func (f *Follower) forgetEndedJobs(ctx context.Context) error {
+	if len(f.held) == 0 {
+		return nil
+	}
+	worker := jobs.Worker{Held: f.held}
+	return private.InboxOf(f.service.Inbox).ReviewJobs(ctx, worker.Held, func(claims []jobs.Claim, now int64) []inbox.Lease {
+		after, _ := worker.Review(claims, jobs.Interrupted, now) // the state in which no lease changes
+		f.held = after.Held
+		return nil
+	})
+}
+
+func (f *Follower) allowanceFor(sub inbox.Subscription, now int64) jobs.Allowance {
+	if sub.Rules.Limit == 0 {
+		return jobs.Allowance{}
+	}
+	return jobs.Worker{Held: f.held}.AllowanceFor(sub, now)
+}
+
+// take records the jobs of a delivered batch. Once for each subscription, it says that the limit is reached, or that
+// there is none.
+func (f *Follower) take(batch inbox.Batch) {
+	if len(batch.Leases) == 0 {
+		return
+	}
+
+	sub := batch.Subscription
+	if sub.Rules.Limit == 0 {
+		f.noteOnce(sub, "%s has no limit, so follow leases jobs before its reader can start them, and they may run twice; "+
+			"for a loop over jobs, tundish work is the better choice", sub.Name)
+		return
+	}
+
+	worker := jobs.Worker{Held: f.held}.Take(batch.Leases)
+	f.held = worker.Held
+	if worker.IsFull(sub) {
+		raise := f.service.commandLine("subscribe", sub.Name, "--limit", strconv.FormatInt(2*sub.Rules.Limit, 10))
+		f.noteOnce(sub, "follow has reached the limit of %s, which is %d, and waits for an ack before it takes another job; "+
+			"to hold more at once, run %s", sub.Name, sub.Rules.Limit, raise)
+	}
+}
+
+func (f *Follower) noteOnce(sub inbox.Subscription, format string, args ...any) {
+	if !f.noted[sub.Name] {
+		f.noted[sub.Name] = true
+		f.service.options.Note(format, args...)
+	}
+}
