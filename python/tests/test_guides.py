@@ -39,9 +39,9 @@ def home(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> pathlib.Pat
     return tmp_path
 
 
-def run(*command: str) -> str:
+def run(*command: str, notes: str = "") -> str:
     done = subprocess.run(command, capture_output=True, text=True)
-    assert (done.stderr, done.returncode) == ("", 0)
+    assert (done.stderr, done.returncode) == (notes, 0)
     return done.stdout
 
 
@@ -58,7 +58,8 @@ def test_readme(home: pathlib.Path) -> None:
     (command,) = blocks("python/README.md", "sh")
     run("sh", "-euc", command)
     tour, tasks = blocks("python/README.md", "python")
-    assert run(sys.executable, checked(home, tour)) == "safe on the disk as 1\nweb\n"
+    unread = "nobody has read mail as reviewer yet; the message waits\n"
+    assert run(sys.executable, checked(home, tour), notes=unread) == "safe on the disk as 1\nweb\n"
     assert run(sys.executable, checked(home, tasks)) == '[ci#3] {"repo":"web","ok":true}\n'
 
 

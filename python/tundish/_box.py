@@ -86,6 +86,7 @@ class Box(AdvisesOnMethods):
         """Join a subscription. With queue, create it or replace all its rules first.
 
         Without queue, only the rules that you give change; an empty or false value removes none.
+        To change them without joining, give one of the subscription's subscribers as subscriber.
         The rules and their defaults are those of `tundish subscribe --help`.
         """
         _run(self._core, lambda core: core.subscribe(

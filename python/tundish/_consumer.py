@@ -146,7 +146,8 @@ class Connection:
     def _finish(self, number: int, error: BaseException | None) -> None:
         job, finished = self.jobs.pop(number)
         if error is not None and not isinstance(error, asyncio.CancelledError | Park | RetryAfter):
-            log.error("the handler failed on item %d", job.delivery.id, exc_info=error)
+            # The program logs an error if this attempt was the last.
+            log.warning("the handler failed on item %d", job.delivery.id, exc_info=error)
         self.child.call(Future(), "finish", {"job": number, **_result(error)})
         finished.set_result(None)
 

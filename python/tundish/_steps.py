@@ -24,7 +24,7 @@ from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
 from ._here import Here
-from ._notes import warn, warn_if_encoded, warn_of_kept_rules
+from ._notes import log_notes
 from ._values import Duration, HasID, Path, anchored, id_of, is_relative, parameters, seconds, whole_seconds
 
 if TYPE_CHECKING:
@@ -74,7 +74,7 @@ class Core:
         self.fetched: dict[tuple[str, str | None], collections.deque[dict[str, Any]]] = {}
 
     def call(self, method: str, again: bool, closes: int | None = None, /, **params: Any) -> Steps[Any]:
-        """Call a method. again says that a second call does no harm if the first one was done.
+        """Call a method, and log its notes. again says that a second call does no harm if the first one was done.
 
         With closes, the result is None if the box was closed since it had that count.
         """
@@ -91,7 +91,9 @@ class Core:
                 if self.closed_since(closes):
                     return None
                 future = Future()  # here, so that Ctrl-C in the next call doesn't lose it
-                return (yield child.call(future, method, given))
+                answer = yield child.call(future, method, given)
+                log_notes(answer)
+                return answer
             except Gone as gone:
                 error = Error(f"the program {self.program} ended before it answered: {gone}", "unknown")
                 if gone.begun and future is not None and not again:
@@ -198,7 +200,6 @@ class Core:
         self, queue: str, payload: Any, key: str | None, dedupe: str | None, delay: Duration | None,
         at: datetime | str | None, expires: Duration | datetime | None,
     ) -> Steps[Item]:  # fmt: skip
-        warn_if_encoded(queue, payload)
         own = dedupe or new_id()
         done = yield from self.call(
             "publish", True, queue=queue, payload=payload, key=key, dedupe=own, delay=delay, at=at, expires=expires
@@ -212,7 +213,6 @@ class Core:
         if isinstance(payloads, str | bytes | dict):
             raise Invalid(f"payloads is one {type(payloads).__name__}; give a list, or call publish", "invalid")
         values = list(itertools.islice(payloads, MAX_BATCH + 1))
-        warn_if_encoded(queue, values[0] if values else None)
         ids = [dedupe(value) if dedupe else None for value in values]
         items = [
             parameters(payload=value, key=key(value) if callable(key) else key, dedupe=given or new_id(), **times)
@@ -222,9 +222,7 @@ class Core:
         return list(map(item_of, rows, ids))
 
     def subscribe(self, name: str, subscriber: str | None, **rules: Any) -> Steps[None]:
-        done = yield from self.call("subscribe", True, name=name, **{"as": subscriber}, **rules)
-        warn(done)
-        warn_of_kept_rules(rules, done["rules"])
+        yield from self.call("subscribe", True, name=name, **{"as": subscriber}, **rules)
 
     def dead_letters(self, subscription: str, limit: int | None) -> Steps[list[DeadLetter]]:
         if limit is not None and limit < 1:
@@ -246,7 +244,6 @@ class Core:
             raise Invalid(f"wait {wait} leaves no time for an answer; give a second or more, or call send", "invalid")
         done = yield from self.call("send", False, to=to, text=text, wait=whole_seconds(wait), **{"as": sender})
         if "from" not in done:
-            warn(done)
             return None
         return str(done.get("answer", ""))
 

@@ -221,10 +221,10 @@ func (s *methodServer) finish(_ context.Context, input finishInput) (none struct
 	return none, nil
 }
 
-// noteLogger returns a logger that passes each record to note as one line, without time and level.
+// noteLogger returns a logger that passes each record to note as one line, which begins with its level (RPC-6.3).
 func noteLogger(note noteWriter) *slog.Logger {
 	return slog.New(slog.NewTextHandler(note, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
-		if a.Key == slog.TimeKey || a.Key == slog.LevelKey {
+		if a.Key == slog.TimeKey {
 			return slog.Attr{}
 		}
 		return a

@@ -33,10 +33,14 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 
 	schema := schemaOf[publishInput]()
 	schema.Required = []string{"payload"}
+	messages := make([]app.Message, len(items))
 	drafts := make([]app.Draft, len(items))
 	for i, item := range items {
 		var err error
-		if drafts[i], err = s.prepareDraft(ctx, input.Queue, item, schema); err != nil {
+		if messages[i], err = s.decodeMessage(ctx, input.Queue, item, schema); err == nil {
+			drafts[i], err = s.deps.Service.Inbox.Prepare(ctx, messages[i])
+		}
+		if err != nil {
 			return nil, argumentError(fmt.Sprintf("items[%d]", i), err)
 		}
 	}
@@ -45,24 +49,20 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 	err := s.withService(ctx, func(svc *service.Service) error {
 		done, err := svc.PublishBatch(ctx, input.Queue, drafts)
 		for i, one := range done {
-			rows[i] = publishOutput{ID: one.ID, Scheduled: one.Scheduled, Duplicate: one.Duplicate}
+			rows[i] = publishOutput{ID: one.ID, Scheduled: one.Scheduled, Duplicate: one.Duplicate, Notes: svc.PublishNotes(ctx, messages[i], one)}
 		}
 		return err
 	})
 	return rows, err
 }
 
-func (s *methodServer) prepareDraft(ctx context.Context, queue string, item json.RawMessage, schema *jsonschema.Schema) (app.Draft, error) {
+func (s *methodServer) decodeMessage(ctx context.Context, queue string, item json.RawMessage, schema *jsonschema.Schema) (app.Message, error) {
 	if kindOf(item) != "object" {
-		return app.Draft{}, invalid.Errorf(`give one such as {"payload":1}`, "%s is not an object", domain.Shorten(string(item)))
+		return app.Message{}, invalid.Errorf(`give one such as {"payload":1}`, "%s is not an object", domain.Shorten(string(item)))
 	}
 	input := publishInput{Queue: queue}
 	if err := decodeArguments(item, schema, &input); err != nil {
-		return app.Draft{}, err
+		return app.Message{}, err
 	}
-	message, err := s.messageOf(ctx, input)
-	if err != nil {
-		return app.Draft{}, err
-	}
-	return s.deps.Service.Inbox.Prepare(ctx, message)
+	return s.messageOf(ctx, input)
 }

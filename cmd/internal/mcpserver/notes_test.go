@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // What the command notes on standard error is in the answer of the tool, in words
@@ -77,6 +78,63 @@ func TestAckAndNackReturnTheNotesOfTheCommands(t *testing.T) {
 	} {
 		if got := h.notesOf(call.tool, args{"ids": []int{1}}); !slices.Equal(got, []string{call.note}) {
 			t.Errorf("%s gives %q", call.tool, got)
+		}
+	}
+}
+
+// Rules: PUB-6.5
+func TestPublishNamesJSONTextOnceForEachQueue(t *testing.T) {
+	h := newHouse(t, "w").connect()
+	for _, call := range []struct {
+		queue   string
+		payload any
+		notes   int
+	}{
+		{queue: "ci", payload: args{"ok": false}},
+		{queue: "ci", payload: "{not JSON}"},
+		{queue: "ci", payload: `{"ok":false}`, notes: 1},
+		{queue: "ci", payload: `{"ok":true}`},
+		{queue: "deploys", payload: `[1]`, notes: 1},
+	} {
+		if got := h.notesOf("publish", args{"queue": call.queue, "payload": call.payload}); len(got) != call.notes {
+			t.Errorf("%+v gives %q", call, got)
+		}
+	}
+}
+
+// Rules: CMD-2.10
+func TestSubscribeNamesTheRulesThatEmptyValuesKeep(t *testing.T) {
+	h := newHouse(t, "w").connect()
+	h.good("subscribe", args{"name": "red", "queue": "ci", "filter": ".payload.failed", "limit": 2})
+
+	got := h.notesOf("subscribe", args{"name": "red", "filter": "", "template": "", "limit": nil, "order_by_key": false})
+	if want := []string{"filter stays as it was; to remove it, give queue and the rules that you want to keep"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// Rules: CMD-2.12
+func TestSubscribeSaysWhenAChangeOfRulesAddsItsCaller(t *testing.T) {
+	const note = "w is now a subscriber of red, beside fixer; to change only the rules, name one of its subscribers in the call; " +
+		"if w will not pull, run tundish unsubscribe red --as w"
+	for _, call := range []struct {
+		arguments args
+		hasNote   bool
+	}{
+		{args{"name": "red", "limit": 5}, true},
+		{args{"name": "red", "limit": 5, "as": "w"}, false},
+		{args{"name": "red", "limit": 5, "queue": "ci"}, false},
+		{args{"name": "red"}, false},
+	} {
+		h := newHouse(t, "w").connect()
+		_, err := h.inbox.Subscribe(t.Context(), app.Subscribe{Name: "red", Subscriber: "fixer", Rules: new(inbox.DefaultRules("ci"))})
+		h.must(err)
+
+		if got := h.notesOf("subscribe", call.arguments); slices.Contains(got, note) != call.hasNote {
+			t.Errorf("%v gives %q", call.arguments, got)
+		}
+		if got := h.notesOf("subscribe", call.arguments); slices.Contains(got, note) {
+			t.Errorf("%v gives the note again", call.arguments)
 		}
 	}
 }

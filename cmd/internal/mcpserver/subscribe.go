@@ -2,6 +2,10 @@ package mcpserver
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -27,6 +31,25 @@ type subscribeInput struct {
 	MaxAttempts int64  `json:"max_attempts,omitempty" jsonschema:"leases on an item before it is parked; 3 if left out"`
 	Start       string `json:"start,omitempty" jsonschema:"all (default), or new for later items only"`
 	OrderByKey  bool   `json:"order_by_key,omitempty" jsonschema:"lease an item only after all earlier ones with its key are done; locks releases before 0.8.0 out of the database"`
+
+	emptied []string // the arguments that were given as "", 0 or false, in order of their names
+}
+
+// UnmarshalJSON also records which arguments were given with an empty value.
+func (i *subscribeInput) UnmarshalJSON(text []byte) error {
+	type plainInput subscribeInput // it lacks this method
+	var arguments map[string]any
+	if err := errors.Join(json.Unmarshal(text, (*plainInput)(i)), json.Unmarshal(text, &arguments)); err != nil {
+		return err
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(arguments)) {
+		switch arguments[name] {
+		case "", 0.0, false:
+			i.emptied = append(i.emptied, name)
+		}
+	}
+	return nil
 }
 
 type subscribeOutput struct {
@@ -63,13 +86,21 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 
 	err = s.withService(ctx, func(svc *service.Service) (err error) {
 		var done service.Subscribed
-		switch change := ruleflags.NonZero(rules); {
+		change := ruleflags.NonZero(rules)
+		switch {
 		case rules.Queue != "":
 			done, err = svc.Subscribe(ctx, app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: new(ruleflags.WithDefaults(rules))})
 		case len(change.Names) > 0:
 			done, err = svc.ChangeRules(ctx, input.Name, who.Name, change)
 		default:
 			done, err = svc.Subscribe(ctx, app.Subscribe{Name: input.Name, Subscriber: who.Name})
+		}
+
+		kept := service.KeptRuleNotes(input.emptied, done.Rules)
+		done.Notes = append(done.Notes, kept...)
+		meansToChangeRules := rules.Queue == "" && len(change.Names)+len(kept) > 0
+		if meansToChangeRules && done.Bound && input.As == "" {
+			done.Notes = append(done.Notes, svc.NewSubscriberNotes(ctx, input.Name, who.Name)...)
 		}
 
 		out = subscribeOutput{

@@ -1,7 +1,9 @@
 package service
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -18,8 +20,8 @@ type Published struct {
 }
 
 // Publish stores an item. The result has a note for the user if the item is scheduled for a time
-// that has passed (TIME-1), if a duration looks like a Unix time, or if the queue's name is
-// probably mistyped.
+// that has passed (TIME-1), if a duration looks like a Unix time, if the payload is JSON inside a
+// string, or if the queue's name is probably mistyped.
 func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, err error) {
 	s.sweep(ctx)
 	if done.Published, err = s.Inbox.Publish(ctx, m); err != nil {
@@ -36,7 +38,7 @@ func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Publ
 		notes = []string{fmt.Sprintf(
 			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flagName("at"), m.Queue)}
 	}
-	return slices.Concat(notes, s.DurationNotes(m), s.QueueNameNotes(ctx, m.Queue))
+	return slices.Concat(notes, s.DurationNotes(m), s.PayloadNotes(m), s.QueueNameNotes(ctx, m.Queue))
 }
 
 func (s *Service) isScheduledForThePast(release inbox.When) bool {
@@ -54,6 +56,29 @@ func (s *Service) DurationNotes(m app.Message) (notes []string) {
 	check(m.Release, "delay", "at")
 	check(m.Expires, "expires", "expires")
 	return notes
+}
+
+// PayloadNotes returns a note if a payload is a string that contains a JSON object or array. There is only one
+// for each queue (PUB-6.5).
+func (s *Service) PayloadNotes(m app.Message) []string {
+	if !isEncodedTwice(m.Payload) || !s.isFirstTime(s.queuesWithJSONText, m.Queue) {
+		return nil
+	}
+
+	remedy := "publish the JSON itself, without --raw or double quotes around it"
+	if s.options.Mode == Server {
+		remedy = "pass the value itself, and not the result of json.dumps or the like"
+	}
+	return []string{fmt.Sprintf("a payload for %s is JSON text, which is stored as one string, so filters find no fields in it; %s", m.Queue, remedy)}
+}
+
+func isEncodedTwice(payload []byte) bool {
+	payload = bytes.TrimSpace(payload)
+	if !bytes.HasPrefix(payload, []byte(`"{`)) && !bytes.HasPrefix(payload, []byte(`"[`)) {
+		return false
+	}
+	var text string
+	return json.Unmarshal(payload, &text) == nil && json.Valid([]byte(text))
 }
 
 // PublishBatch stores all drafts or none.
@@ -89,20 +114,26 @@ func (s *Service) OldestWithoutReader(ctx context.Context, queue string) int64 {
 	return oldest
 }
 
-// maxCheckedQueues bounds the size of Service.checkedQueues.
-const maxCheckedQueues = 10_000
+// maxRememberedQueues bounds the size of the sets that isFirstTime fills.
+const maxRememberedQueues = 10_000
+
+// isFirstTime adds a queue to one of the service's sets, and reports whether it is new there.
+func (s *Service) isFirstTime(queues map[string]bool, queue string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	isNew := !queues[queue]
+	if len(queues) == maxRememberedQueues {
+		clear(queues)
+	}
+	queues[queue] = true
+	return isNew
+}
 
 // QueueNameNotes returns a note if the name of a queue is probably mistyped, or is that of a subscription.
 // Only the first call for each queue checks that (MSG-6).
 func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
-	s.mu.Lock()
-	checked := s.checkedQueues[queue]
-	if len(s.checkedQueues) == maxCheckedQueues {
-		clear(s.checkedQueues)
-	}
-	s.checkedQueues[queue] = true
-	s.mu.Unlock()
-	if checked {
+	if !s.isFirstTime(s.checkedQueues, queue) {
 		return nil
 	}
 	subscribed, _ := s.Inbox.SubscribedInstead(ctx, queue) // after an error there is simply no note

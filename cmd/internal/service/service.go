@@ -84,10 +84,11 @@ type Service struct {
 	surveys             surveyCache
 
 	// mu guards the fields below.
-	mu            sync.Mutex
-	sweptAt       time.Time
-	checkedQueues map[string]bool     // queues whose names were checked for typos
-	notedErrors   map[[2]string]int64 // by subscription and subscriber: how many filter errors were already noted
+	mu                 sync.Mutex
+	sweptAt            time.Time
+	checkedQueues      map[string]bool     // queues whose names were checked for typos
+	queuesWithJSONText map[string]bool     // queues for which PayloadNotes has returned its note
+	notedErrors        map[[2]string]int64 // by subscription and subscriber: how many filter errors were already noted
 }
 
 // Open opens the store. It creates no database.
@@ -103,7 +104,7 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 	return &Service{
 		Inbox: in, Sessions: o.Sessions,
 		Builds:  &builds.Builds{Inbox: in, Sessions: o.Sessions, Now: o.Now, Trust: o.Trust, Program: o.Program, WatchedServers: o.WatchedServers},
-		options: o, db: db, checkedQueues: map[string]bool{}, notedErrors: map[[2]string]int64{},
+		options: o, db: db, checkedQueues: map[string]bool{}, queuesWithJSONText: map[string]bool{}, notedErrors: map[[2]string]int64{},
 	}, nil
 }
 

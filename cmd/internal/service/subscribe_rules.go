@@ -1,8 +1,10 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -43,6 +45,35 @@ func (s *Service) resetNotes(old inbox.Subscription, rules *inbox.Rules, verb st
 		return nil
 	}
 	return []string{fmt.Sprintf("rules of %s that were not repeated %s their defaults; to keep them, add: %s", old.Name, verb, s.spellRules(reset))}
+}
+
+// KeptRuleNotes returns a note for each rule that is still stored, although a call has given it an empty value.
+// emptied has the names of those arguments (CMD-2.10).
+func KeptRuleNotes(emptied []string, stored inbox.Rules) (notes []string) {
+	isSet := map[string]bool{
+		"filter":       stored.Filter != "",
+		"template":     stored.Template != "",
+		"limit":        stored.Limit != 0,
+		"order_by_key": stored.OrderByKey,
+	}
+	for _, name := range emptied {
+		if isSet[name] {
+			notes = append(notes, name+" stays as it was; to remove it, give queue and the rules that you want to keep")
+		}
+	}
+	return notes
+}
+
+// NewSubscriberNotes is for a call that has changed some rules, and has bound its caller because it named no
+// subscriber. It returns a note if the subscription has other subscribers, since the caller may never pull (CMD-2.12).
+func (s *Service) NewSubscriberNotes(ctx context.Context, name, caller string) []string {
+	all, _ := ReadDirectory(ctx, s.Inbox) // after an error there is simply no note
+	others := slices.DeleteFunc(slices.Clone(all.SubscribersOf(name)), func(subscriber string) bool { return subscriber == caller })
+	if len(others) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s is now a subscriber of %s, beside %s; to change only the rules, name one of its subscribers in the call; "+
+		"if %[1]s will not pull, run %[4]s", caller, name, strings.Join(others, ", "), s.subscriberCommand("unsubscribe", name, caller))}
 }
 
 // idleRulesNote names the rules that have no effect, or returns "".

@@ -25,7 +25,8 @@ unschedule, agents and version.
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
 can be several lines. send and reply return the id. An error has code and, if somebody
-else has the item, owner and until in its data.
+else has the item, owner and until in its data. Warnings are in "notes", in the result
+or in its rows.
 
 pull returns one item, or up to "limit", each with its payload. With "wait", it waits for
 that many seconds without blocking other calls. Items are delivered once the response is

@@ -128,6 +128,7 @@ func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.
 		b.preamble = nil
 		env.Note("skipped %s before the first JSON document", humanize.Count(int64(n), "line"))
 	}
+	env.Notes(s.PayloadNotes(message))
 	b.drafts, b.numbers, b.bytes = append(b.drafts, draft), append(b.numbers, number), b.bytes+len(payload)
 	return nil
 }
