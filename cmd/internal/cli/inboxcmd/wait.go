@@ -2,6 +2,8 @@ package inboxcmd
 
 import (
 	"context"
+	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -30,7 +32,7 @@ subscription, that is an error.`,
 			if err != nil {
 				return err
 			}
-			ctx := cmd.Context()
+			ctx, afterLook := cmd.Context(), func() {}
 			if cmd.Flags().Changed("timeout") {
 				given, err := cli.DurationFlag("timeout", flags.timeout)
 				if err != nil {
@@ -38,10 +40,10 @@ subscription, that is an error.`,
 				}
 				late := &domain.Error{Code: domain.Deadline, Text: "nothing to deliver came within " + flags.timeout}
 				var cancel context.CancelFunc
-				ctx, cancel = context.WithDeadlineCause(ctx, env.Begun.Add(given), late)
+				ctx, afterLook, cancel = withWaitTimeout(ctx, env.Begun, given, late)
 				defer cancel()
 			}
-			return env.WithService(ctx, service.Command, func(s *service.Service) error { return wait(ctx, env, s, request) })
+			return env.WithService(ctx, service.Command, func(s *service.Service) error { return wait(ctx, env, s, request, afterLook) })
 		},
 	})
 	cmd.Flags().BoolVar(&flags.due, "due", false, "wait for any subscription of the subscriber that is due")
@@ -52,8 +54,24 @@ subscription, that is an error.`,
 	return cmd
 }
 
-// wait waits until a pull would deliver something (WAIT-1).
-func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
+// firstLookTime is how long a server may take for the first check of a wait, even if its timeout is shorter.
+const firstLookTime = time.Second
+
+// withWaitTimeout returns a context that ends with the cause late when the timeout is over. Until afterLook is called, it
+// lasts at least firstLookTime, so that a wait does not report that nothing came before it has checked (WAIT-1.2).
+func withWaitTimeout(ctx context.Context, begun time.Time, timeout time.Duration, late error) (_ context.Context, afterLook, cancel func()) {
+	ctx, stop := context.WithDeadlineCause(ctx, begun.Add(max(timeout, firstLookTime)), late)
+	if timeout >= firstLookTime {
+		return ctx, func() {}, stop
+	}
+
+	ctx, end := context.WithCancelCause(ctx)
+	afterLook = sync.OnceFunc(func() { time.AfterFunc(time.Until(begun.Add(timeout)), func() { end(late) }) })
+	return ctx, afterLook, stop
+}
+
+// wait waits until a pull would deliver something (WAIT-1). It calls afterLook after each check.
+func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull, afterLook func()) error {
 	var watcher *app.Watcher
 	notedSkips := skipNotes{}
 	result := waitJSON{Subscription: request.Subscription, Subscriber: request.Subscriber}
@@ -65,6 +83,7 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 		}
 
 		pending, err := watcher.Look(ctx)
+		afterLook()
 		notedSkips.note(env, pending.Skipped)
 		result.Items = pending.Items
 		switch {
