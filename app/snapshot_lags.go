@@ -44,8 +44,8 @@ func (l lag) plus(more lag) lag {
 	return l
 }
 
-// correct subtracts an item that l has counted, unless it is unread.
-func (l *lag) correct(facts tracking.Facts) {
+// correctedFor subtracts an item that l has counted, unless it is unread.
+func (l lag) correctedFor(facts tracking.Facts) lag {
 	switch state := facts.State(); {
 	case facts.IsUnread():
 		l.age = max(l.age, facts.Now-facts.Item.CreatedAt)
@@ -56,6 +56,7 @@ func (l *lag) correct(facts tracking.Facts) {
 	default:
 		l.unread--
 	}
+	return l
 }
 
 // position identifies the readers of a subscription who have the same items before them.
@@ -225,7 +226,7 @@ func (s *snapshotStats) countAfterPosition(ctx context.Context, w walk, reader i
 		if total.isBound { // also if the result was cached, because the walk itself takes time
 			facts.Filter = tracking.FilterOutcome{IsUntried: true}
 		}
-		total.correct(facts)
+		total = total.correctedFor(facts)
 		return w.hasFilter() && !total.isBound // without a filter, only the age was missing
 	})
 	return total, err
@@ -284,7 +285,7 @@ func (s *snapshotStats) countDue(ctx context.Context, w walk) (lag, error) {
 	total := lag{unread: all}
 	var judged, lastAge int64
 	err := w.visitDue(ctx, inbox.MaxRelease, func(facts tracking.Facts) bool {
-		total.correct(facts)
+		total = total.correctedFor(facts)
 		lastAge = s.now - facts.Item.CreatedAt
 		if facts.Filter.IsUntried {
 			return false
