@@ -24,6 +24,7 @@ func TestPromptIsDeliveredOnlyOnceItIsStored(t *testing.T) {
 	p := startPeer(t, httptest.NewServer)
 	p.message = []page{missing(), {500, "later"}, {200, "<html>"}, whole("msg_other"), bare(theMessage), whole(theMessage)}
 	d := mustDeliverer(t, p.URL+"/", Options{})
+	d.storedTimeout = time.Minute
 	entry := anEntry()
 	entry.Model = json.RawMessage(`{"providerID":"p","modelID":"m"}`)
 	if err := d.Deliver(t.Context(), sendOf(entry)); err != nil {
