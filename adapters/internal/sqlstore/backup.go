@@ -160,16 +160,21 @@ func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target stri
 	}
 	defer conn.close()
 	defer s.beginLongRead()()
-	return s.newLockWaiter().retry(ctx, op, func() error {
+	err = s.newLockWaiter().retry(ctx, op, func() error {
 		err := conn.exec(ctx, "VACUUM INTO ?", temp.Name())
-		if err == nil {
-			err = temp.Sync()
-		}
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
 		return s.copyError(target, err)
 	})
+	if err != nil {
+		return err
+	}
+
+	if err := temp.Sync(); err != nil {
+		return unwrittenCopy(target, fileCode(err), systemCause(err))
+	}
+	return nil
 }
 
 // copyError returns the error for a failed copy of the database. If err suggests a failed write,
@@ -182,12 +187,16 @@ func (s *Store) copyError(target string, err error) error {
 	}
 	switch code {
 	case domain.Full, domain.IO, domain.ReadOnly, domain.Denied:
-		return &domain.Error{
-			Code: code, Text: fmt.Sprintf("cannot write the copy %s", win.Quote(target)), Err: plainCause(code, err),
-			Remedy: "free space on its disk, or name another file",
-		}
+		return unwrittenCopy(target, code, err)
 	}
 	return err
+}
+
+func unwrittenCopy(target string, code domain.Code, cause error) error {
+	return &domain.Error{
+		Code: code, Text: fmt.Sprintf("cannot write the copy %s", win.Quote(target)), Err: plainCause(code, cause),
+		Remedy: "free space on its disk, or name another file",
+	}
 }
 
 // countItems returns the number of items in the database at path.
@@ -207,9 +216,6 @@ func (s *Store) countItems(ctx context.Context, path string) (items int64, err e
 
 // fileError wraps an operating system error about a file other than the database.
 func fileError(op, path string, err error) error {
-	code := systemCode(err)
-	if code == domain.Internal {
-		code = domain.IO
-	}
+	code := fileCode(err)
 	return &domain.Error{Code: code, Text: fmt.Sprintf("cannot %s %s", op, win.Quote(path)), Remedy: "name another file", Err: systemCause(err)}
 }

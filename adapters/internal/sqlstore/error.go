@@ -132,11 +132,16 @@ func deadlineError(ctx context.Context, op, path string) error {
 
 // systemError wraps an operating system error about the database or its folder.
 func systemError(op, path string, err error) error {
-	code := systemCode(err)
-	if code == domain.Internal {
-		code = domain.IO
-	}
+	code := fileCode(err)
 	return &domain.Error{Code: code, Text: cannot(op, path), Remedy: remedyFor(code, path), Err: systemCause(err)}
+}
+
+// fileCode returns the code of a failed operation on a file. It is IO unless the error says more.
+func fileCode(err error) domain.Code {
+	if code := systemCode(err); code != domain.Internal {
+		return code
+	}
+	return domain.IO
 }
 
 func cannot(op, path string) string {

@@ -104,7 +104,8 @@ func (w sweep) trial(t *testing.T, fault callFault, target string) (places []str
 	code, err := (&tracer{root: s.dir, enter: enter, tamper: failCalls(&failure)}).run(cmd)
 	finish()
 	must(t, err)
-	if strings.Contains(stderr.String(), ".part") || strings.Contains(stderr.String(), "goroutine ") {
+	message := strings.ReplaceAll(stderr.String(), s.dir, "") // that folder is named after the subtest
+	if strings.Contains(message, ".part") || strings.Contains(message, "goroutine ") {
 		t.Errorf("the command crashes, or names a temporary file: %s", &stderr)
 	}
 	w.judge(s, fault, result{code: code, stdout: stdout.String(), stderr: stderr.String()})
