@@ -56,9 +56,6 @@ func untestedBlocks(topic, page string) (found []string) {
 		}
 	}
 
-	if topic == "monitoring" {
-		return found // its three blocks, which need Prometheus, are indented
-	}
 	prose := regexp.MustCompile("(?ms)^```.*?^```$").ReplaceAllString(page, "")
 	indented := regexp.MustCompile("(?m)^\n {4,}\\S.*|^ +```.*")
 	return append(found, indented.FindAllString(prose, -1)...)
