@@ -21,12 +21,16 @@ func (p privateAPI) TaskOwners(ctx context.Context) (map[string]tasks.Owner, err
 	owners := map[string]tasks.Owner{}
 	err := p.in.store.View(ctx, func(r txn.Reader) error {
 		states, err := r.States(tasks.OwnerPrefix)
+		if err != nil {
+			return err
+		}
+
 		for _, state := range states {
 			if owners[strings.TrimPrefix(state.Name, tasks.OwnerPrefix)], err = decodeTaskOwner(state); err != nil {
-				break
+				return err
 			}
 		}
-		return err
+		return nil
 	})
 	return owners, err
 }

@@ -107,6 +107,9 @@ func (s *Service) Recover(ctx context.Context) int {
 	const includeHooks = false
 	allWorkspaces := []Route{{}} // an empty pattern matches every workspace
 	if err := s.awaitTakeoverDelay(ctx, allWorkspaces, includeHooks); err != nil {
+		if ctx.Err() == nil {
+			s.log.Warn("nothing could be recovered", "err", err)
+		}
 		return 0
 	}
 

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/private"
@@ -29,8 +30,11 @@ func DryRun(ctx context.Context, in *app.Inbox, options Options) (tasks.Plan, er
 		if step.Status != tasks.Removed {
 			continue
 		}
-		if job, err := in.Item(ctx, step.Job); err == nil { // a runner may just have cancelled it
+		switch job, err := in.Item(ctx, step.Job); {
+		case err == nil:
 			plan[i].Task.Title = titleOf(app.Delivery{Payload: job.Payload, Key: *job.Key})
+		case domain.CodeOf(err) != domain.NotFound: // a runner may just have cancelled it
+			return nil, err
 		}
 	}
 	return plan, nil

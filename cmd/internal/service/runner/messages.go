@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -51,8 +52,14 @@ func (r *runner) firstOpenJobs(ctx context.Context) (jobs []commits.Job, _ error
 	unfinished := app.List{Queue: r.Queue, Subscription: r.Subscription, Unacked: true, Limit: -1}
 	err := r.service.Inbox.List(ctx, unfinished, func(item app.ItemView) error {
 		job, err := r.service.Inbox.Job(ctx, item.ID)
+		if wasCancelled := domain.CodeOf(err) == domain.NotFound; wasCancelled {
+			return nil
+		} else if err != nil {
+			return err
+		}
+
 		state := job.State(r.Subscription)
-		if isOpen := err == nil && state != "done" && state != "dead" && state != "skipped"; isOpen { // a job may just have been cancelled
+		if isOpen := state != "done" && state != "dead" && state != "skipped"; isOpen {
 			jobs = append(jobs, commits.Job{Queue: r.Queue, ID: item.ID, Text: inputOf(app.Delivery{Payload: item.Payload})})
 		}
 		if len(jobs) == maxTriedMessages {
