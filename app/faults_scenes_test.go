@@ -1,0 +1,587 @@
+package app_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/domain/progress"
+	"github.com/tundish-go/tundish/internal/domain/ruleflags"
+	"github.com/tundish-go/tundish/internal/domain/tasks"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// faultScene is a database, and the use cases that reach most of their code in it. They all run in a bubble.
+type faultScene struct {
+	name     string
+	prepare  func(*house)
+	useCases []useCase
+}
+
+func faultScenes() []faultScene {
+	return []faultScene{
+		{"jobs", prepareJobs, slices.Concat(reportCases(), jobCases(), consumerCases(), subscriberCases(), refusedCases())},
+		{"ordered jobs", prepareOrderedJobs, slices.Concat(reportCases(), orderCases())},
+		{"finished jobs", prepareFinishedJobs, finishedCases()},
+		{"news", prepareNews, slices.Concat(reportCases(), newsCases())},
+		{"mail", prepareMail, slices.Concat(reportCases(), mailCases(), sessionCases())},
+		{"full queue", prepareFullQueue, publisherCases()},
+		{"blocked line", prepareBlockedLine, []useCase{succeeds("Pull", func(c caller) error { return c.pull(app.Pull{Due: true, Subscriber: "w"}) })}},
+		{"spared dead letter", prepareSparedDeadLetter, []useCase{succeeds("Publish", func(c caller) error { return c.publish(keyed("a")) })}},
+		{"parked prompt", prepareParkedPrompt, []useCase{succeeds("Overview", func(c caller) error { return errorOf(c.Overview(c.ctx)) })}},
+		{"tasks", prepareTasks, taskCases()},
+		{"empty", func(*house) {}, emptyCases()},
+	}
+}
+
+func succeeds(name string, call func(caller) error) useCase {
+	return useCase{name: name, call: call, refusal: domain.Internal}
+}
+
+func refuses(name string, code domain.Code, call func(caller) error) useCase {
+	return useCase{name: name, call: call, refusal: code}
+}
+
+func (c caller) pull(p app.Pull) error       { return errorOf(c.Pull(c.ctx, p, io.Discard)) }
+func (c caller) ack(a app.AckMany) error     { return errorOf(c.AckMany(c.ctx, a)) }
+func (c caller) publish(m app.Message) error { return errorOf(c.Publish(c.ctx, m)) }
+func (c caller) list(l app.List) error {
+	return c.List(c.ctx, l, func(app.ItemView) error { return nil })
+}
+func (c caller) subscribe(s app.Subscribe) error { return errorOf(c.Subscribe(c.ctx, s)) }
+
+func (c caller) setRules(name string, r *inbox.Rules) error {
+	return c.subscribe(app.Subscribe{Name: name, Subscriber: "w", Rules: r})
+}
+
+// consume runs a consumer for a while. Its handler is slow on item 6, and fails on item 7.
+func (c caller) consume(consumer app.Consumer) error {
+	ctx, stop := context.WithCancel(c.ctx)
+	defer stop()
+	defer time.AfterFunc(2345*time.Millisecond, stop).Stop() // nothing else happens at that moment
+
+	consumer.Subscriber = "w"
+	return c.Consume(ctx, consumer, func(_ context.Context, d app.Delivery) error {
+		switch d.ID {
+		case 6:
+			time.Sleep(1700 * time.Millisecond) // its lease is renewed
+		case 7:
+			return errors.New("no")
+		}
+		return nil
+	})
+}
+
+func (h *house) put(m app.Message) {
+	h.Helper()
+	h.must(errorOf(h.Publish(h.Context(), m)))
+}
+
+func (h *house) nack(item int64) {
+	h.Helper()
+	h.must(errorOf(h.Nack(h.Context(), app.Nack{Items: []int64{item}, Subscriber: "w", Subscription: "s", Reason: "no"})))
+}
+
+func keyed(key string) app.Message { return app.Message{Queue: "q", Key: &key, Payload: []byte("1")} }
+
+// delayed is a message with a dedupe id that is due after some seconds.
+func delayed(key string, seconds int64) app.Message {
+	m := keyed(key)
+	m.Dedupe, m.Release = key, inbox.When{In: seconds}
+	return m
+}
+
+func pass(seconds time.Duration) { time.Sleep(seconds * time.Second) } // in a bubble
+
+const leasing = "share=one consume=on_ack lease=3 attempts=2 filter=.payload>0"
+
+func ordered(r *inbox.Rules) *inbox.Rules {
+	r.OrderByKey = true
+	return r
+}
+
+// prepareJobs gives the subscription s these items: 1 is done, 2 is dead, 3 has outlived its last lease, 4 runs
+// its last attempt, 5 is due for a retry, 6 runs, 7 waits, and 8 is acked ahead. One message is due, and one is not.
+func prepareJobs(h *house) {
+	h.subscribe("s", "w", rules(leasing))
+	h.fill("q", 8)
+	h.put(delayed("k7", 100))
+	take := func(items int64) { h.pullAs(app.Pull{Subscription: "s", Subscriber: "w", Limit: items}) }
+
+	take(4)
+	h.ack(1, "w")
+	h.nack(2)
+	h.nack(3)
+	take(2)
+	h.nack(2)
+	pass(2)
+	h.nack(4)
+	take(3)
+	h.nack(5)
+	h.ack(8, "w")
+	h.put(delayed("due", 1))
+	pass(1)
+}
+
+// reportCases only read, and suit any scene.
+func reportCases() []useCase {
+	return []useCase{
+		succeeds("Status", func(c caller) error { return errorOf(c.Status(c.ctx)) }),
+		succeeds("FilteredOverview", func(c caller) error { return errorOf(c.FilteredOverview(c.ctx)) }),
+		succeeds("Check", func(c caller) error { return errorOf(c.Check(c.ctx)) }),
+		succeeds("Export", func(c caller) error { return errorOf(c.Export(c.ctx, app.Export{}, io.Discard)) }),
+		succeeds("CountJobs", func(c caller) error { return errorOf(c.private.CountJobs(c.ctx, []string{"s"}, 2)) }),
+		succeeds("HasOpenJobs", func(c caller) error { return errorOf(c.private.HasOpenJobs(c.ctx, "s")) }),
+		succeeds("Deliveries", func(c caller) error {
+			items := []inbox.Item{{ID: 2, Queue: "q", Key: new("a"), Payload: []byte("1")}, {ID: 7, Queue: "q", Key: new("a"), Payload: []byte("1")}}
+			return errorOf(c.private.Deliveries(c.ctx, items, func(inbox.Subscription) bool { return true }))
+		}),
+	}
+}
+
+func jobCases() []useCase {
+	everything := func([]progress.Target) error { return nil }
+	return []useCase{
+		succeeds("Pull", func(c caller) error {
+			return c.pull(app.Pull{Subscription: "s", Subscriber: "w", Whole: func(inbox.Item) {}})
+		}),
+		succeeds("Pull as another", func(c caller) error { return c.pull(app.Pull{Subscription: "s", Subscriber: "x", Also: []string{"w"}}) }),
+		succeeds("Peek", func(c caller) error { return errorOf(c.Peek(c.ctx, app.Pull{Due: true, Subscriber: "w"}, io.Discard)) }),
+		succeeds("Look", func(c caller) error {
+			watcher, _ := c.Watch(app.Pull{Due: true, Subscriber: "w"})
+			return errorOf(watcher.Look(c.ctx))
+		}),
+		succeeds("NextDue", func(c caller) error { return errorOf(c.NextDue(c.ctx, app.Pull{Due: true, Subscriber: "w"})) }), //nolint:staticcheck // it is released
+		succeeds("Ack", func(c caller) error { return errorOf(c.Ack(c.ctx, app.Ack{Item: 4, Subscriber: "w"})) }),
+		succeeds("AckMany", func(c caller) error {
+			return c.ack(app.AckMany{Items: []int64{4, 7}, Subscriber: "w", Subscription: "s"})
+		}),
+		succeeds("Ack through", func(c caller) error { return c.ack(app.AckMany{Through: 7, Subscriber: "w"}) }),
+		succeeds("Nack", func(c caller) error {
+			return errorOf(c.Nack(c.ctx, app.Nack{Items: []int64{4, 6}, Subscriber: "w", Reason: "no"}))
+		}),
+		succeeds("Extend", func(c caller) error {
+			return errorOf(c.Extend(c.ctx, app.Extend{Items: []int64{6}, Subscriber: "w", Lease: 9}))
+		}),
+		succeeds("Unpark", func(c caller) error {
+			return errorOf(c.Unpark(c.ctx, app.Unpark{Items: []int64{2, 3}, Subscription: "s"}))
+		}),
+		succeeds("Seek", func(c caller) error {
+			return errorOf(c.Seek(c.ctx, app.Seek{Subscription: "s", Subscriber: "w", To: inbox.Place{Since: 1}}))
+		}),
+		succeeds("SetPaused", func(c caller) error {
+			return cmp.Or(c.SetPaused(c.ctx, "s", true), errorOf(c.private.PausedSubscriptions(c.ctx)))
+		}),
+		succeeds("Item", func(c caller) error { return errorOf(c.Item(c.ctx, 2)) }),
+		succeeds("Story", func(c caller) error { return errorOf(c.Story(c.ctx, 2)) }),
+		succeeds("Job", func(c caller) error { return errorOf(c.Job(c.ctx, 2)) }),
+		succeeds("JobByKey", func(c caller) error { return errorOf(c.JobByKey(c.ctx, "q", "k2")) }),
+		succeeds("JobByKey of a scheduled job", func(c caller) error { return errorOf(c.JobByKey(c.ctx, "q", "k7")) }),
+		succeeds("List", func(c caller) error {
+			return c.list(app.List{Queue: "q", Subscription: "s", Unacked: true, Since: 1, Limit: 9})
+		}),
+		succeeds("List of dead letters", func(c caller) error { return c.list(app.List{Queue: "q", Subscription: "s", Parked: true, Limit: 9}) }),
+		succeeds("ListScheduled", func(c caller) error { return errorOf(c.ListScheduled(c.ctx, "q", -1)) }),
+		succeeds("Browse", func(c caller) error { return errorOf(c.Browse(c.ctx, app.Browse{Queue: "q", Limit: 9})) }),
+		succeeds("Search", func(c caller) error { return errorOf(c.Search(c.ctx, app.Search{Text: "k"})) }),
+		succeeds("Agents", func(c caller) error { return errorOf(c.Agents(c.ctx)) }),
+		succeeds("Queues", func(c caller) error { return errorOf(c.Queues(c.ctx)) }),
+		succeeds("Subscription", func(c caller) error { return errorOf(c.Subscription(c.ctx, "s")) }),
+		succeeds("SubscribedQueues", func(c caller) error { return errorOf(c.SubscribedQueues(c.ctx)) }),
+		succeeds("Directory", func(c caller) error { return errorOf(c.private.Directory(c.ctx)) }),
+		succeeds("CountLeases", func(c caller) error { return errorOf(c.private.CountLeases(c.ctx, "s")) }),
+		succeeds("OldestItem", func(c caller) error { return errorOf(c.private.OldestItem(c.ctx, "q")) }),
+		succeeds("ScheduledQueue", func(c caller) error { return errorOf(c.private.ScheduledQueue(c.ctx, 1)) }),
+		succeeds("Rehearse", func(c caller) error { return errorOf(c.private.Rehearse(c.ctx, *rules(leasing), 3)) }),
+		succeeds("PlanPurge", func(c caller) error { return errorOf(c.PlanPurge(c.ctx, app.Purge{Queue: "q"})) }),
+		succeeds("Purge", func(c caller) error { return errorOf(c.Purge(c.ctx, app.Purge{Queue: "q"})) }),
+		succeeds("Purge by age", func(c caller) error { return errorOf(c.Purge(c.ctx, app.Purge{Queue: "q", Before: time.Now().Unix()})) }),
+		succeeds("Unschedule", func(c caller) error { return c.Unschedule(c.ctx, 1) }),
+		succeeds("Cancel", func(c caller) error { return errorOf(c.private.Cancel(c.ctx, "q", "k7")) }),
+		succeeds("CancelJobs", func(c caller) error { return errorOf(c.private.CancelJobs(c.ctx, []int64{5, 7}, everything)) }),
+		succeeds("ReviewJobs", func(c caller) error {
+			held := []jobs.Job{{ID: jobs.ID{Subscription: "s", Item: 6}, Subscriber: "w"}, {ID: jobs.ID{Subscription: "s", Item: 1}, Subscriber: "w"}}
+			return c.private.ReviewJobs(c.ctx, held, func(claims []jobs.Claim, _ int64) []inbox.Lease { return []inbox.Lease{*claims[0].Lease} })
+		}),
+		succeeds("SetUnread", func(c caller) error {
+			return c.setUnread(
+				private.PastPull{Subscription: "s", Subscriber: "w", Items: []int64{1}, Through: 1, IsLost: true, Counts: inbox.Counts{Dropped: 1}},
+				private.PastPull{Subscription: "s", Subscriber: "gone", Items: []int64{7}, Through: 7},
+			)
+		}),
+	}
+}
+
+func (c caller) setUnread(pulls ...private.PastPull) error {
+	return errorOf(c.private.SetUnread(c.ctx, pulls, func() bool { return true }))
+}
+
+func consumerCases() []useCase {
+	return []useCase{
+		succeeds("Consume", func(c caller) error { return c.consume(app.Consumer{Subscription: "s", Workers: 9}) }),
+		succeeds("Consume anew", func(c caller) error {
+			return c.consume(app.Consumer{Subscription: "new", Queue: "q", Lease: 3 * time.Second, Workers: 9})
+		}),
+	}
+}
+
+func subscriberCases() []useCase {
+	return []useCase{
+		succeeds("Subscribe", func(c caller) error { return c.setRules("new", rules("select=latest_per_key")) }),
+		succeeds("Subscribe another", func(c caller) error { return c.subscribe(app.Subscribe{Name: "s", Subscriber: "x"}) }),
+		succeeds("Subscribe without leases", func(c caller) error { return c.setRules("s", rules("consume=on_ack")) }),
+		succeeds("Subscribe to another queue", func(c caller) error { return c.setRules("s", rules("queue=other")) }),
+		succeeds("Subscribe in order", func(c caller) error { return c.setRules("s", ordered(rules(leasing))) }),
+		succeeds("ChangeRules", func(c caller) error {
+			return errorOf(c.private.ChangeRules(c.ctx, "s", "", ruleflags.NonZero(inbox.Rules{Limit: 1})))
+		}),
+		succeeds("FirstPassedOver", func(c caller) error { return errorOf(c.private.FirstPassedOver(c.ctx, "s", "w", "false")) }),
+		succeeds("Unsubscribe", func(c caller) error { return c.Unsubscribe(c.ctx, "s", "w") }),
+		succeeds("Delete", func(c caller) error { return errorOf(c.Delete(c.ctx, "s")) }),
+	}
+}
+
+// refusedCases read the store to word their advice.
+func refusedCases() []useCase {
+	return []useCase{
+		refuses("Pull by a stranger", domain.NotFound, func(c caller) error { return c.pull(app.Pull{Subscription: "s", Subscriber: "x"}) }),
+		refuses("Pull of nothing", domain.NotFound, func(c caller) error { return c.pull(app.Pull{Subscription: "none", Subscriber: "w"}) }),
+		refuses("Ack by a stranger", domain.NotFound, func(c caller) error { return c.ack(app.AckMany{Items: []int64{7}, Subscriber: "x"}) }),
+		refuses("Unsubscribe a stranger", domain.NotFound, func(c caller) error { return c.Unsubscribe(c.ctx, "s", "x") }),
+		refuses("Unpark nothing", domain.NotFound, func(c caller) error {
+			return errorOf(c.Unpark(c.ctx, app.Unpark{Items: []int64{99}, Subscription: "s"}))
+		}),
+		refuses("Delete nothing", domain.NotFound, func(c caller) error { return errorOf(c.Delete(c.ctx, "none")) }),
+		refuses("SetPaused of nothing", domain.NotFound, func(c caller) error { return c.SetPaused(c.ctx, "none", true) }),
+		refuses("Consume nothing", domain.NotFound, func(c caller) error { return c.consume(app.Consumer{Subscription: "none"}) }),
+		refuses("List of nobody's dead letters", domain.NotFound, func(c caller) error { return c.list(app.List{Queue: "q", Parked: true}) }),
+	}
+}
+
+// prepareOrderedJobs has a dead letter, behind which items 2 and 3 wait, and item 4 will.
+func prepareOrderedJobs(h *house) {
+	h.subscribe("s", "w", ordered(rules("share=one consume=on_ack lease=3 attempts=1")))
+	for range 3 {
+		h.put(keyed("a"))
+	}
+	h.pull("s", "w")
+	h.nack(1)
+	h.put(keyed("a"))
+}
+
+func orderCases() []useCase {
+	return []useCase{
+		succeeds("Pull", func(c caller) error { return c.pull(app.Pull{Subscription: "s", Subscriber: "w"}) }),
+		succeeds("Consume", func(c caller) error { return c.consume(app.Consumer{Subscription: "s"}) }),
+		succeeds("Subscribe without order", func(c caller) error { return c.setRules("s", rules(leasing)) }),
+		succeeds("ReportIfFinished", func(c caller) error { return errorOf(c.private.ReportIfFinished(c.ctx, "s")) }),
+	}
+}
+
+// prepareBlockedLine has a retry that has expired. Until a pull has stored that, it hides the next job of its key.
+func prepareBlockedLine(h *house) {
+	h.subscribe("s", "w", ordered(rules(leasing)))
+	first := keyed("a")
+	first.Expires = inbox.When{In: 2}
+	h.put(first)
+	h.put(keyed("a"))
+	h.pull("s", "w")
+	pass(3)
+}
+
+// prepareFinishedJobs has reported item 1 as dead. Items 2 and 3 were done after that, a minute ago, and the
+// subscription audit has seen them.
+func prepareFinishedJobs(h *house) {
+	h.subscribe("s", "w", rules("share=one consume=on_ack lease=3 attempts=1"))
+	h.subscribe("audit", "x", rules("consume=on_ack"))
+	h.fill("q", 1)
+	h.pull("s", "w")
+	h.nack(1)
+	h.must(errorOf(private.InboxOf(h.Inbox).ReportIfFinished(h.Context(), "s")))
+
+	h.fill("q", 2)
+	h.pull("s", "w")
+	h.pull("audit", "x")
+	h.ack(2, "w")
+	h.ack(2, "x")
+	h.ack(3, "w")
+	pass(60)
+}
+
+func finishedCases() []useCase {
+	return []useCase{
+		succeeds("ReportIfFinished", func(c caller) error { return errorOf(c.private.ReportIfFinished(c.ctx, "s")) }),
+		succeeds("Consume and delete", func(c caller) error { return c.consume(app.Consumer{Subscription: "s", DeleteAfter: time.Second}) }),
+	}
+}
+
+const skipsFixedBuilds = `"fixed builds" as $withdraw | true`
+
+// prepareNews gives w one subscription of each kind that leases nothing. It has read item 1 in each. Item 4 has expired.
+func prepareNews(h *house) {
+	h.subscribe("s", "w", rules("consume=on_ack select=latest_per_key filter=.payload>0"))
+	h.subscribe("latest", "w", rules("select=latest limit=1"))
+	h.subscribe("shared", "w", rules("share=one"))
+	h.subscribe("builds", "w", &inbox.Rules{Queue: "q", Filter: skipsFixedBuilds})
+	h.put(keyed("a"))
+	h.due("w")
+
+	h.put(keyed("a"))
+	h.put(keyed("a"))
+	h.put(app.Message{Queue: "q", Payload: []byte("1"), Expires: inbox.When{In: 1}})
+	pass(1)
+}
+
+func newsCases() []useCase {
+	return []useCase{
+		succeeds("Pull in a hook", func(c caller) error {
+			ctx, stop := context.WithTimeout(c.ctx, time.Minute)
+			defer stop()
+			return errorOf(c.Pull(ctx, app.Pull{Due: true, Subscriber: "w", Also: []string{"role"}}, io.Discard))
+		}),
+		refuses("Ack with a choice of subscriptions", domain.Invalid, func(c caller) error {
+			return c.ack(app.AckMany{Items: []int64{2}, Subscriber: "w"})
+		}),
+		succeeds("Ack through", func(c caller) error { return c.ack(app.AckMany{Through: 1, Subscriber: "w", Subscription: "s"}) }),
+		succeeds("Seek", func(c caller) error { return errorOf(c.Seek(c.ctx, app.Seek{Subscription: "s", Subscriber: "w"})) }),
+		succeeds("Subscribe with leases", func(c caller) error { return c.setRules("s", rules(leasing)) }),
+		refuses("CancelJobs", domain.NotFound, func(c caller) error {
+			return errorOf(c.private.CancelJobs(c.ctx, []int64{2}, func([]progress.Target) error { return nil }))
+		}),
+		succeeds("SetUnread", func(c caller) error {
+			return c.setUnread(
+				private.PastPull{Subscription: "s", Subscriber: "w", Items: []int64{1}, Through: 1, IsLost: true, Counts: inbox.Counts{Dropped: 1}},
+				private.PastPull{Subscription: "latest", Subscriber: "w", Items: []int64{2}, Through: 2},
+			)
+		}),
+		succeeds("Reread", func(c caller) error { return c.reread("w", 1) }),
+		succeeds("HadMail", func(c caller) error { return errorOf(c.HadMail(c.ctx, "x", "w")) }),
+		succeeds("Wait", func(c caller) error {
+			steps := []app.Step{app.Rest, app.Done}
+			return c.Wait(c.ctx, func() (step app.Step, _ error) {
+				step, steps = steps[0], steps[1:]
+				return step, errorOf(c.Version(c.ctx))
+			})
+		}),
+	}
+}
+
+func (c caller) reread(subscriber string, items ...int64) error {
+	return errorOf(c.private.Reread(c.ctx, private.Reread{
+		Items: items, Subscriber: subscriber, SkipsAnswered: true, MaxBytes: 1000, Wants: func(inbox.Subscription) bool { return true },
+	}))
+}
+
+func route(branch string) inbox.Subscription {
+	return inbox.Route("me", "ci", "me/app", branch, *rules(""))
+}
+
+// prepareMail has these messages: bob has read the question 1 of ann, and 2 is the answer, which she has not
+// taken yet. Of 3 to 5, also to bob, he has acked 5, and 4 is an open question. Ann's session is on a branch.
+func prepareMail(h *house) {
+	ctx := h.Context()
+	h.must(errorOf(h.ReserveFolder(ctx, "app", "here")))
+	h.must(h.OpenSession(ctx, "ann", []inbox.Subscription{route("main")}))
+	h.must(h.OpenSession(ctx, "app.1", nil))
+	h.must(h.OpenMailbox(ctx, "bob"))
+	h.subscribe("s", "ann", rules(""))
+
+	h.must(errorOf(h.Send(ctx, app.Send{From: "ann", To: "bob", Text: "why?", Wait: 60})))
+	h.due("bob")
+	h.must(errorOf(h.Reply(ctx, app.Reply{Message: 1, Text: "because"})))
+	for _, wait := range []int64{0, 60, 0} {
+		h.must(errorOf(h.Send(ctx, app.Send{From: "ann", To: "bob", Text: "and?", Wait: wait})))
+	}
+	h.ack(5, "bob")
+}
+
+func mailCases() []useCase {
+	return []useCase{
+		succeeds("Send", func(c caller) error {
+			return errorOf(c.Send(c.ctx, app.Send{From: "ann", To: "cy", Text: "hi", Dedupe: "hi"}))
+		}),
+		succeeds("Ask", func(c caller) error {
+			return errorOf(c.Ask(c.ctx, app.Send{From: "bob", To: "ann", Text: "so?", Wait: 9}, nil, nil))
+		}),
+		succeeds("Reply", func(c caller) error { return errorOf(c.Reply(c.ctx, app.Reply{Message: 4, Text: "yes"})) }),
+		succeeds("TakeAnswer", func(c caller) error {
+			return errorOf(c.TakeAnswer(c.ctx, app.Sent{ID: 1, From: "ann"}, io.Discard, nil))
+		}),
+		succeeds("Pull", func(c caller) error { return c.pull(app.Pull{Due: true, Subscriber: "bob"}) }),
+		succeeds("Pull a late answer", func(c caller) error {
+			pass(3600)
+			return c.pull(app.Pull{Due: true, Subscriber: "ann"})
+		}),
+		succeeds("ReleaseMail", func(c caller) error {
+			pass(3600)
+			return c.private.ReleaseMail(c.ctx, "ann")
+		}),
+		succeeds("AckMany", func(c caller) error { return c.ack(app.AckMany{Items: []int64{3, 4}, Subscriber: "bob"}) }),
+		succeeds("Reopen", func(c caller) error { return c.Reopen(c.ctx, "bob", []int64{5}) }),
+		succeeds("Reread", func(c caller) error { return c.reread("bob", 1) }),
+		succeeds("Letters", func(c caller) error { return errorOf(c.Letters(c.ctx, "bob", "")) }),
+		succeeds("Unanswered", func(c caller) error { return errorOf(c.Unanswered(c.ctx, "bob")) }),
+		succeeds("OpenMail", func(c caller) error { return errorOf(c.OpenMail(c.ctx, app.OpenMail{To: "bob", Limit: 9})) }),
+		succeeds("Blocking", func(c caller) error { return errorOf(c.Blocking(c.ctx, nil)) }),
+		succeeds("Conversation", func(c caller) error { return errorOf(c.Conversation(c.ctx, app.Conversation{Who: "ann", With: "bob"})) }),
+		succeeds("NewestMail", func(c caller) error { return errorOf(c.private.NewestMail(c.ctx, []string{"bob"})) }),
+		succeeds("SettledQuestions", func(c caller) error { return errorOf(c.private.SettledQuestions(c.ctx, []int64{4}, nil)) }),
+		succeeds("SendPrompt", func(c caller) error {
+			return c.private.SendPrompt(c.ctx, "id", "bob", inbox.Message{From: "ann", Text: "go"})
+		}),
+	}
+}
+
+func sessionCases() []useCase {
+	return []useCase{
+		succeeds("ReserveFolder", func(c caller) error { return errorOf(c.ReserveFolder(c.ctx, "app", "there")) }),
+		succeeds("OpenMailbox", func(c caller) error { return c.OpenMailbox(c.ctx, "cy") }),
+		succeeds("OpenSession", func(c caller) error { return c.OpenSession(c.ctx, "ann", []inbox.Subscription{route("fix")}) }),
+		succeeds("CloseSession", func(c caller) error { return c.CloseSession(c.ctx, "ann") }),
+		succeeds("ForgetSessions", func(c caller) error { return errorOf(c.ForgetSessions(c.ctx, []string{"app.1"})) }),
+		succeeds("RemoveSessions", func(c caller) error { return errorOf(c.RemoveSessions(c.ctx, map[string]string{"ann": "here"}, 0)) }),
+	}
+}
+
+// prepareFullQueue has a queue beyond its limit, in which item 1 is dead, and item 2 has expired. Another owner
+// has limits of its own. A message is due.
+func prepareFullQueue(h *house) {
+	h.subscribe("s", "w", rules("share=one consume=on_ack attempts=1 limit=1 filter=.payload>0"))
+	h.subscribe("news", "w", rules("select=latest_per_key"))
+	h.put(keyed("a"))
+	h.put(app.Message{Queue: "q", Payload: []byte("1"), Expires: inbox.When{In: 1}, DedupeSelector: "."})
+	h.fill("q", 3)
+	h.pull("s", "w")
+	h.nack(1)
+	h.put(delayed("due", 100))
+	h.putState(inbox.LimitsPrefix+"q", domain.JSON(inbox.HeldLimits{{Owner: "other", MaxItems: 4, MaxAge: 60}}))
+
+	pass(100)
+	h.limits["q"] = inbox.Retention{MaxItems: 2, MaxAge: 1000}
+	h.limits["mail:bob"] = inbox.Retention{MaxItems: 50_000}
+}
+
+// prepareSparedDeadLetter has a queue at the limit of another owner, who spares the dead item 1.
+func prepareSparedDeadLetter(h *house) {
+	h.subscribe("s", "w", rules("share=one consume=on_ack attempts=1 limit=1"))
+	h.fill("q", 3)
+	h.pull("s", "w")
+	h.nack(1)
+	h.limits["q"] = inbox.Retention{MaxItems: 1}
+	h.putState(inbox.LimitsPrefix+"q", domain.JSON(inbox.HeldLimits{{Owner: "other", MaxItems: 2}}))
+	h.put(keyed("a"))
+}
+
+func (h *house) putState(name, data string) {
+	h.must(h.place.Open().Update(h.Context(), func(tx storage.Writer) error {
+		return tx.(storage.StateWriter).PutState(inbox.State{Name: name, Version: 1, Data: []byte(data)})
+	}))
+}
+
+func publisherCases() []useCase {
+	data := func([]int64) ([]byte, error) { return []byte("{}"), nil }
+	return []useCase{
+		succeeds("Publish", func(c caller) error {
+			return c.publish(app.Message{Queue: "q", Payload: []byte("2"), DedupeSelector: "."})
+		}),
+		succeeds("Publish again", func(c caller) error {
+			return c.publish(app.Message{Queue: "q", Payload: []byte("1"), DedupeSelector: "."})
+		}),
+		succeeds("Publish later", func(c caller) error { return c.publish(delayed("later", 9)) }),
+		succeeds("PublishAll", func(c caller) error {
+			now, _ := c.Prepare(c.ctx, keyed("a"))
+			later, _ := c.Prepare(c.ctx, delayed("later", 9))
+			return errorOf(c.PublishAll(c.ctx, "q", []app.Draft{now, later}))
+		}),
+		succeeds("Publish for a relay", func(c caller) error {
+			messages := []inbox.Scheduled{{Queue: "q", Payload: []byte("1")}, {Queue: "q", Payload: []byte("1"), Dedupe: "unwanted"}}
+			isUnwanted := func(m inbox.Scheduled) bool { return m.Dedupe == "unwanted" }
+			return errorOf(c.private.Publish(c.ctx, []app.StateChange{{Name: "receipt", Data: data}}, messages, isUnwanted))
+		}),
+		succeeds("Send later", func(c caller) error {
+			return errorOf(c.Send(c.ctx, app.Send{From: "ann", To: "bob", Text: "hi", Release: inbox.When{In: 9}}))
+		}),
+		succeeds("LeaveLimits", func(c caller) error { c.private.LeaveLimits(c.ctx, "q"); return nil }),
+		succeeds("HeldLimits", func(c caller) error { return errorOf(c.HeldLimits(c.ctx)) }),
+		succeeds("ForgetLimit", func(c caller) error { return c.ForgetLimit(c.ctx, "q", "other") }),
+		succeeds("State", func(c caller) error { return errorOf(c.State(c.ctx, "poll")) }),
+		succeeds("States", func(c caller) error { return errorOf(c.States(c.ctx, "")) }),
+		succeeds("CommitState", func(c caller) error {
+			return errorOf(c.CommitState(c.ctx, app.StateChange{Name: "poll", Data: data, Queue: "q", Withdraw: []int64{3, 4}}))
+		}),
+		succeeds("CommitKnownState", func(c caller) error {
+			change := app.StateChange{Name: "poll", Data: data, Queue: "other", Publish: []app.Message{{Payload: []byte("1")}}}
+			return c.private.CommitKnownState(c.ctx, inbox.State{Name: "poll", Version: 1}, change)
+		}),
+	}
+}
+
+func prepareParkedPrompt(h *house) {
+	prompts, err := outbox.New(outbox.Options{Store: h.place.Open()})
+	h.must(err)
+	h.must(errorOf(prompts.Accept(h.Context(), "w", "s", "", "", "go", nil)))
+	h.must(errorOf(prompts.ParkWorkspace(h.Context(), "w", "")))
+}
+
+// syncTasks is the sync of a file whose owner has the given version.
+func syncTasks(ctx context.Context, in *app.Inbox, version int64, checklist string) error {
+	list, err := tasks.Parse("todo.md", []byte(checklist))
+	if err != nil {
+		return err
+	}
+	return errorOf(private.InboxOf(in).SyncTasks(ctx, private.TaskSync{
+		Rules: *rules(leasing), Subscriber: "w", Owner: tasks.Owner{Path: "todo.md"}, Version: version, List: list, Path: "todo.md",
+	}))
+}
+
+// prepareTasks has the queue of a file, and the subscription of a queue that was never used.
+func prepareTasks(h *house) {
+	h.must(syncTasks(h.Context(), h.Inbox, 0, "- [ ] one\n- [ ] two\n"))
+	h.subscribe("typo", "w", rules(leasing+" queue=unused"))
+}
+
+func taskCases() []useCase {
+	return []useCase{
+		succeeds("TaskOwners", func(c caller) error { return errorOf(c.private.TaskOwners(c.ctx)) }),
+		succeeds("TaskQueue", func(c caller) error { return errorOf(c.private.TaskQueue(c.ctx, "q")) }),
+		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Inbox, 1, "- [ ] two\n- [ ] three\n") }),
+		succeeds("CreateSubscription", func(c caller) error {
+			return errorOf(c.private.CreateSubscription(c.ctx, "typo", "w", *rules(leasing), slog.New(slog.DiscardHandler)))
+		}),
+	}
+}
+
+// fullExport has each kind of line, and each kind of claim.
+const fullExport = `{"type":"header","format":"tundish-export","version":3,"last_item":3,"last_pull":1,"last_scheduled":1}
+{"type":"subscription","name":"s","rules":{"queue":"q","select":"since_last_read","consume":"on_ack","share":"one","lease":9,"max_attempts":1,"start":"all","order_by_key":true},"bindings":[{"subscriber":"w"}],"paused":true}
+{"type":"subscription","name":"news","rules":{"queue":"q","select":"since_last_read","consume":"on_ack","share":"all","lease":9,"max_attempts":1,"start":"all"},"bindings":[{"subscriber":"w"}]}
+{"type":"limit","queue":"q","owner":"other","max_items":50000}
+{"type":"item","id":1,"queue":"q","payload":1,"acks":[{"subscription":"s","owner":"w"}],"shown":[{"subscription":"news","subscriber":"w"}]}
+{"type":"item","id":2,"queue":"q","payload":1,"leases":[{"subscription":"s","attempts":1,"parked":true}],"failures":[{"subscription":"s","attempt":1,"error":"no"}]}
+{"type":"item","id":3,"queue":"other","payload":1,"expires_at":9000000000}
+{"type":"dedupe","queue":"q","id":"a","item":1}
+{"type":"scheduled","number":1,"queue":"q","payload":1,"at":9000000000}
+{"type":"end","lines":9}
+`
+
+func emptyCases() []useCase {
+	return []useCase{
+		succeeds("Import", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(fullExport))) }),
+		succeeds("ImportItems", func(c caller) error { return errorOf(c.ImportItems(c.ctx, strings.NewReader(fullExport))) }),
+		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Inbox, 0, "- [ ] one\n") }),
+		succeeds("Backup, Restore and Vacuum", func(c caller) error {
+			return cmp.Or(errorOf(c.Check(c.ctx)), errorOf(c.Backup(c.ctx, "copy", false)), errorOf(c.Restore(c.ctx, "copy")), errorOf(c.Vacuum(c.ctx)))
+		}),
+	}
+}
