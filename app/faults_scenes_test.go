@@ -37,7 +37,7 @@ func faultScenes() []faultScene {
 		{"news", prepareNews, slices.Concat(reportCases(), newsCases())},
 		{"mail", prepareMail, slices.Concat(reportCases(), mailCases(), sessionCases())},
 		{"full queue", prepareFullQueue, publisherCases()},
-		{"blocked line", prepareBlockedLine, []useCase{succeeds("Pull", func(c caller) error { return c.pull(app.Pull{Due: true, Subscriber: "w"}) })}},
+		{"blocked line", prepareBlockedLine, slices.Concat(reportCases(), expiryCases())},
 		{"spared dead letter", prepareSparedDeadLetter, []useCase{succeeds("Publish", func(c caller) error { return c.publish(keyed("a")) })}},
 		{"parked prompt", prepareParkedPrompt, []useCase{succeeds("Overview", func(c caller) error { return errorOf(c.Overview(c.ctx)) })}},
 		{"tasks", prepareTasks, taskCases()},
@@ -201,6 +201,7 @@ func jobCases() []useCase {
 		succeeds("SubscribedQueues", func(c caller) error { return errorOf(c.SubscribedQueues(c.ctx)) }),
 		succeeds("Directory", func(c caller) error { return errorOf(c.private.Directory(c.ctx)) }),
 		succeeds("CountLeases", func(c caller) error { return errorOf(c.private.CountLeases(c.ctx, "s")) }),
+		succeeds("DueMessages", func(c caller) error { return errorOf(c.private.DueMessages(c.ctx, []string{"w"}, "")) }),
 		succeeds("OldestItem", func(c caller) error { return errorOf(c.private.OldestItem(c.ctx, "q")) }),
 		succeeds("ScheduledQueue", func(c caller) error { return errorOf(c.private.ScheduledQueue(c.ctx, 1)) }),
 		succeeds("Rehearse", func(c caller) error { return errorOf(c.private.Rehearse(c.ctx, *rules(leasing), 3)) }),
@@ -298,6 +299,13 @@ func prepareBlockedLine(h *house) {
 	h.put(keyed("a"))
 	h.pull("s", "w")
 	pass(3)
+}
+
+func expiryCases() []useCase {
+	return []useCase{
+		succeeds("Pull", func(c caller) error { return c.pull(app.Pull{Due: true, Subscriber: "w"}) }),
+		succeeds("ExpiringRetries", func(c caller) error { return errorOf(c.private.ExpiringRetries(c.ctx, []int64{1})) }),
+	}
 }
 
 // prepareFinishedJobs has reported item 1 as dead. Items 2 and 3 were done after that, a minute ago, and the
@@ -513,6 +521,7 @@ func publisherCases() []useCase {
 			return errorOf(c.Send(c.ctx, app.Send{From: "ann", To: "bob", Text: "hi", Release: inbox.When{In: 9}}))
 		}),
 		succeeds("LeaveLimits", func(c caller) error { c.private.LeaveLimits(c.ctx, "q"); return nil }),
+		succeeds("ForgetDedupe", func(c caller) error { return c.private.ForgetDedupe(c.ctx, inbox.Item{Queue: "q", ID: 2}) }),
 		succeeds("HeldLimits", func(c caller) error { return errorOf(c.HeldLimits(c.ctx)) }),
 		succeeds("ForgetLimit", func(c caller) error { return c.ForgetLimit(c.ctx, "q", "other") }),
 		succeeds("State", func(c caller) error { return errorOf(c.State(c.ctx, "poll")) }),
