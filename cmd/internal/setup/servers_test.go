@@ -16,7 +16,7 @@ func TestAServerThatCannotBeAddedGetsALineToPaste(t *testing.T) {
 	db := unopenedDatabase{home: t.TempDir()}
 	path, _ := db.ConfigurationFile()
 	write := func(hosts string) {
-		if err := os.WriteFile(path, []byte("format: 1\nwatch: {hosts: {"+hosts+"}}\n"), 0o600); err != nil { // init adds nothing to this layout
+		if err := os.WriteFile(path, []byte("format: 1\nwatch: {hosts: "+hosts+"}\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -24,7 +24,7 @@ func TestAServerThatCannotBeAddedGetsALineToPaste(t *testing.T) {
 		"git.example.com": {Kind: forges.GitLab, API: "https://git.example.com/lab/api/v4"},
 		"tea.example.com": {Kind: forges.Gitea},
 	}
-	write("")
+	write("null") // init can add nothing to this layout
 
 	change, err := planConfiguration(db, servers, false)
 
@@ -34,7 +34,7 @@ func TestAServerThatCannotBeAddedGetsALineToPaste(t *testing.T) {
 	}
 
 	_, lines, _ := strings.Cut(refusal.Remedy, "run init again: ")
-	write(lines)
+	write("{" + lines + "}")
 	if pasted, err := config.Load(path, os.UserHomeDir); err != nil || !maps.Equal(pasted.Watch.Hosts, servers) {
 		t.Errorf("the remedy %q gives %+v (%v)", refusal.Remedy, pasted.Watch.Hosts, err)
 	}

@@ -113,7 +113,7 @@ func TestObstaclesInTheRepositoryAreReported(t *testing.T) {
 func installFaultyGit(t *testing.T) {
 	realGit, err := exec.LookPath("git")
 	if err != nil {
-		t.Skip("needs git")
+		t.Skip("git is not installed")
 	}
 
 	folder := t.TempDir()
