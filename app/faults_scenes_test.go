@@ -102,7 +102,7 @@ func delayed(key string, seconds int64) app.Message {
 	return m
 }
 
-func pass(seconds time.Duration) { time.Sleep(seconds * time.Second) } // in a bubble
+func pass(seconds int) { time.Sleep(time.Duration(seconds) * time.Second) } // in a bubble
 
 const leasing = "share=one consume=on_ack lease=3 attempts=2 filter=.payload>0"
 
@@ -162,7 +162,7 @@ func jobCases() []useCase {
 			watcher, _ := c.Watch(app.Pull{Due: true, Subscriber: "w"})
 			return errorOf(watcher.Look(c.ctx))
 		}),
-		succeeds("NextDue", func(c caller) error { return errorOf(c.NextDue(c.ctx, app.Pull{Due: true, Subscriber: "w"})) }), //nolint:staticcheck // it is released
+		succeeds("NextDue", func(c caller) error { return errorOf(c.NextDue(c.ctx, app.Pull{Due: true, Subscriber: "w"})) }),
 		succeeds("Ack", func(c caller) error { return errorOf(c.Ack(c.ctx, app.Ack{Item: 4, Subscriber: "w"})) }),
 		succeeds("AckMany", func(c caller) error {
 			return c.ack(app.AckMany{Items: []int64{4, 7}, Subscriber: "w", Subscription: "s"})

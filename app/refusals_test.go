@@ -55,7 +55,7 @@ func TestInvalidArgumentsAreRefused(t *testing.T) {
 			"CommitState: withdrawal": errorOf(c.CommitState(ctx, app.StateChange{Name: "poll", Queue: bad, Withdraw: []int64{1}})),
 			"ForgetLimit: queue":      c.ForgetLimit(ctx, bad, "owner"),
 			"JobByKey: queue":         errorOf(c.JobByKey(ctx, bad, "k")),
-			"NextDue: subscriber":     errorOf(c.NextDue(ctx, badPull)), //nolint:staticcheck // it is released
+			"NextDue: subscriber":     errorOf(c.NextDue(ctx, badPull)),
 			"OpenMailbox: agent":      c.OpenMailbox(ctx, bad),
 			"OpenSession: agent":      c.OpenSession(ctx, bad, nil),
 			"OpenSession: route":      c.OpenSession(ctx, "ann", []inbox.Subscription{{Name: bad, Rules: *rules("")}}),

@@ -19,17 +19,15 @@ import (
 // faultyGit stands in for git. Once the file "left" exists, it counts that number down. It fails the call that
 // reaches 0, and writes its command to the file "failed".
 const faultyGit = `#!/bin/sh
-if [ -e "$FAULTS/left" ]; then
-	read -r left <"$FAULTS/left"
-	echo $((left - 1)) >"$FAULTS/left"
-	if [ "$left" = 1 ]; then
-		while [ "$1" = -c ]; do shift 2; done
-		echo "$1" >"$FAULTS/failed"
-		echo 'fatal: injected fault' >&2
-		exit 128
-	fi
-fi
-exec "$REAL_GIT" "$@"
+[ -e "$FAULTS/left" ] || exec "$REAL_GIT" "$@"
+read -r left <"$FAULTS/left"
+echo $((left - 1)) >"$FAULTS/left"
+[ "$left" = 1 ] || exec "$REAL_GIT" "$@"
+
+while [ "$1" = -c ]; do shift 2; done
+echo "$1" >"$FAULTS/failed"
+echo 'fatal: injected fault' >&2
+exit 128
 `
 
 // scriptHead lets a script call the real git, and start the count.
