@@ -99,17 +99,20 @@ func (f jsonForm) readsStatus() bool {
 	return f.namesAny("subscriber", "delivered", "more", "unacked", "parked", "errors", "dropped", "lease")
 }
 
+// isAboutItems reports whether the expression reads fields of items, and none that only a status line has.
+func (f jsonForm) isAboutItems() bool {
+	return !f.readsStatus() && (f.needsItems() || f.namesAny("item", "text"))
+}
+
 // hidesStatus reports whether a status line is left out, because the expression is only about items (VIEW-2.2).
 // An expression can also read item or text to select status lines. So that one is tried, and the line is left out if
 // the result is nothing, an error, or a null that an empty object gives too.
 func (f jsonForm) hidesStatus(row app.StatusRow) bool {
-	switch {
-	case f.readsStatus():
+	if !f.isAboutItems() {
 		return false
-	case f.needsItems():
+	}
+	if f.needsItems() {
 		return true
-	case !f.namesAny("item", "text"):
-		return false
 	}
 
 	output, err := f.env.JSONLines([]byte(domain.JSON(row)))
@@ -120,14 +123,19 @@ func (f jsonForm) hidesStatus(row app.StatusRow) bool {
 	return bytes.Contains(output, []byte("null")) && bytes.Equal(output, withoutFields)
 }
 
-// hiddenStatusNotes returns notes for what a reader must know from the status lines that are left out (VIEW-2.5).
+// hiddenStatusNotes returns notes for what a reader must know from the status lines, if the expression is about items
+// (VIEW-2.5). Even if that prints something for such a line, as [.item, .text] | @tsv does, the counters are missing.
 func (f jsonForm) hiddenStatusNotes(plan inbox.Plan, how reading) (notes []string) {
+	if !f.isAboutItems() {
+		return nil
+	}
+
 	for _, b := range plan.Batches {
-		row := app.RowOf(b)
-		if !b.Printed || !f.hidesStatus(row) {
+		if !b.Printed {
 			continue
 		}
 
+		row := app.RowOf(b)
 		if row.More && how == pullingOnce {
 			notes = append(notes, fmt.Sprintf("more items wait in %s; pull again to get them", row.Subscription))
 		}
