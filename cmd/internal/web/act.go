@@ -15,8 +15,10 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/tracking"
 )
 
 // maxForm is the size limit of a submitted form, in bytes. It allows for the worst case: a message
@@ -109,17 +111,30 @@ func (s *server) serveAction(w http.ResponseWriter, r *http.Request) {
 	if to := s.recipientOf(r.Context(), action, f); to != "" && s.IsClosed(to) {
 		values.Set("done", "closed")
 	}
-	if (action == "nack" || action == "unpark") && s.hasExpired(r.Context(), f.item) {
-		values.Set("done", "expired")
+	if action == "nack" || action == "unpark" {
+		if state := s.stateOf(r.Context(), f); state == tracking.Dead || state == tracking.Expired {
+			values.Set("done", string(state))
+		}
 	}
 	back.RawQuery = values.Encode()
 	http.Redirect(w, r, back.String(), http.StatusSeeOther)
 }
 
-// hasExpired reports whether no pull delivers an item any more.
-func (s *server) hasExpired(ctx context.Context, id int64) bool {
-	item, _ := s.Inbox.Item(ctx, id) // after an error, the notice is only less specific
-	return item.Expired(s.Now().Unix())
+// stateOf returns what has become of a form's item in its subscription (ACK-3.18). After an error it returns "",
+// which only makes the notice less specific.
+func (s *server) stateOf(ctx context.Context, f form) tracking.State {
+	item, err := s.Inbox.Item(ctx, f.item)
+	if err != nil {
+		return ""
+	}
+
+	deliveries, _ := service.Deliveries(ctx, s.Inbox, item.Item)
+	for _, d := range deliveries {
+		if d.Subscription == f.Get("subscription") {
+			return d.State
+		}
+	}
+	return ""
 }
 
 // recipientOf returns the name to which a form has sent a message, or "".

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // A person answers, and marks messages as done. The page shows them until then, whatever
@@ -144,4 +145,37 @@ func TestPageAsksBeforeRiskyActions(t *testing.T) {
 	if text := r.get("/outbox"); strings.Contains(text, "is paused") {
 		t.Error(text)
 	}
+}
+
+// The notice promises another delivery only if a pull can make one.
+// Rules: ACK-3.18, WEB-3.8
+func TestNoticeSaysWhatHasBecomeOfAJob(t *testing.T) {
+	r := newRig(t)
+	rules := inbox.DefaultRules("jobs")
+	rules.Share, rules.Consume, rules.MaxAttempts = inbox.One, inbox.OnAck, 2
+	r.subscribe("jobs", "fixer", rules)
+	r.subscribe("audit", "logger", inbox.DefaultRules("jobs"))
+	job, err := r.inbox.Publish(r.Context(), app.Message{Queue: "jobs", Payload: []byte("1"), Expires: inbox.When{At: noon + 3600}})
+	r.must(err)
+
+	press := func(action, want string) {
+		t.Helper()
+		_, to := r.post(action, "item", toString(job.ID), "as", "fixer", "subscription", "jobs")
+		if text := r.get(to); !strings.Contains(text, want) {
+			t.Errorf("after %s, %s lacks %q", action, to, want)
+		}
+	}
+	failTwice := func() {
+		t.Helper()
+		r.pull("jobs", "fixer")
+		press("nack", "Somebody else can have it now.")
+		r.pull("jobs", "fixer")
+		press("nack", "That was its last attempt")
+	}
+
+	failTwice()
+	press("unpark", "The next pull delivers it again.")
+	failTwice()
+	r.clock.at.Add(3600)
+	press("unpark", "It has expired, so no pull delivers it.")
 }

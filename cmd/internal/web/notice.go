@@ -10,8 +10,8 @@ import (
 
 // setNotice sets the notice that tells the user the result of the last action, which the URL
 // parameter "done" names. After messages were marked as done, the notice has an Undo button. Such a
-// notice stays on the page, as do the warnings that a recipient's session is closed or that an item has
-// expired. All other notices disappear by themselves (WEB-3).
+// notice stays on the page, as do the warnings that a recipient's session is closed or that an item is
+// dead or has expired. All other notices disappear by themselves (WEB-3).
 func (s *server) setNotice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{
@@ -19,6 +19,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 		"closed": "Sent, but that session is closed. The next one of its name gets your message.",
 		"nack":   "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
 		"expired": "It has expired, so no pull delivers it. To run it, publish it again.",
+		"dead":    "Given back. That was its last attempt, so it is a dead letter now.",
 		"dismiss": "The prompt was deleted.", "park": "The workspace is paused.", "resume": "The workspace is not paused any more.",
 		"aside": "Set aside until it changes.", "relist": "It is listed again.", "cancel": "The job was cancelled.",
 		"pause": "Paused. Running jobs finish, and the others wait.", "unpause": "Resumed. Workers get its jobs again.",
@@ -26,7 +27,7 @@ func (s *server) setNotice(r *http.Request, p *page) {
 
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {
-		p.NoticeFades = action != "closed" && action != "expired"
+		p.NoticeFades = action != "closed" && action != "dead" && action != "expired"
 		return
 	}
 

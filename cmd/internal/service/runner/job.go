@@ -202,6 +202,10 @@ func (r *runner) noteDone(d app.Delivery, result programResult) {
 // fail reports a failed attempt, and returns the job's error. It ends the run if the program seems broken.
 func (r *runner) fail(d app.Delivery, result programResult) error {
 	sequel := "it returns in " + humanize.Span(r.rules.Lease)
+	retryAt := time.Now().Add(r.leaseLength())
+	if !d.ExpiresAt.IsZero() && !d.ExpiresAt.After(retryAt) {
+		sequel = "it expires before its retry, so it does not run again"
+	}
 	if result.fault.IsFinal() || int64(d.Attempt) >= r.rules.MaxAttempts {
 		sequel = "it is now a dead letter"
 		r.deaths.add(d.ID, titleOf(d), result.describe())
