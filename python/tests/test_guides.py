@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import pathlib
 import re
 import signal
+import sqlite3
 import subprocess
 import sys
 import threading
@@ -98,6 +100,55 @@ def test_fastapi_worker_finishes_its_job_after_sigterm(home: pathlib.Path) -> No
         server.communicate()
     with tundish.open() as box:
         assert (is_serving, began, box.job(1).states) == (True, "billing order 7\n", {"billing": "done"})
+
+
+DJANGO_PROJECT = {
+    "settings.py": """
+INSTALLED_APPS = ["shop"]
+DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "shop.db"}}
+DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
+""",
+    "shop/__init__.py": "",
+    "shop/models.py": """
+from django.db import models
+
+class Order(models.Model):
+    billed = models.BooleanField(default=False)
+""",
+    "place_orders.py": """
+from django.db import transaction
+from shop.jobs import bill_later
+from shop.models import Order
+
+for number, is_rolled_back in (7, False), (8, True):
+    with transaction.atomic():
+        bill_later(Order.objects.create(pk=number).pk)
+        transaction.set_rollback(is_rolled_back)
+""",
+}
+
+
+@pytest.mark.long
+def test_django_worker_bills_only_the_committed_order(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    jobs, command = (block for block in blocks("docs/guides/python.md", "py") if "django" in block)
+    for name, text in {**DJANGO_PROJECT, "shop/jobs.py": jobs, "shop/management/commands/bill.py": command}.items():
+        (home / name).parent.mkdir(parents=True, exist_ok=True)
+        (home / name).write_text(text)
+    monkeypatch.setenv("DJANGO_SETTINGS_MODULE", "settings")
+    manage = [sys.executable, "-m", "django"]
+    run(*manage, "migrate", "--run-syncdb")
+    run(*manage, "shell", "--command", "import place_orders")
+
+    with tundish.open() as box, subprocess.Popen([*manage, "bill"]) as worker:
+        try:
+            wait_until(lambda: box.job(1).states == {"billing": "done"} or worker.poll() is not None)
+        finally:
+            worker.terminate()
+
+    with contextlib.closing(sqlite3.connect(home / "shop.db")) as shop:
+        orders = shop.execute("SELECT id, billed FROM shop_order").fetchall()
+    published = run("tundish", "list", "orders", "--jq", ".payload")
+    assert (worker.returncode, orders, published) == (0, [(7, 1)], "7\n")
 
 
 class Slack:
