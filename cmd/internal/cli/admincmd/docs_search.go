@@ -25,7 +25,7 @@ func searchDocs(env *cli.Env, text string) error {
 		}
 	}
 	if len(found) == 0 {
-		return &domain.Error{Text: "no guide contains \"" + domain.Shorten(text) + "\"", Remedy: "tundish docs list names them"}
+		return newNoMatchError(text)
 	}
 	for _, result := range found {
 		listDocs(env, []guide{result.guide})
@@ -34,6 +34,15 @@ func searchDocs(env *cli.Env, text string) error {
 		}
 	}
 	return nil
+}
+
+// newNoMatchError advises fewer words after a search for several, because a guide must contain all of them.
+func newNoMatchError(text string) error {
+	remedy := "tundish docs list names them"
+	if len(strings.Fields(text)) > 1 {
+		remedy = "search for fewer words, or run tundish docs list"
+	}
+	return &domain.Error{Text: "no guide contains \"" + domain.Shorten(text) + "\"", Remedy: remedy}
 }
 
 // findGuides returns the guides that contain all of the phrases, the most relevant first.
