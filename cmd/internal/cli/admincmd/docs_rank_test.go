@@ -42,6 +42,10 @@ func TestSearchPutsTheBestGuideFirst(t *testing.T) {
 		{"exit codes", "configuration", "Exit codes"},
 		{"notified phone", "web", "Get notified"},
 		{"mcp", "hosts", "MCP tools"},
+		{"supabase", "postgres", "Hosted servers and poolers"},
+		{"migrations", "postgres", "Migrations"},
+		{"message read", "messages", "See whether a message was read"},
+		{"graceful shutdown", "workers", "Deploys"},
 	} {
 		found := findGuides(row.text)
 		if len(found) == 0 {
