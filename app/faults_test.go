@@ -31,7 +31,6 @@ var silentRecoveries = []string{
 	"warnOfFinishedItems",    // it only looks for a reason to warn
 	"watchStore",             // it starts the watch again
 	"announceReportedWrites", // the consumer's own poll meets a lasting error
-	"firstUnreadLease",       // it may find its answer among the rows that came before the error
 }
 
 // useCase is a call of the inbox.

@@ -71,11 +71,15 @@ func countUnreadLeases(w walk) (count, first int64, err error) {
 // firstUnreadLease returns the lowest unread job that has a lease. It reads all open leases. expired must be ascending.
 func firstUnreadLease(w walk, expired []int64) (int64, error) {
 	leases, err := w.reader.Leases(w.sub.Name, storage.LeaseQuery{State: storage.OpenLease})
+	if err != nil {
+		return 0, err
+	}
+
 	for _, lease := range leases {
 		_, hasExpired := slices.BinarySearch(expired, lease.Item)
 		if !hasExpired && w.factsOf(inbox.Item{ID: lease.Item}, &lease).IsUnread() {
 			return lease.Item, nil
 		}
 	}
-	return 0, err
+	return 0, nil
 }
