@@ -448,6 +448,9 @@ func mailCases() []useCase {
 		succeeds("SendPrompt", func(c caller) error {
 			return c.private.SendPrompt(c.ctx, "id", "bob", inbox.Message{From: "ann", Text: "go"})
 		}),
+		refuses("SendPrompt to a stranger", domain.NotFound, func(c caller) error {
+			return c.private.SendPrompt(c.ctx, "id", "cy", inbox.Message{From: "ann", Text: "go"})
+		}),
 	}
 }
 
@@ -588,6 +591,7 @@ func emptyCases() []useCase {
 	return []useCase{
 		succeeds("Import", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(fullExport))) }),
 		succeeds("ImportItems", func(c caller) error { return errorOf(c.ImportItems(c.ctx, strings.NewReader(fullExport))) }),
+		succeeds("Subscribe in order", func(c caller) error { return c.setRules("s", ordered(rules(leasing))) }),
 		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Inbox, 0, "- [ ] one\n") }),
 		succeeds("Backup, Restore and Vacuum", func(c caller) error {
 			return cmp.Or(errorOf(c.Check(c.ctx)), errorOf(c.Backup(c.ctx, "copy", false)), errorOf(c.Restore(c.ctx, "copy")), errorOf(c.Vacuum(c.ctx)))

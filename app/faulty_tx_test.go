@@ -17,6 +17,8 @@ type faultyTx struct {
 	base  storage.Reader
 	r     txn.Reader
 	w     txn.Writer // nil in a snapshot
+
+	lacksLines bool // as in a new SQL database, until a subscription is ordered by key
 }
 
 func newFaultyTx(fault *faults.Fault, base storage.Reader) *faultyTx {
@@ -24,6 +26,9 @@ func newFaultyTx(fault *faults.Fault, base storage.Reader) *faultyTx {
 	if w, ok := base.(storage.Writer); ok {
 		tx.w = txn.NewWriter(w)
 	}
+
+	subscriptions, err := base.Subscriptions()
+	tx.lacksLines = err == nil && len(subscriptions) == 0
 	tx.Offer = private.New[private.Tx](tx)
 	return tx
 }
@@ -35,7 +40,7 @@ func (tx *faultyTx) Item(id int64) (item inbox.Item, ok bool, err error) {
 }
 
 func (tx *faultyTx) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
-	return tx.fault.Call(func() error { return tx.r.Scan(scan, yield) })
+	return tx.fault.Rows(func() error { return tx.r.Scan(scan, yield) })
 }
 
 func (tx *faultyTx) Older(queue string, before int64, limit int) ([]int64, error) {
@@ -139,7 +144,7 @@ func (tx *faultyTx) Dedupe(queue, id string) (record inbox.Dedupe, ok bool, err 
 }
 
 func (tx *faultyTx) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
-	return tx.fault.Call(func() error { return tx.r.Scheduled(query, yield) })
+	return tx.fault.Rows(func() error { return tx.r.Scheduled(query, yield) })
 }
 
 func (tx *faultyTx) ScheduledCounts() ([]inbox.QueueCount, error) {
@@ -297,7 +302,7 @@ func (tx *faultyTx) ItemIDs(query storage.ItemQuery) ([]int64, error) {
 }
 
 func (tx *faultyTx) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool, error)) error {
-	return tx.fault.Call(func() error { return tx.base.(storage.Finder).ScanItems(ids, text, yield) })
+	return tx.fault.Rows(func() error { return tx.base.(storage.Finder).ScanItems(ids, text, yield) })
 }
 
 func (tx *faultyTx) RemoveAck(subscription string, item int64) error {
@@ -305,7 +310,7 @@ func (tx *faultyTx) RemoveAck(subscription string, item int64) error {
 }
 
 func (tx *faultyTx) All(yield func(inbox.Item) (bool, error)) error {
-	return tx.fault.Call(func() error { return tx.base.(storage.ArchiveReader).All(yield) })
+	return tx.fault.Rows(func() error { return tx.base.(storage.ArchiveReader).All(yield) })
 }
 
 func (tx *faultyTx) ShownOn(items []int64) ([]inbox.Shown, error) {
@@ -313,7 +318,7 @@ func (tx *faultyTx) ShownOn(items []int64) ([]inbox.Shown, error) {
 }
 
 func (tx *faultyTx) Dedupes(queue string, yield func(inbox.Dedupe) error) error {
-	return tx.fault.Call(func() error { return tx.base.(storage.ArchiveReader).Dedupes(queue, yield) })
+	return tx.fault.Rows(func() error { return tx.base.(storage.ArchiveReader).Dedupes(queue, yield) })
 }
 
 func (tx *faultyTx) Last() (inbox.Last, error) {
@@ -342,7 +347,7 @@ func (tx *faultyTx) BoundByBoth(first, second string) ([]inbox.BoundSubscription
 
 // The private ports.
 
-func (tx *faultyTx) HasLines() bool { return true }
+func (tx *faultyTx) HasLines() bool { return !tx.lacksLines }
 
 func (tx *faultyTx) Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([]string, error) {
 	return faults.Value(tx.r.MayBeExhausted(attempts, ended))(tx.fault)
@@ -353,6 +358,7 @@ func (tx *faultyTx) Version() (any, error) { return faults.Value(tx.r.Version())
 func (tx *faultyTx) Content() (any, error) { return faults.Value(tx.r.Content())(tx.fault) }
 
 func (tx *faultyTx) CreateLines() error {
+	tx.lacksLines = false
 	return tx.fault.Call(func() error { return tx.r.Lines().CreateLines() })
 }
 

@@ -70,6 +70,18 @@ func (f *Fault) Call(call func() error) error {
 	return call()
 }
 
+// Rows is [Fault.Call] for a call that yields rows. Those are its results: it fails before them, and also after them.
+func (f *Fault) Rows(call func() error) error {
+	if f.Next() == nil {
+		return call()
+	}
+
+	if f.hadResults = true; f.keepsResults {
+		_ = call() // the injected error takes the place of any other
+	}
+	return ErrInjected
+}
+
 // HasStruck reports whether a call has failed.
 func (f *Fault) HasStruck() bool {
 	f.mu.Lock()

@@ -66,7 +66,7 @@ type outboxReader struct {
 }
 
 func (r outboxReader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool) error {
-	return r.fault.Call(func() error { return r.base.DueLanes(now, beyond, yield) })
+	return r.fault.Rows(func() error { return r.base.DueLanes(now, beyond, yield) })
 }
 
 func (r outboxReader) Leases() ([]storage.LaneLease, error) { return Value(r.base.Leases())(r.fault) }
