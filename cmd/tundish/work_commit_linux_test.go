@@ -257,8 +257,9 @@ func TestRunnerWaitsForALockedIndexButNotForever(t *testing.T) {
 	s := newGitShop(t, "touch one .git/index.lock", "touch two .git/index.lock")
 	s.write("bin/git", `#!/bin/sh
 "$REAL_GIT" "$@" && exit
+code=$?
 [ -e two ] || rm -f .git/index.lock # the first lock is gone once it has made git fail
-exit 128
+exit $code
 `)
 	s.wantExit(s.startRunner(""), 1)
 

@@ -189,6 +189,12 @@ func (c storeCase) check(s *site, fault *faults.Fault) {
 		s.Errorf("got %v, want the error of this call:%v\n%s", err, fault, &s.output)
 	case !isError(err, c.want):
 		s.Errorf("got %v, want %q%v\n%s", err, c.want, fault, &s.output)
+	case err == nil && !c.isDry:
+		hasOpenJobs, err := s.healthy.HasOpenJobs(s.Context(), "jobs")
+		s.must(err)
+		if hasRun := strings.Contains(s.output.String(), "job 1 starts"); !hasRun || hasOpenJobs {
+			s.Errorf("the run has succeeded, but its jobs are not done%v\n%s", fault, &s.output)
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
 	"github.com/tundish-go/tundish/cmd/internal/service/runner"
 	"github.com/tundish-go/tundish/internal/test/faults"
 	"github.com/tundish-go/tundish/internal/test/short"
@@ -39,8 +40,6 @@ hook() { printf '#!/bin/sh\n%s\n' "$2" >".git/hooks/$1"; chmod +x ".git/hooks/$1
 
 // A failure of these commands is their answer.
 var gitAnswers = map[string]string{
-	"config":       "the setting is missing",
-	"show-ref":     "the branch is missing",
 	"var":          "git does not know the user",
 	"commit":       "a hook has rejected the commit",
 	"hook":         "a hook has rejected the message",
@@ -96,6 +95,7 @@ func TestObstaclesInTheRepositoryAreReported(t *testing.T) {
 	const blockIndex = "mkdir -p .git/tundish-index/full"
 	for _, c := range []gitCase{
 		{name: "a change before the run", setUp: "echo >mine", want: "not committed"},
+		{name: "a branch that takes the name for failed work", setUp: "git branch " + commits.UnfinishedFolder, want: "takes the name"},
 		{name: "no lock", setUp: "mkdir .git/tundish-work", want: "cannot write to the repository"},
 		{name: "no index for a trial", setUp: "hook commit-msg true; " + blockIndex, want: "tundish-index: is a directory"},
 		{name: "no index for a commit", job: blockIndex, want: "tundish-index: is a directory"},
@@ -177,8 +177,11 @@ func (c gitCase) run(s *site, call int) (failed string) {
 	if hasRun := strings.Contains(s.output.String(), "job 1 starts"); hasRun && len(places) == 0 {
 		s.Errorf("after call %d, git %s, the work is lost\n%s", call, failed, &s.output)
 	}
-	job, err := s.healthy.Inbox.Job(s.Context(), 1)
-	s.must(err)
+	job, unreadable := s.healthy.Inbox.Job(s.Context(), 1)
+	s.must(unreadable)
+	if err == nil && job.State("jobs") != "done" {
+		s.Errorf("after call %d, git %s, the run has succeeded, but the job is not done\n%s", call, failed, &s.output)
+	}
 	if job.State("jobs") == "done" && !slices.Contains(places, "branch") {
 		s.Errorf("after call %d, git %s, the job is done without a commit\n%s", call, failed, &s.output)
 	}

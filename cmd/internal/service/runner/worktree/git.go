@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -93,7 +94,7 @@ func (w *Worktree) output(ctx context.Context, c call) (string, error) {
 
 		isLocked := strings.Contains(stderr.String(), "index.lock") // git names the file in every language
 		if !isLocked || waits == maxLockWaits {
-			return "", &gitError{command: c.args[0], words: cmp.Or(humanize.OneLine(stderr.String(), maxErrorBytes), exit.State)}
+			return "", &gitError{command: c.args[0], words: cmp.Or(humanize.OneLine(stderr.String(), maxErrorBytes), exit.State), code: exit.Code}
 		}
 		time.Sleep(lockWait) // git has no way to wait for this lock
 	}
@@ -103,8 +104,21 @@ func (w *Worktree) git(ctx context.Context, args ...string) (string, error) {
 	return w.output(ctx, call{args: args})
 }
 
+// lookUp runs a command that exits with 1 if it finds nothing. That is an answer, unlike any other failure.
+func (w *Worktree) lookUp(ctx context.Context, args ...string) (output string, isFound bool, _ error) {
+	const foundNothing = 1
+	output, err := w.git(ctx, args...)
+	if failure, hasRun := errors.AsType[*gitError](err); hasRun && failure.code == foundNothing {
+		return "", false, nil
+	}
+	return output, err == nil, err
+}
+
 // gitError says that git has run, and failed.
-type gitError struct{ command, words string }
+type gitError struct {
+	command, words string
+	code           int
+}
 
 func (e *gitError) Error() string { return "git " + e.command + " has failed: " + e.words }
 

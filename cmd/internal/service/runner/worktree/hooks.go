@@ -20,7 +20,11 @@ func (w *Worktree) findMessageHooks(ctx context.Context) error {
 		return err
 	}
 	w.hooksFolder = absolute(w.top, folder)
-	events, _ := w.git(ctx, "config", "--get-regexp", `^hook\..*\.event$`) // it fails if there is none
+
+	events, _, err := w.lookUp(ctx, "config", "--get-regexp", `^hook\..*\.event$`)
+	if err != nil {
+		return err
+	}
 
 	for _, hook := range []string{"prepare-commit-msg", "commit-msg"} {
 		if !isMissing(filepath.Join(w.hooksFolder, hook)) || slices.Contains(strings.Fields(events), hook) {

@@ -166,12 +166,20 @@ func (w *Worktree) checkSetUp(ctx context.Context) (err error) {
 				"run git config --global user.name NAME, and then run git config --global user.email ADDRESS")
 		}
 	}
-	if _, err := w.git(ctx, "show-ref", "--verify", "refs/heads/"+commits.UnfinishedFolder); err == nil {
+
+	_, isNameTaken, err := w.lookUp(ctx, "show-ref", "--verify", "--quiet", "refs/heads/"+commits.UnfinishedFolder)
+	if err != nil {
+		return err
+	}
+	if isNameTaken {
 		return newRefusal("the branch "+commits.UnfinishedFolder+" takes the name below which --commit keeps failed work", nil,
 			"run git branch -m "+commits.UnfinishedFolder+" "+commits.UnfinishedFolder+"-work")
 	}
 
-	signs, _ := w.git(ctx, "config", "--bool", "commit.gpgsign") // it fails if that is not set
+	signs, _, err := w.lookUp(ctx, "config", "--bool", "commit.gpgsign")
+	if err != nil {
+		return err
+	}
 	w.WantsSigned = signs == "true"
 	return w.findMessageHooks(ctx)
 }
