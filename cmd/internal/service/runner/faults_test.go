@@ -46,7 +46,8 @@ var silentRecoveries = []string{
 // faultyStore fails a whole transaction. The tests of package app fail each call within one.
 type faultyStore struct {
 	storage.Store
-	fault *faults.Fault
+	fault        *faults.Fault
+	afterFailure func() // is called before the error of a write is returned
 }
 
 func (s faultyStore) View(ctx context.Context, fn func(storage.Reader) error) error {
@@ -54,7 +55,11 @@ func (s faultyStore) View(ctx context.Context, fn func(storage.Reader) error) er
 }
 
 func (s faultyStore) Update(ctx context.Context, fn func(storage.Writer) error) error {
-	return s.fault.Call(func() error { return s.Store.Update(ctx, fn) })
+	err := s.fault.Call(func() error { return s.Store.Update(ctx, fn) })
+	if errors.Is(err, faults.ErrInjected) {
+		s.afterFailure()
+	}
+	return err
 }
 
 // site is a folder, which is the current one, and a database.
@@ -164,7 +169,14 @@ func TestEachErrorOfTheStoreIsPassedOn(t *testing.T) {
 
 func (c storeCase) check(s *site, fault *faults.Fault) {
 	c.prepare(s)
-	faulty := servicetest.Open(s.T, faultyStore{s.database.Open(), fault}, ports.SystemClock())
+
+	// Once no job is open, the watcher may end the run before the consumer's last turn has failed.
+	cameAfterLastJob := false
+	store := faultyStore{s.database.Open(), fault, func() {
+		hasOpenJobs, err := s.healthy.HasOpenJobs(s.Context(), "jobs")
+		cameAfterLastJob = err == nil && !hasOpenJobs && fault.IsWithin("commitTurn")
+	}}
+	faulty := servicetest.Open(s.T, store, ports.SystemClock())
 	ctx, interrupt := context.WithCancelCause(s.Context())
 	defer interrupt(nil)
 	s.onNote = func(note string) {
@@ -182,7 +194,7 @@ func (c storeCase) check(s *site, fault *faults.Fault) {
 
 	isNoted := strings.Contains(s.output.String(), faults.ErrInjected.Error())
 	hadOtherError := c.want != "" && !c.isDry && fault.IsWithin("finish", "commitTurn") // the first cause of the end is the one to tell
-	mayRecover := fault.IsWithin(silentRecoveries...) || fault.IsWithin(notedRecoveries...) && isNoted || hadOtherError
+	mayRecover := fault.IsWithin(silentRecoveries...) || (fault.IsWithin(notedRecoveries...) || cameAfterLastJob) && isNoted || hadOtherError
 	switch {
 	case errors.Is(err, faults.ErrInjected):
 	case fault.HasStruck() && !mayRecover:
