@@ -199,7 +199,7 @@ func TestManyBusyFoldersCostFewRequestsAndDelayNoFreeSession(t *testing.T) {
 		t.Errorf("%d seconds have cost %d requests", seconds, requests)
 	}
 
-	// A session that had no waiting prompt is asked about anew, although a recent list has it as busy.
+	// For a session without a waiting prompt, the watcher asks again, although a recent list has it as busy.
 	s.change(pages{"/session/ses_1": {200, `{"id":"ses_1","directory":"0"}`}, "/session/status?directory=0": {200, `{"ses_b0":{"type":"busy"},"ses_1":{"type":"busy"}}`}})
 	tick()
 	tick()

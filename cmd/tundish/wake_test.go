@@ -103,6 +103,16 @@ func sessionIsLocked(t *testing.T, dir string) bool {
 	return filelock.LockedByOthers(file)
 }
 
+// startIdleHost starts a process that stands in for a host.
+func startIdleHost(t *testing.T) *exec.Cmd {
+	t.Helper()
+	host := exec.CommandContext(t.Context(), "sleep", "600")
+	if err := host.Start(); err != nil {
+		t.Fatal(err)
+	}
+	return host
+}
+
 // Each new process takes the place of the one before, also for the same session, and a host
 // that is killed takes its waiter along.
 // Rules: WAKE-4.1, WAKE-4.2, WAKE-4.3
@@ -111,10 +121,7 @@ func TestNewWaiterReplacesTheOneBefore(t *testing.T) {
 		t.Parallel()
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
-		host := exec.CommandContext(t.Context(), "sleep", "600")
-		if err := host.Start(); err != nil {
-			t.Fatal(err)
-		}
+		host := startIdleHost(t)
 		first := waitFor(t, b, dir, host, "one")
 		registered(t, dir, "one")
 		newer := waitFor(t, b, dir, host, "one")
@@ -142,10 +149,7 @@ func TestWaiterEndsWithinFiveSecondsOfItsHost(t *testing.T) {
 		t.Parallel()
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
-		host := exec.CommandContext(t.Context(), "sleep", "600")
-		if err := host.Start(); err != nil {
-			t.Fatal(err)
-		}
+		host := startIdleHost(t)
 		waiting := waitFor(t, b, dir, host, "one")
 		registered(t, dir, "one")
 
