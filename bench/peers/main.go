@@ -124,6 +124,9 @@ func printFigure(ctx context.Context, r row, o options) (err error) {
 	if err != nil {
 		return err
 	}
+	if q.close != nil {
+		defer func() { err = errors.Join(err, q.close()) }()
+	}
 
 	if o.profile != "" {
 		file, err := os.Create(o.profile)

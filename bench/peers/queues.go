@@ -67,12 +67,13 @@ type setup struct {
 	isNew       bool // the tables have to be created
 }
 
-// queue is an open job queue. It stays open until the process ends.
+// queue is an open job queue.
 type queue struct {
 	publish     func(context.Context, job) error
 	publishIn   func(context.Context, *sql.Tx, job) error
 	afterCommit func()                                            // nil unless the queue must be told
 	work        func(ctx context.Context, handle func(job)) error // until ctx ends
+	close       func() error                                      // nil unless the queue works in the background without workers
 }
 
 // backliteWithOurSync shows how much of a lead is due to our VFS, which syncs the log with fdatasync.
@@ -148,6 +149,7 @@ func openTundish(ctx context.Context, db *sql.DB, s setup) (queue, error) {
 			consumer := tundish.Consumer{Subscription: queueName, Subscriber: "worker", Workers: s.row.workers}
 			return box.Consume(ctx, consumer, func(_ context.Context, d tundish.Delivery) error { return decodeAndHandle(d.Payload, handle) })
 		},
+		close: box.Close,
 	}, err
 }
 
