@@ -20,6 +20,9 @@ func Docs(env *cli.Env) *cobra.Command {
 		Short: "Read the guides",
 		Long: `Read the built-in guides. This needs no configuration or database.
 
+A search finds the guides that contain TEXT, or else all of its words. So one or
+two keywords work better than a question.
+
 "tundish gen-completions SHELL" prints completions for bash, zsh, fish or
 powershell. "tundish gen-man DIR" writes man pages for all commands.`,
 		Example: `  tundish docs

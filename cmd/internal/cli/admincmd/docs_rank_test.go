@@ -45,6 +45,9 @@ func TestSearchPutsTheBestGuideFirst(t *testing.T) {
 		{"supabase", "postgres", "Hosted servers and poolers"},
 		{"migrations", "postgres", "Migrations"},
 		{"message read", "messages", "See whether a message was read"},
+		{"all agents", "messages", "Send to all agents, or to several"},
+		{"broadcast", "messages", "Send to all agents, or to several"},
+		{"agents reply loop forever", "wake", "Cost and rate limits"},
 		{"graceful shutdown", "workers", "Deploys"},
 	} {
 		found := findGuides(row.text)

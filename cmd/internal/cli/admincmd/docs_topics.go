@@ -47,7 +47,7 @@ func chapters() []chapter {
 			{"workers", "Run workers in production: settings, order and deploys"},
 		}},
 		{"Operate", []guide{
-			{"postgres", "Share an inbox between machines with PostgreSQL"},
+			{"postgres", "Share an inbox on PostgreSQL: poolers, migrations, failovers"},
 			{"maintenance", "Backups, retention, and running as a service"},
 			{"monitoring", "Prometheus metrics and alerts"},
 			{"security", "Who can read and write what"},
