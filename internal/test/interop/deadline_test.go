@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // holdWriteLock takes the write lock of the database as another SQLite program
@@ -22,6 +24,7 @@ func (s *site) holdWriteLock() (release func()) {
 // nothing.
 // Rules: PULL-11.1, PULL-11.2, PULL-11.6
 func TestPullGivesUpOnAHeldLockAtItsDeadline(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s, want := undelivered(t, b)
 		before := s.ok(b, "status")

@@ -154,6 +154,7 @@ func TestIdleDatabaseCanBeCopiedByHand(t *testing.T) {
 // The next hook that has nothing to deliver folds a short log.
 // Rules: STO-11.1
 func TestAnIdleHookFoldsAShortLog(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.private()

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // undelivered is a site with two items, which a pull of s by w would print.
@@ -170,6 +172,7 @@ func TestRedirectedOutputCountsAsDelivered(t *testing.T) {
 // deadline, or half a second without one, and publishers no longer than that.
 // Rules: PULL-11.4, PULL-12.5
 func TestStalledReaderHoldsAPullOnlyUntilItsDeadline(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		for _, blocking := range []bool{true, false} {
 			for _, env := range []string{"GAFF_TIMEOUT_MS=300", "GAFF_TIMEOUT_MS="} {
