@@ -73,7 +73,7 @@ type queue struct {
 	publishIn   func(context.Context, *sql.Tx, job) error
 	afterCommit func()                                            // nil unless the queue must be told
 	work        func(ctx context.Context, handle func(job)) error // until ctx ends
-	close       func() error                                      // nil unless the queue works in the background without workers
+	close       func() error                                      // nil if the queue needs no closing
 }
 
 // backliteWithOurSync shows how much of a lead is due to our VFS, which syncs the log with fdatasync.

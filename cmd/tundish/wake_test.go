@@ -103,7 +103,7 @@ func sessionIsLocked(t *testing.T, dir string) bool {
 	return filelock.LockedByOthers(file)
 }
 
-// startIdleHost starts a process that stands in for a host.
+// startIdleHost starts a sleeping process, which the test treats as an agent's host.
 func startIdleHost(t *testing.T) *exec.Cmd {
 	t.Helper()
 	host := exec.CommandContext(t.Context(), "sleep", "600")
