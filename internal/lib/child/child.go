@@ -1,5 +1,7 @@
 // Package child runs a user's program as the leader of a process group, so that it can be stopped together
 // with what it has started. The outbox and tundish work share it. Begin at [Start].
+//
+// [Capture] and [Output] collect the output of any other command.
 package child
 
 import (

@@ -7,10 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // Servers returns the servers at which a forge's tool is logged in, as watch.hosts would list them. Of several
@@ -62,7 +64,7 @@ func printedLogins(ctx context.Context, forge forges.Forge, getenv func(string) 
 		URL     string
 		SSHHost string `json:"ssh_host"`
 	}
-	out, _ := Tool(ctx, forge, getenv, forge.Logins.Arguments...).Output()
+	out, _ := child.Output(Tool(ctx, forge, getenv, forge.Logins.Arguments...), time.Second)
 	_ = json.Unmarshal(out, &printed) // a tool that fails has no login
 	for _, login := range printed {
 		logins = append(logins, toolLogin{login.URL, login.URL, login.SSHHost})

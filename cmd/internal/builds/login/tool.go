@@ -15,6 +15,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // The tools tell these two from their other failures only in words.
@@ -63,7 +64,7 @@ func query(ctx context.Context, server forges.Server, call forges.TokenQuery, lo
 	}
 	cmd := Tool(ctx, server.Forge, getenv, arguments...)
 	cmd.Stdin = strings.NewReader(server.FillFor(loginName, call.Input))
-	out, err := cmd.Output()
+	out, err := child.Output(cmd, time.Second)
 	if found := regexp.MustCompile(call.Pattern).FindSubmatch(out); found != nil && err == nil {
 		return toolReply{token: strings.TrimSpace(string(found[1])), isByBrowser: bytes.Contains(out, []byte("username=oauth2"))}
 	}
@@ -97,7 +98,7 @@ func (r toolReply) failure(server forges.Server, loginName string) error {
 // hand out for any server.
 func Tool(ctx context.Context, forge forges.Forge, getenv func(string) string, arguments ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, cmp.Or(getenv(forge.Token.PathVariable), forge.Tool), arguments...)
-	cmd.Dir, cmd.WaitDelay = string(os.PathSeparator), time.Second
+	cmd.Dir = string(os.PathSeparator)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
 		return slices.Contains(forge.Token.Variables, name) || slices.Contains(forge.Token.CloudVariables, name)

@@ -13,6 +13,7 @@ import (
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/internal/domain/forges"
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // groupByServer groups branches by their server, without duplicates. A git remote can name any server, so
@@ -110,8 +111,7 @@ func sshHostname(ctx context.Context, alias string) string {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "ssh", "-G", alias)
-	cmd.WaitDelay = time.Second
-	settings, _ := cmd.Output() // if ssh is missing or fails, it prints no host name
+	settings, _ := child.Output(cmd, time.Second) // if ssh is missing or fails, it prints no host name
 	for line := range strings.Lines(string(settings)) {
 		if name, ok := strings.CutPrefix(line, "hostname "); ok {
 			return strings.TrimSpace(name)

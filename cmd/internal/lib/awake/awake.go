@@ -5,6 +5,7 @@ package awake
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -62,7 +63,8 @@ func Try(ctx context.Context, program string) error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, append(flags(program), "true")...)
 	cmd.WaitDelay = time.Second
-	if said, err := cmd.CombinedOutput(); err != nil {
+	said, err := cmd.CombinedOutput()
+	if hasSucceeded := err == nil || errors.Is(err, exec.ErrWaitDelay); !hasSucceeded {
 		return fmt.Errorf("%s has failed: %s", program, cmp.Or(strings.Join(strings.Fields(string(said)), " "), err.Error()))
 	}
 	return nil

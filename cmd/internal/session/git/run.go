@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // run runs git in a folder and returns its output. No other function of tundish starts git.
@@ -24,8 +26,7 @@ func run(ctx context.Context, folder string, args ...string) (string, error) {
 		"GIT_NO_LAZY_FETCH=1", // a partial clone fetches the objects that it lacks
 		"GIT_ALLOW_PROTOCOL=", // older versions of git ignore the variable above, so allow no transport
 	)
-	cmd.WaitDelay = 200 * time.Millisecond // if git is a wrapper, its child may keep the pipes open
-	out, err := cmd.Output()
+	out, err := child.Output(cmd, 200*time.Millisecond) // if git is a wrapper, its child may keep the pipes open
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
 		first, _, _ := strings.Cut(string(failed.Stderr), "\n")
 		err = fmt.Errorf("%s (%w)", strings.TrimPrefix(first, "fatal: "), err)

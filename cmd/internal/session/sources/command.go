@@ -17,6 +17,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/git"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/internal/lib/capture"
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // The limits of a command (SRC-5.2).
@@ -43,9 +44,9 @@ func (r *Runner) runCommand(ctx context.Context) ([]byte, error) {
 	stdout := &limitedBuffer{onOverflow: func() { stop(fmt.Errorf("%s was stopped after it had printed 16 MiB", name)) }}
 	stderr := capture.NewTail()
 	cmd := exec.CommandContext(ctx, program, r.Source.Command[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = r.tracker.sessions.Home, stdout, io.MultiWriter(stderr, r.stderrCopy), time.Second
+	cmd.Dir, cmd.Stdout, cmd.Stderr = r.tracker.sessions.Home, stdout, io.MultiWriter(stderr, r.stderrCopy)
 	cmd.Env = append(cmd.Environ(), "PATH="+cmp.Or(strings.Join(searchPath, string(os.PathListSeparator)), os.DevNull)) // an empty PATH is relative
-	err = process.RunInGroup(cmd, r.noteCommand)
+	err = child.Capture(cmd, time.Second, func() error { return process.RunInGroup(cmd, r.noteCommand) })
 	r.noteCommand(0)
 	switch {
 	case ctx.Err() != nil:

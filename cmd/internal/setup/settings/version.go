@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/child"
 )
 
 // versionRange describes the versions of a host that tundish works with. The zero value accepts all.
@@ -45,14 +47,13 @@ func (s Settings) installedVersion(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, s.Start, "--version")
-	cmd.WaitDelay = time.Second
 	if variable := s.versions.folderVariable; variable != "" && cmd.Err == nil {
 		if scratch, err := os.MkdirTemp("", "tundish-version-"); err == nil {
 			defer func() { _ = os.RemoveAll(scratch) }() // it is in the temporary folder
 			cmd.Env = append(os.Environ(), variable+"="+scratch)
 		}
 	}
-	printed, err := cmd.Output()
+	printed, err := child.Output(cmd, time.Second)
 	if err != nil {
 		return "" // a number in an error message may be the version of something else
 	}
