@@ -55,6 +55,15 @@ type handlerResult struct {
 	retries     int64  // the attempts that the handler has made after the one that was leased
 	neverBegan  bool   // the handler was not called
 	hasCrashed  bool   // the handler ran in another program, which has died
+
+	report func(isStored bool) // nil unless the handler has returned a [trouble.WatchedError]
+}
+
+// tellHandler reports whether the result was stored, if the handler has asked for that.
+func (r handlerResult) tellHandler(isStored bool) {
+	if r.report != nil {
+		r.report(isStored)
+	}
 }
 
 // resultOf interprets the error that a handler returned. cause is the cause of the handler's
@@ -65,10 +74,17 @@ func resultOf(err, cause error) handlerResult {
 	if err == nil {
 		return handlerResult{}
 	}
-	if done, ok := errors.AsType[trouble.DoneError](err); ok {
-		return handlerResult{note: done.Note}
+
+	var r handlerResult
+	if watched, ok := errors.AsType[*trouble.WatchedError](err); ok {
+		r.report = watched.Report
 	}
-	r := handlerResult{disposition: failed, reason: fmt.Sprint(err), hasCrashed: errors.Is(err, trouble.ErrHandlerGone)}
+	if done, ok := errors.AsType[trouble.DoneError](err); ok {
+		r.note = done.Note
+		return r
+	}
+
+	r.disposition, r.reason, r.hasCrashed = failed, fmt.Sprint(err), errors.Is(err, trouble.ErrHandlerGone)
 	if retried, ok := errors.AsType[*trouble.RetriedError](err); ok {
 		r.retries = int64(retried.Retries)
 	}

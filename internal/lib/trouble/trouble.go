@@ -40,6 +40,17 @@ type RetriedError struct {
 func (e *RetriedError) Error() string { return e.Result.Error() }
 func (e *RetriedError) Unwrap() error { return e.Result }
 
+// WatchedError is the result of a consumer's handler that wants to know whether Result, which is not nil, was stored.
+// Consume calls Report once, in its own goroutine, before it reuses the handler's worker or returns. isStored is false
+// if the consumer no longer held the item, or could not confirm its commit.
+type WatchedError struct {
+	Result error
+	Report func(isStored bool)
+}
+
+func (e *WatchedError) Error() string { return e.Result.Error() }
+func (e *WatchedError) Unwrap() error { return e.Result }
+
 // Warning is a store's warning for a person. All fields but Text are optional.
 type Warning struct {
 	Text, Remedy     string

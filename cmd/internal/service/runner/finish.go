@@ -34,7 +34,7 @@ func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) e
 		}
 	}
 
-	ended := history.Event{Kind: history.RunEnded, Reason: history.RunFailed, Detail: fmt.Sprintf("%d done, %d dead", r.tries.Done, r.deaths.count)}
+	ended := history.Event{Kind: history.RunEnded, Reason: history.RunFailed, Detail: fmt.Sprintf("%d done, %d dead", r.acked, r.deaths.count)}
 	if isFinished {
 		ended.Reason = history.RunFinished
 	} else if wasInterrupted {
@@ -62,7 +62,7 @@ func (r *runner) finish(ctx context.Context, cause error, wasInterrupted bool) e
 
 // noteResults says what this run has done. allDone is the number in the counts that follow.
 func (r *runner) noteResults(allDone int64) {
-	if done := int64(r.tries.Done); done != allDone {
+	if done := int64(r.acked); done != allDone {
 		r.Note("this run has done %s", humanize.Count(done, "job"))
 	}
 	if r.Commits && r.tries.Done > 0 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -134,8 +135,7 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 	delete(r.postponed, d.ID)
 	switch verdict.Outcome {
 	case exits.Done:
-		r.noteDone(d, result)
-		return trouble.DoneError{Note: result.note}
+		return r.onceStored(d, trouble.DoneError{Note: result.note}, "has succeeded", func() { r.announceDone(d, result) })
 	case exits.Failed:
 		return r.fail(d, result)
 	case exits.Lost:
@@ -147,6 +147,19 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 		r.Note("job %d was interrupted, and goes back to the queue", d.ID)
 	}
 	return trouble.ErrGivenBack
+}
+
+// onceStored wraps a result for Consume, so that announce runs only after it is stored (WORK-3.7). outcome says
+// what the user is told otherwise.
+func (r *runner) onceStored(d app.Delivery, result error, outcome string, announce func()) error {
+	return &trouble.WatchedError{Result: result, Report: func(isStored bool) {
+		if isStored {
+			announce()
+			return
+		}
+		show := r.CommandLine("show", strconv.FormatInt(d.ID, 10))
+		r.Note("job %d %s, but its result may not have been stored; to see whether it will run again, run %s", d.ID, outcome, show)
+	}}
 }
 
 // endsWithin waits until ctx ends or the time has passed, and reports whether ctx has ended.
@@ -187,7 +200,10 @@ func (r *runner) noteStart(d app.Delivery) {
 	r.Note("%s%s", start, humanize.OneLine(titleOf(d), lineBytes-len(start)))
 }
 
-func (r *runner) noteDone(d app.Delivery, result programResult) {
+// announceDone counts and prints that a job is acked.
+func (r *runner) announceDone(d app.Delivery, result programResult) {
+	r.acked++
+
 	took := humanize.Span(int64(result.took.Seconds()))
 	switch {
 	case result.commit == "":
@@ -199,8 +215,22 @@ func (r *runner) noteDone(d app.Delivery, result programResult) {
 	}
 }
 
-// fail reports a failed attempt, and returns the job's error. It ends the run if the program seems broken.
+// fail returns the result of a failed attempt. It ends the run if the program seems broken.
 func (r *runner) fail(d app.Delivery, result programResult) error {
+	if r.tries.GivesUp() && !r.KeepsGoing {
+		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
+			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
+	}
+
+	failure := errors.New(result.describe())
+	if result.fault.IsFinal() {
+		failure = app.Park(failure)
+	}
+	return r.onceStored(d, failure, fmt.Sprintf("has failed (%s)", result.state), func() { r.announceFailure(d, result) })
+}
+
+// announceFailure prints what follows from a failed attempt, and records a dead letter.
+func (r *runner) announceFailure(d app.Delivery, result programResult) {
 	sequel := "it returns in " + humanize.Span(r.rules.Lease)
 	retryAt := time.Now().Add(r.leaseLength())
 	if !d.ExpiresAt.IsZero() && !d.ExpiresAt.After(retryAt) {
@@ -212,14 +242,6 @@ func (r *runner) fail(d app.Delivery, result programResult) error {
 		r.record(history.Event{Kind: history.JobDied, Items: []int64{d.ID}, Detail: result.state})
 	}
 	r.Note("job %d has failed (%s); %s", d.ID, result.state, sequel)
-	if r.tries.GivesUp() && !r.KeepsGoing {
-		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
-			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
-	}
-	if result.fault.IsFinal() {
-		return app.Park(errors.New(result.describe()))
-	}
-	return errors.New(result.describe())
 }
 
 // announcePause prints that the runner pauses. Only the first pause in a row is worth a notification.

@@ -77,9 +77,10 @@ type runner struct {
 	end      context.CancelCauseFunc // ends the run
 	jobEnded chan struct{}           // wakes the watcher
 
-	// These belong to the handler while Consume runs.
+	// While Consume runs, these belong to the handler, and between two jobs to the report of its result.
 	rules        inbox.Rules // as they were last read
 	tries        exits.Run
+	acked        int            // the jobs whose acks it has stored
 	pause        time.Duration  // that the last try has asked for
 	postponed    map[int64]bool // the jobs whose last try has used no attempt
 	tasksAtStart []tasks.Task   // the file may have changed since
