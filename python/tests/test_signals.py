@@ -8,8 +8,7 @@ import pytest
 from conftest import Command, payloads, python
 
 
-# Ctrl-C reaches the whole group of the terminal. It comes again until it is noticed: Python
-# misses a signal that arrives right before it begins to wait.
+# Ctrl-C reaches the whole group of the terminal. It comes again until it is noticed.
 CTRL_C = """
 def interrupted(*_):
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -55,6 +54,24 @@ assert box._core.child is child
 """
     done = python(CTRL_C + code, path)
     assert (done.stdout, done.stderr, done.returncode) == ("interrupted\nlast\n", "", 0)
+
+
+# Rules: PY-3.7
+def test_signal_that_does_not_wake_the_main_thread(path: pathlib.Path) -> None:
+    """The system may give a signal to any thread. Here it is that of the job."""
+    code = """
+def handle(job):
+    time.sleep(0.2)  # lets the main thread begin to wait
+    signal.pthread_kill(threading.get_ident(), signal.SIGTERM)
+def stop(*_):
+    raise SystemExit(7)
+signal.signal(signal.SIGTERM, stop)
+box.publish('q', 1)
+with box:
+    box.consume('jobs', handle, queue='q')
+"""
+    done = python(code, path)
+    assert (done.stderr, done.returncode) == ("", 7)
 
 
 # With sys.setprofile(step), the signal comes when so many steps are left.

@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 from collections.abc import Callable
+from concurrent.futures import Future
 
 from ._steps import Core, Steps, T
+
+# Python runs a signal's handler only while the main thread is awake. A signal that comes just before a wait, or that
+# reaches another thread, does not wake it. So the main thread waits for at most so many seconds at a time.
+_SIGNAL_DELAY = 1.0
 
 
 def _run(core: Core, call: Callable[[Core], Steps[T]]) -> T:
@@ -24,7 +30,7 @@ def _wait(steps: Steps[T]) -> T:
         future = next(steps)
         while True:
             try:
-                answer = future.result()
+                answer = _result(future)
             except BaseException as error:
                 future = steps.throw(error)
             else:
@@ -32,6 +38,18 @@ def _wait(steps: Steps[T]) -> T:
     except StopIteration as end:
         done: T = end.value
         return done
+
+
+def _result(future: Future[T]) -> T:
+    """Wait for a result, and miss no signal meanwhile."""
+    if threading.current_thread() is threading.main_thread():
+        # The timeout of Future.result would not do: its TimeoutError looks like one that a signal's handler raises.
+        pending = threading.Lock()
+        pending.acquire()
+        future.add_done_callback(lambda _: pending.release())
+        while not future.done():
+            pending.acquire(timeout=_SIGNAL_DELAY)
+    return future.result()
 
 
 async def _await(steps: Steps[T]) -> T:
