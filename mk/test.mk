@@ -87,7 +87,7 @@ RACE := ./adapters/deliver_% ./adapters/internal/httpsend ./adapters/internal/sq
 	./cmd/internal/cli ./cmd/internal/cli/outboxcmd ./cmd/internal/mcpserver ./cmd/internal/service% \
 	./cmd/internal/lib/awake ./cmd/internal/lib/loopback ./cmd/internal/lib/monitor ./cmd/internal/web ./cmd/internal/webhooks \
 	./cmd/internal/session ./cmd/internal/session/notifier ./cmd/internal/session/process \
-	./internal/lib/child ./internal/lib/stdio ./internal/lib/walwatch ./internal/relay \
+	./internal/lib/activetime ./internal/lib/child ./internal/lib/stdio ./internal/lib/walwatch ./internal/relay \
 	./internal/test/ordertest ./internal/test/shoptest ./internal/test/skips
 RACED = $(if $(HAVE_CC),$(filter $(RACE),$(WITH_TESTS)))
 PLAIN = $(filter-out $(COMMAND) $(SCENARIOS) $(RACED),$(WITH_TESTS))

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/activetime"
 )
 
 // delivery is the io.Writer to which a pull prints. It connects the pull, which holds the
@@ -94,8 +96,8 @@ func (d *delivery) SetWriteDeadline(t time.Time) error {
 // response. It gives up at the deadline or when the call ends, unless the connection has begun to
 // write. That write has the same deadline.
 func (d *delivery) Write(text []byte) (int, error) {
-	timeout := time.NewTimer(time.Until(d.deadline()))
-	defer timeout.Stop()
+	timeout, stop := activetime.WithTimeout(context.Background(), time.Until(d.deadline()))
+	defer stop()
 	if d.hasOutput.Swap(true) {
 		return 0, errors.New("the call has its answer already")
 	}
@@ -105,7 +107,7 @@ func (d *delivery) Write(text []byte) (int, error) {
 	select {
 	case err = <-d.written:
 		return d.writeResult(text, err)
-	case <-timeout.C:
+	case <-timeout.Done():
 	case <-d.callDone:
 		err = d.callErr()
 	}

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/activetime"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -170,7 +171,7 @@ func (s *server) authenticated(next http.Handler) http.Handler {
 // user's tundish web, and another error if the server has a different person, database or read-only
 // mode.
 func (s *server) joinRunningServer(ctx context.Context, portErr error) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := activetime.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 
 	base := "http://" + s.Listen

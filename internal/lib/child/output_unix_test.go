@@ -26,6 +26,7 @@ func TestOutputOfAMissingProgramIsAnError(t *testing.T) {
 	}
 }
 
+// Rules: CMD-6.2
 func TestOutputDoesNotWaitForAChildThatKeepsThePipes(t *testing.T) {
 	cmd := exec.Command("sh", "-c", "exec 3<&0; cat <&3 & echo result") // cat ends with its input
 	input, keepOpen, err := os.Pipe()
@@ -41,6 +42,7 @@ func TestOutputDoesNotWaitForAChildThatKeepsThePipes(t *testing.T) {
 }
 
 // This test must not be parallel, because it would suspend the others too.
+// Rules: CMD-6.2
 func TestSuspensionDoesNotCutOffOutput(t *testing.T) {
 	short.Skip(t)
 	const script = `(sleep 0.2; kill -STOP $PPID; sleep 4; kill -CONT $PPID; sleep 0.1; echo last) & echo first`

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/activetime"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -41,7 +42,7 @@ func (m LockFiles) LockNames(ctx context.Context) (release func()) {
 	if err != nil {
 		return func() {}
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	ctx, cancel := activetime.WithTimeout(ctx, time.Second)
 	defer cancel()
 	filelock.Await(ctx, file)
 	return func() { _ = file.Close() }

@@ -15,6 +15,12 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
+// A pull is too slow for a hook if it takes more than slowPull, because gaff allows 400 ms. A trial ends after longestPull.
+const (
+	slowPull    = 300 * time.Millisecond
+	longestPull = 2 * time.Second
+)
+
 // checkExpressions checks that a subscription's filter and template work, and that a pull is fast enough
 // for a hook. It marks nothing as delivered.
 func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
@@ -29,15 +35,13 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.B
 			"; then, to get all kept items again, also those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
 	}
 
-	const slow, longest = 300 * time.Millisecond, 2 * time.Second // gaff allows 400 ms
-	ctx, cancel := context.WithTimeout(ctx, longest)
-	defer cancel()
-	begun := time.Now()
-	pulled, err := in.Peek(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: 9000}, io.Discard)
-	took := time.Since(begun)
+	pulled, took, err := timePull(ctx, in, b)
+	if took > slowPull { // a stall of the machine may be to blame
+		pulled, took, err = timePull(ctx, in, b)
+	}
 
 	switch {
-	case ctx.Err() != nil, err == nil && took > slow:
+	case took >= longestPull, err == nil && took > slowPull:
 		d.bad("expressions", fmt.Sprintf("a pull of %s by %s takes %d ms, and a hook may have 400", b.Subscription, b.Subscriber, took.Milliseconds()),
 			"make the filter simpler, or let "+b.Subscriber+" pull more often")
 	case err != nil:
@@ -49,6 +53,16 @@ func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.B
 	for _, skip := range pulled.Skipped {
 		d.bad("expressions", "a pull skips "+skip.Subscription+": "+fmt.Sprint(skip.Reason), change)
 	}
+}
+
+// timePull tries the pull of a hook, and returns how long it has taken.
+func timePull(ctx context.Context, in *app.Inbox, b app.BindingStatus) (app.Pulled, time.Duration, error) {
+	begun := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, longestPull)
+	defer cancel()
+
+	pulled, err := in.Peek(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: 9000}, io.Discard)
+	return pulled, time.Since(begun), err
 }
 
 // waitingMailBytes is the size of the pull that checkWaitingMail tries. It covers many hooks.
