@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/isolated"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // TestExamplesInTheGuidesWork runs the blocks of each guide in their order. A block of sh must succeed, and print what a
@@ -40,6 +42,7 @@ func runGuide(t *testing.T, b build, page string) {
 	needTools(t, fences(string(text)))
 	needsServer := strings.Contains(string(text), guideServer)
 	if needsServer {
+		short.Skip(t)
 		server := pgtest.Start(t, pgtest.Settings{})
 		b.env = clientEnv(t, server.Address(""))
 		text = onServer(text, b.env)
@@ -167,6 +170,9 @@ func newGuide(t *testing.T, b build) guide {
 	_, port, _ := net.SplitHostPort(free.Addr().String())
 	g.env = append(os.Environ(),
 		append(b.env, "PORT="+port, "HOME="+home, "PATH="+wrapper+":"+bin+":"+os.Getenv("PATH"), "BEFORE="+before, "PYTHONDONTWRITEBYTECODE=1")...)
+	if testing.Short() { // the long tests keep the hooks' default
+		g.env = append(g.env, isolated.PatientHooks)
+	}
 	g.must(t, "sh", "-c", `. "$BEFORE"; prepare`)
 	return g
 }

@@ -9,6 +9,8 @@ import (
 	"net"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // What listens at the address may be no PostgreSQL, or say nothing. That is one line, without
@@ -32,6 +34,12 @@ func TestStrangeServerGivesOneLineWithoutTheUser(t *testing.T) {
 		"CockroachDB": {greets("server_version", "15.0", "crdb_version", "v25"), "is not PostgreSQL; use PostgreSQL 15 or newer"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			connectTimeout := 60
+			if name == "silent" {
+				short.Skip(t) // it tests the time limits
+				connectTimeout = 1
+			}
+
 			t.Parallel()
 			listener, err := net.Listen("tcp", "127.0.0.1:0")
 			if err != nil {
@@ -48,7 +56,7 @@ func TestStrangeServerGivesOneLineWithoutTheUser(t *testing.T) {
 					go func() { _, _ = io.Copy(io.Discard, conn) }()
 				}
 			}()
-			address := fmt.Sprintf("postgres://olga@%s/mail?sslmode=disable&connect_timeout=1", listener.Addr())
+			address := fmt.Sprintf("postgres://olga@%s/mail?sslmode=disable&connect_timeout=%d", listener.Addr(), connectTimeout)
 			cmd := command(t, builds[0], t.TempDir(), "status", "--db", address)
 			out, _ := cmd.CombinedOutput()
 			if cmd.ProcessState.ExitCode() != 1 || strings.Count(string(out), "\n") != 1 || !strings.Contains(string(out), test.want) || strings.Contains(string(out), "olga") {

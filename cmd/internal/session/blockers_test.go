@@ -24,7 +24,7 @@ func (w *window) failTurn(code string, reset int64) {
 
 // transcribed begins a session with a transcript. The inbox has the time of the machine.
 func (d desk) transcribed(host string) *window {
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	w := d.start(host, d.clone("app", "me/app", "main"))
 	w.hook.Input.Transcript = filepath.Join(d.Home, "transcript.jsonl")
 	w.fire("SessionStart")

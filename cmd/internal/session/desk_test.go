@@ -203,6 +203,7 @@ func (w *window) fire(event string) string {
 	d.Event, _ = d.Host.Event(event)
 	_, err := w.Deliver(w.Context(), w.inbox, &d)
 	w.must(err)
+	w.clock.catchUp()
 	return out.String()
 }
 
@@ -224,6 +225,7 @@ func (w *window) woken() string {
 			break
 		}
 	}
+	w.clock.catchUp()
 	return strings.Join(w.texts, "")
 }
 

@@ -17,7 +17,7 @@ import (
 // Rules: HEAL-3.1
 func TestAMissingWaiterIsListedAndNotifiesOnlyOfMailThatWakes(t *testing.T) {
 	d := newDesk(t)
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	w := d.start("claude-code", d.clone("app", "me/app", "fix"))
 	w.hook.Recipes = []string{"github-watch"}
 	w.hook.Launch.WaiterArgs = func() []string { return []string{"wake"} }

@@ -82,7 +82,7 @@ func TestThreeAgentsFinishSixtyJobsInANight(t *testing.T) {
 
 func newShift(t *testing.T, seed uint64) *shift {
 	n := &shift{desk: newDesk(t), random: rand.New(rand.NewPCG(seed, 0)), holder: map[int64]*shiftAgent{}, done: map[int64]bool{}}
-	n.clock.now = time.Now()
+	n.clock.followMachine()
 	n.mishaps = slices.Repeat([]string{"quit", "kill", "limit", "sleep", "forgets once", "forgets"}, 2)
 	n.random.Shuffle(len(n.mishaps), func(i, j int) { n.mishaps[i], n.mishaps[j] = n.mishaps[j], n.mishaps[i] })
 	rules := inbox.DefaultRules("todo")

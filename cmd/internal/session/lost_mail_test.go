@@ -154,7 +154,7 @@ func TestLostMailThatHasExpiredOrWasRemovedCountsAsDropped(t *testing.T) {
 
 	d.send("app.claude", "third")
 	d.has(c.begin(), "third")
-	d.clock.now = time.Now() // the turn may still run, so the loss is not known when the item goes
+	d.clock.now = c.lastHookAt() // the turn may still run, so the loss is not known when the item goes
 	d.purge("mail:app.claude")
 	printed = c.say()
 	d.has(printed, "dropped=1")
@@ -459,7 +459,7 @@ func TestABackgroundProcessGetsItsRoleOnlyWithAPrompt(t *testing.T) {
 // Rules: RCPT-3.7
 func TestATurnThatRunsInTheBackgroundKeepsItsMail(t *testing.T) {
 	d := newDesk(t)
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	folder := d.clone("app", "me/app", "main")
 	open := func(transcript string) *window {
 		w := d.start("codex", folder, "codex")

@@ -17,12 +17,26 @@ import (
 )
 
 // clock is moved by the test, and by those who sleep.
-type clock struct{ now time.Time }
+type clock struct {
+	now            time.Time
+	followsMachine bool // catchUp moves it too
+}
 
 func (c *clock) Now() time.Time           { return c.now }
 func (c *clock) Elapsed() time.Duration   { return c.now.Sub(time.Unix(0, 0)) }
 func (c *clock) sleep(left time.Duration) { c.now = c.now.Add(left) }
 func (c *clock) until(end time.Time) bool { return c.now.Before(end) }
+
+// followMachine sets the clock to the machine's time, for tests that compare the two.
+func (c *clock) followMachine() { c.now, c.followsMachine = time.Now(), true }
+
+// catchUp follows a step that has stored the machine's time, as hooks and files do. Otherwise, a stall before that step
+// would shorten the pauses that the test makes after it.
+func (c *clock) catchUp() {
+	if now := time.Now(); c.followsMachine && c.now.Before(now) {
+		c.now = now
+	}
+}
 
 // night is an agent's idle session, with what it was woken with.
 type night struct {
@@ -33,7 +47,7 @@ type night struct {
 }
 
 func newNight(t *testing.T) *night {
-	n := &night{T: t, clock: &clock{time.Date(2026, 12, 16, 22, 0, 0, 0, time.UTC)}}
+	n := &night{T: t, clock: &clock{now: time.Date(2026, 12, 16, 22, 0, 0, 0, time.UTC)}}
 	var err error
 	n.inbox, err = app.New(app.Options{
 		Store: memory.New().Open(), Clock: n.clock, Expressions: jq.New(), Payloads: payload.New(),

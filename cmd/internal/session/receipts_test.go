@@ -37,6 +37,7 @@ func (d desk) appendTo(path, line string) {
 	_, err = file.WriteString(line + "\n")
 	d.must(err)
 	d.must(file.Close())
+	d.clock.catchUp()
 }
 
 // talk is a session of Claude Code whose hooks name their turns, and whose transcript has the greeting.
@@ -46,7 +47,7 @@ type talk struct {
 }
 
 func (d desk) talk() *talk {
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	c := &talk{window: d.start("claude-code", d.clone("app", "me/app", "main"))}
 	c.hook.Input.Transcript = filepath.Join(d.Home, "transcript.jsonl")
 	c.log("attachment", c.fire("SessionStart"))
@@ -67,6 +68,9 @@ func (c *talk) begin() string {
 	c.hook.Input.Turn = strconv.Itoa(c.turns)
 	return c.typed()
 }
+
+// lastHookAt returns the machine's time at the session's last hook.
+func (c *talk) lastHookAt() time.Time { return time.UnixMicro(c.record().WorkedAt) }
 
 // answer logs what a hook has printed and the model's answer, and ends the turn.
 func (c *talk) answer(printed string) string {
@@ -443,7 +447,7 @@ func TestLostMailPrecedesTheNewMailOfAWakeUp(t *testing.T) {
 	d.has(c.begin(), "mistake")
 	d.send("app.claude", "correction")
 
-	d.clock.now = time.Now().Add(-4 * time.Second) // woken lets these pass, so it looks just after Esc
+	d.clock.now = c.lastHookAt().Add(-4 * time.Second) // woken lets these pass, so it looks just after Esc
 	d.is(c.woken(), "")
 	before, _, _ := strings.Cut(c.woken(), "correction")
 	d.has(before, "mistake")

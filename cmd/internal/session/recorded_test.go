@@ -89,7 +89,7 @@ type player struct {
 // play plays the recording of a situation, such as "codex/review".
 func play(t *testing.T, situation string, garble func(step, text string) string) *player {
 	d := newDesk(t)
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	p := &player{desk: d, host: filepath.Dir(situation), folder: filepath.Join(d.Home, "work"), garble: garble, byID: map[string]*window{}}
 	d.must(os.Mkdir(p.folder, 0o700))
 	p.spawn()

@@ -60,7 +60,7 @@ func TestOnlyItsRecipientsStartASourceAndTheyParseTheFileOnce(t *testing.T) {
 // Rules: SRC-6.2
 func TestAMissingWaiterNotifiesIfASourceWaitsForIt(t *testing.T) {
 	d := newDesk(t)
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	w := d.start("claude-code", d.clone("app", "me/app", "fix"))
 	w.hook.Launch.WaiterArgs = func() []string { return []string{"wake"} }
 	w.fire("SessionStart")
@@ -98,7 +98,7 @@ func TestARunFailsWithoutItsDatabaseOrItsEntry(t *testing.T) {
 // Rules: SRC-2.4
 func TestSourcesLeaveHalfOfTheWakeUpsToOtherMail(t *testing.T) {
 	d := newDesk(t)
-	d.clock.now = time.Now()
+	d.clock.followMachine()
 	w := d.claude(d.clone("app", "me/app", "fix"), "app.claude")
 	d.isEmpty(w.woken())
 	wasWoken := func(times int) {

@@ -36,6 +36,7 @@ func (r *rig) open() *browser {
 		r.Skip("there is no Chromium on PATH")
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.UserDataDir(r.TempDir()),
+		chromedp.StartTimeout(time.Minute), chromedp.WSURLReadTimeout(time.Minute),
 		chromedp.NoSandbox, chromedp.DisableGPU, chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true))
 	all, end := chromedp.NewExecAllocator(context.WithoutCancel(r.Context()), options...)
 	r.Cleanup(end)

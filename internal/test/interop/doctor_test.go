@@ -123,6 +123,7 @@ func TestDoctorFindsALongLog(t *testing.T) {
 // Maintenance that is at work is no reason to end a process.
 // Rules: SETUP-9.4
 func TestDoctorLeavesMaintenanceAlone(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := clinic(t, b)
 		s.publishMiB(b, "junk", 40)

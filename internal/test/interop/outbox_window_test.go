@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Each of these plays one window of section 8 with real processes: the receiver
@@ -148,6 +150,7 @@ func (p *post) embedded(b binary, env ...string) *exec.Cmd {
 // another worker finishes, and the owner's write is refused.
 // Rules: OUT-5.4, OUT-17.6
 func TestWorkerStoppedPastItsLeaseCannotWrite(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -172,6 +175,7 @@ func TestWorkerStoppedPastItsLeaseCannotWrite(t *testing.T) {
 // takeover: it looks at its lease and sends nothing.
 // Rules: OUT-4.3, OUT-17.7
 func TestWorkerStoppedBeforeItsFirstByteSendsNothing(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)

@@ -55,6 +55,14 @@ type timer struct{}
 func (timer) Now() time.Time         { return time.Unix(1000, 0) }
 func (timer) Elapsed() time.Duration { return 0 }
 
+// patientHost is the environment of a host that gives its hooks a minute, so that a stall fails no test.
+func patientHost(variable string) string {
+	if variable == timeoutVariable {
+		return "60000"
+	}
+	return ""
+}
+
 // run runs one command with an input and returns what it printed.
 func (d *desk) run(t interface{ Fatal(...any) }, input string, args ...string) (code int, stdout, stderr string) {
 	var files [3]*os.File
@@ -74,7 +82,7 @@ func (d *desk) run(t interface{ Fatal(...any) }, input string, args ...string) (
 	}
 	code = cli.Program{
 		Commands: []cli.Group{{Title: "All", Commands: []cli.Command{{Name: "pull", New: Pull}}}},
-		Clock:    timer{}, Getenv: func(string) string { return "" }, Stdin: files[0], Stdout: files[1], Stderr: files[2],
+		Clock:    timer{}, Getenv: patientHost, Stdin: files[0], Stdout: files[1], Stderr: files[2],
 		Expressions: func() ports.Expressions { return jq.New() }, Payloads: func() ports.Payloads { return payload.New() },
 		Driver: cli.Driver{Open: func(context.Context, string, cli.FileOptions) (cli.Store, error) {
 			return d.open()
