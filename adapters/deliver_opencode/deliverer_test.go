@@ -163,9 +163,15 @@ func TestCutAfterTheFirstByteIsUnknownAndNotRepeated(t *testing.T) {
 		"hangs":       hang,
 	} {
 		t.Run(name, func(t *testing.T) {
+			limit := time.Minute
+			if name == "hangs" {
+				short.Skip(t) // it tests the limit
+				limit = 300 * time.Millisecond
+			}
+
 			address, requests := rawPeer(t, then)
 			d := mustDeliverer(t, address, Options{})
-			outcome(t, d.Deliver(within(t, 300*time.Millisecond), sendOf(anEntry())), outbox.UnknownOutcome)
+			outcome(t, d.Deliver(within(t, limit), sendOf(anEntry())), outbox.UnknownOutcome)
 			if got := <-requests; !strings.HasPrefix(got, "POST /session/ses_1/prompt_async ") {
 				t.Errorf("the server got %q", got)
 			}

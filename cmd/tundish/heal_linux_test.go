@@ -214,6 +214,7 @@ func TestTheNotifierRestartsAPollerThatWasKilledAfterTheLastSession(t *testing.T
 
 // Rules: HEAL-3.1
 func TestAStuckWaiterDoesNotCountAsListening(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	u := newUnattended(t, builds[0], "claude-code").begin()
 	u.await("mail can wake the session", func() bool { return strings.Contains(u.output("agents --json"), `"can_wake":true`) })

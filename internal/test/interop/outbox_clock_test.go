@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // A worker is killed, and the clock goes back by three hours. Another worker
@@ -31,6 +33,7 @@ func TestKilledWorkersLaneIsFreedAfterTheClockGoesBack(t *testing.T) {
 // look around all the while, and none runs it too.
 // Rules: OUT-7.7
 func TestSlowHookOfALivingWorkerRunsOnce(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)

@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/tundishtest"
 )
 
@@ -232,6 +233,7 @@ func TestRelayReportsAnOutageOnceAndOutlastsIt(t *testing.T) {
 
 // Rules: LIB-8.2
 func TestSeveralRelaysMoveEachMessageOnceAndInOrder(t *testing.T) {
+	short.Skip(t)
 	folder := t.TempDir()
 	s := openShop(t, folder)
 	var want []string

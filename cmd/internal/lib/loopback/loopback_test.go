@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/test/short"
 )
 
 // Rules: SEC-1.1
@@ -46,6 +47,7 @@ func TestOnlyLoopbackHostsAreAnswered(t *testing.T) {
 // Thousands of connections that send nothing keep nobody out.
 // Rules: SEC-1.2
 func TestSilentConnectionsKeepNobodyOut(t *testing.T) {
+	short.Skip(t)
 	l, err := Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
