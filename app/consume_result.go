@@ -62,7 +62,7 @@ type handlerResult struct {
 // tellHandler reports whether the result was stored, if the handler has asked for that.
 func (r handlerResult) tellHandler(isStored bool) {
 	if r.report != nil {
-		r.report(isStored)
+		r.report(isStored && r.disposition != deferred) // a shutdown turns a failure into a deferral
 	}
 }
 

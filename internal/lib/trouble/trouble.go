@@ -40,9 +40,10 @@ type RetriedError struct {
 func (e *RetriedError) Error() string { return e.Result.Error() }
 func (e *RetriedError) Unwrap() error { return e.Result }
 
-// WatchedError is the result of a consumer's handler that wants to know whether Result, which is not nil, was stored.
-// Consume calls Report once, in its own goroutine, before it reuses the handler's worker or returns. isStored is false
-// if the consumer no longer held the item, or could not confirm its commit.
+// WatchedError is the result of a consumer's handler that wants to know whether Result, a success or a failure, was
+// stored. Consume calls Report once, before it reuses the handler's worker or returns. Report must not block, because
+// no lease is renewed meanwhile. isStored is false if the consumer no longer held the item, has given it back at a
+// shutdown, or could not confirm its commit.
 type WatchedError struct {
 	Result error
 	Report func(isStored bool)

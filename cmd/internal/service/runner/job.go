@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -27,6 +26,7 @@ const (
 // handle runs the program for a job, and returns the result for Consume. ctx is that of the run, and lease that
 // of the handler. pause makes the runner take no job for a while.
 func (r *runner) handle(ctx, lease context.Context, d app.Delivery, pause func()) error {
+	r.announcing.Wait()
 	if err := r.admit(ctx, d); err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 	delete(r.postponed, d.ID)
 	switch verdict.Outcome {
 	case exits.Done:
-		return r.onceStored(d, trouble.DoneError{Note: result.note}, "has succeeded", func() { r.announceDone(d, result) })
+		return r.announceLater(trouble.DoneError{Note: result.note}, func(isStored bool) { r.announceSuccess(ctx, d, result, isStored) })
 	case exits.Failed:
 		return r.fail(d, result)
 	case exits.Lost:
@@ -147,19 +147,6 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 		r.Note("job %d was interrupted, and goes back to the queue", d.ID)
 	}
 	return trouble.ErrGivenBack
-}
-
-// onceStored wraps a result for Consume, so that announce runs only after it is stored (WORK-3.7). outcome says
-// what the user is told otherwise.
-func (r *runner) onceStored(d app.Delivery, result error, outcome string, announce func()) error {
-	return &trouble.WatchedError{Result: result, Report: func(isStored bool) {
-		if isStored {
-			announce()
-			return
-		}
-		show := r.CommandLine("show", strconv.FormatInt(d.ID, 10))
-		r.Note("job %d %s, but its result may not have been stored; to see whether it will run again, run %s", d.ID, outcome, show)
-	}}
 }
 
 // endsWithin waits until ctx ends or the time has passed, and reports whether ctx has ended.
@@ -200,21 +187,6 @@ func (r *runner) noteStart(d app.Delivery) {
 	r.Note("%s%s", start, humanize.OneLine(titleOf(d), lineBytes-len(start)))
 }
 
-// announceDone counts and prints that a job is acked.
-func (r *runner) announceDone(d app.Delivery, result programResult) {
-	r.acked++
-
-	took := humanize.Span(int64(result.took.Seconds()))
-	switch {
-	case result.commit == "":
-		r.Note("job %d is done after %s", d.ID, took)
-	case result.took == 0:
-		r.Note("job %d is done, because an earlier run has made its commit %s", d.ID, commits.Short(result.commit))
-	default:
-		r.Note("job %d is done after %s, as commit %s", d.ID, took, commits.Short(result.commit))
-	}
-}
-
 // fail returns the result of a failed attempt. It ends the run if the program seems broken.
 func (r *runner) fail(d app.Delivery, result programResult) error {
 	if r.tries.GivesUp() && !r.KeepsGoing {
@@ -226,22 +198,7 @@ func (r *runner) fail(d app.Delivery, result programResult) error {
 	if result.fault.IsFinal() {
 		failure = app.Park(failure)
 	}
-	return r.onceStored(d, failure, fmt.Sprintf("has failed (%s)", result.state), func() { r.announceFailure(d, result) })
-}
-
-// announceFailure prints what follows from a failed attempt, and records a dead letter.
-func (r *runner) announceFailure(d app.Delivery, result programResult) {
-	sequel := "it returns in " + humanize.Span(r.rules.Lease)
-	retryAt := time.Now().Add(r.leaseLength())
-	if !d.ExpiresAt.IsZero() && !d.ExpiresAt.After(retryAt) {
-		sequel = "it expires before its retry, so it does not run again"
-	}
-	if result.fault.IsFinal() || int64(d.Attempt) >= r.rules.MaxAttempts {
-		sequel = "it is now a dead letter"
-		r.deaths.add(d.ID, titleOf(d), result.describe())
-		r.record(history.Event{Kind: history.JobDied, Items: []int64{d.ID}, Detail: result.state})
-	}
-	r.Note("job %d has failed (%s); %s", d.ID, result.state, sequel)
+	return r.announceLater(failure, func(isStored bool) { r.announceFailure(d, result, isStored) })
 }
 
 // announcePause prints that the runner pauses. Only the first pause in a row is worth a notification.

@@ -2,7 +2,7 @@
 // the jobs and stores their results, and package exits judges how a program has ended.
 //
 // Begin at [Run]. file_sync.go fills the queue from a file, job.go runs one program, commit.go checks and commits its
-// work, and watch.go notices the end of the queue.
+// work, announce.go prints its result, and watch.go notices the end of the queue.
 package runner
 
 import (
@@ -77,10 +77,12 @@ type runner struct {
 	end      context.CancelCauseFunc // ends the run
 	jobEnded chan struct{}           // wakes the watcher
 
-	// While Consume runs, these belong to the handler, and between two jobs to the report of its result.
+	announcing sync.WaitGroup // has the announcement of the last job's result; the next handler waits for it
+
+	// While Consume runs, these belong to the handler, and then to that announcement.
 	rules        inbox.Rules // as they were last read
 	tries        exits.Run
-	acked        int            // the jobs whose acks it has stored
+	acked        int            // how many of this run's jobs have an ack
 	pause        time.Duration  // that the last try has asked for
 	postponed    map[int64]bool // the jobs whose last try has used no attempt
 	tasksAtStart []tasks.Task   // the file may have changed since
@@ -174,6 +176,7 @@ func (r *runner) consume(ctx context.Context) error {
 			return r.handle(ctx, lease, d, stopTaking)
 		})
 		stopTaking()
+		r.announcing.Wait()
 		if err != nil {
 			mayRecover := trouble.Temporary(err) && r.tries.Pauses > 0 // one outage can hit the program and the database
 			if !mayRecover && ctx.Err() == nil {

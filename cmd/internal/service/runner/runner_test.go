@@ -17,6 +17,8 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/history"
 	"github.com/tundish-go/tundish/cmd/internal/service/runner"
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/short"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -54,5 +56,28 @@ func TestRunnersThatStartTogetherDoEachJobOnceAndNotifyOnce(t *testing.T) {
 		if job, err := s.Inbox.Job(t.Context(), id); err != nil || len(job.Acks) != 1 || job.Acks[0].Note != fmt.Sprint(id) {
 			t.Errorf("job %d has the acks %+v (%v)", id, job.Acks, err)
 		}
+	}
+}
+
+// A terminal blocks after Ctrl-S. The job that was leased meanwhile has only one attempt.
+// Rules: WORK-3.7
+func TestBlockedTerminalCostsTheNextJobNoAttempt(t *testing.T) {
+	short.Skip(t)
+	const lease = 3 * time.Second
+	s := newSite(t)
+	rules := inbox.Rules{Queue: "jobs", Share: inbox.One, Consume: inbox.OnAck, Limit: 1, Lease: int64(lease.Seconds()), MaxAttempts: 1}
+	s.must(s.healthy.Inbox.Subscribe(t.Context(), app.Subscribe{Name: "jobs", Subscriber: "worker", Rules: &rules}))
+	for range 2 {
+		s.must(s.healthy.Inbox.Publish(t.Context(), app.Message{Queue: "jobs", Payload: []byte("1")}))
+	}
+	s.onNote = func(note string) {
+		if strings.HasPrefix(note, "job 1 is done") {
+			time.Sleep(lease + time.Second) // long enough for a lease to end, unless it is renewed
+		}
+	}
+
+	err := runner.Run(t.Context(), s.healthy, s.options)
+	if notes := s.output.String(); err != nil || !strings.Contains(notes, "job 2 is done") || strings.Contains(notes, "in time") {
+		t.Errorf("the run has ended with %v:\n%s", err, notes)
 	}
 }

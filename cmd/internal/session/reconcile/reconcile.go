@@ -15,7 +15,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/cmd/internal/session/workers"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/activetime"
 )
 
 // Run is the only step that opens or closes sessions and changes their bindings. Under the store's
@@ -170,7 +169,7 @@ func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
 		if r.Server { // closing a session takes many round trips
 			limit = 8 * time.Second
 		}
-		ctx, cancel := activetime.WithTimeout(ctx, limit)
+		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		_ = r.Run(ctx, in, func(context.Context, *rules.KnownSessions) (*rules.Session, error) { return nil, nil })
 		return

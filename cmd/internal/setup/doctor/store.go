@@ -14,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/lib/activetime"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
@@ -136,7 +135,7 @@ func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 		return
 	}
 
-	ctx, cancel := activetime.WithTimeout(ctx, lockWait)
+	ctx, cancel := context.WithTimeout(ctx, lockWait)
 	defer cancel()
 	release := errors.New("only the lock was wanted")
 	err := store.Update(ctx, func(storage.Writer) error { return release })
