@@ -14,8 +14,10 @@ import (
 const steps = 4
 
 // WithTimeout returns a context that ends after limit, with the cause [context.DeadlineExceeded]. A suspension
-// uses up at most a quarter of the limit, however long it lasts. So the context has no deadline of its own.
-// The caller must call stop.
+// uses up at most a quarter of the limit, however long it lasts. The caller must call stop.
+//
+// The context has no deadline of its own, and its Err is [context.Canceled]. So it does not suit a call of a store,
+// which sets its waits by the deadline.
 func WithTimeout(ctx context.Context, limit time.Duration) (limited context.Context, stop func()) {
 	limited, end := context.WithCancelCause(ctx)
 	go func() {
