@@ -24,19 +24,11 @@ func (r *runner) announceLater(result error, announce func(isStored bool)) error
 	}}
 }
 
-// announceSuccess prints that a job is done, if it has an ack.
+// announceSuccess prints that a job is done.
 func (r *runner) announceSuccess(ctx context.Context, d app.Delivery, result programResult, isStored bool) {
-	if !isStored { // the program itself may have acked or cancelled its job
-		job, err := r.service.Inbox.Job(context.WithoutCancel(ctx), d.ID)
-		isAcked := slices.ContainsFunc(job.Acks, func(ack inbox.Ack) bool { return ack.Subscription == r.Subscription })
-		switch {
-		case domain.CodeOf(err) == domain.NotFound:
-			r.Note("job %d has succeeded, but was removed meanwhile", d.ID)
-			return
-		case !isAcked: // also if the job cannot be read
-			r.noteUnstored(d, "has succeeded")
-			return
-		}
+	if !isStored {
+		r.announceUnstored(ctx, d, "has succeeded")
+		return
 	}
 	r.acked++
 
@@ -52,9 +44,9 @@ func (r *runner) announceSuccess(ctx context.Context, d app.Delivery, result pro
 }
 
 // announceFailure prints what follows from a failed attempt, and records a dead letter.
-func (r *runner) announceFailure(d app.Delivery, result programResult, isStored bool) {
+func (r *runner) announceFailure(ctx context.Context, d app.Delivery, result programResult, isStored bool) {
 	if !isStored {
-		r.noteUnstored(d, fmt.Sprintf("has failed (%s)", result.state))
+		r.announceUnstored(ctx, d, fmt.Sprintf("has failed (%s)", result.state))
 		return
 	}
 
@@ -71,7 +63,20 @@ func (r *runner) announceFailure(d app.Delivery, result programResult, isStored 
 	r.Note("job %d has failed (%s); %s", d.ID, result.state, sequel)
 }
 
-func (r *runner) noteUnstored(d app.Delivery, outcome string) {
-	show := r.CommandLine("show", strconv.FormatInt(d.ID, 10))
-	r.Note("job %d %s, but its result may not have been stored; to see whether it will run again, run %s", d.ID, outcome, show)
+// announceUnstored prints what has become of a job whose result this runner has not stored. The program itself may
+// have acked or cancelled it.
+func (r *runner) announceUnstored(ctx context.Context, d app.Delivery, outcome string) {
+	job, err := r.service.Inbox.Job(context.WithoutCancel(ctx), d.ID)
+	isAcked := slices.ContainsFunc(job.Acks, func(ack inbox.Ack) bool { return ack.Subscription == r.Subscription })
+
+	switch {
+	case isAcked:
+		r.acked++
+		r.Note("job %d is done, because it was already acked; its program %s", d.ID, outcome)
+	case domain.CodeOf(err) == domain.NotFound:
+		r.Note("job %d %s, but was removed meanwhile", d.ID, outcome)
+	default: // also if the job cannot be read
+		show := r.CommandLine("show", strconv.FormatInt(d.ID, 10))
+		r.Note("job %d %s, but its result may not have been stored; to see whether it will run again, run %s", d.ID, outcome, show)
+	}
 }

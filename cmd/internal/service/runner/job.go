@@ -137,7 +137,7 @@ func (r *runner) settle(ctx context.Context, d app.Delivery, result programResul
 	case exits.Done:
 		return r.announceLater(trouble.DoneError{Note: result.note}, func(isStored bool) { r.announceSuccess(ctx, d, result, isStored) })
 	case exits.Failed:
-		return r.fail(d, result)
+		return r.fail(ctx, d, result)
 	case exits.Lost:
 		r.Note("job %d was stopped: %s", d.ID, result.state)
 		return errors.New(result.state)
@@ -188,7 +188,7 @@ func (r *runner) noteStart(d app.Delivery) {
 }
 
 // fail returns the result of a failed attempt. It ends the run if the program seems broken.
-func (r *runner) fail(d app.Delivery, result programResult) error {
+func (r *runner) fail(ctx context.Context, d app.Delivery, result programResult) error {
 	if r.tries.GivesUp() && !r.KeepsGoing {
 		r.end(fmt.Errorf("gave up after %d jobs in a row had failed (%s); fix the cause and start tundish work again, or add --keep-going",
 			r.tries.Failures, humanize.OneLine(result.describe(), causeBytes)))
@@ -198,7 +198,7 @@ func (r *runner) fail(d app.Delivery, result programResult) error {
 	if result.fault.IsFinal() {
 		failure = app.Park(failure)
 	}
-	return r.announceLater(failure, func(isStored bool) { r.announceFailure(d, result, isStored) })
+	return r.announceLater(failure, func(isStored bool) { r.announceFailure(ctx, d, result, isStored) })
 }
 
 // announcePause prints that the runner pauses. Only the first pause in a row is worth a notification.
