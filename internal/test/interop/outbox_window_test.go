@@ -219,6 +219,7 @@ func TestPromptStoredAfterTheVerdictArrivesTwice(t *testing.T) {
 // nothing is judged, as long as it does.
 // Rules: OUT-15.5, OUT-17.9
 func TestNothingIsResentWhileADeadWorkersProgramRuns(t *testing.T) {
+	short.Skip(t)
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
