@@ -73,6 +73,9 @@ type Inbox[StateChange, Job, Subscribed any] interface {
 	// ForgetDedupe frees the dedupe id with which a message was sent, if there is one. A prompt of the outbox keeps
 	// its id, so that no worker sends it again.
 	ForgetDedupe(ctx context.Context, message inbox.Item) error
+	// DeleteUnusedMailbox deletes a mailbox that is empty, and that nobody has ever read. It checks and deletes in one
+	// transaction, because a mailbox that is created again does not deliver the messages that its queue already has.
+	DeleteUnusedMailbox(ctx context.Context, mailbox string) error
 
 	// ScheduledQueue returns the queue of a scheduled message, or "" if there is no such message.
 	ScheduledQueue(ctx context.Context, number int64) (string, error)

@@ -68,7 +68,11 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 			keeper.Tend(ctx, nil)
 		}
 		s.Sessions.RecordFailedTurns(ctx)
-		blocking, err = s.notifyOfAgenda(ctx, n, cmp.Or(person(), s.Sessions.Person()), command, blocking)
+
+		// Another process may release a scheduled message just after the agenda was read.
+		user := cmp.Or(person(), s.Sessions.Person())
+		hadScheduledMail := s.hasScheduledMail(ctx, user)
+		blocking, err = s.notifyOfAgenda(ctx, n, user, command, blocking)
 
 		// While the session that started this process is open, the inherited environment is valid.
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
@@ -76,8 +80,8 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		}
 
 		pollerReturns := hasInbox && s.Sessions.IsPollerNeeded() && s.Sessions.PollerTrouble() == nil
-		unfinished := pollerRuns || pollerReturns || n.Unfinished()
-		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() && !s.hasScheduledMail(ctx, cmp.Or(person(), s.Sessions.Person())) {
+		unfinished := pollerRuns || pollerReturns || hadScheduledMail || n.Unfinished()
+		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() && !s.hasScheduledMail(ctx, user) {
 			return app.Done, nil // nobody depends on the reading, even if it has failed
 		}
 		n.Retire(ctx)

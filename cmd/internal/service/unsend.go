@@ -61,12 +61,7 @@ func (s *Service) removeUnusedMailbox(ctx context.Context, mailbox string) error
 	if err != nil || !isUnused {
 		return err
 	}
-	rest, err := s.Inbox.Browse(ctx, app.Browse{Queue: mailbox, Limit: 1})
-	if err != nil || len(rest.Items) > 0 || s.hasScheduledMail(ctx, inbox.MailboxOwner(mailbox)) {
-		return err
-	}
-	_, err = s.Inbox.Delete(ctx, mailbox)
-	return err
+	return private.InboxOf(s.Inbox).DeleteUnusedMailbox(ctx, mailbox)
 }
 
 // offerUnsend adds the command that takes a message back to each finding about the unread mail of a name

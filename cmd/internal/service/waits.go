@@ -39,8 +39,10 @@ func WaitsOf(ctx context.Context, watched *builds.Builds, own *session.Record, s
 	if err := s.addMail(ctx, &one, open, s.Sessions.Person(), ""); err != nil {
 		return waits, err
 	}
+
+	// The reminder is read before the unread mail, which it may join at any moment.
+	waits.ReminderAt, err = session.NextReminder(ctx, s.Inbox, own.Name, since)
 	one.MayGoOn = one.MayGoOn || s.Sessions.Availability(ctx, s.Inbox, own, now).MayGoOn
 	waits.GoesOn = one.WaitsForOthers() || one.MayGoOn
-	waits.ReminderAt, err = session.NextReminder(ctx, s.Inbox, own.Name, since)
 	return waits, err
 }

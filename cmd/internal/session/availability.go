@@ -97,11 +97,15 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 		return known
 	}
 
-	coming := comingMail{version: version, workedAt: s.WorkedAt}
+	// A reminder may become an item at any moment. It is found in one of its forms if the scheduled messages are read first.
+	reminderAt, err := NextReminder(ctx, in, s.Name, time.UnixMicro(r.Records.Task(s).RemindersCountFrom()).Unix())
+	coming := comingMail{version: version, workedAt: s.WorkedAt, reminderAt: reminderAt}
+	errs := []error{err}
+
 	p := r.pullOfWakingMail(s, only, now)
 	p.MaxBytes, p.Limit = maxComingBytes, maxComingItems
 	unread, err := peek(withAllowance(ctx, r.Records, s), in, p)
-	errs := []error{err}
+	errs = append(errs, err)
 	for _, id := range itemsOf(unread) {
 		view, err := in.Item(ctx, id)
 		if err == nil && view.Wakes() {
@@ -109,9 +113,9 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 		}
 		errs = append(errs, err)
 	}
-	coming.reminderAt, err = NextReminder(ctx, in, s.Name, time.UnixMicro(r.Records.Task(s).RemindersCountFrom()).Unix())
+
 	isFailure := func(err error) bool { return err != nil && domain.CodeOf(err) != domain.NotFound } // an agent may have no subscription
-	if !slices.ContainsFunc(append(errs, err), isFailure) {
+	if !slices.ContainsFunc(errs, isFailure) {
 		r.coming.Store(s.Name, coming)
 	}
 	return coming

@@ -1,5 +1,6 @@
 // Package faults lets a test fail each call of a store in turn, to see that no error gets lost. The test
-// wraps its store so that each call asks a [Fault], and repeats its use case with [Each].
+// wraps its store so that each call asks a [Fault], and repeats its use case with [Each]. In the same way,
+// [EachRace] lets another process act before each transaction.
 package faults
 
 import (

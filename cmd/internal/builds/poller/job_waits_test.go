@@ -1,15 +1,23 @@
 package poller
 
 import (
+	"errors"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
+	"github.com/tundish-go/tundish/cmd/internal/session/records"
+	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
+	"github.com/tundish-go/tundish/internal/test/faults"
+	"github.com/tundish-go/tundish/ports"
 )
 
 // Rules: JOB-2.1, JOB-2.2
@@ -56,5 +64,32 @@ func TestAnIdleAgentWaitsForItsChecksItsAnswersAndItsReminders(t *testing.T) {
 		schedule("blog", 60)
 		schedule("app", 120)
 		expect("a reminder", s.agent, session.Waits{ReminderAt: time.Now().Unix() + 120})
+	})
+}
+
+// Rules: JOB-2.1
+func TestAnAgentStillWaitsWhileItsReminderBecomesAnItem(t *testing.T) {
+	faults.EachRace(t, func(race *faults.Race) {
+		synctest.Test(t, func(t *testing.T) {
+			r := newRig(t)
+			r.service = servicetest.Open(t, race.Store(memory.New().Open()), ports.SystemClock())
+			s := &scene{office: newOffice(r, 1)}
+			s.agent = s.openAgent("app")
+
+			waiter, _, err := r.service.Sessions.Records.Register(records.NewWaiterInfo(s.agent), false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer waiter.Close()
+			s.schedule(time.Second)
+			s.endTurn(s.agent)
+			time.Sleep(time.Second) // on the fake clock
+
+			race.Start(func() { err = private.InboxOf(r.service.Inbox).ReleaseMail(t.Context(), "app") })
+			waits, waitsErr := service.WaitsOf(t.Context(), r.service.Builds, s.agent, 0)
+			if err := errors.Join(err, waitsErr); err != nil || waits == (session.Waits{}) {
+				t.Errorf("it waits for %+v, with the error %v", waits, err)
+			}
+		})
 	})
 }
