@@ -11,6 +11,7 @@ import (
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/notifier"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 const (
@@ -23,15 +24,52 @@ const (
 
 // Notify makes this process the notifier, which runs the user's command for each new entry of the
 // agenda. It returns at once if there is a notifier already. Otherwise it runs while a session is
-// open, the poller runs, a question blocks its sender, or a notification is unfinished.
+// open, the poller runs, a question blocks its sender, a message to the person is scheduled, or a
+// notification is unfinished.
 //
 // starter is the key of the session whose environment this process has inherited, if any. person and
 // launch.NotifyCommand are called before each reading of the agenda, so that changes to the configuration
 // take effect. If there is no person, Notify uses the name by which agents know their user (NOTIFY-3).
 func (s *Service) Notify(ctx context.Context, starter string, launch session.Launch, person func() string) error {
+	for {
+		last, err := s.notifyWhileNeeded(ctx, starter, launch, person)
+
+		// A sender starts no notifier while this one holds the lock. So look for its message once the lock is free.
+		if err != nil || last == nil || !s.hasMailSince(ctx, *last) {
+			return err
+		}
+	}
+}
+
+// mailboxReading says how far the notifier has read a person's mailbox.
+type mailboxReading struct {
+	person string
+	newest int64 // the id of the newest message before it read the agenda
+}
+
+// readMailbox returns the present state of a person's mailbox. One that cannot be read counts as empty.
+func (s *Service) readMailbox(ctx context.Context, person string) mailboxReading {
+	reading := mailboxReading{person: person}
+	if mailbox, err := inbox.Mailbox(person); err == nil {
+		if page, _ := s.Inbox.Browse(ctx, app.Browse{Queue: mailbox, Limit: 1}); len(page.Items) > 0 { // reading the agenda reports the error
+			reading.newest = page.Items[0].ID
+		}
+	}
+	return reading
+}
+
+// hasMailSince reports whether a person has a scheduled message, or one that came after a reading. It looks in that
+// order, because a scheduled message may become an item at any moment.
+func (s *Service) hasMailSince(ctx context.Context, last mailboxReading) bool {
+	return s.hasScheduledMail(ctx, last.person) || s.readMailbox(ctx, last.person).newest > last.newest
+}
+
+// notifyWhileNeeded does the work of Notify for as long as it holds the notifier's lock. If it ends because nobody
+// needs a notifier anymore, it returns its last reading.
+func (s *Service) notifyWhileNeeded(ctx context.Context, starter string, launch session.Launch, person func() string) (last *mailboxReading, _ error) {
 	n, err := s.Sessions.Notifier().Take(ctx)
 	if n == nil {
-		return err
+		return nil, err
 	}
 	defer n.Close()
 
@@ -68,11 +106,8 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 			keeper.Tend(ctx, nil)
 		}
 		s.Sessions.RecordFailedTurns(ctx)
-
-		// Another process may release a scheduled message just after the agenda was read.
-		user := cmp.Or(person(), s.Sessions.Person())
-		hadScheduledMail := s.hasScheduledMail(ctx, user)
-		blocking, err = s.notifyOfAgenda(ctx, n, user, command, blocking)
+		reading := s.readMailbox(ctx, cmp.Or(person(), s.Sessions.Person()))
+		blocking, err = s.notifyOfAgenda(ctx, n, reading.person, command, blocking)
 
 		// While the session that started this process is open, the inherited environment is valid.
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
@@ -80,8 +115,9 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 		}
 
 		pollerReturns := hasInbox && s.Sessions.IsPollerNeeded() && s.Sessions.PollerTrouble() == nil
-		unfinished := pollerRuns || pollerReturns || hadScheduledMail || n.Unfinished()
-		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() && !s.hasScheduledMail(ctx, user) {
+		unfinished := pollerRuns || pollerReturns || n.Unfinished()
+		if blocking == 0 && !unfinished && !s.Sessions.MayHaveOpenSession() && !s.hasScheduledMail(ctx, reading.person) {
+			last = &reading
 			return app.Done, nil // nobody depends on the reading, even if it has failed
 		}
 		n.Retire(ctx)
@@ -93,7 +129,7 @@ func (s *Service) Notify(ctx context.Context, starter string, launch session.Lau
 	} else if command := launch.NotifyCommand(); command != nil && ctx.Err() == nil && n.HoldsLock() {
 		s.notifyOfFailure(ctx, n, command)
 	}
-	return err
+	return last, err
 }
 
 // notifyOfAgenda notifies of the agenda's new entries, or of a lasting failure to read it. It returns the

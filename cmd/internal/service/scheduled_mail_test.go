@@ -1,8 +1,6 @@
 package service_test
 
 import (
-	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -110,31 +108,41 @@ func TestUnsendKeepsAMailboxThatGetsAnotherMessageMeanwhile(t *testing.T) {
 	})
 }
 
-// Rules: MSG-10.4
-func TestTheNotifierStaysForAMessageThatAnotherProcessReleases(t *testing.T) {
+// Rules: MSG-6.6
+func TestUnsendKeepsAMailboxWhoseAgentStartsMeanwhile(t *testing.T) {
+	faults.EachRace(t, func(race *faults.Race) {
+		m := newDelayedMail(t, race.Store(memory.New().Open()))
+
+		race.Start(func() { m.must(m.Inbox.OpenMailbox(t.Context(), "ann")) })
+		m.must(m.Unschedule(t.Context(), 1))
+		race.Stop()
+
+		if sent := m.send("hello", inbox.When{}); sent.Unknown == race.HasActed() {
+			t.Errorf("ann has started: %t, but she is unknown: %t", race.HasActed(), sent.Unknown)
+		}
+	})
+}
+
+// Rules: NOTIFY-3.1
+func TestTheNotifierTellsOfAMessageThatComesWhileItEnds(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the notification command needs a POSIX shell")
 	}
 	faults.EachRace(t, func(race *faults.Race) {
 		m := newDelayedMail(t, race.Store(memory.New().Open()))
+		m.must(m.Inbox.Unschedule(t.Context(), 1))
 		told := filepath.Join(t.TempDir(), "told")
+		launch := session.Launch{NotifyCommand: func() []string { return []string{"sh", "-c", `cat >>"$0"`, told} }}
 
-		// The notifier finishes the reading for which it has asked for the command, and then stops.
-		ctx, stop := context.WithCancel(t.Context())
-		defer stop()
-		launch := session.Launch{NotifyCommand: func() []string {
-			stop()
-			return []string{"sh", "-c", `cat >>"$0"`, told}
-		}}
+		race.Start(func() {
+			m.send("look at the deploy", inbox.When{In: 60})
+			m.release()
+		})
+		m.must(m.Notify(t.Context(), "", launch, func() string { return "ann" }))
 
-		race.Start(m.release)
-		err := m.Notify(ctx, "", launch, func() string { return "ann" })
-		if wouldGoOn := errors.Is(err, context.Canceled); wouldGoOn {
-			return
-		}
-
-		if text, _ := os.ReadFile(told); !strings.Contains(string(text), "look at the deploy") {
-			t.Errorf("the notifier has ended with the error %v, and told %q", err, text)
+		text, _ := os.ReadFile(told) // without a notification, there is no file
+		if isTold := strings.Count(string(text), "look at the deploy") == 1; isTold != race.HasActed() {
+			t.Errorf("a message has come: %t, and the notifier has told %q", race.HasActed(), text)
 		}
 	})
 }

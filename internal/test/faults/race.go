@@ -10,7 +10,7 @@ import (
 
 // Race lets another process act between two transactions of a use case.
 type Race struct {
-	earlier      int64 // the number of transactions before it acts
+	actsAfter    int64 // so many transactions
 	transactions atomic.Int64
 	act          func() // nil while transactions are not counted
 }
@@ -20,7 +20,7 @@ type Race struct {
 func EachRace(t *testing.T, run func(*Race)) {
 	t.Helper()
 	for n := int64(0); !t.Failed(); n++ {
-		race := &Race{earlier: n}
+		race := &Race{actsAfter: n}
 		run(race)
 
 		if !race.HasActed() {
@@ -42,11 +42,11 @@ func (r *Race) Start(act func()) { r.act = act }
 func (r *Race) Stop() { r.act = nil }
 
 // HasActed reports whether the other process has had its turn.
-func (r *Race) HasActed() bool { return r.transactions.Load() > r.earlier }
+func (r *Race) HasActed() bool { return r.transactions.Load() > r.actsAfter }
 
 // next counts a transaction, and lets the other process act if that is due.
 func (r *Race) next() {
-	if r.act != nil && r.transactions.Add(1) == r.earlier+1 {
+	if r.act != nil && r.transactions.Add(1) == r.actsAfter+1 {
 		r.act()
 	}
 }
