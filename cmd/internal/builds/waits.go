@@ -62,6 +62,7 @@ func (b WatchedBranch) withAvailability(facts waiting.Facts, state session.Avail
 	s.IsBusy = state.IsBusy
 	s.CannotWake = state.CannotWake
 	s.AwaitsReminder = state.AwaitsReminder
+	s.RecalledAt = state.RecalledAt
 	s.AwaitsNews = expectsVerdict || slices.ContainsFunc(state.Mail, isAboutBranch)
 	s.MayGoOn = state.MayGoOn || s.AwaitsNews
 	s.AwaitsOnlyApproval = hasOnlyApprovals && !b.AwaitsVerdict && !state.AwaitsReminder

@@ -71,6 +71,7 @@ func (s *Service) plainStops(ctx context.Context, branches []builds.BranchStatus
 		}
 		state := s.Sessions.Availability(ctx, s.Inbox, one.Session, now)
 		one.MayGoOn, one.IsReminding = one.MayGoOn || state.MayGoOn, state.AwaitsReminder
+		one.ActiveAt = max(one.ActiveAt, time.Unix(state.RecalledAt, 0).UnixMicro())
 
 		if judged := stops.Of(one.Facts); judged.IsUsersTurn {
 			stop.Finding = stopFinding(one, judged, s.Sessions.Turns.WaitsSince(one), state.HasReminder, now)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/cmd/internal/domain/session"
+	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/host"
 	"github.com/tundish-go/tundish/cmd/internal/session/process"
 	"github.com/tundish-go/tundish/domain"
@@ -22,6 +23,10 @@ type Availability struct {
 	IsBusy     bool
 	CannotWake bool // it rests, and something keeps mail from waking it for more than a moment
 	MayGoOn    bool // its turn has ended, but its host still works, or mail is about to wake it
+
+	// RecalledAt is the Unix second since which it has been called back to its work, by a wake-up or by mail that
+	// it has waited for, or 0. Its rest counts from then, because it may have waited for longer than any rest.
+	RecalledAt int64
 
 	Mail           []inbox.Item // the first items of that mail
 	HasReminder    bool
@@ -41,8 +46,10 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	}
 	passing := []rules.Reason{rules.Batched, rules.NoticeSent, rules.AwaitsRepeat}
 	if reason := r.blockerFor(f, mailboxOf(s)).Reason; reason != "" && !slices.Contains(passing, reason) {
-		isBeingWoken := r.isBeingWoken(s, now) // a waiter that has delivered mail has ended
-		return Availability{CannotWake: !isBeingWoken, MayGoOn: isBeingWoken}
+		if r.isBeingWoken(s, now) { // a waiter that has delivered mail has ended
+			return Availability{MayGoOn: true, RecalledAt: now.Unix()}
+		}
+		return Availability{CannotWake: true}
 	}
 
 	coming := r.comingMail(ctx, in, s, f.Waiter.Only, now)
@@ -51,10 +58,16 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	if f.SourcesBlocker().Reason != "" {
 		coming.items = slices.DeleteFunc(coming.items, source.HasSent)
 	}
-	return Availability{
-		MayGoOn: len(coming.items) > 0 || saved.Wakes(f.Waiter.Only) || r.isBeingWoken(s, now), Mail: coming.items, HasReminder: coming.reminderAt != 0,
+
+	state := Availability{
+		MayGoOn: len(coming.items) > 0 || saved.Wakes(f.Waiter.Only), RecalledAt: stops.FirstSequelAt(coming.items),
+		Mail: coming.items, HasReminder: coming.reminderAt != 0,
 		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),
 	}
+	if r.isBeingWoken(s, now) {
+		state.MayGoOn, state.RecalledAt = true, now.Unix()
+	}
+	return state
 }
 
 // wakeTime is how long a host may take to begin a turn with the mail that its waiter has delivered.

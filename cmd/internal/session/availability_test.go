@@ -74,7 +74,9 @@ func TestAReminderCountsAtEveryStepOfItsDelivery(t *testing.T) {
 				d.clock.sleep(10 * time.Minute)
 
 				race.Start(func() { step(w) })
-				if got := d.Availability(t.Context(), in, w.record(), d.clock.Now()); !got.AwaitsReminder && !got.MayGoOn {
+				now := d.clock.Now()
+				got := d.Availability(t.Context(), in, w.record(), now)
+				if isRecalled := got.MayGoOn && got.RecalledAt >= now.Unix(); !got.AwaitsReminder && !isRecalled {
 					t.Errorf("the agent seems to have come to rest: %+v", got)
 				}
 			})

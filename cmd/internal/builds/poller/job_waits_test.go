@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/stops"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
-	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
@@ -76,15 +75,13 @@ func TestAnAgentStillWaitsWhileItsReminderBecomesAnItem(t *testing.T) {
 			s := &scene{office: newOffice(r, 1)}
 			s.agent = s.openAgent("app")
 
-			waiter, _, err := r.service.Sessions.Records.Register(records.NewWaiterInfo(s.agent), false)
-			if err != nil {
-				t.Fatal(err)
-			}
+			waiter := s.startWaiter()
 			defer waiter.Close()
 			s.schedule(time.Second)
 			s.endTurn(s.agent)
 			time.Sleep(time.Second) // on the fake clock
 
+			var err error
 			race.Start(func() { err = private.InboxOf(r.service.Inbox).ReleaseMail(t.Context(), "app") })
 			waits, waitsErr := service.WaitsOf(t.Context(), r.service.Builds, s.agent, 0)
 			if err := errors.Join(err, waitsErr); err != nil || waits == (session.Waits{}) {

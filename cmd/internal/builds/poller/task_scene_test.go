@@ -1,6 +1,7 @@
 package poller
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/session/records"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // scene is an office in which a test says what happens.
@@ -101,18 +103,46 @@ func (s *scene) types(length time.Duration) {
 func (s *scene) remind(delay time.Duration) {
 	s.schedule(delay)
 	s.idle(delay)
-	if _, err := s.service.Inbox.Pull(s.Context(), app.Pull{Due: true, Subscriber: "app"}, io.Discard); err != nil {
-		s.Fatal(err)
-	}
-	s.wakeFor(s.agent, stops.Reminder)
+	s.releaseMail()
+	s.deliver(stops.Reminder)
 }
 
-// idle ends the agent's turn, and lets over a minute pass in which it has a waiter.
-func (s *scene) idle(delay time.Duration) {
+// releaseMail turns the agent's due messages into items.
+func (s *scene) releaseMail() {
+	if err := private.InboxOf(s.service.Inbox).ReleaseMail(s.Context(), "app"); err != nil {
+		s.Fatal(err)
+	}
+}
+
+// deliver has a waiter wake the agent with its unread mail. The notifier looks at each step.
+func (s *scene) deliver(mail stops.Origin) {
+	waiter := s.startWaiter()
+	s.poll(0)
+
+	_, err := s.service.Inbox.Pull(s.Context(), app.Pull{Due: true, Subscriber: "app"}, io.Discard)
+	if err := errors.Join(err, waiter.SaveWakeUp(time.Now())); err != nil {
+		s.Fatal(err)
+	}
+	s.poll(0)
+
+	if err := waiter.Close(); err != nil {
+		s.Fatal(err)
+	}
+	s.poll(time.Second)
+	s.wakeFor(s.agent, mail)
+}
+
+func (s *scene) startWaiter() *records.Registration {
 	waiter, _, err := s.service.Sessions.Records.Register(records.NewWaiterInfo(s.agent), false)
 	if err != nil {
 		s.Fatal(err)
 	}
+	return waiter
+}
+
+// idle ends the agent's turn, and lets over a minute pass in which it has a waiter.
+func (s *scene) idle(delay time.Duration) {
+	waiter := s.startWaiter()
 	defer waiter.Close()
 	s.endTurn(s.agent)
 	for _, step := range []time.Duration{time.Minute, delay - time.Minute} {

@@ -333,6 +333,37 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 			s.pass(time.Minute)
 			s.expectSome()
 		}, []string{"app in "}},
+		"an answer that wakes the agent after half an hour": {func(s *scene) {
+			blog := s.openAgent("blog")
+			s.prompt(s.agent)
+			question := s.send("app", "blog")
+			s.wakeFor(blog, stops.Others)
+			s.pass(2 * time.Minute)
+			s.idle(30 * time.Minute)
+			if _, err := s.service.Inbox.Reply(s.Context(), app.Reply{Message: question, Text: "Yes."}); err != nil {
+				s.Fatal(err)
+			}
+			s.deliver(stops.Sequel)
+			s.expectNone()
+			s.endTurn(s.agent)
+		}, []string{"app in "}},
+		"a reminder that its waiter never delivers": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.schedule(20 * time.Minute)
+			s.idle(20 * time.Minute)
+			s.releaseMail()
+
+			waiter := s.startWaiter()
+			defer waiter.Close()
+			for range 11 {
+				s.expectNone()
+				s.poll(0)
+				time.Sleep(time.Minute) // on the fake clock
+				waiter.SaveProgress("")
+			}
+			s.expectSome()
+		}, []string{"app in "}},
 		"a note to another agent that needs no answer": {func(s *scene) {
 			s.openAgent("blog")
 			s.send("app", "blog")

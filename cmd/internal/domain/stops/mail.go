@@ -36,6 +36,19 @@ func OriginOf(item inbox.Item, isBranchNews bool, isUsers func(inbox.Message) bo
 	return Others
 }
 
+// FirstSequelAt returns the Unix second at which the first of some unread items came that continues an agent's
+// work, such as its reminder or an answer, or 0. Other mail may never cease, so it must not keep an agent from
+// coming to rest (SEE-4.16).
+func FirstSequelAt(unread []inbox.Item) (at int64) {
+	isUsers := func(inbox.Message) bool { return false } // the user's message ends a stop by itself
+	for _, item := range unread {
+		if OriginOf(item, false, isUsers) >= Sequel && (at == 0 || item.CreatedAt < at) {
+			at = item.CreatedAt
+		}
+	}
+	return at
+}
+
 // IsAbout reports whether an item is news of a branch, or the answer of tundish ci about it.
 func IsAbout(item inbox.Item, repo, branch string) bool {
 	if inbox.MailboxOwner(item.Queue) != "" {

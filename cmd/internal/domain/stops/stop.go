@@ -21,7 +21,7 @@ type Facts struct {
 	UserAt int64 // when the user last gave work to any session
 
 	IsIdle         bool  // a hook has ended its last turn, and no subagent works
-	ActiveAt       int64 // when it last worked, or the checks of its pushes last changed
+	ActiveAt       int64 // when it last worked or was called back to work, or the checks of its pushes last changed
 	IsUnderWay     bool  // as in waiting.Wait, for any of its branches
 	MayGoOn        bool  // as in waiting.Session
 	IsReminding    bool  // as Task.AwaitsReminder says

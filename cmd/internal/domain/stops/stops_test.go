@@ -270,6 +270,23 @@ func TestMailHasTheOriginOfItsSender(t *testing.T) {
 	}
 }
 
+// Rules: SEE-4.16
+func TestOnlyMailThatContinuesTheWorkCallsAnAgentBack(t *testing.T) {
+	at := func(second int64, payload string) inbox.Item {
+		return inbox.Item{Queue: "mail:app", CreatedAt: second, Payload: []byte(payload)}
+	}
+	request := at(10, `{"from":"blog","text":"Look."}`)
+	answer := at(20, `{"from":"blog","text":"Yes.","re":1}`)
+	reminder := at(30, `{"from":"app","text":"Look.","sent_at":5}`)
+	job := inbox.Item{Queue: "todo", CreatedAt: 5, Payload: []byte("1")}
+
+	for want, unread := range map[int64][]inbox.Item{0: {job, request}, 20: {reminder, request, answer}, 30: {job, reminder}} {
+		if got := FirstSequelAt(unread); got != want {
+			t.Errorf("got %d, want %d", got, want)
+		}
+	}
+}
+
 // Rules: SEE-9.2
 func TestOnlyAnApprovalWithoutTextIsBare(t *testing.T) {
 	for payload, want := range map[string]bool{

@@ -26,7 +26,7 @@ func HasRested(idle time.Duration, mayBeWoken bool) bool {
 func (f Facts) hasRested(since int64) bool {
 	own := f.Session
 	mayBeWoken := !own.IsClosed && !own.CannotWake && (own.MayGoOn || f.IsRunning())
-	return !own.IsBusy && !own.AwaitsReminder && HasRested(f.Now.Sub(time.Unix(max(since, own.ActiveAt), 0)), mayBeWoken)
+	return !own.IsBusy && !own.AwaitsReminder && HasRested(f.Now.Sub(time.Unix(max(since, own.ActiveAt, own.RecalledAt), 0)), mayBeWoken)
 }
 
 // isLeftAlone reports whether the agent will not deal with something that has waited since a time.
