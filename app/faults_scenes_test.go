@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/jobs"
+	"github.com/tundish-go/tundish/internal/domain/lines"
 	"github.com/tundish-go/tundish/internal/domain/progress"
 	"github.com/tundish-go/tundish/internal/domain/ruleflags"
 	"github.com/tundish-go/tundish/internal/domain/tasks"
@@ -33,6 +34,8 @@ func faultScenes() []faultScene {
 	return []faultScene{
 		{"jobs", prepareJobs, slices.Concat(reportCases(), jobCases(), consumerCases(), subscriberCases(), refusedCases())},
 		{"ordered jobs", prepareOrderedJobs, slices.Concat(reportCases(), orderCases())},
+		{"many leases", prepareManyLeases, manyLeasesCases()},
+		{"many retries", prepareManyRetries, []useCase{succeeds("Pull", func(c caller) error { return c.pull(app.Pull{Subscription: "s", Subscriber: "w", Limit: 1}) })}},
 		{"finished jobs", prepareFinishedJobs, finishedCases()},
 		{"news", prepareNews, slices.Concat(reportCases(), newsCases())},
 		{"mail", prepareMail, slices.Concat(reportCases(), mailCases(), sessionCases())},
@@ -291,6 +294,44 @@ func orderCases() []useCase {
 	}
 }
 
+// prepareManyLeases has more running jobs than one step puts into their lines, and than an overview lists. The first
+// two have the same key.
+func prepareManyLeases(h *house) {
+	h.subscribe("s", "w", rules("share=one consume=on_ack lease=3 attempts=2"))
+	h.put(keyed("k1"))
+	h.fill("q", lines.Step)
+	h.leaseAll(lines.Step + 1)
+}
+
+// prepareManyRetries has so many ended leases that a pull asks the store to sort them.
+func prepareManyRetries(h *house) {
+	const retries = 70
+	h.subscribe("s", "w", rules("share=one consume=on_ack lease=3 attempts=2"))
+	h.fill("q", retries)
+	h.leaseAll(retries)
+	pass(4)
+}
+
+// leaseAll pulls until w has leased the given number of items.
+func (h *house) leaseAll(count int64) {
+	for leased := int64(0); leased < count; {
+		pulled, err := h.Pull(h.Context(), app.Pull{Subscription: "s", Subscriber: "w", MaxBytes: 1 << 20}, io.Discard)
+		if err != nil || pulled.Delivered == 0 {
+			h.Fatalf("after %d items, a pull has delivered none, with the error %v", leased, err)
+		}
+		leased += pulled.Delivered
+	}
+}
+
+func manyLeasesCases() []useCase {
+	return []useCase{
+		succeeds("Subscribe in order", func(c caller) error {
+			return c.setRules("s", ordered(rules("share=one consume=on_ack lease=3 attempts=2")))
+		}),
+		succeeds("Agents", func(c caller) error { return errorOf(c.Agents(c.ctx)) }),
+	}
+}
+
 // prepareBlockedLine has a retry that has expired. Until a pull has stored that, it hides the next job of its key.
 func prepareBlockedLine(h *house) {
 	h.subscribe("s", "w", ordered(rules(leasing)))
@@ -459,9 +500,23 @@ const fullExport = `{"type":"header","format":"tundish-export","version":3,"last
 {"type":"end","lines":9}
 `
 
+// An import stores items in batches. These exports have a batch open when they end, and when a scheduled message comes.
+const (
+	exportHead = `{"type":"header","format":"tundish-export","version":3,"last_item":1,"last_scheduled":1}
+{"type":"item","id":1,"queue":"q","payload":1}
+`
+	exportOfAnItem = exportHead + `{"type":"end","lines":2}
+`
+	exportWithASchedule = exportHead + `{"type":"scheduled","number":1,"queue":"q","payload":1,"at":9000000000}
+{"type":"end","lines":3}
+`
+)
+
 func emptyCases() []useCase {
 	return []useCase{
 		succeeds("Import", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(fullExport))) }),
+		succeeds("Import of an item", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(exportOfAnItem))) }),
+		succeeds("Import of a schedule", func(c caller) error { return errorOf(c.Import(c.ctx, strings.NewReader(exportWithASchedule))) }),
 		succeeds("ImportItems", func(c caller) error { return errorOf(c.ImportItems(c.ctx, strings.NewReader(fullExport))) }),
 		succeeds("Subscribe in order", func(c caller) error { return c.setRules("s", ordered(rules(leasing))) }),
 		succeeds("SyncTasks", func(c caller) error { return syncTasks(c.ctx, c.Inbox, 0, "- [ ] one\n") }),

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/test/faults"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -151,4 +153,28 @@ func expiring(at int64) string {
 {"type":"item","id":1,"queue":"q","key":null,"payload":1,"created_at":1,"expires_at":` + fmt.Sprint(at) + `}
 {"type":"end","lines":2}
 `
+}
+
+// unreachable is a store on a server that has never answered, so its time is unknown.
+type unreachable struct{ remote }
+
+func (unreachable) View(context.Context, func(storage.Reader) error) error { return faults.ErrInjected }
+
+func TestWhatNeedsTheServersTimeFailsWithoutIt(t *testing.T) {
+	store := unreachable{remote{openStore(memory.New()), ports.NewServerClock()}}
+	in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for name, m := range map[string]app.Message{
+		"a key":       {KeySelector: "now | tostring"},
+		"a dedupe id": {DedupeSelector: "now"},
+		"an expiry":   {Expires: inbox.When{At: 9_000_000_000}},
+	} {
+		m.Queue, m.Payload = "q", []byte("1")
+		if _, err := in.Prepare(t.Context(), m); !errors.Is(err, faults.ErrInjected) {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -69,6 +70,7 @@ func TestEachErrorOfGitIsPassedOn(t *testing.T) {
 		},
 		{name: "a job that commits all", job: "git add work; git commit -qm own; mkdir .git/reftable; echo >.git/reftable/tables.list; count"},
 		{name: "a job that commits a part", job: "git add work; git commit -qm own; echo >more; count"},
+		{name: "a job whose file git refuses", job: "echo >git~1; count", check: "true", want: "git~1"},
 		{name: "a job that commits a secret", setUp: "echo >.env", job: "git add -f work .env; git commit -qm own; count"},
 		{name: "a job that changes filters", setUp: "echo 'key filter=crypt' >.gitattributes; echo >key; git add .; git commit -qm key", job: "echo >>.gitattributes; count"},
 		{name: "a hook that adds a secret", setUp: "echo >.env; hook pre-commit 'git add -f .env'", job: "count"},
@@ -97,6 +99,7 @@ func TestObstaclesInTheRepositoryAreReported(t *testing.T) {
 		{name: "a change before the run", setUp: "echo >mine", want: "not committed"},
 		{name: "a branch that takes the name for failed work", setUp: "git branch " + commits.UnfinishedFolder, want: "takes the name"},
 		{name: "no lock", setUp: "mkdir .git/tundish-work", want: "cannot write to the repository"},
+		{name: "a locked index", setUp: "touch .git/index.lock", want: "index is locked"},
 		{name: "no index for a trial", setUp: "hook commit-msg true; " + blockIndex, want: "tundish-index: is a directory"},
 		{name: "no index for a commit", job: blockIndex, want: "tundish-index: is a directory"},
 		{name: "no index for failed work", job: blockIndex + "; false", want: "tundish-index: is a directory"},
@@ -106,6 +109,41 @@ func TestObstaclesInTheRepositoryAreReported(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) { c.run(newSite(t), 0) })
 	}
+}
+
+// No process can start once the environment is too large for the system.
+func TestACheckThatCannotStartEndsTheRun(t *testing.T) {
+	short.Skip(t)
+	installFaultyGit(t)
+
+	for _, note := range []string{"running the check before the first job", "running the check, because job 1 was undone"} {
+		t.Run(note, func(t *testing.T) {
+			s := newSite(t)
+			gitCase{job: "false", check: "true", hasTwoJobs: true}.prepare(s, 0)
+			s.Setenv("BALLAST", "") // so that it is restored
+			s.onNote = func(printed string) {
+				if printed == note {
+					_ = os.Setenv("BALLAST", strings.Repeat("x", 4<<20)) // on failure, the check starts
+				}
+			}
+
+			err := runner.Run(s.Context(), s.healthy, s.options)
+
+			if !isError(err, "the shell for --check cannot be started") || strings.Contains(s.output.String(), "job 2 has failed") {
+				t.Errorf("got %v\n%s", err, &s.output)
+			}
+		})
+	}
+}
+
+func TestARunnerThatCannotMarkItsLockDoesNotBegin(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("other systems may refuse to lock a named pipe")
+	}
+	short.Skip(t)
+	installFaultyGit(t)
+
+	gitCase{setUp: "mkfifo .git/tundish-work", want: "illegal seek"}.run(newSite(t), 0)
 }
 
 func installFaultyGit(t *testing.T) {

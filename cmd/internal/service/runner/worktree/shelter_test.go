@@ -3,8 +3,12 @@
 package worktree
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/tundish-go/tundish/cmd/internal/domain/commits"
@@ -87,5 +91,50 @@ func TestCopyForAnotherDiskKeepsContentAndLinks(t *testing.T) {
 	target, _ := os.Readlink("link2")
 	if string(content) != "mine" || target != "file" {
 		t.Errorf("got the content %q and the target %q", content, target)
+	}
+}
+
+// Rules: WORK-8.13
+func TestAFileThatCannotBeShelteredStaysWithAnError(t *testing.T) {
+	top, parent := t.TempDir(), t.TempDir()
+	mustSucceed(t, os.Mkdir(filepath.Join(top, "notes"), 0o700))
+	file := filepath.Join(top, "notes", "today")
+	mustSucceed(t, os.WriteFile(file, []byte("mine"), 0o600))
+
+	s, err := newShelter(top, parent, "job")
+	mustSucceed(t, err)
+	mustSucceed(t, os.WriteFile(filepath.Join(s.folder, "notes"), nil, 0o600)) // it takes the place of the folder
+
+	for _, path := range []string{"notes/today", strings.Repeat("long", 100)} {
+		if err := s.vacate([]commits.Change{{Path: path}}); err == nil || len(s.moved) > 0 {
+			t.Errorf("for %.20s, got the error %v, and moved %q", path, err, s.moved)
+		}
+	}
+	if content, err := os.ReadFile(file); string(content) != "mine" {
+		t.Errorf("the file has %q, with the error %v", content, err)
+	}
+}
+
+func TestFilesThatCannotBeReadOrWrittenGiveTheirError(t *testing.T) {
+	folder := t.TempDir()
+	file, missing, target := filepath.Join(folder, "file"), filepath.Join(folder, "missing"), filepath.Join(folder, "copy")
+	mustSucceed(t, os.WriteFile(file, []byte("mine"), 0o600))
+	_, errOfObject := objectOf(missing, 40)
+
+	for name, c := range map[string]struct{ got, want error }{
+		"the id of a missing file":     {errOfObject, fs.ErrNotExist},
+		"a copy of a missing file":     {copyFile(missing, target), fs.ErrNotExist},
+		"a copy of a folder":           {copyFile(folder, target), fs.ErrInvalid},
+		"a copy over a file":           {copyFile(file, file), fs.ErrExist},
+		"an index below a file":        {copyIndex(filepath.Join(file, "index"), target), syscall.ENOTDIR},
+		"an index that is a folder":    {copyIndex(folder, target), syscall.EISDIR},
+		"an index in a missing folder": {copyIndex(file, filepath.Join(missing, "index")), fs.ErrNotExist},
+	} {
+		if !errors.Is(c.got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, c.got, c.want)
+		}
+	}
+	if !isMissing(target) {
+		t.Error("a copy that has failed has left a file")
 	}
 }
