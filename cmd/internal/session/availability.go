@@ -24,8 +24,8 @@ type Availability struct {
 	CannotWake bool // it rests, and something keeps mail from waking it for more than a moment
 	MayGoOn    bool // its turn has ended, but its host still works, or mail is about to wake it
 
-	// RecalledAt is the Unix second since which it has been called back to its work, by a wake-up or by mail that
-	// it has waited for, or 0. Its rest counts from then, because it may have waited for longer than any rest.
+	// RecalledAt is the Unix second at which unread mail came that continues its work, or now while it is being woken,
+	// or else 0. Its rest counts from then, because it may have waited for that mail for longer than any rest.
 	RecalledAt int64
 
 	Mail           []inbox.Item // the first items of that mail
@@ -62,7 +62,7 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	state := Availability{
 		MayGoOn: len(coming.items) > 0 || saved.Wakes(f.Waiter.Only), RecalledAt: stops.FirstSequelAt(coming.items),
 		Mail: coming.items, HasReminder: coming.reminderAt != 0,
-		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),
+		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro(), r.awakeFor()),
 	}
 	if r.isBeingWoken(s, now) {
 		state.MayGoOn, state.RecalledAt = true, now.Unix()

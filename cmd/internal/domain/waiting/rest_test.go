@@ -18,6 +18,8 @@ func TestARedBranchPassesToTheUserOnceItsAgentHasComeToRest(t *testing.T) {
 	row("it works", Agent, func(f *Facts) { f.Session.IsBusy = true })
 	row("the failure is 44 seconds old", Agent, func(f *Facts) { f.Since = now - 44 })
 	row("mail is due", Agent, expectsMail)
+	row("but has not come for ten minutes", User, func(f *Facts) { expectsMail(f); f.Session.ActiveAt = now - 600 })
+	row("its reminder has just come after those", Agent, func(f *Facts) { expectsMail(f); f.Session.ActiveAt, f.Session.RecalledAt = now-600, now })
 	row("another check runs", Agent, oneStillRuns)
 	row("but cannot wake it", User, func(f *Facts) { oneStillRuns(f); asleep(f) })
 	row("and has for ten minutes", User, func(f *Facts) { oneStillRuns(f); f.Session.ActiveAt = now - 600 })

@@ -116,7 +116,7 @@ type Session struct {
 	AwaitsNews                   bool  // that mail or verdict is about this branch
 	AwaitsOnlyApproval           bool  // nothing but an approval is about to wake it, which gives it no work
 	AwaitsReminder               bool  // its own reminder postpones its rest
-	RecalledAt                   int64 // since when a wake-up, its reminder or an answer has been calling it back to work; else 0
+	RecalledAt                   int64 // when unread mail came that continues its work, or now while it is being woken; else 0
 
 	isAsking bool // it is about to read the wait, as the answer of tundish ci
 

@@ -123,7 +123,7 @@ func TestACheckThatCannotStartEndsTheRun(t *testing.T) {
 			s.Setenv("BALLAST", "") // so that it is restored
 			s.onNote = func(printed string) {
 				if printed == note {
-					_ = os.Setenv("BALLAST", strings.Repeat("x", 4<<20)) // on failure, the check starts
+					_ = os.Setenv("BALLAST", strings.Repeat("x", 4<<20)) // if this fails, the check starts and the test fails
 				}
 			}
 
