@@ -65,7 +65,7 @@ func (s *Service) hasMailSince(ctx context.Context, last mailboxReading) bool {
 }
 
 // notifyWhileNeeded does the work of Notify for as long as it holds the notifier's lock. If it ends because nobody
-// needs a notifier anymore, it returns its last reading.
+// needs a notifier anymore, it returns its last reading, and otherwise nil.
 func (s *Service) notifyWhileNeeded(ctx context.Context, starter string, launch session.Launch, person func() string) (last *mailboxReading, _ error) {
 	n, err := s.Sessions.Notifier().Take(ctx)
 	if n == nil {

@@ -4,19 +4,23 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/memory"
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/cmd/internal/domain/notify"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/cmd/internal/test/servicetest"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/internal/test/faults"
+	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -123,26 +127,66 @@ func TestUnsendKeepsAMailboxWhoseAgentStartsMeanwhile(t *testing.T) {
 	})
 }
 
-// Rules: NOTIFY-3.1
-func TestTheNotifierTellsOfAMessageThatComesWhileItEnds(t *testing.T) {
+// notifyAnn runs the notifier on the clock of a bubble until it ends, and returns what it has told ann.
+func notifyAnn(t *testing.T, s *service.Service) string {
+	told := filepath.Join(t.TempDir(), "told")
+	launch := session.Launch{NotifyCommand: func() []string { return []string{"sh", "-c", `cat >>"$0"`, told} }}
+	if err := s.Notify(t.Context(), "", launch, func() string { return "ann" }); err != nil {
+		t.Fatal(err)
+	}
+
+	text, _ := os.ReadFile(told) // without a notification, there is no file
+	return string(text)
+}
+
+func sendToAnn(t *testing.T, s *service.Service, text string, when inbox.When) {
+	if _, err := s.Inbox.Send(t.Context(), app.Send{From: "cron", To: "ann", Text: text, Release: when}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func skipWithoutShell(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the notification command needs a POSIX shell")
 	}
-	faults.EachRace(t, func(race *faults.Race) {
-		m := newDelayedMail(t, race.Store(memory.New().Open()))
-		m.must(m.Inbox.Unschedule(t.Context(), 1))
-		told := filepath.Join(t.TempDir(), "told")
-		launch := session.Launch{NotifyCommand: func() []string { return []string{"sh", "-c", `cat >>"$0"`, told} }}
+}
 
-		race.Start(func() {
-			m.send("look at the deploy", inbox.When{In: 60})
-			m.release()
+// Rules: MSG-10.4, NOTIFY-3.1
+func TestTheNotifierTellsOfAMessageThatComesWhileItEnds(t *testing.T) {
+	skipWithoutShell(t)
+	for _, when := range []inbox.When{{}, {In: 2}} {
+		var counts []int
+		faults.EachRace(t, func(race *faults.Race) {
+			synctest.Test(t, func(t *testing.T) {
+				s := servicetest.Open(t, race.Store(memory.New().Open()), ports.SystemClock())
+				race.Start(func() { sendToAnn(t, s, "look at the deploy", when) })
+				if told := notifyAnn(t, s); race.HasActed() {
+					counts = append(counts, strings.Count(told, "look at the deploy"))
+				}
+			})
 		})
-		m.must(m.Notify(t.Context(), "", launch, func() string { return "ann" }))
 
-		text, _ := os.ReadFile(told) // without a notification, there is no file
-		if isTold := strings.Count(string(text), "look at the deploy") == 1; isTold != race.HasActed() {
-			t.Errorf("a message has come: %t, and the notifier has told %q", race.HasActed(), text)
+		if when.In != 0 { // the lock is free before the last read, so by then the sender starts a notifier
+			counts = counts[:len(counts)-1]
+		}
+		if slices.ContainsFunc(counts, func(count int) bool { return count != 1 }) {
+			t.Errorf("with a delay of %d s, the numbers of notifications are %v", when.In, counts)
+		}
+	}
+}
+
+// Rules: NOTIFY-2.2, NOTIFY-3.1
+func TestTheNotifierStaysForMessagesThatWaitForTheRateLimit(t *testing.T) {
+	skipWithoutShell(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := servicetest.Open(t, memory.New().Open(), ports.SystemClock())
+		for range notify.Burst {
+			sendToAnn(t, s, "a backup is done", inbox.When{})
+		}
+		sendToAnn(t, s, "the last backup has failed", inbox.When{In: 2})
+
+		if told := notifyAnn(t, s); strings.Count(told, "the last backup has failed") != 1 {
+			t.Errorf("the notifier has told %q", told)
 		}
 	})
 }

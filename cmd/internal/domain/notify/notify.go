@@ -193,6 +193,12 @@ func (m Memory) RetriesSoon() bool {
 	return false
 }
 
+// HoldsBack reports whether some entries still wait for the rate limit. m is the memory that Next has returned for them.
+func (m Memory) HoldsBack(entries []Entry, now int64) bool {
+	_, afterPause := m.Next(entries, now+Pause)
+	return len(afterPause) > 0
+}
+
 // IsNews reports whether a message is recent enough for a notification. This age limit applies only
 // to messages that no agent is waiting on. Both times are Unix seconds, and may come from different
 // clocks.

@@ -168,3 +168,18 @@ func TestAFlickeringEntryWhoseCommandHasFailedIsNotifiedWhenItReturns(t *testing
 		t.Errorf("it is notified %d times", len(again))
 	}
 }
+
+// Rules: NOTIFY-2.2, NOTIFY-3.1
+func TestOnlyEntriesBeyondTheBurstAreHeldBack(t *testing.T) {
+	var m Memory
+	var entries []Entry
+	for n := 1; n <= Burst+1; n++ {
+		entries = append(entries, Entry{Key: fmt.Sprint(n), Sent: noon})
+		if m, _ = m.Next(entries, noon); m.HoldsBack(entries, noon) != (n > Burst) {
+			t.Errorf("entry %d is held back: %t", n, n <= Burst)
+		}
+	}
+	if m, _ = m.Next(entries, noon+Pause); m.HoldsBack(entries, noon+Pause) {
+		t.Error("an entry is held back after its notification")
+	}
+}

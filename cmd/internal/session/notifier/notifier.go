@@ -27,6 +27,9 @@ type Notifier struct {
 	outage   notify.Outage
 	commands sync.WaitGroup
 	running  atomic.Int32 // the number of commands that have not ended
+
+	// heldBackUntil is by when the entries that wait for the rate limit will be notified, if the agenda can still be read.
+	heldBackUntil time.Time
 }
 
 // Supervisor observes the notifier of one store. The notifier itself must not use it.
@@ -96,17 +99,23 @@ func (n *Notifier) End() {
 // Running returns how many commands have not ended yet.
 func (n *Notifier) Running() int { return int(n.running.Load()) }
 
-// Unfinished reports whether a command runs, or will soon be tried again.
+// Unfinished reports whether a command runs, waits for the rate limit, or will soon be tried again.
 func (n *Notifier) Unfinished() bool {
-	return n.Running() > 0 || parseMemory(n.store.NotifierMemory()).RetriesSoon()
+	return n.Running() > 0 || time.Now().Before(n.heldBackUntil) || parseMemory(n.store.NotifierMemory()).RetriesSoon()
 }
 
 // Notify starts the command in the background for each notification that is due. It records the
 // notifications first, so that none is sent twice.
 func (n *Notifier) Notify(ctx context.Context, command []string, folder string, entries []notify.Entry, now func() time.Time) error {
-	return n.startDue(ctx, command, folder, now, func(m notify.Memory) (notify.Memory, []notify.Notification) {
+	err := n.startDue(ctx, command, folder, now, func(m notify.Memory) (notify.Memory, []notify.Notification) {
 		return m.Next(entries, now().Unix())
 	})
+
+	n.heldBackUntil = time.Time{}
+	if err == nil && parseMemory(n.store.NotifierMemory()).HoldsBack(entries, now().Unix()) {
+		n.heldBackUntil = time.Now().Add(2 * notify.Pause * time.Second)
+	}
+	return err
 }
 
 // NotifyInOutage is like Notify, for the one entry that says that the agenda cannot be read.
