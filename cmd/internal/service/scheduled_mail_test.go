@@ -166,11 +166,11 @@ func TestTheNotifierTellsOfAMessageThatComesWhileItEnds(t *testing.T) {
 			})
 		})
 
-		if when.In != 0 { // the lock is free before the last read, so by then the sender starts a notifier
+		if when.In != 0 && len(counts) > 0 { // the lock is free before the last read, so by then the sender starts a notifier
 			counts = counts[:len(counts)-1]
 		}
 		if slices.ContainsFunc(counts, func(count int) bool { return count != 1 }) {
-			t.Errorf("with a delay of %d s, the numbers of notifications are %v", when.In, counts)
+			t.Fatalf("with a delay of %d s, the numbers of notifications are %v", when.In, counts)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/source"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Availability says whether an open session works, or will go back to work without its user.
@@ -53,6 +54,11 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	}
 
 	coming := r.comingMail(ctx, in, s, f.Waiter.Only, now)
+	if isOverdue := coming.reminderAt != 0 && coming.reminderAt < now.Unix(); isOverdue {
+		// After the machine has slept, this process may be faster than the waiter. As an item, the reminder is new mail.
+		_ = private.InboxOf(in).ReleaseMail(ctx, s.Name) // on failure, it counts for as long as Task.AwaitsReminder says
+		coming = r.comingMail(ctx, in, s, f.Waiter.Only, now)
+	}
 	saved := r.savedMail(s, now)
 	coming.items = slices.DeleteFunc(slices.Clone(coming.items), isAmong(saved.Quiet()))
 	if f.SourcesBlocker().Reason != "" {
@@ -62,7 +68,7 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	state := Availability{
 		MayGoOn: len(coming.items) > 0 || saved.Wakes(f.Waiter.Only), RecalledAt: stops.FirstSequelAt(coming.items),
 		Mail: coming.items, HasReminder: coming.reminderAt != 0,
-		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro(), r.awakeFor()),
+		AwaitsReminder: r.Records.Task(s).AwaitsReminder(time.Unix(coming.reminderAt, 0).UnixMicro(), now.UnixMicro()),
 	}
 	if r.isBeingWoken(s, now) {
 		state.MayGoOn, state.RecalledAt = true, now.Unix()

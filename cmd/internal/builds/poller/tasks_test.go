@@ -347,6 +347,16 @@ func TestEachWayOfWorkingCostsOnlyTheNotificationsThatItNeeds(t *testing.T) {
 			s.expectNone()
 			s.endTurn(s.agent)
 		}, []string{"app in "}},
+		"a reminder that becomes due while the machine sleeps": {func(s *scene) {
+			s.prompt(s.agent)
+			s.pass(2 * time.Minute)
+			s.schedule(5 * time.Minute)
+			s.idle(2 * time.Minute)
+			time.Sleep(time.Hour) // on the fake clock
+			s.deliver(stops.Reminder)
+			s.expectNone()
+			s.endTurn(s.agent)
+		}, []string{"app in "}},
 		"a reminder that its waiter never delivers": {func(s *scene) {
 			s.prompt(s.agent)
 			s.pass(2 * time.Minute)

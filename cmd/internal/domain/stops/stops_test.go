@@ -185,10 +185,9 @@ func TestFurtherWorkMakesAStopANewOne(t *testing.T) {
 func TestRemindersPostponeRestForAnHourInAll(t *testing.T) {
 	type facts struct {
 		Task
-		dueAt    int64
-		awakeFor time.Duration
+		dueAt int64
 	}
-	row := table.Of(t, facts{Task{IdleSince: ago(600)}, ago(-3000), time.Hour}, func(f facts) bool { return f.AwaitsReminder(f.dueAt, now, f.awakeFor) })
+	row := table.Of(t, facts{Task{IdleSince: ago(600)}, ago(-3000)}, func(f facts) bool { return f.AwaitsReminder(f.dueAt, now) })
 	row("it is due within the hour", true, nil)
 	row("after it", false, func(f *facts) { f.dueAt++ })
 	row("there is none", false, func(f *facts) { f.dueAt = 0 })
@@ -199,7 +198,6 @@ func TestRemindersPostponeRestForAnHourInAll(t *testing.T) {
 		f.Task = Task{Awaited: time.Hour}.After(User, true, ago(699)).AfterEnd(End{At: ago(600)})
 	})
 	row("it has been due for ten minutes", false, func(f *facts) { f.dueAt = ago(600) })
-	row("the machine has slept meanwhile", true, func(f *facts) { f.dueAt, f.awakeFor = ago(600), time.Second })
 }
 
 // Rules: SEE-9.2

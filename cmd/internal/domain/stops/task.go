@@ -117,11 +117,10 @@ func (t Task) OriginOfReminder(setAt int64) Origin {
 // one must not hide the result of newer work (SEE-4.16).
 func (t Task) RemindersCountFrom() int64 { return max(t.GivenAt, t.RemindedAt) }
 
-// AwaitsReminder reports whether a reminder postpones the agent's rest. dueAt is 0 if there is none. awakeFor is how
-// long this machine has been awake, because no reminder is delivered while it sleeps (SEE-4.16).
-func (t Task) AwaitsReminder(dueAt, now int64, awakeFor time.Duration) bool {
+// AwaitsReminder reports whether a reminder postpones the agent's rest. dueAt is 0 if there is none (SEE-4.16).
+func (t Task) AwaitsReminder(dueAt, now int64) bool {
 	wait, delay := time.Duration(dueAt-t.IdleSince)*time.Microsecond, time.Duration(now-dueAt)*time.Microsecond
-	return dueAt != 0 && t.Awaited+wait <= maxAwaited && min(delay, awakeFor) < waiting.Patience
+	return dueAt != 0 && t.Awaited+wait <= maxAwaited && delay < waiting.Patience
 }
 
 // AfterEnd returns the task at the end of a turn.

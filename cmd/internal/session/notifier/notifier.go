@@ -28,7 +28,8 @@ type Notifier struct {
 	commands sync.WaitGroup
 	running  atomic.Int32 // the number of commands that have not ended
 
-	// heldBackUntil is by when the entries that wait for the rate limit will be notified, if the agenda can still be read.
+	// heldBackUntil keeps the process running for entries that wait for the rate limit. Each reading renews it, so it
+	// only runs out if the agenda can no longer be read.
 	heldBackUntil time.Time
 }
 
