@@ -159,6 +159,7 @@ func (s *Service) notifyOfFailure(ctx context.Context, n *notifier.Notifier, com
 // notifyNewEntries reads the person's agenda, and starts the command for the entries that are new.
 // It returns the number of questions that block their senders.
 func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, person string, command []string) (blocking int, err error) {
+	s.Sessions.ReleaseOverdueReminders(ctx, s.Inbox, s.options.Now())
 	agenda, err := s.agendaWithRecentMail(ctx, person)
 	if err != nil {
 		return 0, err

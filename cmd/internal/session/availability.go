@@ -54,11 +54,6 @@ func (r *Registry) Availability(ctx context.Context, in *app.Inbox, s *Record, n
 	}
 
 	coming := r.comingMail(ctx, in, s, f.Waiter.Only, now)
-	if isOverdue := coming.reminderAt != 0 && coming.reminderAt < now.Unix(); isOverdue {
-		// After the machine has slept, this process may be faster than the waiter. As an item, the reminder is new mail.
-		_ = private.InboxOf(in).ReleaseMail(ctx, s.Name) // on failure, it counts for as long as Task.AwaitsReminder says
-		coming = r.comingMail(ctx, in, s, f.Waiter.Only, now)
-	}
 	saved := r.savedMail(s, now)
 	coming.items = slices.DeleteFunc(slices.Clone(coming.items), isAmong(saved.Quiet()))
 	if f.SourcesBlocker().Reason != "" {
@@ -138,6 +133,19 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 		r.coming.Store(s.Name, coming)
 	}
 	return coming
+}
+
+// ReleaseOverdueReminders turns the reminders into items that Availability has seen, and whose time has passed. After
+// the machine has slept, the notifier may be faster than a waiter, and would take a reminder for long lost (SEE-4.16).
+func (r *Registry) ReleaseOverdueReminders(ctx context.Context, in *app.Inbox, now time.Time) {
+	r.coming.Range(func(key, value any) bool {
+		name, _ := key.(string)
+		if known, _ := value.(comingMail); known.reminderAt != 0 && known.reminderAt < now.Unix() {
+			r.coming.Delete(key)
+			_ = private.InboxOf(in).ReleaseMail(ctx, name) // on failure, the user may be notified too early
+		}
+		return true
+	})
 }
 
 // peek returns what a pull would deliver.

@@ -60,6 +60,7 @@ func (d *desk) wakeFor(s *session.Record, mail stops.Origin) {
 
 // notify returns what the notifier would send now.
 func (d *desk) notify() (sent []notify.Notification) {
+	d.service.Sessions.ReleaseOverdueReminders(d.Context(), d.service.Inbox, time.Now())
 	agenda, err := d.service.Agenda(d.Context(), app.OpenMail{To: cmp.Or(d.notifiedName, d.service.Sessions.Person()), Limit: 50})
 	if err != nil {
 		d.Fatal(err)
