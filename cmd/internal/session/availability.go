@@ -135,8 +135,8 @@ func (r *Registry) comingMail(ctx context.Context, in *app.Inbox, s *Record, onl
 	return coming
 }
 
-// ReleaseOverdueReminders turns the reminders into items that Availability has seen, and whose time has passed. After
-// the machine has slept, the notifier may be faster than a waiter, and would take a reminder for long lost (SEE-4.16).
+// ReleaseOverdueReminders releases the overdue reminders that Availability has seen in this process. After the machine
+// has slept, the notifier may be faster than a waiter, and would take such a reminder for long lost (SEE-4.16).
 func (r *Registry) ReleaseOverdueReminders(ctx context.Context, in *app.Inbox, now time.Time) {
 	r.coming.Range(func(key, value any) bool {
 		name, _ := key.(string)
