@@ -120,10 +120,9 @@ func TestACheckThatCannotStartEndsTheRun(t *testing.T) {
 		t.Run(note, func(t *testing.T) {
 			s := newSite(t)
 			gitCase{job: "false", check: "true", hasTwoJobs: true}.prepare(s, 0)
-			s.Setenv("BALLAST", "") // so that it is restored
 			s.onNote = func(printed string) {
 				if printed == note {
-					_ = os.Setenv("BALLAST", strings.Repeat("x", 4<<20)) // if this fails, the check starts and the test fails
+					t.Setenv("BALLAST", strings.Repeat("x", 4<<20))
 				}
 			}
 
