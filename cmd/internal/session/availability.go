@@ -25,13 +25,13 @@ type Availability struct {
 	CannotWake bool // it rests, and something keeps mail from waking it for more than a moment
 	MayGoOn    bool // its turn has ended, but its host still works, or mail is about to wake it
 
-	// RecalledAt is the Unix second at which unread mail came that continues its work, or now while it is being woken,
-	// or else 0. Its rest counts from then, because it may have waited for that mail for longer than any rest.
-	RecalledAt int64
-
 	Mail           []inbox.Item // the first items of that mail
 	HasReminder    bool
 	AwaitsReminder bool // that will wake it soon enough to postpone its rest
+
+	// RecalledAt is when a reminder or a reply arrived that is about to wake the session, as a Unix second. It is the
+	// present time during a wake-up, and otherwise 0. The session's rest counts from then, however long it has waited.
+	RecalledAt int64
 }
 
 // Availability observes an open session (SEE-4.16).
