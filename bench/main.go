@@ -39,6 +39,7 @@ type options struct {
 	web        string
 	history    string
 	hooks      string
+	backlog    string
 	idle       string
 	prompts    string
 	peer       string
@@ -69,6 +70,7 @@ func main() {
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.history, "history", "", "time tundish log and the first page with so many events, as in 1000,100000")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
+	flag.StringVar(&o.backlog, "backlog", "", "scan 10,000 webhooks with a recipe, beside the builds of an earlier release in this folder")
 	flag.StringVar(&o.idle, "idle", "", "measure 1, 10 and 50 idle sessions beside the builds of an earlier release in this folder; also with -server")
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes, also without the queue for the lock")
 	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
@@ -122,6 +124,8 @@ func measurePrograms(ctx context.Context, dir string, programs []program, o opti
 	switch {
 	case o.hooks != "":
 		return hooks(ctx, dir, programs, o)
+	case o.backlog != "":
+		return backlog(ctx, dir, programs, o.backlog)
 	case o.idle != "":
 		return idle(ctx, dir, programs, o)
 	case o.history != "":

@@ -2,8 +2,9 @@
 // at engine.go and program.go.
 //
 // Simple expressions, such as .payload.action == "closed" or a path, are evaluated directly on the
-// stored JSON text (simple.go, scan.go). All others run on gojq. An expression sees only its item
-// (PULL-15), and reject.go rejects everything that would reach outside it.
+// stored JSON text (simple.go, scan.go). All others run on gojq, where a filter gets only the
+// fields that it can read (projection.go). An expression sees only its item (PULL-15), and
+// reject.go rejects everything that would reach outside it.
 //
 // An evaluation has a budget of instructions and of work, but no time limit, so an expression fails
 // either on every machine or on none. instrument.go inserts calls of guard functions into the

@@ -66,7 +66,7 @@ func FuzzCompileAndRun(f *testing.F) {
 		if key, ok := matcher.Key(); ok && key != *item.Key && matched {
 			t.Fatalf("%q matches key %q and claims %q", text, *item.Key, key)
 		}
-		if matcher.(*program).simpleFilter != nil {
+		if p := matcher.(*program); p.simpleFilter != nil || p.projection != nil {
 			if want, wantErr := byEngine(t, text).Match(context.Background(), item); matched != want || (err == nil) != (wantErr == nil) {
 				t.Fatalf("%q on %s: %v, %v, the engine says %v, %v", text, payload, matched, err, want, wantErr)
 			}

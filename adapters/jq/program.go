@@ -9,17 +9,21 @@ import (
 
 	"github.com/itchyny/gojq"
 
+	"github.com/tundish-go/tundish/internal/private"
 	"github.com/tundish-go/tundish/ports"
 )
 
 // program is a compiled expression. It is safe for concurrent use.
 type program struct {
+	private.Offer[private.Filter]
+
 	text           string
 	key            string // the item key that the filter requires, if hasKey
 	hasKey         bool
 	simpleFilter   *simpleExpr // for Match; nil if that needs gojq
 	simpleTemplate *simpleExpr // the same for Render
 	simpleQuery    *simpleExpr // the same for Run, whose input is a payload and not an item
+	projection     *projection // for Match with gojq; nil if that needs the whole payload
 	stepLimit      int         // gojq instructions for one evaluation
 
 	// The following fields are for gojq. A simple expression always compiles, so its tree and its
@@ -67,6 +71,10 @@ func (known vocabulary) compile(text string) (*program, error) {
 		p.simpleTemplate = parseSimpleTemplate(q)
 		p.simpleQuery = parseSimpleTemplate(q, "payload")
 		p.key, p.hasKey = requiredKey(q)
+		p.Offer = private.New(private.Filter{IgnoresTime: !callsNow(q)})
+	}
+	if !unknown.isPresent && !definesFunctions {
+		p.projection = projectFilter(q)
 	}
 	if definesFunctions {
 		p.stepLimit = maxSteps / 4 // gojq needs longer to find a variable when there are functions
@@ -163,6 +171,10 @@ func (p *program) Match(ctx context.Context, doc ports.Document) (matched bool, 
 		if matched, ok := p.simpleFilter.match(ctx, &doc); ok {
 			return matched, nil
 		}
+	}
+
+	if p.projection != nil {
+		doc.Payload = p.projection.apply(doc.Payload)
 	}
 	err = p.run(ctx, doc, true, func(_ *meter, v any) (bool, error) {
 		matched = v != nil && v != false

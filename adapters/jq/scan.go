@@ -2,12 +2,13 @@ package jq
 
 import "bytes"
 
-// field is a node in the tree of payload fields that a simple expression reads. The root is the
-// payload itself.
+// field is a node in the tree of payload fields that a simple expression or a projection reads. The
+// root is the payload itself.
 type field struct {
 	name     string
 	slot     int // index in scanner.found
 	children []*field
+	isWhole  bool // a projection keeps all of it
 }
 
 // scanner finds fields in one pass over a stored payload, which is compact JSON. It assumes that
@@ -101,10 +102,11 @@ func (s *scanner) skipValue() bool {
 
 // skipString advances from an opening quote to just after the closing one.
 func (s *scanner) skipString() {
-	for s.offset++; s.offset < len(s.text) && s.text[s.offset] != '"'; s.offset++ {
-		if s.text[s.offset] == '\\' {
-			s.offset++
+	text, offset := s.text, s.offset+1 // local variables stay in registers, and this loop takes most of a scan's time
+	for ; offset < len(text) && text[offset] != '"'; offset++ {
+		if text[offset] == '\\' {
+			offset++
 		}
 	}
-	s.offset++
+	s.offset = offset + 1
 }

@@ -28,6 +28,7 @@ func byEngine(t failer, text string) *program {
 		t.Fatalf("%s: %v", text, err)
 	}
 	p.simpleFilter, p.simpleTemplate, p.simpleQuery = nil, nil, nil
+	p.projection = nil
 	return p
 }
 

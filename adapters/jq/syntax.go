@@ -165,6 +165,23 @@ func isCall(q *gojq.Query, name string, args int) bool {
 	return t.Func.Name == name && len(t.Func.Args) == args
 }
 
+// callsNow reports whether q calls a function that is named now. No other built-in reads the clock.
+func callsNow(q *gojq.Query) (found bool) {
+	walk(q, func(node any) bool {
+		if f, isFunc := node.(*gojq.Func); isFunc && f.Name == "now" {
+			found = true
+		}
+		return !found
+	}, nil)
+	return found
+}
+
+// isLiteral reports whether q is nothing but a literal null, boolean, number or string.
+func isLiteral(q *gojq.Query) bool {
+	_, ok := literalOf(q)
+	return ok
+}
+
 // literalString returns the value of q, and whether q is nothing but a string literal.
 func literalString(q *gojq.Query) (string, bool) {
 	v, literal := literalOf(q)
