@@ -42,31 +42,14 @@ func (p *pullRun) planUnobstructed(ctx context.Context) (inbox.Plan, error) {
 			return plan, nil
 		}
 		binding := plan.Batches[obstructed].Binding
-		if stored, err := p.storeProgress(ctx, binding); err != nil || !stored {
-			p.more = false // another look would get no further
+		step, err := p.in.storeProgress(ctx, binding, p.timer)
+		if err != nil {
 			return plan, deadlineOr(ctx, err)
+		}
+		if !step.isStored {
+			p.more = false // another look would get no further
+			return plan, nil
 		}
 		delete(p.evaluators, binding.Subscription) // its results would grow with the backlog
 	}
-}
-
-// storeProgress commits a binding's pull, unless that would deliver an item. Its counts stay for a later pull to
-// report. It makes a plan of its own, because a watcher's plan may leave items out.
-func (p *pullRun) storeProgress(ctx context.Context, b inbox.Binding) (stored bool, _ error) {
-	run, err := p.in.newPullRun(Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, ItemsOnly: true})
-	if err != nil {
-		return false, err
-	}
-	run.timer = p.timer
-	plan, err := run.planSnapshot(ctx)
-	if err != nil || plan.Empty() || plan.Delivered() > 0 {
-		return false, err
-	}
-	err = p.in.store.Update(ctx, func(tx txn.Writer) error {
-		if plan, err = run.planLocked(ctx, tx, plan); err != nil || plan.Delivered() > 0 {
-			return err
-		}
-		return run.apply(tx, plan)
-	})
-	return err == nil, err
 }

@@ -207,8 +207,8 @@ func TestUnusableRulesStopNobody(t *testing.T) {
 	h.want(h.pull("a", "w"), line("a", "w", 1, 0, 0, 0, 0, 0, 0), "[q#1] 1")
 }
 
-// TestScanGoesOnUntilSomethingMatches finds a match after many steps in one pull
-// if there is time, or else step by step, without output.
+// TestScanGoesOnUntilSomethingMatches finds a match after many steps in one pull,
+// however many rounds that takes.
 // Rules: PULL-14.1, PULL-14.2, PULL-14.3, PULL-14.4, PULL-14.5
 func TestScanGoesOnUntilSomethingMatches(t *testing.T) {
 	for _, selects := range []string{"", "share=one", "select=latest limit=2", "select=latest_per_key"} {
@@ -225,17 +225,12 @@ func TestScanGoesOnUntilSomethingMatches(t *testing.T) {
 			h.subscribe("fast", "w", r)
 			h.want(h.pull("fast", "w"), line("fast", "w", 1, 0, 0, 0, 0, 0, 0), "[q#"+target+"] k"+target+" "+target)
 
-			h.clock.pace.Store(int64(time.Second) / 2) // the scan time is over after one step
+			h.clock.pace.Store(oneStepPerRound)
 			h.subscribe("slow", "w", r)
-			pulls := 0
-			for ; pulls < 10; pulls++ {
-				if out := h.pull("slow", "w"); out != "" {
-					h.want(out, line("slow", "w", 1, 0, 0, 0, 0, 0, 0), "[q#"+target+"] k"+target+" "+target)
-					break
-				}
-			}
-			if pulls != 5 {
-				t.Fatalf("arrived after %d silent pulls", pulls)
+			before := h.store.updates.Load()
+			h.want(h.pull("slow", "w"), line("slow", "w", 1, 0, 0, 0, 0, 0, 0), "[q#"+target+"] k"+target+" "+target)
+			if rounds := h.store.updates.Load() - before; rounds != 6 {
+				t.Fatalf("arrived in round %d", rounds)
 			}
 			h.want(h.pull("slow", "w"))
 			if got := h.line("slow", "w"); got.Cursor != 5003 || got.Unread != 0 {

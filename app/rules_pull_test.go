@@ -213,11 +213,11 @@ func (u unmoved) Filter(string) (ports.Matcher, error)              { return u, 
 func (unmoved) Match(context.Context, ports.Document) (bool, error) { return false, nil }
 func (unmoved) Key() (string, bool)                                 { return "", false }
 
-// The clock moves by 30 ms at each look. Of five steps, 100 ms are
-// enough for three, and half of 120 ms for the first.
-// Rules: PULL-14.2
+// The clock moves by 30 ms at each look. Two seconds are enough for all five steps,
+// half of 300 ms for one round of three, and half of 120 ms for the first.
+// Rules: PULL-14.2, PULL-14.10
 func TestScanUsesAtMostHalfOfTheTimeLeft(t *testing.T) {
-	for left, cursor := range map[time.Duration]int64{time.Hour: 3000, 120 * time.Millisecond: 1000} {
+	for left, cursor := range map[time.Duration]int64{time.Hour: 5000, 300 * time.Millisecond: 3000, 120 * time.Millisecond: 1000} {
 		h := newHouseWith(t, unmoved{newEngine()})
 		h.limits["q"] = inbox.Retention{}
 		h.fill("q", 5000)

@@ -75,7 +75,9 @@ func TestLatestPerKeyScansALongQueueOverSeveralPulls(t *testing.T) {
 			h.must(err)
 			h.clock.pace.Store(int64(time.Second) / 2) // the scan time is over after one step
 			for range 3 {
-				h.want(h.pull("s", "w"))
+				items, unfinished := h.pullDue(t.Context(), func() bool { return false })
+				h.wantEqual(len(items), 0)
+				h.wantEqual(unfinished, []string{"s"})
 			}
 			want := []string{"[q#1] k 1", "[q#2] other 2"}
 			switch then {

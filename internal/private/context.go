@@ -20,6 +20,7 @@ type (
 	cleanupKey   struct{}
 	boundsKey    struct{}
 	quietKey     struct{}
+	scanKey      struct{}
 )
 
 // WithUrgency tells a store that a lease depends on the calls with the returned context, from start
@@ -136,6 +137,29 @@ func WithQuietItems(ctx context.Context, isQuiet func(inbox.Item) bool) context.
 func IsQuiet(ctx context.Context, item inbox.Item) bool {
 	isQuiet, ok := ctx.Value(quietKey{}).(func(inbox.Item) bool)
 	return ok && isQuiet(item)
+}
+
+// ScanOptions says how pulls and watchers treat a backlog of items that their filters reject (PULL-14).
+type ScanOptions struct {
+	// Continues reports whether a pull that has found nothing begins another round. If it is set, it replaces the limit
+	// of ten seconds. Unlike the end of the context, false lets the current round commit.
+	Continues func() bool
+	// NoteUnfinished gets each subscription that a pull without output has not scanned to its end. If it is set, the
+	// pull logs no warning.
+	NoteUnfinished func(subscription string)
+	// AdvancesWatchers lets a watcher store its progress over a long backlog (WAKE-2.10).
+	AdvancesWatchers bool
+}
+
+// WithScanOptions sets the options of the pulls and watchers that run with the returned context.
+func WithScanOptions(ctx context.Context, options ScanOptions) context.Context {
+	return context.WithValue(ctx, scanKey{}, options)
+}
+
+// ScanOptionsOf returns what was given to [WithScanOptions], or the zero value.
+func ScanOptionsOf(ctx context.Context) ScanOptions {
+	options, _ := ctx.Value(scanKey{}).(ScanOptions)
+	return options
 }
 
 // WithBoundReporter makes a filtered overview with the returned context call report for each count of unread items

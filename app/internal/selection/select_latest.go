@@ -20,37 +20,34 @@ func (w *windowBuilder) scanLatest() error {
 	}
 	w.window.Through = top
 	known := w.window.Bound.Binding.Judged
-	spans := []inbox.Span{{After: max(position, known.Through), Through: top}}
-	if known.After > position {
-		spans = append(spans, inbox.Span{After: position, Through: known.After})
+	w.window.Judged = known
+
+	// A binding stores only one checked range. If the scan ends above the known one, its own range replaces that, or no
+	// later scan would get further.
+	whole, err := w.scanDown(inbox.Span{After: max(position, known.Through), Through: top}, top)
+	if err != nil {
+		return err
+	}
+	if !whole || known.After <= position {
+		return nil
 	}
 
-	w.window.Judged = known
-	for i, span := range spans {
-		// A binding can store only one checked range. If that range lies below this span, recording
-		// the progress in this span would overwrite it, so the progress is not recorded.
-		knownIsBelow := i == 0 && known.Through > position
-		whole, err := w.scanDown(span, !knownIsBelow, top)
-		if err != nil || !whole {
-			return err
-		}
-	}
-	return nil
+	w.window.Judged = inbox.Span{After: known.After, Through: max(top, known.Through)}
+	_, err = w.scanDown(inbox.Span{After: position, Through: known.After}, top)
+	return err
 }
 
-// scanDown checks the items of a span, the newest first, and reports whether it reached the end. If
-// record is true, it sets the window's Judged to the range from the last checked item up to top, so
-// that a later pull can skip that range.
-func (w *windowBuilder) scanDown(span inbox.Span, record bool, top int64) (whole bool, err error) {
+// scanDown checks the items of a span, the newest first, and reports whether it reached the end. It
+// sets the window's Judged to the range from the last checked item up to top, so that a later pull
+// can skip that range.
+func (w *windowBuilder) scanDown(span inbox.Span, top int64) (whole bool, err error) {
 	scan := storage.Scan{Queue: w.rules().Queue, Key: w.key(), HeadsOnly: !w.evaluate, Descending: true}
 	scan.After, scan.Through = span.After, span.Through
 
 	for scan.Through > scan.After {
 		ended, err := w.scanStep(scan, func(id int64) {
 			scan.Through = id - 1
-			if record {
-				w.window.Judged = inbox.Span{After: id - 1, Through: top}
-			}
+			w.window.Judged = inbox.Span{After: id - 1, Through: top}
 		})
 		if err != nil || ended {
 			return ended, err

@@ -8,10 +8,11 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
-// Pull is like app.Inbox.Pull, for callers that treat an empty result as an empty queue. If a
-// filter skips all items of a pull and more items remain, it pulls again. It writes to w at most
+// Pull is like app.Inbox.Pull, for callers that treat an empty result as an empty queue. It scans for
+// as long as it takes, and pulls again if items have arrived meanwhile. It writes to w at most
 // once (RPC-5).
 func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled, error) {
 	if own, err := inbox.Mailbox(p.Subscriber); err == nil && own == p.Subscription { // RPC-5.2
@@ -40,6 +41,7 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 		return form(plan)
 	}
 
+	ctx = private.WithScanOptions(ctx, private.ScanOptions{Continues: func() bool { return true }})
 	for {
 		skipped = false
 		pulled, err := s.Inbox.Pull(ctx, p, w)

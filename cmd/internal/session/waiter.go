@@ -104,7 +104,14 @@ func (w *Waiter) ProbeInbox(ctx context.Context, in *app.Inbox, reopened bool) (
 	w.registry.recordFailedTurn(ctx, w.session)
 	w.noteInterruption()
 	w.reviewJobs(ctx, in)
-	return w.probeMail(private.WithQuietItems(private.WithAllowance(ctx, w.allowanceFor), w.isQuiet), in)
+
+	ctx = private.WithAllowance(ctx, w.allowanceFor)
+	ctx = private.WithQuietItems(ctx, w.isQuiet)
+	ctx = private.WithScanOptions(ctx, private.ScanOptions{
+		AdvancesWatchers: true,
+		NoteUnfinished:   func(string) {}, // the next probe continues
+	})
+	return w.probeMail(ctx, in)
 }
 
 // probeMail wakes the session if mail is ready, and otherwise does the chores of an idle waiter.
@@ -321,6 +328,8 @@ func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unre
 		return app.Rest, err
 	} else if ready.Items > 0 {
 		return w.wake(ctx, in, mail, []int64{ready.First})
+	} else if ready.Partial {
+		return app.Soon, nil
 	}
 
 	if wait := w.nextBlocker.Until.Sub(w.facts.Now); wait > 0 && wait <= maxSleep {

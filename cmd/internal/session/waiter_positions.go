@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 var errMail = errors.New("there is mail")
@@ -31,7 +32,9 @@ func (w *Waiter) advancePositions(ctx context.Context, in *app.Inbox) error {
 		}
 		return nil, err
 	}
-	if _, err := in.Pull(ctx, p, io.Discard); !errors.Is(err, errMail) {
+
+	oneRound := private.ScanOptions{Continues: func() bool { return false }} // the waiter must keep looking for mail
+	if _, err := in.Pull(private.WithScanOptions(ctx, oneRound), p, io.Discard); !errors.Is(err, errMail) {
 		return err
 	}
 	return nil

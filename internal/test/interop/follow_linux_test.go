@@ -17,14 +17,18 @@ import (
 // on whole lines, whether a batch fits into the pipe or not; nobody waits for it.
 // Rules: WAIT-3.4
 func TestSlowReaderOfFollowGetsEachItemOnce(t *testing.T) {
-	for _, size := range []int{8 << 10, 16 << 10} {
-		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			onEach(t, func(t *testing.T, b binary) { slowReader(t, newSite(t), b, size) })
+	for name, c := range map[string]struct{ pipeSize, maxBytes int }{
+		"a batch fits":                     {pipeSize: 16 << 10, maxBytes: 9000},
+		"a batch does not fit":             {pipeSize: 8 << 10, maxBytes: 9000},
+		"a new item joins a printed batch": {pipeSize: 8 << 10, maxBytes: 90000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onEach(t, func(t *testing.T, b binary) { slowReader(t, newSite(t), b, c.pipeSize, c.maxBytes) })
 		})
 	}
 }
 
-func slowReader(t *testing.T, s *site, b binary, size int) {
+func slowReader(t *testing.T, s *site, b binary, size, maxBytes int) {
 	const items = 25
 	s.ok(b, "subscribe", "s", "--as", "a", "--queue", "q")
 	payload := `"` + strings.Repeat("x", 1400) + `"`
@@ -40,7 +44,7 @@ func slowReader(t *testing.T, s *site, b binary, size int) {
 	if _, err := unix.FcntlInt(in.Fd(), unix.F_SETPIPE_SZ, size); err != nil {
 		t.Fatal(err)
 	}
-	follow := s.command(b, "follow", "s", "--as", "a", "--json", "--max-bytes", "9000")
+	follow := s.command(b, "follow", "s", "--as", "a", "--json", "--max-bytes", fmt.Sprint(maxBytes))
 	follow.Stdout = in
 	var told strings.Builder
 	follow.Stderr = &told

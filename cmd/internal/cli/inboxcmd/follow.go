@@ -10,8 +10,11 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/cli"
+	"github.com/tundish-go/tundish/cmd/internal/domain/unmarked"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // Follow returns the command tundish follow.
@@ -67,35 +70,44 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 	notedSkips := skipNotes{}
 	noteWaiting := sync.OnceFunc(func() { noteFollowing(env) })
 
-	out := &slowOutput{file: env.Stdout}
+	out := &slowOutput{file: env.Stdout, form: request.Form, unmarked: unmarked.Output{}}
+	request.Form = out.render
+
+	// A signal ends the scan of a backlog, but lets the pull commit.
+	untilSignal := private.ScanOptions{Continues: func() bool { return ctx.Err() == nil }}
+	pullCtx := private.WithScanOptions(context.WithoutCancel(ctx), untilSignal)
+
 	healthy := false // a pull has succeeded since the start, or since the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
-			out.unmarked = nil // that text came from the replaced database, as did the jobs
+			clear(out.unmarked) // those items came from the replaced database, as did the jobs
 			follower = s.NewFollower()
 		}
 
-		for ctx.Err() == nil || out.unmarked != nil {
+		for ctx.Err() == nil || len(out.unmarked) > 0 {
 			if ready, err := out.waitUntilReady(); err != nil {
 				return app.Rest, &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
 			} else if !ready {
 				return app.Soon, nil
 			}
 
-			pulled, err := follower.Pull(context.WithoutCancel(ctx), request, out)
-			noteHidden(err)
+			out.plan = inbox.Plan{}
+			pulled, err := follower.Pull(pullCtx, request, out)
 			notedSkips.note(env, pulled.Skipped)
 			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
 			if errors.Is(err, errSlowReader) || writeTimedOut {
-				out.resume()
+				noteHidden(out.resume())
 				continue
 			}
+			noteHidden(err == nil)
 
 			wasHealthy := healthy
 			healthy = err == nil
 			if err != nil {
 				return app.Rest, err
 			}
+
+			out.unmarked.Settle(out.plan)
 			if pulled.Delivered == 0 {
 				noteWaiting()
 				break

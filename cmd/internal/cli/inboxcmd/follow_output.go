@@ -1,28 +1,29 @@
 package inboxcmd
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"time"
 
+	"github.com/tundish-go/tundish/cmd/internal/domain/unmarked"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
 // slowOutput is the standard output of follow, whose reader may be slow. A pull holds the
 // database's write lock while it writes, so Write never waits for the reader. If only part of the
 // text fits into the pipe, the pull fails, and waitUntilReady writes the rest without the lock. The
-// next pull then produces the same text. Write reports success without writing it again, and so
-// that pull marks the items as delivered (WAIT-3).
+// next pull marks those items as delivered, and leaves them out of its text (WAIT-3).
 type slowOutput struct {
 	file            *os.File
-	unmarked        []byte // a text that is at least partly written, but whose items are not marked as delivered
-	unwritten       []byte // the end of unmarked that is still to be written
+	form            func(inbox.Plan) ([]byte, error) // nil for the text format
+	plan            inbox.Plan                       // of the current pull; empty if that has nothing to print or store
+	unmarked        unmarked.Output
+	unwritten       []byte // the end of the last text, which is still to be written
 	hasLargeBatches bool   // a text has exceeded stdio.Chunk, so the pipe must be empty before each pull
 
-	// written tells resume how the last Write ended. Write sends its text if it has succeeded, and
-	// always closes the channel.
-	written chan []byte
+	// written receives the number of bytes that the last Write has written.
+	written chan int
 }
 
 // errSlowReader reports that the pipe had no room for the whole text.
@@ -35,33 +36,34 @@ const readerWait = 250 * time.Millisecond
 // exists, Inbox.Pull abandons a Write that blocks unexpectedly, as on a stalled terminal. After
 // such a pull, the caller must call resume.
 func (o *slowOutput) SetWriteDeadline(time.Time) error {
-	o.written = make(chan []byte, 1)
+	o.written = make(chan int, 1)
 	return nil
 }
 
-// resume waits for the end of an abandoned Write, so that its text is not written twice.
-func (o *slowOutput) resume() {
-	if text := <-o.written; text != nil {
-		o.unmarked = text
+// render is the Form of each pull.
+func (o *slowOutput) render(plan inbox.Plan) ([]byte, error) {
+	o.plan = plan
+	rest := o.unmarked.OmitFrom(plan)
+	if o.form == nil {
+		return rest.Output(), nil
 	}
+	return o.form(rest)
+}
+
+// resume follows a pull that has rolled back because the reader is slow. It waits for the end of an
+// abandoned Write, and reports whether the reader gets that pull's text all the same.
+func (o *slowOutput) resume() (isPrinted bool) {
+	if <-o.written == 0 {
+		return false
+	}
+	o.unmarked.Add(o.unmarked.OmitFrom(o.plan))
+	return true
 }
 
 // Write writes as much of text as fits without blocking, and returns errSlowReader if some is left
-// over. If an earlier pull has already written the same text (see unmarked), Write succeeds without
-// writing.
+// over.
 func (o *slowOutput) Write(text []byte) (n int, err error) {
-	defer func() {
-		if err == nil {
-			o.written <- text
-		}
-		close(o.written)
-	}()
-
-	begun := o.unmarked
-	o.unmarked = nil
-	if begun != nil && bytes.Equal(begun, text) {
-		return len(text), nil
-	}
+	defer func() { o.written <- n }()
 
 	if len(text) > stdio.Chunk && !o.hasLargeBatches {
 		o.hasLargeBatches = true
@@ -77,7 +79,7 @@ func (o *slowOutput) Write(text []byte) (n int, err error) {
 			return n, nil
 		}
 		if n > 0 {
-			o.unmarked, o.unwritten = text, text[n:]
+			o.unwritten = text[n:]
 		}
 	}
 	return n, err

@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
+	"github.com/tundish-go/tundish/internal/private"
 )
 
 // pullFlags holds the flags of pull. follow and wait use some of them too.
@@ -96,18 +97,34 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	case hooked:
 		return pullInHook(env, cmd, h, request, limit, f.hook)
 	}
+	return f.runOutsideHook(env, cmd, request, limit)
+}
+
+// runOutsideHook pulls or peeks for a person or a script, and explains an empty result.
+func (f *pullFlags) runOutsideHook(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) error {
 	setReplyProgram(env, &request)
 	noteStrayFields(env)
-	do := pull
+	do, remedy := pull, "pull again to continue"
 	if f.peek {
 		do, env.MayWrite = peek, false
+		remedy = "a pull without --peek searches further"
 	}
 
+	isUnfinished := false
+	noteUnfinished := func(subscription string) {
+		isUnfinished = true
+		env.Note("the pull ran out of time before it had checked all unread items of %s; %s", subscription, remedy)
+	}
+	cmd.SetContext(private.WithScanOptions(cmd.Context(), private.ScanOptions{NoteUnfinished: noteUnfinished}))
+
 	pulled, err := do(env, cmd, request, limit)
-	if err == nil && pulled.Delivered == 0 && env.Tabular() {
+	if err != nil {
+		return explainNotFound(cmd, env, request, err)
+	}
+	if pulled.Delivered == 0 && !isUnfinished && env.Tabular() {
 		env.Print("%s", env.ScreenSize().NoteText(nothingToDeliver(request)))
 	}
-	return explainNotFound(cmd, env, request, err)
+	return nil
 }
 
 func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
@@ -176,7 +193,7 @@ func pull(env *cli.Env, cmd *cobra.Command, request app.Pull, limit timeLimit) (
 	return withTimeLimit(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		request, noteHidden := withPullForm(env, request, pullingOnce)
 		pulled, err := in.Pull(ctx, request, env.Out)
-		noteHidden(err)
+		noteHidden(err == nil)
 		tellOfSlowItems(ctx, env, in, pulled, request)
 		return pulled, err
 	})

@@ -46,14 +46,14 @@ const (
 	following           // it fetches the remaining items by itself
 )
 
-// withPullForm returns a request that prints JSON or a screen, if its reader needs that. Call noteHidden with the error
-// of each pull. The form cannot print those notes, because it runs under the lock, and may run again.
-func withPullForm(env *cli.Env, request app.Pull, how reading) (_ app.Pull, noteHidden func(error)) {
+// withPullForm returns a request that prints JSON or a screen, if its reader needs that. Call noteHidden after
+// each pull. The form cannot print those notes, because it runs under the lock, and may run again.
+func withPullForm(env *cli.Env, request app.Pull, how reading) (_ app.Pull, noteHidden func(isPrinted bool)) {
 	if env.Tabular() {
 		request.Form = newScreenForm(env, false).render
 	}
 	if !env.JSON {
-		return request, func(error) {}
+		return request, func(bool) {}
 	}
 
 	var notes []string
@@ -67,8 +67,8 @@ func withPullForm(env *cli.Env, request app.Pull, how reading) (_ app.Pull, note
 		notes = form.hiddenStatusNotes(plan, how)
 		return form.render(plan)
 	}
-	return request, func(err error) {
-		if err == nil { // otherwise the next pull reports them
+	return request, func(isPrinted bool) {
+		if isPrinted { // otherwise the next pull reports them
 			env.Notes(notes)
 		}
 		notes = nil
