@@ -2,8 +2,11 @@ package main_test
 
 import (
 	"encoding/json"
+	"os"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
 // These tests use the home folders of testdata/released/record-receipts.sh.
@@ -40,11 +43,15 @@ func (h *oldHost) loggedTurn(id, parent string) (output string) {
 	return output
 }
 
-// In the first folder, only the next prompt shows that the mail was taken back. In the second, the release has
+// In the first folder, only the next prompt shows that the mail was taken back. In the others, the release has
 // already found that it is lost.
 // Rules: STO-6.7
 func TestUpgradeBringsLostMailOnce(t *testing.T) {
-	for archive, lastKeptEntry := range map[string]string{"mail-unconfirmed.tar.gz": "rest", "mail-lost.tar.gz": "summary"} {
+	for archive, lastKeptEntry := range map[string]string{
+		"mail-unconfirmed.tar.gz": "rest",
+		"mail-lost.tar.gz":        "summary",
+		"mail-overtaken.tar.gz":   "summary",
+	} {
 		eachOldHost(t, recordedClaude, archive, func(h *oldHost) {
 			h.repeats(h.loggedTurn("third", lastKeptEntry), "first saved message", "second saved message")
 			h.repeats(h.loggedTurn("fourth", "third"))
@@ -62,6 +69,35 @@ func TestUpgradeAsksToGoOnWithTheAnsweredMailOfAFailedTurn(t *testing.T) {
 		}
 		if output := h.loggedTurn("fourth", "third"); output != "" {
 			h.Errorf("the next turn gets:\n%s", output)
+		}
+	})
+}
+
+// The release asked the agent to continue, and the user took that prompt back with Esc.
+// Rules: STO-6.7, WAKE-10.2
+func TestUpgradeDoesNotResumeWorkThatTheUserStopped(t *testing.T) {
+	eachOldHost(t, recordedClaude, "mail-go-on.tar.gz", func(h *oldHost) {
+		if output := h.loggedTurn("third", "error"); output != "" {
+			h.Errorf("the next turn gets:\n%s", output)
+		}
+	})
+}
+
+// Rules: STO-6.7, MSG-5.11
+func TestUpgradeRemindsAnAgentOfAWaitingSender(t *testing.T) {
+	eachOldHost(t, recordedClaude, "mail-question.tar.gz", func(h *oldHost) {
+		sendersLock, err := os.Open(h.path + recordedDatabase + "-wake/2.question")
+		if err != nil {
+			h.Fatal(err)
+		}
+		defer sendersLock.Close()
+		filelock.Share(sendersLock)
+
+		output := h.hook("recorded", "Stop", map[string]string{"prompt_id": "second"})
+
+		h.repeats(output)
+		if !strings.Contains(output, " reply 2 ") {
+			h.Errorf("the hook does not ask for a reply:\n%s", output)
 		}
 	})
 }

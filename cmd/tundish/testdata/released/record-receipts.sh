@@ -1,5 +1,5 @@
 #!/bin/sh
-# Records three home folders, each with a session of Claude Code whose saved mail has another receipt, for
+# Records home folders, each with a session of Claude Code whose saved mail has a different receipt, for
 # upgrade_receipts_linux_test.go. Releases have receipts from 0.10.0 on.
 #
 # It needs Linux, bubblewrap and jq. Build the release from its commit, and run in this folder:
@@ -7,7 +7,9 @@
 #     sh record-receipts.sh RELEASE PATH/tundish
 set -eu
 if [ "$1" != inside ]; then # a sandbox gives each recording the same paths, and ends its processes
-	for scene in mail-unconfirmed mail-lost mail-answered-failed; do
+	scenes='mail-unconfirmed mail-lost mail-answered-failed'
+	[ "$1" = 0.10.0 ] || scenes="$scenes mail-overtaken mail-go-on mail-question"
+	for scene in $scenes; do
 		bwrap --ro-bind / / --dev /dev --tmpfs /srv --unshare-pid --unshare-net --unshare-uts --hostname example --proc /proc --die-with-parent \
 			--ro-bind "$2" /srv/bin/tundish --ro-bind "$2-net" /srv/bin/tundish-net --ro-bind-data 4 /etc/passwd \
 			env -i HOME=/srv/ann PATH=/srv/bin:/usr/bin:/bin sh "$0" inside $scene >"$1/$scene.tar.gz" 4<<-END
@@ -49,23 +51,43 @@ hook Stop '"prompt_id":"first"'
 log rest answer '"type":"system","subtype":"stop_hook_summary"'
 
 t send --as ann app.claude 'first saved message'
-t send --as ann app.claude 'second saved message'
+if [ "$2" = mail-question ]; then
+	t send --as ann app.claude 'second saved message' --wait 2h &
+	until t show 2; do sleep 1; done
+else
+	t send --as ann app.claude 'second saved message'
+fi
 hook UserPromptSubmit '"prompt_id":"second","prompt":"Go on."'
 log second rest "$prompt"
 log_context mail second
 
+if [ "$2" = mail-overtaken ]; then # the position moves past a later item
+	t send --as ann app.claude 'a later message'
+	t pull --due --as app.claude
+fi
+
 case $2 in
 mail-unconfirmed) ;; # the user takes the prompt back with Esc, for which no hook runs
-mail-lost)           # the user also compacts, so that only the summarizer has read the mail
+mail-lost | mail-overtaken) # the user also compacts, so that only the summarizer has read the mail
 	log compacted '' '"type":"system","subtype":"compact_boundary"'
 	hook SessionStart '"source":"compact"'
 	log_context summary compacted
 	;;
-mail-answered-failed) # the model calls a tool, and its next request fails
+mail-question) # the model calls a tool while the sender waits
+	log call mail "$answer"
+	hook PostToolBatch '"prompt_id":"second"'
+	;;
+mail-answered-failed | mail-go-on) # the model calls a tool, and its next request fails
 	log call mail "$answer"
 	hook PostToolBatch '"prompt_id":"second"'
 	log result call '"type":"user","message":{"role":"user","content":[{"type":"tool_result","content":"pushed"}]}'
 	log error result '"type":"assistant","error":"server_error","apiErrorStatus":500,"isApiErrorMessage":true,"message":{"model":"<synthetic>"}'
 	;;
 esac
+
+if [ "$2" = mail-go-on ]; then # the user takes back the prompt that asks the agent to continue
+	hook UserPromptSubmit '"prompt_id":"retry","prompt":"Go on."'
+	log retry error "$prompt"
+	log_context request retry
+fi
 tar -c --owner=0 --group=0 --numeric-owner --sort=name --exclude='*-shm' .c* .local app | gzip -9n >&3
