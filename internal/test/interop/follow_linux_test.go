@@ -28,6 +28,48 @@ func TestSlowReaderOfFollowGetsEachItemOnce(t *testing.T) {
 	}
 }
 
+// Each item overflows the pipe, and the next one arrives while it is being read.
+// Rules: WAIT-3.5
+func TestFollowMarksPrintedItemsAlthoughNewOnesKeepArriving(t *testing.T) {
+	onEach(t, func(t *testing.T, b binary) {
+		s := newSite(t)
+		subscriptions := []string{"s", "t"}
+		for _, name := range subscriptions {
+			s.ok(b, "subscribe", name, "--as", "a", "--queue", "q", "--template", ".id", "--filter", fmt.Sprintf(".key != %q", name))
+		}
+		payload := `"` + strings.Repeat("x", 100_000) + `"`
+		s.ok(b, "publish", "q", payload)
+
+		follow := s.command(b, "follow", "--due", "--as", "a", "--jq", ".payload")
+		out, err := follow.StdoutPipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := follow.Start(); err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _, _ = follow.Process.Kill(), follow.Wait() }()
+
+		reader := bufio.NewReader(out)
+		for itemsRead := range 3 {
+			if _, err := reader.Peek(1); err != nil { // the next batch has begun
+				t.Fatal(err)
+			}
+			status := s.ok(b, "status")
+			if strings.Count(status, fmt.Sprintf("cursor=%d\t", itemsRead)) != len(subscriptions) {
+				t.Fatalf("after the reader has taken %d items, the status is:\n%s", itemsRead, status)
+			}
+
+			s.ok(b, "publish", "q", payload)
+			for range subscriptions {
+				if _, err := reader.ReadString('\n'); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+	})
+}
+
 func slowReader(t *testing.T, s *site, b binary, size, maxBytes int) {
 	const items = 25
 	s.ok(b, "subscribe", "s", "--as", "a", "--queue", "q")

@@ -13,7 +13,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/unmarked"
 	"github.com/tundish-go/tundish/cmd/internal/service"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/private"
 )
 
@@ -91,8 +90,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				return app.Soon, nil
 			}
 
-			out.plan = inbox.Plan{}
-			pulled, err := follower.Pull(pullCtx, request, out)
+			pulled, err := follower.Pull(pullCtx, out.beginPull(request), out)
 			notedSkips.note(env, pulled.Skipped)
 			writeTimedOut := domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded)
 			if errors.Is(err, errSlowReader) || writeTimedOut {
@@ -107,8 +105,8 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				return app.Rest, err
 			}
 
-			out.unmarked.Settle(out.plan)
-			if pulled.Delivered == 0 {
+			out.settle()
+			if out.isCaughtUp(pulled) {
 				noteWaiting()
 				break
 			}

@@ -2,9 +2,12 @@ package inboxcmd
 
 import (
 	"errors"
+	"maps"
 	"os"
+	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/domain/unmarked"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
@@ -21,6 +24,9 @@ type slowOutput struct {
 	unmarked        unmarked.Output
 	unwritten       []byte // the end of the last text, which is still to be written
 	hasLargeBatches bool   // a text has exceeded stdio.Chunk, so the pipe must be empty before each pull
+
+	toMark  []string // the subscriptions that each get a marking pull before the next ordinary one; see beginPull
+	marking string   // the subscription of the current pull, if that is a marking pull
 
 	// written receives the number of bytes that the last Write has written.
 	written chan int
@@ -40,6 +46,35 @@ func (o *slowOutput) SetWriteDeadline(time.Time) error {
 	return nil
 }
 
+// beginPull returns the next request. After a rollback, that is a marking pull, which asks one subscription for only as
+// many items as the reader already has. New items could overflow the pipe again, and then no pull would ever commit.
+func (o *slowOutput) beginPull(request app.Pull) app.Pull {
+	o.plan = inbox.Plan{}
+	o.marking = ""
+	if len(o.toMark) == 0 {
+		return request
+	}
+
+	o.marking, o.toMark = o.toMark[0], o.toMark[1:]
+	request.Only = []string{o.marking}
+	request.Limit = o.unmarked.CountOf(o.marking)
+	return request
+}
+
+// settle follows a pull that has committed.
+func (o *slowOutput) settle() {
+	if o.marking != "" && o.plan.Delivered() == 0 {
+		delete(o.unmarked, o.marking) // the pull says nothing about other subscriptions
+		return
+	}
+	o.unmarked.Settle(o.plan)
+}
+
+// isCaughtUp reports whether the result of the current pull shows that no item is waiting.
+func (o *slowOutput) isCaughtUp(pulled app.Pulled) bool {
+	return pulled.Delivered == 0 && o.marking == ""
+}
+
 // render is the Form of each pull.
 func (o *slowOutput) render(plan inbox.Plan) ([]byte, error) {
 	o.plan = plan
@@ -56,7 +91,11 @@ func (o *slowOutput) resume() (isPrinted bool) {
 	if <-o.written == 0 {
 		return false
 	}
+
 	o.unmarked.Add(o.unmarked.OmitFrom(o.plan))
+	if o.marking == "" { // otherwise one subscription could keep the others waiting
+		o.toMark = slices.Sorted(maps.Keys(o.unmarked))
+	}
 	return true
 }
 

@@ -37,6 +37,9 @@ func (o Output) Add(plan inbox.Plan) {
 	}
 }
 
+// CountOf returns the number of a subscription's items that are printed, but not marked.
+func (o Output) CountOf(subscription string) int64 { return int64(len(o[subscription].items)) }
+
 // OmitFrom returns the part of a plan that is new to the reader. The result is only for printing.
 func (o Output) OmitFrom(plan inbox.Plan) inbox.Plan {
 	batches := slices.Clone(plan.Batches)
