@@ -68,4 +68,5 @@ def test_only_the_last_failure_logs_an_error(path: pathlib.Path, caplog: pytest.
         box.consume("jobs", handle, queue="q", max_attempts=2, backoff=[0])
     (error,) = (record for record in caplog.records if record.levelno >= logging.ERROR)
     assert "the item is parked" in error.message and "level=" not in caplog.text
-    assert [record.levelno for record in caplog.records if record.exc_info] == [logging.WARNING] * 2
+    assert [record.levelno for record in caplog.records if record.exc_info] == [logging.WARNING] * 2 + [logging.ERROR]
+    assert "in handle\n    raise TimeoutError" in logging.Formatter().format(error)

@@ -155,7 +155,7 @@ def fork():
         os._exit(0)
     open('forked', 'w').close()
 signal.signal(signal.SIGUSR1, handler)
-box = tundish.open(box._core.options[2], name='w', program='./program')
+box = tundish.open(box._core.launch.arguments[2], name='w', program='./program')
 box.publish('q', 'first')
 next(box.pull('news'))
 threading.Thread(target=fork).start()

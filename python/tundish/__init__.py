@@ -51,6 +51,7 @@ def open(
 ) -> Box:  # fmt: skip
     """Return the inbox in a database: the user's own, or that at a path or an address.
 
+    An address may have a password, as in postgres://USER:PASSWORD@HOST/DATABASE.
     db is another name for database.
     name is the sender and subscriber of calls that give none: by default TUNDISH_AS, the session
     of the agent that runs this program, or the login name.

@@ -18,6 +18,7 @@ from typing import Any
 
 from ._errors import Gone, Invalid, from_answer
 from ._here import can_wait
+from ._launch import Launch
 from ._notes import pass_on
 from ._pipe import Pipe, close_now
 
@@ -37,8 +38,9 @@ class Child:
     of Ctrl-C, never leaves half a message in the pipe.
     """
 
-    def __init__(self, command: list[str], folder: str | None) -> None:
+    def __init__(self, program: str, launch: Launch) -> None:
         self.notified: Callable[[str, dict[str, Any]], None] | None = None  # called in the thread that reads
+        self.noted: Callable[[str], None] = pass_on  # called with each line of standard error
         self.closed = False
         self.exited: Future[None] = Future()
         self.exited.set_running_or_notify_cancel()
@@ -59,10 +61,7 @@ class Child:
             except OSError:
                 pass  # the user has too many large pipes
         try:
-            # Ctrl-C goes to the terminal's group, and must not reach the child.
-            self.process = subprocess.Popen(
-                command, cwd=folder, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True
-            )
+            self.process = launch.start(program, stdin, stdout, stderr)
         except BaseException:
             for pipe in (self.to, self.out, self.err):
                 pipe.close()
@@ -192,7 +191,7 @@ class Child:
             for line in lines:
                 text = line.decode(errors="replace").strip()
                 self.said.append(text)
-                pass_on(text)
+                self.noted(text)
         self.err.close()
 
     def _why(self) -> str:
@@ -210,8 +209,8 @@ class Single:
     ended = False
     checked = True  # by the child of the box
 
-    def __init__(self, command: list[str], folder: str | None) -> None:
-        self.command, self.folder = command, folder
+    def __init__(self, program: str, launch: Launch) -> None:
+        self.program, self.launch = program, launch
         self.process: Any = None
 
     def call(self, future: Future[Any], method: str, params: dict[str, Any]) -> Future[Any]:
@@ -219,9 +218,7 @@ class Single:
         line = _request(method, params) + b'"id":1}\n'
         pipe = subprocess.PIPE
         with starting():
-            process = self.process = subprocess.Popen(
-                self.command, cwd=self.folder, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True
-            )
+            process = self.process = self.launch.start(self.program, pipe, pipe, pipe)
             _children.add(self)
         with process:
             assert process.stdin and process.stdout

@@ -15,7 +15,7 @@ from typing import Any
 from ._child import Child
 from ._errors import Error, Gone, Invalid
 from ._handlers import Delivery, Job, Park, RetryAfter, Tasks, Threads
-from ._notes import log
+from ._notes import attempt_in, log, pass_on
 from ._steps import TRIES, Core, Steps, check
 from ._values import parameters, whole_seconds
 
@@ -108,7 +108,9 @@ class Connection:
         self.child, self.handlers = child, handlers
         self.call: Future[Any] = Future()
         self.jobs: dict[int, tuple[Job, Future[None]]] = {}
+        self.failures: dict[tuple[int, int], BaseException] = {}  # by item and attempt, until the child logs them
         child.notified = self._notified
+        child.noted = self._noted
 
     def stop(self) -> None:
         """Take no more items. A signal handler may call this."""
@@ -143,10 +145,15 @@ class Connection:
         elif method == "abort" and (found := self.jobs.get(row["job"])):
             self.handlers.cancel(found[0])
 
+    def _noted(self, line: str) -> None:
+        attempt = attempt_in(line)
+        pass_on(line, self.failures.pop(attempt, None) if attempt else None)
+
     def _finish(self, number: int, error: BaseException | None) -> None:
         job, finished = self.jobs.pop(number)
         if error is not None and not isinstance(error, asyncio.CancelledError | Park | RetryAfter):
-            # The program logs an error if this attempt was the last.
+            # Only the program knows whether this attempt was the last. It logs an error then.
+            self.failures[job.delivery.id, job.delivery.attempt] = error
             log.warning("the handler failed on item %d", job.delivery.id, exc_info=error)
         self.child.call(Future(), "finish", {"job": number, **_result(error)})
         finished.set_result(None)

@@ -27,11 +27,18 @@ def log_notes(answer: Any) -> None:
             log.warning("%s", note)
 
 
-def pass_on(line: str) -> None:
-    """Log a line of a child's standard error. Each child would repeat the one about an ignored variable."""
+def attempt_in(line: str) -> tuple[int, int] | None:
+    """Return the item and the attempt whose outcome a line of a consumer's log reports."""
+    found = re.search(r" item=(\d+) attempt=(\d+) error=", line)
+    return (int(found[1]), int(found[2])) if found else None
+
+
+def pass_on(line: str, cause: BaseException | None = None) -> None:
+    """Log a line of a child's standard error. If it is an error, it gets the traceback of cause."""
     if record := re.fullmatch(r"(tundish: )level=(\w+) (.*)", line):
-        log.log(LEVELS.get(record[2], logging.WARNING), "%s%s", record[1], record[3])
-    elif " does not choose the inbox" in line:
+        level = LEVELS.get(record[2], logging.WARNING)
+        log.log(level, "%s%s", record[1], record[3], exc_info=cause if level == logging.ERROR else None)
+    elif " does not choose the inbox" in line:  # each child would repeat it
         warn_once(line)
     else:
         log.warning("%s", line)

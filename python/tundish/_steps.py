@@ -24,8 +24,9 @@ from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
 from ._handlers import DeadLetter
 from ._here import Here
+from ._launch import Launch
 from ._notes import log_notes
-from ._values import Duration, HasID, Path, anchored, id_of, is_relative, parameters, seconds, whole_seconds
+from ._values import Duration, HasID, Path, anchored, id_of, parameters, seconds, whole_seconds
 
 if TYPE_CHECKING:
     from ._consumer import Consumer
@@ -54,16 +55,8 @@ class Core:
     """A database, the child that serves it, and the mail that was fetched and not taken yet."""
 
     def __init__(self, database: Path | None, name: str | None, program: str | None, config: Path | None) -> None:
-        self.options = ["rpc"]
-        if database is not None:
-            self.options += ["--db", os.fspath(database)]
-        if name is not None:
-            self.options += ["--as", name]
-        if config is not None:
-            self.options += ["--config", os.fspath(config)]
+        self.launch = Launch(database, name, config)
         self.program = program and anchored(program)
-        # Each child starts here, so that the program reads and checks the paths as the caller wrote them.
-        self.folder = os.getcwd() if is_relative(database) or is_relative(config) else None
         self.closes = 0  # how often close was called
         self.on_close: set[Callable[[], None]] = set()
         self.consumers: list[Consumer] = []  # those that take items, the oldest first
@@ -132,7 +125,7 @@ class Core:
         with starting():
             self.program = self.program or find()
             try:
-                return Child([self.program, *self.options], self.folder)
+                return Child(self.program, self.launch)
             except OSError as wrong:
                 raise Error(f"{self.program} cannot be started: {wrong}") from wrong
 
@@ -143,7 +136,7 @@ class Core:
         """Return the same for a signal handler that has interrupted a call."""
         core = copy.copy(self)
         core.program = core.program or find()
-        core.single = Single([core.program, *core.options], core.folder)
+        core.single = Single(core.program, core.launch)
         return core
 
     def close(self) -> None:

@@ -79,7 +79,7 @@ func (loc *location) passwordProblem() problem {
 	cause, remedy := "there is no line for "+place+" and the user in "+file.name, "add it, or correct the address"
 	switch {
 	case loc.passwordFromCallback() != "":
-		cause, remedy = "the server does not accept the user with the password in the configuration", "correct one of them"
+		cause, remedy = "the server does not accept the user with the password in the configuration or the given address", "correct one of them"
 	case loc.config.Password != "" && os.Getenv("PGPASSWORD") != "":
 		cause, remedy = "the server does not accept the user with the password in PGPASSWORD", "correct one of them"
 	case loc.config.Password != "":

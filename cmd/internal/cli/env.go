@@ -27,11 +27,12 @@ type Env struct {
 	// (decision 3).
 	KeepLog bool
 
-	global  globalFlags
-	text    *bufio.Writer          // writes to Out; flushed at the end of the run
-	home    func() (string, error) // home.Folder, read only once
-	jq      jqFlag
-	helpErr error // set if --help was given for a command that does not exist
+	global      globalFlags
+	clientLogin serverLogin            // from the client of tundish rpc, or zero
+	text        *bufio.Writer          // writes to Out; flushed at the end of the run
+	home        func() (string, error) // home.Folder, read only once
+	jq          jqFlag
+	helpErr     error // set if --help was given for a command that does not exist
 
 	// noteIgnoredVariable prints its note on the first call: before the command opens the database, asks a question
 	// or ends. Until then, tundish-net may take over and print it instead.

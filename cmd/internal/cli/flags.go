@@ -77,6 +77,9 @@ func (env *Env) checkGlobals(cmd *cobra.Command) error {
 	flags, databaseLabel, configLabel := cmd.Flags(), "--db", "--config"
 	if cmd.Name() == "rpc" { // a client such as Python has written the flags, and shows the error to its caller
 		databaseLabel, configLabel = "the database's path", "the configuration's path"
+		if err := env.readClientDatabase(); err != nil {
+			return err
+		}
 	}
 
 	switch {
