@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/domain/waiting"
 	"github.com/tundish-go/tundish/cmd/internal/session"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -199,7 +200,7 @@ func StatusOf(all app.Overview, bounds Bounds, now int64, sessions map[string]se
 		}
 	}
 	for _, q := range all.Queues {
-		status.addQueue(q, readers[q.Queue], isAwaited[q.Queue])
+		status.addQueue(all, q, readers[q.Queue], isAwaited[q.Queue])
 	}
 	return status
 }
@@ -258,21 +259,29 @@ func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 
 // addQueue adds a queue that is not a mailbox, and reports it if it has items but no readers. The
 // poller's queue is not reported, and neither is one whose items a subscription still awaits.
-func (status *Status) addQueue(q app.QueueStatus, readers []string, isAwaited bool) {
+func (status *Status) addQueue(all app.Overview, q app.QueueStatus, readers []string, isAwaited bool) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return
 	}
 	slices.Sort(readers)
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
 	if len(row.Readers) == 0 && q.Items > 0 && !isAwaited && q.Queue != inbox.WatchQueue {
-		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
 		status.add(Finding{
 			About: AboutQueue, Queue: q.Queue,
 			Weight:       Attention, // somebody may subscribe later
 			Text:         fmt.Sprintf("nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item")),
-			Command:      []string{"subscribe", name, "--as", "WHO", "--queue", q.Queue},
+			Command:      NewSubscriptionCommand(all, q.Queue),
 			OtherCommand: []string{"purge", q.Queue}, // its name may be mistyped
 		})
 	}
 	status.Queues = append(status.Queues, row)
+}
+
+// NewSubscriptionCommand returns the words of a command that gives a queue a subscription, and changes no other.
+func NewSubscriptionCommand(all app.Overview, queue string) []string {
+	taken := make([]string, len(all.Subscriptions))
+	for i, sub := range all.Subscriptions {
+		taken[i] = sub.Subscription
+	}
+	return []string{"subscribe", advice.FreeName(queue, taken), "--as", "WHO", "--queue", queue}
 }

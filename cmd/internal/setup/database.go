@@ -16,10 +16,11 @@ import (
 
 // Contents has the facts about a database that messages about hooks need.
 type Contents struct {
-	Label    string // the database, as messages name it
-	Missing  bool   // there is no database yet
-	Bindings []app.BindingStatus
-	Leasing  []string // the subscriptions that lease their items, as those of workers do
+	Label         string // the database, as messages name it
+	Missing       bool   // there is no database yet
+	Bindings      []app.BindingStatus
+	Subscriptions []string // also those without subscribers
+	Leasing       []string // the subscriptions that lease their items, as those of workers do
 	// ExampleQueue is the queue name to use in suggested commands. It is one of the database's
 	// queues if there is a suitable one, and "ci" otherwise.
 	ExampleQueue string
@@ -51,7 +52,7 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 		if c.Bindings, err = in.Status(ctx); err != nil {
 			return err
 		}
-		if c.Leasing, err = leasingSubscriptions(ctx, store); err != nil {
+		if c.Subscriptions, c.Leasing, err = subscriptionNames(ctx, store); err != nil {
 			return err
 		}
 		queues, err := in.Queues(ctx)
@@ -66,18 +67,19 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 	return c, err
 }
 
-func leasingSubscriptions(ctx context.Context, store storage.Store) (names []string, err error) {
+func subscriptionNames(ctx context.Context, store storage.Store) (names, leasing []string, err error) {
 	var all []inbox.Subscription
 	err = store.View(ctx, func(r storage.Reader) (err error) {
 		all, err = r.Subscriptions()
 		return err
 	})
 	for _, sub := range all {
+		names = append(names, sub.Name)
 		if tracking.GrantsLeases(sub.Rules) {
-			names = append(names, sub.Name)
+			leasing = append(leasing, sub.Name)
 		}
 	}
-	return names, err
+	return names, leasing, err
 }
 
 // DatabaseMismatch returns a message that names both databases if a hook uses a different database

@@ -64,8 +64,8 @@ func (s *server) fillQueue(r *http.Request, p *page) error {
 	}
 
 	p.Title = data.Name
-	name := cmp.Or(inbox.FitName(data.Name, inbox.MaxNameBytes), "NAME")
-	data.Subscribe, data.Purge = s.Command("subscribe", name, "--as", "WHO", "--queue", data.Name), s.Command("purge", data.Name)
+	data.Subscribe = s.Command(service.NewSubscriptionCommand(state.Overview, data.Name)...)
+	data.Purge = s.Command("purge", data.Name)
 	if at := slices.IndexFunc(state.Rows, func(q queueRow) bool { return q.QueueStatus.Queue == data.Name }); at >= 0 {
 		data.Known = true
 		if data.Row, err = s.withJobBars(r.Context(), state.Overview, state.Rows[at]); err != nil {

@@ -44,3 +44,12 @@ func TestRefusedRulesGetTheCompanionThatTheyLack(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SUB-6.2
+func TestOnlyAFreeNameIsSuggested(t *testing.T) {
+	for queue, want := range map[string]string{"emails": "emails", "sender": "NAME", "": "NAME"} {
+		if got := FreeName(queue, []string{"archive", "sender"}); got != want {
+			t.Errorf("the name for the queue %q is %q, want %q", queue, got, want)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -130,7 +131,7 @@ func subscribeLine(db setup.Contents, who string, flags []string) string {
 			return shell.Call(flags, "subscribe", b.Subscription, "--as", who)
 		}
 	}
-	return shell.Call(flags, "subscribe", db.ExampleQueue, "--as", who, "--queue", db.ExampleQueue)
+	return shell.Call(flags, "subscribe", advice.FreeName(db.ExampleQueue, db.Subscriptions), "--as", who, "--queue", db.ExampleQueue)
 }
 
 // strandedMail reports unread mail that is addressed to the host's name, if the hook pulls for
@@ -146,7 +147,7 @@ func strandedMail(db setup.Contents, hook settings.Report) []settings.Finding {
 	return []settings.Finding{{
 		State: settings.Note, What: "the hook does not pull for " + hook.Host + ", which has " + humanize.Count(db.Bindings[i].Unread, "unread message"),
 		Remedy: "to let " + hook.Subscriber + " read that mail: " +
-			shell.Call(hook.Flags, "subscribe", mailbox, "--as", hook.Subscriber, "--queue", mailbox, "--share", "one"),
+			shell.Call(hook.Flags, "subscribe", mailbox, "--as", hook.Subscriber, "--share", "one"),
 	}}
 }
 
