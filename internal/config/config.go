@@ -92,6 +92,11 @@ func Load(path string, home func() (string, error)) (Config, error) {
 		return Config{}, &domain.Error{
 			Code: domain.Invalid, Text: "the configuration cannot be read: " + file + " does not exist", Remedy: "create it, or name none to use the default one",
 		}
+	case errors.Is(err, fs.ErrPermission): // it may hold limits of retention, so the defaults will not do
+		return Config{}, &domain.Error{
+			Code: domain.IO, Text: "the configuration cannot be read", Err: err,
+			Remedy: `give this user access, or name another file with --config or the library's config option; the line "format: 1" is enough`,
+		}
 	}
 	return Config{}, &domain.Error{Code: domain.IO, Text: "the configuration cannot be read", Err: err}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/cmd/internal/service"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/invalid"
 )
@@ -40,7 +41,8 @@ If you mean to act on an item that others may get too, call ack with its id firs
 		if err != nil {
 			return errorResult(err), nil
 		}
-		return s.pull(ctx, pull), nil
+		choosesName := input.As != "" && input.As != s.deps.Subscriber
+		return s.pull(ctx, pull, choosesName), nil
 	})
 }
 
@@ -72,7 +74,9 @@ func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, er
 	return request, err
 }
 
-func (s *server) pull(ctx context.Context, request app.Pull) *sdk.CallToolResult {
+// pull delivers the reader's items. A reader without subscriptions has nothing new. That is an error only if the
+// call chooses the reader's name, which may then be mistyped (MCP-3.8).
+func (s *server) pull(ctx context.Context, request app.Pull, choosesName bool) *sdk.CallToolResult {
 	var pulled app.Pulled
 	text, err := s.runDelivery(ctx, func(d *delivery) error {
 		return s.withService(ctx, func(svc *service.Service) (err error) {
@@ -83,7 +87,9 @@ func (s *server) pull(ctx context.Context, request app.Pull) *sdk.CallToolResult
 			return err
 		})
 	})
-	switch {
+	switch hasNoSubscription := request.Due && domain.CodeOf(err) == domain.NotFound; {
+	case hasNoSubscription && !choosesName:
+		return textResult(nothingNew(nil))
 	case err != nil:
 		return errorResult(err)
 	case text == "":

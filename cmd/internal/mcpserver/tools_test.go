@@ -259,3 +259,15 @@ func TestSubscribeToolHasTheRulesOfTheCommand(t *testing.T) {
 		}
 	}
 }
+
+// Rules: MCP-3.8
+func TestReaderWithoutSubscriptionsHasNothingNew(t *testing.T) {
+	h := newHouse(t, "reviewer").connect()
+	for _, call := range []args{{}, {"as": "reviewer"}} {
+		if got := h.good("pull", call); got != "nothing new" {
+			t.Errorf("a pull with %v says %q", call, got)
+		}
+	}
+
+	newHouse(t, "").connect().bad("pull", args{"as": "reveiwer"}, "has no subscription")
+}

@@ -2,6 +2,7 @@ package inboxcmd
 
 import (
 	"context"
+	"os"
 	"strconv"
 	"time"
 
@@ -56,7 +57,7 @@ to unschedule, and "at" is the time in Unix seconds.`,
 				return err
 			}
 
-			notesCut := !cmd.Flags().Changed("limit") && env.IsScreen(env.Stderr)
+			notesCut := !cmd.Flags().Changed("limit") && !isNoteParsed(env)
 			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
 				if flags.scheduled {
 					if notesCut {
@@ -83,6 +84,24 @@ to unschedule, and "at" is the time in Unix seconds.`,
 	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print JSON lines, also on a terminal")
 	return cmd
+}
+
+// isNoteParsed reports whether a program would take a note for part of the list, as after 2>&1 | jq. An agent's
+// shell merges the two streams too, but there the model reads them (SURE-2.1).
+func isNoteParsed(env *cli.Env) bool {
+	return !env.IsScreen(env.Stderr) && !env.IsInAgent() && isSameStream(env.Stdout, env.Stderr)
+}
+
+func isSameStream(a, b *os.File) bool {
+	first, err := a.Stat()
+	if err != nil {
+		return false
+	}
+	second, err := b.Stat()
+	if err != nil {
+		return false
+	}
+	return os.SameFile(first, second)
 }
 
 func (f listFlags) buildRequest(env *cli.Env, cmd *cobra.Command, args []string) (request app.List, err error) {
