@@ -1,6 +1,6 @@
 # The checks that read the source and run none of it.
 
-.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-benchmarks check-tools lint-go lint-python lint-api
+.PHONY: check-format check-modules check-vet check-vet-wasm check-systems check-benchmarks check-tools lint-go lint-python lint-shell lint-api
 
 check-format:
 	@bad=$$(find . -name '*.go' ! -path './$(BIN)/*' -exec "$$($(GO) env GOROOT)/bin/gofmt" -l {} +); \
@@ -50,7 +50,14 @@ $(APIDIFF):  FROM := golang.org/x/exp
 $(GOLANGCI) $(APIDIFF):
 	CGO_ENABLED=0 GOGC=400 GOBIN="$(abspath $(@D))" $(GO) install $(FROM)/cmd/$(@F)@$(notdir $(@D))
 
-check-tools: $(GOLANGCI) $(APIDIFF) $(VENV)/installed
+ACTIONLINT := $(BIN)/tools/actionlint-1.7.12/bin/actionlint
+SHELLCHECK := $(BIN)/tools/shellcheck-0.11.0/bin/shellcheck
+
+# Each of these comes from the package and version that its folder names.
+$(ACTIONLINT) $(SHELLCHECK) $(OLDEST_PYTHON) $(NEWEST_PYTHON):
+	micromamba create --yes --quiet --always-copy -p "$(abspath $(@D)/..)" -c conda-forge $(subst -,=,$(notdir $(@D:/bin=)))
+
+check-tools: $(GOLANGCI) $(APIDIFF) $(ACTIONLINT) $(SHELLCHECK) $(VENV)/installed
 
 # The second run is for the packages that have other files without cgo.
 LIST_FILES = $(GO) list -e -f '{{.ImportPath}} {{.GoFiles}} {{.CgoFiles}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
@@ -62,6 +69,10 @@ lint-go: $(GOLANGCI)
 lint-python: $(VENV)/installed
 	$(VENV)/bin/ruff check --no-cache --config python/pyproject.toml --extend-exclude $(BIN) .
 	$(VENV)/bin/mypy --cache-dir=/dev/null --config-file python/pyproject.toml python/tundish python/tests
+
+lint-shell: $(ACTIONLINT) $(SHELLCHECK)
+	$(ACTIONLINT) -shellcheck $(SHELLCHECK) .github/workflows/*.yml
+	find . -name '*.sh' ! -path './$(BIN)/*' -exec $(SHELLCHECK) --severity=warning .ci/run dist/tundish-go {} +
 
 # apidiff exits with 0 whatever it finds. A .txt beside a release's .zip lists its accepted breaks.
 lint-api: $(APIDIFF)

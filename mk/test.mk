@@ -1,6 +1,6 @@
 # The parts of make test and make test-all, and the tests for other systems and for root.
 
-.PHONY: skip-log check-build check-builds check-tests check-python python test-root test-windows test-386 test-newest
+.PHONY: skip-log check-build check-builds check-tests check-python check-fresh-python python test-root test-windows test-386 test-newest
 .PHONY: check-fleet check-command check-packages check-scenarios check-postgres
 
 # TIMEOUT is how long the tests of one package may take. Only a test that hangs should reach it, even on a busy machine.
@@ -163,8 +163,18 @@ check-python:
 		$(PYTEST) $(if $(SHORT),-m 'not long'); \
 	fi
 
+OLDEST_PYTHON := $(BIN)/tools/python-3.10/bin/python
+NEWEST_PYTHON := $(BIN)/tools/python-3.15/bin/python
+PYTHONS       ?= $(OLDEST_PYTHON) $(NEWEST_PYTHON) $(PYTHON)
+
+python: build skip-log $(filter $(OLDEST_PYTHON) $(NEWEST_PYTHON),$(PYTHONS)) ## test only the Python package, in fresh environments of PYTHONS: the oldest, the newest and python3
+	@status=0; for python in $(PYTHONS); do \
+		$(MAKE) --no-print-directory check-fresh-python PYTHON=$$python || status=1; \
+	done; exit $$status
+
 # The short tests run first, to show that they need none of the long tests' packages.
-python: build skip-log ## test only the Python package, in a fresh environment of PYTHON (python3)
+check-fresh-python:
+	@$(PYTHON) --version
 	@$(MAKE) --no-print-directory --always-make $(VENV)/installed-short
 	$(PYTEST) -m 'not long'
 	@$(MAKE) --no-print-directory $(VENV)/installed

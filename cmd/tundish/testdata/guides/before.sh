@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2034 # the blocks use the variables
 # What the commands of the guides take for granted: variables in every block, and
 # files in the folder in which a page is tried.
 DELIVERY_ID=72d3162e
