@@ -6,6 +6,9 @@ import (
 	"errors"
 	"log"
 	"net/http"
+	"os"
+	"os/signal"
+	"syscall"
 	"time"
 
 	"github.com/tundish-go/tundish"
@@ -13,9 +16,11 @@ import (
 )
 
 // A chat's back end lets its user send prompts, see those that wait, and retry or delete one. Put your own
-// authentication in front of it.
+// authentication in front of it. On SIGTERM, it finishes its running sends and requests.
 func ExampleInbox_Outbox_chat() {
-	ctx := context.Background()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+
 	box, err := tundish.Open(ctx, tundish.Options{})
 	if err != nil {
 		log.Panic(err)
@@ -27,8 +32,20 @@ func ExampleInbox_Outbox_chat() {
 		log.Panic(err)
 	}
 	server := http.Server{Addr: "127.0.0.1:8080", Handler: backend(prompts), ReadHeaderTimeout: time.Minute}
-	go func() { log.Panic(server.ListenAndServe()) }()
-	log.Print(prompts.Run(ctx, nil, 0)) // delivers by the routes of the configuration
+	go func() {
+		if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
+			log.Panic(err)
+		}
+	}()
+	if err := prompts.Run(ctx, nil, 0); err != nil { // delivers by the routes of the configuration
+		log.Panic(err)
+	}
+
+	closing, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	if err := server.Shutdown(closing); err != nil {
+		log.Print(err)
+	}
 }
 
 func backend(prompts *outbox.Service) http.Handler {

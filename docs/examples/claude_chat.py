@@ -4,9 +4,11 @@
     python claude_chat.py CHAT ID TEXT    stores a prompt; repeating an ID within a day stores nothing new
 
 The answers go to the queue "answers". A prompt whose turn was cut off by a crash is not sent again.
+After SIGTERM, running turns get ten minutes to finish.
 """
 
 import asyncio
+import signal
 import sys
 import uuid
 from collections.abc import AsyncIterator
@@ -40,8 +42,12 @@ async def take_turn(job: tundish.Delivery) -> None:
         await answer("The turn was interrupted.", ok=False)
         return
 
-    session = prompt["session"]
-    options = ClaudeAgentOptions(resume=session) if history else ClaudeAgentOptions(session_id=session)
+    options = ClaudeAgentOptions(
+        resume=prompt["session"] if history else None,
+        session_id=None if history else prompt["session"],
+        verbatim_prompts=True,  # otherwise /name runs a command, and @path attaches any file of this machine
+        max_buffer_size=64 << 20,  # bytes of one event; the default is too small for an image that the agent reads
+    )
     async for event in query(prompt=messages(), options=options):
         if isinstance(event, ResultMessage):
             await answer(event.result, ok=not event.is_error)
@@ -52,7 +58,9 @@ async def main() -> None:
         if sys.argv[1:]:
             await submit(*sys.argv[1:])
         else:
-            await box.consume("claude", take_turn, queue="prompts", order_by_key=True, workers=8)
+            loop = asyncio.get_running_loop()
+            signal.signal(signal.SIGTERM, lambda *_: asyncio.run_coroutine_threadsafe(box.close(), loop))
+            await box.consume("claude", take_turn, queue="prompts", order_by_key=True, workers=8, drain="10m")
 
 
 if __name__ == "__main__":

@@ -1,8 +1,11 @@
 """A receiver and a verifier for the outbox, on `codex app-server`. A prompt's session is the id of a thread.
 
-    - deliver: exec:python3 codex_outbox.py send
-      verify: exec:python3 codex_outbox.py verify
-      order: strict
+    outbox:
+      drain: 10m  # how long a turn may go on after the worker gets SIGTERM
+      routes:
+        - deliver: exec:python3 codex_outbox.py send
+          verify: exec:python3 codex_outbox.py verify
+          order: strict
 
 The receiver exits when the turn has ended. A prompt whose turn was cut off by a crash is not sent again.
 """

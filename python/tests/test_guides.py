@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import signal
 import sqlite3
 import subprocess
@@ -85,6 +86,48 @@ def test_workers_of_the_guide(home: pathlib.Path) -> None:
         assert asking.communicate()[0] == b"Roll back 8? Yes.\n"
 
 
+def terminated_before(statement: str, program: str) -> str:
+    """Return a program whose handler gets SIGTERM before a statement, and then takes another second."""
+    assert program.count(statement) == 1
+    pause = "await asyncio.sleep(1)" if "async def" in program else "time.sleep(1)"
+    interrupted = program.replace(statement, f"os.kill(os.getpid(), signal.SIGTERM); {pause}; {statement}")
+    return "import os, signal, time\n" + interrupted
+
+
+# Rules: PY-7.2
+@pytest.mark.long
+def test_workers_finish_their_jobs_after_sigterm(home: pathlib.Path) -> None:
+    _, threads, tasks, *_ = blocks("docs/guides/python.md", "py")
+    with tundish.open() as box:
+        for program in threads, tasks:
+            item = box.publish("github", {"action": "opened", "issue": {"title": "slow"}})
+            assert run(sys.executable, "-c", terminated_before("print(", program)) == "slow\n"
+            assert box.job(item).states == {"new-issues": "done"}
+
+
+@pytest.mark.long
+def test_systemd_unit_finishes_its_send_after_sigterm(home: pathlib.Path) -> None:
+    """The test stands in for systemd, which signals only the main process under KillMode=mixed."""
+    (text,) = blocks("docs/guides/maintenance.md", "ini needs systemd")
+    unit = dict(re.findall(r"(?m)^(\w+)=(.*)", text.replace("%h", str(home)).replace("%I", "outbox run")))
+    assert unit["KillMode"] == "mixed"
+
+    (home / ".local").symlink_to(home)
+    (home / "bin/agent").write_text("#!/bin/sh\ntouch began; until [ -e finish ]; do sleep 0.1; done; sleep 1\n")
+    (home / "bin/agent").chmod(0o755)
+    (home / "c.yml").write_text("format: 1\ndatabase: t.db\noutbox: {routes: [{deliver: 'exec:agent'}]}\n")
+    subprocess.run(["tundish", "outbox", "accept", "web", "ses_1", "run the tests"], check=True)
+
+    command = ["env", f"HOME={home}", "PATH=/usr/bin:/bin", unit["Environment"], *shlex.split(unit["ExecStart"])]
+    with subprocess.Popen(command) as service:
+        try:
+            wait_until((home / "began").exists)
+        finally:
+            service.terminate()
+            (home / "finish").touch()
+    assert (service.returncode, run("tundish", "outbox", "list", "--json")) == (0, "")
+
+
 # Rules: PY-7.8
 @pytest.mark.long
 def test_fastapi_worker_finishes_its_job_after_sigterm(home: pathlib.Path) -> None:
@@ -131,6 +174,7 @@ for number, is_rolled_back in (7, False), (8, True):
 @pytest.mark.long
 def test_django_worker_bills_only_the_committed_order(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     jobs, command = (block for block in blocks("docs/guides/python.md", "py") if "django" in block)
+    command = terminated_before("Order.objects", command)
     for name, text in {**DJANGO_PROJECT, "shop/jobs.py": jobs, "shop/management/commands/bill.py": command}.items():
         (home / name).parent.mkdir(parents=True, exist_ok=True)
         (home / name).write_text(text)
@@ -141,9 +185,10 @@ def test_django_worker_bills_only_the_committed_order(home: pathlib.Path, monkey
 
     with tundish.open() as box, subprocess.Popen([*manage, "bill"]) as worker:
         try:
-            wait_until(lambda: box.job(1).states == {"billing": "done"} or worker.poll() is not None)
+            worker.wait(60)
         finally:
-            worker.terminate()
+            worker.kill()
+        assert box.job(1).states == {"billing": "done"}
 
     with contextlib.closing(sqlite3.connect(home / "shop.db")) as shop:
         orders = shop.execute("SELECT id, billed FROM shop_order").fetchall()
@@ -183,12 +228,13 @@ class Slack:
 
 # Rules: PY-6.1
 def test_slack_socket(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The one thing that is replaced is the address, which Slack's service would tell."""
+    """The address, which Slack's service would tell, is replaced. SIGTERM arrives during the last event."""
     run("tundish", "subscribe", "--as", "helper", "--recipe", "slack")
     short = blocks("docs/guides/python.md", "py")[0]
     (program,) = (block for block in blocks("docs/guides/webhooks.md", "py") if "slack_sdk" in block)
     run(sys.executable, "-c", short)
-    (home / "slack_events.py").write_text(program)
+    program = program.replace("    box.publish(", '    if event["event_id"] == "Ev2": pass\n    box.publish(')
+    (home / "slack_events.py").write_text(terminated_before("pass", program))
     slack = Slack()
     with serve(slack.serve, "127.0.0.1", 0) as server:
         threading.Thread(target=server.serve_forever).start()
@@ -201,7 +247,8 @@ def test_slack_socket(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> No
         monkeypatch.setenv("SLACK_APP_TOKEN", "xapp-1")
         publisher = subprocess.Popen([sys.executable, "-c", begin])
         try:
-            wait_until(lambda: slack.done.is_set() or publisher.poll() is not None)
+            assert publisher.wait(60) == 0
+            wait_until(slack.done.is_set)
         finally:
             publisher.kill()
             publisher.wait()

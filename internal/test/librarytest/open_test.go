@@ -136,6 +136,11 @@ func buildGuide(t *testing.T, replacements ...string) (path string) {
 		"github.com/tundish-go/tundish/tundishtest"; "github.com/jackc/pgx/v5"; "golang.org/x/sync/errgroup"
 		"github.com/tundish-go/tundish/app"; "github.com/tundish-go/tundish/domain/inbox"; "github.com/tundish-go/tundish/adapters/memory"
 		"github.com/tundish-go/tundish/adapters/jq"; "github.com/tundish-go/tundish/adapters/payload"; "github.com/tundish-go/tundish/app/outbox"`, 1)
+	return buildExample(t, source, replacements...)
+}
+
+// buildExample builds a program, after it has replaced pairs of old and new text. Its argument is a configuration.
+func buildExample(t *testing.T, source string, replacements ...string) (path string) {
 	source = strings.Replace(source, "Options{", "Options{Config: os.Args[1], ", 1) // never the user's
 	source = strings.NewReplacer(replacements...).Replace(source)
 	worker := filepath.Join(t.TempDir(), "worker")
