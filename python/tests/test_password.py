@@ -76,13 +76,16 @@ def test_worker_logs_in_privately(
     assert SECRET not in repr([refusal, arguments.read_text(), caplog.text, os.environ, box, vars(box._core)])
 
 
-# Rules: PY-8.4
-@pytest.mark.parametrize("form, cause", [
+WRONG_ADDRESSES = [
     ("postgres:/app:{}@/shop", "neither a path nor an address"),
     ("dbname=shop password = {}", "a connection string"),
     ("postgresql+asyncpg://app:{}@/shop", "no kind of database"),
     ("postgres://app:{}?x@/shop", "cannot be separated"),
-])  # fmt: skip
+]
+
+
+# Rules: PY-8.4
+@pytest.mark.parametrize("form, cause", WRONG_ADDRESSES)
 def test_wrong_address_stays_private(
     form: str, cause: str, arguments: pathlib.Path, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -57,7 +57,7 @@ func (d Deps) ReadDatabase(ctx context.Context, flags []string) (c Contents, err
 		}
 		queues, err := in.Queues(ctx)
 		for _, q := range queues {
-			if inbox.CheckSubscription(q.Queue) == nil {
+			if inbox.CheckSubscription(q.Queue) == nil && inbox.MailboxOwner(q.Queue) == "" {
 				c.ExampleQueue = q.Queue
 				break
 			}

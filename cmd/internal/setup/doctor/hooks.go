@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/cmd/internal/setup/settings"
 	"github.com/tundish-go/tundish/cmd/internal/shell"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/advice"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
@@ -131,7 +130,10 @@ func subscribeLine(db setup.Contents, who string, flags []string) string {
 			return shell.Call(flags, "subscribe", b.Subscription, "--as", who)
 		}
 	}
-	return shell.Call(flags, "subscribe", advice.FreeName(db.ExampleQueue, db.Subscriptions), "--as", who, "--queue", db.ExampleQueue)
+	if slices.Contains(db.Subscriptions, db.ExampleQueue) { // it has no subscribers, and --queue would replace its rules
+		return shell.Call(flags, "subscribe", db.ExampleQueue, "--as", who)
+	}
+	return shell.Call(flags, "subscribe", db.ExampleQueue, "--as", who, "--queue", db.ExampleQueue)
 }
 
 // strandedMail reports unread mail that is addressed to the host's name, if the hook pulls for
