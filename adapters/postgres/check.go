@@ -34,6 +34,7 @@ func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 		}
 		findings = slices.Concat(findings, missing, lagging)
 
+		// Here and below, the rows that were read before an error are still worth reporting.
 		subs, err := r.Subscriptions()
 		for _, sub := range subs {
 			if sub.Broken != "" {

@@ -70,8 +70,11 @@ func (t *Tx) commit() error {
 	ctx := context.WithoutCancel(t.ctx)
 	err := t.send(ctx, capToDeadline(t.ctx, responseTimeout), 1, func(results pgx.BatchResults) error {
 		tag, err := results.Exec()
+		if err != nil {
+			return err
+		}
 		commandTag = tag.String()
-		return err
+		return nil
 	})
 	switch {
 	case err == nil && commandTag == "COMMIT":

@@ -146,8 +146,11 @@ func dialServer(ctx context.Context, config *pgx.ConnConfig) dialResult {
 			return nil, ctx.Err()
 		}
 		netConn, err := dialer.DialContext(dialCtx, network, address)
+		if err != nil {
+			return nil, err
+		}
 		conn.socket = &timedConn{Conn: netConn, opened: time.Now()}
-		return conn.socket, err
+		return conn.socket, nil
 	}
 	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
 		conn.notReplicated = conn.notReplicated || notice.Routine == "SyncRepWaitForLSN"

@@ -42,14 +42,17 @@ func (db *DB) Inspect(ctx context.Context) (storage.Server, error) {
 		return s, err
 	}
 	missing, err := db.missingParts(ctx)
+	if err != nil {
+		return s, err
+	}
 	s.Warnings = append(s.Warnings, db.warningsAbout(missing)...)
-	return s, err
+	return s, nil
 }
 
 func (db *DB) describeServer(ctx context.Context) (s storage.Server, err error) {
 	schema := Quote(db.location.schema)
 	conn, _, err := db.start(ctx, "SELECT") // connect first, so that only the next round trip is timed
-	if conn != nil {
+	if conn != nil {                        // even if the statement failed
 		defer db.rollbackAndRelease(conn)
 	}
 	if err != nil {

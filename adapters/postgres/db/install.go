@@ -159,6 +159,10 @@ func (db *DB) createOrRequireOwner(ctx context.Context) (created bool, err error
 func (db *DB) createAndGrant(ctx context.Context, script string) (granted, ungranted []string, err error) {
 	const statement, isDirect = 0, 1 // the columns of unversioned.MissingGrants
 	missing, err := db.changeAsOwner(ctx, script)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	for _, row := range missing {
 		if row.isTrue(isDirect) {
 			granted = append(granted, row.Text(statement))
@@ -166,12 +170,15 @@ func (db *DB) createAndGrant(ctx context.Context, script string) (granted, ungra
 	}
 	if len(granted) > 0 {
 		missing, err = db.changeAsOwner(ctx, strings.Join(granted, ";"))
+		if err != nil {
+			return granted, nil, err
+		}
 	}
 	for _, row := range missing {
 		ungranted = append(ungranted, row.Text(statement))
 	}
 	// The server only warns of a GRANT that the role may not give.
-	return slices.DeleteFunc(granted, func(grant string) bool { return slices.Contains(ungranted, grant) }), ungranted, err
+	return slices.DeleteFunc(granted, func(grant string) bool { return slices.Contains(ungranted, grant) }), ungranted, nil
 }
 
 // changeAsOwner runs script under the inbox's lock, and returns the grants that are missing afterward.
@@ -194,7 +201,7 @@ func (db *DB) changeAsOwner(ctx context.Context, script string) (missingGrants [
 
 func (db *DB) buildIndex(ctx context.Context, index unversioned.Part) error {
 	conn, _, err := db.start(ctx, "SELECT") // this sends an owed ROLLBACK, so that the next statements are alone
-	if conn != nil {
+	if conn != nil {                        // even if the statement failed
 		defer db.rollbackAndRelease(conn)
 	}
 	for _, statement := range index.Build(db.Quoted()) {

@@ -97,7 +97,7 @@ func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []
 // statements must be safe to run twice.
 func (db *DB) runAlone(ctx context.Context, sql string, index int) ([]Row, error) {
 	conn, results, err := db.start(ctx, sql)
-	if conn != nil {
+	if conn != nil { // even if the statement failed
 		defer db.rollbackAndRelease(conn)
 	}
 	if err != nil {

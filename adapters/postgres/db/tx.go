@@ -79,8 +79,11 @@ func (t *Tx) Exec(query string, args ...any) (changed int64, err error) {
 	t.changed = true
 	err = t.query([]Question{{SQL: query, Args: args}}, func(results pgx.BatchResults) error {
 		tag, err := results.Exec()
+		if err != nil {
+			return err
+		}
 		changed = tag.RowsAffected()
-		return err
+		return nil
 	})
 	return changed, err
 }

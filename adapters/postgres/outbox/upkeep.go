@@ -67,10 +67,14 @@ func settleHookSQL(entryID, owner string, done bool, again time.Time) (query str
 func (r reader) DueHooks(now, beyond time.Time, limit int) (records []storage.DeliveredRecord, err error) {
 	rows, err := db.Collect(r.tx, deliveredDest, "SELECT "+deliveredColumns+` FROM outbox_delivered
 WHERE NOT hook_done AND (hook_until_ms <= $1 OR hook_until_ms > $2) ORDER BY delivered_ms, id LIMIT $3`, toMS(now), toMS(beyond), limit)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, row := range rows {
 		records = append(records, row.record())
 	}
-	return records, err
+	return records, nil
 }
 
 // These clauses select the rows that Forget may delete.
