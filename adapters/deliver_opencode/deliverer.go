@@ -119,8 +119,8 @@ func (d *Deliverer) awaitStored(ctx context.Context, entry outbox.Entry) error {
 		case <-pause.C:
 		}
 
-		state, err := d.client.checkMessage(ctx, entry.SessionID, entry.PeerID)
-		if state == stored {
+		_, err := d.client.checkMessage(ctx, entry.SessionID, entry.PeerID)
+		if err == nil { // every state but stored comes with an error
 			return nil
 		}
 		if ctx.Err() == nil { // otherwise this check was interrupted, and the earlier error says more

@@ -83,6 +83,7 @@ func (c client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageS
 	if slices.Contains(waiting.Data, input{id}) {
 		return stored, nil
 	}
+	// The state is valid even with an error, which only explains it.
 	state, err := c.checkMessageV2(ctx, entry.SessionID, id)
 	if state == absent && isMessageID(entry.PeerID) { // the send may have gone to version 1, before an upgrade
 		return c.checkMessageV2(ctx, entry.SessionID, entry.PeerID)

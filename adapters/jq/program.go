@@ -198,12 +198,16 @@ func (p *program) Render(ctx context.Context, doc ports.Document) (string, error
 	size := 0
 	err := p.run(ctx, doc, true, func(m *meter, v any) (bool, error) {
 		text, err := m.format(v)
+		if err != nil {
+			return false, err
+		}
+
 		size += len(text) + 1 // with the newline after it, which the last output does not get
-		if err == nil && size > maxResult+1 {
-			err = errors.New("the result is larger than 1 MiB")
+		if size > maxResult+1 {
+			return false, errors.New("the result is larger than 1 MiB")
 		}
 		texts = append(texts, text)
-		return true, err
+		return true, nil
 	})
 	if err != nil {
 		return "", err

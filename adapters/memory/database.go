@@ -141,12 +141,16 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 	err = s.View(ctx, func(r storage.Reader) error {
 		subs, err := r.Subscriptions()
+		if err != nil {
+			return err
+		}
+
 		for _, sub := range subs {
 			if sub.Broken != "" {
 				findings = append(findings, fmt.Sprintf("the subscription %q cannot be used: %s", sub.Name, sub.Broken))
 			}
 		}
-		return err
+		return nil
 	})
 	return findings, err
 }

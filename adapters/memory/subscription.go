@@ -26,11 +26,15 @@ func (r reader) SubscribedInstead(queue string) (queues []string, err error) {
 		return nil, err
 	}
 	subs, err := r.Subscriptions()
+	if err != nil {
+		return nil, err
+	}
+
 	for _, sub := range subs {
 		queues = append(queues, sub.Rules.Queue)
 	}
 	slices.Sort(queues)
-	return slices.Compact(queues), err
+	return slices.Compact(queues), nil
 }
 
 func byName(a, b inbox.Subscription) int { return cmp.Compare(a.Name, b.Name) }

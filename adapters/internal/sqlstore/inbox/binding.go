@@ -42,10 +42,14 @@ JOIN queue AS q ON q.id = s.queue_id `+where, args, dest, func() (bool, error) {
 // Bindings implements [storage.BindingReader].
 func (r Reader) Bindings(subscription string) (bindings []inbox.Binding, err error) {
 	found, err := r.queryBound("WHERE s.name = +? ORDER BY b.subscriber", subscription)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, bound := range found {
 		bindings = append(bindings, bound.Binding)
 	}
-	return bindings, err
+	return bindings, nil
 }
 
 // PutBinding implements [storage.BindingWriter].

@@ -86,6 +86,7 @@ WHERE NOT json_valid(i.payload) GROUP BY q.id ORDER BY q.name`)
 
 // findBrokenRules reports the subscriptions whose rules cannot be used (STO-5).
 func findBrokenRules(t Tx) (findings []string, err error) {
+	// In a damaged database, the rows that were read before an error are still worth reporting.
 	subs, err := NewReader(t).Subscriptions()
 	for _, sub := range subs {
 		if sub.Broken != "" {

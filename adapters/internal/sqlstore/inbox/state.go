@@ -45,7 +45,7 @@ func (r Reader) States(prefix string) (states []inbox.State, err error) {
 	err = r.tx.Scan("SELECT name, value / 1000 FROM counter WHERE "+withPrefix+" ORDER BY name",
 		[]any{stateCounter + prefix}, []any{&row, &expiresAt}, func() (bool, error) {
 			s, err := parseState(row, expiresAt)
-			states = append(states, s)
+			states = append(states, s) // a damaged row counts as an empty state, so callers can tell it from a failed query
 			return true, err
 		})
 	return states, err

@@ -40,6 +40,10 @@ func (r *reader) restrictToWanted(streams []*dueStream, wanted func(string) bool
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !wanted(name) })
 	list, err := json.Marshal(names)
+	if err != nil {
+		return err
+	}
+
 	for _, q := range streams {
 		q.query = strings.Replace(q.query, "WHERE ", "WHERE +workspace IN (SELECT value FROM json_each(?)) AND ", 1)
 		q.workspaces = []any{string(list)}
@@ -47,5 +51,5 @@ func (r *reader) restrictToWanted(streams []*dueStream, wanted func(string) bool
 			q.exhausted = true
 		}
 	}
-	return err
+	return nil
 }
