@@ -175,10 +175,14 @@ func loadAcceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, e
 		return facts, err
 	}
 	hold, ok, err := w.WorkspaceHold()
+	if err != nil {
+		return facts, err
+	}
+
 	if ok {
 		facts.Hold = &hold
 	}
-	return facts, err
+	return facts, nil
 }
 
 // laneHasEntry reports whether the lane has an entry for which wanted returns true. It is used
@@ -190,15 +194,21 @@ func (s *Service) laneHasEntry(ctx context.Context, lane outbox.Lane, wanted fun
 	found := false
 	err := s.view(ctx, private.OutboxScope{OnlyEntries: true}, func(r storage.OutboxReader) error {
 		entries, err := r.Entries(storage.EntryQuery{Workspace: lane.Workspace, Session: lane.Session, HeadsOnly: true})
+		if err != nil {
+			return err
+		}
 		found = slices.ContainsFunc(entries, wanted)
-		return err
+		return nil
 	})
 	if err == nil && found && errors.Is(commitErr, storage.ErrUnknown) {
 		// A server can show an entry that its standby lacks. A commit waits for the standby (PG-3.4).
 		err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
 			heads, err := w.Heads()
+			if err != nil {
+				return err
+			}
 			found = slices.ContainsFunc(heads, wanted)
-			return err
+			return nil
 		})
 	}
 	return err == nil && found

@@ -137,15 +137,12 @@ func (j *job) checkLease(ctx context.Context) error {
 		return outbox.Transient(context.Cause(ctx))
 	}
 
-	lease, ok, err := j.s.leaseOf(ctx, j.lane)
-	isHeld := ok && lease.Token == j.lease.Token
-	if err == nil && isHeld && j.leaseLeft() <= 0 { // another worker may have taken the lane while the answer was on its way
-		isHeld, err = j.renewOnce(ctx)
+	isHeld, err := j.holdsLease(ctx)
+	if err != nil {
+		return outbox.Transient(fmt.Errorf("the lease could not be checked: %w", err))
 	}
 
 	switch {
-	case err != nil:
-		return outbox.Transient(fmt.Errorf("the lease could not be checked: %w", err))
 	case !isHeld:
 		return ErrLeaseLost
 	case ctx.Err() != nil:
@@ -154,4 +151,18 @@ func (j *job) checkLease(ctx context.Context) error {
 		return outbox.Transient(errLeaseExpired)
 	}
 	return nil
+}
+
+// holdsLease asks the store whether the lane's lease still belongs to the job, and renews it if it has run out.
+func (j *job) holdsLease(ctx context.Context) (bool, error) {
+	lease, ok, err := j.s.leaseOf(ctx, j.lane)
+	if err != nil {
+		return false, err
+	}
+
+	isHeld := ok && lease.Token == j.lease.Token
+	if isHeld && j.leaseLeft() <= 0 { // another worker may have taken the lane while the answer was on its way
+		return j.renewOnce(ctx)
+	}
+	return isHeld, nil
 }

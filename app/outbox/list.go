@@ -153,13 +153,17 @@ func (s *Service) Status(ctx context.Context) (Status, error) {
 		}
 
 		leases, err := r.Leases()
+		if err != nil {
+			return err
+		}
+
 		for _, l := range leases {
 			status.Leases = append(status.Leases, ActiveLane{
 				WorkspaceID: l.Lane.Workspace, SessionID: l.Lane.Session, EntryID: l.EntryID, Owner: l.Owner,
 				For: max(0, now.Sub(l.Acquired)), Stale: l.Expired(now),
 			})
 		}
-		return err
+		return nil
 	})
 	return status, err
 }

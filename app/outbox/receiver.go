@@ -33,6 +33,9 @@ func receiverChanged(w storage.LaneReader, route Route, e Entry) (bool, error) {
 	}
 	current := receiverRecord(e, route.Receiver)
 	last, ok, err := w.Dedupe(current.ClientMessageID)
+	if err != nil {
+		return false, err
+	}
 	sameAttempt := strings.HasPrefix(last.Digest, fmt.Sprintf("%d ", e.AttemptNo))
-	return ok && sameAttempt && last.Digest != current.Digest, err
+	return ok && sameAttempt && last.Digest != current.Digest, nil
 }

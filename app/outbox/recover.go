@@ -116,7 +116,7 @@ func (s *Service) Recover(ctx context.Context) int {
 	var lanes []outbox.Lane
 	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
 		leases, err := r.Leases()
-		lanes = s.observeLeases(leases)
+		lanes = s.observeLeases(leases) // those that were read before an error can still be recovered
 		return err
 	})
 

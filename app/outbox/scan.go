@@ -157,8 +157,11 @@ func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Ro
 		return false, nil
 	}
 	first, ok, err := firstEntry(r, lane)
+	if err != nil {
+		return false, err
+	}
 	needsWorker := first.Interrupted() || failover.AwaitsWorker(first) || s.config.Due(first, now)
-	return ok && !needsWorker, err
+	return ok && !needsWorker, nil
 }
 
 // workspacesOf returns the set of parked workspaces.

@@ -22,12 +22,16 @@ func (s *Service) view(ctx context.Context, scope private.OutboxScope, fn func(s
 func (s *Service) leaseOf(ctx context.Context, lane outbox.Lane) (lease Lease, ok bool, err error) {
 	err = s.view(ctx, private.OutboxScope{Lane: lane}, func(r storage.OutboxReader) error {
 		leases, err := r.Leases()
+		if err != nil {
+			return err
+		}
+
 		for _, l := range leases {
 			if l.Lane == lane {
 				lease, ok = l.Lease, true
 			}
 		}
-		return err
+		return nil
 	})
 	return lease, ok, err
 }
