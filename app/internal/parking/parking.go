@@ -91,9 +91,13 @@ func mayBeExhausted(r txn.Reader, readers []inbox.QueueReader, now int64) (_ map
 		}
 	}
 	names, err := r.MayBeExhausted(attempts, ended)
+	if err != nil {
+		return nil, err
+	}
+
 	found := make(map[string]bool, len(names))
 	for _, name := range names {
 		found[name] = true
 	}
-	return found, err
+	return found, nil
 }

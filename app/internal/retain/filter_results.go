@@ -111,13 +111,17 @@ func (k *Retainer) FilterItems(ctx context.Context, queue string, items []int64)
 	f := FilterResults{evaluators: map[string]*selection.Evaluator{}}
 	err := k.store.View(ctx, func(r txn.Reader) error {
 		subs, err := r.SubscriptionsOn(queue)
+		if err != nil {
+			return err
+		}
+
 		for _, sub := range subs {
 			f.evaluators[sub.Name] = k.evaluators.For(inbox.Rules{Filter: sub.Rules.Filter}, k.now())
 			for _, id := range items {
 				f.unevaluated = append(f.unevaluated, inbox.Loss{Subscription: sub.Name, Item: id})
 			}
 		}
-		return err
+		return nil
 	})
 	if err == nil {
 		err = k.RunFilters(ctx, &f)

@@ -89,9 +89,13 @@ func (s *Sweeper) nextOldItems(r txn.Reader, after, before int64) (items []int64
 func (s *Sweeper) remove(ctx context.Context, items []int64, before int64) error {
 	return s.Store.Update(ctx, func(tx txn.Writer) error {
 		usage, err := s.usageOf(tx, items)
-		confirmed := usage.Deletable(s.Subscription, before)
-		if err != nil || len(confirmed) == 0 {
+		if err != nil {
 			return err
+		}
+
+		confirmed := usage.Deletable(s.Subscription, before)
+		if len(confirmed) == 0 {
+			return nil
 		}
 		return Remove(tx, Removal{Queue: s.Queue, Items: confirmed, Readers: usage.Readers})
 	})

@@ -21,10 +21,14 @@ func publisherStateName(queue string) string { return inbox.FailurePrefix + "pub
 // loadPublisher returns the limits that a publisher has left for a queue. Damaged ones count as none.
 func loadPublisher(states txn.StateFinder, queue string, now int64) (p retention.Publisher, _ error) {
 	state, err := txn.CurrentState(states, publisherStateName(queue), now)
+	if err != nil {
+		return p, err
+	}
+
 	if state.Version != 0 && json.Unmarshal(state.Data, &p) == nil {
 		p.Until = state.ExpiresAt
 	}
-	return p, err
+	return p, nil
 }
 
 // LeaveLimits records this publisher's limits for the process that will turn its next messages into

@@ -20,10 +20,14 @@ func (w *windowBuilder) markExpired(item inbox.Item, entry *inbox.ScannedItem) e
 		return nil
 	}
 	ack, acked, err := w.reader.Ack(w.name(), item.ID)
+	if err != nil {
+		return err
+	}
+
 	if acked && ack.Owner == w.window.Bound.Binding.Subscriber {
 		entry.Result = inbox.NotMatched
 	}
-	return err
+	return nil
 }
 
 // dropExpiredRetries returns the leases whose items have not expired. It adds the other items to

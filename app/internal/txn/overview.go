@@ -27,13 +27,17 @@ type overviewReader struct {
 
 func (r *overviewReader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
 	leases, isComplete, err := r.selectOpen(subscription, query)
+	if err != nil {
+		return nil, err
+	}
+
 	if query.Limit > 0 && len(leases) >= query.Limit {
 		return leases[:query.Limit], nil
 	}
-	if err == nil && !isComplete {
+	if !isComplete {
 		return r.Reader.Leases(subscription, query)
 	}
-	return leases, err
+	return leases, nil
 }
 
 func (r *overviewReader) CountLeases(subscription string, query storage.LeaseQuery) (int64, error) {

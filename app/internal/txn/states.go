@@ -19,8 +19,12 @@ type StateFinder interface {
 // CurrentState reads a state, and treats an expired one as missing.
 func CurrentState(r StateFinder, name string, now int64) (inbox.State, error) {
 	state, err := r.State(name)
+	if err != nil {
+		return inbox.State{Name: name}, err
+	}
+
 	if state.Version == 0 || state.Expired(now) {
 		state = inbox.State{Name: name}
 	}
-	return state, err
+	return state, nil
 }
